@@ -73,7 +73,7 @@ export async function runBench(typedNames: readonly string[], print: Print): Pro
   const names = typedNames.map((name) => (name === 'shim' ? 'udp-relay' : name))
   const unknown = names.find((name) => !Object.hasOwn(BENCHES, name))
   if (unknown !== undefined) {
-    throw new UsageError(`there is no bench ${unknown}; there are ${BENCH_NAMES.join(', ')}`)
+    throw new UsageError(`unknown benchmark ${unknown}; available: ${BENCH_NAMES.join(', ')}`)
   }
   for (const name of names.length === 0 ? DEFAULT_BENCHES : names) await BENCHES[name]?.(print)
   return 0

@@ -38,7 +38,7 @@ export function benchDynamo(print: (line: string) => void): Promise<void> {
     }
     const { first, second, ratios } = await compare(CLIENTS, throughputOf)
     print(
-      `dynamo    puts at ${CLIENTS} clients, ${NODES} nodes, N=3 W=2, durable: ${formatFixed(median(ratios))} of the bare floor (rounds ${ratios.map(formatFixed).join(' ')})`,
+      `dynamo    puts at ${CLIENTS} clients, ${NODES} nodes, N=3 W=2, durable: ${formatFixed(median(ratios))} of the baseline (rounds ${ratios.map(formatFixed).join(' ')})`,
     )
     print(`          ${Math.round(median(first))} against ${Math.round(median(second))} puts a second`)
     const latency = await compare(1, ({ p50Ms }) => p50Ms)

@@ -49,7 +49,7 @@ export async function benchNodes(print: (line: string) => void): Promise<void> {
     ] as const) {
       const mb = pids.map((pid) => memoryMb(pid, field)).filter(Number.isFinite)
       if (mb.length > 0)
-        print(`          memory of a node, ${name}: median ${quantile(mb, 0.5).toFixed(0)} MB, most ${Math.max(...mb).toFixed(0)} MB`)
+        print(`          memory of a node, ${name}: median ${quantile(mb, 0.5).toFixed(0)} MB, max ${Math.max(...mb).toFixed(0)} MB`)
     }
   } finally {
     await lab.close()
@@ -80,7 +80,7 @@ async function allNodesServe({ run }: Lab): Promise<boolean> {
 async function waitUntil(what: string, condition: () => Promise<boolean>): Promise<void> {
   const end = performance.now() + WAIT_LIMIT_MS
   while (!(await condition())) {
-    if (performance.now() > end) throw new Error(`waited ${WAIT_LIMIT_MS / 1000} s in vain: ${what}`)
+    if (performance.now() > end) throw new Error(`timed out after ${WAIT_LIMIT_MS / 1000} s waiting for: ${what}`)
     await pause(POLL_MS)
   }
 }

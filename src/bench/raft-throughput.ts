@@ -32,7 +32,7 @@ export function measureRaft(plan: RoundPlan, etcd: EtcdBinary | null, onRow: (ro
       const { run } = scope.use(openEtcdLoad(cluster, { clients, keys: KEYS, valueBytes: VALUE_BYTES }))
       others.push({ name: 'etcd', pids: cluster.pids, run })
     }
-    await compareThroughput([raft, { name: 'the bare floor', ...baseline }, ...others], 'put', plan, onRow)
+    await compareThroughput([raft, { name: 'the baseline', ...baseline }, ...others], 'put', plan, onRow)
     await compareThroughput([raft, ...others], 'get', plan, onRow)
   })
 }

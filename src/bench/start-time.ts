@@ -14,7 +14,7 @@ export async function benchStart(print: (line: string) => void): Promise<void> {
     rss.push(...sample.rssMb)
   }
   print(`start     process start to first write answered, 5 nodes: ${formatQuantiles(firstWriteMs)}`)
-  print(`          resident memory of a node after it: median ${quantile(rss, 0.5).toFixed(0)} MB, most ${Math.max(...rss).toFixed(0)} MB`)
+  print(`          resident memory of a node after it: median ${quantile(rss, 0.5).toFixed(0)} MB, max ${Math.max(...rss).toFixed(0)} MB`)
 }
 
 async function measureOneStart(): Promise<{ readonly ms: number; readonly rssMb: readonly number[] }> {

@@ -92,7 +92,7 @@ const RESPONSE_DEADLINE_NS = 1e9
 
 function report(history: readonly HistoryEvent[], faults: readonly FaultEvent[]): Verdict {
   const { operations, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))
-  if (operations.length === 0) return { verdict: 'unknown', why: 'nothing was asked', witness: [], ...counts }
+  if (operations.length === 0) return { verdict: 'unknown', why: 'no operations were recorded', witness: [], ...counts }
   return { verdict: 'valid', why: summary(operations), witness: [], rows: rows(operations, faults), ...counts }
 }
 
@@ -100,7 +100,7 @@ function report(history: readonly HistoryEvent[], faults: readonly FaultEvent[])
 function checkAvailable(history: readonly HistoryEvent[], atNs: number): Verdict {
   const { operations: all, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))
   const operations = all.filter(({ completion, invoke }) => completion !== null || atNs - invoke.time > RESPONSE_DEADLINE_NS)
-  if (operations.length === 0) return { verdict: 'unknown', why: 'nothing was asked', witness: [], ...counts }
+  if (operations.length === 0) return { verdict: 'unknown', why: 'no operations were recorded', witness: [], ...counts }
   const [first, ...others] = operations.filter((operation) => !isAnsweredInTime(operation))
   if (first === undefined) return { verdict: 'valid', why: `${summary(operations)}, each within a second`, witness: [], ...counts }
   const more = others.length === 0 ? '' : `, and ${others.length} more were not`
@@ -114,7 +114,7 @@ function isAnsweredInTime(operation: HistoryOperation): boolean {
 
 function summary(operations: readonly HistoryOperation[]): string {
   const [all] = availabilityOf(operations, [0], () => 'all')
-  if (all === undefined) return 'nothing was asked'
+  if (all === undefined) return 'no operations were recorded'
   const parts = [`${formatCountAndPercent(all.ok, all.asked)} answered`]
   if (all.notFound > 0) parts.push(`${all.notFound} of them not-found`)
   if (all.failed > 0) parts.push(`${all.failed} refused`)

@@ -37,7 +37,8 @@ function mergeVerdicts(all: readonly (readonly [key: string, verdict: Verdict, u
   const counts = { operations: sum(({ operations }) => operations), open: sum(({ open }) => open) }
   const worst =
     verdicts.find(([, { verdict }]) => verdict === 'invalid') ?? verdicts.find(([, { verdict }]) => verdict === 'unknown') ?? verdicts[0]
-  if (worst === undefined) return { verdict: 'unknown', why: 'nothing was asked, so nothing can be judged', witness: [], ...counts }
+  if (worst === undefined)
+    return { verdict: 'unknown', why: 'no operations were recorded, so nothing can be judged', witness: [], ...counts }
   const [key, verdict] = worst
   const others = verdict.verdict === 'valid' && verdicts.length > 1 ? `${verdicts.length} keys, each judged alone; ` : ''
   return { ...verdict, why: `${others}${key === '' ? 'without a key' : key}: ${verdict.why}`, key, ...counts }

@@ -153,7 +153,7 @@ export class DashboardScreen {
     const { scene } = this.#view
     const layout = this.#layout
     if (layout === null)
-      this.#setPane('title', [[span(`top needs ${MIN_TERMINAL_SIZE.columns} columns and ${MIN_TERMINAL_SIZE.rows} rows; q leaves`)]])
+      this.#setPane('title', [[span(`top needs ${MIN_TERMINAL_SIZE.columns} columns and ${MIN_TERMINAL_SIZE.rows} rows; q quits`)]])
     else {
       this.#setPane('title', titleRows(this.#view, layout.title.columns, this.#style))
       this.#setPane('keys', [keyHelpRow(layout.keys.columns, this.#style)])
@@ -187,7 +187,7 @@ export class DashboardScreen {
     const seconds = layout.throughput.columns >= LONG_CHART_COLUMNS ? 121 : 61
     const { ok, failed, p50, p99 } = throughputSeries(throughput, nowNs, seconds)
     this.#charts.throughput.draw(
-      [`ops/s: ${formatLatest(ok, formatRate)} ok, ${formatLatest(failed, formatRate)} not`],
+      [`ops/s: ${formatLatest(ok, formatRate)} ok, ${formatLatest(failed, formatRate)} not ok`],
       [
         { series: failed, colour: 'red' },
         { series: ok, colour: 'cyan' },

@@ -108,9 +108,9 @@ function installExitHandlers(restore: () => void, leave: (code: number, message:
 }
 
 function exitMessage({ hello, snapshot, phase, note }: WatcherView): string {
-  if (hello === null) return 'splitbrain top: no lab came'
+  if (hello === null) return 'splitbrain top: no lab was found'
   if (phase === 'waiting') return `splitbrain top: ${note ?? 'the lab has ended'}`
-  if (snapshot === null) return `splitbrain top: lab ${hello.pid} runs on`
+  if (snapshot === null) return `splitbrain top: lab ${hello.pid} is still running`
   const { scene } = snapshot
-  return `splitbrain top: lab ${hello.pid} (${scene.mode}, ${formatNodeCount(scene)}) is ${observedHealth(scene) ?? 'starting'} and runs on`
+  return `splitbrain top: lab ${hello.pid} (${scene.mode}, ${formatNodeCount(scene)}) is ${observedHealth(scene) ?? 'starting'} and still running`
 }

@@ -45,7 +45,7 @@ export async function snapshotText({
   clearTimeout(timer)
   watcher.close()
   if (snapshot === null)
-    return { missing: phase === 'waiting' ? 'the lab ended before it sent a picture' : 'the lab sends no picture; is it stopped?' }
+    return { missing: phase === 'waiting' ? 'the lab ended before it sent its state' : 'the lab sends no state; is it stopped?' }
   const view = { hello, note: null, silentSeconds: 0, paused: false }
   const scene = snapshot.scene
   const rows = [...titleRows({ ...view, scene }, COLUMNS, style), ...bodyRows(scene, style)]
@@ -74,7 +74,5 @@ function throughputRow({ throughput, nowNs }: DashboardScene, style: Style): Sty
   const worst = (series: readonly (number | null)[]): string =>
     measured(series).length === 0 ? '-' : formatLatencyMs(Math.max(...measured(series)))
   const dot = style.ascii ? '|' : '·'
-  return [
-    span(`last ${SECONDS} s: ${rate(ok)} ok and ${rate(failed)} not a second ${dot} p50 ${worst(p50)} ms, p99 ${worst(p99)} ms at worst`),
-  ]
+  return [span(`last ${SECONDS} s: ${rate(ok)} ok/s, ${rate(failed)} not ok/s ${dot} p50 ${worst(p50)} ms, p99 ${worst(p99)} ms at worst`)]
 }

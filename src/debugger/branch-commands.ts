@@ -34,7 +34,7 @@ export const BRANCH_COMMANDS: readonly DebugCommand[] = [
       await session.replayRest(signal)
       const { violation, skipped } = session.branch
       const end = violation === null ? 'no violation was found' : `this branch violates ${violation.invariant}`
-      return { moved: true, lines: [`${end}${skipped.length === 0 ? '' : `; ${plural(skipped.length, 'step')} could not be made`}`] }
+      return { moved: true, lines: [`${end}${skipped.length === 0 ? '' : `; ${plural(skipped.length, 'step')} could not be replayed`}`] }
     },
   },
   {
@@ -71,7 +71,7 @@ export async function minimise({ session, signal, progress }: CommandScope): Pro
   const onProgress = ({ steps }: { readonly steps: number }): void => progress?.(`minimising: ${steps} of ${branch.length} steps are left`)
   const schedule = scheduleOf(branch)
   const shrunk = branch.violation && (await shrinkSchedule({ mode, bug, schedule, signal, onProgress }))
-  if (shrunk === null) throw new UsageError('this branch violates no rule, so there is nothing to make smaller')
+  if (shrunk === null) throw new UsageError('this branch violates no rule, so there is nothing to minimise')
   const { choices, ...start } = shrunk.schedule
   const short = await Branch.load({ mode, bug, ...start }, choices, new AbortController().signal)
   session.add({ branch: short, origin: `branch ${branchNumber}, minimised`, position: short.length })

@@ -46,7 +46,7 @@ const CHOICES: readonly ChoiceCommand[] = [
       const name = others.join(' ')
       const timer = timers.find((candidate) => candidate.name === name)
       if (name !== '' && timer === undefined)
-        throw new UsageError(`${id} has no timer ${name}; it has ${timers.map((other) => other.name).join(', ') || 'none'}`)
+        throw new UsageError(`${id} has no timer ${name}; available: ${timers.map((other) => other.name).join(', ') || 'none'}`)
       return { does: 'timer', node: id, ...(timer !== undefined && timer !== timers[0] && { name, atUs: timer.dueUs }) }
     },
   },

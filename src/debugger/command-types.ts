@@ -33,10 +33,10 @@ export function wordsOf(rest: string): string[] {
 
 /** Parses a whole number, which may follow a `#`. */
 export function numberOf(word: string, what: string): number {
-  if (!/^#?\d{1,9}$/.test(word)) throw new UsageError(word === '' ? `${what} is missing` : `${what} is wanted, not ${word}`)
+  if (!/^#?\d{1,9}$/.test(word)) throw new UsageError(word === '' ? `${what} is missing` : `expected ${what}, not ${word}`)
   return Number(word.replace('#', ''))
 }
 
 export function takesNothing(name: string, rest: string): void {
-  if (rest !== '') throw new UsageError(`${name} takes nothing after it, not ${rest}`)
+  if (rest !== '') throw new UsageError(`${name} takes no arguments, but got ${rest}`)
 }

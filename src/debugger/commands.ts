@@ -23,11 +23,11 @@ const EXPRESSIONS: DebugCommand['help'] = [
 ]
 
 const KEYS: DebugCommand['help'] = [
-  ['Left, Right', 'one step back or on, while the line is empty. With ctrl or alt: to a change'],
+  ['Left, Right', 'one step back or forward, on an empty line. With ctrl or alt: to a change'],
   ['Home, End', 'to the start, or to the last step'],
   ['Enter', 'repeats the last command that moved'],
   ['PgUp, PgDn', 'scroll the states or an answer. Esc closes an answer'],
-  ['ctrl-c', 'stops a long command; twice leaves, as quit and ctrl-d do'],
+  ['ctrl-c', 'stops a long command; twice exits, as quit and ctrl-d do'],
 ]
 
 const entriesOf = (commands: readonly DebugCommand[]): DebugCommand['help'] => commands.flatMap(({ help }) => help)

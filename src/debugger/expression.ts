@@ -100,6 +100,6 @@ function frozen<T>(value: T): T {
 
 /** An error from another context is no instance of this context's `Error`. */
 function errorText(error: unknown): string {
-  const { message = 'it threw a value that is no error' } = (error ?? {}) as { readonly message?: unknown }
+  const { message = 'it threw a value that is not an Error' } = (error ?? {}) as { readonly message?: unknown }
   return /read only|not extensible/.test(String(message)) ? 'an expression cannot change a state; to compare, write ==' : String(message)
 }

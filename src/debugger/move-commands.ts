@@ -16,7 +16,7 @@ export const MOVE_COMMANDS: readonly DebugCommand[] = [
   {
     names: ['next', 'n'],
     help: [
-      ['next [N]', 'one or N steps on. After the last step, the cluster goes on without faults'],
+      ['next [N]', 'one or N steps forward. Past the last step, the cluster runs without faults'],
       ['next PROCESS', 'to the next step of that process'],
       ['next change', 'to the next step that is not routine, such as a heartbeat'],
     ],
@@ -55,9 +55,9 @@ export const MOVE_COMMANDS: readonly DebugCommand[] = [
   {
     names: ['until'],
     help: [
-      ['until EXPR', 'on to the step that makes the expression true'],
+      ['until EXPR', 'forward to the step that makes the expression true'],
       ['back until EXPR', 'back to the last step that made it true'],
-      ['until changed EXPR', 'on to the step that changes its value'],
+      ['until changed EXPR', 'forward to the step that changes its value'],
     ],
     run: (scope, rest) => search(scope, rest, 1),
   },
@@ -101,7 +101,7 @@ export function isRoutineStep({ kind, changes, notes, message, sent }: Step): bo
 function findStep(session: DebugSession, what: string, direction: 1 | -1): Answer {
   const { frames } = session.branch
   if (what !== 'change' && !frames.some(({ processes }) => processes.some(({ id }) => id === what)))
-    throw new UsageError(`a number of steps, a process or the word change is wanted, not ${what}`)
+    throw new UsageError(`expected a number of steps, a process or the word change, not ${what}`)
   for (let at = session.position + direction; at > 0 && at < frames.length; at += direction)
     if (frames[at]?.steps.some((step) => (what === 'change' ? !isRoutineStep(step) : step.process === what))) return goTo(session, at)
   throw new UsageError(`there is no ${direction === 1 ? 'later' : 'earlier'} ${what === 'change' ? 'change' : `step of ${what}`}`)

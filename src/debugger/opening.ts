@@ -45,7 +45,7 @@ export async function openSession(target: DebugTarget, signal: AbortSignal): Pro
   const [firstSkipped] = branch.skipped
   const source = target.kind === 'seed' ? `sim finds that ${origin} violates` : 'the saved run violated'
   const warnings = [
-    ...(firstSkipped === undefined ? [] : [`${plural(branch.skipped.length, 'saved step')} cannot be made now: ${firstSkipped}`]),
+    ...(firstSkipped === undefined ? [] : [`${plural(branch.skipped.length, 'saved step')} can no longer be replayed: ${firstSkipped}`]),
     ...(expected == null || expected === branch.violation?.invariant ? [] : [`${source} ${expected}, but these steps do not`]),
   ]
   return { session, title: [mode.name, ...(bug === undefined || bug === 'none' ? [] : [`bug ${bug}`]), origin].join(', '), warnings }
@@ -74,7 +74,7 @@ export function firstAdvice({ branch, start, branches }: DebugSession): string {
     return `type next${example === undefined ? '' : `, or begin an operation such as ${example}`}; help lists the commands`
   }
   if (branch.violation === null) return 'no violation was found in this run; type next, or help'
-  if (branch.violation.isStall) return 'the run is stuck: why tells what waits, and which step is to blame'
+  if (branch.violation.isStall) return 'the run is stuck: type why to see what waits, and the cause'
   return branch.length > READABLE_STEPS && branches.length === 1
     ? 'this run is long: minimise leaves only the steps that the violation needs'
     : 'to find the cause, type back, sender, changed EXPR or trace; or help'

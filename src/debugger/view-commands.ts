@@ -123,6 +123,6 @@ function checkedFilter({ moment }: DebugSession, rest: string): string[] {
   const isKnown = (word: string): boolean =>
     shownProcesses(moment, [word]).some(({ view, fields }) => view.id === word || fields.length > 0)
   const unknown = words.find((word) => !isKnown(word))
-  if (unknown !== undefined) throw new UsageError(`${unknown} is no process, and no path in a state at this step`)
+  if (unknown !== undefined) throw new UsageError(`${unknown} is neither a process nor a state path at this step`)
   return words
 }

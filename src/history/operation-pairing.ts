@@ -68,7 +68,7 @@ function findMismatch(invoke: HistoryEvent | undefined, { type, f, key }: Histor
   if (invoke.f !== f) return `invoked ${invoke.f} but the answer says ${f}`
   if (key === null || key === invoke.key) return null
   const looksSame = invoke.key?.normalize() === key.normalize()
-  const hint = looksSame ? '. They look the same, but their accents are stored in two ways: write the key anew in one of the lines' : ''
+  const hint = looksSame ? '. They look the same, but their accents are stored in two ways: retype the key in one of the lines' : ''
   return `asked ${invoke.key === null ? 'for no key' : `for the key ${invoke.key}`} but the answer says ${key}${hint}`
 }
 

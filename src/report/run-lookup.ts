@@ -19,7 +19,7 @@ export function findRun(base: string, run: string): string {
   const runs = join(base, '.splitbrain', 'runs')
   if (run === 'latest') {
     const latest = latestRun(base)
-    if (latest === null) throw new RunNotFound(`no run here yet: ${join(base, '.splitbrain', 'latest')} is not there`)
+    if (latest === null) throw new RunNotFound(`no run here yet: ${join(base, '.splitbrain', 'latest')} does not exist`)
     return requireRunFolder(latest)
   }
   if (isFolder(run)) return requireRunFolder(run)
@@ -48,6 +48,6 @@ function formatRunNames(names: readonly string[]): string {
 }
 
 export function requireRunFolder(folder: string): string {
-  if (!existsSync(join(folder, 'events.jsonl'))) throw new RunNotFound(`${folder} is no run folder: it has no events.jsonl`)
+  if (!existsSync(join(folder, 'events.jsonl'))) throw new RunNotFound(`${folder} is not a run folder: it has no events.jsonl`)
   return folder
 }

@@ -216,7 +216,8 @@ class Branch implements ProxyHandler<Container> {
   #keyOf(name: Key | symbol): Key {
     if (typeof name === 'string' && this.#array === null) return name
     if (typeof name !== 'symbol' && (this.#array === null || /^(?:0|[1-9]\d*)$/.test(String(name)))) return Number(name)
-    const advice = this.#array === null ? 'Use a text as the key' : 'An array takes the indexes 0, 1, 2 …; for other keys use an object: {}'
+    const advice =
+      this.#array === null ? 'Use a string as the key' : 'An array takes the indexes 0, 1, 2 …; for other keys use an object: {}'
     throw new ProtocolMistake(`${this.#nameOf(String(name))} cannot be stored. ${advice}`)
   }
 

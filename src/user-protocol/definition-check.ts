@@ -50,7 +50,7 @@ const number = must('a number', Number.isFinite)
 const wholeNumber = must('a whole number', Number.isInteger)
 const count = (min: number): Check => must(`a whole number from ${min}`, (value) => Number.isInteger(value) && Number(value) >= min)
 const word = must('a word of letters, digits and dashes', (value) => typeof value === 'string' && /^[a-z][\w-]*$/i.test(value))
-const scalar = must('a number, a text, true or false', (value) => ['string', 'boolean'].includes(typeof value) || Number.isFinite(value))
+const scalar = must('a number, a string, true or false', (value) => ['string', 'boolean'].includes(typeof value) || Number.isFinite(value))
 
 const oneOf =
   (choices: Keys): Check =>
@@ -62,7 +62,7 @@ const oneOf =
 const synchronous: Check = (value, keys) => {
   if (typeof value !== 'function') refuse(keys, `must be a function, not ${show(value)}`)
   const kind = value.constructor.name
-  const advice = 'send a message, and go on in the handler of the reply'
+  const advice = 'send a message, and continue in the handler of the reply'
   if (kind === 'AsyncFunction') throw new WrongDefinition(value, `${keys.join('.')} is async. Remove async and await: ${advice}`)
   if (kind.endsWith('GeneratorFunction'))
     throw new WrongDefinition(value, `${keys.join('.')} is a generator. Remove * and yield: ${advice}`)
@@ -156,7 +156,7 @@ const setting: Check = (value, keys) => {
   if (given < min || given > max) refuse([...keys, 'default'], 'is not between min and max')
 }
 
-const textOrNull = must('a text or null', (value) => value === null || typeof value === 'string')
+const textOrNull = must('a string or null', (value) => value === null || typeof value === 'string')
 const request = fields({ f: word, key: textOrNull, value: textOrNull, expected: textOrNull, args: initialData }, 'f')
 const rules = tableOf(synchronous)
 const bugName: Check = (name, keys) => (name === 'none' ? refuse(keys, 'cannot have "none", which means no bug') : word(name, keys))
@@ -287,7 +287,7 @@ export function checkDefinition(definition: Definition, locate: Locate): void {
     fields(DEFINITION, 'roles')(definition, [])
     checkRoles(definition)
     if (definition.progress !== undefined && definition.recovers === false)
-      refuse(['progress'], 'promises more than recovers: false. Remove one of them')
+      refuse(['progress'], 'conflicts with recovers: false. Remove one of them')
   } catch (error) {
     if (!(error instanceof WrongDefinition)) throw error
     const place = locate(error.subject)

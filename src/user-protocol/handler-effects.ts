@@ -176,7 +176,7 @@ function checkResult(given: Result, f: string | undefined): Result {
   if (result?.ok !== true) throw new ProtocolMistake('me.reply needs a result such as that of applyOp. For a value write me.ok(op, value)')
   const { value = null, note } = result
   if (note !== undefined && (typeof note !== 'string' || note.length > MAX_NOTE_CHARS))
-    throw new ProtocolMistake(`a note is a text of at most ${MAX_NOTE_CHARS} characters: me.ok(op, value, 'hit n2')`)
+    throw new ProtocolMistake(`a note must be a string of at most ${MAX_NOTE_CHARS} characters: me.ok(op, value, 'hit n2')`)
   const success = { ok: true, ...(note !== undefined && note !== '' && { note }) } as const
   if ((f !== 'get' && f !== 'add' && f !== 'append') || value === null || typeof value === 'string') return { ...success, value }
   if (typeof value === 'number') return { ...success, value: String(value) }

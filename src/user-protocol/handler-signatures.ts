@@ -6,11 +6,13 @@ import { ProtocolMistake } from './protocol-errors.ts'
 import { isClientId } from './resolved-definition.ts'
 
 export function signAs({ id, signatures = SIMULATED_SIGNATURES }: Environment, text: string, account: string = id): string {
-  if (typeof text !== 'string') throw new ProtocolMistake('me.sign needs a text: me.sign(JSON.stringify(value))')
+  if (typeof text !== 'string') throw new ProtocolMistake('me.sign needs a string: me.sign(JSON.stringify(value))')
   if (account === id) return signatures.sign(id, text)
   if (!isClientId(id)) throw new ProtocolMistake(`${id} can sign only as itself. Write me.sign(text)`)
   if (typeof account !== 'string' || isNode(account) || isHelper(account) || isClientId(account))
-    throw new ProtocolMistake(`${id} cannot sign for ${JSON.stringify(account)}. An account is a name that is no process id, such as alice`)
+    throw new ProtocolMistake(
+      `${id} cannot sign for ${JSON.stringify(account)}. An account is a name that is not a process id, such as alice`,
+    )
   return signatures.sign(account, text)
 }
 

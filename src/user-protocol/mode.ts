@@ -81,8 +81,8 @@ export function toMode(program: Program): CustomMode {
       serviceProbe: probeOf(program),
       predict: predictHealth,
       excuseOutage(hasLostDisk) {
-        if (definition.recovers === false) return 'the protocol does not promise to recover'
-        return hasLostDisk && definition.faults?.wipe !== true ? 'the protocol does not promise to survive a lost disk' : null
+        if (definition.recovers === false) return 'the protocol does not guarantee recovery'
+        return hasLostDisk && definition.faults?.wipe !== true ? 'the protocol does not guarantee recovery from a lost disk' : null
       },
       summarize: (nodes, settings, helpers) => summarize(program, nodes, settings, helpers),
     },

@@ -79,5 +79,5 @@ function describe(value: unknown): string {
   if (name === 'Map') return 'a Map, which is not plain data. Use an object: {}'
   if (name === 'Set') return 'a Set, which is not plain data. Use an array: []'
   const kind = typeof value === 'object' ? `an instance of ${name}` : `a ${typeof value}`
-  return `${kind}, which is not plain data. Use objects, arrays, texts, numbers, booleans and null`
+  return `${kind}, which is not plain data. Use objects, arrays, strings, numbers, booleans and null`
 }

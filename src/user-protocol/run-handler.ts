@@ -106,7 +106,7 @@ function call(step: Step, name: string, handler: unknown, ...args: readonly unkn
   const returned = handler(step.me, ...args)
   if (typeof returned?.then === 'function') {
     returned.then(undefined, () => undefined)
-    throw new ProtocolMistake('a handler cannot return a promise. Send a message, and go on in the handler of the reply')
+    throw new ProtocolMistake('a handler cannot return a promise. Send a message, and continue in the handler of the reply')
   }
   step.me.checkNoFields()
   return returned

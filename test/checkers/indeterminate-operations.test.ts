@@ -26,13 +26,13 @@ function plain(text: string): HistoryEvent[] {
 const TWO_IN = '0 enqueue a, 0 ok a, 0 enqueue b, 0 ok b'
 const EMPTIED = '2 dequeue, 2 ok b, 2 dequeue, 2 ok'
 test.each<[string, string, Verdict['verdict'], string, string]>([
-  ['queue', 'out before in', 'invalid', '1 dequeue, 1 ok a, 0 enqueue a, 0 ok a', 'a came out before anybody asked to put it in'],
-  ['queue', 'out while it was put in', 'valid', '1 dequeue, 0 enqueue a, 1 ok a, 0 ok a', 'came out'],
+  ['queue', 'out before in', 'invalid', '1 dequeue, 1 ok a, 0 enqueue a, 0 ok a', 'a was dequeued before its enqueue began'],
+  ['queue', 'out while it was put in', 'valid', '1 dequeue, 0 enqueue a, 1 ok a, 0 ok a', 'dequeued'],
   ['queue', 'an unknown dequeue may have taken it', 'unknown', `${TWO_IN}, 1 dequeue, 1 info, ${EMPTIED}`, 'may have taken it'],
-  ['queue', 'but not two of them', 'invalid', `${TWO_IN}, 0 enqueue c, 0 ok c, 1 dequeue, 1 info, ${EMPTIED}`, 'never came out'],
-  ['queue', 'lost', 'invalid', `${TWO_IN}, ${EMPTIED}`, 'a was acknowledged, but never came out'],
+  ['queue', 'but not two of them', 'invalid', `${TWO_IN}, 0 enqueue c, 0 ok c, 1 dequeue, 1 info, ${EMPTIED}`, 'never dequeued'],
+  ['queue', 'lost', 'invalid', `${TWO_IN}, ${EMPTIED}`, 'a was acknowledged, but never dequeued'],
   ['queue', 'nobody emptied it', 'unknown', `${TWO_IN}, 2 dequeue, 2 ok b`, 'a did not come out, but no dequeue found the queue empty'],
-  ['queue', 'an unknown enqueue that happened', 'valid', '0 enqueue a, 0 info, 2 dequeue, 2 ok a', 'came out'],
+  ['queue', 'an unknown enqueue that happened', 'valid', '0 enqueue a, 0 info, 2 dequeue, 2 ok a', 'dequeued'],
   [
     'queue',
     'put in when nobody asked any more',
@@ -40,15 +40,9 @@ test.each<[string, string, Verdict['verdict'], string, string]>([
     '0 enqueue a, 0 ok a, 2 dequeue, 2 ok a, 0 enqueue b, 0 ok b',
     'no dequeue found the queue empty after that was put in',
   ],
-  ['queue', 'a dequeue that found nothing', 'valid', '0 enqueue a, 0 ok a, 2 dequeue, 2 ok a, 2 dequeue, 2 ok', 'came out'],
-  ['set', 'there before it was added', 'invalid', '0 add 1, 0 ok 1, 1 read, 1 ok 1+2, 0 add 2, 0 ok 2', '2 before anybody asked to add it'],
-  [
-    'set-full',
-    'there before it was added',
-    'invalid',
-    '0 add 1, 0 ok 1, 1 read, 1 ok 1+2, 0 add 2, 0 ok 2',
-    '2 before anybody asked to add it',
-  ],
+  ['queue', 'a dequeue that found nothing', 'valid', '0 enqueue a, 0 ok a, 2 dequeue, 2 ok a, 2 dequeue, 2 ok', 'dequeued'],
+  ['set', 'there before it was added', 'invalid', '0 add 1, 0 ok 1, 1 read, 1 ok 1+2, 0 add 2, 0 ok 2', '2 before its add began'],
+  ['set-full', 'there before it was added', 'invalid', '0 add 1, 0 ok 1, 1 read, 1 ok 1+2, 0 add 2, 0 ok 2', '2 before its add began'],
   ['set-full', 'three times, added twice', 'invalid', '0 add 1, 0 ok 1, 0 add 1, 0 ok 1, 1 read, 1 ok 1+1+1', '3 times'],
 ])('%s, %s: %s', (model, _, verdict, text, why) => {
   const found = check(model, plain(text))

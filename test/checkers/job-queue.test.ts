@@ -46,7 +46,7 @@ test('a job may be redelivered after its timeout, but not after it is done', () 
   const told = [push(1, 1), push(3, 2), take(5, 'c1', '1.1', 1_005), take(7, 'c2', '2.1', 1_007), done(9, '1.1'), none(11)]
   expect(verdict(...told, take(1_007, 'c1', '2.2', 2_007))).toMatchObject({
     verdict: 'valid',
-    why: 'jobs: 2 jobs put in, 1 done, none lost; 1 came more than once, in its time',
+    why: 'jobs: 2 jobs put in, 1 done, none lost; 1 redelivered after a timeout',
   })
 })
 
@@ -68,7 +68,7 @@ test.each([
     [push(1, 1), take(5, 'c1', '1.1', 10), done(7, '1.1'), take(20, 'c2', '1.2', 99)],
     'again after c1 had finished it',
   ],
-  ['a job from nowhere', [push(1, 1), take(5, 'c1', '2.1', 10)], 'c1 got job 2, "work 2", which nobody had put in'],
+  ['a job from nowhere', [push(1, 1), take(5, 'c1', '2.1', 10)], 'c1 got job 2, "work 2", which was never enqueued'],
   [
     'fewer than there must be',
     [push(1, 1), push(3, 2), done(5, '1.1'), { client: 'c0', f: 'queue', value: null, at: 9, facts: { atMs: 9, jobs: 0, free: 0 } }],
@@ -94,7 +94,7 @@ test('a job that is currently taken or concurrently pushed is not reported missi
 
 test('a queue that was only inspected does not mask the verdict of the other queues', () => {
   const look: Told = { client: 'c1', f: 'queue', key: 'another', value: null, at: 0, facts: { atMs: 0, jobs: 0 } }
-  expect(verdict(look)).toMatchObject({ verdict: 'unknown', why: 'another: no job was put in, so none could be lost' })
+  expect(verdict(look)).toMatchObject({ verdict: 'unknown', why: 'another: no job was enqueued, so none could be lost' })
   const taken = take(5, 'c1', '1.1', 105)
   expect(verdict(look, push(2, 1), taken)).toMatchObject({ verdict: 'valid', why: 'jobs: 1 job put in, 0 done, none lost', operations: 3 })
   expect(verdict({ ...take(0, 'c1', '1.1', 1_000), key: 'another' }, push(2, 1))).toMatchObject({ verdict: 'invalid' })

@@ -63,7 +63,7 @@ describe('set', () => {
       'separators on both sides, which join two elements',
       'unknown',
       'c1:cart append ,b -> ,b = c1.1 @ 0-10\nc1:cart append c; -> ,bc; = c1.2 @ 20-30\nc3:cart get -> ,bc; = c1.2 @ 40-50',
-      'no separator parts',
+      'no separator between',
     ],
     ['never read', 'unknown', TWO, 'never read'],
     ['elements that nothing parts', 'unknown', 'c1:cart append a -> a = c1.1 @ 0-10\nc3:cart get -> a = c1.1 @ 40-50', 'no comma'],
@@ -96,7 +96,7 @@ describe('set-full', () => {
 
   test('an element that was read and then disappears permanently is lost', () => {
     const verdict = judge('set-full', `${TWO}\nc3:cart get -> ,a | ,b = c1.1 c2.1 @ 40-50\nc3:cart get -> ,b = c2.1 @ 60-70`)
-    expect(verdict).toMatchObject({ verdict: 'invalid', why: 'cart: a was there, and then gone for good; 1 of 2 elements lost, 50 %' })
+    expect(verdict).toMatchObject({ verdict: 'invalid', why: 'cart: a was present, and then permanently lost; 1 of 2 elements lost, 50 %' })
   })
 
   test('an append applied twice is invalid, unless it was requested twice or siblings were merged', () => {

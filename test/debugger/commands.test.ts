@@ -101,7 +101,7 @@ describe('a wrong command', () => {
     ['put k v via=leader', 'the name of one process'],
     ['until n1.term >', 'is not a JavaScript expression'],
     ['until n9.term', 'n9 is not defined'],
-    ['show nothing', 'is no process, and no path'],
+    ['show nothing', 'is neither a process nor a state path'],
     ['minimise', 'violates no rule'],
   ])('%s says: %s', async (line, message) => {
     const { session } = await open(['fire n1'])

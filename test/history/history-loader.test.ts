@@ -105,7 +105,9 @@ describe('pairing', () => {
   })
 
   test('an unknown model is rejected with the list of models', async () => {
-    await expect(checkHistoryBytes(readHistoryBytes(file(INVOKE, OK)), 'h', 'nonsense')).rejects.toThrow('no model nonsense; there are kv,')
+    await expect(checkHistoryBytes(readHistoryBytes(file(INVOKE, OK)), 'h', 'nonsense')).rejects.toThrow(
+      'unknown model nonsense; available: kv,',
+    )
   })
 })
 

@@ -42,7 +42,7 @@ describe('run lookup', () => {
   })
 
   it('reports a folder that is not a run, and a directory without runs', () => {
-    expect(() => findRun(base, join(base, 'other'))).toThrow(/is no run folder: it has no events\.jsonl$/)
+    expect(() => findRun(base, join(base, 'other'))).toThrow(/is not a run folder: it has no events\.jsonl$/)
     expect(() => findRun(join(base, 'other'), 'latest')).toThrow(/^no run here yet: /)
     expect(() => findRun(join(base, 'other'), 'x')).toThrow(/^there is no run x: .* holds none$/)
   })

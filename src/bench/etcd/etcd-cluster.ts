@@ -39,7 +39,7 @@ export function findEtcd(env: NodeJS.ProcessEnv = process.env): EtcdBinary | nul
   const { failed, stdout } = execaSync(program, ['--version'], { reject: false, env: { PATH: env.PATH }, extendEnv: false })
   const version = failed ? undefined : /^etcd Version: (\S+)/m.exec(stdout)?.[1]
   if (version !== undefined) return { program, version }
-  if (configured !== undefined) throw new UsageError(`${ETCD_ENV_VAR}=${configured} is no etcd that starts`)
+  if (configured !== undefined) throw new UsageError(`${ETCD_ENV_VAR}=${configured} is not a working etcd binary`)
   return null
 }
 
@@ -99,7 +99,7 @@ export async function startEtcd({ program }: EtcdBinary, members: number): Promi
       for (const untilMs = performance.now() + LEADER_TIMEOUT_MS; performance.now() < untilMs; ) {
         if (running.size < members) {
           const logs = all.map(({ name }) => readFileSync(join(folder.path, `${name}.log`), 'utf8').trim())
-          throw new EnvironmentFailure(`a member of etcd ended: ${logs.find((log) => log !== '') ?? 'it said nothing'}`)
+          throw new EnvironmentFailure(`a member of etcd ended: ${logs.find((log) => log !== '') ?? 'no output'}`)
         }
         for (const { client } of all) if (client !== undefined && (await isLeader(client.url))) return client.port
         await new Promise((resolve) => setTimeout(resolve, POLL_MS))

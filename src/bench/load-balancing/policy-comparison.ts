@@ -92,7 +92,7 @@ export async function benchJobs(print: Print): Promise<void> {
 }
 
 export function formatPolicyResults(rows: readonly PolicyResult[]): readonly string[] {
-  const head = ['from question to answer, in mean jobs', ...STATISTICS.flatMap(({ name }) => [`${name}: simulated`, 'real'])]
+  const head = ['response time, in mean job durations', ...STATISTICS.flatMap(({ name }) => [`${name}: simulated`, 'real'])]
   const cells = rows.map(({ name, real, simulated: runs }) => [
     name,
     ...STATISTICS.flatMap(({ of }) => [
@@ -108,7 +108,7 @@ export function formatPolicyResults(rows: readonly PolicyResult[]): readonly str
   })
   // Policies that queue jobs at the balancer have far higher times outside the server. The median over all policies discounts them.
   const awayMs = median(rows.map((row) => median(row.awayMs)))
-  const overheadNote = `a job spent ${awayMs.toFixed(1)} ms elsewhere than at its server (median); on a busy machine that is more`
+  const overheadNote = `a job spent ${awayMs.toFixed(1)} ms outside its server (median); on a busy machine that is more`
   return [...alignColumns([head, ...cells], (column) => column > 0), ...orders, overheadNote]
 }
 

@@ -31,7 +31,7 @@ export const bankChecker: Checker = {
 
 function findBalanceError(balances: ReadonlyMap<string, Big>, expected: ReadonlyMap<string, Big>, total: Big): string | null {
   if (balances.size !== expected.size || [...expected.keys()].some((name) => !balances.has(name)))
-    return 'a read shows other accounts than the first'
+    return 'a read shows different accounts from the first'
   const debtor = [...balances].find(([, balance]) => balance.lt(0))
   if (debtor !== undefined) return `a read shows account ${debtor[0]} at ${debtor[1].toFixed()}`
   const actual = sum(balances)

@@ -62,13 +62,13 @@ function describeUnjudged(operations: readonly HistoryOperation[], counters: rea
     ...(unread.length === 0 ? [] : [`no read of ${formatElementList(unread.map(({ key }) => key))} was answered`]),
     ...(mixed.size === 0
       ? []
-      : [`the adds to ${formatElementList([...mixed])} were not judged, because of other writes or a value that is no number`]),
+      : [`the adds to ${formatElementList([...mixed])} were not judged, because of other writes or a non-numeric value`]),
   ]
 }
 
 function describeUnsequencedAdds(counters: readonly CounterHistory[]): string {
   const unsequenced = counters.flatMap(({ additions }) => additions.filter(({ operation }) => unsequencedSendsOf(operation) > 0)).length
-  return unsequenced === 0 ? '' : `; ${unsequenced} of them had no number, and may have counted more than once`
+  return unsequenced === 0 ? '' : `; ${unsequenced} of them had no request number, and may have counted more than once`
 }
 
 function keyPrefix({ key }: CounterHistory): string {

@@ -196,9 +196,7 @@ function explainPhantomValue({ key, table, all, last }: ViolationContext): Expla
   const writer = table.operation(writerRow)
   const late = writer.begin > read.end
   const at = operationTimeFormatter(late ? [read, { ...writer, completion: null }] : [read, writer])
-  const what = late
-    ? `was only asked at ${at({ ...writer, completion: null })}`
-    : `had been refused at ${at(writer)}, and nobody else wrote it`
+  const what = late ? `only began at ${at({ ...writer, completion: null })}` : `had been refused at ${at(writer)}, and nobody else wrote it`
   const why = `${describeResult(result)} at ${at(read)}, but ${describeOperation(writer)} ${what}`
   return { why: withViolationTitle('nobody', key, why), witness: late ? [last] : [last, writerRow] }
 }
@@ -227,7 +225,7 @@ function explainStaleRead(context: ViolationContext): Explanation | null {
   const at = operationTimeFormatter([by, read.operation])
   const why =
     `${describeResult(read)} at ${at(read.operation)}, so ${describeOperation(table.operation(cas))} succeeded, but ` +
-    `${describeOverwrite(table, from, before)} at ${at(by)}, before that cas was asked`
+    `${describeOverwrite(table, from, before)} at ${at(by)}, before that cas began`
   return { why: withViolationTitle('stale', key, why), witness: [...before.writers, before.by, cas, last] }
 }
 

@@ -34,7 +34,7 @@ export async function checkHistoryBytes(
     return (await checkTransactionBytes(bytes, file, { kind, models, limits, ...(assume !== undefined && { assume }) })).verdict
   }
   const checker = historyFileModels.get(model)
-  if (checker === undefined) throw new UnknownModel(`no model ${model}; there are ${historyModelNames.join(', ')}`)
+  if (checker === undefined) throw new UnknownModel(`unknown model ${model}; available: ${historyModelNames.join(', ')}`)
   const { semantics } = checker
   const history = await (semantics === undefined
     ? importHistory(bytes, file)

@@ -12,7 +12,7 @@ import { withNotes } from '../scope.ts'
 
 const UPDATES: ReadonlySet<string> = new Set(['append', 'add', 'mul'])
 const READS: ReadonlySet<string> = new Set(['get', 'read'])
-const ECHO_NOTE = 'append, add and mul answer only what was asked here, so their answers say nothing of the new value'
+const ECHO_NOTE = 'append, add and mul only echo their argument here, so their answers do not show the new value'
 
 export function checkInferredKv(history: readonly HistoryEvent[], limits: CheckLimits): Verdict {
   const semantics: KvSemantics = absentReadsAsEmptyString(history) ? { ...BUILT_IN_KV, initial: '' } : BUILT_IN_KV

@@ -43,7 +43,7 @@ export function rejectUnsupportedOperations(history: readonly HistoryEvent[], mo
   const why =
     f === 'txn'
       ? `${model} does not judge transactions (txn): choose the model list-append or rw-register`
-      : `${model} does not know the operation ${f}: it judges ${asks.join(' ')}`
+      : `${model} does not support the operation ${f}; supported: ${asks.join(' ')}`
   const help = f === 'txn' ? '' : '. Choose another model, or rename the operation'
   throw new BadHistory(at + 1, `${why}${help}`)
 }
@@ -54,7 +54,7 @@ export function describeOutOfScope(history: readonly HistoryEvent[], { name, of 
   const isInScope = (f: string): boolean =>
     of === undefined || storeOfOperation(f) === of || OPERATIONS_BY_MODEL[name]?.asks.includes(f) === true
   const skipped = history.filter(({ type, f, about }) => type === 'invoke' && (about === 'own' || (about === undefined && !isInScope(f))))
-  return skipped.length === 0 ? [] : [`not judged, as ${name} is no model for them: ${countKinds(skipped.map(({ f }) => f))}`]
+  return skipped.length === 0 ? [] : [`not judged, as ${name} does not support them: ${countKinds(skipped.map(({ f }) => f))}`]
 }
 
 /** Rejects other tools' list-append histories: our models treat `append` as concatenation and would mistake a list for siblings. */

@@ -45,7 +45,7 @@ export function judgeSteps(table: StepTable, counts: Pick<Verdict, 'operations' 
 
 /** Checks each key separately, which suffices because linearizability is a local property. Keys that are cheap to check come first. */
 function checkSteps(table: StepTable, counts: Pick<Verdict, 'operations' | 'open'>, limits: CheckLimits): Verdict {
-  if (table.isEmpty) return { verdict: 'unknown', why: 'nothing was asked, so nothing can be judged', witness: [], ...counts }
+  if (table.isEmpty) return { verdict: 'unknown', why: 'no operations were recorded, so nothing can be judged', witness: [], ...counts }
   const keys = table.rowsByKey()
   const budget = new SearchBudget(limits)
   const needSearch: { readonly rows: Rows; readonly steps: number }[] = []

@@ -123,5 +123,5 @@ function findUnanswered(finalReads: readonly HistoryOperation[]): Gap | null {
   const [first] = unanswered
   if (first === undefined) return null
   const count = `${unanswered.length} of ${plural(finalReads.length, 'final read')}`
-  return { ...finding(`${count} brought no value and went unchecked, the first ${whereAndWhen(first)}`, first), missed: true }
+  return { ...finding(`${count} returned no value and went unchecked, the first ${whereAndWhen(first)}`, first), missed: true }
 }

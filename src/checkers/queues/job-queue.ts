@@ -55,12 +55,12 @@ function checkJobs(operations: readonly HistoryOperation[], all: readonly JobHis
   if (lost !== null) return lost
   const put = all.filter((job) => job.put !== null).length
   const delivered = all.filter(({ taken }) => taken.length > 0).length
-  if (put + delivered === 0) return undecided('no job was put in, so none could be lost')
+  if (put + delivered === 0) return undecided('no job was enqueued, so none could be lost')
   // No push was acknowledged, so the delivered jobs came from an earlier run or from pushes with unknown outcome.
   if (put === 0) return valid(`${plural(delivered, 'job')} came out, never to two workers at once; no push was confirmed in this run`)
   const done = all.filter((job) => job.done.some(({ outcome }) => outcome === 'ok')).length
   const redelivered = all.filter(({ taken }) => taken.length > 1).length
-  const repeated = redelivered === 0 ? '' : `; ${redelivered} came more than once, in its time`
+  const repeated = redelivered === 0 ? '' : `; ${redelivered} redelivered after a timeout`
   return valid(`${plural(put, 'job')} put in, ${done} done, none lost${repeated}`)
 }
 
@@ -106,7 +106,7 @@ function findPhantomJob({ id, put, taken }: JobHistory, operations: readonly His
   for (const { operation, text } of taken) {
     const source = put ?? operations.find(({ f, outcome, invoke }) => f === 'push' && outcome === 'info' && invoke.value === text)
     if (source !== undefined && source.invoke.value === text && source.begin < operation.end) continue
-    const why = `${describeClient(operation.invoke)} got job ${id}, ${formatHistoryValue(text)}, which nobody had put in`
+    const why = `${describeClient(operation.invoke)} got job ${id}, ${formatHistoryValue(text)}, which was never enqueued`
     return invalid(why, source === undefined ? [operation] : [source, operation])
   }
   return null

@@ -45,11 +45,11 @@ function checkElements(operations: readonly HistoryOperation[], elements: readon
     return invalid(`${namesOf(found)} ${what}`, [...witness, ...rest])
   }
   const phantoms = elements.filter(({ enqueues }) => enqueues.length === 0)
-  if (phantoms.length > 0) return violation('came out, but nobody put it in', phantoms)
+  if (phantoms.length > 0) return violation('was dequeued, but never enqueued', phantoms)
   const duplicated = elements.filter(({ enqueues, dequeues }) => dequeues.length > enqueues.length)
-  if (duplicated.length > 0) return violation('came out more often than it was put in', duplicated)
+  if (duplicated.length > 0) return violation('was dequeued more often than it was enqueued', duplicated)
   const early = elements.filter(({ enqueues, dequeues }) => countMatched(enqueues, dequeues) < dequeues.length)
-  if (early.length > 0) return violation('came out before anybody asked to put it in', early)
+  if (early.length > 0) return violation('was dequeued before its enqueue began', early)
 
   const dequeues = operations.filter(({ f }) => f === 'dequeue')
   const lastEmpty = dequeues.reduce((latest, dequeue) => (foundQueueEmpty(dequeue) ? Math.max(latest, dequeue.begin) : latest), -1)
@@ -62,16 +62,16 @@ function checkElements(operations: readonly HistoryOperation[], elements: readon
   const indeterminate = dequeues.filter(({ outcome }) => outcome === 'info')
   const names = missing.map(({ element }) => element)
   const evidence = dequeues.filter((operation) => operation.begin === lastEmpty || operation.outcome === 'info')
-  if (lost > indeterminate.length) return violation('was acknowledged, but never came out', names, evidence, indeterminate.length + 1)
+  if (lost > indeterminate.length) return violation('was acknowledged, but never dequeued', names, evidence, indeterminate.length + 1)
   if (lost > 0) return undecided(`${namesOf(names)} never came out, but a dequeue of unknown outcome may have taken it`)
   const dequeued = elements.filter(({ dequeues }) => dequeues.length > 0)
-  if (dequeued.length === 0) return undecided('nothing ever came out')
+  if (dequeued.length === 0) return undecided('nothing was dequeued')
   const late = elements.filter(({ enqueues, dequeues }) => {
     const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok')
     return countMatched(acknowledged, dequeues) < acknowledged.length
   })
   if (late.length > 0) return undecided(`${namesOf(late)} did not come out, but no dequeue found the queue empty after that was put in`)
-  return valid(`${plural(dequeued.length, 'element')} came out, each as often as it was put in`)
+  return valid(`${plural(dequeued.length, 'element')} dequeued, each as often as it was enqueued`)
 }
 
 /**

@@ -73,7 +73,10 @@ function checkSetFull(history: readonly HistoryEvent[]): Verdict {
     const { lastPresent, lastAbsent } = first.element
     const names = formatElementList(lost.map(({ element }) => element.name))
     const rate = `${lost.length} of ${all.length} elements lost, ${formatPercentOf(lost.length, all.length)}`
-    const why = withKeyPrefix(first.collection, `${names} ${lost.length === 1 ? 'was' : 'were'} there, and then gone for good; ${rate}`)
+    const why = withKeyPrefix(
+      first.collection,
+      `${names} ${lost.length === 1 ? 'was' : 'were'} present, and then permanently lost; ${rate}`,
+    )
     const witness = witnessOf([first.since, lastPresent, lastAbsent])
     return { verdict: 'invalid', why, witness, missed: true, ...counts }
   }

@@ -77,12 +77,12 @@ function fromTextValues(key: string, operations: readonly HistoryOperation[], gr
 function findJoinedElements(writes: readonly HistoryOperation[]): string | null {
   const endsInElement = (write: HistoryOperation): boolean => /[^\s,;]$/.test(writtenText(write) ?? '')
   const append = writes.find((write) => write.f === 'append' && /^[^\s,;]/.test(writtenText(write) ?? '') && endsInElement(write))
-  if (append !== undefined) return `${nameOfOperation(append)} has no comma, semicolon or space to part its element from the others`
+  if (append !== undefined) return `${nameOfOperation(append)} has no comma, semicolon or space to separate its element from the others`
   const first = writes.find(endsInElement)
   const second =
     first && writes.find((write) => write.f === 'append' && write.end > first.begin && /^[^\s,;]/.test(writtenText(write) ?? ''))
   if (first === undefined || second === undefined) return null
-  return `no separator parts ${nameOfOperation(first)} from ${nameOfOperation(second)}. Put it on the same side of every element`
+  return `there is no separator between ${nameOfOperation(first)} and ${nameOfOperation(second)}. Put it on the same side of every element`
 }
 
 /**
@@ -110,7 +110,7 @@ function removalTest(writes: readonly HistoryOperation[], graph: VersionGraph | 
 
 export function describeUnexpectedElements({ additions }: SetHistory, elements: readonly string[]): string {
   const later = elements.every((element) => additions.some((addition) => addition.element === element))
-  return `${formatElementList(elements)}${later ? ' before anybody asked to add it' : ', which nobody added'}`
+  return `${formatElementList(elements)}${later ? ' before its add began' : ', which nobody added'}`
 }
 
 const WRITES: ReadonlySet<string> = new Set(['put', 'append', 'resolve', 'cas', 'del'])

@@ -56,16 +56,15 @@ export const pbsChecker: Checker = {
   check: (history, _limits, _faults, context) => {
     const { operations, counts } = clientOperations(history)
     const unknown = (why: string): Verdict => ({ ...undecided(why), ...counts })
-    if (context === undefined) return unknown('the history alone does not tell the delays between nodes')
-    if (!hasLineage(history)) return unknown('no answer tells which versions it is about')
+    if (context === undefined) return unknown('the history does not record the delays between nodes')
+    if (!hasLineage(history)) return unknown('the history has no version information')
     const quorum = quorumOf(context)
     if (quorum === null) return unknown('the mode has no n, r and w')
     const { sinceMs, samplesMs } = context.delays
     if (samplesMs.length < MIN_DELAY_SAMPLES)
-      return unknown(`${samplesMs.length} delays between nodes are too few, ${MIN_DELAY_SAMPLES} are enough`)
+      return unknown(`${samplesMs.length} delays between nodes were measured; at least ${MIN_DELAY_SAMPLES} are needed`)
     const probes = freshnessSamplesOf(operations).filter(({ write }) => write.invoke.time >= sinceMs * 1e6)
-    if (probes.length < MIN_READS)
-      return unknown(`${probes.length} reads since the links are as they are: too few, ${MIN_READS} are enough`)
+    if (probes.length < MIN_READS) return unknown(`${probes.length} reads since the last link change; at least ${MIN_READS} are needed`)
     return { ...checkAgainstPrediction(probes, samplesMs, quorum), ...counts }
   },
 }
@@ -82,16 +81,16 @@ function checkAgainstPrediction(
   const rows = rowsOf(reads, meanMs)
   const summary =
     `at once ${atOnce.measured.toFixed(3)} of ${atOnce.reads} reads were fresh, predicted ${atOnce.predicted.toFixed(3)}; ` +
-    `90 % after ${(stretch * predictedT90Ms).toFixed(0)} ms, predicted ${predictedT90Ms.toFixed(0)} ms (a message takes ${meanMs.toFixed(1)} ms in the mean)`
+    `90 % after ${(stretch * predictedT90Ms).toFixed(0)} ms, predicted ${predictedT90Ms.toFixed(0)} ms (a message takes ${meanMs.toFixed(1)} ms on average)`
   if (atOnce.reads < MIN_IMMEDIATE_READS)
-    return { ...undecided(`${atOnce.reads} reads asked at once are too few, ${MIN_IMMEDIATE_READS} are enough; ${summary}`), rows }
+    return { ...undecided(`${atOnce.reads} reads directly followed a write; at least ${MIN_IMMEDIATE_READS} are needed; ${summary}`), rows }
   const isWithinTolerance =
     Math.abs(atOnce.measured - atOnce.predicted) <= PROBABILITY_TOLERANCE && Math.abs(stretch - 1) <= TIME_SCALE_TOLERANCE
   if (isWithinTolerance) return { ...valid(summary), rows }
   const waitedMs = estimateCpuWaitMs(probes, quorum)
   if (waitedMs <= MAX_CPU_WAIT_FRACTION * meanMs)
     return { verdict: 'invalid', why: summary, witness: leastLikelyReads(probes, reads), rows }
-  const busy = `a read that needs no other server waited ${waitedMs.toFixed(0)} ms in the mean. Your computer may be busy: try longer delays. Or the links of the clients have jitter: take it away`
+  const busy = `a read that needs no other server waited ${waitedMs.toFixed(0)} ms on average. Your computer may be busy: try longer delays. Or the links of the clients have jitter: remove it`
   return { ...undecided(`${summary}; but ${busy}`), rows }
 }
 

@@ -67,7 +67,7 @@ function checkStaleness(recorded: readonly HistoryEvent[]): Verdict {
   const history = withLogIndexLineage(recorded)
   const { operations, counts } = clientOperations(history)
   const unknown = (why: string): Verdict => ({ verdict: 'unknown', why, witness: [], ...counts })
-  if (!hasLineage(history)) return unknown('no answer tells which versions it is about')
+  if (!hasLineage(history)) return unknown('the history has no version information')
   const samples = freshnessSamplesOf(operations)
   if (samples.length === 0) return unknown('no key was read after an acknowledged write')
   const stale = samples.filter(({ fresh }) => !fresh)

@@ -67,7 +67,7 @@ export class TableBuilder {
         'the time of this process goes back here: put its lines in the order in which they happened',
       )
     if (table.isOrderedByTime && this.#firstUntimedLine !== NONE)
-      throw this.#error(this.#firstUntimedLine, 'has no time, and the lines with a time are not in its order: give each line a time')
+      throw this.#error(this.#firstUntimedLine, 'has no time, and the other lines are not in time order: give each line a time')
     return table
   }
 

@@ -85,7 +85,7 @@ function checkViaLinearizability(history: readonly HistoryEvent[], limits: Check
     limits,
   )
   if (verdict.verdict === 'valid') return { ...verdict, why: `${verdict.why}, and so does every session` }
-  const why = 'no answer tells which versions it is about, and no one order of all operations shows that sessions hold'
+  const why = 'the history has no version information, and no one order of all operations shows that sessions hold'
   return { ...verdict, verdict: 'unknown', why, witness: [] }
 }
 

@@ -45,7 +45,7 @@ interface VersionViolation {
  */
 export function checkVersions(history: readonly HistoryEvent[], scope: 'losses' | 'all'): Verdict {
   const { operations, counts } = dataOperations(history)
-  if (!hasLineage(history)) return { verdict: 'unknown', why: 'no answer tells which versions it is about', witness: [], ...counts }
+  if (!hasLineage(history)) return { verdict: 'unknown', why: 'the history has no version information', witness: [], ...counts }
   const failedWrites = new Map(operations.flatMap((operation) => (operation.outcome === 'fail' ? versionNameEntry(operation) : [])))
   const keys = [...versionGraphs(operations).values()].map((graph) => classifyWrites(graph, failedWrites))
   const tally = tallyOf(keys, operations)
@@ -76,7 +76,7 @@ function whyUnknown(written: readonly WriteOutcomes[]): string | null {
   const vague = written.find((key) => key.vague !== null)
   if (vague?.vague == null) return null
   const { key } = vague.graph
-  return `${key}: ${nameOfOperation(vague.vague)} may have replaced what is missing; it was never answered, so nobody knows what it held`
+  return `${key}: ${nameOfOperation(vague.vague)} may have replaced what is missing; it was never answered, so its context is unknown`
 }
 
 function tallyOf(keys: readonly WriteOutcomes[], operations: readonly HistoryOperation[]): string {
@@ -168,11 +168,11 @@ function describePhantom(kind: PhantomVersion['why'], name: string, write: Histo
   const writer = write === undefined ? name : describeOperation(write)
   switch (kind) {
     case 'nobody':
-      return `no client made ${name}, of which it is`
+      return `no client wrote ${name}, which is its version`
     case 'refused':
       return `${writer} had been refused`
     case 'later':
-      return `${writer} had not been asked yet`
+      return `${writer} had not begun yet`
     case 'other-value':
       return `its version names ${writer} as its source`
   }

@@ -64,7 +64,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     word: 'eventual-consistency',
     also: ['eventually-consistent'],
     means: 'copies may differ for a while, and become equal when no more writes come',
-    example: 'two halves of the servers take writes apart, and meet again',
+    example: 'two halves of the servers take writes separately, then merge',
     lesson: 'dynamo/two-halves',
   },
   {
@@ -134,7 +134,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'durable',
     also: ['durability'],
-    means: 'written to the disk so that it is there after the power was gone',
+    means: 'written to the disk so that it survives a power cut',
     example: 'a write that was confirmed survives a power cut',
     lesson: 'storage/power-cut',
   },
@@ -211,13 +211,13 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'safety',
-    means: 'a promise that something bad never happens',
+    means: 'a guarantee that something bad never happens',
     example: 'no two servers decide differently',
     lesson: 'log/four-properties',
   },
   {
     word: 'liveness',
-    means: 'a promise that something good happens in the end',
+    means: 'a guarantee that something good eventually happens',
     example: 'every server that does not crash decides',
     lesson: 'log/four-properties',
   },
@@ -295,7 +295,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     word: 'isolation-level',
     also: ['snapshot-isolation', 'write-skew', 'read-skew'],
     means: 'how much a transaction may notice of others; below serializable, some results fit no order of the transactions',
-    example: 'write skew: two transactions read both accounts, and each empties another one',
+    example: 'write skew: two transactions read both accounts, and each empties a different one',
     lesson: 'transactions/isolation-ladder',
   },
   {
@@ -315,7 +315,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'raft',
     means: 'a consensus algorithm in which an elected leader copies its log to the other servers',
-    example: 'five servers go on while any three of them can talk to each other',
+    example: 'five servers work while any three of them can talk to each other',
     lesson: 'election/first-leader',
   },
   {
@@ -350,7 +350,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'election-timeout',
-    means: 'how long a follower waits without a word of a leader before it tries to become one',
+    means: 'how long a follower waits without hearing a leader before it tries to become one',
     example: 'each server draws a time between 300 and 600 ms',
     lesson: 'election/split-vote',
   },
@@ -432,7 +432,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'rolling-restart',
-    means: 'the servers are restarted one after the other, so that the store goes on working',
+    means: 'the servers are restarted one after the other, so that the store keeps working',
     example: 'n2 is stopped only when n1 is back and has caught up',
     lesson: 'failures/rolling-restart',
   },
@@ -482,7 +482,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'round-trip',
-    means: 'the way of a question to another server and of its answer back',
+    means: 'a request to another server plus its reply',
     example: '20 ms there and 20 ms back make 40 ms',
     lesson: 'clocks/ask-for-the-time',
   },
@@ -617,7 +617,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'hint-storm',
-    means: 'so many kept writes go to a server that is back that its links are full',
+    means: 'a recovered server gets so many hints that its links are overloaded',
     example: 'messages with hints are not confirmed in time, and are all sent again',
     lesson: 'dynamo/hint-storm',
   },
@@ -673,7 +673,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'round-robin',
-    means: 'one server after the other, whatever they have to do',
+    means: 'each server in turn, however busy it is',
     example: 'jobs go to n1, n2, n3, and then to n1 again',
     lesson: 'jobs/in-turn',
   },

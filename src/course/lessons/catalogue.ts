@@ -224,7 +224,7 @@ function progressSummary(lessons: readonly LessonInfo[], at: 'prompt' | 'shell')
   }
   return [
     `${finished.length} of ${lessons.length} finished${unfinished === 0 ? '' : `, and in ${unfinished} of them a question is still open (○)`}`,
-    ...(unfinished === 0 ? [] : ['○ run: played to its end   ✓ learnt: and every question answered rightly']),
+    ...(unfinished === 0 ? [] : ['○ run: played to its end   ✓ learnt: and every question answered correctly']),
     ...(next === null ? [`You have been through all of them. ${commandHint('splitbrain new FILE')} begins one of your own.`] : offer(next)),
   ]
 }

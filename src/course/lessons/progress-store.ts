@@ -57,7 +57,7 @@ export function saveProgress(folder: string, name: string, progress: LessonProgr
     writeFileAtomically(file, `${JSON.stringify({ version: VERSION, ...merged })}\n`, 0o600)
     return null
   } catch (error) {
-    return `progress cannot be kept in ${folder}: ${systemReasonOf(error)}; XDG_STATE_HOME names another place for it`
+    return `progress cannot be saved in ${folder}: ${systemReasonOf(error)}; set XDG_STATE_HOME to use another folder`
   }
 }
 

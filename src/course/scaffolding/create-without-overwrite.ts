@@ -8,7 +8,7 @@ export function writeNewFile(file: string, content: string | Uint8Array): void {
     writeFileSync(file, content, { flag: 'wx' })
   } catch (cause) {
     const code = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause)
-    if (code === 'EEXIST') throw new UsageError(`${file} is already there`)
+    if (code === 'EEXIST') throw new UsageError(`${file} already exists`)
     throw new EnvironmentFailure(`${file} cannot be written: ${code}`, cause)
   }
 }

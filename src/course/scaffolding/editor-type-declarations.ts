@@ -16,7 +16,7 @@ export function referenceLine(folder: string): string {
 export function provideDeclarations(folder: string): string[] {
   const file = join(folder, DECLARATIONS)
   if (isInstalled(folder)) return []
-  if (existsSync(file)) return [`your editor takes the types from ${file}, which is already there`]
+  if (existsSync(file)) return [`your editor takes the types from ${file}, which already exists`]
   // Strip the `declare` keywords, which are an error inside a `declare module` block.
   const types = readFileSync(packagePath('dist/protocol.d.ts'), 'utf8').replaceAll('export declare ', 'export ')
   writeNewFile(file, `declare module 'splitbrain/protocol' {\n${types.replace(/^(?=.)/gm, '  ')}}\n`)

@@ -15,7 +15,7 @@ export function newApplications(target: string): string[] {
   const files = readdirSync(source).filter((name) => pathKindOf(join(source, name)) === 'file')
   makeFolder(target)
   const taken = files.map((name) => join(target, name)).find((path) => lstatSync(path, { throwIfNoEntry: false }) !== undefined)
-  if (taken !== undefined) throw new UsageError(`${taken} is already there`)
+  if (taken !== undefined) throw new UsageError(`${taken} already exists`)
   for (const name of files) writeNewFile(join(target, name), readFileSync(join(source, name)))
   return [
     `wrote ${files.length} files to ${target}. The lessons: ${files.filter((name) => name.endsWith('.md')).join(', ')}`,

@@ -15,7 +15,7 @@ import { writeNewFile } from './create-without-overwrite.ts'
 export async function newAutograder(given: string): Promise<string[]> {
   const { name, path, files, publicFiles, hasHidden, warnings = [] } = await packKey(given)
   const target = `${name}-autograder`
-  if (existsSync(target)) throw new UsageError(`${target} is already there`)
+  if (existsSync(target)) throw new UsageError(`${target} already exists`)
   const key = posix.join('key', path)
   const program = below('splitbrain', programFiles())
   const scripts = [

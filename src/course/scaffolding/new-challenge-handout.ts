@@ -22,7 +22,7 @@ export function newChallengeHandout(keyFile: string, target: string): string[] {
   const hasCommands = shown.some(({ defaults }) => defaults.run !== undefined)
   const files = new Map([['README.md', taskOf(shown)], ...(hasCommands ? [] : [NODE_FILE, 'node.py'].map(starter))])
   const taken = [...files.keys()].map((name) => join(target, name)).find((path) => existsSync(path))
-  if (taken !== undefined) throw new UsageError(`${taken} is already there`)
+  if (taken !== undefined) throw new UsageError(`${taken} already exists`)
   makeFolder(target)
   for (const [name, content] of files) writeNewFile(join(target, name), content)
   const [first] = shown

@@ -23,7 +23,7 @@ export function newExercise(name: string, target: string): string[] {
   if (files.includes(RULES) && /\bhidden\s*:\s*true\b/.test(readFileSync(join(source, RULES), 'utf8')))
     throw new UsageError(`the handout would show the hidden stage in ${join(source, RULES)}. Move it to ${HIDDEN_STAGES} beside it`)
   const taken = files.map((file) => join(target, file)).find((path) => existsSync(path))
-  if (taken !== undefined) throw new UsageError(`${taken} is already there`)
+  if (taken !== undefined) throw new UsageError(`${taken} already exists`)
   for (const file of files) {
     makeFolder(dirname(join(target, file)))
     writeNewFile(join(target, file), forStudent(file, readFileSync(join(source, file)), target))

@@ -20,7 +20,7 @@ export function newService(file: string): string[] {
     { template: 'service-client.mjs', path: join(dirname(file), client) },
   ]
   const taken = copies.find(({ path }) => exists(path))
-  if (taken !== undefined) throw new UsageError(`${taken.path} is already there`)
+  if (taken !== undefined) throw new UsageError(`${taken.path} already exists`)
   for (const { template, path } of copies) {
     const text = readFileSync(packagePath(`examples/service/${template}`), 'utf8')
       .replace(/service-(server|client)\.mjs/g, (_, role) => (role === 'server' ? server : client))

@@ -62,9 +62,9 @@ class LabConnection {
     this.#socket.on('error', (error: NodeJS.ErrnoException) => {
       // A refused connection means that the socket file is stale: its lab has died, and another process now has that pid.
       if (error.code === 'ECONNREFUSED') removeSocket(path)
-      this.#finish('lost', `nobody answers at ${path} (${error.code ?? error.message})`)
+      this.#finish('lost', `cannot connect to ${path} (${error.code ?? error.message})`)
     })
-    this.#socket.on('close', () => this.#finish('lost', `${path} closed before it said who it is`))
+    this.#socket.on('close', () => this.#finish('lost', `${path} closed the connection before the handshake`))
   }
 
   startHelloTimeout(timeoutMs: number): void {
@@ -91,7 +91,7 @@ class LabConnection {
         if (this.#state === 'attached') this.#listener.snapshot(line)
         break
       case 'busy':
-        this.#finish('ended', 'the lab has as many dashboards as it takes')
+        this.#finish('ended', 'the lab has reached its limit of dashboards')
         break
       case 'bye':
         this.#finish('ended', 'the lab ended')

@@ -43,6 +43,6 @@ export function noLabMessage(target: LabTarget): string {
     case 'lab':
       return `no lab of process ${target.pid}${target.number === null ? '' : ` (its lab ${target.number})`} is running`
     case 'socket':
-      return `nobody listens at ${target.path}`
+      return `no lab is listening at ${target.path}`
   }
 }

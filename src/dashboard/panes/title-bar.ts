@@ -48,7 +48,7 @@ function describeCluster({ mode, nodes, tolerates, seed, bug, block }: Dashboard
 
 function healthSpans({ scene, note, silentSeconds }: TitleView, style: Style): StyledRow {
   if (note !== null) return [span(` ${glyphFor('pending', style)} `, 'reverse'), span(` ${printable(note)}`)]
-  if (silentSeconds > 0) return [span(` ${glyphFor('pending', style)} `, 'reverse'), span(` no news from the lab for ${silentSeconds} s`)]
+  if (silentSeconds > 0) return [span(` ${glyphFor('pending', style)} `, 'reverse'), span(` no data from the lab for ${silentSeconds} s`)]
   const state = scene === null ? null : observedHealth(scene)
   if (state === null || scene === null || scene.observed === null) return [span(` ${glyphFor('starting', style)} starting `, 'reverse')]
   const { observed, predicted, nowNs, marks } = scene
@@ -74,7 +74,7 @@ function leaderText({ leader, term, leaderLabels = DEFAULT_LEADER_LABELS, facts 
 function faultSpans({ faults, moreFaults, faultCount, broken }: DashboardScene, style: Style): StyledRow {
   const rule = broken[0]
   if (rule !== undefined) return [span(`${glyphFor('unhealthy', style)} ${printable(rule.name)} is broken: ${printable(rule.why)}`, 'bad')]
-  if (faults.length === 0) return [span(faultCount === 0 ? 'nothing was broken yet' : 'nothing is broken now', 'dim')]
+  if (faults.length === 0) return [span(faultCount === 0 ? 'no faults so far' : 'no active faults', 'dim')]
   const more = moreFaults > 0 ? ` +${moreFaults}` : ''
   return [span(`${glyphFor('fault', style)} broken now: ${faults.map(printable).join('; ')}${more}`, 'warn')]
 }
@@ -89,7 +89,7 @@ function predictionText({ predicted, observed }: DashboardScene, style: Style): 
 export function keyHelpRow(columns: number, style: Style): StyledRow {
   const [low, half, full] = style.ascii ? ['_', '=', '#'] : ['▂', '▅', '█']
   const legend = [span(low, 'good'), span(' healthy  ', 'dim'), span(half, 'warn'), span(' degraded  ', 'dim'), span(full, 'bad')]
-  const keys = columns >= LONG_HELP_COLUMNS ? 'q leaves   space freezes the picture   up, down scroll the nodes' : 'q leaves  space freezes'
+  const keys = columns >= LONG_HELP_COLUMNS ? 'q quits   space freezes the screen   up, down scroll the nodes' : 'q quits  space freezes'
   return justifyRow([span(keys, 'dim')], [...legend, span(' unhealthy', 'dim')], columns)
 }
 

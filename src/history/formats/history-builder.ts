@@ -28,7 +28,7 @@ const NAMED_PROCESS_BASE = 2 ** 40
 const MAX_PROCESSES = 2 ** 32
 const READS: ReadonlySet<string> = new Set(['read', 'get', 'dequeue'])
 const CONCATENATED_LOGS_NOTE =
-  'the lines of each process stand together and have no time, so the clients are taken to have come one after the other: if they did not, give each line its time'
+  'the lines of each process are grouped and have no time, so the clients are assumed to have run one after the other: if they did not, give each line its time'
 
 export class HistoryBuilder {
   readonly #file: string
@@ -103,7 +103,7 @@ export class HistoryBuilder {
   }
 
   addTruncated(text: string, line: number): void {
-    this.note(`line ${line} was cut off: what it said is not known, and an operation that it answered counts as not answered`)
+    this.note(`line ${line} was cut off: its content is unknown, and an operation that it answered counts as not answered`)
     if (!/type\W+(?:ok|fail|info)\b/.test(text)) this.#truncatedInvokeLine = line
   }
 
@@ -143,14 +143,13 @@ export class HistoryBuilder {
     const timed = { events: this.#events, lines: this.#lines, timeless: this.#untimed }
     const ordered = orderByTime(timed, this.#maxProcess + this.#names.size + 1, this.#file)
     if (ordered.moved && this.#truncatedInvokeLine !== null) {
-      const why =
-        'this line was cut off, and the lines are not in order of time, so nobody can tell what it would have changed: remove it, or complete it'
+      const why = 'this line was cut off, and the lines are not in order of time, so its effect is unknown: remove it, or complete it'
       throw new BadHistory(this.#truncatedInvokeLine, why, this.#file)
     }
     if (!this.#hasTimes && looksConcatenated(allEvents)) this.note(CONCATENATED_LOGS_NOTE)
     if (this.#readsWithoutValue > 0)
       this.note(
-        `${this.#readsWithoutValue} answered ${this.#readsWithoutValue === 1 ? 'read has' : 'reads have'} no value, which is taken for null: nothing was there`,
+        `${this.#readsWithoutValue} answered ${this.#readsWithoutValue === 1 ? 'read has' : 'reads have'} no value, which is treated as null (not found)`,
       )
     if (ordered.moved) this.note('the lines are not in order of time, so they are judged in the order of their times')
     if (this.#times.isRebased) shiftToZero([...this.#faults, ...ordered.events])
@@ -160,7 +159,7 @@ export class HistoryBuilder {
     copyWriteValuesToInvokes(ordered, this.#file)
     const { events, lines } = expandDrains(ordered, this.#file)
     const skipped = [...this.#skipped].map(([singular, { count, many }]) => `${count} ${count === 1 ? singular : many}`)
-    const notes = skipped.length === 0 ? this.#notes : [...this.#notes, `not judged, as they are no operations: ${skipped.join(', ')}`]
+    const notes = skipped.length === 0 ? this.#notes : [...this.#notes, `not judged, as they are not operations: ${skipped.join(', ')}`]
     return { events, lines, faults: this.#faults, notes }
   }
 

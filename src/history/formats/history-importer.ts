@@ -136,12 +136,13 @@ function documentParser(dialect: HistoryDialect, builder: HistoryBuilder, file: 
     end() {
       const { cut, open } = entries.end()
       if (cut === null) {
-        if (open) builder.note('the list of entries has no end, so the file may have been cut off')
+        if (open) builder.note('the list of entries is not closed, so the file may have been cut off')
         return
       }
       // If the unfinished entry contains further entries, a closing bracket is missing. Reject the file, or all those entries would be
       // dropped.
-      if ([...cut.text.matchAll(/\bprocess\b/g)].length > 1) throw new BadHistory(cut.line, 'the entry that begins here has no end', file)
+      if ([...cut.text.matchAll(/\bprocess\b/g)].length > 1)
+        throw new BadHistory(cut.line, 'the entry that begins here is not closed', file)
       builder.addTruncated(cut.text, cut.line)
     },
   }

@@ -15,7 +15,7 @@ export function jepsenLogParser(builder: HistoryBuilder, file: string): ChunkPar
   /** Whether the file is a log and not history.txt; undefined before the first operation. */
   let isLog: boolean | undefined
   const formatError = (text: string, line: number): BadHistory =>
-    new BadHistory(line, `not JSON, not EDN, and no operation as Jepsen prints it: ${text.trim().slice(0, MAX_QUOTED_CHARS)}`, file)
+    new BadHistory(line, `not JSON, not EDN, and not a Jepsen log line: ${text.trim().slice(0, MAX_QUOTED_CHARS)}`, file)
   const lines = lineParser(file, (text, line, ended) => {
     if (text.trim() === '') return
     let operation: JepsenLogOperation | null

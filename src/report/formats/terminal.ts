@@ -55,7 +55,8 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   const reproduce = commandHint(suite.reproduce)
   const lines = suite.checks.map((check) => `  ${STATUS_GLYPHS[statusOfCheck(check)]} ${checkLine(check)}`)
   // A lab without final checks may accept either verdict, so its status does not tell which it got.
-  if (suite.checks.length === 0) for (const { name, verdict } of suite.verdicts) lines.push(`  ${name}: ${verdict}, when the lab asked`)
+  if (suite.checks.length === 0)
+    for (const { name, verdict } of suite.verdicts) lines.push(`  ${name}: ${verdict}, when checked during the run`)
   for (const clause of suite.outOfScope ?? []) lines.push(`  not checked: ${clause}`)
   if (exitOfSuite(suite) === exit.passed) for (const line of suite.departure ?? []) lines.push(`  ${line}`)
   if (suite.ribbon.length > 0) lines.push(`  ${formatHealthTimeline(suite.ribbon)}`)

@@ -59,7 +59,7 @@ export class PreparedPage {
     const bytes = new Promise<number>((resolve, reject) => {
       worker.once('message', resolve)
       worker.once('error', reject)
-      worker.once('exit', (code) => reject(new Error(`the thread that draws it ended with ${code}`)))
+      worker.once('exit', (code) => reject(new Error(`the rendering thread exited with ${code}`)))
     })
     // A thread that fails early is reported by `write`, and one that `close` ends has not failed.
     bytes.catch(() => {})

@@ -52,7 +52,7 @@ ${header(recording, title)}
 <main>${causeSection(recording.explanation)}
 ${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
 ${reproductionHelp(recording)}
-${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarge / 1e6).toFixed(1)} MB, more than a page should have: less of the run could not be shown.</p>`}
+${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarge / 1e6).toFixed(1)} MB, which is over the size limit even at the lowest level of detail.</p>`}
 ${recording.explanation.trace?.hasOwnTime ? html`<p><strong>From here on, the page shows the seed's whole run.</strong> Its times differ from those of the steps at the top, and so may its nodes and values.</p>` : null}
 <nav aria-label="On this page"><ul>${sections.map(({ id, name }) => html`<li><a href="#${id}">${name}</a></li>`)}</ul></nav>
 ${sections.map(({ content }) => content)}</main>
@@ -96,7 +96,7 @@ function reproductionHelp(recording: ReportData): Html {
     : isSimulated(recording)
       ? 'Find this run again:'
       : isResumed
-        ? 'Let the cluster go on once more from the same data:'
+        ? 'Resume the cluster again from the same data:'
         : `Open a new lab with the same ${result === null && recording.story.started.seed === null ? 'settings' : 'seed'}. It is empty, without ${lab === null ? 'your' : 'these'} commands:`
   const replayHint = isLab
     ? EMPTY_HTML

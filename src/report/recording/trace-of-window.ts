@@ -88,8 +88,8 @@ function omissions(
     )
   if (unrecorded > 0) lines.push(`${unrecorded} more passed without being recorded.`)
   if (operationsLeft > 0)
-    lines.push(`${plural(operationsLeft, 'more operation was', 'more operations were')} asked in this time than are drawn.`)
+    lines.push(`${plural(operationsLeft, 'more operation was', 'more operations were')} started in this period than are drawn.`)
   if (eventsLeft > 0) lines.push(`Not shown: ${plural(eventsLeft, 'later event')}.`)
-  if (nodes.length < allNodes) lines.push(`Nodes left out, since they had less to do with it: ${allNodes - nodes.length}.`)
+  if (nodes.length < allNodes) lines.push(`Less involved nodes not shown: ${allNodes - nodes.length}.`)
   return lines.join(' ')
 }

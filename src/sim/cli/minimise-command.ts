@@ -27,11 +27,11 @@ export async function runMinimiseCommand(args: SaveArgs, seed: number, limits: M
   const { schedule, violation, repeats } = scheduleOfSeed({ mode, seed, bug })
   const shrunk = violation !== null && repeats ? await shrinkSchedule({ mode, bug, schedule, ...limits }) : null
   if (shrunk !== null) printShrunk(args, shrunk, limits.limitMs)
-  else if (violation === null) print(`seed ${seed} breaks no rule: there is nothing to make smaller`)
+  else if (violation === null) print(`seed ${seed} breaks no rule: there is nothing to minimise`)
   else {
     for (const row of violation.tail) print(row)
     print(`${violation.invariant}: ${violation.why}`)
-    print(`seed ${seed} is not made smaller, because its steps alone do not break the rule when they are replayed`)
+    print(`seed ${seed} was not minimised, because its steps alone do not break the rule when they are replayed`)
     print(`the whole run: ${commandHint(`${replayCommandLine(args, seed)} --trace`)}`)
   }
   await saveSeed(args, seed, shrunk)

@@ -63,11 +63,11 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   if (found === null) {
     print(`sim: ${plural(counts.steps, 'step')}; ${counts.recoveries + counts.seeds} runs and seeds had a recovery phase`)
     if (counts.undecided.length > 0) print(`sim: no checker could decide the seeds ${counts.undecided.slice(0, 10).join(' ')}`)
-    print(`sim: no violation found${isInterrupted ? ' so far' : ''}. That is no proof: a longer search may find one`)
+    print(`sim: no violation found${isInterrupted ? ' so far' : ''}. This is not a proof: a longer search may find one`)
     if (args.out !== undefined || args.save !== undefined) print('sim: nothing was saved')
     return isInterrupted ? INTERRUPTED : counts.undecided.length > 0 ? UNKNOWN : PASSED
   }
-  print(`sim: a run broke "${found.violation.invariant}". Making it smaller`)
+  print(`sim: a run broke "${found.violation.invariant}". Minimising it`)
   const { schedule } = found
   if (schedule === undefined) {
     const code = await runMinimiseCommand(args, found.seed, args.minimiseLimits)

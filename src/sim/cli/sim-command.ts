@@ -56,11 +56,11 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const allSeeds = parseSeeds(seeds)
   if (allSeeds === null) {
     const tooLong = `a range has at most ${MAX_SEEDS.toLocaleString('en-US')} seeds, and ${seeds} has more. Split it into shorter ranges`
-    print(`sim: ${parseSeedRange(seeds) === null ? `seeds are written A..B or A, not ${seeds}` : tooLong}`)
+    print(`sim: ${parseSeedRange(seeds) === null ? `expected a seed or a range of seeds (A..B), not ${seeds}` : tooLong}`)
     return USAGE
   }
   if (args.bug !== undefined && !mode.bugs.some((bug) => bug.name === args.bug)) {
-    print(`sim: ${mode.name} has no bug ${args.bug}; it has ${mode.bugs.map((bug) => bug.name).join(' ') || 'none'}`)
+    print(`sim: ${mode.name} has no bug ${args.bug}; available: ${mode.bugs.map((bug) => bug.name).join(' ') || 'none'}`)
     return USAGE
   }
   if (args.minimise && namesOwnScenario(mode, args) && args.nodes === undefined) return minimiseOwnScenario(args, args.minimiseLimits)
@@ -141,7 +141,7 @@ export function overrideProblem(mode: SimulatedMode, { nodes, settings, scenario
   if (scenario !== undefined && hasDirectedScenario(mode, scenario))
     return `the scenario ${scenario} shows one bug. Write: --bug ${scenario} --scenario ${scenario} --minimise`
   if (scenario !== undefined && !scenarios.includes(scenario))
-    return `${mode.name} has no scenario ${scenario}; it has ${scenarios.join(' ') || 'none'}`
+    return `${mode.name} has no scenario ${scenario}; available: ${scenarios.join(' ') || 'none'}`
   if (nodes === undefined && settings === undefined) return null
   if (!usesProtocolApi(mode)) return `--nodes is for a protocol file; each seed of ${mode.name} chooses its own size`
   return mode.validateSettings?.({ ...defaultSettings(mode), ...settings }, nodes ?? mode.topology?.defaultNodeCount ?? 1) ?? null

@@ -24,7 +24,7 @@ export async function runTranscriptCommand(file: string, loadMode: ModeLoader, p
     const first = difference.actual.findIndex((row, at) => row !== difference.expected[at])
     const at = first === -1 ? difference.actual.length : first
     const [expected, actual] = [difference.expected[at] ?? 'nothing more', difference.actual[at] ?? 'nothing more']
-    print(`\n${file}:${difference.line} says something else than what happens: "${expected}" there, "${actual}" here`)
+    print(`\n${file}:${difference.line} does not match the run: expected "${expected}", got "${actual}"`)
     return 1
   } catch (error) {
     if (!(error instanceof TranscriptError)) throw error

@@ -32,7 +32,7 @@ export abstract class ClusterCommands {
 
   /** Runs until the condition holds. Throws Violation on timeout, since a scenario that misses its target state proves nothing. */
   until(what: string, condition: () => boolean, withinMs = 40_000): void {
-    if (!this.wait(withinMs, condition)) throw new Violation('scenario', `waited ${withinMs} ms in vain for: ${what}`)
+    if (!this.wait(withinMs, condition)) throw new Violation('scenario', `timed out after ${withinMs} ms waiting for: ${what}`)
   }
 
   kill(id: EndpointId): void {

@@ -151,7 +151,7 @@ export class KvOracle {
       this.#addResults.add(answer)
     }
     if (observed > writes.length)
-      throw new Violation('exactly once', `${invocation.key} shows ${observed}, but only ${writes.length} adds of 1 were ever asked`)
+      throw new Violation('exactly once', `${invocation.key} shows ${observed}, but only ${writes.length} adds of 1 were requested`)
     if (observed < acked) throw new Violation('nothing lost', `${invocation.key} shows ${observed} after ${acked} acknowledged adds of 1`)
     this.#checkMonotonic(invocation, String(observed), now, (before) => Number(before) <= observed)
   }

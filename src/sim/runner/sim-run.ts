@@ -237,7 +237,7 @@ export class SimRun implements RecoveryPhase {
     this.#send(client, request, timeoutUs, (result) => results.push(result))
     this.#world.runUntil(this.nowUs + timeoutUs + SECOND, () => client.pending === null)
     const [result] = results
-    if (result === undefined) throw new Violation('client', `${id} was not told how its ${request.f} ended`)
+    if (result === undefined) throw new Violation('client', `${id} got no result for its ${request.f}`)
     return result
   }
 
@@ -382,7 +382,7 @@ export class SimRun implements RecoveryPhase {
     const client = this.#clients.get(id)
     const pending = client?.pending
     if (client === undefined || pending === null || pending === undefined || pending.operation.id !== result.id) {
-      throw new Violation('client', `${id} answered operation ${result.id}, which it was not doing`)
+      throw new Violation('client', `${id} answered operation ${result.id}, which was not pending`)
     }
     client.pending = null
     this.#outcomes[result.outcome]++

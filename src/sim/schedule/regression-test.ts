@@ -70,7 +70,7 @@ function judgeReplay(replay: SavedReplay, { schedule, violates }: SavedRun): Reg
   const violation = recovers ? run.judge() : inSchedule
   const found = {
     ...{ violation, departure, run, steps: [...described.starts, ...described.steps] },
-    skipped: skipped.length === 0 ? null : `${skipped.length} of ${plural(schedule.choices.length, 'saved step')} could not be made`,
+    skipped: skipped.length === 0 ? null : `${skipped.length} of ${plural(schedule.choices.length, 'saved step')} could not be replayed`,
   }
   if (violation !== null) {
     const when = recovers ? 'after the saved steps, in the recovery phase, ' : ''
@@ -97,7 +97,7 @@ function staleReason(replay: SavedReplay, made: number): string | null {
   const { skipped, savedTypes } = replay
   const { run } = replay.described
   if (otherAdaptations(replay).length > MAX_ADAPTATIONS) return `too many timers have changed, ${STALE_ADVICE}`
-  if (made === 0 && skipped.length > 0) return `no saved step could be made, ${STALE_ADVICE}`
+  if (made === 0 && skipped.length > 0) return `no saved step could be replayed, ${STALE_ADVICE}`
   const missed = skipped.flatMap((choice) => (choice.does === 'deliver' ? [choice.type] : []))
   if (missed.length > 0 && !run.choices.some(({ does }) => does === 'deliver')) return `no saved message arrived, ${STALE_ADVICE}`
   const sentTypes = new Set(replay.sent.all.map(({ type }) => type))

@@ -106,7 +106,7 @@ const START: Readonly<Record<string, Rule>> = {
   nodes: [idList(isNode, 1), `a list of 1 to ${MAX_PROCESSES} different nodes, such as ["n1","n2"]`],
   spares: [idList(isNode, 0), `a list of at most ${MAX_PROCESSES} different nodes`],
   clients: [idList(isClient, 0), `a list of at most ${MAX_PROCESSES} different clients, such as ["c1"]`],
-  settings: [is.recordOf(is.text), 'an object of texts, such as {"fanout":"2"}'],
+  settings: [is.recordOf(is.text), 'an object of strings, such as {"fanout":"2"}'],
   ...{ directed: TEXT, timeoutUs: TIME, timerLateUs: TIME, network: NUMBERS, faults: NUMBERS },
   syncUs: [is.tuple(TIME[0], TIME[0]), 'two numbers of microseconds'],
   clockSpreadMs: [is.upTo(1e9), 'a whole number of milliseconds'],
@@ -180,7 +180,7 @@ class Parser {
       if (Object.hasOwn(CHOICE_SYNTAX, first)) this.#readChoice(first as Choice['does'], words)
       else if (Object.hasOwn(HEADER, first)) this.#readOnce(this.#header, HEADER, first, words)
       else if (first === 'start' && words[0] !== 'seed') this.#readOnce(this.#start, START, words[0] ?? first, words.slice(1))
-      else this.#fail(`${quote(first)} is no choice. There are ${Object.keys(CHOICE_SYNTAX).join(', ')}`)
+      else this.#fail(`${quote(first)} is not a choice. Available: ${Object.keys(CHOICE_SYNTAX).join(', ')}`)
     }
   }
 
@@ -196,13 +196,13 @@ class Parser {
   #readVersion(line: string): void {
     const version = line.startsWith(MAGIC) ? Number(line.slice(MAGIC.length)) : Number.NaN
     if (version > VERSION) this.#fail(`the file has version ${version}, and this Splitbrain reads version ${VERSION}. Update Splitbrain`)
-    if (version !== VERSION) this.#fail(`this is no schedule file: it must begin with "${MAGIC} ${VERSION}"`)
+    if (version !== VERSION) this.#fail(`this is not a schedule file: it must begin with "${MAGIC} ${VERSION}"`)
     this.#place = 'inside'
   }
 
   #readOnce(values: Map<string, unknown>, rules: Readonly<Record<string, Rule>>, name: string, words: readonly string[]): void {
     if (values.has(name)) this.#fail(`${quote(name)} is given twice`)
-    if (words.length !== 1) this.#fail(`${quote(name)} takes one value. Put a text with spaces in double quotes`)
+    if (words.length !== 1) this.#fail(`${quote(name)} takes one value. Put a value with spaces in double quotes`)
     values.set(name, this.#valueOf(name, words[0] ?? '', (Object.hasOwn(rules, name) && rules[name]) || [is.anything, 'JSON']))
   }
 

@@ -71,11 +71,11 @@ export class ScheduleRun {
     if (choice.does === 'recover') {
       const lasting = lastingFaultsOf(choice)
       if (lasting === null) return (choice.down ?? choice.asleep ?? choice.cut) === undefined ? null : 'lasting faults need a quorum'
-      if (this.test.progress === undefined) return 'the protocol promises no progress with only some of its nodes'
+      if (this.test.progress === undefined) return 'the protocol does not guarantee progress with only some of its nodes'
       return lastingFaultsProblem(this.world, lasting)
     }
     if (choice.does === 'invoke') {
-      if (!isClient(choice.client)) return `${choice.client} is no client`
+      if (!isClient(choice.client)) return `${choice.client} is not a client`
       if (this.world.process(choice.client)?.state === 'down') return `${choice.client} is down`
       const joiner = joinerOf(choice)
       if (joiner !== null && this.#hasMembership && this.world.process(joiner) === undefined) return `there is no process ${joiner}`

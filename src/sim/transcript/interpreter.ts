@@ -90,7 +90,7 @@ export class TranscriptInterpreter {
   #executeControl(name: string, args: readonly string[], options: CommandOptions, text: string): void {
     switch (name) {
       case 'wait':
-        this.#run((parseDuration(args[0] ?? '') ?? this.#fail(`wait takes a time, as 300ms, not ${args[0]}`)) * MS)
+        this.#run((parseDuration(args[0] ?? '') ?? this.#fail(`wait needs a duration such as 300ms, not ${args[0]}`)) * MS)
         return
       case 'until':
         this.#until(this.#node(args[0]), args.slice(1).join(' '))
@@ -156,7 +156,7 @@ export class TranscriptInterpreter {
     if (!this.#clients.has(as)) this.#world.addClient(as)
     this.#clients.add(as)
     const value = f === 'cas' ? ([noneOr(rest[0]), noneOr(rest[1])] as const) : rest.length === 0 ? null : rest.join(' ')
-    const timeoutUs = (parseDuration(timeout) ?? this.#fail(`timeout is a time, as 3s, not ${timeout}`)) * MS
+    const timeoutUs = (parseDuration(timeout) ?? this.#fail(`timeout must be a duration such as 3s, not ${timeout}`)) * MS
     const request: ClientRequest = { f, key, value, options: modeOptions, ...(via === undefined ? {} : { via: this.#node(via).id }) }
     this.#world.invoke(as, { id: ++this.#operations, ...request, timeoutUs })
     const before = this.#answered
@@ -167,7 +167,7 @@ export class TranscriptInterpreter {
   /** `until n3 last 2`: runs until the node's status row contains these words. */
   #until(node: SimEndpoint, words: string): void {
     const holds = (): boolean => ` ${this.#statusRow(node)} `.includes(` ${words} `)
-    if (!this.#world.runUntil(this.#world.now() + MAX_WAIT_US, holds)) this.#rows.push(`${node.id} does not come to "${words}"`)
+    if (!this.#world.runUntil(this.#world.now() + MAX_WAIT_US, holds)) this.#rows.push(`${node.id} did not reach "${words}"`)
   }
 
   /**

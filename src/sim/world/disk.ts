@@ -112,7 +112,7 @@ export class SimDisk {
   complete(stream: Stream): DiskWrite {
     const file = this.#files[stream]
     const write = file.inFlight
-    assert(write !== null, 'a completion has its write')
+    assert(write !== null, 'a disk completion has a pending write')
     writeBytes(file, write, write.bytes)
     file.synced = file.length
     file.olderMark = file.mark
@@ -123,7 +123,7 @@ export class SimDisk {
 
   drop({ stream, before }: SegmentDrop): void {
     const file = this.#files[stream]
-    assert(file.starts.includes(before) && before <= file.synced, 'what is kept begins a segment')
+    assert(file.starts.includes(before) && before <= file.synced, 'the retained log starts at a segment boundary')
     file.dropBefore = before
   }
 

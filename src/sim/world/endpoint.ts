@@ -111,7 +111,7 @@ export class SimEndpoint {
   }
 
   boot(): void {
-    assert(this.state === 'down', 'only what is down boots')
+    assert(this.state === 'down', 'only a stopped process can boot')
     this.incarnation++
     const { id, runId, durable, bug = 'none' } = this.#options
     const machine = this.#options.createMachine(this.incarnation)
@@ -137,7 +137,7 @@ export class SimEndpoint {
 
   /** Simulates SIGKILL: memory and the socket buffer are lost. */
   kill(): void {
-    assert(this.state !== 'down', 'only what runs can be killed')
+    assert(this.state !== 'down', 'only a running process can be killed')
     this.#core = null
     this.#takeInbox()
     this.#storedWhilePaused = []
@@ -148,12 +148,12 @@ export class SimEndpoint {
   }
 
   pause(): void {
-    assert(this.state === 'up', 'only what is awake can sleep')
+    assert(this.state === 'up', 'only a running process can be paused')
     this.state = 'asleep'
   }
 
   resume(): void {
-    assert(this.state === 'asleep', 'only what sleeps wakes')
+    assert(this.state === 'asleep', 'only a paused process can be resumed')
     this.state = 'up'
     for (const notify of this.#storedWhilePaused.splice(0)) notify()
     // A timer may have expired unnoticed during the pause, so forget the old wake-up time and schedule a step now.
@@ -215,7 +215,7 @@ export class SimEndpoint {
   /** Reads all waiting datagrams and then runs one step of the state machine, as a real node process does. */
   turn(): void {
     const core = this.#core
-    assert(core !== null, 'a turn needs a life')
+    assert(core !== null, 'only a booted process can take a step')
     this.#turnAtUs = Number.POSITIVE_INFINITY
     const received = this.#takeInbox()
     this.#world.beforeTurn?.(this, received)

@@ -157,7 +157,7 @@ export class World implements SimEnvironment {
     while (this.#heap.nextAt <= untilUs) {
       if (done()) return true
       const event = this.#heap.pop()
-      assert(event !== undefined, 'an event is there')
+      assert(event !== undefined, 'the event queue is not empty')
       assert(++this.#events < MAX_EVENTS, `a run has fewer than ${MAX_EVENTS} events`)
       this.#nowUs = event.at
       event.item()
@@ -498,7 +498,7 @@ export class World implements SimEnvironment {
     const { scenario, mode, bug, checker } = this.#options
     const { settings } = scenario
     const nodes = this.#tracksNodes(id) ? this.#knownNodes() : scenario.nodes
-    assert(mode.createHelper !== undefined, 'a mode that wants helpers makes them')
+    assert(mode.createHelper !== undefined, 'a mode that declares helpers can create them')
     const machine = mode.createHelper({ id, nodes, helpers: mode.topology?.helpers?.(settings) ?? [], settings, bug, random })
     if (checker.onHelperStep === undefined) return machine
     return new ObservedMachine(machine, (input, output) => checker.onHelperStep?.({ node: id, input, output, status: null }))

@@ -23,7 +23,7 @@ export function compileProtocol(file: string, baseDir: string, reservedNames: re
     throw new ModeLoadError(`there is no protocol file ${shown}. ${hint}`)
   }
   if (!SCRIPT.test(given))
-    throw new ModeLoadError(`${shown} is no protocol: give a file that ends in .ts or .js, or a service file that ends in .yaml`)
+    throw new ModeLoadError(`${shown} is not a protocol: give a file that ends in .ts or .js, or a service file that ends in .yaml`)
   const path = realpathSync(given)
   const modules: Record<string, CompiledModule> = {}
   const packages = new PackageCompiler()
@@ -47,7 +47,8 @@ function isFile(path: string): boolean {
 }
 
 function readModule(path: string): CompiledModule {
-  if (statSync(path).size > MAX_FILE_BYTES) throw new ModeLoadError(`${displayPath(path)} is too large: a protocol's file may have 2 MiB`)
+  if (statSync(path).size > MAX_FILE_BYTES)
+    throw new ModeLoadError(`${displayPath(path)} is too large: the limit for a protocol file is 2 MiB`)
   let text: string
   try {
     text = readScript(path)

@@ -106,7 +106,7 @@ function protocolOf(exported: unknown): Protocol {
   const fallback = (exported as { readonly default?: unknown } | null)?.default
   const found = [fallback, exported].find(isProtocol)
   if (found !== undefined) return found
-  const wrong = fallback === undefined ? 'the file has no default export' : 'the default export is no protocol'
+  const wrong = fallback === undefined ? 'the file has no default export' : 'the default export is not a protocol'
   throw new ProtocolMistake(`${wrong}. End the file with: export default p.define({ roles: { n: server } })`)
 }
 

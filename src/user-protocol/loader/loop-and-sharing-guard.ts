@@ -75,7 +75,7 @@ export class Guard {
     if (this.#overrun === null) {
       if (this.fuel > 0 && !this.#isOverdue()) return
       const rounds = (this.#budget - this.fuel).toLocaleString('en-US')
-      const advice = 'Check its condition. To wait, return, and go on in a timer or in the handler of a message'
+      const advice = 'Check its condition. To wait, return, and continue in a timer or in the handler of a message'
       const error = new ProtocolMistake(`this loop does not end: it was stopped after ${rounds} iterations. ${advice}`)
       this.#overrun = { error, fuel: this.fuel, isBlamed: false }
     }

@@ -24,7 +24,9 @@ export function readServiceFile(file: string, baseDir: string): ServiceFile {
     const stats = withPathInErrors(path, () => statSync(path, { throwIfNoEntry: false }))
     if (stats?.isFile() !== true) throw new Error(`there is no service file ${shownPath}. splitbrain new --service FILE.yaml writes one`)
     if (stats.size > MAX_SERVICE_FILE_BYTES)
-      throw new Error(`${shownPath} is too large: a service file may have 64 KiB. Keep long texts in other files, and copy them with init`)
+      throw new Error(
+        `${shownPath} is too large: the limit for a service file is 64 KiB. Keep long texts in other files, and copy them with init`,
+      )
     const { text } = withPathInErrors(path, () => decodeText(readFileSync(path), 'refuse'))
     return { path, stem: basename(path, extname(path)), text }
   } catch (error) {

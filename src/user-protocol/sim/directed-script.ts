@@ -121,7 +121,7 @@ class ScriptRunner extends ClusterCommands {
       },
       clock: (id, byMs) => this.clock(id, Math.sign(byMs) * requireTime(Math.abs(byMs))),
       lie: (id, how) => {
-        if (!cluster.world.nodes.includes(id)) throw new ProtocolMistake(`only a node can lie, and ${id} is none`)
+        if (!cluster.world.nodes.includes(id)) throw new ProtocolMistake(`only a node can lie, and ${id} is not a node`)
         if (how !== null) requireName('lie', parseLie(how)?.name ?? '', program.definition.lies)
         this.onFault(how === null ? 'undone' : 'fault', how === null ? `${id} is honest again` : `${id} lies: ${how}`)
         this.world.lie(this.process(id), how)
@@ -171,7 +171,7 @@ class ScriptRunner extends ClusterCommands {
   #begin(...[client, request, timeoutMs]: Parameters<Script['begin']>): () => HistoryEntry {
     const { program, phase, history } = this.#context
     requireName('operation', request?.f, program.operations)
-    if (!isClient(client)) throw new ProtocolMistake(`${JSON.stringify(client)} is no client. Name one such as c1`)
+    if (!isClient(client)) throw new ProtocolMistake(`${JSON.stringify(client)} is not a client. Name one such as c1`)
     const withinMs = requireTime(timeoutMs ?? program.operations[request.f]?.timeoutMs ?? REQUEST_TIMEOUT_MS)
     const via = request.via === undefined ? {} : { via: this.process(request.via).id }
     const index = history.length

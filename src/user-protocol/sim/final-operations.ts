@@ -78,7 +78,7 @@ export class FinalOperations {
       const stalled = this.#retry(phase, redirected)
       if (stalled === null) continue
       const isPartial = classifyCuts(faults).partial.length > 0
-      const advice = `If the protocol does not promise this, raise progress.quorum${isPartial ? ', or set partialPartitions: false' : ''}`
+      const advice = `If the protocol does not guarantee this, raise progress.quorum${isPartial ? ', or set partialPartitions: false' : ''}`
       return `${RECOVERY_US / SECOND} s after ${describeLastingFaults(faults)}, ${stalled}. ${advice}`
     }
     return null

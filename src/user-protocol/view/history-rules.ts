@@ -17,7 +17,7 @@ export function historyChecksOf(program: Program): ModeCheck[] {
     }
     return { holds: true, why: rules.map(([name]) => name).join('; ') }
   }
-  return rules.length === 0 ? [] : [{ name: HISTORY_CHECK, help: "the history keeps the protocol's own rules", reads: 'history', safety }]
+  return rules.length === 0 ? [] : [{ name: HISTORY_CHECK, help: "the history obeys the protocol's own rules", reads: 'history', safety }]
 }
 
 export function toEntry({ request, client, outcome, result, note, code, begin, end }: ModeOperation, program: Program): HistoryEntry {

@@ -64,7 +64,7 @@ function judgeOf(program: Program, name: string, guarantee: Guarantee, part: 'sa
         why: `${name} has no ${part} part`,
       }
       const sawNothing = read.size === 1 && read.has('history') && !operations.some(({ outcome }) => outcome === 'ok')
-      if (verdict === 'valid' && sawNothing) return { holds: null, why: `no operation was acknowledged, so ${name} says nothing` }
+      if (verdict === 'valid' && sawNothing) return { holds: null, why: `no operation was acknowledged, so ${name} cannot be decided` }
       if (gap === null && verdict === 'invalid' && memory.wiped.size > 0)
         return { holds: false, why: `${why}; wipe erased the disk of ${[...memory.wiped].join(', ')}` }
       return gap === null

@@ -22,7 +22,7 @@ export function declaredSubjectsOf(program: Program): SubjectSpec[] {
         if (Array.isArray(value) && value.every((id) => typeof id === 'string')) return value
         const { error } = value as { readonly error?: unknown }
         if (typeof error === 'string') return { why: error }
-        return { why: `the subject "${name}" must return a text, a number, a list of ids or null` }
+        return { why: `the subject "${name}" must return a string, a number, a list of ids or null` }
       } catch (error) {
         return { why: messageOf(error) }
       }

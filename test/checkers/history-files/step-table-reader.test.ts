@@ -78,7 +78,7 @@ describe('a register history that is read into a table', () => {
     const entries = [1, 2, 3, 4].flatMap((value) => operation(value < 3 ? 0 : 1, 'write', value))
     const { verdict, notes } = await checkHistoryBytes(fileOf([...entries, { process: 'nemesis', type: 'info' }]), 'h', 'register')
     expect(verdict).toBe('unknown')
-    expect(notes).toEqual([expect.stringContaining('stand together'), expect.stringContaining('1 line of nemesis')])
+    expect(notes).toEqual([expect.stringContaining('are grouped'), expect.stringContaining('1 line of nemesis')])
   })
 })
 

@@ -72,7 +72,7 @@ describe('regressions: histories once wrongly judged valid', () => {
       'logs one after the other',
       'register',
       lines(...done(0, 'write', 1, { time: 3 }), ...done(1, 'read', 1, { time: 1 })),
-      "but process 0's write of 1 was only asked",
+      "but process 0's write of 1 only began",
     ],
     [
       'long numbers in a register',
@@ -102,7 +102,7 @@ describe('regressions: histories once wrongly judged valid', () => {
       'a queue that was drained and had lost one',
       'queue',
       lines(...done(0, 'enqueue', 1), [0, 'invoke', 'drain'], [0, 'ok', 'drain', []]),
-      'never came out',
+      'never dequeued',
     ],
     [
       'a refused cas that met a number',
@@ -151,9 +151,9 @@ describe('regressions: histories once wrongly judged invalid or rejected', () =>
       'a queue that was drained',
       'queue',
       lines(...done(0, 'enqueue', 1), ...done(0, 'enqueue', 2), [0, 'invoke', 'drain'], [0, 'ok', 'drain', [2, 1]]),
-      '2 elements came out',
+      '2 elements dequeued',
     ],
-    ['one element', 'queue', lines(...done(0, 'enqueue', 1), [0, 'invoke', 'drain'], [0, 'ok', 'drain', [1]]), '1 element came out'],
+    ['one element', 'queue', lines(...done(0, 'enqueue', 1), [0, 'invoke', 'drain'], [0, 'ok', 'drain', [1]]), '1 element dequeued'],
     ...['set', 'set-full'].map((model): [string, string, string, string] => [
       'answers that do not repeat the key',
       model,
@@ -207,7 +207,7 @@ describe('Jepsen-style appends whose reply echoes the argument', () => {
     const verdict = await check(lines(...read(''), ...appends, ...read('ab')), 'kv')
     expect(verdict).toMatchObject({
       verdict: 'valid',
-      notes: [expect.stringContaining('reads as ""'), expect.stringContaining('answer only what was asked')],
+      notes: [expect.stringContaining('reads as ""'), expect.stringContaining('only echo their argument')],
     })
   })
 
@@ -231,9 +231,9 @@ describe('histories that no model can check', () => {
       'an operation nobody knows',
       'set',
       lines(...done(0, 'broadcast', 1), ...done(0, 'read', [1])),
-      '1: set does not know the operation broadcast: it judges add read',
+      '1: set does not support the operation broadcast; supported: add read',
     ],
-    ['a queue as a store', 'kv', lines(...done(0, 'enqueue', 1)), '1: kv does not know the operation enqueue'],
+    ['a queue as a store', 'kv', lines(...done(0, 'enqueue', 1)), '1: kv does not support the operation enqueue'],
     [
       'transactions without a word',
       'kv',

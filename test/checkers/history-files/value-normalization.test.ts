@@ -157,7 +157,7 @@ test('structured values are rejected by models that operate on strings', async (
 
 test.each(['value', 'key', 'error', 'other'])('JSON nested too deeply in %s is rejected with its line number', async (field) => {
   const deep = `{"process":0,"type":"invoke","f":"put","${field}":${'['.repeat(50_000)}${']'.repeat(50_000)}}\n`
-  await expect(checkText(history('json', [['put', '1']]) + deep, 'kv')).rejects.toThrow(':3: values stand more than 200 deep')
+  await expect(checkText(history('json', [['put', '1']]) + deep, 'kv')).rejects.toThrow(':3: values are nested more than 200 levels deep')
 })
 
 test('a list of written values is read as siblings, even if the values are lists', async () => {

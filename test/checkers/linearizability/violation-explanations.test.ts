@@ -92,7 +92,7 @@ test.each<[string, string, string, number, string]>([
     'kv',
     'c1:city get -> Oslo @ 1000-1200\nc2:city put Oslo @ 2000-2300',
     1_200,
-    "Wrong value in city: c1 read Oslo at 1.2 s, but c2's put of Oslo was only asked at 2.0 s",
+    "Wrong value in city: c1 read Oslo at 1.2 s, but c2's put of Oslo only began at 2.0 s",
   ],
   [
     'a write applied twice',

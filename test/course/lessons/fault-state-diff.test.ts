@@ -60,7 +60,7 @@ test('a removed network fault is reapplied; an extra one first clears all faults
 test('clocks and disks are restored before their nodes are restarted', () => {
   const was = nodes(node('n1', { skewMs: -60_000, drift: 0.01 }), node('n2', { slowMs: 200, full: true }))
   expect(between({ nodes: was }, { nodes: nodes(node('n2', { slowMs: 200, full: true, fail: true, state: 'dead' })) })).toEqual({
-    words: ['killed n2', 'set the clock of n1 right', 'damaged the disk of n2'],
+    words: ['killed n2', 'corrected the clock of n1', 'damaged the disk of n2'],
     commands: ['clock n1 ok', 'clock n1 -60000ms', 'clock n1 drift=1%', 'disk n2 ok', 'disk n2 slow=200ms', 'disk n2 full', 'restart n2'],
   })
 })

@@ -79,7 +79,7 @@ test('an unwritable folder is reported, and existing files are untouched', () =>
   const file = join(folder, 'file')
   writeFileSync(file, 'no folder')
   expect(saveProgress(join(file, 'progress'), 'smoke', half)).toMatch(
-    /^progress cannot be kept in .*: ENOTDIR \(not a directory\); XDG_STATE_HOME names another place for it$/,
+    /^progress cannot be saved in .*: ENOTDIR \(not a directory\); set XDG_STATE_HOME to use another folder$/,
   )
   expect(readFileSync(file, 'utf8')).toBe('no folder')
   if (process.getuid?.() === 0) return

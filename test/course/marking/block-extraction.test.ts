@@ -103,7 +103,7 @@ describe('rejected blocks', () => {
     expect(why('> # how?', 'kill n1')).toBe('ada.md:3: a command begins with "> ": write > kill n1')
     expect(why('> put a 1', 'kill n1')).toBe('ada.md:3: a command begins with "> ": write > kill n1')
     expect(why('❯ kill n1')).toBe('ada.md:2: a command begins with "> ": write > kill n1')
-    expect(take(KEY, 'kill n1\n').refused.get('crash')).toMatch(/; write each command into its block of the handout, behind "> "$/)
+    expect(take(KEY, 'kill n1\n').refused.get('crash')).toMatch(/; write each command into its block of the handout, after "> "$/)
     expect(why('>kill n1')).toBe('ada.md:2: a command begins with "> ": write > kill n1')
     expect(why('> # how?', 'kil n1')).toContain('a command begins with "> "')
     expect(why('> get a', 'heal')).toBeUndefined()
@@ -112,7 +112,7 @@ describe('rejected blocks', () => {
 
   it('a saved session or a file not based on the handout gets a hint on where commands belong', () => {
     expect(take(KEY, `# A session\n\n${fence('lab', '> kill n1')}`).refused.get('crash')).toBe(
-      'ada.md has no block lab todo crash; the commands in the block of line 3 count where they stand in the blocks of the handout',
+      'ada.md has no block lab todo crash; the commands in the block of line 3 count only inside the blocks of the handout',
     )
   })
 
@@ -136,21 +136,21 @@ describe('rejected blocks', () => {
 
 describe('commands forbidden to students', () => {
   it.each([
-    ['reset', 'the cluster, its settings and its seed are given'],
+    ['reset', 'the cluster, its settings and its seed are fixed'],
     ['at 1s reset nodes=3', 'reset does not belong'],
     ['every 1s set check-quorum=off', 'set does not belong'],
-    ['set check-quorum=off', 'the settings are given'],
-    ['mark', 'where counting begins is given'],
-    ['after 1s restart n1', 'it would go on beyond this block'],
-    ['chaos start faults=kill', 'chaos start does not belong in this block: it would go on beyond this block'],
-    ['at 0s load start', 'it would go on beyond this block'],
-    ['at 9s restart n1 &', 'restart & would go on beyond this block'],
-    ['wait 10s &', 'wait & would go on beyond this block'],
+    ['set check-quorum=off', 'the settings are fixed'],
+    ['mark', 'the lab sets where counting begins'],
+    ['after 1s restart n1', 'it would continue after this block'],
+    ['chaos start faults=kill', 'chaos start does not belong in this block: it would continue after this block'],
+    ['at 0s load start', 'it would continue after this block'],
+    ['at 9s restart n1 &', 'restart & would continue after this block'],
+    ['wait 10s &', 'wait & would continue after this block'],
     ['run smoke', 'it runs another lab'],
     ['save mine.md', 'it writes a file'],
     ['save ../../key.md force', 'it writes a file'],
     ['quit', 'the lab ends by itself'],
-    ['let first = n1', '$first is named by the lab'],
+    ['let first = n1', '$first is defined by the lab'],
     ['expect not linearizable', 'a solution may not expect a check to fail'],
     ['at 1s expect not nothing-lost', 'may not expect a check to fail'],
   ])('%s', (line, why) => {

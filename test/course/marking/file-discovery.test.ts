@@ -58,7 +58,7 @@ it('no submission is skipped because of its file name', () => {
     'bob: b',
     'cem: `',
     'dan: `',
-    'eve: it is no plain text: save the text as eve.md',
+    'eve: it is not plain text: save the text as eve.md',
     'fay: f',
     'lab: g',
     'notes: f',
@@ -95,8 +95,8 @@ it('a file of any type next to other submissions counts as a submission', () => 
   const found = findSubmissions([papers({ 'ada.md': '', ...others })], 'key.md')
   expect(found.map(({ student, content }) => `${student}: ${content.ok ? content.text : content.why}`)).toEqual([
     'ada: ',
-    'bob: it is no plain text: save the text as bob.md',
-    'cem: it is no plain text: save the text as cem.md',
+    'bob: it is not plain text: save the text as bob.md',
+    'cem: it is not plain text: save the text as cem.md',
     'dan: kill n1',
   ])
 })
@@ -136,9 +136,9 @@ it('an unreadable file is listed with a reason; a nonexistent path is an error',
   expect(Object.fromEntries(why)).toEqual({
     ada: 'ok',
     bob: 'it is a folder without a .md file',
-    broken: 'it leads nowhere',
-    endless: 'it is no file',
-    long: 'it has 300000 bytes; 262144 are the most',
+    broken: 'it is a broken symbolic link',
+    endless: 'it is not a regular file',
+    long: 'it has 300000 bytes; the limit is 262144',
   })
   mkdirSync(join(folder, 'empty'))
   expect(findSubmissions([join(folder, 'empty')], 'key.md')).toMatchObject([{ student: 'empty', content: { ok: false } }])

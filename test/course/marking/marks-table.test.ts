@@ -54,7 +54,7 @@ it("a table from an earlier version, from Excel or with a teacher's column can b
 })
 
 it('a file that is not a marks table is rejected', () => {
-  expect(() => new MarksTable('list.csv', 'name,room\r\nada,7\r\n', COMMAS)).toThrow('list.csv holds something else than a table of marks')
+  expect(() => new MarksTable('list.csv', 'name,room\r\nada,7\r\n', COMMAS)).toThrow('list.csv is not a table of marks')
 })
 
 it('tables from several machines are merged and sorted by student', () => {

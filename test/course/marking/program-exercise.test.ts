@@ -40,7 +40,7 @@ test('each student gets one submission, even with a full handout, a PDF or no ru
   expect(found.map(({ student, content }) => [student, content.ok ? content.text : content.why])).toEqual([
     ['ada/skeleton', code],
     ['bob/skeleton', ''],
-    ['cy/raft', 'it is no plain text: save the text as raft.ts'],
+    ['cy/raft', 'it is not plain text: save the text as raft.ts'],
     ['di', 'it is a folder without a .ts file'],
   ])
 })

@@ -356,7 +356,7 @@ describe('labs, new, check', () => {
     const file = join(folder, 'mine.md')
     expect((await cli(['new', file])).code).toBe(0)
     expect(readFileSync(file, 'utf8')).toContain('> put city Oslo')
-    expect(await cli(['new', file])).toMatchObject({ code: 2, stderr: `splitbrain: ${file} is already there\n` })
+    expect(await cli(['new', file])).toMatchObject({ code: 2, stderr: `splitbrain: ${file} already exists\n` })
     expect((await cli(['new', join(folder, 'no', 'such', 'x.md')])).code).toBe(3)
     expect((await cli(['new', join(folder, 'mine')])).code).toBe(2)
   })
@@ -390,7 +390,7 @@ describe('labs, new, check', () => {
     write([...events.slice(0, 3), { ...events[3], value: '1' }, nemesis])
     expect(await cli(['check', file, '--model', 'kv'])).toMatchObject({
       code: 0,
-      stderr: 'note: not judged, as they are no operations: 1 line of nemesis\n',
+      stderr: 'note: not judged, as they are not operations: 1 line of nemesis\n',
     })
     writeFileSync(file, 'not json\n')
     expect(await cli(['check', file, '--model', 'kv'])).toMatchObject({

@@ -124,7 +124,7 @@ test("submissions that wait forever or start endless commands stop at the answer
   expect(points).toEqual(['ada first 3/3', 'ada second 0/4', 'bob first 0/3', 'bob second 0/4'])
   expect(reason('ada', 'second')).toBe('ada.md:5: the time limit ended it early, during wait 10m')
   expect(reason('bob', 'first')).toBe('bob.md:5: the time limit ended it early, during expect failed = 1 within 60m')
-  expect(reason('bob', 'second')).toBe('bob.md:7: the time limit came before it')
+  expect(reason('bob', 'second')).toBe('bob.md:7: the time limit was reached before it ran')
 })
 
 test('a lab-level failure, mid-run or at the end, is given as the reason for every block that loses points', async () => {

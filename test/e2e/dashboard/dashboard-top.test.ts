@@ -83,7 +83,7 @@ describe.skipIf(pty === null)('splitbrain top on a terminal', () => {
     await session.sees(/┌─+ memory, MB: \d+ \(n\d\), mean [\d.]+ ─+┐/)
     lab.type('reset nodes=5')
     await session.sees(/raft · 5 nodes, f = 2/)
-    await session.sees(/nothing was broken yet/)
+    await session.sees(/no faults so far/)
     lab.child.kill('SIGKILL')
     await session.sees(new RegExp(`lab ${lab.child.pid} is gone; waiting for the next`))
     await vi.waitFor(() => expect(sockets(folder)).toEqual([]), SEEN_WITHIN)
@@ -91,7 +91,7 @@ describe.skipIf(pty === null)('splitbrain top on a terminal', () => {
     await session.sees(/dynamo · 3 nodes/)
     session.type('q')
     await session.sees(/left 0/)
-    expect(session.text()).toMatch(/splitbrain top: lab \d+ \(dynamo, 3 nodes\) is \w+ and runs on/)
+    expect(session.text()).toMatch(/splitbrain top: lab \d+ \(dynamo, 3 nodes\) is \w+ and still running/)
     expect(session.settings('after')).toBe(session.settings('before'))
     expect(session.bytes().lastIndexOf('\x1b[?1049l')).toBeGreaterThan(session.bytes().lastIndexOf('\x1b[?1049h'))
     expect(session.bytes().lastIndexOf('\x1b[?25h')).toBeGreaterThan(session.bytes().lastIndexOf('\x1b[?25l'))
@@ -142,7 +142,7 @@ describe.skipIf(!hasTmux)('splitbrain top in tmux', () => {
       expect(screen()).toMatch(/┌─+ ops\/s/)
       expect(screen()).not.toMatch(/lqq|Error on/)
       tmux('send-keys', 'q')
-      await vi.waitFor(() => expect(screen()).toMatch(/splitbrain top: lab \d+ .* runs on/), SEEN_WITHIN)
+      await vi.waitFor(() => expect(screen()).toMatch(/splitbrain top: lab \d+ .* still running/), SEEN_WITHIN)
     } finally {
       tmux('kill-server')
     }

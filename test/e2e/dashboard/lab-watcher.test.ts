@@ -103,7 +103,7 @@ describe('the lab watcher', () => {
   it('explains in one line why no lab was found', async () => {
     expect(await following().connect()).toMatch(/^no lab is running; start one with splitbrain/)
     expect(await following(target('4194303')).connect()).toBe('no lab of process 4194303 is running')
-    expect(await following(target('./nothing.sock')).connect()).toMatch(/^nobody answers at \.\/nothing\.sock \(ENOENT\)$/)
+    expect(await following(target('./nothing.sock')).connect()).toMatch(/^cannot connect to \.\/nothing\.sock \(ENOENT\)$/)
   })
 
   it('removes the stale socket of a lab whose PID was reused', async () => {
@@ -116,7 +116,7 @@ describe('the lab watcher', () => {
   it("does not delete a regular file that was given as the lab's socket", async () => {
     const lesson = join(folder, 'lesson.md')
     writeFileSync(lesson, '# My lesson')
-    expect(await following(target(lesson)).connect()).toMatch(/^nobody answers at /)
+    expect(await following(target(lesson)).connect()).toMatch(/^cannot connect to /)
     expect(existsSync(lesson)).toBe(true)
   })
 
@@ -191,11 +191,11 @@ describe('a text snapshot of a lab that sends only its hello', () => {
 
   it('gives up when the lab ends', async () => {
     await fake(join(folder, `${process.pid}-900.sock`), (socket) => socket.end(hello({})))
-    expect(await take()).toEqual({ missing: 'the lab ended before it sent a picture' })
+    expect(await take()).toEqual({ missing: 'the lab ended before it sent its state' })
   })
 
   it('gives up when the lab stays silent', async () => {
     await fake(join(folder, `${process.pid}-900.sock`), (socket) => socket.write(hello({})))
-    expect(await take()).toEqual({ missing: 'the lab sends no picture; is it stopped?' })
+    expect(await take()).toEqual({ missing: 'the lab sends no state; is it stopped?' })
   })
 })

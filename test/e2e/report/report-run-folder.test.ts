@@ -62,7 +62,7 @@ describe('a lab', () => {
     expect(existsSync(join(folder, 'report.html'))).toBe(false)
     const page = await renderPageWithinLimit(folder)
     expect(page).toContain('put city Bergen')
-    expect(page).toContain('A reset brought a fresh cluster')
+    expect(page).toContain('The cluster was reset')
     expect(await renderPageWithinLimit(folder)).toBe(page)
   })
 })

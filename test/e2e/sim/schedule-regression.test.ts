@@ -67,7 +67,7 @@ test('a change that only avoids the saved steps does not pass', async () => {
   edit(FIXED.replaceAll('grant', 'yes'))
   expect(await cli('run a.schedule')).toMatchObject({ code: 4, out: expect.stringContaining('now sends yes and never grant') })
   edit(FIXED.replaceAll('ask', 'beg'))
-  expect(await cli('sim --schedule a.schedule')).toMatchObject({ code: 4, out: expect.stringContaining('no saved step could be made') })
+  expect(await cli('sim --schedule a.schedule')).toMatchObject({ code: 4, out: expect.stringContaining('no saved step could be replayed') })
 })
 
 test('the saved start state outlasts a change of the configuration', async () => {

@@ -56,7 +56,7 @@ describe('notations', () => {
   test.each<[string, string | Buffer, string]>([
     ['Latin-1', Buffer.from(lines(REGISTER), 'latin1'), 'h:4: not UTF-8, so its letters cannot be told apart'],
     ['half a gzip file', gzipSync(lines(REGISTER)).subarray(0, 50), 'h: is a damaged or incomplete gzip file'],
-    ['no history at all', 'time;client;value\n1;2;3\n', 'h:1: not JSON, not EDN, and no operation as Jepsen prints it: time;client;value'],
+    ['no history at all', 'time;client;value\n1;2;3\n', 'h:1: not JSON, not EDN, and not a Jepsen log line: time;client;value'],
     ['a broken line', `${lines(REGISTER)}{"process":1,\n${lines(REGISTER)}`, 'h:7: not JSON'],
     [
       'a missing bracket',
@@ -66,7 +66,7 @@ describe('notations', () => {
     [
       'a value beyond all depth, beside a long number',
       `${lines(REGISTER)}{"process":1,"type":"ok","f":"read","value":${'['.repeat(300)}${']'.repeat(300)},"time":1700000000000000000}\n`,
-      'h:7: values stand more than 200 deep in each other',
+      'h:7: values are nested more than 200 levels deep',
     ],
     ['a list in a line', `${lines(REGISTER)}[1,2]\n`, 'h:7: an entry must have fields: process, type, f and value'],
     ['half a process', '{"process":1.5,"type":"ok","f":"read"}\n', 'h:1: process must be an integer or a name'],
@@ -77,15 +77,13 @@ describe('notations', () => {
 
   test('every line of history.txt must be an operation; other lines in a log are counted', async () => {
     const text = REGISTER.map(printed).join('\n')
-    expect(await refusal(`${text}\nconnection reset\n`)).toBe(
-      'h:7: not JSON, not EDN, and no operation as Jepsen prints it: connection reset',
-    )
+    expect(await refusal(`${text}\nconnection reset\n`)).toBe('h:7: not JSON, not EDN, and not a Jepsen log line: connection reset')
     expect(await refusal(text.replace(':ok\t:write\t4', ':ok\t:write\t\n'))).toBe(
       'h:3: an operation whose value cannot be read (nil where there is none)',
     )
     expect(await refusal(text.replace(':ok\t:write\t4', ':ok\t:write\t4 ℃'))).toContain('h:3: an operation whose value cannot be read')
     const log = ['INFO  jepsen.core - Worker 1 starting', ...REGISTER.map((entry) => `INFO  jepsen.util - ${printed(entry)}`)]
-    expect((await read(log.join('\n'))).notes).toEqual(['not judged, as they are no operations: 1 line of a log'])
+    expect((await read(log.join('\n'))).notes).toEqual(['not judged, as they are not operations: 1 line of a log'])
     expect(await refusal(log.join('\n').replace('\t:ok', '\t:okay'))).toContain('h:4: ')
   })
 
@@ -97,7 +95,7 @@ describe('notations', () => {
 
   test('a missing bracket is reported at the entry where it was opened', async () => {
     const text = REGISTER.map(ednEntry).join('\n').replace('4}', '4')
-    expect(await refusal(text)).toBe('h:1: the entry that begins here has no end')
+    expect(await refusal(text)).toBe('h:1: the entry that begins here is not closed')
   })
 })
 
@@ -123,7 +121,7 @@ describe('process ids', () => {
     const nemesis = '{:process :nemesis, :type :info, :f :kill}\n'
     const { events, notes } = await read(`${nemesis}${REGISTER.map(ednEntry).join('\n')}\n${nemesis}{:type :fault, :time 3, :text "cut"}`)
     expect(events).toHaveLength(REGISTER.length)
-    expect(notes).toEqual(['not judged, as they are no operations: 2 lines of nemesis, 1 fault'])
+    expect(notes).toEqual(['not judged, as they are not operations: 2 lines of nemesis, 1 fault'])
   })
 })
 
@@ -161,11 +159,11 @@ describe('order', () => {
       at(null, process, 'invoke', 'read'),
     ]
     expect((await order([...client(0), ...client(1)])).notes).toEqual([
-      expect.stringContaining('the lines of each process stand together and have no time'),
-      '2 answered reads have no value, which is taken for null: nothing was there',
+      expect.stringContaining('the lines of each process are grouped and have no time'),
+      '2 answered reads have no value, which is treated as null (not found)',
     ])
     expect((await order([...client(0), ...client(1), at(null, 0, 'ok', 'write')])).notes).toEqual([
-      '2 answered reads have no value, which is taken for null: nothing was there',
+      '2 answered reads have no value, which is treated as null (not found)',
     ])
   })
 
@@ -185,7 +183,7 @@ describe('order', () => {
     [
       'two clients of one number',
       [at(5, 0, 'invoke'), at(6, 0, 'ok'), at(3, 0, 'invoke')],
-      'h:3: the time of process 0 goes back here, behind line 2',
+      'h:3: the time of process 0 goes back here, to before line 2',
     ],
   ])('%s cannot be sorted', async (_, entries, why) => expect(await refusal(lines(entries))).toContain(why))
 
@@ -220,9 +218,7 @@ describe('a truncated file', () => {
     ] as const) {
       const { events, notes } = await read(text)
       expect(events).toHaveLength(1)
-      expect(notes).toEqual([
-        `line ${line} was cut off: what it said is not known, and an operation that it answered counts as not answered`,
-      ])
+      expect(notes).toEqual([`line ${line} was cut off: its content is unknown, and an operation that it answered counts as not answered`])
     }
   })
 
@@ -260,7 +256,7 @@ describe('values', () => {
   test('a write with no value in its invoke and no completion to supply one is rejected', async () => {
     const write = (process: number, type: string, value: unknown = null) => ({ process, type, f: 'write', value })
     const asked = [write(0, 'invoke'), write(0, 'ok', 1), write(1, 'invoke')]
-    const why = 'h:3: a write without a value, and no answer tells it: nobody knows what it wrote'
+    const why = 'h:3: a write without a value in either its invoke or its answer'
     expect(await refusal(lines(asked))).toBe(why)
     expect(await refusal(lines([...asked, write(1, 'info', ':timeout')]))).toBe(why)
     expect((await read(lines([...asked, write(1, 'info', 5)]))).events[2]?.value).toBe(5)
@@ -284,6 +280,6 @@ describe('values', () => {
       [3, 'fail', 'dequeue', null],
     ])
     expect(from).toEqual([1, 1, 1, 2, 2, 2])
-    expect(await refusal(lines(drain.slice(0, 1)))).toBe('h:1: a drain without an answer: nobody can tell what came out of the queue')
+    expect(await refusal(lines(drain.slice(0, 1)))).toBe('h:1: a drain without an answer: the dequeued elements are unknown')
   })
 })

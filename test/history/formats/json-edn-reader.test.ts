@@ -76,7 +76,7 @@ describe('values', () => {
   ])('EDN %s', (text, expected) => expect(read(text, 'edn')).toEqual(expected))
 
   test.each(['[', '#_ ', '#a ', '{:a '])('deeply nested %s is rejected without a crash', (sign) => {
-    expect(() => read(sign.repeat(100_000), 'edn')).toThrow('more than 200 deep')
+    expect(() => read(sign.repeat(100_000), 'edn')).toThrow('more than 200 levels deep')
   })
 })
 
@@ -149,7 +149,7 @@ describe('a stream of entries', () => {
   })
 
   test('a parse error includes the line number', () => {
-    expect(() => entries(['[{"a":1},\n{"a":x}]'], 'json')).toThrow(new BadHistory(2, 'x is no value of JSON', 'h'))
+    expect(() => entries(['[{"a":1},\n{"a":x}]'], 'json')).toThrow(new BadHistory(2, 'x is not a JSON value', 'h'))
   })
 })
 

@@ -51,7 +51,7 @@ const GAPS: readonly Case[] = [
   [broadcast, 'refused-but-kept', /has 3, although its broadcast was refused/],
   [broadcast, 'repeated', /more than once/],
   [pnCounter, 'wild-first-read', /answered 1000000, but the adds sent by then allow only/],
-  [pnCounter, 'unanswered-reads', /3 of 3 final reads brought no value/],
+  [pnCounter, 'unanswered-reads', /3 of 3 final reads returned no value/],
   [gCounter, 'unshared-delta', /final reads disagree/],
   [linKv, 'wrong-20', /an error 20 or 22, or a read of null, was wrong/],
   [linKv, 'wrong-22', /an error 20 or 22, or a read of null, was wrong/],

@@ -203,7 +203,7 @@ describe('a service file as a mode', () => {
   it('reports a mistake with the file and line, and refuses a missing or oversized file', async () => {
     await expect(loadMode(write('bad.yaml', `${MINIMAL}node: 3`))).rejects.toThrow(/bad\.yaml:3: unknown key node\. Did you mean nodes\?/)
     await expect(loadMode(join(folder, 'none.yaml'))).rejects.toThrow(/there is no service file/)
-    await expect(loadMode(write('big.yaml', MINIMAL.padEnd(65_537, '#')))).rejects.toThrow(/may have 64 KiB/)
+    await expect(loadMode(write('big.yaml', MINIMAL.padEnd(65_537, '#')))).rejects.toThrow(/limit for a service file is 64 KiB/)
   })
 
   it('gives no verdict that its client cannot support', async () => {
@@ -216,7 +216,7 @@ describe('a service file as a mode', () => {
   it('is not written by new --service if one of its three files exists', () => {
     const empty = mkdtempSync(join(folder, 'new-'))
     writeFileSync(join(empty, 'mine-client.mjs'), 'mine')
-    expect(() => newService(join(empty, 'mine.yaml'))).toThrow(/mine-client\.mjs is already there/)
+    expect(() => newService(join(empty, 'mine.yaml'))).toThrow(/mine-client\.mjs already exists/)
     expect(readdirSync(empty)).toEqual(['mine-client.mjs'])
   })
 })

@@ -30,7 +30,7 @@ describe('1,000 adds, 20 % lost each way', () => {
     expect(Math.abs(confirmed - 640)).toBeLessThan(45)
     expect(unknown).toBe(1_000 - confirmed)
     expect(calls.judge('nothing-lost')).toMatch(/^valid/)
-    expect(calls.judge('counter')).toMatch(/^valid: .*had no number, and may have counted more than once/)
+    expect(calls.judge('counter')).toMatch(/^valid: .*had no request number, and may have counted more than once/)
   })
 
   test('at-least-once: about 1,250 applied, all confirmed; nothing is lost, but the history is not linearizable', () => {

@@ -53,7 +53,7 @@ const result = {
 async function typedOn(folder: string): Promise<readonly (readonly string[])[]> {
   const page = await renderPageWithinLimit(folder)
   const lab = page.slice(page.indexOf('<section id="lab"'), page.indexOf('<section id="facts"'))
-  const parts = lab.split(/<div class="block |<h3>What was typed besides/).slice(1)
+  const parts = lab.split(/<div class="block |<h3>Other typed commands/).slice(1)
   return parts.map((part) => [...part.matchAll(/class="typed">([^<]*)</g)].map(([, text = '']) => text))
 }
 

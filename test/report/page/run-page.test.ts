@@ -152,7 +152,7 @@ describe('a run under load', () => {
     const text = await renderPageWithinLimit(longRun(2))
     expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
     expect(text).toMatch(/Drawn: \d+ of \d+ messages/)
-    expect(text).toMatch(/\d+ more operations were asked in this time/)
+    expect(text).toMatch(/\d+ more operations were started in this period/)
     expect(text).toMatch(/Not shown: \d+ more moments/)
     for (const id of ['op-A1', 'op-A2']) expect(text).toContain(`id="${id}"`)
     expect(text.match(/complete-step is-witness" id="moment-/g)).toHaveLength(2)
@@ -170,7 +170,7 @@ describe('a run under load', () => {
 
 describe('page size limit', () => {
   it('a page that cannot shrink below the limit states its size', async () => {
-    expect(await renderPageWithinLimit(folder, 5_000)).toMatch(/This page has 0\.\d MB, more than a page should have/)
+    expect(await renderPageWithinLimit(folder, 5_000)).toMatch(/This page has 0\.\d MB, which is over the size limit/)
   })
 })
 

@@ -56,9 +56,7 @@ describe('the command', () => {
   test('reports the first mismatching row', async () => {
     const { code, lines } = await played(good.replace('became leader', 'becomes king'))
     expect(code).toBe(1)
-    expect(lines.at(-1)).toBe(
-      '\none.txt:1 says something else than what happens: "n1 becomes king, term 1" there, "n1 became leader, term 1" here',
-    )
+    expect(lines.at(-1)).toBe('\none.txt:1 does not match the run: expected "n1 becomes king, term 1", got "n1 became leader, term 1"')
   })
 
   test.each([

@@ -10,7 +10,7 @@ it('puts and reads succeed on every benchmarked system, including etcd if instal
   await measureRaft({ rounds: 1, slices: 1, ms: 100, clients: [2] }, etcd, (row) => rows.push(row))
   const beside = etcd === null ? [] : ['etcd']
   expect(rows.map(({ f, sides }) => [f, ...sides.map(({ name }) => name)])).toEqual([
-    ['put', 'raft', 'the bare floor', ...beside],
+    ['put', 'raft', 'the baseline', ...beside],
     ['get', 'raft', ...beside],
   ])
   for (const { perSecond, ratios } of rows.flatMap(({ sides }) => sides)) expect(Math.min(perSecond, ...ratios)).toBeGreaterThan(0)

@@ -7,7 +7,7 @@ it.each([5, 30])('%i minutes under load fit in a megabyte, with the whole violat
   const text = await renderPageWithinLimit(longRun(minutes))
   expect(Buffer.byteLength(text)).toBeLessThan(MAX_PAGE_BYTES)
   expect(text).toMatch(/Drawn: \d+ of \d+ messages/)
-  expect(text).toMatch(/\d+ more operations were asked in this time/)
+  expect(text).toMatch(/\d+ more operations were started in this period/)
   expect(text).toMatch(/Not shown: \d+ more moments/)
   expect(text.match(/complete-step is-witness" id="moment-/g)).toHaveLength(2)
 })

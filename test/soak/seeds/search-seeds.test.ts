@@ -113,7 +113,7 @@ export default p.define({
   test('says what it searched, and join adds up the shards', async () => {
     for (const part of [1, 2]) {
       const { code, out } = await cli(`sim --mode ./never.js --for 100ms --jobs 1 --shard ${part}/2 --json ${part}.json`)
-      expect([code, out]).toEqual([0, expect.stringContaining('no proof')])
+      expect([code, out]).toEqual([0, expect.stringContaining('not a proof')])
     }
     expect(await cli('join 1.json 2.json')).toMatchObject({ code: 0, out: expect.stringContaining('search, ') })
     expect(await cli('join 1.json')).toMatchObject({ code: 4, err: expect.stringContaining('the search') })

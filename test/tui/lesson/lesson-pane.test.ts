@@ -231,7 +231,7 @@ test("a failed step lists the student's writes and an earlier unfinished step", 
   player.take({ type: 'block-ended', at: FIRST, result: failed })
   expect(rows()).toContain('Before this step you typed put city Paris.')
   player.take({ type: 'go-on', changes: null }, { type: 'go-on', changes: null }, { type: 'block-ended', at: SECOND, result: failed })
-  expect(rows().join(' ')).toContain('Before this step you typed put city Paris and went on without the rest of "First".')
+  expect(rows().join(' ')).toContain('Before this step you typed put city Paris and skipped the rest of "First".')
   player.take({ type: 'retry' })
   expect(player.state.dataChanges).toEqual([])
 })

@@ -46,7 +46,7 @@ describe('sim and explore refuse', () => {
     ["import { EventEmitter } from 'node:events'", 'EventEmitter.count ??= 1', 'events.count is a variable outside the node'],
     ['async function later(me) { await null; me.memory.ticks++ }', 'void later(me)', 'a.ts:2: .*waits for a promise'],
     ['', 'Promise.resolve().then(() => me.memory.ticks++)', 'a.ts:5: .*waits for a promise'],
-    ["const check = async (me) => me.assert(false, 'no')", 'check(me)', 'a.ts:2: .*fails unseen'],
+    ["const check = async (me) => me.assert(false, 'no')", 'check(me)', 'a.ts:2: .*unhandled rejection'],
     ["import { random } from 'dice'", 'random()', 'a.ts:5: .*Math.random.*me.random'],
     ["import { random } from 'waits'", 'random()', 'a.ts:5: .*Math.random.*me.random'],
     ["import { now } from 'dice'", 'now()', 'a.ts:5: .*me.now'],

@@ -84,6 +84,6 @@ function unjudgedLists(transactions: readonly RecordedTransaction[], lists: Read
     ({ outcome, accesses }) =>
       outcome !== 'fail' && accesses.some(({ key }) => lists.has(key)) && accesses.some(({ key }) => !lists.has(key)),
   )
-  if (mixed !== undefined) clauses.push(`${mixed.name} uses a list of txn and another key, and cycles through both are not sought`)
+  if (mixed !== undefined) clauses.push(`${mixed.name} uses a list of txn and another key, and cycles through both are not checked`)
   return clauses
 }

@@ -209,7 +209,7 @@ export class LessonPlayer {
 
   #blockAt(at: number): LabBlock {
     const part = this.#state.lesson.parts[at]
-    if (part?.kind !== 'lab') throw new Error(`part ${at} of ${this.#state.lesson.file} is no block`)
+    if (part?.kind !== 'lab') throw new Error(`part ${at} of ${this.#state.lesson.file} is not a block`)
     return part
   }
 

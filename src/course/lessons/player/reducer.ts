@@ -212,7 +212,7 @@ function withDataChange(state: PlayState, description: string): PlayState {
 function noteUnfinishedBlock(state: PlayState, at: number): PlayState {
   const part = state.lesson.parts[at]
   const isCutShort = state.blocks.get(at)?.steps.some(({ status }) => status === 'waiting') === true
-  return isCutShort && part?.kind === 'lab' ? withDataChange(state, `went on without the rest of "${part.heading}"`) : state
+  return isCutShort && part?.kind === 'lab' ? withDataChange(state, `skipped the rest of "${part.heading}"`) : state
 }
 
 function startBlock(state: PlayState, at: number): PlayTransition {

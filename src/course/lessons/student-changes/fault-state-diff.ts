@@ -201,7 +201,7 @@ function diffClock(from: NodeFaultState, to: NodeFaultState): Diff {
   const drift = from.drift === 0 ? [] : [`clock ${id} drift=${percent(from.drift)}`]
   const steady = to.skewMs === 0 && to.drift === 0
   return {
-    words: [steady ? `set the clock of ${id} right` : `changed the clock of ${id}`],
+    words: [steady ? `corrected the clock of ${id}` : `changed the clock of ${id}`],
     commands: [`clock ${id} ok`, ...skew, ...drift],
   }
 }
@@ -215,7 +215,7 @@ function diffDisk(from: NodeFaultState, to: NodeFaultState): Diff {
     ...(from.fail ? [`disk ${id} fail`] : []),
   ]
   const isHealthy = to.slowMs === 0 && !to.full && !to.fail
-  return { words: [isHealthy ? `made the disk of ${id} sound` : `damaged the disk of ${id}`], commands: [`disk ${id} ok`, ...restore] }
+  return { words: [isHealthy ? `repaired the disk of ${id}` : `damaged the disk of ${id}`], commands: [`disk ${id} ok`, ...restore] }
 }
 
 function percent(fraction: number): string {

@@ -38,7 +38,7 @@ export function parseMarksCsv(file: string, text: string): CsvTable {
   const { separator, missing } = best
   if (missing.length > 0)
     throw new UsageError(
-      `${file} holds something else than a table of marks: its first line has no column ${missing.join(', ')}. Correct that line, or name another file`,
+      `${file} is not a table of marks: its first line has no column ${missing.join(', ')}. Correct that line, or name another file`,
     )
   const rejectUnclosedQuote = (at: number): never => {
     const line = text.slice(0, text.length - body.length + at).split(/\r\n|\n|\r/).length

@@ -77,7 +77,7 @@ function disturbanceOfFailure(host: HostConditions, wait: number): string | null
 }
 
 function heldUp({ peakWait, longestStallMs }: HostConditions, maxPeakWait: number, maxStallMs: number): string | null {
-  if (longestStallMs >= maxStallMs) return `the lab stood still for ${Math.round(longestStallMs)} ms`
+  if (longestStallMs >= maxStallMs) return `the lab stalled for ${Math.round(longestStallMs)} ms`
   return peakWait > maxPeakWait ? `the lab or a node waited for a CPU ${percent(peakWait)} of ${PEAK_WINDOW_MS / 1000} s` : null
 }
 

@@ -75,7 +75,7 @@ function checkLimit(files: readonly SubmittedFile[], limit: number, unit: string
   const [largest, size] = [...sizes].reduce((a, b) => (b[1] > a[1] ? b : a))
   throw new UsageError(
     `it has more than ${limit} ${unit}. The largest part is ${largest} with at least ${Math.floor(size)}. ` +
-      'Hand in the source code, without what the build makes',
+      'Hand in the source code, without build output',
   )
 }
 

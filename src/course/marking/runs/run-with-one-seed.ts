@@ -127,6 +127,6 @@ function saveRun(
     writeSuiteResult(mapToSources(result))
     return { result, why: null }
   } catch (error) {
-    return { result, why: `what ran could not be kept: ${messageOf(error)}` }
+    return { result, why: `the run could not be saved: ${messageOf(error)}` }
   }
 }

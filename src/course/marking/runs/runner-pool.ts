@@ -67,7 +67,7 @@ class RunnerProcess {
 
   #nextReply(): Promise<SubmissionRunResult> {
     return new Promise((resolve, reject) => {
-      const onExit = (): void => reject(new Error('the process that ran it ended'))
+      const onExit = (): void => reject(new Error('the marking process exited'))
       this.#child.once('exit', onExit)
       this.#child.once('message', (message) => {
         this.#child.off('exit', onExit)

@@ -104,7 +104,7 @@ function outcomesOfTodo({ lab }: ExtractedLab, name: string, suites: readonly Su
 function failureReason({ result, suite, abortingCase }: Pick<BlockOutcome, 'result' | 'suite' | 'abortingCase'>): string {
   const at = formatSourceLocation(failureLocation(result))
   if (result.status !== 'skipped' || result.why !== null) return `${at}: ${failureSummary(result)}`
-  if (suite.cut === 'time-limit') return `${at}: the time limit came before it`
+  if (suite.cut === 'time-limit') return `${at}: the time limit was reached before it ran`
   if (suite.cut === 'interrupted') return `${at}: the marking was interrupted before it`
   return `${at}: not reached${abortingCase === undefined ? '' : `: ${formatSourceLocation(failureLocation(abortingCase))}: ${failureSummary(abortingCase)}`}`
 }

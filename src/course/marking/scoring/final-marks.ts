@@ -47,5 +47,5 @@ function notMarkedReason(suspect: SeedMark | undefined, all: readonly SeedMark[]
   if (suspect !== undefined) return `the machine was busy, and once this failed: ${suspect.row.failed ?? ''}`
   const spoiled = all.find(({ sample }) => sample.attempt.spoiled !== null)?.sample.attempt.spoiled
   const lost = all.find(({ sample, row }) => sample.doubtful && row.failed !== null)?.row.failed
-  return spoiled ?? (lost == null ? 'too few runs came to an end' : `the machine was busy, and this failed each time: ${lost}`)
+  return spoiled ?? (lost == null ? 'too few runs finished' : `the machine was busy, and this failed each time: ${lost}`)
 }

@@ -89,9 +89,9 @@ function findStudentBlock(studentBlocks: readonly ExerciseFence[], id: string, f
 /** Returns a hint for a file that has commands but no todo blocks, such as the output of `save`. */
 function misplacedCommandsHint(text: string): string {
   const fence = readMarkdown(text).find((piece) => piece.kind === 'fence' && /^lab(?:\s|$)/i.test(piece.info))
-  if (fence !== undefined) return `; the commands in the block of line ${fence.line} count where they stand in the blocks of the handout`
+  if (fence !== undefined) return `; the commands in the block of line ${fence.line} count only inside the blocks of the handout`
   const [first = ''] = text.trim().split('\n', 1)
-  return isCommand(first) ? '; write each command into its block of the handout, behind "> "' : ''
+  return isCommand(first) ? '; write each command into its block of the handout, after "> "' : ''
 }
 
 /** Commands whose output is arbitrary data, and so may legitimately look like a command. */

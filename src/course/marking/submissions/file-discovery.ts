@@ -127,26 +127,23 @@ function readContent(path: string, { extension, repair }: SubmissionKind): Submi
   const refuse = (placeholder: string, why: string): SubmittedContent => ({ ok: false, why, placeholder })
   const unreadable = (code: string): SubmittedContent => refuse(PLACEHOLDERS.unreadable(code), `it cannot be read: ${code}`)
   const stats = statOf(path)
-  if (stats === null) return refuse(PLACEHOLDERS.dangling, 'it leads nowhere')
+  if (stats === null) return refuse(PLACEHOLDERS.dangling, 'it is a broken symbolic link')
   if (typeof stats === 'string') return unreadable(stats)
   if (stats.isDirectory()) return refuse(PLACEHOLDERS.folder(extension), `it is a folder without a ${extension} file`)
   // Reading a pipe or a device could block forever.
-  if (!stats.isFile()) return refuse(PLACEHOLDERS.special, 'it is no file')
+  if (!stats.isFile()) return refuse(PLACEHOLDERS.special, 'it is not a regular file')
   const textName = `${sanitiseLine(basename(stemOf(path)))}${extension}`
-  const noText = refuse(PLACEHOLDERS.binary(textName), `it is no plain text: save the text as ${textName}`)
+  const noText = refuse(PLACEHOLDERS.binary(textName), `it is not plain text: save the text as ${textName}`)
   if (DOCUMENT.test(path) || PICTURE.test(path)) return noText
   if (stats.size > MAX_FILE_BYTES)
-    return refuse(PLACEHOLDERS.large(stats.size), `it has ${stats.size} bytes; ${MAX_FILE_BYTES} are the most`)
+    return refuse(PLACEHOLDERS.large(stats.size), `it has ${stats.size} bytes; the limit is ${MAX_FILE_BYTES}`)
   try {
     const { text: saved, foreign } = readTextFile(path)
     if (saved.includes('\0')) return noText
     const text = repair(saved)
     const badLine = foreign ? firstNonAsciiCommandLine(text) : null
     if (badLine === null) return { ok: true, text }
-    return refuse(
-      PLACEHOLDERS.encoding(badLine),
-      `line ${badLine} has letters that are not saved as UTF-8, so nobody can say which they are: ${SAVE_AS_UTF8}`,
-    )
+    return refuse(PLACEHOLDERS.encoding(badLine), `line ${badLine} is not valid UTF-8: ${SAVE_AS_UTF8}`)
   } catch (error) {
     if (error instanceof TextDecodingError)
       return error.kind === 'binary'

@@ -11,12 +11,12 @@ export interface CommandPolicy {
 }
 
 const FORBIDDEN_COMMANDS: Readonly<Record<string, string>> = {
-  reset: 'the cluster, its settings and its seed are given',
-  set: 'the settings are given',
-  mark: 'where counting begins is given',
-  after: 'it would go on beyond this block; "at" waits inside it',
-  'chaos start': 'it would go on beyond this block',
-  'load start': 'it would go on beyond this block',
+  reset: 'the cluster, its settings and its seed are fixed',
+  set: 'the settings are fixed',
+  mark: 'the lab sets where counting begins',
+  after: 'it would continue after this block; "at" waits inside it',
+  'chaos start': 'it would continue after this block',
+  'load start': 'it would continue after this block',
   run: 'it runs another lab',
   save: 'it writes a file',
   quit: 'the lab ends by itself',
@@ -33,13 +33,13 @@ export function policyViolation(command: ParsedCommand, policy: CommandPolicy): 
     if (nested.name === 'exec') return 'a solution may not run a program'
     if (choosesProgram(nested, policy)) return 'a solution may not choose the program that the nodes run, or its arguments'
     if (nested.name === 'let' && policy.reservedVariables.has(nested.variable))
-      return `$${nested.variable} is named by the lab; take another name`
+      return `$${nested.variable} is defined by the lab; use another name`
     if (expectsViolation(nested) && !policy.allowedCommands.has(VIOLATION)) return 'a solution may not expect a check to fail'
   }
   const last = chain.at(-1) ?? command
   // Unless the policy allows `&`, only data commands may run in the background, because their results are still checked there.
   if (command.background && !isClientCommand(last) && !policy.allowedCommands.has('&'))
-    return `${typedWordOf(last)} & would go on beyond this block; only data commands may`
+    return `${typedWordOf(last)} & would continue after this block; only data commands may`
   return null
 }
 

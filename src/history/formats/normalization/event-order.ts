@@ -39,7 +39,7 @@ export function orderByTime(
   const [first] = timeless
   if (first !== undefined) {
     const why =
-      'has no time, and the lines with a time are not in its order: give each line a time, or put them in order and leave out the times'
+      'has no time, and the other lines are not in time order: give each line a time, or put them in order and leave out the times'
     throw new BadHistory(lines[first] ?? 0, why, file)
   }
   splitTouchingOperations(draft, firstFreeProcess, file)
@@ -69,8 +69,8 @@ function splitTouchingOperations({ events, lines }: DraftHistory, firstFreeProce
     }
     if (event.time < client.time) {
       const why =
-        `the time of process ${event.process} goes back here, behind line ${client.line}: put its lines in the order in which they happened, ` +
-        'or give clients that share a number one each'
+        `the time of process ${event.process} goes back here, to before line ${client.line}: put its lines in the order in which they happened, ` +
+        'or give each client its own process number'
       throw new BadHistory(line, why, file)
     }
     if (event.type === 'invoke' && client.answered && event.time === client.time) client.process = next++

@@ -27,7 +27,7 @@ export function extractIndependentKeys(drafts: DraftHistory, file: string): void
     if (completion === null) return
     if (isPair(completion.value) && keyId(completion.value[0]) === key) unpackPair(completion, completion.value)
     else if (completion.type === 'ok' && OPERATIONS_WITHOUT_ARGUMENT.has(completion.f))
-      throw new BadHistory(lines[end] ?? 0, `the value must be [key, value] with the key ${formatKeyId(key)}, as it was asked`, file)
+      throw new BadHistory(lines[end] ?? 0, `the value must be [key, value] with the key ${formatKeyId(key)}, as in its invoke`, file)
     else Object.assign(completion, { key, value: invoke.value })
   }, true)
   for (const event of events) pairer.add(event as HistoryEvent)

@@ -47,7 +47,7 @@ function drainsOf({ events, lines }: DraftHistory, file: string): Map<number, Dr
   const drains = new Map<number, Drain>()
   const pending = new Map<number, number>()
   const indeterminateError = (at: number) =>
-    new BadHistory(lines[at] ?? 0, 'a drain without an answer: nobody can tell what came out of the queue', file)
+    new BadHistory(lines[at] ?? 0, 'a drain without an answer: the dequeued elements are unknown', file)
   for (const [at, { f, type, process, value }] of events.entries()) {
     if (f !== 'drain') continue
     const invokedAt = pending.get(process)
@@ -56,7 +56,7 @@ function drainsOf({ events, lines }: DraftHistory, file: string): Map<number, Dr
       throw new BadHistory(lines[at] ?? 0, `process ${process} has an answer (${type}) without an invoke`, file)
     else if (type === 'info') throw indeterminateError(at)
     else if (type === 'ok') {
-      if (!Array.isArray(value)) throw new BadHistory(lines[at] ?? 0, 'a drain must answer the list of what came out', file)
+      if (!Array.isArray(value)) throw new BadHistory(lines[at] ?? 0, 'a drain must return the list of dequeued elements', file)
       const drain: Drain = { elements: value, from: 0 }
       drains.set(invokedAt, drain).set(at, drain)
       pending.delete(process)

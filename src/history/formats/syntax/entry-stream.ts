@@ -40,7 +40,7 @@ export class EntryStream {
     this.#pendingCarriageReturn = piece.endsWith('\r') ? '\r' : ''
     this.#chunks.push(piece.slice(0, piece.length - this.#pendingCarriageReturn.length))
     this.#length += piece.length
-    if (this.#length > MAX_ENTRY_CHARS) throw new BadHistory(this.#line, 'an entry that begins here has no end', this.#file)
+    if (this.#length > MAX_ENTRY_CHARS) throw new BadHistory(this.#line, 'an entry that begins here is not closed', this.#file)
     if (this.#length >= this.#retryAtLength) this.#read()
   }
 

@@ -92,7 +92,7 @@ export class JsonEdnReader {
 
   /** Reads the next value. Throws Unfinished or BadForm, after which the reader's position is unreliable. */
   value(depth = 0): unknown {
-    if (depth > MAX_NESTING_DEPTH) throw new BadForm(this.at, `values stand more than ${MAX_NESTING_DEPTH} deep in each other`)
+    if (depth > MAX_NESTING_DEPTH) throw new BadForm(this.at, `values are nested more than ${MAX_NESTING_DEPTH} levels deep`)
     const char = this.skip(depth)
     switch (char) {
       case '':
@@ -112,7 +112,7 @@ export class JsonEdnReader {
       case ']':
       case ')':
       case '}':
-        throw new BadForm(this.at, `${char} closes nothing here`)
+        throw new BadForm(this.at, `${char} has no matching opening bracket`)
     }
     return this.#atom()
   }
@@ -217,13 +217,13 @@ export class JsonEdnReader {
     if (letter === '') throw new Unfinished()
     if (letter !== 'u') {
       const char = ESCAPES[letter]
-      if (char === undefined) throw new BadForm(at, `no text has \\${letter} in it`)
+      if (char === undefined) throw new BadForm(at, `invalid escape \\${letter} in a string`)
       this.at = at + 2
       return char
     }
     const digits = this.text.slice(at + 2, at + 6)
     if (digits.length < 4) throw new Unfinished()
-    if (!/^[\da-fA-F]{4}$/.test(digits)) throw new BadForm(at, `\\u${digits} is no letter`)
+    if (!/^[\da-fA-F]{4}$/.test(digits)) throw new BadForm(at, `\\u${digits} is not a valid Unicode escape`)
     this.at = at + 6
     return String.fromCharCode(Number.parseInt(digits, 16))
   }
@@ -235,10 +235,10 @@ export class JsonEdnReader {
     if (constants.has(token)) return constants.get(token)
     if (this.#dialect === 'json') {
       const number = parseExactNumber(token)
-      if (number === undefined) throw new BadForm(from, `${token === '' ? this.text.charAt(from) : token.slice(0, 20)} is no value of JSON`)
+      if (number === undefined) throw new BadForm(from, `${token === '' ? this.text.charAt(from) : token.slice(0, 20)} is not a JSON value`)
       return typeof number === 'number' ? number : this.#literal(number)
     }
-    if (token === '') throw new BadForm(from, `nothing begins with ${this.text.charAt(from)}`)
+    if (token === '') throw new BadForm(from, `unexpected character ${this.text.charAt(from)}`)
     if (!/^[+-]?\d/.test(token)) return this.#literal(token)
     const number = parseExactNumber(token.replace(/^([+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?)[NM]$/, '$1')) ?? token
     return typeof number === 'number' ? number : this.#literal(number)

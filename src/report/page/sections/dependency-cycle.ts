@@ -7,7 +7,7 @@ const EDGE_LABELS: Readonly<Record<DependencyKind, string>> = {
   ww: 'its write is overwritten by',
   wr: 'its write is read by',
   rw: 'what it read is overwritten by',
-  process: 'its client goes on with',
+  process: 'its client then runs',
   realtime: 'it ends before the start of',
 }
 

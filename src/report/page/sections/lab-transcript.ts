@@ -22,11 +22,11 @@ export function labTranscriptSection({ lab, result, story }: ReportData): Html {
 }
 
 function labSection({ file, text }: LabText, { cases, typed }: BlockResults): Html {
-  return html`<section id="lab" aria-labelledby="lab-title"><h2 id="lab-title">The lab, and what came of it</h2>
+  return html`<section id="lab" aria-labelledby="lab-title"><h2 id="lab-title">The lab and its results</h2>
 <p class="note"><code>${file}</code></p>
 <div class="lesson">${renderMarkdown(truncateText(text, MAX_LAB_CHARS), (fence) => drawFence(fence, cases))}</div>
 ${text.length > MAX_LAB_CHARS ? html`<p class="note">Not shown: the rest of the text, ${text.length - MAX_LAB_CHARS} characters.</p>` : EMPTY_HTML}
-${typed.length === 0 ? EMPTY_HTML : html`<h3>What was typed besides</h3>${typedLines(typed)}`}
+${typed.length === 0 ? EMPTY_HTML : html`<h3>Other typed commands</h3>${typedLines(typed)}`}
 </section>`
 }
 

@@ -15,7 +15,7 @@ export function partitionsSection({ apart: { stretches, left } }: ReportData): H
   const isJoined = stretches.some(({ sides }) => sides.some(({ shape }) => shape === 'chain' || shape === 'circle'))
   const isDown = stretches.some(({ sides }) => sides.some(({ down }) => down.length > 0))
   return html`<section id="apart" aria-labelledby="apart-title"><h2 id="apart-title">Who reached whom</h2>
-<p class="note">Servers in one frame reached each other${isJoined ? '; where a line joins them, each reached only its neighbours' : ''}. What a client got there is what held at the end of that time.${isDown ? ' Crossed out: not running then.' : ''}</p>
+<p class="note">Servers in one frame reached each other${isJoined ? '; where a line joins them, each reached only its neighbours' : ''}. Client results are from the end of each period.${isDown ? ' Crossed out: not running then.' : ''}</p>
 ${stretches.map(renderPeriod)}
 ${left > 0 ? html`<p class="note">Not shown: ${plural(left, 'earlier cut')}.</p>` : EMPTY_HTML}
 </section>`

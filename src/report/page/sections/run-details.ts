@@ -15,7 +15,7 @@ ${story.told.map(({ atNs, text, stderr }) => (stderr === undefined ? EMPTY_HTML 
     ([setting, value]) => html`<tr><th scope="row">${setting}</th><td>${value}${setByLab.has(setting) ? ' (set by the lab)' : ''}</td></tr>
 `,
   )}</tbody></table></details>
-<details><summary>Everything that was told</summary><ul class="told">${story.told.map(
+<details><summary>Event log</summary><ul class="told">${story.told.map(
     ({ atNs, text }) => html`<li><span class="when">${formatRunTime(atNs)}</span> ${truncateText(text, MAX_LINE_CHARS)}</li>
 `,
   )}</ul>${story.toldLeft > 0 ? html`<p class="note">Not shown: ${plural(story.toldLeft, 'older line')}.</p>` : EMPTY_HTML}</details>

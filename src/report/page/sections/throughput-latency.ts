@@ -20,7 +20,7 @@ ${throughput(pace, endNs, marks)}</figure>
 ${
   pace.every(({ p50Ms }) => p50Ms === null)
     ? EMPTY_HTML
-    : html`<figure><figcaption>Time to an answer, milliseconds, of those answered ok: median as a line, 99th percentile dashed</figcaption>
+    : html`<figure><figcaption>Latency of ok operations, in milliseconds: median as a line, 99th percentile dashed</figcaption>
 ${latency(pace, endNs, marks)}</figure>`
 }
 </section>`
@@ -48,20 +48,15 @@ function latency(pace: readonly ThroughputBucket[], endNs: number, marks: readon
     p99: p99Ms === null ? Number.NaN : Math.max(p99Ms, 0.01),
   }))
   const answered = points.filter(({ p50 }) => Number.isFinite(p50))
-  return draw(
-    'Time to an answer',
-    endNs,
-    { label: 'ms', type: 'log', nice: true, ticks: 4, tickFormat: (value: number) => String(value) },
-    [
-      areaY(points, { x: 'at', y1: 'p50', y2: 'p99', fill: 'var(--ok)', fillOpacity: 0.18 }),
-      lineY(points, { x: 'at', y: 'p99', stroke: 'currentColor', strokeDasharray: '4,3', strokeWidth: 1 }),
-      lineY(points, { x: 'at', y: 'p50', stroke: 'var(--ok-line)', strokeWidth: 2 }),
-      // Draw dots as well as the line, because a point without neighbours gets no line segment and would be invisible.
-      dot(answered, { x: 'at', y: 'p50', r: 1.8, fill: 'var(--ok-line)' }),
-      dot(answered, { x: 'at', y: 'p99', r: 1.4, fill: 'currentColor' }),
-      ...marks,
-    ],
-  )
+  return draw('Latency', endNs, { label: 'ms', type: 'log', nice: true, ticks: 4, tickFormat: (value: number) => String(value) }, [
+    areaY(points, { x: 'at', y1: 'p50', y2: 'p99', fill: 'var(--ok)', fillOpacity: 0.18 }),
+    lineY(points, { x: 'at', y: 'p99', stroke: 'currentColor', strokeDasharray: '4,3', strokeWidth: 1 }),
+    lineY(points, { x: 'at', y: 'p50', stroke: 'var(--ok-line)', strokeWidth: 2 }),
+    // Draw dots as well as the line, because a point without neighbours gets no line segment and would be invisible.
+    dot(answered, { x: 'at', y: 'p50', r: 1.8, fill: 'var(--ok-line)' }),
+    dot(answered, { x: 'at', y: 'p99', r: 1.4, fill: 'currentColor' }),
+    ...marks,
+  ])
 }
 
 function draw(label: string, endNs: number, y: Readonly<Record<string, unknown>>, marks: readonly Markish[]): Html {

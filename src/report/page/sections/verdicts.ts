@@ -33,7 +33,7 @@ function checkRow(check: ReportedCheck): Html {
   const qualifier = failedStep
     ? ', which failed the lab'
     : !passed && verdict === 'invalid' && !final
-      ? ' when it was asked during the run'
+      ? ' when checked during the run'
       : passed && verdict === 'invalid'
         ? ', as the lab expects'
         : ''
@@ -94,7 +94,7 @@ export function outcomeBadge(recording: ReportData): Html {
   const violated = [...new Set(recording.judgements.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name))]
   if (violated.length > 0) return statusBadge('bad', `${what}: ${violated.join(', ')} did not hold`)
   const open = recording.judgements.filter(({ verdict }) => verdict === 'unknown').map(({ name }) => name)
-  if (open.length > 0) return statusBadge('open', `${what}: of ${open.join(', ')} nobody can say`)
+  if (open.length > 0) return statusBadge('open', `${what}: ${open.join(', ')} cannot be decided`)
   return recording.judgements.length === 0
     ? statusBadge('quiet', `${what}, nothing was checked`)
     : statusBadge('good', `${what}, every check held`)

@@ -48,7 +48,7 @@ function captionOf(focus: Focus, events: FocusEvents, { shown }: SelectedMessage
 
 function subjectOf({ cause, operations: { length }, witnessSize }: Focus): string {
   if (cause === null) return length === 0 ? 'The first messages of the run.' : 'The first operations of the run.'
-  if (witnessSize === 0) return 'The last operations and faults before the failure. Not all of them need be its cause.'
+  if (witnessSize === 0) return 'The last operations and faults before the failure. Some may be unrelated to it.'
   const proof = witnessSize === 1 ? 'operation that proves' : `${witnessSize} operations that prove`
   return `${length < witnessSize ? `${length} of the` : 'The'} ${proof} it, and the faults and changes of leader in that time.`
 }

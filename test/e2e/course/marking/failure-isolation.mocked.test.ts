@@ -61,5 +61,5 @@ test('a full disk loses the run folder but no points; an internal error affects 
     ['eve', 0, 'eve.md has no block lab todo it'],
   ])
   const ada = told.find(({ student }) => student === 'ada')
-  expect([code, ada?.incidents, ada?.reproduceCommands]).toEqual([3, ['what ran could not be kept: ENOSPC: no space left on device'], []])
+  expect([code, ada?.incidents, ada?.reproduceCommands]).toEqual([3, ['the run could not be saved: ENOSPC: no space left on device'], []])
 })

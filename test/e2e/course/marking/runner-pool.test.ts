@@ -44,7 +44,7 @@ test('the death of a runner process is reported, and the next lab gets a new pro
   const living = livingFromNow()
   const processes = new RunnerPool()
   const ran = processes.runOnce(orderOf('> put a 1', '> expect leader = none within 60s'), calm)
-  const lost = expect(ran).rejects.toThrow('the process that ran it ended')
+  const lost = expect(ran).rejects.toThrow('the marking process exited')
   const [pid] = await vi.waitUntil(() => [...living()].find(([, line]) => line.includes('/marking.')))
   process.kill(pid, 'SIGKILL')
   await lost

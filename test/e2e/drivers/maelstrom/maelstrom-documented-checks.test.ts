@@ -64,7 +64,7 @@ describe.concurrent('maelstrom test', () => {
     [`${BROADCAST} --concurrency 3 deaf-node`, /final read on n1 .* lacks .* which another node has/],
     [`${COUNTER} wild-first-read`, /answered 1000000, but the adds sent by then allow only/],
     [`${COUNTER} unshared-delta`, /the final reads disagree/],
-    [`${COUNTER} unanswered-reads`, /2 of 2 final reads brought no value/],
+    [`${COUNTER} unanswered-reads`, /2 of 2 final reads returned no value/],
     [`${ONE_CONSUMER} forget-commits`, /has no committed offset, although/],
     [`${KAFKA} blind-node`, /final polls of n1 never returned/],
     [`${KAFKA} offsets-by-client`, /although a send by c\d+ had got offset/],

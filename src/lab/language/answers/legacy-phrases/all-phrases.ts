@@ -1,10 +1,13 @@
 /** Joins the tables of reworded phrases, one for each area of the source. */
+
+import { CHECKER_PHRASES } from './checker-phrases.ts'
 import { DRIVER_PHRASES } from './driver-phrases.ts'
 import { LAB_PHRASES } from './lab-phrases.ts'
 import type { PhraseChange } from './phrase-rewriter.ts'
 
 export const PHRASE_CHANGES: readonly PhraseChange[] = [
   // Each table also applies to the results of those above it.
+  ...CHECKER_PHRASES,
   ...LAB_PHRASES,
   ...DRIVER_PHRASES,
 ]
