@@ -32,7 +32,7 @@ function findWrongView({ id, up, disk, memory }: Server): string | null {
   ]
   for (const [name, actual, expected] of views) {
     const [shown, wanted] = [formatCalendar(actual), formatCalendar(expected)]
-    if (new Set(actual.bookings.map(({ hour }) => hour)).size < actual.bookings.length) return `${id} gives an hour twice: ${shown}`
+    if (new Set(actual.bookings.map(({ hour }) => hour)).size < actual.bookings.length) return `${id} books an hour twice: ${shown}`
     if (shown !== wanted) return `the ${name} of ${id} is "${shown}", but its log gives "${wanted}"`
   }
   return null
@@ -92,7 +92,7 @@ function findWrongRead({ history, initial }: Run): string | null {
     if (f !== 'calendar' || outcome !== 'ok') continue
     const { bookings } = result as ReadResult
     if (new Set(bookings.map(({ hour }) => hour)).size < bookings.length)
-      return `${client} read a calendar that gives an hour twice: ${formatCalendar(result as ReadResult)}`
+      return `${client} read a calendar that books an hour twice: ${formatCalendar(result as ReadResult)}`
     // The history of a resumed run lacks the earlier bookings.
     const invented = bookings.find(({ title, hour }) => initial === undefined && (askedAt.get(`${title} ${hour}`) ?? Infinity) > end)
     if (invented !== undefined) return `${client} read that ${invented.title} is at ${invented.hour}, which nobody had asked for`

@@ -108,8 +108,8 @@ export function describe(event: EmittedEvent): string | null {
     joined: `joins between ${event.after} and ${event.before}`,
     left: 'leaves the ring',
     adopted: `takes ${event.successor} as its successor`,
-    dropped: `takes its successor ${event.successor} for dead, and drops it`,
-    replaced: `takes its predecessor ${event.predecessor} for dead, and accepts ${event.by}`,
+    dropped: `declares its successor ${event.successor} dead, and drops it`,
+    replaced: `declares its predecessor ${event.predecessor} dead, and accepts ${event.by}`,
     surveyed: `measured a mean of ${event.mean} hops`,
   }
   return Object.hasOwn(sentences, event.type) ? `${event.from} ${sentences[event.type]}` : null

@@ -279,7 +279,7 @@ export function validateDynamoSettings(given: Settings, nodes: number): string |
     const duplicate = parseGroups(given[name] ?? '')
       .flat()
       .find((id, at, all) => id !== '' && all.indexOf(id) < at)
-    if (duplicate !== undefined) return `${name}=${given[name]} names ${duplicate} twice: a node is in one group`
+    if (duplicate !== undefined) return `${name}=${given[name]} names ${duplicate} twice: a node can be in only one group`
   }
   const { n, r, w, strategy, partitions, tokens } = parseDynamoOptions(given)
   if (n > nodes) return `n=${n} keeps each key on ${n} nodes, and ${nodes === 1 ? 'one is' : `${nodes} are`} too few`

@@ -9,7 +9,7 @@ import { parseJobsOptions } from './settings.ts'
 export function predictJobsHealth(view: FaultView): PredictedHealth {
   const balancers = balancerIds(view.settings)
   const up = balancers.filter((id) => !view.helpersDown.includes(id))
-  if (up.length === 0) return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why: 'no balancer is up: clients reach nobody' }
+  if (up.length === 0) return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why: 'no balancer is up: no job can be sent' }
   const serving = view.members.filter((id) => view.isUp(id) && up.some((balancer) => view.isLinked(balancer, id)))
   if (serving.length === 0) return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why: 'no balancer reaches a server' }
   const spare = serving.length - 1

@@ -183,7 +183,7 @@ function parseLatency(text: string): number {
 function parseConcurrency(text: string, nodeCount: number): number | null {
   if (text === 'auto') return null
   const match = /^([1-9]\d{0,5})(n?)$/.exec(text)
-  if (match === null) throw new RangeError(`concurrency=${text}: expected a number such as 10, or 2n for two clients a node`)
+  if (match === null) throw new RangeError(`concurrency=${text}: expected a number such as 10, or 2n for two clients per node`)
   const clients = Number(match[1]) * (match[2] === 'n' ? nodeCount : 1)
   if (clients > MAX_CONCURRENCY) throw new RangeError(`concurrency=${text}: expected at most ${MAX_CONCURRENCY} clients`)
   return clients

@@ -45,5 +45,5 @@ export function validatePayment({ from, account, to, amount }: Payment): string 
   const stranger = [from, to].find((name) => !CUSTOMERS.includes(name))
   if (stranger !== undefined) return `there is no customer ${stranger}; there are ${CUSTOMERS.join(' ')}`
   if (!ACCOUNTS.includes(account)) return `there is no account ${account}; there are ${ACCOUNTS.join(' ')}`
-  return Number.isSafeInteger(amount) && amount > 0 ? null : 'the amount must be a whole number from 1'
+  return Number.isSafeInteger(amount) && amount > 0 ? null : 'the amount must be a whole number of at least 1'
 }

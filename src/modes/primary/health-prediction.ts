@@ -30,7 +30,7 @@ export function predictPrimaryHealth(view: FaultView): PredictedHealth {
   const backups = map.backups.filter(isEligible)
   if (!canKeepServing(view, primary, map, options)) {
     if (options.failover === 'manual') return unhealthy(view, `${primary} cannot serve, and failover=manual`)
-    if (backups.length === 0) return unhealthy(view, `${primary} cannot serve, and nobody may take over`)
+    if (backups.length === 0) return unhealthy(view, `${primary} cannot serve, and has no successor`)
     // Only a backup in the in-sync set is appointed. The monitor's report may be out of date, so this is not certain.
     const inSync = activeMonitor(view.helpers ?? [])?.whole
     if (inSync !== undefined && !backups.some((id) => inSync.includes(id)))
@@ -46,7 +46,7 @@ export function predictPrimaryHealth(view: FaultView): PredictedHealth {
     }
   }
   const missing = view.members.filter((id) => id !== primary && (!isEligible(id) || !view.isLinked(id, primary)))
-  if (!canAppoint(view)) return { state: 'degraded', uncertain: view.isImpaired, spare: 0, why: 'without the monitor nobody can take over' }
+  if (!canAppoint(view)) return { state: 'degraded', uncertain: view.isImpaired, spare: 0, why: 'no failover without the monitor' }
   if (missing.length === 0) return healthy(view, backups.length)
   const spare = backups.filter((id) => view.isLinked(id, primary)).length
   return {

@@ -38,7 +38,7 @@ export class PrimaryLiveInvariants implements InvariantWatch {
   #compareStores(id: EndpointId, { last, lastEpoch, sessionDigest }: PrimaryNodeStatus): void {
     const first = this.#stores.getOrInsert(`${lastEpoch} ${last}`, { id, sessionDigest })
     if (first.sessionDigest !== sessionDigest)
-      this.#oneStore.markViolated(`${first.id} and ${id} have the same log up to entry ${last}, and not the same store`)
+      this.#oneStore.markViolated(`${first.id} and ${id} have the same log up to entry ${last} but different stores`)
     else if (first.id !== id) this.#oneStore.markHeld(`${first.id} and ${id} are the same at entry ${last}`)
   }
 
@@ -51,8 +51,8 @@ export class PrimaryLiveInvariants implements InvariantWatch {
     }
     if (event.type === 'discarded') {
       const answered = Number(event.answered)
-      if (answered > 0) this.#noAcknowledgedLoss.markViolated(`${node} gave up ${answered} that it had answered`)
-      else this.#noAcknowledgedLoss.markHeld(`${node} gave up ${event.entries}, none of them answered`)
+      if (answered > 0) this.#noAcknowledgedLoss.markViolated(`${node} discarded ${answered} that it had answered`)
+      else this.#noAcknowledgedLoss.markHeld(`${node} discarded ${event.entries}, none of them answered`)
     }
   }
 

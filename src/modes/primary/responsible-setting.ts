@@ -20,7 +20,7 @@ export function findResponsible(missed: MissedWrite): Responsible | null {
     !missed.faults.some(({ kind, nodes }) => kind === 'sleep' && nodes.includes(read.node ?? ''))
   )
     return null
-  return blame(read, 'lease-check', `${stale}. It had slept, and did not look at its lease before it answered.`)
+  return blame(read, 'lease-check', `${stale}. It had been paused, and did not check its lease before it answered.`)
 }
 
 function blameReplication({ write }: MissedWrite): Responsible | null {

@@ -154,8 +154,8 @@ export function validatePrimarySettings(given: Settings, nodes: number): string 
   const ms = (us: number): string => `${us / 1_000}ms`
   if (replicas >= nodes) return `replicas=${replicas} leaves no server that can be the primary: there are ${nodes}`
   if (2 * pingUs > silenceUs)
-    return `ping=${ms(pingUs)} is too seldom: the monitor takes a server to be down after silence=${ms(silenceUs)}, so ping must be half of that at most`
+    return `ping=${ms(pingUs)} is too long: the monitor considers a server down after silence=${ms(silenceUs)}, so ping must be at most half of that`
   if (2 * pingUs > leaseUs)
-    return `ping=${ms(pingUs)} is too seldom: each ping renews lease=${ms(leaseUs)}, so ping must be half of that at most`
+    return `ping=${ms(pingUs)} is too long: each ping renews lease=${ms(leaseUs)}, so ping must be at most half of that`
   return null
 }

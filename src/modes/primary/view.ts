@@ -106,7 +106,7 @@ function concernOf(primary: PrimaryNodeView | null): HealthConcern {
   if (primary === null) return { kind: 'unclear', why: 'there is no primary now' }
   const { map, followers, alone, replicas } = primary.status
   const unheard = followers.filter(({ isHeard }) => !isHeard).map(({ id }) => id)
-  if (unheard.length > 0) return { kind: 'degraded', why: `the primary does not hear ${abbreviateIds(unheard)}`, nodes: unheard }
+  if (unheard.length > 0) return { kind: 'degraded', why: `the primary cannot reach ${abbreviateIds(unheard)}`, nodes: unheard }
   if (alone) return { kind: 'degraded', why: 'the primary answers alone: no backup kept up' }
   const joining = map.others.filter((id) => !replicas.includes(id))
   if (joining.length > 0)
@@ -175,12 +175,12 @@ const EVENT_TEXTS: Readonly<Record<string, (node: EndpointId, event: MachineEven
   'takes-away': (node, { primary, epoch }) => `${node} removes ${primary} as the primary, epoch ${epoch}`,
   'compares-logs': (node, { primary, epoch }) => `${node} compares the logs, since the primary ${primary} has restarted, epoch ${epoch}`,
   appoints: () => null,
-  'lease-over': (node) => `${node} has no lease any more, and answers nobody`,
+  'lease-over': (node) => `${node} lost its lease, and stops serving`,
   'answers-alone': (node, { after }) => `${node} answers without a backup: none kept up for ${after} ms`,
   'waits-again': (node) => `${node} waits for a backup again`,
-  'lost-disk': (node) => `${node} lost its disk: it does not count until it has everything again`,
+  'lost-disk': (node) => `${node} lost its disk: it does not count until it has caught up`,
   discarded: (node, { entries, answered }) =>
-    `${node} gives up ${formatEntryCount(entries)} that no other server has${formatAcknowledged(answered)}`,
+    `${node} discards ${formatEntryCount(entries)} that no other server has${formatAcknowledged(answered)}`,
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
 }
 

@@ -21,10 +21,10 @@ function heartbeatConflict({ electionMinUs, heartbeatUs }: RaftOptions): string 
 
 function leaseConflict({ checkQuorum, leaseRefusal, electionMinUs, heartbeatUs, leasePercent }: RaftOptions): string | null {
   if (!leaseRefusal) {
-    return 'reads=lease needs lease-refusal=on: without it no follower promises to elect nobody else, and no leader gets a lease'
+    return 'reads=lease needs lease-refusal=on: without it followers may vote at any time, so no leader gets a lease'
   }
   if (!checkQuorum) {
-    return 'reads=lease needs check-quorum=on: without it a leader that hears no majority gets no lease, and leads on all the same'
+    return 'reads=lease needs check-quorum=on: without it a leader that cannot reach a majority loses its lease, but stays leader'
   }
   const leaseUs = (electionMinUs * leasePercent) / 100
   if (leaseUs > heartbeatUs) return null

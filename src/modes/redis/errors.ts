@@ -6,7 +6,7 @@ export type Failure = Required<Pick<OperationResult, 'outcome' | 'code' | 'why'>
 /** The errors that are raised before a command runs, by the start of their message. All but the last come from the server. */
 const REFUSALS: readonly { readonly start: string; readonly code: string; readonly why: string }[] = [
   { start: 'READONLY ', code: 'not-primary', why: 'is a replica, and takes no writes (READONLY)' },
-  { start: 'NOREPLICAS ', code: 'no-replicas', why: 'hears too few replicas, and takes no writes (NOREPLICAS)' },
+  { start: 'NOREPLICAS ', code: 'no-replicas', why: 'has too few replicas, and refuses writes (NOREPLICAS)' },
   { start: 'LOADING ', code: 'loading', why: 'is still loading its data (LOADING)' },
   { start: 'MASTERDOWN ', code: 'no-primary', why: 'has no link to the primary (MASTERDOWN)' },
   { start: "Stream isn't writeable", code: 'not-connected', why: 'was not connected, so nothing was sent' },

@@ -93,7 +93,9 @@ function readRoles(field: Field, top: Fields, settingNames: readonly string[]): 
 
 function checkRoleName(name: string, owner: Field, hasLeaders: boolean): void {
   if (!/^[a-z]{2}[a-z\d-]{0,14}$/.test(name))
-    owner.fail(`${excerpt(name)} cannot be the name of a role. Use two small letters from a to z, then up to 14 such letters, digits or -`)
+    owner.fail(
+      `${excerpt(name)} cannot be the name of a role. Use two lower-case letters from a to z, then up to 14 such letters, digits or -`,
+    )
   if (TAKEN_WORDS.includes(name) || (hasLeaders && LEADER_ALIASES.includes(name)))
     owner.fail(`${name} already has a meaning in commands, so it cannot be the name of a role. Choose another, such as ${name}-node`)
 }
@@ -109,7 +111,7 @@ function readClientRoles(roles: Field, top: Fields, names: readonly string[]): r
 function readEarlierRoles(field: Field, names: readonly string[], at: number): string[] {
   const after = readWords(field, names)
   const late = after.find((name) => names.indexOf(name) >= at)
-  return late === undefined ? after : field.fail(`${field.label} can name only a role that stands above this one, and ${late} does not`)
+  return late === undefined ? after : field.fail(`${field.label} can name only a role that is defined above this one, and ${late} is not`)
 }
 
 function listsOf(fields: Fields, suffix: string): Map<string, boolean> {

@@ -65,7 +65,8 @@ function nameFromFile({ defaultName, reservedNames }: ServiceNaming): string {
 function readFinalReads(field: Field, nodes: ServiceNodes): 'all' | 'leader' {
   const word = field.text('all or leader').toLowerCase()
   if (word === 'all') return word
-  if (word !== 'leader') return field.fail(`${field.label} does not know ${excerpt(word)}. ${spellingHint(word, ['all', 'leader'])}`)
+  if (word !== 'leader')
+    return field.fail(`${field.label} has the unknown value ${excerpt(word)}. ${spellingHint(word, ['all', 'leader'])}`)
   if (nodes.leader === null)
     field.fail('final-reads is leader, but the nodes that clients call have no leader probe. Add the key leader, or write all')
   return hasOneLeader(nodes) ? word : field.fail('final-reads is leader, but the service has several leaders. Write all')
@@ -78,12 +79,12 @@ function readSettings(field: Field): Record<string, string[]> {
   if (fields.size === 0 || fields.size > MAX_SETTINGS) field.fail(`settings takes ${expected}`)
   const entries = [...fields].map(([name, values]) => {
     if (!/^[a-z][a-z\d-]{0,31}$/.test(name))
-      values.fail(`${excerpt(name)} cannot be the name of a setting. Use small letters, digits and -`)
+      values.fail(`${excerpt(name)} cannot be the name of a setting. Use lower-case letters, digits and -`)
     if (TAKEN_SETTINGS.includes(name)) values.fail(`the lab has its own setting or flag ${name}. Choose another name, such as my-${name}`)
     const choices = values.list('a list of values, the default first, such as [majority, 1]').map((item) => {
       const value = item.text('a list of words')
       if (/^[a-z\d][a-z\d._-]{0,31}$/.test(value)) return value
-      return item.fail(`${excerpt(value)} cannot be a value of ${name}. Use small letters, digits, -, _ and .`)
+      return item.fail(`${excerpt(value)} cannot be a value of ${name}. Use lower-case letters, digits, -, _ and .`)
     })
     return [name, [...new Set(choices)]]
   })

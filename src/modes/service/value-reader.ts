@@ -35,7 +35,7 @@ export function readWords(field: Field, known: readonly string[]): string[] {
   const expected = `one of these, or a list of them: ${known.join(' ')}`
   const words = (field.isList ? field.list(expected) : [field]).map((item) => {
     const word = item.text(expected).toLowerCase()
-    return known.includes(word) ? word : item.fail(`${field.label} does not know ${excerpt(word)}. ${spellingHint(word, known)}`)
+    return known.includes(word) ? word : item.fail(`${field.label} has the unknown value ${excerpt(word)}. ${spellingHint(word, known)}`)
   })
   return [...new Set(words)]
 }

@@ -17,7 +17,7 @@ import { asShardControllerStatus } from './view.ts'
 async function fetchShardMap(port: ClusterInspector): Promise<ShardControllerStatus | ViewCommandResult> {
   const answers = await Promise.all(controllerIds(port.settings).map((id) => port.inspect(id, { what: 'status' })))
   const [status] = answers.flatMap((answer) => asShardControllerStatus(answer) ?? []).sort((a, b) => b.version - a.version)
-  if (status === undefined) return { ok: false, code: 'no-controller', why: 'no controller answers, and only it knows the map' }
+  if (status === undefined) return { ok: false, code: 'no-controller', why: 'cannot get the shard map: no controller answers' }
   return status.waitsFor.length > 0 ? { ok: false, code: 'no-map', why: formatRecoveryWait(status.waitsFor) } : status
 }
 

@@ -77,7 +77,7 @@ export const sharded: MachineMode = {
   },
   validateSettings: (given, nodes) => {
     const { replicas, groups, placement } = parseShardOptions(given)
-    if (nodes % replicas !== 0) return `nodes=${nodes} makes no whole groups of replicas=${replicas}`
+    if (nodes % replicas !== 0) return `nodes=${nodes} is not a multiple of replicas=${replicas}`
     if (groups * replicas > nodes)
       return `groups=${groups} with replicas=${replicas} needs ${groups * replicas} nodes, and there are ${nodes}`
     return validateTableSettings(given, placement) ?? refuseRaft(given)

@@ -126,7 +126,7 @@ export function describeShardedEvent(node: EndpointId, event: MachineEvent): str
   if (event.type === 'moves')
     return event.parts === 1 ? `${event.first} moves to ${event.to}` : `${event.parts} shards move, one after the other`
   if (event.type === 'moved') return `all shards are where they belong, map ${event.version}`
-  if (event.type === 'map-lost') return 'the map is lost; all groups are asked what they have'
-  if (event.type === 'map-again') return `the map is made again from what the groups have, map ${event.version}`
+  if (event.type === 'map-lost') return 'the map is lost; rebuilding it from the groups'
+  if (event.type === 'map-again') return `the map is rebuilt from the groups, map ${event.version}`
   return event.type.startsWith('txn-') ? describeTransactionEvent(node, event) : describeRaft(node, event)
 }

@@ -4,7 +4,7 @@ import type { ClusterInspector, SubjectSpec } from '../../protocol/mode.ts'
 import { keySubject } from '../../protocol/mode-subjects.ts'
 
 /** The answer when there is no leader. It differs from `none`, which would mean that the lock is free. */
-export const NOBODY_LEADS = 'unknown: nobody leads'
+export const NOBODY_LEADS = 'unknown: no leader'
 
 /** `read` returns the lock's `token` and `holder`, and its `untilMs` and `atMs` if the store keeps a holder beyond its lease. */
 export function lockSubjects(read: (cluster: ClusterInspector, lock: string) => Promise<ResultFacts | null>): readonly SubjectSpec[] {

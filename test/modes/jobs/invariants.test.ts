@@ -10,7 +10,7 @@ import type { NodeStep } from '../../../src/sim/invariants/invariant-checker.ts'
 
 test('detects a reply that names a server which did not run the job', () => {
   const monitor = new BalancingInvariantChecker(['b0'], 2)
-  expect(() => monitor.recordClientResult('j1', 'ok', 'n1')).toThrow('n1 did j1, a client was told, and it did not')
+  expect(() => monitor.recordClientResult('j1', 'ok', 'n1')).toThrow('a client was told that n1 ran j1, but it did not')
   monitor.recordClientResult('j2', 'fail', null)
   monitor.recordClientResult('j3', 'info', null)
 })
@@ -44,7 +44,7 @@ test('each task table invariant fails on a table that violates it', () => {
   expect(() => checkTaskTable(table([0, 'n1', 'done'], [0, 'n2', 'done']), null, true)).toThrow('count as done')
   expect(() => checkTaskTable(table([0, 'n1', 'running'], [0, 'n2', 'running']), null, false)).toThrow('run at once')
   expect(() => checkTaskTable(table([0, 'n1', 'running'], [1, 'n1', 'running']), null, true)).toThrow('another such task')
-  expect(() => checkTaskTable(table([2, 'n1', 'running']), table(), true)).toThrow('map 1 is not done')
+  expect(() => checkTaskTable(table([2, 'n1', 'running']), table(), true)).toThrow('before map 1 is done')
   expect(() => checkIncarnation(table([0, 'n1', 'done']), 'n1', 2)).toThrow('has restarted since')
 })
 
@@ -60,7 +60,7 @@ test('each coordinator-worker invariant fails on steps that violate it', () => {
     return monitor
   }
   expect(() => watching(table()).onStep(step('n1', [orders(1), orders(2)]))).toThrow('attempt 1 was map 1 at n1, and is now map 2')
-  expect(() => watching(table([0, 'n1', 'done'])).onHelperStep(step('q0', []))).toThrow('n1 never said so')
+  expect(() => watching(table([0, 'n1', 'done'])).onHelperStep(step('q0', []))).toThrow('n1 never reported it')
   const monitor = watching(table())
   const server = (execution: string | null) => ({ role: 'server', waiting: 0, running: 0, tasks: { execution } })
   monitor.onStep(step('n1', [orders(1, 'x')], [], server('x')))

@@ -283,7 +283,7 @@ describe('state exposed to the lab', () => {
     const other = cluster.ids.find((id) => id !== lead) ?? ''
     cluster.kill(other)
     cluster.wait(2_000)
-    expect(raft.health.summarize(see(cluster)).concern).toEqual({ kind: 'degraded', why: `leader does not hear ${other}`, nodes: [other] })
+    expect(raft.health.summarize(see(cluster)).concern).toEqual({ kind: 'degraded', why: `leader cannot reach ${other}`, nodes: [other] })
     expect(subject('role', see(cluster), other)).toBe(null)
     cluster.wipe(other)
     cluster.restart(other)

@@ -97,7 +97,7 @@ describe('the parser of service files', () => {
     ['roles: { n1: { nodes: 1 } }', /^3: n1 cannot be the name of a role/],
     ['nodes: 3\nroles: { aa: { nodes: 1 } }', /^3: .*Move nodes there/],
     ['roles: { aa: { start: [b] } }', /^2: start has no effect here/],
-    ['roles: { aa: { after: bb }, bb: { nodes: 1 } }\nclient-role: aa', /^3: roles\.aa\.after can name only a role that stands above/],
+    ['roles: { aa: { after: bb }, bb: { nodes: 1 } }\nclient-role: aa', /^3: roles\.aa\.after can name only a role that is defined above/],
     ['roles: { aa: { nodes: 5 }, bb: { nodes: 5 } }\nclient-role: aa', /^3: the roles have 10 nodes/],
     ['roles: { aa: { init: [a, "{members.aa}"] } }', /^3: .*the role aa has no key members/],
     ['roles: { aa: { nodes: 1 }, bb: { ports: { client: 7009 } } }\nclient-role: [aa, bb]', /^4: .*need the same port/],

@@ -74,11 +74,11 @@ describe('splitbrain sim', () => {
   test('a violation exits 1 with its trace rows, its reason and the command to reproduce it', async () => {
     const { code, text } = await command({ seeds: '0..400', bug: 'reply-before-sync' })
     expect(code).toBe(1)
-    expect(text).toMatch(/broke "durable before reply": n\d let out/)
+    expect(text).toMatch(/broke "durable before reply": n\d sent/)
     const again = /again: splitbrain sim --mode raft --seeds (\d+) --bug reply-before-sync --trace/.exec(text)
     const shown = await command({ seeds: again?.[1] ?? '', bug: 'reply-before-sync', trace: true })
     expect(shown.code).toBe(1)
-    expect(shown.text).toMatch(/^durable before reply: n\d let out/m)
+    expect(shown.text).toMatch(/^durable before reply: n\d sent/m)
     expect(shown.text).toMatch(/n1 \. t0 {3}last 0/)
   })
 

@@ -90,9 +90,9 @@ function planMembershipChange(
   seed: string | null,
   known: readonly RingChange[],
 ): OperationPlan | RejectedOperation {
-  if (!isNode(node)) return reject('malformed', `${node} is no node`)
+  if (!isNode(node)) return reject('malformed', `${node} is not a node`)
   if (kind !== 'join') return seed === null ? { kind, known } : invalidValue(kind)
-  return seed === null || isNode(seed) ? { kind, seed, known } : reject('malformed', `${seed} is no node`)
+  return seed === null || isNode(seed) ? { kind, seed, known } : reject('malformed', `${seed} is not a node`)
 }
 
 /**
@@ -101,11 +101,11 @@ function planMembershipChange(
  */
 function contextSourceOf(key: string, given: Readonly<Record<string, string>>, f: 'put' | 'del'): ContextSource | RejectedOperation {
   const { blind = 'off', context: text } = given
-  if (blind !== 'off' && text !== undefined) return reject('malformed', 'blind means without a context: give one or the other')
+  if (blind !== 'off' && text !== undefined) return reject('malformed', 'use either blind or context=, not both')
   if (blind !== 'off') return { from: 'nothing' }
   if (text === undefined) return { from: f === 'del' ? 'fresh' : 'session' }
   const held = decodeContext(key, text)
-  return held === null ? reject('bad-context', 'this context is not of this key, or not whole') : { from: 'text', held }
+  return held === null ? reject('bad-context', 'the context is incomplete, or belongs to another key') : { from: 'text', held }
 }
 
 function parseQuorumOverrides(given: Readonly<Record<string, string>>, { n }: DynamoOptions): QuorumOverrides | string {
@@ -129,14 +129,14 @@ export function mergeAsSets(values: readonly string[]): string {
     : [...new Set(values.flatMap((value) => value.split(',')))].filter(Boolean).sort().join(',')
 }
 
-export const TOO_LARGE: RejectedOperation = reject('too-large', 'keys take 256 bytes and values 64 kB')
+export const TOO_LARGE: RejectedOperation = reject('too-large', 'a key is at most 256 bytes, and a value at most 64 kB')
 
 export function isValueTooLong(value: string): boolean {
   return !fitsInBytes(value, MAX_VALUE_BYTES)
 }
 
 function invalidValue(f: string): RejectedOperation {
-  return reject('malformed', `not a value for ${f}`)
+  return reject('malformed', `invalid value for ${f}`)
 }
 
 function reject(code: RejectedOperation['code'], why: string): RejectedOperation {

@@ -200,7 +200,7 @@ function failureReasonOf({ answer, refusal, attempts }: RequestOutcome): readonl
     const missing = answer.missing.length === 0 ? '' : `, missing ${abbreviateIds(answer.missing)}`
     return ['no-quorum', `${answer.got} of ${answer.needed} answered${missing}`]
   }
-  if (answer !== null && answer.type !== 'refused') return ['malformed', `an answer of type ${answer.type} makes no sense here`]
+  if (answer !== null && answer.type !== 'refused') return ['malformed', `unexpected reply of type ${answer.type}`]
   if (refusal !== null) return [refusal.code, refusal.why]
   return ['timeout', attempts === 0 ? 'no node in reach' : 'no answer in time']
 }

@@ -7,7 +7,7 @@ import { formatCount, formatTable, plural } from '../view/text-format.ts'
 export async function showHints(port: ClusterInspector): Promise<ViewCommandResult> {
   const nodes = await port.refresh()
   const reports = liveStatusesOf(nodes)
-  if (reports.length === 0) return { ok: false, code: null, why: 'no live node says what it keeps' }
+  if (reports.length === 0) return { ok: false, code: null, why: 'no live node reported its hints' }
   const unreachable = nodes.filter(({ id }) => !reports.some((report) => report.id === id)).map(({ id }) => id)
   const rows = reports.flatMap(({ id, status }) =>
     Object.entries(status.hints)

@@ -11,10 +11,10 @@ const MAX_KEYS_TRIED = 50_000
 
 export async function keyFor(port: ClusterInspector, wanted: readonly EndpointId[]): Promise<ViewCommandResult> {
   const ring = mergedRingOf(await port.refresh(), port.settings)
-  if (ring === null) return refusedView('no live node says what its ring is')
+  if (ring === null) return refusedView('no live node reported its ring')
   const nonMember = wanted.find((node) => !ring.members.includes(node))
   if (nonMember !== undefined) return refusedView(`${nonMember} is not in the ring: ${ring.members.join(' ')}`)
-  if (new Set(wanted).size !== wanted.length) return refusedView('a node keeps a key once')
+  if (new Set(wanted).size !== wanted.length) return refusedView('name each node only once')
   const found = findKey(ring, wanted)
   if (typeof found === 'string') return refusedView(found)
   const list = ring.preferenceListOf(ring.partitionOf(found.key))

@@ -27,12 +27,12 @@ export async function compareMerkleTrees(
   const [left, right] = [a[0], b[0]]
   if (left === undefined || right === undefined || a.length > 1 || b.length > 1)
     return refusedView('merkle compares two nodes: merkle n1 n2')
-  if (left === right) return refusedView(`${left} and itself are equal`)
+  if (left === right) return refusedView(`cannot compare ${left} with itself`)
   const status = liveStatusesOf(await port.refresh()).find(({ id }) => id === left)?.status
   const [mine, theirs] = await Promise.all([fetchMerkleRoots(port, left), fetchMerkleRoots(port, right)])
   if (status === undefined || mine === null) return timedOut(left)
   if (theirs === null) return timedOut(right)
-  if (mine.mapDigest !== theirs.mapDigest) return refusedView(`${left} and ${right} go by different maps: wait until they agree`)
+  if (mine.mapDigest !== theirs.mapDigest) return refusedView(`${left} and ${right} have different maps: wait until they agree`)
   const ring = ringSeenBy(status, port.settings)
   const shared = mine.roots.flatMap((root): [PartitionRoot, PartitionRoot][] => {
     const other = theirs.roots.find(({ partition }) => partition === root.partition)

@@ -26,10 +26,10 @@ type NodeRepair = RepairReport & { readonly id: EndpointId }
 
 export async function showRepairs(port: ClusterInspector): Promise<ViewCommandResult> {
   const reports = liveStatusesOf(await port.refresh())
-  if (reports.length === 0) return { ok: false, code: null, why: 'no live node says what was mended' }
+  if (reports.length === 0) return { ok: false, code: null, why: 'no live node reported its repairs' }
   const rows = reports.map(({ id, status }) => [id, ...REPAIR_CAUSES.map(([cause]) => formatCount(status.repairs[cause] ?? 0))])
   const total = reports.reduce((sum, { status }) => sum + REPAIR_CAUSES.reduce((all, [cause]) => all + (status.repairs[cause] ?? 0), 0), 0)
-  if (total === 0) return { ok: true, lines: ['nothing had to be mended since the nodes started'] }
+  if (total === 0) return { ok: true, lines: ['no repairs since the nodes started'] }
   const { told: repairs, silent } = await collectRepairs(port, null)
   const newest = repairs
     .slice(0, RECENT_ROWS)
@@ -38,17 +38,17 @@ export async function showRepairs(port: ClusterInspector): Promise<ViewCommandRe
     ok: true,
     lines: [
       ...formatTable(['node', ...REPAIR_CAUSES.map(([, heading]) => heading)], rows),
-      `${plural(total, 'copy', 'copies')} mended since the nodes started${silent}; the newest:`,
+      `${plural(total, 'copy', 'copies')} repaired since the nodes started${silent}; the newest:`,
       ...formatTable(['when', 'node', 'by', 'key'], newest),
     ],
   }
 }
 
 export async function showRepairsOf(port: ClusterInspector, key: string): Promise<ViewCommandResult> {
-  if (liveStatusesOf(await port.refresh()).length === 0) return { ok: false, code: null, why: 'no live node says what was mended' }
+  if (liveStatusesOf(await port.refresh()).length === 0) return { ok: false, code: null, why: 'no live node reported its repairs' }
   const { told: repairs, silent } = await collectRepairs(port, key)
   const name = sanitizeForDisplay(key, 24)
-  if (repairs.length === 0) return { ok: true, lines: [`no copy of ${name} had to be mended, as far as the nodes remember${silent}`] }
+  if (repairs.length === 0) return { ok: true, lines: [`no repair of ${name} is on record${silent}`] }
   const rows = repairs.slice(0, MAX_ROWS_PER_KEY).map(({ id, cause, agoMs }) => [id, describeCause(cause), formatAge(agoMs)])
   const more = repairs.length <= rows.length ? '' : `, ${plural(repairs.length - rows.length, 'older one')} left out`
   return {

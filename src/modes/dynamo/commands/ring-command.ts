@@ -11,7 +11,7 @@ import { affectedQuorumLabel } from '../view/inspect-reply-types.ts'
 import { liveStatusesOf, mergedRingOf, type ReportedStatus, ringSeenBy } from '../view/ring-from-statuses.ts'
 import { formatCount, formatPercent, formatTable, plural, wrapText } from '../view/text-format.ts'
 
-const NO_RING_ERROR: ViewCommandResult = { ok: false, code: null, why: 'no live node says what its ring is' }
+const NO_RING_ERROR: ViewCommandResult = { ok: false, code: null, why: 'no live node reported its ring' }
 const MAX_CELLS = 64
 const BAR_WIDTH = 14
 
@@ -60,10 +60,7 @@ function ownerGrid(ring: PartitionedRing): string[] {
       .join('')
       .trimEnd()}`
   })
-  return [
-    steps === ring.partitions ? 'who comes first, partition by partition:' : 'who comes first, step by step around the ring:',
-    ...rows,
-  ]
+  return [steps === ring.partitions ? 'first replica of each partition:' : 'first replica at each step around the ring:', ...rows]
 }
 
 function rowsOf(ring: PartitionedRing, nodes: readonly NodeView[]): string[][] {
@@ -108,7 +105,7 @@ function divergentMapLines(ring: PartitionedRing, reports: readonly ReportedStat
     if (report.status.mapDigest !== ring.digest) byMap.set(report.status.mapDigest, [...(byMap.get(report.status.mapDigest) ?? []), report])
   return [...byMap].flatMap(([digest, group]) => {
     const theirs = group[0] === undefined ? [] : ringSeenBy(group[0].status, settings).members
-    const same = theirs.join() === ring.members.join() ? 'the same members by another history' : `members ${theirs.join(' ')}`
+    const same = theirs.join() === ring.members.join() ? 'same members, different history' : `members ${theirs.join(' ')}`
     return wrapText(`${group.map(({ id }) => id).join(' ')}: map ${shortDigest(digest)}, ${same}`)
   })
 }

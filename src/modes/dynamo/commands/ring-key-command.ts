@@ -14,7 +14,7 @@ const MAX_CLOCK_WIDTH = 26
 export async function showKeyPlacement(port: ClusterInspector, key: string): Promise<ViewCommandResult> {
   const nodes = await port.refresh()
   const ring = mergedRingOf(nodes, port.settings)
-  if (ring === null) return { ok: false, code: null, why: 'no live node says what its ring is' }
+  if (ring === null) return { ok: false, code: null, why: 'no live node reported its ring' }
   const partition = ring.partitionOf(key)
   const fallbacks = fallbacksOf(ring, partition, unavailableNodesOf(nodes))
   const copies = new Map((await peekAllNodes(port, key)).map(({ id, answer }) => [id, answer]))

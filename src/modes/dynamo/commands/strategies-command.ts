@@ -20,7 +20,7 @@ const SAMPLE_KEYS = 2_000
 
 export async function showStrategies(port: ClusterInspector): Promise<ViewCommandResult> {
   const statuses = liveStatusesOf(await port.refresh()).map(({ status }) => status)
-  if (statuses.length === 0) return { ok: false, code: null, why: 'no live node says what its ring is' }
+  if (statuses.length === 0) return { ok: false, code: null, why: 'no live node reported its ring' }
   return { ok: true, lines: [...(await figure8Lines(port)), ...currentClusterLines(port, mergedHistoryOf(statuses))] }
 }
 
@@ -41,7 +41,7 @@ async function figure8Lines(port: ClusterInspector): Promise<string[]> {
   }
   const points = FIGURE_8.length * STRATEGIES.length
   return [
-    ...wrapText(`efficiency (mean load over the greatest) of ${FIGURE_NODES} nodes, N = 3, by the tokens that everybody has to know`),
+    ...wrapText(`efficiency (mean load over the greatest) of ${FIGURE_NODES} nodes, N = 3, by the tokens that each node has to know`),
     ...formatTable(['tokens', 'strategy 1', 'paper', 'strategy 2', 'paper', 'strategy 3', 'paper'], rows),
     outliers === 0
       ? `all ${points} within ${TOLERANCE} of the paper's figure`

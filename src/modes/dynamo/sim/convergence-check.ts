@@ -44,9 +44,9 @@ function checkNoPendingWork(nodes: readonly NodeSnapshot[]): string | null {
   for (const { truth, status } of nodes) {
     const work = describePendingWork(truth.id, status)
     if (work !== null) return work
-    if (!status.isMember && status.keys > 0) return `${truth.id} is no member and keeps ${status.keys} keys`
+    if (!status.isMember && status.keys > 0) return `${truth.id} is not a member and keeps ${status.keys} keys`
     if (status.unsynced > 0) return `${truth.id} has ${status.unsynced} writes that are not on its disk`
-    if (status.down.length > 0) return `${truth.id} takes ${status.down.join(' ')} to be down`
+    if (status.down.length > 0) return `${truth.id} considers ${status.down.join(' ')} down`
   }
   return null
 }

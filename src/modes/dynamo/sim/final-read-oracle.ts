@@ -19,7 +19,7 @@ export interface VersioningGuarantees {
 export function checkNoPhantom(graph: CausalityGraph, key: string, seen: readonly string[], values: readonly string[] | null): void {
   for (const op of seen) {
     const write = graph.get(op)
-    if (write?.outcome === 'fail') throw new Violation('phantom', `a get of ${key} showed ${op}, which was refused for certain`)
+    if (write?.outcome === 'fail') throw new Violation('phantom', `a get of ${key} showed ${op}, which was reported as failed`)
     if (write !== undefined && write.key !== key) throw new Violation('phantom', `a get of ${key} showed ${op}, which wrote ${write.key}`)
     const { value } = write ?? {}
     if (values !== null && typeof value === 'string' && !values.includes(value))

@@ -168,7 +168,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
 
   #diskOf(id: EndpointId): NodeDiskModel {
     const node = this.#nodes.get(id)
-    if (node === undefined) throw new Violation('message', `${id} is no node of this cluster`)
+    if (node === undefined) throw new Violation('message', `${id} is not a node of this cluster`)
     return node
   }
 
@@ -261,7 +261,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
     // A hint is justified if its replica was suspected to be down. With SWIM or differing membership maps the checker cannot tell, so it
     // accepts the hint.
     if (this.#options.detector === 'swim' || this.#mapsMayDiffer || this.#suspicions.isSuspected(home)) return
-    throw new Violation(name, `${node} keeps a hint of ${key} for ${home}, whom nobody takes to be down`)
+    throw new Violation(name, `${node} keeps a hint of ${key} for ${home}, which no node considers down`)
   }
 
   /**

@@ -153,18 +153,18 @@ function describeDownNodes(statuses: readonly DynamoStatus[], unavailable: reado
   if (isolated !== null) return abbreviateIds([...unavailable.filter((id) => !reporting.has(id)), isolated])
   const partitioned = unavailable.filter((id) => reporting.get(id)?.down.some((other) => reporting.get(other)?.down.includes(id)))
   const down = unavailable.filter((id) => !partitioned.includes(id))
-  return [...(down.length > 0 ? [abbreviateIds(down)] : []), ...(partitioned.length > 0 ? ['each other'] : [])].join(' and ')
+  return [...(down.length > 0 ? [abbreviateIds(down)] : []), ...(partitioned.length > 0 ? ['the other side'] : [])].join(' and ')
 }
 
 /** Returns the most serious health problem that the nodes report, described in at most ten words. */
 function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[], counting: string): HealthConcern {
-  if (statuses.length === 0) return { kind: 'unclear', why: 'no node says what it sees' }
+  if (statuses.length === 0) return { kind: 'unclear', why: 'no node reports its state' }
   const uncounted = refillingNodesOf(statuses)
   if (unavailable.length > 0) {
     const also = uncounted.length > 0 ? `; ${counting} do not count ${abbreviateIds(uncounted)}` : ''
     return { kind: 'degraded', why: `fallback nodes for ${describeDownNodes(statuses, unavailable)}${also}` }
   }
-  if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${abbreviateIds(uncounted)} yet: copies still come` }
+  if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${abbreviateIds(uncounted)} yet: still syncing` }
   const waiting = new Map<EndpointId, number>()
   for (const { hints } of statuses)
     for (const [replica, count] of Object.entries(hints)) waiting.set(replica, (waiting.get(replica) ?? 0) + count)
@@ -172,7 +172,7 @@ function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly Endp
   const replicas = [...waiting.keys()].filter((replica) => (waiting.get(replica) ?? 0) > 0)
   if (hints > 0) return { kind: 'degraded', why: `${hints === 1 ? '1 hint waits' : `${hints} hints wait`} for ${abbreviateIds(replicas)}` }
   const arriving = statuses.filter(({ incoming }) => incoming > 0)
-  if (arriving.length > 0) return { kind: 'degraded', why: `partitions still come to ${abbreviateIds(arriving.map(({ id }) => id))}` }
+  if (arriving.length > 0) return { kind: 'degraded', why: `partitions are moving to ${abbreviateIds(arriving.map(({ id }) => id))}` }
   for (const { id, departure } of statuses)
     if (departure !== null && departure.waitsFor.length > 0)
       return { kind: 'degraded', why: `${id} leaves and waits for ${abbreviateIds(departure.waitsFor)}` }

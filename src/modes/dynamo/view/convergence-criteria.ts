@@ -70,8 +70,7 @@ export function findMisplacedCopies(ring: PartitionedRing, copies: DigestsByNode
     const lacking = replicas.filter((replica) => copies.get(replica)?.has(key) !== true)
     if (lacking.length > 0) return `${formatKey(key)} is not on its ${lacking.length === 1 ? 'replica' : 'replicas'} ${lacking.join(' ')}`
     const nonReplicas = [...copies].flatMap(([id, stored]) => (stored.has(key) && !replicas.includes(id) ? [id] : []))
-    if (nonReplicas.length > 0)
-      return `${formatKey(key)} is on ${nonReplicas.join(' ')}, whose it is not: its replicas are ${replicas.join(' ')}`
+    if (nonReplicas.length > 0) return `${formatKey(key)} is on ${nonReplicas.join(' ')}, but its replicas are ${replicas.join(' ')}`
   }
   return null
 }

@@ -13,7 +13,7 @@ const CAUSE_LABELS: Readonly<Record<string, string>> = {
 const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: MachineEvent) => string>> = {
   'peers-down': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as down: ${pluralizeReason(peers, String(why))}`,
   'peers-up': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as up again: ${pluralizeReason(peers, String(why))}`,
-  map: (node, { members, digest }) => `${node} goes by map ${shortDigest(String(digest))}: ${formatNodes(members)}`,
+  map: (node, { members, digest }) => `${node} uses map ${shortDigest(String(digest))}: ${formatNodes(members)}`,
   arrived: (node) => `${node} has received all partitions it is a replica of`,
   'handed-over': (node, { partition, keys }) => `${node} handed ${partition} over and dropped ${plural(Number(keys), 'copy', 'copies')}`,
   sync: (node, { peer, partition, cause, moved, whole }) =>
@@ -26,7 +26,7 @@ const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: MachineEvent
     `${node} has ${siblings} siblings of ${formatKey(key)}; beyond ${limit} it refuses writes`,
   'lost-disk': (node) => `${node} lost its disk: it writes under a new name from now on`,
   removed: (node, { copies, hints }) =>
-    `${node} hears that it was removed: it forgets ${plural(Number(copies), 'copy', 'copies')} and ${plural(Number(hints), 'hint', 'hints')} that it never handed over`,
+    `${node} learns that it was removed: it deletes ${plural(Number(copies), 'copy', 'copies')} and ${plural(Number(hints), 'hint', 'hints')} that it never handed over`,
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
 }
 

@@ -70,7 +70,7 @@ async function runCheck(port: ClusterInspector, check: (cluster: ClusterSnapshot
   const copies = new Map<EndpointId, ReadonlyMap<string, string>>()
   const roots = new Map<EndpointId, readonly PartitionRoot[]>()
   for (const { id, entries, roots: found } of answers) {
-    if (entries === null || found === null) return failure(`${id} does not say what it keeps`)
+    if (entries === null || found === null) return failure(`${id} did not report its keys`)
     copies.set(id, new Map(entries.map(([, key, digest]) => [key, digest])))
     roots.set(id, found.roots)
   }
@@ -107,7 +107,7 @@ async function findRecentRepair(port: ClusterInspector, members: readonly Endpoi
   const answers = await Promise.all(members.map(async (id) => ({ id, healed: await fetchRepairs(port, id, null) })))
   let newest: (RepairReport & { readonly id: EndpointId }) | null = null
   for (const { id, healed } of answers) {
-    if (healed === null) return `${id} does not say what it repaired`
+    if (healed === null) return `${id} did not report its repairs`
     const last = healed.at(-1)
     if (last !== undefined && last.agoMs < (newest?.agoMs ?? quietMs)) newest = { ...last, id }
   }

@@ -12,11 +12,11 @@ import { plural } from './text-format.ts'
 const MAX_MAPS = 1_000
 
 export class DynamoLiveInvariants implements InvariantWatch {
-  readonly #historyGrows = new LiveInvariant('nodes forget no member of the ring', 'no node has said what it knows')
-  readonly #ringIsDeterministic = new LiveInvariant('nodes with the same news agree', 'no node has said which map it goes by')
-  readonly #replicasAreDistinct = new LiveInvariant('replicas are different nodes', 'no node has said whom it lists as replicas')
-  readonly #noHintsForSelf = new LiveInvariant('a node keeps hints only for others', 'no node has said what it keeps')
-  readonly #countersAreMonotonic = new LiveInvariant('counters never go back', 'no node has said how far it is')
+  readonly #historyGrows = new LiveInvariant('nodes forget no member of the ring', 'no node has reported yet')
+  readonly #ringIsDeterministic = new LiveInvariant('nodes with the same news agree', 'no node has reported its map')
+  readonly #replicasAreDistinct = new LiveInvariant('replicas are different nodes', 'no node has reported its replicas')
+  readonly #noHintsForSelf = new LiveInvariant('a node keeps hints only for others', 'no node has reported yet')
+  readonly #countersAreMonotonic = new LiveInvariant('counters never go back', 'no node has reported yet')
   /** Maps each ring digest to the membership history seen with it, and the reverse, to check that they correspond one to one. */
   readonly #histories = new BoundedMap<string, string>(MAX_MAPS)
   readonly #maps = new BoundedMap<string, string>(MAX_MAPS)
@@ -46,11 +46,11 @@ export class DynamoLiveInvariants implements InvariantWatch {
   /** Checks that nodes with equal membership histories report equal ring digests, as the history determines the ring (Dynamo §4.8.1). */
   #checkDeterministicRing({ history, mapDigest, id }: DynamoStatus): void {
     if (this.#histories.getOrInsert(mapDigest, history) !== history)
-      this.#ringIsDeterministic.markViolated(`${id} goes by map ${shortDigest(mapDigest)}, which others have from another history`)
+      this.#ringIsDeterministic.markViolated(`${id} uses map ${shortDigest(mapDigest)}, which others have from another history`)
     const map = this.#maps.getOrInsert(history, mapDigest)
     if (map !== mapDigest)
       this.#ringIsDeterministic.markViolated(
-        `${id} goes by map ${shortDigest(mapDigest)} and others by ${shortDigest(map)}, from the same history`,
+        `${id} uses map ${shortDigest(mapDigest)} and others use ${shortDigest(map)}, from the same history`,
       )
     this.#ringIsDeterministic.markHeld(this.#maps.size === 1 ? 'one map so far' : `${this.#maps.size} maps so far`)
   }
@@ -59,7 +59,7 @@ export class DynamoLiveInvariants implements InvariantWatch {
   #checkDistinctReplicas({ id, doubled, members }: DynamoStatus): void {
     if (doubled > 0)
       this.#replicasAreDistinct.markViolated(`${id} lists a node twice among the replicas of ${plural(doubled, 'partition')}`)
-    if (members.length > 0) this.#replicasAreDistinct.markHeld(`of ${plural(members.length, 'member')} none stands twice in a list`)
+    if (members.length > 0) this.#replicasAreDistinct.markHeld(`none of ${plural(members.length, 'member')} is listed twice`)
   }
 
   #checkNoHintsForSelf(id: EndpointId, status: DynamoStatus): void {

@@ -50,12 +50,12 @@ export function parseJobSpec({ key, options = {} }: Operation, request: string):
   if (reducers > MAX_REDUCERS) return `reducers=${reducers} is too many: ${MAX_REDUCERS} at most`
   if (lines !== null && files !== null) return 'a job takes lines= or files=, not both'
   const config = { request, functions: key, reducers, combine: options.combine === 'on', files, out }
-  if (lines === null && files === null) return 'say what the job reads: lines="aba abc cd", or files= with a file or a folder'
+  if (lines === null && files === null) return 'the job needs input: lines="aba abc cd", or files= with a file or a folder'
   if (out !== null && files === null) return 'out= is for a job over files; the result of lines= is the answer'
-  if (files !== null && out === null) return 'say where the result goes: out=result.txt'
+  if (files !== null && out === null) return 'the job needs an output file, such as out=result.txt'
   if (lines === null) return { ...config, lines: null }
   if (!BUILT_IN_JOB_NAMES.includes(key))
-    return `there is no job ${key} for lines: take ${BUILT_IN_JOB_NAMES.join(' or ')}; your own functions need files= and out=`
+    return `there is no job ${key} for lines: use ${BUILT_IN_JOB_NAMES.join(' or ')}; your own functions need files= and out=`
   if (!fitsInBytes(lines, MAX_INLINE_INPUT_BYTES)) return `lines= takes ${MAX_INLINE_INPUT_BYTES} bytes at most`
   const words = lines.split(/\s+/).filter((line) => line !== '')
   if (words.length === 0) return 'lines= is empty: write lines="aba abc cd", and each word is a line'

@@ -56,7 +56,7 @@ export async function fetchCoordinatorStatus(port: ClusterInspector): Promise<Co
 export const commands: readonly ModeCommandSpec[] = [
   plainView('tasks', 'the tasks of the last job with lines=, files= or rounds=: who did them, and what was lost', async (port) => {
     const status = await fetchCoordinatorStatus(port)
-    if (status === null) return { ok: false, code: 'no-coordinator', why: 'no coordinator answers, and only it knows the tasks' }
+    if (status === null) return { ok: false, code: 'no-coordinator', why: 'cannot list the tasks: no coordinator answers' }
     const overview = taskOverviewOf(status)
     return { ok: true, lines: overview === null ? ['no job yet: job count lines="aba abc cd"'] : formatTaskOverview(overview) }
   }),
@@ -88,7 +88,7 @@ export function describeMapReduceEvent(node: EndpointId, event: MachineEvent): s
     case 'job-failed':
       return `the job failed: ${event.why}`
     case 'job-stopped':
-      return 'nobody waits for the job any more: it stops'
+      return 'the job is cancelled: its client left'
     case 'tasks-lost': {
       const more = Number(event.more) > 0 ? ` and ${event.more} more` : ''
       return `${event.worker} ${event.why}: ${(event.tasks as readonly string[]).join(', ')}${more} must run again`
@@ -105,7 +105,7 @@ export function describeMapReduceEvent(node: EndpointId, event: MachineEvent): s
     case 'output-missing':
       return `${event.by} cannot fetch ${event.task} from ${event.worker}: it must run again`
     case 'backup-task':
-      return `${event.task} is slow at ${event.slow}: ${event.worker} does it too`
+      return `${event.task} is slow at ${event.slow}: ${event.worker} runs it too`
     default:
       return null
   }

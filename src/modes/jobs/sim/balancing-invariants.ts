@@ -89,7 +89,7 @@ export class BalancingInvariantChecker implements InvariantChecker {
 
   recordClientResult(name: string, outcome: 'ok' | 'fail' | 'info', server: string | null): void {
     if (outcome === 'ok' && this.#doneBy.get(name)?.has(server ?? '') !== true)
-      throw new Violation('an answered job is done', `${server} did ${name}, a client was told, and it did not`)
+      throw new Violation('an answered job is done', `a client was told that ${server} ran ${name}, but it did not`)
     if (outcome !== 'fail') return
     this.#refused.add(name)
     this.#notDone++
@@ -99,7 +99,7 @@ export class BalancingInvariantChecker implements InvariantChecker {
   #checkRefusedNotExecuted(name: string): void {
     const [server] = this.#doneBy.get(name) ?? []
     if (server !== undefined && this.#refused.has(name))
-      throw new Violation('refused for certain', `${server} did ${name}, and its client was told that nobody does it`)
+      throw new Violation('refused for certain', `${server} ran ${name}, but its client was told that it was refused`)
   }
 
   #recordRequest(node: EndpointId, from: EndpointId, message: unknown, sinceUs: number): void {
@@ -179,7 +179,7 @@ export class BalancingInvariantChecker implements InvariantChecker {
       const balancer = asBalancerStatus(this.#inspect(id, { what: 'status' }))
       if (balancer === null) return `${id} is not up`
       if (balancer.jobs > 0 || totalOpenJobs(balancer) > 0) return `${id} still counts jobs`
-      if (balancer.silent.length > 0) return `${id} takes ${balancer.silent.join(' ')} to be down`
+      if (balancer.silent.length > 0) return `${id} considers ${balancer.silent.join(' ')} down`
     }
     return null
   }

@@ -42,7 +42,7 @@ export class MapReduceInvariantChecker implements InvariantChecker {
     this.#tasks += Number(tasks)
     this.#runs += Number(runs)
     if (value !== expected)
-      throw new Violation('one process comes to the same', `a job answered ${value}, and one process comes to ${expected}`)
+      throw new Violation('one process comes to the same', `a job answered ${value}, but a single process computes ${expected}`)
   }
 
   onStep({ node, input, output, status }: NodeStep): void {
@@ -87,7 +87,7 @@ export class MapReduceInvariantChecker implements InvariantChecker {
     for (const task of now.tasks)
       for (const [id, worker, , state] of task.attempts)
         if (state === 'done' && !this.#reported.has(`${now.execution} ${id}`))
-          throw new Violation('done means reported', `${task.kind} ${task.number} counts as done, and ${worker} never said so`)
+          throw new Violation('done means reported', `${task.kind} ${task.number} counts as done, but ${worker} never reported it`)
     // The remaining checks do not hold with replicated coordinators, because a deposed one may not know yet which tasks are done.
     if (!isSingleCoordinator) return
     for (const { from, life, execution } of reports) if (execution === now.execution) checkIncarnation(now, from, life)
@@ -95,7 +95,7 @@ export class MapReduceInvariantChecker implements InvariantChecker {
       throw new Violation('a retired execution is over', `${node} runs ${now.execution}, and workers were told to drop it`)
     for (const { kind, number, isDone } of now.tasks)
       if (kind === 'reduce' && !isDone && this.#committedReduces.has(`${now.execution} ${number}`))
-        throw new Violation('what is safe runs once', `reduce ${number} runs again, and its result was safe`)
+        throw new Violation('what is safe runs once', `reduce ${number} runs again, although its result was safe`)
   }
 
   /**

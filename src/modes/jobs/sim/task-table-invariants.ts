@@ -34,7 +34,7 @@ export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus
     const isBegunNow = before !== null && running.some(([id]) => id > before.runs)
     const openMap = now.tasks.find(({ kind, isDone }) => kind === 'map' && !isDone)
     if (task.kind === 'reduce' && isBegunNow && openMap !== undefined)
-      throw new Violation('maps come first', `${nameOf(task)} begins, and ${nameOf(openMap)} is not done`)
+      throw new Violation('maps come first', `${nameOf(task)} begins before ${nameOf(openMap)} is done`)
   }
 }
 

@@ -15,7 +15,7 @@ export function checkSameResult({ job, failure, spark }: SparkJobStatus): Judgem
   const expected = runInOneProcess(job ?? '', spark.rounds)
   return spark.result === expected
     ? { holds: true, why: `${job} answered ${expected}, as one process does` }
-    : { holds: false, why: `${job} answered ${spark.result}, and one process comes to ${expected}` }
+    : { holds: false, why: `${job} answered ${spark.result}, but a single process computes ${expected}` }
 }
 
 interface Completion {

@@ -51,12 +51,12 @@ export const sparkOptionsField = fields<SparkOptions>({
 
 /** Returns the options of the Spark job `name`, or a sentence that says what is wrong with them. */
 export function parseSparkOptions(name: string, given: GivenOptions): SparkOptions | string {
-  if (name !== 'sums' && name !== 'ranks') return `there is no Spark job ${name}: take sums or ranks`
+  if (name !== 'sums' && name !== 'ranks') return `there is no Spark job ${name}: use sums or ranks`
   const rounds = Number(given.rounds ?? DEFAULT_ROUNDS)
   const partitions = Number(given.parts ?? DEFAULT_PARTITIONS)
   const checkpoint = Number(given.checkpoint ?? 0)
-  if (!oneTo(MAX_ROUNDS)(rounds)) return `rounds=${given.rounds} is not possible: take 1 to ${MAX_ROUNDS}`
-  if (!oneTo(MAX_PARTITIONS)(partitions)) return `parts=${given.parts} is not possible: take 1 to ${MAX_PARTITIONS}`
+  if (!oneTo(MAX_ROUNDS)(rounds)) return `rounds=${given.rounds} is out of range: expected 1 to ${MAX_ROUNDS}`
+  if (!oneTo(MAX_PARTITIONS)(partitions)) return `parts=${given.parts} is out of range: expected 1 to ${MAX_PARTITIONS}`
   if (name === 'ranks' && given.cache !== undefined) return 'cache= is for sums; ranks reads its input only once'
   if (name === 'sums' && given.checkpoint !== undefined) return 'checkpoint= is for ranks; the input of sums is in the store already'
   if (given.checkpoint !== undefined && !oneTo(rounds - 1)(checkpoint))

@@ -7,8 +7,8 @@ import { isSparkJob, type SparkJobStatus } from '../mapreduce/coordinator/coordi
 import { bestCoordinatorStatus, fetchCoordinatorStatus } from '../mapreduce/view.ts'
 import { asJobServerStatus } from '../view.ts'
 
-const NO_JOB = 'the last job is no Spark job: try job ranks rounds=10'
-const NO_DRIVER = 'no coordinator answers, and only it knows the job'
+const NO_JOB = 'the last job is not a Spark job: try job ranks rounds=10'
+const NO_DRIVER = "cannot get the job's status: no coordinator answers"
 /** How long a check waits for a coordinator that is restarting or being elected. */
 const CHECK_WITHIN_MS = 5_000
 

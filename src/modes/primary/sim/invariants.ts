@@ -99,7 +99,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     }
     if (before === undefined || !hasSameLogAndStore(before, now)) this.#checkLogMatching(node, now)
     if (this.#isSync && now.discardedAnswered > 0)
-      throw new Violation('nothing answered is given up', `${node} gave up ${now.discardedAnswered} entries that it had answered`)
+      throw new Violation('nothing answered is given up', `${node} discarded ${now.discardedAnswered} entries that it had acknowledged`)
   }
 
   /** Checks after a monitor's step that each server in its durable in-sync set has every acknowledged write. */
@@ -269,7 +269,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     if (first.sessionDigest !== sessionDigest)
       throw new Violation(
         'equal stores',
-        `${node} has the log of ${first.node} up to entry ${last} of epoch ${lastEpoch}, and another store`,
+        `${node} has the log of ${first.node} up to entry ${last} of epoch ${lastEpoch}, but a different store`,
       )
   }
 
@@ -291,7 +291,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     if (primary == null) return 'nobody is the primary'
     if (primary.map.backups.length < this.#servers.length - 1) return `only ${primary.map.backups.join(' ') || 'the primary'} counts`
     const other = statuses.find(([, status]) => status?.digest !== primary.digest)
-    return other === undefined ? null : `${other[0]} has another log than the primary`
+    return other === undefined ? null : `${other[0]} has a different log from the primary`
   }
 }
 

@@ -21,6 +21,13 @@ function isSameRow(expected: string, actual: string): boolean {
 function upgradeWording(row: string): string {
   return row
     .replace(/: no majority answers$/, ': it cannot reach a majority')
+    .replace(/ taken( it)? in anew\b/, ' readmitted$1')
+    .replace(/ let out (?=.* before its disk had it$)/, ' sent ')
+    .replace(/ are no (record|majority)$/, ' are not a $1')
+    .replace(/ is no node of this cluster$/, ' is not a node of this cluster')
+    .replace(/ goes by (?=.*, but its log says )/, ' uses ')
+    .replace(/ let records go that it needs: what is left says /, ' deleted records that it needs: the rest say ')
+    .replace(/^(\w+) leads on: /, '$1 stays leader: ')
     .replace(/ campaigns in term (\d+)$/, ' asked for votes in term $1')
     .replace(
       / dropped (.* from \d+ on), overwritten by term (\d+)$/,

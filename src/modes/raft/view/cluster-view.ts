@@ -114,7 +114,7 @@ function concernOf(leader: RaftNodeView | null): HealthConcern {
   if (leader === null) return { kind: 'unclear', why: 'there is no leader now' }
   const { peers } = leader.status
   const unresponsive = peers.filter((peer) => !peer.acknowledged).map((peer) => peer.id)
-  if (unresponsive.length > 0) return { kind: 'degraded', why: `leader does not hear ${abbreviateIds(unresponsive)}`, nodes: unresponsive }
+  if (unresponsive.length > 0) return { kind: 'degraded', why: `leader cannot reach ${abbreviateIds(unresponsive)}`, nodes: unresponsive }
   const lost = peers.filter((peer) => peer.lost).map((peer) => peer.id)
   const lostText = lost.length === 1 ? 'lost its disk and does not count' : 'lost their disks and do not count'
   if (lost.length > 0) return { kind: 'degraded', why: `${abbreviateIds(lost)} ${lostText}` }
@@ -122,7 +122,7 @@ function concernOf(leader: RaftNodeView | null): HealthConcern {
   if (promotable.length > 0)
     return {
       kind: 'degraded',
-      why: `${abbreviateIds(promotable)} ${promotable.length === 1 ? 'learns and does' : 'learn and do'} not vote yet`,
+      why: `${abbreviateIds(promotable)} ${promotable.length === 1 ? 'is a learner and does' : 'are learners and do'} not vote yet`,
     }
   // Joint consensus needs majorities of both the old and the new voters.
   if (leader.status.outgoing.length > 0) return { kind: 'unclear', why: 'the voters are changing' }
@@ -142,7 +142,7 @@ const EVENT_FORMATTERS: Readonly<Record<string, (node: EndpointId, event: Machin
       : `${node} deleted ${formatWrites(write, writes)}: not committed, and leader ${leader} lacks it`,
   'committed-late': (node, { write, writes }) => `${node} committed ${formatWrites(write, writes)}: a majority has it on disk`,
   'session-expired': (node, { session, client }) => `${node} let session ${session} of ${client} expire`,
-  'lost-disk': (node) => `${node} lost its disk: it neither votes nor counts until the others have taken it in anew`,
+  'lost-disk': (node) => `${node} lost its disk: it neither votes nor counts until the others have readmitted it`,
   'follower-lost-log': (node, { follower, had }) => `${node} sees that ${follower} lost its log: it had ${formatEntryCount(had)}`,
   'two-leaders': (node, { term, other }) => `${node} and ${other} both lead term ${term}`,
   // All nodes snapshot at about the same index, so show only the leader's event.
@@ -152,7 +152,7 @@ const EVENT_FORMATTERS: Readonly<Record<string, (node: EndpointId, event: Machin
   'snapshot-installed': (node, { index, from }) =>
     `${node} took the snapshot of ${from} up to entry ${index} in the place of its own store`,
   'transfer-began': (node, { to }) => `${node} hands over to ${to}`,
-  'transfer-given-up': (node, { to }) => `${node} leads on: ${to} did not take over in time`,
+  'transfer-given-up': (node, { to }) => `${node} stays leader: ${to} did not take over in time`,
   'members-changed': (_node, { words }) => `members: ${words}`,
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,
 }

@@ -24,11 +24,11 @@ interface ReportedCommit {
 }
 
 export class RaftLiveInvariants implements InvariantWatch {
-  readonly #electionSafety = new LiveInvariant('at most one leader in each term', 'nobody has led yet')
-  readonly #logMatching = new LiveInvariant('log matching', 'no two nodes have said how their logs end at one entry')
+  readonly #electionSafety = new LiveInvariant('at most one leader in each term', 'no leader yet')
+  readonly #logMatching = new LiveInvariant('log matching', 'no two logs have ended at the same entry yet')
   readonly #committedKept = new LiveInvariant('committed entries are kept', 'nothing is committed')
-  readonly #stateMachineSafety = new LiveInvariant('same state at the same entry', 'no two nodes have applied as far')
-  readonly #monotonicity = new LiveInvariant('terms and commits never go back', 'no node has said how far it is')
+  readonly #stateMachineSafety = new LiveInvariant('same state at the same entry', 'no two nodes are at the same entry')
+  readonly #monotonicity = new LiveInvariant('terms and commits never go back', 'no node has reported yet')
   readonly #leaders = new BoundedMap<number, EndpointId>(MAX_REMEMBERED)
   readonly #logDigests = new BoundedMap<string, ReportedDigest>(MAX_REMEMBERED)
   readonly #commitDigests = new BoundedMap<number, ReportedDigest>(MAX_REMEMBERED)

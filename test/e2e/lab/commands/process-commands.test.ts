@@ -111,7 +111,7 @@ describe('on three nodes with disk faults', () => {
     await must('put city Oslo timeout=10s', 'restart n1')
     await vi.waitFor(() => expect(shared.lab.run.lostForGood('n1')).toBe(false), { timeout: 10_000 })
     await must('expect voters = 3 within 10s', 'expect healthy within 10s')
-    expect(events.map(({ text }) => text)).toContain('n1 lost its disk: it neither votes nor counts until the others have taken it in anew')
+    expect(events.map(({ text }) => text)).toContain('n1 lost its disk: it neither votes nor counts until the others have readmitted it')
     expect(await say('recover')).toBe('ok nothing is broken')
     await must('kill n2', 'put city Bergen timeout=10s')
     expect(await say('get city via=n1 timeout=10s')).toBe('Bergen')

@@ -22,7 +22,7 @@ test('a job finds the longest line for each first letter, and errors are reporte
     expect(await job('longest.ts', 'longest.tsv')).toBe(at('longest.tsv'))
     expect(readFileSync(at('longest.tsv'), 'utf8')).toBe('B\t13\nO\t4\n')
     expect(await job('wrong.js', 'wrong.tsv')).toMatch(/^fail failed: map 1: no such line \(.*wrong\.js:1, input .*text\.txt:1\)$/)
-    expect(await job('longest.ts', 'longest.tsv')).toContain('is there already')
+    expect(await job('longest.ts', 'longest.tsv')).toContain('already exists')
   } finally {
     await lab.close()
   }

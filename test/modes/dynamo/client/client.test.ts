@@ -458,16 +458,16 @@ describe('invalid operations', () => {
     ['mul', '2', {}, 'unsupported', 'mul: '],
     ['promote', null, {}, 'unsupported', 'dynamo has no operation promote'],
     ['constructor', null, {}, 'unsupported', 'dynamo has no operation constructor'],
-    ['put', 'v'.repeat(65_537), {}, 'too-large', 'keys take'],
-    ['put', null, {}, 'malformed', 'not a value for put'],
-    ['append', null, {}, 'malformed', 'not a value for append'],
+    ['put', 'v'.repeat(65_537), {}, 'too-large', 'a key is at most'],
+    ['put', null, {}, 'malformed', 'invalid value for put'],
+    ['append', null, {}, 'malformed', 'invalid value for append'],
     ['put', 'v', { w: '4' }, 'malformed', 'w=4: expected 1 to 3, for n=3'],
     ['put', 'v', { w: '0' }, 'malformed', 'w=0'],
     ['put', 'v', { r: '1' }, 'malformed', 'put takes no option r'],
     ['get', null, { r: 'x' }, 'malformed', 'r=x'],
     ['get', null, { quorum: 'loose' }, 'malformed', 'quorum=loose'],
-    ['put', 'v', { blind: 'on', context: 'x' }, 'malformed', 'blind means'],
-    ['join', null, {}, 'malformed', 'cart is no node'],
+    ['put', 'v', { blind: 'on', context: 'x' }, 'malformed', 'use either blind or context'],
+    ['join', null, {}, 'malformed', 'cart is not a node'],
   ] as const)('%s is refused in one line, and nothing is sent (case %#)', (f, value, options, code, why) => {
     const alone = client()
     const result = alone.call(f, 'cart', value, { options })

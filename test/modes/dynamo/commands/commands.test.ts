@@ -143,7 +143,7 @@ describe('keyfor', () => {
     expect(shown[1]).toMatch(/\(no key has them in the order asked\)/)
     const refused = async (wanted: readonly string[]) => (await ask(cluster, 'keyfor', { S: wanted })) as { readonly why: string }
     expect((await refused(['n1', 'n9'])).why).toBe('n9 is not in the ring: n1 n2 n3 n4 n5')
-    expect((await refused(['n1', 'n1'])).why).toBe('a node keeps a key once')
+    expect((await refused(['n1', 'n1'])).why).toBe('name each node only once')
     const never = [
       ['n1', 'n2'],
       ['n1', 'n3'],
@@ -184,7 +184,7 @@ describe('merkle', () => {
     cluster.node('n2').history += ' +n4.1.n2'
     expect(await ask(cluster, 'merkle', { A: ['n1'], B: ['n2'] })).toMatchObject({
       ok: false,
-      why: 'n1 and n2 go by different maps: wait until they agree',
+      why: 'n1 and n2 have different maps: wait until they agree',
     })
     cluster.node('n3').state = 'asleep'
     expect(await ask(cluster, 'merkle', { A: ['n1'], B: ['n3'] })).toEqual({ ok: false, code: 'timeout', why: 'n3 does not answer' })
@@ -199,10 +199,10 @@ describe('repairs', () => {
     const port = portOf(cluster)
     const key = cluster.keyFor(['n1', 'n2', 'n3'])
     const healed = () => dynamoKeySubjects.find((one) => one.name === 'healed')?.read(port, key)
-    expect(await lines(port, 'repairs')).toEqual(['nothing had to be mended since the nodes started'])
+    expect(await lines(port, 'repairs')).toEqual(['no repairs since the nodes started'])
     cluster.put('n1', key, 'one')
     cluster.wait(500)
-    expect(await lines(port, 'repairs', { K: key })).toEqual([`no copy of ${key} had to be mended, as far as the nodes remember`])
+    expect(await lines(port, 'repairs', { K: key })).toEqual([`no repair of ${key} is on record`])
     expect(await healed()).toBeNull()
     cluster.kill('n2')
     cluster.eventually('n1 notices', () => {
@@ -222,7 +222,7 @@ describe('repairs', () => {
     ])
     const all = await lines(port, 'repairs')
     expect(all).toContainEqual(expect.stringMatching(/^n2 +1 +0 +0 +0$/))
-    expect(all).toContain('1 copy mended since the nodes started; the newest:')
+    expect(all).toContain('1 copy repaired since the nodes started; the newest:')
     expect(all.at(-1)).toMatch(new RegExp(`^[34] s ago +n2 +a hinted handoff +${key}$`))
   })
 

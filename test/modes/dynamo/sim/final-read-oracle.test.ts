@@ -86,7 +86,7 @@ describe('the final read', () => {
     const graph = graphOf('c1.1')
     expect(() => judge(graph, ['c1.1', 'c9.9'])).toThrow(/c9.9, which nobody wrote/)
     graph.add({ op: 'c1.2', key: 'k', value: 'v', outcome: 'fail', over: [] })
-    expect(() => checkNoPhantom(graph, 'k', ['c1.2'], ['v'])).toThrow(/refused for certain/)
+    expect(() => checkNoPhantom(graph, 'k', ['c1.2'], ['v'])).toThrow(/reported as failed/)
     expect(() => checkNoPhantom(graph, 'j', ['c1.1'], ['value of c1.1'])).toThrow(/which wrote k/)
     expect(() => checkNoPhantom(graph, 'k', ['c1.1'], ['something else'])).toThrow(/not what it wrote/)
     expect(() => checkNoPhantom(graph, 'k', ['c1.1'], null)).not.toThrow()

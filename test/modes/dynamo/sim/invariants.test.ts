@@ -102,7 +102,7 @@ describe('dots and clocks', () => {
   test('detects a copy whose causal context goes backwards', () => {
     const { store } = cluster()
     store('n1', record(copyOf(['c1.2 n1:2'], { n2: 4 })))
-    expect(() => store('n1', record(copyOf(['c1.2 n1:2'], { n2: 3 })))).toThrow(/unseen/)
+    expect(() => store('n1', record(copyOf(['c1.2 n1:2'], { n2: 3 })))).toThrow(/forgotten events/)
   })
 
   test("detects a classic vector clock that lacks its version's own dot (V5)", () => {
@@ -381,13 +381,13 @@ describe('siblings and hints', () => {
       step('n1', [{ kind: 'message', from: 'n3', message: { type: 'replicated', re: 'q1' } }])
       const keeps = (): void => store('n2', hint('n3', copyOf(['c1.1 n1:1'])))
       if (late) expect(keeps).not.toThrow()
-      else expect(keeps).toThrow(/for n3, whom nobody takes to be down/)
+      else expect(keeps).toThrow(/for n3, which no node considers down/)
     }
   })
 
   test('detects a hint for a replica that no node suspects, or for the holder itself', () => {
     const { store } = cluster()
-    expect(() => store('n2', hint('n3', copyOf(['c1.1 n1:1'])))).toThrow(/for n3, whom nobody takes to be down/)
+    expect(() => store('n2', hint('n3', copyOf(['c1.1 n1:1'])))).toThrow(/for n3, which no node considers down/)
     expect(() => store('n3', hint('n3', copyOf(['c1.1 n1:1'])))).toThrow(/a hint of k for itself/)
   })
 })

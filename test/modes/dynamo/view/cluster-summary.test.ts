@@ -109,7 +109,7 @@ describe('cluster health summary', () => {
 
   it.each<[string, (cluster: FakeCluster) => void, object]>([
     ['nothing', () => {}, { kind: 'none' }],
-    ['nobody speaks', (c) => each(c, () => ({ statusAgeMs: 9_000 })), { kind: 'unclear', why: 'no node says what it sees' }],
+    ['nobody speaks', (c) => each(c, () => ({ statusAgeMs: 9_000 })), { kind: 'unclear', why: 'no node reports its state' }],
     ['a stand-in is in use', (c) => Object.assign(c.node('n1'), { down: ['n3'] }), { kind: 'degraded', why: 'fallback nodes for n3' }],
     ['one hint', (c) => Object.assign(c.node('n1').hints, { n2: 1 }), { kind: 'degraded', why: '1 hint waits for n2' }],
     [
@@ -123,12 +123,12 @@ describe('cluster health summary', () => {
     [
       'partitions on their way',
       (c) => Object.assign(c.node('n4'), { incoming: 3 }),
-      { kind: 'degraded', why: 'partitions still come to n4' },
+      { kind: 'degraded', why: 'partitions are moving to n4' },
     ],
     [
       'a replica that reads do not count yet',
       (c) => Object.assign(c.node('n4'), { incoming: 3, uncounted: 2 }),
-      { kind: 'degraded', why: 'reads do not count n4 yet: copies still come' },
+      { kind: 'degraded', why: 'reads do not count n4 yet: still syncing' },
     ],
     [
       'the same while another is away, which may have them',
@@ -153,7 +153,7 @@ describe('cluster health summary', () => {
     const concern = () => summarizeDynamoCluster(cluster.nodes()).concern
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = ['n1', 'n2']
-    expect(concern()).toEqual({ kind: 'degraded', why: 'fallback nodes for each other' })
+    expect(concern()).toEqual({ kind: 'degraded', why: 'fallback nodes for the other side' })
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = []
     expect(concern()).toEqual({ kind: 'degraded', why: 'fallback nodes for n3 n4 n5' })
   })

@@ -151,7 +151,7 @@ describe('placement (C5)', () => {
     const many = filled()
     const others = many.all.map(({ id }) => id).filter((id) => !many.put('city', copyOf('Oslo')).includes(id))
     many.node(others[0] ?? '').copies.set('city', copyOf('Oslo'))
-    expect((await look('placement', many)).why).toMatch(new RegExp(`^city is on ${others[0]}, whose it is not: its replicas are `))
+    expect((await look('placement', many)).why).toMatch(new RegExp(`^city is on ${others[0]}, but its replicas are `))
   })
 })
 

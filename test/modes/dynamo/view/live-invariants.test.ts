@@ -54,12 +54,12 @@ describe('live invariants', () => {
     [
       'nodes with the same news agree',
       [view('n1'), view('n2', { mapDigest: 'bbbb2222' })],
-      'n2 goes by map bbbb and others by aaaa, from the same history',
+      'n2 uses map bbbb and others use aaaa, from the same history',
     ],
     [
       'nodes with the same news agree',
       [view('n1'), view('n2', { history: 'n1 n2' })],
-      'n2 goes by map aaaa, which others have from another history',
+      'n2 uses map aaaa, which others have from another history',
     ],
     ['replicas are different nodes', [view('n1', { doubled: 2 })], 'n1 lists a node twice among the replicas of 2 partitions'],
     ['a node keeps hints only for others', [view('n1', { hints: { n1: 1 } })], 'n1 keeps 1 hint for itself'],

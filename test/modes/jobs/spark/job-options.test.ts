@@ -8,8 +8,8 @@ const job = (key: string, options: Record<string, string>) => ({ id: 1, f: 'job'
 
 test.each([
   ['__proto__', { rounds: '2' }, /no Spark job __proto__/],
-  ['sums', { rounds: '17' }, /rounds=17 is not possible/],
-  ['sums', { parts: '0' }, /parts=0 is not possible/],
+  ['sums', { rounds: '17' }, /rounds=17 is out of range/],
+  ['sums', { parts: '0' }, /parts=0 is out of range/],
   ['sums', { checkpoint: '2' }, /checkpoint= is for ranks/],
   ['ranks', { cache: 'on' }, /cache= is for sums/],
   ['ranks', { rounds: '4', checkpoint: '4' }, /saves nothing/],

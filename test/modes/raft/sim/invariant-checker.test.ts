@@ -372,7 +372,7 @@ describe('readmission of a server that lost its disk', () => {
   }
 
   test('requires the committed entries on a majority of the current members, not the initial ones', () => {
-    expect(() => grown().start('n3', true, 2)).toThrow(/entry 4 was synced on n1 n2 only, when n3 was taken in anew/)
+    expect(() => grown().start('n3', true, 2)).toThrow(/entry 4 was synced on n1 n2 only, when n3 was readmitted/)
   })
 })
 
@@ -389,7 +389,7 @@ describe('final-state invariants', () => {
     expect(monitor.unsettledReason([n1, n2])).toBe('n3 is down')
     step('n3', [hard(1, null), entry(1, 1)], { term: 1, last: 1 })
     const forgetful = truth('n3', { ...whole, lostDisk: true })
-    expect(monitor.unsettledReason([n1, n2, forgetful])).toBe('n3 lost its disk, and was not taken in anew')
+    expect(monitor.unsettledReason([n1, n2, forgetful])).toBe('n3 lost its disk, and was not readmitted')
     expect(monitor.unsettledReason([n1, n2, truth('n3', whole)])).toBeNull()
   })
 })

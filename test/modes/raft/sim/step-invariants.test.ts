@@ -72,7 +72,7 @@ describe('votes', () => {
     const wins = (term: number): RaftStep =>
       step(LEADER, { ...from('n2', { type: 'vote-reply', term, granted: true }), events: [{ type: 'became-leader', term: 2 }] })
     new VoteInvariants().checkStep(wins(2))
-    expect(() => new VoteInvariants().checkStep(wins(1))).toThrow(/by the votes of n1, which are no majority/)
+    expect(() => new VoteInvariants().checkStep(wins(1))).toThrow(/by the votes of n1, which are not a majority/)
   })
 })
 

@@ -3,6 +3,7 @@
 import { CHECKER_PHRASES } from './checker-phrases.ts'
 import { DRIVER_PHRASES } from './driver-phrases.ts'
 import { LAB_PHRASES } from './lab-phrases.ts'
+import { MODE_PHRASES } from './mode-phrases.ts'
 import type { PhraseChange } from './phrase-rewriter.ts'
 
 export const PHRASE_CHANGES: readonly PhraseChange[] = [
@@ -10,4 +11,5 @@ export const PHRASE_CHANGES: readonly PhraseChange[] = [
   ...CHECKER_PHRASES,
   ...LAB_PHRASES,
   ...DRIVER_PHRASES,
+  ...MODE_PHRASES,
 ]

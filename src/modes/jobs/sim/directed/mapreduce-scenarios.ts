@@ -39,7 +39,8 @@ class MapReduceScene extends DirectedCluster {
   }
 
   awaitResult(): number {
-    if (!this.wait(MAX_JOB_MS, () => this.hasResult(this.#job))) throw new Violation('a job ends', 'nobody can go on, and the client waits')
+    if (!this.wait(MAX_JOB_MS, () => this.hasResult(this.#job)))
+      throw new Violation('a job ends', 'the job makes no progress, and the client is still waiting')
     const { value, facts } = this.resultOf(this.#job) ?? {}
     this.#monitor.checkJobResult(value ?? '', EXPECTED_RESULT, facts ?? {})
     return Number(facts?.runs)

@@ -34,7 +34,7 @@ export class SparkScene extends DirectedCluster {
 
   awaitResult(): SparkJobStatus {
     const status = this.wait(MAX_JOB_MS, () => this.hasResult(this.#job)) ? this.status : null
-    if (status === null) throw new Violation('a job ends', 'nobody can go on, and the client waits')
+    if (status === null) throw new Violation('a job ends', 'the job makes no progress, and the client is still waiting')
     return status
   }
 }

@@ -13,7 +13,7 @@ export function listInputFiles(list: string): string[] {
   const seen = new Set<string>()
   const add = (path: string): void => {
     const stats = statTarget(path)
-    if (stats === null) throw new Error(`${displayPath(path)} is a symbolic link that leads nowhere: repair or delete it`)
+    if (stats === null) throw new Error(`${displayPath(path)} is a broken symbolic link: repair or delete it`)
     if (!stats.isFile() && !stats.isDirectory())
       throw new Error(
         `${displayPath(path)} is ${specialKind(stats)}, and a task must be able to read its input again: save the text in a file`,

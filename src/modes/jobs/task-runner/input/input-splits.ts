@@ -38,7 +38,7 @@ export async function splitInput(
 
 /** Validates the output path (option `out=`) up front, so that a job does not fail only when it writes its result. */
 function checkOutput(out: string | null): void {
-  if (out === null) throw new Error('say where the result goes: out=result.txt')
+  if (out === null) throw new Error('the job needs an output file, such as out=result.txt')
   if (out.endsWith('/')) throw new Error(`out=${out} names a folder, but the result is one file: out=${out}result.txt`)
   if (Buffer.byteLength(basename(out)) > MAX_NAME_BYTES) throw new Error(`the name of out= is longer than ${MAX_NAME_BYTES} bytes`)
   const folder = dirname(out)
@@ -48,7 +48,7 @@ function checkOutput(out: string | null): void {
   } catch (error) {
     throw new Error(`out=${out} cannot be written: ${systemReasonOf(error)}`)
   }
-  if (pathExists(out)) throw new Error(`${out} is there already: delete it, or give another name as out=`)
+  if (pathExists(out)) throw new Error(`${out} already exists: delete it, or give another name as out=`)
 }
 
 /** Returns an input range that covers the whole file. Throws BadText if the first bytes are neither text nor gzip. */

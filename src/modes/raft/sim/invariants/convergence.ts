@@ -28,7 +28,7 @@ export function findRaftDivergence(
     if (status.applied !== last) return `${id} has applied ${status.applied} of ${last}`
     if (digestAt(id, last) !== digestAt(leader.id, last)) return `the logs of ${id} and ${leader.id} differ`
     // A wiped node with the full log has still not recovered until it is readmitted.
-    if (status.lostDisk) return `${id} lost its disk, and was not taken in anew`
+    if (status.lostDisk) return `${id} lost its disk, and was not readmitted`
   }
   return null
 }

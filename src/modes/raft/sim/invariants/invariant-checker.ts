@@ -112,7 +112,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     // Stop counting the log from before the wipe once the node's readmission is committed.
     if (node.logBeforeWipe !== null && !after.lostDisk && records.stored.membershipIndex <= this.#ghost.committed) {
       node.logBeforeWipe = null
-      this.#checkCommittedOnQuorum(this.#committingConfigurations(), `when ${id} was taken in anew`)
+      this.#checkCommittedOnQuorum(this.#committingConfigurations(), `when ${id} was readmitted`)
     }
     if (after.applied !== before?.applied || after.sessionDigest !== before.sessionDigest)
       this.#ghost.recordSessions(id, after.applied, after.sessionDigest)
@@ -281,7 +281,7 @@ export class RaftInvariantChecker implements InvariantChecker {
 
   #observed(id: EndpointId): ObservedNode {
     const node = this.#nodes.get(id)
-    if (node === undefined) throw new Violation('message', `${id} is no node of this cluster`)
+    if (node === undefined) throw new Violation('message', `${id} is not a node of this cluster`)
     return node
   }
 
@@ -427,7 +427,7 @@ export class RaftInvariantChecker implements InvariantChecker {
   }
 
   #failSentBeforeSync(from: EndpointId, what: string): never {
-    throw new Violation('durable before reply', `${from} let out ${what} before its disk had it`)
+    throw new Violation('durable before reply', `${from} sent ${what} before its disk had it`)
   }
 }
 

@@ -18,7 +18,7 @@ export type CommittedPrefix = (upTo: number) => readonly ModelEntry[]
 
 export function decodeRecordOrFail(node: string, bytes: Uint8Array): RaftWalRecord {
   const record = decodeRaftRecord(bytes)
-  if (record === null) throw new Violation('records', `${node} stored bytes that are no record`)
+  if (record === null) throw new Violation('records', `${node} stored bytes that are not a record`)
   return record
 }
 

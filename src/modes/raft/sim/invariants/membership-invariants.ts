@@ -28,7 +28,7 @@ export class MembershipInvariants {
     // Exception: an initial voter that left and is rejoining with an empty disk assumes a configuration of only the other initial voters.
     const isRejoining = log.membership === null && !claimed.has(node)
     if (claimed.description === (isRejoining ? new Membership({ voters: logged.others(node) }) : logged).description) return
-    throw new Violation('membership', `${node} goes by ${claimed.description}, but its log says ${logged.description}`)
+    throw new Violation('membership', `${node} uses ${claimed.description}, but its log says ${logged.description}`)
   }
 
   /** A snapshot must hold the configuration in effect at its last entry, not a later one (Raft dissertation §5.1). */

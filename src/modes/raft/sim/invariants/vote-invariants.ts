@@ -44,7 +44,7 @@ export class VoteInvariants {
     for (const { type, term } of step.events) if (type === 'became-leader') this.#checkElectionWin(step, Number(term))
     for (const { peer, message } of step.sent) {
       if ('lost' in message && !message.lost && isUntrusted(step)) {
-        throw new Violation('lost disk', `${id} lost its disk and was not taken in anew, but lets ${peer} count it`)
+        throw new Violation('lost disk', `${id} lost its disk and was not readmitted, but lets ${peer} count it`)
       }
       if (message.type === 'heartbeat-reply') this.#promisedUntilUs = Math.max(this.#promisedUntilUs, nowUs + (message.promiseUs ?? 0))
     }
@@ -53,7 +53,7 @@ export class VoteInvariants {
   #checkVote(step: RaftStep): void {
     const { id, nowUs, after, received, appended, log } = step
     const votes = `${id} votes for ${after.vote} in term ${after.term}`
-    if (isUntrusted(step)) throw new Violation('lost disk', `${votes}, but it lost its disk and was not taken in anew`)
+    if (isUntrusted(step)) throw new Violation('lost disk', `${votes}, but it lost its disk and was not readmitted`)
     // A leadership transfer releases voters from their lease promises.
     const isReleased = received.some(
       ({ message }) => message.type === 'timeout-now' || (message.type === 'vote' && message.handed === true),
@@ -78,7 +78,7 @@ export class VoteInvariants {
   #checkElectionWin({ id, memberships }: RaftStep, term: number): void {
     const voters = [id, ...(this.#grants.get(term) ?? [])]
     if (memberships.some((membership) => isQuorum(membership, (voter) => voters.includes(voter)))) return
-    throw new Violation('election safety', `${id} leads term ${term} by the votes of ${voters.join(' ')}, which are no majority`)
+    throw new Violation('election safety', `${id} leads term ${term} by the votes of ${voters.join(' ')}, which are not a majority`)
   }
 }
 

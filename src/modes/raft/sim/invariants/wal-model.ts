@@ -110,7 +110,7 @@ export class RaftWalModel {
       this.#committed,
     )
     const difference = remaining.describeDifference(this.durable)
-    if (difference !== null) throw new Violation('compaction', `${this.#id} let records go that it needs: what is left says ${difference}`)
+    if (difference !== null) throw new Violation('compaction', `${this.#id} deleted records that it needs: the rest say ${difference}`)
   }
 
   recordCrash(): void {
@@ -142,6 +142,6 @@ export class RaftWalModel {
 
 function decodeBulkOrFail(node: EndpointId, bytes: Uint8Array): RaftBulkRecord {
   const record = decodeBulkRecord(bytes)
-  if (record === null) throw new Violation('records', `${node} stored bytes in its bulk stream that are no record`)
+  if (record === null) throw new Violation('records', `${node} stored bytes in its bulk stream that are not a record`)
   return record
 }

@@ -58,8 +58,7 @@ test('symbolic links are followed, each file is listed once, and link loops term
 test.each(['gone.txt', 'link.txt'])('a dangling symbolic link to %s is named in the error', (target) => {
   const folder = folderWith({ 'a.txt': 'a' })
   symlinkSync(target, join(folder, 'link.txt'))
-  for (const list of ['@', '@*.txt', '@link.txt'])
-    expect(() => listed(list, folder)).toThrow('link.txt is a symbolic link that leads nowhere')
+  for (const list of ['@', '@*.txt', '@link.txt']) expect(() => listed(list, folder)).toThrow('link.txt is a broken symbolic link')
   expect(listed('@**/a.*', folder)).toBe('a.txt')
 })
 
