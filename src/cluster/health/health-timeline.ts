@@ -13,7 +13,7 @@ export class HealthTimeline {
 
   /** The retained state changes, oldest first. */
   get all(): readonly OpenHealthInterval[] {
-    return this.#intervals
+    return this.#intervals.map(({ state, fromNs }) => ({ state, fromNs }))
   }
 
   push(state: HealthState, fromNs: number): void {
