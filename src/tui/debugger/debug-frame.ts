@@ -20,7 +20,7 @@ import { glyphFor, invariantGlyph } from '../style/glyphs.ts'
 import { justifyRow, rowWidth, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 import { shareRows, stateBlocks } from './state-rows.ts'
 
-/** The steps get at least this share of the rows that they share with the states. */
+/** The steps get at least this share of the rows that they share with the states, if they can fill it. */
 const STEP_SHARE = 0.5
 const PENDING_FROM_ROWS = 14
 const PENDING_SHARE = 0.16
@@ -71,7 +71,9 @@ export function clusterBody(session: DebugSession, scroll: number, { columns, ro
   const free = rows - violation.length - below.length
   const blocks = stateBlocks(moment, shown, columns)
   const wanted = 1 + blocks.reduce((sum, block) => sum + block.rows.length, 0)
-  const stateRows = Math.max(2, Math.min(wanted, free - Math.round(free * STEP_SHARE)))
+  const stepShare = { columns, rows: Math.max(1, Math.round(free * STEP_SHARE)) }
+  const usedBySteps = stepRows(session, stepShare, style).filter((row) => row.length > 0).length
+  const stateRows = Math.max(2, Math.min(wanted, free - usedBySteps))
   const steps = stepRows(session, { columns, rows: Math.max(1, free - stateRows) }, style)
   const title = shown.length === 0 ? 'state (* changed by this step)' : `state of ${shown.join(' ')} (undo: show all)`
   const all = shown.length === 0 ? shareRows(blocks, stateRows - 1) : blocks.flatMap((block) => block.rows)
