@@ -114,7 +114,7 @@ export class LabThread {
   }
 
   #fail(cause: Error): void {
-    this.#failure ??= Object.assign(new Error(`the lab broke: ${cause.message}`, { cause }), { code: 'environment' })
+    this.#failure ??= Object.assign(new Error(`the lab stopped on an error: ${cause.message}`, { cause }), { code: 'environment' })
     for (const { reject } of this.#calls.values()) reject(this.#failure)
     this.#calls.clear()
     for (const lab of this.#open.keys()) this.#onClosed(lab)

@@ -144,7 +144,7 @@ class LineSession {
   handleEvent(event: LabEvent): void {
     // Stop after a lab failure, because every later command would fail with the same error.
     if (event.type === 'failure') {
-      this.handleError(new EnvironmentFailure(event.text ?? 'the lab broke'))
+      this.handleError(new EnvironmentFailure(event.text ?? 'the lab stopped on an error'))
       this.#stop()
       return
     }

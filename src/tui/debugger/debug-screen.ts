@@ -174,6 +174,6 @@ export class DebugScreen extends ScreenHost {
         [`${glyphFor('upDown', style)} PgUp PgDn`, 'scroll'],
       ]
     const commands = ['sender', 'trace', 'source'].map((name): KeyHint => [name, ''])
-    return [[glyphFor('leftRight', style), 'step'], ['?', 'help'], ['ctrl-d', 'leaves'], ['show', 'n1'], ['deliver', 'N'], ...commands]
+    return [[glyphFor('leftRight', style), 'step'], ['?', 'help'], ['ctrl-d', 'quits'], ['show', 'n1'], ['deliver', 'N'], ...commands]
   }
 }

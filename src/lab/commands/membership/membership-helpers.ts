@@ -1,6 +1,8 @@
 /** Helpers shared by the membership commands: choosing nodes, refusing invalid changes and reading error results. */
+
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import { displayedReason } from '../../language/answers/failure-reason-rewording.ts'
 import { retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
 import type { CommandScope } from '../command-context.ts'
@@ -46,5 +48,5 @@ export function errorCodeOf({ code = 'timeout' }: OperationResult): string {
 }
 
 export function errorReasonOf({ why = 'no answer in time' }: OperationResult): string {
-  return why
+  return displayedReason(why)
 }

@@ -3,9 +3,15 @@
  * into the simulator's traces, so changing it would make every recorded seed run differently.
  */
 
+import { type PhraseChange, rewritePhrases } from './legacy-phrases/phrase-rewriter.ts'
+import { REPLY_PHRASES } from './legacy-phrases/reply-phrases.ts'
+
+const SENT_AS_SHOWN = REPLY_PHRASES.map(([shown, sent]): PhraseChange => [sent, shown])
+
 const PART_AS_SHARD =
   /(?<=^there is no |; shards shows all |each key is a |^the (?=part of this key)|not have the |^\d+ (?=parts still)|^other (?=parts are)|opened all )part(?=s?\b)/g
 
 export function displayedReason(why: string): string {
-  return why.replace(PART_AS_SHARD, 'shard')
+  const reworded = rewritePhrases(why, SENT_AS_SHOWN).at(-1) ?? why
+  return reworded.replace(PART_AS_SHARD, 'shard')
 }

@@ -68,7 +68,7 @@ const LOG_BASED_COMMANDS: readonly CommandDefinition[] = inGroup('members', [
     options: [{ name: 'as', kind: 'choice', choices: ['learner'], help: 'it gets the log and does not vote until promote' }],
     parse: (cursor) => ({ name: 'join', node: parseJoiningNode(cursor), seed: null, standby: cursor.text('as') === 'learner' }),
   },
-  logBasedDeparture('leave', 'takes a node out of the cluster, dead or alive, then stops it; refused where too few would be left', [
+  logBasedDeparture('leave', 'takes a node out of the cluster, dead or alive, then stops it; refused if no majority would remain', [
     'leave n2',
     'leave leader',
     'leave n2 process=runs',

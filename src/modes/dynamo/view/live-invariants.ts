@@ -13,7 +13,7 @@ const MAX_MAPS = 1_000
 
 export class DynamoLiveInvariants implements InvariantWatch {
   readonly #historyGrows = new LiveInvariant('nodes forget no member of the ring', 'no node has reported yet')
-  readonly #ringIsDeterministic = new LiveInvariant('nodes with the same news agree', 'no node has reported its map')
+  readonly #ringIsDeterministic = new LiveInvariant('same membership, same ring', 'no node has reported its map')
   readonly #replicasAreDistinct = new LiveInvariant('replicas are different nodes', 'no node has reported its replicas')
   readonly #noHintsForSelf = new LiveInvariant('a node keeps hints only for others', 'no node has reported yet')
   readonly #countersAreMonotonic = new LiveInvariant('counters never go back', 'no node has reported yet')

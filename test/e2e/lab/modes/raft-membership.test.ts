@@ -42,7 +42,7 @@ test('leadership is transferred, and the suggested undo transfers it back', asyn
 
 test('a leave is refused if the remaining voters would have no quorum', async () => {
   await must('let dead = follower', 'kill $dead', 'expect degraded within 5s', 'let other = follower')
-  expect(await say('leave $other')).toMatch(/^fail refused: of n\d n\d too few would be left: n\d cannot vote now$/)
+  expect(await say('leave $other')).toMatch(/^fail refused: the remaining voters \(n\d n\d\) would have no majority: n\d cannot vote now$/)
   expect(await say('leave $dead')).toMatch(/^ok n\d left; undo: join n\d$/)
   await must('expect voters = 2', 'put city Oslo timeout=5s')
 })

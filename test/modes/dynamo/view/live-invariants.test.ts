@@ -52,12 +52,12 @@ describe('live invariants', () => {
   test.each([
     ['nodes forget no member of the ring', [view('n1', { history: 'n1 n3', mapDigest: 'cccc' })], 'n1 forgot n2, which it knew'],
     [
-      'nodes with the same news agree',
+      'same membership, same ring',
       [view('n1'), view('n2', { mapDigest: 'bbbb2222' })],
       'n2 uses map bbbb and others use aaaa, from the same history',
     ],
     [
-      'nodes with the same news agree',
+      'same membership, same ring',
       [view('n1'), view('n2', { history: 'n1 n2' })],
       'n2 uses map aaaa, which others have from another history',
     ],

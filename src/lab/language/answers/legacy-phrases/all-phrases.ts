@@ -5,6 +5,7 @@ import { DRIVER_PHRASES } from './driver-phrases.ts'
 import { LAB_PHRASES } from './lab-phrases.ts'
 import { MODE_PHRASES } from './mode-phrases.ts'
 import type { PhraseChange } from './phrase-rewriter.ts'
+import { REPLY_PHRASES } from './reply-phrases.ts'
 
 export const PHRASE_CHANGES: readonly PhraseChange[] = [
   // Each table also applies to the results of those above it.
@@ -12,4 +13,5 @@ export const PHRASE_CHANGES: readonly PhraseChange[] = [
   ...LAB_PHRASES,
   ...DRIVER_PHRASES,
   ...MODE_PHRASES,
+  ...REPLY_PHRASES,
 ]

@@ -30,6 +30,7 @@ export const MODE_PHRASES: readonly PhraseChange[] = [
   [' is not a node', ' is no node'],
   ['use either blind or context=, not both', 'blind means without a context: give one or the other'],
   ['the context is incomplete, or belongs to another key', 'this context is not of this key, or not whole'],
+  ['same membership, same ring', 'nodes with the same news agree'],
   ['a key is at most 256 bytes, and a value at most 64 kB', 'keys take 256 bytes and values 64 kB'],
   ['invalid value for ', 'not a value for '],
   ['unexpected reply of type {1}', 'an answer of type {1} makes no sense here'],
