@@ -48,9 +48,11 @@ export class DepartureSampler {
     const oldestMs = clock.nowMs() - 2 * POLL_MS
     const ended = new Set(report.ended.map(({ id }) => id))
     const down = this.#run.processViews().flatMap(({ id, state }) => (state === 'dead' ? [id] : []))
-    const all = report.departures
-      .filter(({ id, dueMs }) => dueMs > oldestMs || !ended.has(id))
-      .flatMap((departure) => this.pending.add(departure, this.#reader.read(departure, down)))
+    const all = report.departures.flatMap((departure) => {
+      // The reader must see an old request too, to recognise its reply.
+      const decoded = this.#reader.read(departure, down)
+      return departure.dueMs > oldestMs || !ended.has(departure.id) ? this.pending.add(departure, decoded) : []
+    })
     const messages = (all.length > MAX_MESSAGES ? all.filter(({ isRoutine }) => !isRoutine) : all).slice(0, MAX_MESSAGES)
     if (messages.length > 0) emitSample(events, { type: 'departures', messages })
     const numbers = this.pending.end(report.ended, down)

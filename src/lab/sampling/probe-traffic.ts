@@ -8,15 +8,17 @@ const MAX_REFERENCES = 4_096
 const MAX_DEPTH = 3
 
 export class ProbeTraffic {
-  /** The request ids and forwarding tokens of the probe's messages. An answer has no key, and repeats one of these instead. */
+  /** The request ids, forwarding tokens and digests of the probe's messages. An answer or a vote has no key, and repeats one of these instead. */
   readonly #references = new Set<string>()
 
   /** Must see the messages in the order in which they were sent. */
   includes(from: EndpointId, to: EndpointId, message: Message): boolean {
     if (from === PROBE || to === PROBE) return true
-    const { id, re, token } = message as { id?: unknown; re?: unknown; token?: unknown }
+    const { id, re, token, digest } = message as { digest?: unknown; id?: unknown; re?: unknown; token?: unknown }
     const isAnswer = referencesOf(to, from, { id: re, token }).some((reference) => this.#references.has(reference))
-    if (!isAnswer && !hasProbeKey(message, MAX_DEPTH)) return false
+    const namesProbe = textsOf(message, MAX_DEPTH).some((text) => text.startsWith(PROBE_KEY) || this.#references.has(text))
+    if (!isAnswer && !namesProbe) return false
+    if (typeof digest === 'string' && 'request' in message) this.#references.add(digest)
     for (const reference of referencesOf(from, to, { id, token })) this.#references.add(reference)
     for (const oldest of this.#references) {
       if (this.#references.size <= MAX_REFERENCES) break
@@ -32,10 +34,9 @@ function referencesOf(caller: EndpointId, callee: EndpointId, fields: { id: unkn
     .map(([name, value]) => `${caller} ${callee} ${name} ${value}`)
 }
 
-/** A list counts only if all its items do, because a batch may also carry a client's request. */
-function hasProbeKey(value: unknown, depth: number): boolean {
-  if (typeof value === 'string') return value.startsWith(PROBE_KEY)
-  if (depth === 0 || typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
-  const hasKey = (part: unknown): boolean => hasProbeKey(part, depth - 1)
-  return Array.isArray(value) ? value.length > 0 && value.every(hasKey) : Object.values(value).some(hasKey)
+/** Returns the strings in a value. Skips lists and numbered slots: a batch or a log may also hold a client's request. */
+function textsOf(value: unknown, depth: number): string[] {
+  if (typeof value === 'string') return [value]
+  if (depth === 0 || typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return []
+  return Object.entries(value).flatMap(([name, part]) => (/^\d/.test(name) ? [] : textsOf(part, depth - 1)))
 }

@@ -18,7 +18,15 @@ test("a forwarded read is the probe's to its last acknowledgement, and a client'
   expect(exchange('cart', 'b')).toEqual([false, false, false, false])
 })
 
-test("a batch is the probe's only if all of it is", () => {
-  const batches = [[PROBE_KEY], [PROBE_KEY, 'cart'], []].map((keys) => ({ type: 'batch', reads: keys.map((key) => ({ key })) }))
-  expect(batches.map((batch) => new ProbeTraffic().includes('n1', 'n2', batch))).toEqual([true, false, false])
+test("votes on the probe's request are hidden, but not a log that contains it", () => {
+  const traffic = new ProbeTraffic()
+  const request = { key: PROBE_KEY }
+  const messages = [
+    { type: 'pre-prepare', digest: 'a1', request },
+    { type: 'prepare', digest: 'a1' },
+    { type: 'prepare', digest: 'b2' },
+    { type: 'new-view', slots: [{ digest: 'a1' }] },
+    { type: 'promise', accepted: { 3: request } },
+  ]
+  expect(messages.map((message) => traffic.includes('n1', 'n2', message))).toEqual([true, true, false, false, false])
 })
