@@ -10,7 +10,6 @@ import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth, wrapWords } from '../../util/text-width.ts'
 import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
 import { type SparkValue, sparkline } from '../draw/sparkline.ts'
-import { formatRunTime } from '../draw/time-format.ts'
 import { glyphFor, HEALTH_WORST_FIRST } from '../style/glyphs.ts'
 import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { healthBadge } from './health-badge.ts'
@@ -90,12 +89,12 @@ function clusterLabel(scene: Scene, heldSeconds: number | null, style: Style): S
   ]
 }
 
-function speedLabel(speed: number, nowNs: number): string {
-  return speed === 0 ? `time stopped at ${formatRunTime(nowNs, true)}` : `speed ${formatSpeed(speed)}`
+function speedLabel(speed: number): string {
+  return speed === 0 ? 'time stopped' : `speed ${formatSpeed(speed)}`
 }
 
-function modeLabel({ mode, bug, slowMotion, nowNs }: Scene, style: Style): StyledRow {
-  const speed = slowMotion === undefined ? [] : [span(` ${speedLabel(slowMotion.speed, nowNs)} `, 'reverse'), span(' ')]
+function modeLabel({ mode, bug, slowMotion }: Scene, style: Style): StyledRow {
+  const speed = slowMotion === undefined ? [] : [span(` ${speedLabel(slowMotion.speed)} `, 'reverse'), span(' ')]
   return [
     ...speed,
     ...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]),

@@ -82,7 +82,7 @@ function arrowOf(message: MessageInFlight, nowNs: number, { at }: Lanes): Arrow 
   const [from = 0, to = 0] = [message.from, message.to].map((id) => at.get(id) ?? at.get(CLIENTS))
   const progress = Math.min(1, (nowNs - message.sentNs) / Math.max(1, message.dueNs - message.sentNs))
   // The cross stands on the receiver's lifeline: anywhere on the way, it would seem to belong to another node.
-  if (message.lostAt === 'link' || (message.lostAt === 'receiver' && progress === 1)) return { message, from, to, head: to, state: 'lost' }
+  if (message.lostAt !== undefined) return { message, from, to, head: to, state: 'lost' }
   // The arrowhead moves from the cell after one lifeline to the cell before the other.
   const head = from + Math.sign(to - from) * (1 + Math.round(progress * (Math.abs(to - from) - 2)))
   return { message, from, to, head, state: progress < 1 ? 'moving' : 'arrived' }
@@ -164,7 +164,7 @@ function routineRows(arrows: readonly Arrow[], count: number, lanes: Lanes): Scr
       write(row, start, label, 'dim')
       taken.push([Math.min(start, head), Math.max(head, start + label.length - 1)])
     }
-    for (const arrow of own) write(row, arrow.head, headSign(arrow, lanes), arrow.state === 'lost' ? 'bad' : 'plain')
+    for (const arrow of own) write(row, arrow.head, headSign(arrow, lanes), 'dim')
     return row
   })
 }

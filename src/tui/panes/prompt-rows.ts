@@ -170,7 +170,7 @@ function hintsOf(
           ['ctrl-p', 'earlier commands'],
         ]
       // During a lesson the row is crowded, so the quit hint comes before the hints for views, where it is not cut off.
-      const quitHint: KeyHint = ['ctrl-d', 'leaves']
+      const quitHint: KeyHint = ['ctrl-d', 'quits']
       const nodes: KeyHint = ['Esc', 'nodes']
       const primary: readonly KeyHint[] =
         guide === null ? [['?', 'help'], nodes, ...digits, quitHint] : [[guide, ''], ['?', 'help'], quitHint, nodes, ...digits]

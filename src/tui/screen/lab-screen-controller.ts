@@ -231,7 +231,7 @@ export class LabScreen extends ScreenHost {
   /** Asks for the next frame while a message is on its way. */
   #animate({ slowMotion, nowNs }: Scene): void {
     clearTimeout(this.#frameTimer ?? undefined)
-    if (this.#state.view !== LAB_VIEW || this.#state.frozen || this.leaving) return
+    if (this.#state.view !== LAB_VIEW || this.#state.frozen || this.leaving || slowMotion?.speed === 0) return
     if (slowMotion?.messages.some(({ dueNs }) => dueNs > nowNs))
       this.#frameTimer = setTimeout(() => this.scheduleDraw(), ANIMATION_FRAME_MS)
   }

@@ -62,7 +62,7 @@ const MODE_VIEW_LINES = 6
 const MIN_TABLE_ROWS = 4
 /** In slow motion, the node table is shown only if this many rows are left for the messages. */
 const MIN_FLIGHT_ROWS = 8
-const MAX_FLIGHT_ROWS = 24
+const MAX_FLIGHT_ROWS = 19
 const SLOW_MOTION_TRANSCRIPT_ROWS = 3
 const SIDEBAR_FRACTION = 0.38
 const MAX_SIDEBAR_COLUMNS = 70

@@ -73,14 +73,14 @@ describe('the hint row', () => {
 describe('the key hints', () => {
   it('list the currently active keys and never truncate a word', () => {
     const row = (of: ScreenState, columns = 200) => text(keysRow({ state: of, views, banner: null, guide: null }, columns, style))
-    expect(row(state())).toMatch(/^ \? help {2}Esc nodes {2}1 lab {2}2 messages .* {2}ctrl-d leaves .* PgUp scrolls$/)
-    for (const columns of [60, 80, 100, 110, 120]) expect(row(state(), columns)).toContain('ctrl-d leaves')
+    expect(row(state())).toMatch(/^ \? help {2}Esc nodes {2}1 lab {2}2 messages .* {2}ctrl-d quits .* PgUp scrolls$/)
+    for (const columns of [60, 80, 100, 110, 120]) expect(row(state(), columns)).toContain('ctrl-d quits')
     expect(row(state({ focus: 'nodes' }))).toBe(' ↑↓ node  k kill  r restart  s sleep  p isolate  h heal  i prompt  ? help')
     expect(row(state({ focus: 'filter' }))).toMatch(/^ Enter applies it/)
     expect(row(state({ help: 0 }))).toMatch(/^ Esc closes help/)
-    expect(row(state(), 80)).toBe(' ? help  Esc nodes  1-6 views  ctrl-d leaves  Space freezes  Tab completes')
+    expect(row(state(), 80)).toBe(' ? help  Esc nodes  1-6 views  ctrl-d quits  Space freezes  Tab completes')
     const reading = keysRow({ state: state(), views, banner: null, guide: '1, 2 or 3: your guess · alt-up back' }, 80, style)
-    expect(text(reading)).toContain('ctrl-d leaves  Esc nodes')
+    expect(text(reading)).toContain('ctrl-d quits  Esc nodes')
     const whole = [...row(state()).trim().split(/ {2,}/), '1-6 views', '']
     for (let columns = 5; columns < 200; columns++) {
       const fitted = row(state(), columns)

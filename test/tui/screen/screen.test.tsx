@@ -52,7 +52,7 @@ describe('the screen', () => {
     ])
     expect(rows[22]).toBe('❯ put city Oslo  → ok  n4 4 ms')
     expect(rows[23]).toBe('❯ put city Oslo')
-    expect(rows[25]).toMatch(/^ \? help {2}Esc nodes {2}1-6 views {2}ctrl-d leaves/)
+    expect(rows[25]).toMatch(/^ \? help {2}Esc nodes {2}1-6 views {2}ctrl-d quits/)
   })
 
   it('a view replaces the body and keeps the newest answer visible', () => {
