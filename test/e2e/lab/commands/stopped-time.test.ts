@@ -1,0 +1,57 @@
+/** Tests `speed 0`, `step`, `pending` and `drop` on real processes. */
+
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import { expect, onTestFinished, test } from 'vitest'
+import type { Lab } from '../../../../src/lab/lab.ts'
+import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { freshFolder, must, say } from '../../../lab/real-lab.ts'
+
+const CLI = join(import.meta.dirname, '../../../../bin/splitbrain.js')
+
+/** Returns a lab in stopped time, in which messages 2 and 3 carry a write to the other replicas. */
+async function pausedWrite(): Promise<{ lab: Lab; put: Promise<string> }> {
+  const settings = { 'anti-entropy': 'off', 'detector-timeout': '5s' }
+  const lab = await openLabFor({ mode: 'dynamo', nodes: 3, seed: 7, baseDir: freshFolder(), settings })
+  onTestFinished(() => lab.close())
+  await must(lab, 'expect healthy within 20s', 'put city Oslo via=n1 w=3 timeout=10s', 'speed 0')
+  const put = say(lab, 'put city Bergen via=n1')
+  expect(await say(lab, 'step')).toContain('put arrives at n1 (#1)')
+  return { lab, put }
+}
+
+test('a write advances only by steps, and a dropped message never arrives', async () => {
+  const { lab, put } = await pausedWrite()
+  const stoppedNs = lab.nowNs()
+  const number = /#(\d+) n1 to n2: replicate/.exec(await say(lab, 'pending'))?.[1]
+  expect(await say(lab, `pending ${number}`)).toContain('Bergen')
+  await must(lab, `drop ${number}`)
+  expect(await say(lab, `drop ${number}`)).toContain('is not pending')
+  expect(lab.nowNs()).toBe(stoppedNs)
+  await must(lab, 'step')
+  expect(await say(lab, 'peek n2 city')).toContain('Oslo')
+  expect(await say(lab, 'peek n3 city')).toContain('Bergen')
+  const file = join(freshFolder(), 'saved.md')
+  expect(await say(lab, `save ${file}`)).toContain(`Not saved: drop ${number}`)
+  expect(readFileSync(file, 'utf8')).toContain('> put city Bergen via=n1 &')
+  await must(lab, 'speed 1')
+  expect(await put).toMatch(/^ok/)
+})
+
+test('a partition loses messages in flight, and reset works in stopped time', { tags: 'deep' }, async () => {
+  const { lab, put } = await pausedWrite()
+  await must(lab, 'partition n1 | rest')
+  expect(await say(lab, 'step')).toContain('replicate is lost')
+  await must(lab, 'kill n2', 'restart n2', 'reset')
+  expect(await put).not.toMatch(/^ok/)
+  expect(lab.run.clock.speed).toBe(0)
+})
+
+test('a lab file that waits for stopped time fails with the reason', async () => {
+  const cwd = freshFolder()
+  writeFileSync(join(cwd, 'stuck.md'), '---\nmode: raft\nnodes: 1\n---\n# Stuck\n```lab\n> speed 0\n> put city Oslo\n```\n')
+  const { stdout, exitCode } = await execa(process.execPath, [CLI, 'run', 'stuck.md'], { cwd, reject: false })
+  expect(stdout).toContain('"put city Oslo" cannot finish while time is stopped')
+  expect(exitCode).toBe(1)
+})
