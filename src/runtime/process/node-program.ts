@@ -193,10 +193,12 @@ export class NodeProgram {
     // Reading the clock makes it notice a jump, and wake the timers that are due.
     const nowUs = this.#clock.nowUs()
     await afterSocketReads()
+    const timerMs = this.#clock.labMsAt(core.deadlineUs)
+    const dueMs = Math.min(timerMs, this.#disk?.nextSyncMs ?? timerMs)
     const answer: NextWork = {
       isBusy: core.pending > 0 || core.deadlineUs <= nowUs || this.#disk?.isSyncing === true,
-      dueMs: Number.isFinite(core.deadlineUs) ? this.#clock.labMsAt(core.deadlineUs) : null,
-      timer: core.nextTimerName,
+      dueMs: Number.isFinite(dueMs) ? dueMs : null,
+      timer: dueMs < timerMs ? 'fsync' : core.nextTimerName,
       events: this.#eventCount,
     }
     if (!this.#halted) this.#parent.send({ type: 'inspected', id, answer })

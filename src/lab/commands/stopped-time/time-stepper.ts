@@ -10,8 +10,8 @@ import type { CommandScope } from '../command-context.ts'
 
 /** The lab time after which a step gives up. It is above the default timeouts of nodes and clients. */
 export const MAX_STEP_MS = 5_000
-/** The timers of clients, disks and the lab are not asked for, so they fire at most this late. */
-const MAX_JUMP_MS = 20
+/** The timers of clients and of the lab are not asked for, so they fire at most this late. */
+const MAX_JUMP_MS = { withClients: 20, idle: 100 }
 /** A jump ends just after its deadline, because the nodes round their clocks down to microseconds. */
 const ROUNDING_MS = 0.002
 /** The host time for which a process that stays busy is awaited before time moves anyway. */
@@ -47,7 +47,9 @@ export async function stepTime({ run, session, signal }: CommandScope): Promise<
       const before = cluster
       const deadlines = [...before.processes.values()].flatMap(({ dueMs }) => dueMs ?? [])
       const future = [before.nextDeliveryMs, ...deadlines].filter((ms) => ms + ROUNDING_MS > clock.nowMs())
-      clock.jumpTo(Math.min(endMs, clock.nowMs() + MAX_JUMP_MS, ...future) + ROUNDING_MS)
+      const hasClients = run.load.running || [...session.pending].some(({ client }) => client !== null)
+      const maxJumpMs = hasClients ? MAX_JUMP_MS.withClients : MAX_JUMP_MS.idle
+      clock.jumpTo(Math.min(endMs, clock.nowMs() + maxJumpMs, ...future) + ROUNDING_MS)
       cluster = await settle(run)
       timers = notableTimers(before, cluster, changes, clock.nowMs())
       hasEndedOperation = operations.some((operation) => !session.pending.has(operation))

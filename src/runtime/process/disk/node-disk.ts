@@ -65,6 +65,7 @@ export class NodeDisk {
   #faultChange = new AbortController()
   #syncs = 0
   #runningSyncs = 0
+  readonly #delays = new Set<{ readonly endMs: number }>()
   #failed = false
   /** The fsync of the data folder itself that is in progress, if any. A new file can vanish in a crash until its folder is fsynced. */
   #folderSync: Promise<void> | null = null
@@ -119,6 +120,11 @@ export class NodeDisk {
     return this.#runningSyncs > 0 && !this.#failed
   }
 
+  /** The lab time at which the next delayed fsync starts; Infinity if none is delayed. */
+  get nextSyncMs(): number {
+    return Math.min(...[...this.#delays].map(({ endMs }) => endMs))
+  }
+
   get syncs(): number {
     return this.#syncs
   }
@@ -150,7 +156,7 @@ export class NodeDisk {
       return
     }
     const remainingMs = this.#options.sync === 'batch' ? lane.syncStartedMs + BATCH_MS - this.#clock.nowMs() : 0
-    if (remainingMs > 0) await this.#clock.delay(remainingMs)
+    if (remainingMs > 0) await this.#delay(remainingMs)
     await this.#sync(lane, mark, mayBlock)
     if (!this.#failed) this.#options.onStored(stream, upTo)
   }
@@ -218,8 +224,15 @@ export class NodeDisk {
     for (;;) {
       const remainingMs = startMs + this.#fault.slowMs - this.#clock.nowMs()
       if (remainingMs <= 0) return
-      await this.#clock.delay(remainingMs, this.#faultChange.signal)
+      await this.#delay(remainingMs, this.#faultChange.signal)
     }
+  }
+
+  async #delay(ms: number, signal?: AbortSignal): Promise<void> {
+    const delay = { endMs: this.#clock.nowMs() + ms }
+    this.#delays.add(delay)
+    await this.#clock.delay(ms, signal)
+    this.#delays.delete(delay)
   }
 
   #syncLazily(): void {
