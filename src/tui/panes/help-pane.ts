@@ -48,7 +48,7 @@ const KEYS_TOPIC: HelpTopic = {
     ['PgUp, PgDn, wheel', 'scroll; End on an empty line: back to now'],
     ['1 to 6', 'views, on an empty line; 1 is the lab'],
     ['Space', 'freezes or resumes the screen; the nodes keep running'],
-    ['-, +', 'slow motion, which shows each message on its way; faster again'],
+    ['- + 0 .', '- slow motion, + faster, 0 stops time, . steps to the next event'],
     ['/', 'filters rows by these words; !word excludes a word'],
     ['Esc', 'node list: arrows select, k kills, r restarts, s, p, h; i returns'],
     ['ctrl-c', 'stops the newest command, or the step of a lesson; twice quits'],
