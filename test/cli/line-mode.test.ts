@@ -62,7 +62,7 @@ describe('line mode on a plain terminal', () => {
     expect(await ended).toBe(2)
     expect(test.stdout).toBe('ok\n')
     expect(test.stderr).toMatch(
-      /^line 2: .*\n2 commands \(1 ok, 1 refused\) in 0 s, 0 faults; final state: healthy, leader n4, term 1\nnot checked\n$/,
+      /^line 2: .*\n2 commands \(1 ok, 1 refused\) in 0 s, 0 faults; ended healthy, leader n4, term 1\nnot checked\n$/,
     )
   })
 

@@ -86,7 +86,7 @@ describe('the prompt on a real terminal', () => {
     expect(cells.emulator.modes.bracketedPasteMode).toBe(false)
     expect(cells.emulator.modes.wraparoundMode).toBe(true)
     expect(cells.all()).toEqual([
-      expect.stringMatching(/^2 commands \(1 ok, 1 unknown\) in \d+ s, 0 faults; final state: healthy, leader n4, term 1$/),
+      expect.stringMatching(/^2 commands \(1 ok, 1 unknown\) in \d+ s, 0 faults; ended healthy, leader n4, term 1$/),
       'not checked · replay it: splitbrain replay latest',
       "run it again: splitbrain --mode raft --nodes 5 --seed 7 --bug '\\x1b[8mnone'",
       'left 130',

@@ -41,8 +41,8 @@ describe('the summary after a session', () => {
   it('reports a cluster that had no time to answer as starting, not unhealthy', () => {
     const begun = { ...healthyScene, healthTimeline: [{ state: 'unhealthy', fromNs: 0 }], nowNs: 5e8, marks: [] } as const
     const scene = { ...begun, observed: { state: 'unhealthy', why: 'no answer yet', sinceNs: 0 }, leader: null, term: 0 } as const
-    expect(exitSummaryLines({ ...input, scene })[0]).toBe('2 commands (2 ok) in 42 s, 0 faults; final state: starting')
-    expect(exitSummaryLines({ ...input, scene: { ...scene, nowNs: 60e9 } })[0]).toMatch(/final state: unhealthy, no leader, term 0$/)
+    expect(exitSummaryLines({ ...input, scene })[0]).toBe('2 commands (2 ok) in 42 s, 0 faults; ended starting')
+    expect(exitSummaryLines({ ...input, scene: { ...scene, nowNs: 60e9 } })[0]).toMatch(/ended unhealthy, no leader, term 0$/)
   })
 
   it('an earlier check does not hide a later invariant violation', () => {
@@ -61,7 +61,7 @@ describe('the summary after a session', () => {
     const scene = { ...healthyScene, invariants, facts: [{ name: 'siblings', value: 'x'.repeat(40) }] }
     const broken = exitSummaryLines({ ...input, run: '', scene })
     expect(broken).toEqual([
-      '2 commands (2 ok) in 42 s, 0 faults; final state: healthy',
+      '2 commands (2 ok) in 42 s, 0 faults; ended healthy',
       expect.stringMatching(/^linearizable so far: broken, x: a stale read .*…$/),
       'replay it: splitbrain replay --at broke',
       'run it again: splitbrain --mode raft --nodes 5 --seed 13',
