@@ -31,7 +31,7 @@ export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<M
   if (entry?.kind === 'bundled')
     return (await import('../user-protocol/loader/load-bundled.ts')).loadBundled(entry.name, await entry.load())
   const mode = entry?.kind === 'external' ? await entry.load() : (await import('./core-modes.ts')).findMode(nameOrPath)
-  if (mode === null) throw new ModeLoadError(`unknown mode ${nameOrPath}; there is ${MODE_NAMES.join(', ')}`)
+  if (mode === null) throw new ModeLoadError(`unknown mode ${nameOrPath}; available: ${MODE_NAMES.join(', ')}`)
   return mode
 }
 

@@ -36,7 +36,7 @@ test.each(Object.entries(OPERANDS))('%s sends nothing if an operand or an option
       await expect(call(method, operands.with(at, bad))).rejects.toThrow(TypeError)
   }
   await expect(call(method, [...operands, { context: {} }])).rejects.toThrow(`context of ${method} takes strings and numbers`)
-  await expect(call(method, [...operands, '5s'])).rejects.toThrow('are an object')
+  await expect(call(method, [...operands, '5s'])).rejects.toThrow('must be an object')
   expect(lines).toEqual([])
 })
 

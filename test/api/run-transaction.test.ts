@@ -69,7 +69,7 @@ test('no write is sent once the transaction has been ended from outside, or has 
 test.each([
   [{ readonly: true }, 'no option readonly'],
   [{ readOnly: 'no' }, 'true or false'],
-  ['snapshot', 'are an object'],
+  ['snapshot', 'must be an object'],
 ])('the options %j are rejected before begin', async (options, why) => {
   const client = scriptedClient()
   await expect(runTransaction(client, write, options as never)).rejects.toThrow(why)

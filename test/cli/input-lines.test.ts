@@ -31,7 +31,7 @@ describe('bytes to lines', () => {
   })
 
   it('rejects non-UTF-8 characters except in a comment', async () => {
-    await expect(collect([Buffer.from('get a\nput \xe5 1\n', 'latin1')])).rejects.toThrow(/^line 2 has letters that are not saved as UTF-8/)
+    await expect(collect([Buffer.from('get a\nput \xe5 1\n', 'latin1')])).rejects.toThrow(/^line 2 is not valid UTF-8/)
     expect(await collect([Buffer.from('# Gr\xf6\xdfe\nget a', 'latin1')])).toEqual(['# Größe', 'get a'])
   })
 

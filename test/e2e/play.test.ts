@@ -95,7 +95,7 @@ test.skipIf(spawner === null)(
 test('without a terminal, play prints one line with the command to use instead', async () => {
   const ran = await runBuilt(['play', 'smoke'])
   expect(ran.code).toBe(2)
-  expect(ran.err).toMatch(/^splitbrain: play needs a terminal.*: node \S+splitbrain\.js run smoke\n$/)
+  expect(ran.err).toMatch(/^splitbrain: play needs an interactive terminal.*: node \S+splitbrain\.js run smoke\n$/)
 })
 
 test.skipIf(spawner === null)('a lesson starts from the lab prompt, and the terminal is restored after both exit', async () => {
