@@ -293,7 +293,7 @@ export class NetworkPlan {
     for (const side of sides) {
       if (side.length === 0) throw new PlanError('empty-side', `${command} needs a node or client on each side`)
       for (const id of side) {
-        if (id === PROBE) throw new PlanError('probe', `${PROBE} is the health probe, which no fault touches`)
+        if (id === PROBE) throw new PlanError('probe', `${PROBE} is the health probe, which faults cannot affect`)
         if (!this.#endpoints.includes(id)) throw new PlanError('unknown-endpoint', `${command} names ${id}, which is not in this network`)
       }
     }

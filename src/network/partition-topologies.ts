@@ -48,5 +48,5 @@ function pairsBetween(left: readonly EndpointId[], right: readonly EndpointId[])
 }
 
 function requireNodes(name: string, nodes: readonly EndpointId[], min: number): void {
-  if (nodes.length < min) throw new PlanError('too-few', `${name} needs ${min} nodes, this cluster has ${nodes.length}`)
+  if (nodes.length < min) throw new PlanError('too-few', `${name} needs ${min} nodes, but this cluster has ${nodes.length}`)
 }

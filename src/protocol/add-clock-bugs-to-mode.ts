@@ -7,12 +7,12 @@ const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
   {
     name: 'merge-without-tick',
     breaks: 'a receiver copies the received timestamp and does not increment it',
-    caughtBy: 'the simulator: a receiver is no later than the sender was; metric(received-before-sent-lamport)',
+    caughtBy: 'the simulator: the clock of a receiver is not greater than the message timestamp; metric(received-before-sent-lamport)',
   },
   {
     name: 'tick-without-merge',
     breaks: 'a receiver increments its own clock and ignores the received timestamp',
-    caughtBy: 'the simulator: a receiver is no later than the sender was; metric(received-before-sent-lamport)',
+    caughtBy: 'the simulator: the clock of a receiver is not greater than the message timestamp; metric(received-before-sent-lamport)',
   },
 ]
 

@@ -49,7 +49,7 @@ export function randomFrom(next: () => number): Random {
     chance: (probability) => next() < probability,
     pick: (items) => {
       const item = items[between(0, items.length - 1)]
-      if (item === undefined) throw new RangeError('pick from an empty list')
+      if (item === undefined) throw new RangeError('cannot pick from an empty list')
       return item
     },
     shuffle: (items) => {

@@ -21,7 +21,8 @@ function runFolder(base: string, name: string): string {
   try {
     return findRun(base, name)
   } catch (error) {
-    if (error instanceof RunNotFound) throw new BadHistory(0, `there is no such file, and as a run: ${error.message}`, name)
+    if (error instanceof RunNotFound)
+      throw new BadHistory(0, `there is no such file, and no saved run matches either: ${error.message}`, name)
     throw error
   }
 }

@@ -28,7 +28,7 @@ export function findRun(base: string, run: string): string {
   const exact = names.find((name) => name === run) ?? (matches.length === 1 ? matches[0] : undefined)
   if (exact !== undefined) return requireRunFolder(join(runs, exact))
   if (matches.length > 1) throw new RunNotFound(`${matches.length} runs begin with ${run}: ${formatRunNames(matches)}`)
-  if (names.length === 0) throw new RunNotFound(`there is no run ${run}: ${runs} holds none`)
+  if (names.length === 0) throw new RunNotFound(`there is no run ${run}: ${runs} contains no runs`)
   throw new RunNotFound(`there is no run ${run}; there ${names.length === 1 ? 'is' : 'are'} ${formatRunNames(names)}`)
 }
 

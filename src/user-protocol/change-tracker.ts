@@ -174,7 +174,7 @@ class Branch implements ProxyHandler<Container> {
   }
 
   setPrototypeOf(): boolean {
-    throw new ProtocolMistake('disk and memory hold plain data, which has no prototype of its own')
+    throw new ProtocolMistake('cannot set a prototype, because disk and memory hold only plain data')
   }
 
   copyAssigned(changes: Change[]): void {

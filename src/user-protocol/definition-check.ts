@@ -132,7 +132,7 @@ const role: Check = (value, keys) => {
   }
 }
 
-const timerName = must('named without $ or __ in front', (name) => !/^(?:\$|__)/.test(String(name)))
+const timerName = must('a name that does not begin with $ or __', (name) => !/^(?:\$|__)/.test(String(name)))
 
 const roleId: Check = (id, keys) => {
   if (id !== 'n' && !isNode(String(id)) && !isHelper(String(id)))
@@ -196,7 +196,7 @@ const guarantee: Check = (value, keys) => {
 const guaranteeName: Check = (name, keys) => {
   word(name, keys)
   if ([...BUILT_IN_CHECKS, HISTORY_CHECK, INVARIANTS_CHECK].includes(String(name)))
-    refuse([...keys, String(name)], 'has the name of a check of the lab. Choose another')
+    refuse([...keys, String(name)], 'has the same name as a built-in check. Choose another name')
 }
 
 const threeCommands: Check = (value, keys) => {

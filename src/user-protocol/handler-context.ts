@@ -30,7 +30,9 @@ export class StepMe implements Me {
 
   get #step(): StepActions {
     if (this.#actions.isOpen) return this.#actions
-    throw new ProtocolMistake('me is used after its handler returned. Use the me that each handler gets, and me.after for later work')
+    throw new ProtocolMistake(
+      '"me" is used after its handler returned. Use the "me" passed to the current handler, and me.after for later work',
+    )
   }
 
   /** Throws if the handler stored a field directly on `me`, where it would be lost before the next handler. */

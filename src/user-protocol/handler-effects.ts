@@ -126,12 +126,12 @@ export class Step implements StepActions {
     const bytes = encodedSize(value)
     if (bytes > MAX_MESSAGE_BYTES) {
       const name = value.type === '$reply' ? 'the reply' : `the ${what} ${value.type}`
-      throw new ProtocolMistake(`${name} has about ${Math.ceil(bytes / 1000)} kB, and the limit is 1000 kB. Send the data in parts`)
+      throw new ProtocolMistake(`${name} has about ${Math.ceil(bytes / 1000)} kB, but the limit is 1000 kB. Send the data in parts`)
     }
     this.#bytes += bytes
     if (this.effects.sends.length + this.effects.events.length + copies > MAX_EFFECTS || this.#bytes > MAX_EFFECT_BYTES)
       throw new ProtocolMistake(
-        `a handler may make ${MAX_EFFECTS} messages and events, of 64 MB in all. Look for an endless loop, or send the rest from a timer`,
+        `a handler may produce at most ${MAX_EFFECTS} messages and events, and 64 MB in total. Look for an endless loop, or send the rest from a timer`,
       )
   }
 
@@ -158,7 +158,8 @@ export class Step implements StepActions {
 function identify(op: Op | string): { readonly id: string; readonly client: Id } {
   const id = typeof op === 'string' ? op : op?.id
   const client = /^(\w+)\.\d/.exec(id)?.[1] ?? ''
-  if (!isClientId(client)) throw new ProtocolMistake(`${JSON.stringify(id)} names no operation. Pass the op that request got, or its id`)
+  if (!isClientId(client))
+    throw new ProtocolMistake(`${JSON.stringify(id)} is not an operation. Pass the op that the request handler received, or its id`)
   return { id, client }
 }
 
@@ -171,9 +172,10 @@ function checkResult(given: Result, f: string | undefined): Result {
   if (result?.ok === false) {
     const { code, why = '', was = null } = result
     if (typeof code === 'string' && code !== '' && typeof why === 'string' && (was === null || typeof was === 'string')) return result
-    throw new ProtocolMistake(`a failure needs a code as text: me.fail(op, 'conflict')`)
+    throw new ProtocolMistake(`me.fail needs an error code as a string, as in me.fail(op, 'conflict')`)
   }
-  if (result?.ok !== true) throw new ProtocolMistake('me.reply needs a result such as that of applyOp. For a value write me.ok(op, value)')
+  if (result?.ok !== true)
+    throw new ProtocolMistake('me.reply needs a result like the one applyOp returns. To reply with a value, write me.ok(op, value)')
   const { value = null, note } = result
   if (note !== undefined && (typeof note !== 'string' || note.length > MAX_NOTE_CHARS))
     throw new ProtocolMistake(`a note must be a string of at most ${MAX_NOTE_CHARS} characters: me.ok(op, value, 'hit n2')`)

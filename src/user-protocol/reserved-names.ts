@@ -27,7 +27,7 @@ function checkCommands({ operations, definition: { queries = {}, actions = {}, l
     for (const [name, spec] of Object.entries<CommandSyntax>(specs)) {
       const subject = `the ${kind} "${name}"`
       if (reserved.includes(name))
-        throw new ProtocolMistake(`${subject} has the name of a command of the lab. Rename it, for example to ${name}Value`)
+        throw new ProtocolMistake(`${subject} has the same name as a built-in command. Rename it, for example to ${name}Value`)
       if (kinds.has(name)) throw new ProtocolMistake(`${subject} has the name of the ${kinds.get(name)} "${name}". Rename one`)
       kinds.set(name, kind)
       const taken = [...(kind === 'operation' ? CLIENT_OPTIONS : []), ...argumentsOf(spec).map((argument) => kebabCase(argument.name))]
@@ -51,7 +51,9 @@ export function checkNames(program: Program): void {
     if (RESERVED_SETTINGS.includes(flag))
       throw new ProtocolMistake(`the lab has a setting or flag "${flag}" of its own. Rename your setting`)
     if (flag.startsWith('no-'))
-      throw new ProtocolMistake(`the setting "${name}" would be a negated flag. Drop "no", and invert its default`)
+      throw new ProtocolMistake(
+        `the setting "${name}" would become a --no-… flag, which turns an option off. Remove "no" from the name, and invert its default`,
+      )
     if (seen.has(flag)) throw new ProtocolMistake(`the settings "${seen.get(flag)}" and "${name}" are both --${flag}. Rename one`)
     seen.set(flag, name)
   }

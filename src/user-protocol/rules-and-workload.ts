@@ -80,7 +80,7 @@ export function evaluateRule<T>(name: string, rule: Rule<T>, subject: T): string
   if (result === false || result === '') return 'the rule does not hold'
   if (typeof result === 'string') return result
   const given = result instanceof Promise ? 'a promise' : (JSON.stringify(result)?.slice(0, 40) ?? 'nothing')
-  throw new ProtocolMistake(`the rule "${name}" returned ${given}. Return true if it holds, else false or a sentence`)
+  throw new ProtocolMistake(`the rule "${name}" returned ${given}. Return true if it holds, and otherwise false or an error message`)
 }
 
 export function firstBrokenRule<T>(rules: Readonly<Record<string, Rule<T>>> | undefined, subject: T): BrokenRule | null {

@@ -44,7 +44,8 @@ export function ciSliceFromEnvironment(env: Environment, total?: number): CiSlic
   const isSingleJob = found.length > 0 || SYSTEMS.some(({ marker }) => isSet(marker))
   if (isSingleJob && (total ?? 1) === 1) return WHOLE
   if (found[0] !== undefined) return `${found[0].name} runs one job, not ${total}. Specify the shard, such as 1/${total}.`
-  if (isSet('GITHUB_ACTIONS')) return 'GitHub Actions has no variable for it. Specify the shard from your matrix, such as 2/5.'
+  if (isSet('GITHUB_ACTIONS'))
+    return 'GitHub Actions has no variable for the shard number. Specify the shard from your matrix, such as 2/5.'
   return `none of these variables is set: ${SYSTEMS.map(({ index }) => index).join(', ')}. Specify the shard, such as 2/5.`
 }
 
@@ -68,7 +69,7 @@ function sliceOf(system: CiSystem, env: Environment, given: number | undefined):
   const of = total === undefined || !env[total] ? (given ?? Number.NaN) : numberIn(total)
   if (system === SLURM && given !== undefined && of > 1 && of < given) return describePartialArray(env, of, given)
   // A CI job that is not parallel may hold the system that is.
-  if (given !== undefined && given !== of && of > 1) return `${name} runs ${of} jobs (${total}), not ${given}. Write auto alone.`
+  if (given !== undefined && given !== of && of > 1) return `${name} runs ${of} jobs (${total}), not ${given}. Write auto without a number.`
   let position = numberIn(index) - system.first
   if (system === SLURM) {
     const [min, max, step] = [numberIn('SLURM_ARRAY_TASK_MIN'), numberIn('SLURM_ARRAY_TASK_MAX'), numberIn('SLURM_ARRAY_TASK_STEP') || 1]

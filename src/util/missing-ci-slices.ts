@@ -42,7 +42,7 @@ export function findSliceGaps(work: string, reported: readonly ReportedSlices[])
     }
     if (lacking.length === 0) continue
     const which = lacking.length === 1 ? `part ${formatList(lacking)} of ${work} is` : `parts ${formatList(lacking)} of ${work} are`
-    missing.push(`${which} missing, so the result is not known. Run what is missing with --shard, and join all parts again`)
+    missing.push(`${which} missing, so the result is not known. Run the missing parts with --shard, and join all parts again`)
   }
   return { missing, notes }
 }

@@ -134,14 +134,15 @@ function checkDepth(text: string): void {
     else if (token === ']' || token === '}') brackets = Math.max(0, brackets - 1)
     else if (brackets === 0 && (token === '-' || token === '?' || token === ':')) indicators++
     else if (token.includes('\n')) [line, indicators] = [line + token.split('\n').length - 1, 0]
-    if (brackets + indicators > MAX_DEPTH) throw new YamlFileError(line, `this is nested more than ${MAX_DEPTH} deep. Check the brackets`)
+    if (brackets + indicators > MAX_DEPTH)
+      throw new YamlFileError(line, `this value is nested more than ${MAX_DEPTH} levels deep. Check the brackets`)
   }
 }
 
 function explain({ code, message }: YAMLError, line: string): string {
   if (code === 'TAB_AS_INDENT' || /^ *\t/.test(line)) return 'this line is indented with a tab. YAML needs spaces'
   if (code === 'MULTIPLE_DOCS') return 'a second YAML document begins here. A file holds only one; remove the ---'
-  if (line.startsWith('```')) return 'this is the fence of a Markdown block. Remove the lines that begin with ```'
+  if (line.startsWith('```')) return 'this line marks a Markdown code block and is not YAML. Remove the lines that begin with ```'
   if (/[“”„‘’]/.test(line)) return 'this line has typographic quotes. Use straight ones: "'
   if (line.includes('\u00a0')) return 'this line has a no-break space. Replace it with an ordinary space'
   const reason = excerpt(message.split('\n')[0] ?? '')

@@ -77,7 +77,7 @@ test.skipIf(spawner === null)(
     session.type('put own mine\r')
     await session.sees(/put own mine +→ ok/)
     session.type('\r')
-    await session.sees(/One more Enter/)
+    await session.sees(/Press Enter: the lab/)
     session.type('\r')
     await session.sees(/One question to try again/)
     session.type(/(\d) yes\b(?![\s\S]*\d yes\b)/.exec(session.text())?.[1] ?? '')

@@ -48,7 +48,7 @@ export async function playThrough(session: Session, parts: readonly LabPart[], r
         await pause(COMMAND_MS)
       }
       await press(session, '\r')
-    } else if (/^ ?(?:Enter (?:shows more|runs|checks the run|undoes your changes)|type it, or Enter)/.test(keys))
+    } else if (/^ ?(?:Enter (?:shows more|runs|checks the run|undoes your changes)|type it, or press Enter)/.test(keys))
       await press(session, '\r')
     await pause(LOOK_MS)
   }

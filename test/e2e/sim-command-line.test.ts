@@ -30,7 +30,7 @@ test.each([true, false])('a scenario without a request is valid, with recovers: 
 test('thin seeds come with their reason', async () => {
   const folder = folderWithRegister(`recovers: false, ${REBOOT}`, "if (op.f === 'get') return")
   const ran = await run(`${SIM} --scenario reboot --seeds 1`, folder)
-  expect(ran).toMatchObject({ code: 4, out: expect.stringMatching(/no read did\nsee one: .* --seeds 1 --trace/) })
+  expect(ran).toMatchObject({ code: 4, out: expect.stringMatching(/no read succeeded\nsee one: .* --seeds 1 --trace/) })
 })
 
 test('the printed commands repeat a run whose settings have the names of flags', async () => {

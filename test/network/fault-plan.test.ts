@@ -128,7 +128,7 @@ describe('partition', () => {
     expect(plan.describe()).toEqual(['partition bridge: n1 n2 | n4 n5, n3 sees both'])
     plan.partitionAs('halves', ['n5', 'n4', 'n3', 'n2', 'n1'])
     expect(plan.describe()).toEqual(['partition n5 n4 n3 | n2 n1'])
-    expect(codeOf(() => plan.partitionAs('ring', ['n1', 'n2', 'n3']))).toBe('too-few: ring needs 4 nodes, this cluster has 3')
+    expect(codeOf(() => plan.partitionAs('ring', ['n1', 'n2', 'n3']))).toBe('too-few: ring needs 4 nodes, but this cluster has 3')
     expect(codeOf(() => plan.partitionAs('halves', ['n1', 'n1']))).toContain('named-twice')
   })
 })

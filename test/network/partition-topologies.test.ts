@@ -63,7 +63,7 @@ describe('the majorities ring', () => {
 })
 
 it('each topology rejects a cluster that is too small', () => {
-  expect(() => halves(['n1'])).toThrow('halves needs 2 nodes, this cluster has 1')
+  expect(() => halves(['n1'])).toThrow('halves needs 2 nodes, but this cluster has 1')
   expect(() => bridge(nodeIds(2))).toThrow('bridge needs 3 nodes')
   expect(() => ring(nodeIds(3))).toThrow('ring needs 4 nodes')
 })

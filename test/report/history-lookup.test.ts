@@ -32,7 +32,10 @@ describe('history lookup', () => {
   })
 
   test.each([
-    ['none.jsonl', 'none.jsonl: there is no such file, and as a run: there is no run none.jsonl; there are 20260102-1 20260101-1'],
+    [
+      'none.jsonl',
+      'none.jsonl: there is no such file, and no saved run matches either: there is no run none.jsonl; there are 20260102-1 20260101-1',
+    ],
     ['20260101', '20260101-1: this folder has no history (history.jsonl, history.edn, history.json, history.txt)'],
   ])('%s: fails with an explanatory bad-history error', (said, why) => {
     expect(() => findHistory(base, said)).toThrow(expect.objectContaining({ message: expect.stringContaining(why), code: 'bad-history' }))

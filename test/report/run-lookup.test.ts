@@ -44,6 +44,6 @@ describe('run lookup', () => {
   it('reports a folder that is not a run, and a directory without runs', () => {
     expect(() => findRun(base, join(base, 'other'))).toThrow(/is not a run folder: it has no events\.jsonl$/)
     expect(() => findRun(join(base, 'other'), 'latest')).toThrow(/^no run here yet: /)
-    expect(() => findRun(join(base, 'other'), 'x')).toThrow(/^there is no run x: .* holds none$/)
+    expect(() => findRun(join(base, 'other'), 'x')).toThrow(/^there is no run x: .* contains no runs$/)
   })
 })

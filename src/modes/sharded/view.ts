@@ -115,7 +115,7 @@ function activeControllerOf(nodes: readonly NodeView[]): EndpointId | null {
 
 export const controllerSubjects: readonly SubjectSpec[] = [
   clusterSubject('controller', 'the controller that moves shards now', (_, processes) => activeControllerOf(processes)),
-  controllerSubject('map', 'the version of the map: map(v0)', ({ version }) => version),
+  controllerSubject('map', 'the version of the shard map, as in map(v0)', ({ version }) => version),
   controllerSubject('moved', 'how many keys the controller has moved since it started: moved(v0)', ({ moved }) => moved),
   controllerSubject('moving', 'how many shards still have to move: moving(v0)', ({ moving, waiting }) =>
     moving === null ? 0 : waiting + 1,

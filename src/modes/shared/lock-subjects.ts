@@ -16,7 +16,7 @@ export function lockSubjects(read: (cluster: ClusterInspector, lock: string) => 
     }),
     keySubject(
       'token',
-      'the newest token that a lock issued; 0 if none',
+      'the newest fencing token issued for a lock; 0 if none',
       async (cluster, lock) => (await read(cluster, lock))?.token ?? NOBODY_LEADS,
     ),
   ]

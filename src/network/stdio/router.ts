@@ -139,7 +139,7 @@ export class Router implements Network {
 
   /** Adds a name to the network for the rest of the run. As in Maelstrom, any name that starts with `c` counts as a client's. */
   open(name: string, { endpoint = name, isCounted = true }: { readonly endpoint?: EndpointId; readonly isCounted?: boolean } = {}): Port {
-    if (this.#ports.has(name)) throw new RangeError(`the name ${name} is in use twice`)
+    if (this.#ports.has(name)) throw new RangeError(`the name ${name} is already in use`)
     if (!/^[^\s"\\>\p{Cc}]+$/u.test(name)) throw new RangeError(`${JSON.stringify(name)} cannot be the name of a node`)
     const port: Port = {
       name,

@@ -75,7 +75,7 @@ export class RunAddresses {
     if (existing !== undefined) return existing
     const index = this.#pairs.size
     if (index === MAX_PAIRS)
-      throw new EnvironmentFailure(`a run has at most ${MAX_PAIRS} pairs of a caller and a server. Use fewer clients`)
+      throw new EnvironmentFailure(`a run can have at most ${MAX_PAIRS} pairs of a caller and a server. Use fewer clients`)
     const address = `${this.prefix}${FIRST_PAIR_SUBNET + Math.floor(index / MAX_HOST)}.${1 + (index % MAX_HOST)}`
     this.#pairs.set(name, address)
     return address

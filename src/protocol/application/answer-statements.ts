@@ -40,11 +40,11 @@ export function parseSuccess(given: unknown): Success {
   const { text, redirect, json = [], status = redirect === undefined ? '2xx' : '3xx' } = given
   const statuses = [status].flat().map(String)
   if (statuses.length === 0 || !statuses.every((one) => /^[2-5](\d\d|xx)$/.test(one)))
-    throw new RequestError('takes success.status such as 201, 2xx or [200, 201]')
+    throw new RequestError('expects success.status to be a status such as 201, 2xx or [200, 201]')
   if (text !== undefined && (typeof text !== 'string' || text === ''))
-    throw new RequestError('takes success.text as a text that the answer must contain')
+    throw new RequestError('expects success.text to be text that the answer must contain')
   if (redirect !== undefined && (typeof redirect !== 'string' || !redirect.startsWith('/')))
-    throw new RequestError('takes success.redirect as a path without a host, such as /orders/*')
+    throw new RequestError('expects success.redirect to be a path without a host, such as /orders/*')
   return { statuses, json: [json].flat().map(parseCondition), text, redirect }
 }
 
@@ -84,6 +84,6 @@ export function parsePaging(given: unknown): Paging {
 
 function pathOf(key: string, given: unknown, example: string): JsonPath {
   const path = typeof given === 'string' ? parseJsonPath(given.trim()) : null
-  if (path === null) throw new RequestError(`takes ${key} as a path such as ${example}, not ${JSON.stringify(given)}`)
+  if (path === null) throw new RequestError(`expects ${key} to be a path such as ${example}, not ${JSON.stringify(given)}`)
   return path
 }

@@ -51,16 +51,41 @@ function textSetting(name: string, help: string, defaultValue = NONE): SettingSp
 
 export const APP_SETTINGS: readonly SettingSpec[] = [
   textSetting('app', 'the command that starts your application, such as "npm start"'),
-  { name: 'app-copies', kind: 'count', max: MAX_APP_COPIES, defaultValue: '1', live: false, help: 'how many copies of it run: a1, a2, …' },
-  { ...textSetting('app-dir', 'its working directory; auto is the folder of the file that names it', 'auto'), isPath: true },
-  textSetting('app-setup', 'a command that runs once before it starts, such as a migration'),
-  textSetting('app-needs', 'a file or folder, such as node_modules/pg, without which its lab is skipped'),
-  textSetting('app-install', 'the command to suggest if that is missing, such as "npm ci"'),
+  {
+    name: 'app-copies',
+    kind: 'count',
+    max: MAX_APP_COPIES,
+    defaultValue: '1',
+    live: false,
+    help: 'how many copies of the application run: a1, a2, …',
+  },
+  {
+    ...textSetting(
+      'app-dir',
+      'the working directory of the application; auto is the folder of the file that defines the application',
+      'auto',
+    ),
+    isPath: true,
+  },
+  textSetting('app-setup', 'a command that runs once before the application starts, such as a migration'),
+  textSetting('app-needs', 'a required file or folder, such as node_modules/pg; if it is missing, the lab is skipped'),
+  textSetting('app-install', 'the command to suggest if the path in app-needs is missing, such as "npm ci"'),
   textSetting('app-env', 'its environment variables: "POOL=5 MODE=test", or a JSON object'),
-  textSetting('app-ready', 'when it has started: port (PORT accepts), a path such as /health, or none', 'port'),
-  { name: 'app-within', kind: 'duration', max: MAX_APP_START_MS, defaultValue: '30s', live: false, help: 'how long its start may take' },
+  textSetting(
+    'app-ready',
+    'how to check that the application is ready: port (connect to PORT), a URL path such as /health, or none',
+    'port',
+  ),
+  {
+    name: 'app-within',
+    kind: 'duration',
+    max: MAX_APP_START_MS,
+    defaultValue: '30s',
+    live: false,
+    help: 'how long the application may take to start',
+  },
   textSetting('app-write', 'its request that writes, such as "POST /orders/{id}"'),
-  textSetting('app-read', 'its request that lists the written ids, such as "GET /orders"'),
+  textSetting('app-read', 'the HTTP request that lists the written ids, such as "GET /orders"'),
 ]
 
 /** The error for one of these settings in any other mode. */
@@ -90,7 +115,7 @@ export function appSpecOf(settings: Settings): AppSpec | null {
   const { app = '', 'app-setup': setup = NONE, 'app-dir': dir = 'auto', 'app-ready': ready = 'port' } = settings
   const { 'app-needs': needs = NONE, 'app-install': install = NONE } = settings
   if (!/^(port|none|\/[!-~]*)$/.test(ready))
-    throw new AppSpecError(`app-ready is port, none or a path such as /health, not "${ready}"`, 'ready')
+    throw new AppSpecError(`app-ready must be port, none or a path such as /health, not "${ready}"`, 'ready')
   return {
     argv: readCommand('start', app),
     setup: setup === NONE ? null : readCommand('setup', setup),
@@ -118,7 +143,7 @@ function readCommand(key: 'start' | 'setup', text: string): readonly string[] {
   if (text === '' || argv.length === 0 || argv[0] === '')
     throw new AppSpecError(`${name} is empty. Give a command, such as "npm run ${key}"`, key)
   if (argv.every((word) => typeof word === 'string' && !word.includes('\0'))) return argv as string[]
-  throw new AppSpecError(`${name} is a command line, or a list of texts without NUL characters`, key)
+  throw new AppSpecError(`${name} must be a command line, or a list of strings without NUL characters`, key)
 }
 
 function readEnvironment(text: string): Readonly<Record<string, string>> {
@@ -128,8 +153,11 @@ function readEnvironment(text: string): Readonly<Record<string, string>> {
   if (!isTextMap(env)) throw new AppSpecError('app-env takes names with one value each: POOL=5, or in a file env: { POOL: 5 }', 'env')
   for (const [name, value] of Object.entries(env)) {
     if (!VARIABLE_NAME.test(name) || value.includes('\0'))
-      throw new AppSpecError(`app-env cannot set ${JSON.stringify(name)}: a name has letters, digits and _, and a value no NUL`, 'env')
-    if (name === 'PORT') throw new AppSpecError('app-env cannot set PORT: the lab gives each copy its own', 'env')
+      throw new AppSpecError(
+        `app-env cannot set ${JSON.stringify(name)}: a name may have only letters, digits and _, and a value cannot contain NUL`,
+        'env',
+      )
+    if (name === 'PORT') throw new AppSpecError('app-env cannot set PORT: the lab chooses a port for each copy of the application', 'env')
   }
   return env
 }

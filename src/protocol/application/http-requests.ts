@@ -30,16 +30,16 @@ export function parseRead(given: unknown): ReadDescription {
   const { command, within, restart = true } = fields
   const catchUpMs = within === undefined ? DEFAULT_CATCH_UP_MS : parseDuration(String(within))
   if (catchUpMs === null || catchUpMs > MAX_CATCH_UP_MS)
-    throw new RequestError(`takes within as a duration like 30s, of at most ${MAX_CATCH_UP_MS / 1000}s`)
+    throw new RequestError(`expects "within" to be a duration like 30s, of at most ${MAX_CATCH_UP_MS / 1000}s`)
   const ids = fields.ids === undefined ? null : parseSelector('ids', fields.ids)
   const key = fields.key === undefined ? null : parseSelector('key', fields.key)
-  if (key !== null && ids === null) throw new RequestError('needs ids beside key, such as ids: "$[*].name"')
+  if (key !== null && ids === null) throw new RequestError('needs "ids" when "key" is set, such as ids: "$[*].name"')
   if (command !== undefined) {
     if (typeof command !== 'string' || command.trim() === '' || command.includes('\0'))
-      throw new RequestError(`takes command as a shell line, such as psql -Atc 'select id from orders'`)
+      throw new RequestError(`expects "command" to be a shell command, such as psql -Atc 'select id from orders'`)
     return { source: { command }, hasId: false, catchUpMs, ids, key, pages: { kind: 'none' }, needsRestart: false }
   }
-  if (!['true', 'false'].includes(String(restart))) throw new RequestError('takes restart as true or false')
+  if (!['true', 'false'].includes(String(restart))) throw new RequestError('expects "restart" to be true or false')
   const source = requestOf(fields, 'GET /orders')
   const pages = pagingOf(fields, source)
   return { source, hasId: hasId(source), catchUpMs, ids, key, pages, needsRestart: String(restart) === 'true' }
@@ -50,7 +50,7 @@ function pagingOf({ pages, ids }: Fields, request: HttpRequestTemplate): Paging 
   const paging = parsePaging(pages)
   if (paging.kind === 'none') return paging
   if (hasId(request)) throw new RequestError('asks for one {id}, so it has no pages')
-  if (ids === undefined) throw new RequestError('needs ids beside pages, such as ids: "$.orders[*].id"')
+  if (ids === undefined) throw new RequestError('needs "ids" when "pages" is set, such as ids: "$.orders[*].id"')
   if (paging.kind !== 'number') return paging
   // Some applications count their pages from 0, and others from 1.
   if (/^\d+$/.test(new URLSearchParams(request.path.split('?')[1]).get(paging.parameter) ?? '')) return paging
@@ -60,7 +60,7 @@ function pagingOf({ pages, ids }: Fields, request: HttpRequestTemplate): Paging 
 function fieldsOf(given: unknown, keys: readonly string[]): Fields {
   const fields = isRecord(given) ? given : { request: given }
   const unknown = Object.keys(fields).find((name) => !keys.includes(name))
-  if (unknown !== undefined) throw new RequestError(`has no key ${unknown}; it has ${keys.join(', ')}`)
+  if (unknown !== undefined) throw new RequestError(`has no key ${unknown}; available: ${keys.join(', ')}`)
   return fields
 }
 

@@ -40,7 +40,7 @@ export function applyOp(values: Record<string, string>, { f, key = '', value = n
       return sum === null ? { ok: false, code: 'not-a-number' } : write(sum, sum)
     }
     default:
-      throw new TypeError(`applyOp knows get, put, del, cas, add and append, not ${f}`)
+      throw new TypeError(`applyOp supports get, put, del, cas, add and append, not ${f}`)
   }
 }
 

@@ -112,7 +112,7 @@ export function abortedCommand(commands: readonly CommandResult[]): CommandResul
 export function hostLossLine(losses: readonly HostLoss[]): string | null {
   if (losses.length === 0) return null
   const sum = losses.reduce((all, { datagrams }) => all + datagrams, 0)
-  return `this machine dropped ${sum} datagrams that no rule explains (${losses.map((one) => `${one.where} ${one.datagrams}`).join(', ')})`
+  return `this machine dropped ${sum} datagrams that no injected fault explains (${losses.map((one) => `${one.where} ${one.datagrams}`).join(', ')})`
 }
 
 /**

@@ -33,7 +33,8 @@ export function checkOutFolder(folder: string): void {
     throw new UnusableFolder(`--out ${folder}: ${why}. Name a new or an empty folder`)
   }
   if (folder === '') refuse('the name is empty')
-  if (`${resolve(folder)}${sep}`.includes(`${sep}${join('.splitbrain', 'runs')}${sep}`)) refuse("the lab's own runs are kept there")
+  if (`${resolve(folder)}${sep}`.includes(`${sep}${join('.splitbrain', 'runs')}${sep}`))
+    refuse('that folder is reserved for the runs that the lab saves itself')
   if (!existsSync(folder)) return
   if (!isFolder(folder)) refuse('it is a file')
   const names = readdirSync(folder)
@@ -111,7 +112,7 @@ function eventOf(moment: RunMoment, ids: readonly string[]): { readonly type: st
     case 'links':
       return { type: 'links', bent: moment.cut.map(([from, to]) => ({ from, to, cut: true, words: 'cut' })) }
     case 'leader': {
-      const predicted = { state: 'healthy', uncertain: true, spare: 0, why: 'a simulated run has no prediction' }
+      const predicted = { state: 'healthy', uncertain: true, spare: 0, why: 'health is not predicted for a simulated run' }
       return { type: 'cluster', leader: moment.leader, term: moment.term, facts: null, predicted, faults: [] }
     }
     default:

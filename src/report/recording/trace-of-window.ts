@@ -84,9 +84,9 @@ function omissions(
   if (recorded === 0) lines.push('No messages were recorded in this time.')
   else if (messages.length < recorded)
     lines.push(
-      `Drawn: ${messages.length} of ${recorded} messages: between these processes, rare types first, the others evenly over the time.`,
+      `Drawn: ${messages.length} of ${recorded} messages. Only messages between these processes are drawn: rare types first, then an even sample of the rest.`,
     )
-  if (unrecorded > 0) lines.push(`${unrecorded} more passed without being recorded.`)
+  if (unrecorded > 0) lines.push(`${unrecorded} more were sent but not recorded.`)
   if (operationsLeft > 0)
     lines.push(`${plural(operationsLeft, 'more operation was', 'more operations were')} started in this period than are drawn.`)
   if (eventsLeft > 0) lines.push(`Not shown: ${plural(eventsLeft, 'later event')}.`)

@@ -235,7 +235,7 @@ export class NodeProgram {
   /** Runs work that the state machine requested, asynchronously. The machine later receives the result as a control input. */
   #runHostTask(task: HostTask): void {
     const { dataDir, id } = this.#config
-    if (dataDir === null) throw new Error('only a node with a disk has a place for files')
+    if (dataDir === null) throw new Error('this node cannot store files, because it has no disk')
     if (this.#openHostTasks === undefined) throw new Error(`${this.#config.mode} runs no host tasks`)
     this.#hostTasks ??= this.#openHostTasks(dataDir, id, (done, answer) =>
       this.#endpoint?.control({ type: 'chore-done', id: done, answer }),

@@ -15,7 +15,7 @@ export function runNode(mode: MachineMode, openHostTasks?: OpenHostTasks): void 
 export function readNodeConfig(isValid: (config: NodeConfig) => boolean): NodeConfig {
   const config = readConfig(process.argv[2])
   if (config !== null && isValid(config)) return config
-  console.error('a node process is started by the lab, with its configuration as its one argument')
+  console.error('do not run this program directly: the lab starts it, and passes the configuration of a node as the only argument')
   process.exit(2)
 }
 

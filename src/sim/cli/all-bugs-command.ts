@@ -20,7 +20,7 @@ export async function runAllBugsCommand(
   print: (line: string) => void,
 ): Promise<number> {
   if (mode.bugs.length === 0) {
-    print(`sim: ${mode.name} has no deliberate bug. Name one in bugs, and switch it on with me.bug(name)`)
+    print(`sim: ${mode.name} has no deliberate bug. Add one to bugs in define(), and test for it with me.bug(name)`)
     return 2
   }
   const width = Math.max(...mode.bugs.map(({ name }) => name.length))
@@ -42,5 +42,5 @@ function formatOutcome({ caughtBy, seed, seeds, scenario, otherRules }: BugResul
   if (scenario !== undefined) return `${caughtBy}, in the scenario ${scenario}`
   if (caughtBy === null) return `NOT caught by ${plural(seeds, 'seed')}`
   const after = plural(seeds, 'seed')
-  return seed === null ? `${caughtBy}, in a scenario of its own, after ${after}` : `${caughtBy}, after ${after} (seed ${seed})`
+  return seed === null ? `${caughtBy}, in a scenario written for this bug, after ${after}` : `${caughtBy}, after ${after} (seed ${seed})`
 }

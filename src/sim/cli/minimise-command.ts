@@ -72,5 +72,5 @@ export function printShrunk(args: SaveArgs, shrunk: ShrunkSchedule, limitMs = DE
   )
   if (ended === 'limit') print(`This is the shortest trace after ${limitMs / 1000} s. A longer --minimise-time may find a shorter one.`)
   if (ended === 'aborted') print('This is the shortest trace so far.')
-  if (args.out === undefined && args.save === undefined) print('To step through it or keep it as a test, add --save FILE.schedule')
+  if (args.out === undefined && args.save === undefined) print('To step through this trace or keep it as a test, add --save FILE.schedule')
 }

@@ -39,7 +39,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   const { mode, bug = 'none', nodes, settings, jobs, shard, workerFile, print } = args
   const seed = args.seeds === undefined ? randomInt(1, 1_000_000_000) : parseSeed(args.seeds)
   if (seed === null) {
-    print(`sim: with --for, --seeds takes the one seed of the search, not ${args.seeds}`)
+    print(`sim: with --for, --seeds must be a single seed, not ${args.seeds}`)
     return USAGE
   }
   let nextLineSeconds = LINE_SECONDS
@@ -62,7 +62,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   print(`sim: ${formatCounts(counts)}`)
   if (found === null) {
     print(`sim: ${plural(counts.steps, 'step')}; ${counts.recoveries + counts.seeds} runs and seeds had a recovery phase`)
-    if (counts.undecided.length > 0) print(`sim: no checker could decide the seeds ${counts.undecided.slice(0, 10).join(' ')}`)
+    if (counts.undecided.length > 0) print(`sim: the checkers reached no verdict for the seeds ${counts.undecided.slice(0, 10).join(' ')}`)
     print(`sim: no violation found${isInterrupted ? ' so far' : ''}. This is not a proof: a longer search may find one`)
     if (args.out !== undefined || args.save !== undefined) print('sim: nothing was saved')
     return isInterrupted ? INTERRUPTED : counts.undecided.length > 0 ? UNKNOWN : PASSED
@@ -79,7 +79,9 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   const shrunk = await shrinkSchedule({ mode, bug, schedule, ...args.minimiseLimits })
   if (shrunk === null) {
     print(`${found.violation.invariant}: ${found.violation.why}`)
-    print('sim: the same steps break no rule when they are replayed. Look for state outside disk and memory, as in a rule or the workload')
+    print(
+      'sim: the same steps break no rule when they are replayed. Look for state kept outside me.disk and me.memory, for example in a rule or the workload',
+    )
   } else {
     printShrunk(args, shrunk, args.minimiseLimits?.limitMs)
     saveScheduleRun(args, shrunk.schedule, again, shrunk)

@@ -55,7 +55,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const { seeds = '1' } = args
   const allSeeds = parseSeeds(seeds)
   if (allSeeds === null) {
-    const tooLong = `a range has at most ${MAX_SEEDS.toLocaleString('en-US')} seeds, and ${seeds} has more. Split it into shorter ranges`
+    const tooLong = `a range can have at most ${MAX_SEEDS.toLocaleString('en-US')} seeds, but ${seeds} has more. Split it into shorter ranges`
     print(`sim: ${parseSeedRange(seeds) === null ? `expected a seed or a range of seeds (A..B), not ${seeds}` : tooLong}`)
     return USAGE
   }
@@ -84,7 +84,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   if (range === null) {
     args.onReport?.(emptySimReport({ ...about, ...counted({}) }))
     // With more `--shard` parts than seeds, some parts get none, which is not an error.
-    print('sim: no seed is left for this part')
+    print('sim: this --shard has no seeds to run')
     return PASSED
   }
   const [from, to] = range
@@ -120,14 +120,16 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const savedSeed = from === to ? from : summary.invalid[0]?.seed
   if (savedSeed !== undefined) await saveSeed(args, savedSeed)
   else if (args.out !== undefined || args.save !== undefined)
-    print(`sim: no seed failed, so nothing was saved. With one seed, ${args.out === undefined ? '--save' : '--out'} saves it anyway`)
+    print(
+      `sim: no seed failed, so nothing was saved. If you run a single seed, ${args.out === undefined ? '--save' : '--out'} saves it even when it passes`,
+    )
   const { coverage } = simReport
   if (coverage !== undefined) for (const line of coverageTable(mode.name, coverage, summary.done)) print(line)
   for (const line of formatSummary(summary)) print(line)
   if (simExitCode(summary) === UNKNOWN) explainThinSeeds(args, summary)
   if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
   if (args.shard === undefined) return VIOLATION_FOUND
-  print('sim: these are only some of the seeds; splitbrain join adds up the parts, and judges their coverage')
+  print('sim: these are only some of the seeds; splitbrain join combines the results of all parts, and checks their coverage')
   return simExitCode(summary)
 }
 
@@ -143,7 +145,8 @@ export function overrideProblem(mode: SimulatedMode, { nodes, settings, scenario
   if (scenario !== undefined && !scenarios.includes(scenario))
     return `${mode.name} has no scenario ${scenario}; available: ${scenarios.join(' ') || 'none'}`
   if (nodes === undefined && settings === undefined) return null
-  if (!usesProtocolApi(mode)) return `--nodes is for a protocol file; each seed of ${mode.name} chooses its own size`
+  if (!usesProtocolApi(mode))
+    return `--nodes works only with a protocol file, because in ${mode.name} the seed determines the number of nodes`
   return mode.validateSettings?.({ ...defaultSettings(mode), ...settings }, nodes ?? mode.topology?.defaultNodeCount ?? 1) ?? null
 }
 
@@ -186,7 +189,7 @@ function printViolation(args: SimCommandArgs, result: SimResult, isFirst: boolea
 
 function explainThinSeeds(args: SimCommandArgs, { thin: [first] }: SeedRangeSummary): void {
   if (first === undefined) return
-  args.print('sim: a thin seed proves nothing, because too few operations succeeded, or no read did')
+  args.print('sim: a seed marked "thin" proves nothing, because too few operations succeeded, or no read succeeded')
   args.print(`see one: ${commandHint(`${replayCommandLine(args, first)} --trace`)}`)
 }
 

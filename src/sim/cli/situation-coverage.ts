@@ -46,6 +46,8 @@ export function coverageTable(mode: string, counts: readonly SituationCount[], s
   const missed = counts.filter((count) => count.seeds === 0).map(({ name }) => name)
   const summary = `coverage: ${counts.length - missed.length} of ${counts.length} situations of ${mode} occurred in ${plural(seeds, 'seed')}`
   const advice =
-    missed.length === 0 ? [] : [`coverage: never occurred: ${missed.join(' ')}. Run more seeds: 300 reach all those of a built-in mode`]
+    missed.length === 0
+      ? []
+      : [`coverage: never occurred: ${missed.join(' ')}. Run more seeds: in a built-in mode, 300 seeds reach all situations`]
   return [...alignColumns([['seeds', 'situation', 'what happens'], ...rows]), summary, ...advice]
 }

@@ -9,7 +9,7 @@ export class ImpureCall extends Error {
 
 function forbidden(name: string): () => never {
   return () => {
-    throw new ImpureCall(`${name} was called while a machine stepped`)
+    throw new ImpureCall(`${name} was called during a protocol step, which must be deterministic`)
   }
 }
 

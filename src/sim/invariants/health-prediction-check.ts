@@ -43,7 +43,7 @@ export function checkPredictionUnderPartitions(phase: RecoveryPhase, options: Pr
     if (!uncertain) {
       if (state !== 'unhealthy') mustServe(phase, options.write, `with ${drawn} cut and ${state} predicted (${why})`)
       else if (phase.tryRequest(options.write(), UNAVAILABLE_WAIT_US).outcome === 'ok')
-        throw new Violation('prediction', `with ${drawn} cut a write succeeded, though no node should be able to serve (${why})`)
+        throw new Violation('prediction', `with ${drawn} cut, a write succeeded, although no node should be able to serve (${why})`)
     }
     phase.heal()
     phase.settle(options.settleUs, 'after links were cut')

@@ -13,7 +13,7 @@ export function receiveAndCheckClock(core: NodeCore, from: EndpointId, bytes: Ui
   if (clock.lamport > lamport && clock.count === before + 1) return
   const why =
     clock.lamport <= lamport
-      ? `its own clock is at ${clock.lamport}: the receiver must be later`
-      : `counts ${clock.count - before} events for it, not one`
+      ? `its own clock is at ${clock.lamport}, but the clock of a receiver must be greater than the timestamp of the message`
+      : `its clock counted this as ${clock.count - before} events instead of one`
   throw new Violation('clocks', `${core.id} got a message that ${from} sent at Lamport time ${lamport}, and ${why}`)
 }

@@ -113,7 +113,7 @@ export class KvOracle {
     const what = overwrite.value === null ? 'the del' : `the write of ${overwrite.value}`
     throw new Violation(
       'read safety',
-      `${invocation.f} ${invocation.key} showed ${observed ?? 'none'}, but ${what} was acknowledged before it began and came after`,
+      `${invocation.f} ${invocation.key} showed ${observed ?? 'none'}, but ${what} replaced that value and was acknowledged before this operation began`,
     )
   }
 
@@ -128,7 +128,10 @@ export class KvOracle {
       if (write === undefined || write.failed) throw new Violation('phantom', `${invocation.key} holds ${token}, which nobody appended`)
     }
     if (invocation.f === 'append' && typeof invocation.value === 'string' && !seen.has(invocation.value.slice(0, -1))) {
-      throw new Violation('nothing lost', `append of ${invocation.value} to ${invocation.key} was answered with a list that lacks it`)
+      throw new Violation(
+        'nothing lost',
+        `append of ${invocation.value} to ${invocation.key} was answered with a list that lacks the appended value`,
+      )
     }
     for (const [token, write] of byToken) {
       if (write.acked < invocation.order && !seen.has(token)) {
@@ -147,7 +150,7 @@ export class KvOracle {
     if (invocation.f === 'add') {
       const answer = `${invocation.key}=${observed}`
       if (this.#addResults.has(answer))
-        throw new Violation('exactly once', `two adds of 1 to ${invocation.key} were given the same number, ${observed}`)
+        throw new Violation('exactly once', `two adds of 1 to ${invocation.key} returned the same number, ${observed}`)
       this.#addResults.add(answer)
     }
     if (observed > writes.length)

@@ -119,7 +119,8 @@ class KvSimTest implements SimTest, Workload {
 
   #checkFinalReads(phase: RecoveryPhase): void {
     const client = this.#client(FRESH_CLIENT)
-    for (const key of this.scenario.keys) mustServe(phase, () => uniqueWriteTo(key, client, this.#mode.operations), 'with every fault over')
+    for (const key of this.scenario.keys)
+      mustServe(phase, () => uniqueWriteTo(key, client, this.#mode.operations), 'after all faults had ended')
     for (const key of this.#oracle.keys()) phase.mustSucceed({ f: 'get', key, value: null })
     for (const request of this.#locksAndQueues?.finalRequests() ?? []) phase.mustSucceed(request)
   }
@@ -130,7 +131,7 @@ class KvSimTest implements SimTest, Workload {
     // The test of transactions cuts some clients off for good.
     for (const [at, id] of phase.oldClients.filter((client) => nodes.every((node) => view.isLinked(client, node))).entries()) {
       const write = (): ClientRequest => uniqueWriteTo(keys[at % keys.length] as string, this.#client(id), this.#mode.operations)
-      mustServe(phase, write, 'with every fault over', id)
+      mustServe(phase, write, 'after all faults had ended', id)
     }
   }
 

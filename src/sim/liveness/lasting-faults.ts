@@ -82,7 +82,7 @@ export function lastingFaultsProblem(world: World, { quorum, down = [], asleep =
     [...quorum, ...down, ...asleep].find((id) => !nodes.includes(id)) ?? cut.flat().find((id) => !idsOf(world.servers).includes(id))
   if (unknown !== undefined) return `there is no node ${unknown}`
   const faulty = [...down, ...asleep].find((id) => quorum.includes(id))
-  if (faulty !== undefined) return `${faulty} is in the quorum, so it must run`
+  if (faulty !== undefined) return `${faulty} is in the quorum, so it must be running`
   const inner = cut.filter((link) => link.every((id) => quorum.includes(id) || !nodes.includes(id)))
   return inner.length === 0 ? null : `the quorum needs the links ${formatLinks(inner)}`
 }

@@ -12,7 +12,7 @@ import { waitingClients } from './waiting-clients.ts'
 
 /** How long the search for the critical step may take. */
 const LIMIT_MS = 10_000
-const NOBODY_WAITS = 'no operation; the nodes do not reach the state that the rule asks for'
+const NOBODY_WAITS = 'no operation is waiting, but the nodes never reach the state that the rule requires'
 
 /** Returns null unless the schedule ends with `recover`, and violates liveness there. */
 export function explainStall(given: ScheduleInMode, limitMs = LIMIT_MS): StallExplanation | null {
@@ -50,8 +50,9 @@ export function explainStuckSeed({
 
 function describeCause({ mode, bug, schedule }: ScheduleInMode, critical: CriticalStep): string {
   const futures = plural(FUTURES, 'future')
-  if (critical.kind === 'none') return 'no single step: with other timing after the last step, the run recovers'
-  if (critical.kind === 'start') return `no step: none of ${futures} recovers even from the start, so this needs no earlier fault`
+  if (critical.kind === 'none') return 'no single step is the cause: with different timing after the last step, the run recovers'
+  if (critical.kind === 'start')
+    return `no step is the cause: even from the start, none of ${futures} recovers, so the run gets stuck without any earlier fault`
   if (critical.kind === 'range')
     return `perhaps one of the steps ${critical.after + 1} to ${critical.upTo}. The search ran out of time, and is faster on a shrunk run`
   const { step, lost } = critical

@@ -86,7 +86,7 @@ function judgeReplay(replay: SavedReplay, { schedule, violates }: SavedRun): Reg
 export function formatDeparture({ departure, skipped }: Pick<RegressionResult, 'departure' | 'skipped'>): string[] {
   if (departure === null) return []
   const details = departure.lines.map((line) => `  ${line}`)
-  return [`the run departs from the saved one at step ${departure.at + 1}`, ...details, ...(skipped === null ? [] : [skipped])]
+  return [`the run differs from the saved run at step ${departure.at + 1}`, ...details, ...(skipped === null ? [] : [skipped])]
 }
 
 /**

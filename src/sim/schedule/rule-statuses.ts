@@ -38,6 +38,6 @@ export function ruleStatuses(run: ScheduleRun, { always, atEnd, history }: RuleN
 
 function whyUndecided(name: string, verdicts: readonly HistoryCheckResult[], hasViolation: boolean): string | null {
   const own = verdicts.filter(({ check }) => check === name)
-  if (own.length === 0) return hasViolation ? STOPPED : 'it has nothing to judge in this run so far'
+  if (own.length === 0) return hasViolation ? STOPPED : 'this rule has had nothing to check in this run so far'
   return own.find(({ verdict }) => verdict.verdict !== 'valid')?.verdict.why ?? null
 }

@@ -72,7 +72,7 @@ const CHOICE_FIELDS: Readonly<Record<FieldOf<Choice>, Rule>> = {
   jumpMs: [is.number, 'a number of milliseconds'],
   ...{ quorum: NODES, down: NODES, asleep: NODES },
   cut: [is.list(is.tuple(PROCESS[0], PROCESS[0]), MAX_PROCESSES ** 2), 'a list of links, such as [["n1","n2"]]'],
-  how: [is.nullable(is.text), 'the name of a lie, or null'],
+  how: [is.nullable(is.text), 'the name of a lie (a Byzantine fault), or null'],
 }
 
 type Field = keyof typeof CHOICE_FIELDS
@@ -195,7 +195,7 @@ class Parser {
 
   #readVersion(line: string): void {
     const version = line.startsWith(MAGIC) ? Number(line.slice(MAGIC.length)) : Number.NaN
-    if (version > VERSION) this.#fail(`the file has version ${version}, and this Splitbrain reads version ${VERSION}. Update Splitbrain`)
+    if (version > VERSION) this.#fail(`the file has version ${version}, but this Splitbrain reads version ${VERSION}. Update Splitbrain`)
     if (version !== VERSION) this.#fail(`this is not a schedule file: it must begin with "${MAGIC} ${VERSION}"`)
     this.#place = 'inside'
   }
@@ -207,8 +207,8 @@ class Parser {
   }
 
   #readChoice(does: Choice['does'], words: readonly string[]): void {
-    if (this.#choices.length === MAX_CHOICES) this.#fail(`a schedule has at most ${MAX_CHOICES.toLocaleString('en-US')} choices`)
-    if (this.#choices.at(-1)?.does === 'recover') this.#fail('no choice can follow recover')
+    if (this.#choices.length === MAX_CHOICES) this.#fail(`a schedule can have at most ${MAX_CHOICES.toLocaleString('en-US')} choices`)
+    if (this.#choices.at(-1)?.does === 'recover') this.#fail('"recover" must be the last step of a schedule')
     const [values, own = []] = CHOICE_SYNTAX[does]
     const options: readonly Field[] = [...own, 'atUs']
     if (words.length < values.length) this.#fail(`a value is missing. Write: ${does} ${values.join(' ').toUpperCase()}`)

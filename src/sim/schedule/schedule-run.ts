@@ -93,7 +93,7 @@ export class ScheduleRun {
     if (choice.does === 'sync') return process.disk.isWriting(choice.stream) ? null : `${id} has no write in flight`
     if (choice.does === 'act') return process.state === 'down' ? `${id} is down` : null
     if (isClient(id) && !(this.#hasClientFaults && CLIENT_FAULTS.includes(choice.does)))
-      return `${id} is a client, and this fault hits only servers`
+      return `${id} is a client, but this fault applies only to servers`
     if (choice.does === 'restart') return process.state === 'down' ? null : `${id} is up`
     if (!isApplicable(this.world, choice)) return `${id} is ${process.state}`
     return choice.does === 'wipe' && this.world.canLoseDisk(process) === false ? `the cluster cannot lose the disk of ${id} now` : null

@@ -115,11 +115,11 @@ export class LessonGuide implements Guide {
       case 'running':
         return 'ctrl-c stops the step'
       case 'turn':
-        return phase.shown ? 'type it, or Enter does it' : `type the command · Enter shows it${back}`
+        return phase.shown ? 'type it, or press Enter' : `type the command · Enter shows it${back}`
       case 'changed':
         return 'Enter undoes your changes · g Enter keeps them'
       case 'doing':
-        return phase.warned ? 'nothing typed yet: Enter again checks it anyway' : `Enter when you are done${back}`
+        return phase.warned ? 'nothing typed yet: press Enter to check anyway' : `Enter when you are done${back}`
       case 'failed':
         return `Enter continues · r Enter tries again · e Enter ${phase.explained ? 'hides' : 'explains'}`
       case 'done':

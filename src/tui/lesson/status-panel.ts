@@ -77,7 +77,7 @@ function phaseRows(state: PlayState, columns: number, style: Style): readonly St
       return message(phase.shown ? 'Type the command, or press Enter to run it.' : TASK_PROMPT)
     case 'doing':
       return phase.warned
-        ? message('You have typed nothing yet: Enter again checks it anyway.', 'warn')
+        ? message('You have typed nothing yet. Press Enter to check anyway.', 'warn')
         : message('Type the commands; when done, press Enter on an empty line.')
     case 'failed':
       return failedRows(state, phase, columns, style)
@@ -94,7 +94,7 @@ function phaseRows(state: PlayState, columns: number, style: Style): readonly St
 
 function readyText({ lesson }: PlayState, at: number): string {
   if (at >= lesson.parts.length)
-    return 'That was the last step. One more Enter: the lab repairs everything and checks the run. Then the lesson counts as done.'
+    return 'That was the last step. Press Enter: the lab repairs everything and checks the run. Then the lesson counts as done.'
   if (beginsWithTask({ lesson }, at)) return TASK_PROMPT
   const part = lesson.parts[at]
   const ms = (lesson.blockMs.get(at) ?? 0) + (part?.kind === 'lab' ? part.steps.length * PACE_MS : 0)

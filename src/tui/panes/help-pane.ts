@@ -30,9 +30,9 @@ function startTopic(banner: ModeBanner | null): HelpTopic {
     name: 'start',
     lines: [
       ...descriptions.flatMap((description, at) => (banner?.tries[at] === undefined ? [] : [[banner.tries[at], description] as const])),
-      ['recover', 'undoes every fault and waits until it is healthy'],
+      ['recover', 'undoes all faults, waits for a healthy cluster'],
       ['check', 'checks the store for violated guarantees'],
-      ['load start', 'clients that write and read all the time; load stop'],
+      ['load start', 'starts constant reads and writes, until load stop'],
       ['help TOPIC', 'explains a command, setting or fact'],
       ['save FILE', 'saves your commands as a lab file'],
     ],
@@ -42,11 +42,11 @@ function startTopic(banner: ModeBanner | null): HelpTopic {
 const KEYS_TOPIC: HelpTopic = {
   name: 'keys',
   lines: [
-    ['Tab', 'completes; again for the next candidate'],
+    ['Tab', 'completes a word; repeat for more'],
     ['right arrow', 'accepts the grey suggestion after the cursor'],
     ['up, down, ctrl-r', 'command history; ctrl-r searches it'],
     ['PgUp, PgDn, wheel', 'scroll; End on an empty line: back to now'],
-    ['1 to 6', 'views, on an empty line; 1 is the lab'],
+    ['1 to 6', 'switch views if the prompt is empty'],
     ['Space', 'freezes or resumes the screen; the nodes keep running'],
     ['- + 0 .', '- slow motion, + faster, 0 stops time, . steps to the next event'],
     ['/', 'filters rows by these words; !word excludes a word'],
@@ -80,7 +80,7 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopi
   const glyphs = (...names: readonly Parameters<typeof glyphFor>[0][]): string => names.map((name) => glyphFor(name, style)).join(' ')
   const roles = [glyphs('lead', 'seek', 'plain'), 'leader, candidate, follower'] as const
   const entries = (term: string) =>
-    [glyphs('solid', 'hollow', 'lost'), `an entry of the log: committed, not yet, overwritten; coloured by ${term}`] as const
+    [glyphs('solid', 'hollow', 'lost'), `a log entry: committed, uncommitted, overwritten; coloured by ${term}`] as const
   const numbered = (term: string) =>
     [
       `3${glyphFor('solid', style).repeat(2)}7`,

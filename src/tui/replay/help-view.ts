@@ -28,13 +28,13 @@ function helpEntries(views: readonly BodyView[], { banner, leaderLabels }: Scene
   const glyphs = (['fault', 'undone', 'lead', 'unhealthy'] as const).map((name) => glyphFor(name, style)).join(' ')
   const [horizontal, vertical] = style.ascii ? ['left, right', 'up, down'] : ['← →', '↑ ↓']
   return [
-    ['Space', 'plays and pauses; from the end it begins again'],
+    ['Space', 'plays or pauses; restarts if at the end'],
     [horizontal, `to the previous or next event: a fault, a change of health, a new ${leaderLabels.lead}, a failure`],
     ['n p', 'to the next or previous fault or failure'],
-    ['b', 'to the moment before it broke: a failed expectation, a broken rule, an invalid check'],
+    ['b', 'to just before the failure: a failed expectation, a broken rule, an invalid check'],
     [', .', 'back or forward by 100 ms; also ctrl or alt with an arrow'],
-    [vertical, 'faster and slower, from a quarter to sixteen times'],
-    ['Home End', 'the beginning and the end'],
+    [vertical, 'changes the playback speed, from 0.25x to 16x'],
+    ['Home End', 'to the start or the end'],
     [glyphs, `below the timeline: a fault, undone, a new ${leaderLabels.lead}, a failure`],
     ['/', 'filters rows by these words; !word excludes a word'],
     ['PgUp PgDn', 'scroll'],

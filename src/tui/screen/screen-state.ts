@@ -306,7 +306,7 @@ function nodeHotkey(state: ScreenState, char: string, context: KeyContext): Scre
   const hot = globalHotkey(state, char, context)
   if (hot !== null) return hot
   if (isCommandPrefix(char.toLowerCase(), context)) return handleText({ ...state, focus: 'prompt' }, char, context)
-  return { ...state, hint: { text: `${char} does nothing here; i returns to the prompt, ? helps`, tone: 'dim' } }
+  return { ...state, hint: { text: `${char} does nothing here; press i to type, or ? for help`, tone: 'dim' } }
 }
 
 function moveSelection(state: ScreenState, by: 1 | -1, { nodes }: KeyContext): ScreenState {

@@ -22,7 +22,7 @@ const COLUMN_GAP = 1
 export const linksView = sheetView({
   digit: '3',
   name: 'links',
-  help: 'a matrix from × to: cuts, one-way cuts, held, slow and lossy links, datagrams a second; each fault in words below',
+  help: 'a table of the links from senders to receivers, with their faults and datagrams per second; faults listed below',
   begins: 'top',
   sheet,
 })

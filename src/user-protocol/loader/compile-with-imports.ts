@@ -69,7 +69,8 @@ function resolveImport(parent: string, imported: ModuleImport, packages: Package
   if (!/^(?:\.\.?(?:\/|$)|\/)/.test(specifier)) return { ...imported, packageKey: packages.add(parent, imported) }
   const found = [...importCandidates(specifier), `${specifier}.json`].map((name) => resolve(dirname(parent), name)).find(isFile)
   const at = `${displayPath(parent)}:${line}`
-  if (found === undefined) throw new ModeLoadError(`${at}: there is no file ${specifier} to import. The path starts at this file's folder`)
+  if (found === undefined)
+    throw new ModeLoadError(`${at}: there is no file ${specifier} to import. The path is relative to this file's folder`)
   if (!SCRIPT.test(found) && extname(found) !== '.json')
     throw new ModeLoadError(`${at}: ${specifier} cannot be imported. Import a file that ends in .ts, .js or .json`)
   return { ...imported, path: realpathSync(found) }

@@ -107,5 +107,5 @@ function refuseCalls(owner: object, methods: readonly string[]): boolean {
 }
 
 function refuseChange(this: object): never {
-  throw new ProtocolMistake(`this changes a ${kindOf(this)} outside the node. ${KEEP_STATE_INSIDE}`)
+  throw new ProtocolMistake(`this code changes a ${kindOf(this)} outside the node. ${KEEP_STATE_INSIDE}`)
 }

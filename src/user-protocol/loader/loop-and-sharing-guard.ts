@@ -133,7 +133,7 @@ function identity<T>(value: T): T {
 function explainFrozen(error: unknown): unknown {
   if (!(error instanceof TypeError) || !FROZEN.test(error.message)) return error
   const mistake = new ProtocolMistake(
-    `this changes a read-only value, such as an object or array outside the node. ${KEEP_STATE_INSIDE}, or change a copy`,
+    `this code changes a read-only value, such as an object or array outside the node. ${KEEP_STATE_INSIDE}, or change a copy`,
   )
   mistake.stack = String(error.stack).replace(String(error), () => String(mistake))
   return mistake

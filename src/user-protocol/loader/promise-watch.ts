@@ -2,7 +2,7 @@
 import { inspect } from 'node:util'
 import { ProtocolMistake } from '../protocol-errors.ts'
 
-const ADVICE = 'Remove async, await and then: send a message or set a timer, and continue in its handler'
+const ADVICE = 'Remove async, await and .then(): send a message or set a timer, and continue in its handler'
 
 interface Created {
   readonly promise: Promise<unknown>
@@ -40,7 +40,7 @@ function notePromise(promise: Promise<unknown>, parent: Promise<unknown> | undef
   if (created === null) return
   const isContinuation = parent !== undefined
   const problem = isContinuation
-    ? 'this waits for a promise, so the rest would run too late'
+    ? 'this code waits for a promise, so the rest would run after the handler has returned'
     : 'this async function or promise has an unhandled rejection'
   created.push({ promise, isContinuation, mistake: new ProtocolMistake(`${problem}. ${ADVICE}`) })
 }

@@ -291,7 +291,10 @@ export class ObservedCluster {
     this.#handlerCounts.set(handler, count)
     if (++this.#counters.steps <= MAX_STEPS) return count <= Math.max(RARE_COUNT, this.#counters.steps * RARE_SHARE)
     const [busiest] = [...this.#handlerCounts].reduce((most, entry) => (entry[1] > most[1] ? entry : most))
-    throw new Violation('too many steps', `handlers ran ${MAX_STEPS} times, most often ${busiest}. Look for messages that cause each other`)
+    throw new Violation(
+      'too many steps',
+      `handlers ran ${MAX_STEPS} times, most often ${busiest}. Look for messages that trigger each other in an endless loop`,
+    )
   }
 
   #checkRules(): void {

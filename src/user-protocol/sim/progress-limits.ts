@@ -14,7 +14,7 @@ export function progressLimits({ quorum, partialPartitions = true }: Progress, a
       if (typeof quorum !== 'function') return quorum === 'majority' ? world.majority : quorum
       const size = callExplained('in progress.quorum', () => quorum(nodes, world.settings), undefined)
       if (Number.isInteger(size) && size >= 1) return size
-      throw new ProtocolMistake(`progress.quorum returned ${size} for ${nodes} nodes. Return a whole number from 1`)
+      throw new ProtocolMistake(`progress.quorum returned ${size} for ${nodes} nodes. Return a whole number of at least 1`)
     },
   }
 }

@@ -70,7 +70,7 @@ export function subjectsOf(columns: readonly string[]): SubjectSpec[] {
   })
   const ofLeader: SubjectSpec[] = [
     clusterSubject('leader', 'the leader of the highest term', (nodes) => leadersOf(nodes)[0]?.id ?? null),
-    clusterSubject('leaders', 'how many nodes believe they lead', (nodes) => leadersOf(nodes).length),
+    clusterSubject('leaders', 'how many nodes believe they are the leader', (nodes) => leadersOf(nodes).length),
   ]
   const term: SubjectSpec = clusterSubject('term', 'the highest term', highestTerm)
   return [...(columns.includes('role') ? ofLeader : []), ...(columns.includes('term') ? [term] : []), ...ofColumns]

@@ -184,7 +184,7 @@ export class ChunkDecoder {
     this.#countLines(valid)
     const why =
       this.#encoding === 'utf-8'
-        ? `not UTF-8, so its letters cannot be told apart: ${SAVE_AS_UTF8}`
+        ? `not UTF-8, so its characters cannot be read reliably: ${SAVE_AS_UTF8}`
         : 'not valid UTF-16: save the file as UTF-8'
     return new TextDecodingError('encoding', this.#line, why)
   }

@@ -64,7 +64,7 @@ describe('splitbrain debug in a pipe', () => {
   it.each([
     ['--mode etcd', [], /the debugger does not work in etcd mode/],
     ['--bug nope', [], /raft has no bug nope/],
-    ['--seed 1 --nodes 4', [], /each seed of raft chooses its own size/],
+    ['--seed 1 --nodes 4', [], /in raft the seed determines the number of nodes/],
     ['nowhere', [], /nowhere/],
     ['', ['next', 'until (() => { for (;;); })()', 'next'], /^line 2: the expression did not end within 2 s\n$/],
     ['--mode sharded', ['begin', 'put a 2'], /this run judges transactions only on the keys city/],

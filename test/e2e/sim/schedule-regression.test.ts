@@ -50,7 +50,7 @@ describe.each(['sim --seeds 1..20 --jobs 1', 'explore'])('%s', (command) => {
 
     edit(FIXED)
     const fixed = await cli('run tests/a.schedule found')
-    expect(fixed.out).toMatch(/departs from the saved one at step \d\n.*n1 receives ask.*\n.*saved: disk.vote: .*\n.*saved: sends grant/)
+    expect(fixed.out).toMatch(/differs from the saved run at step \d\n.*n1 receives ask.*\n.*saved: disk.vote: .*\n.*saved: sends grant/)
     expect(fixed.out).toContain('2 of 2 passed')
     expect(fixed.code).toBe(0)
   })
@@ -82,7 +82,7 @@ test('the saved start state outlasts a change of the configuration', async () =>
   edit(configured(true))
   const replayed = await cli('sim --schedule a.schedule')
   expect(replayed).toMatchObject({ code: 1, out: expect.stringContaining('"one winner" is broken') })
-  expect(replayed.out).not.toContain('departs')
+  expect(replayed.out).not.toContain('differs from the saved run')
 })
 
 test('a built-in mode fails with its bug, and passes without it', async () => {

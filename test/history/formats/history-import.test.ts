@@ -54,7 +54,7 @@ describe('notations', () => {
   })
 
   test.each<[string, string | Buffer, string]>([
-    ['Latin-1', Buffer.from(lines(REGISTER), 'latin1'), 'h:4: not UTF-8, so its letters cannot be told apart'],
+    ['Latin-1', Buffer.from(lines(REGISTER), 'latin1'), 'h:4: not UTF-8, so its characters cannot be read reliably'],
     ['half a gzip file', gzipSync(lines(REGISTER)).subarray(0, 50), 'h: is a damaged or incomplete gzip file'],
     ['no history at all', 'time;client;value\n1;2;3\n', 'h:1: not JSON, not EDN, and not a Jepsen log line: time;client;value'],
     ['a broken line', `${lines(REGISTER)}{"process":1,\n${lines(REGISTER)}`, 'h:7: not JSON'],

@@ -102,7 +102,7 @@ describe('the parser of service files', () => {
     ['roles: { aa: { init: [a, "{members.aa}"] } }', /^3: .*the role aa has no key members/],
     ['roles: { aa: { nodes: 1 }, bb: { ports: { client: 7009 } } }\nclient-role: [aa, bb]', /^4: .*need the same port/],
     ['---\nnodes: 3', /^3: a second YAML document/],
-    [`init: ${'['.repeat(5_000)}`, /^3: this is nested more than 16 deep/],
+    [`init: ${'['.repeat(5_000)}`, /^3: this value is nested more than 16 levels deep/],
   ])('names the line and the remedy of mistake %#', (lines, expected) => {
     expect(mistakeIn(MINIMAL + lines)).toMatch(expected)
   })

@@ -15,7 +15,7 @@ it.each([
 })
 
 it.each([
-  [{ ids: '$..id' }, /takes ids as a path/],
+  [{ ids: '$..id' }, /expects ids to be a path/],
   [{ ids: '/(/' }, /cannot use ids/],
   [{ ids: '$', pages: { number: 'page' } }, /number of the first page/],
   [{ command: 'true' }, /has no key request/],

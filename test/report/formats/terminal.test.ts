@@ -83,7 +83,7 @@ describe('text output of a run', () => {
         { where: 'n2', datagrams: 2 },
       ],
     })
-    const line = 'this machine dropped 12 datagrams that no rule explains (shim 10, n2 2)'
+    const line = 'this machine dropped 12 datagrams that no injected fault explains (shim 10, n2 2)'
     expect(progressLines({ type: 'suite-end', result: lossy }, 1)).toContain(`  ${line}`)
     expect(toJunit(run(lossy))).toContain(line)
     expect(JSON.parse(toJson(run(lossy)))).toMatchObject({ exitCode: 0, suites: [{ hostLoss: [{ datagrams: 10 }, { where: 'n2' }] }] })

@@ -71,7 +71,7 @@ test.each([
   [withLines('deliver n1 n2 vote 0'), 'f:4: nth must be a whole number from 1, not "0"'],
   [withLines('kill n1 batched'), 'f:4: kill has no option "batched"'],
   [withLines('timer n1 atUs=1e99'), 'f:4: atUs must be a number of microseconds'],
-  [withLines('recover', 'timer n1'), 'f:5: no choice can follow recover'],
+  [withLines('recover', 'timer n1'), 'f:5: "recover" must be the last step of a schedule'],
   [withLines('> n1 crashes'), 'f:4: an outcome (>) must follow a choice'],
 ])('%j is refused', (content, message) => {
   expect(() => parseScheduleFile(content, 'f')).toThrow(message)

@@ -307,7 +307,7 @@ test('a todo without a command is reported on the first Enter, and is not ticked
   const rows = (): string[] => guide.rows({ columns: 80, rows: 40 }, colour).map((row) => row.map(({ text }) => text).join(''))
   expect(rows().at(-1)).toBe('Type the commands; when done, press Enter on an empty line.')
   guide.key(enter)
-  expect(rows().at(-1)).toBe('You have typed nothing yet: Enter again checks it anyway.')
+  expect(rows().at(-1)).toBe('You have typed nothing yet. Press Enter to check anyway.')
   guide.key(enter)
   player.take({ type: 'block-ended', at: 1, result: passed })
   expect(rows()).toContain('  · You typed nothing here.')

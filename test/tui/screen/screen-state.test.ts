@@ -194,7 +194,7 @@ describe('Esc', () => {
 
   it('an unbound letter shows a hint and does nothing', () => {
     const state = type('x', type('\x1b'))
-    expect([state.hint?.text, submitted(state)]).toEqual(['x does nothing here; i returns to the prompt, ? helps', []])
+    expect([state.hint?.text, submitted(state)]).toEqual(['x does nothing here; press i to type, or ? for help', []])
   })
 
   it('i followed by a command in one burst submits the command', () => {

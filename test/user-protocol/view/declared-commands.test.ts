@@ -73,10 +73,10 @@ test('an append with its own arguments replaces the built-in one, and a workload
 
 test('clashing names are refused, and lie is free in a protocol without lies', () => {
   const query = { run: () => [] }
-  expect(() => modeOf({ queries: { status: query } })).toThrow(/name of a command of the lab/)
+  expect(() => modeOf({ queries: { status: query } })).toThrow(/same name as a built-in command/)
   expect(() => modeOf({ queries: { get: query } })).toThrow(/name of the operation "get"/)
   expect(() => modeOf({ operations: { read: { options: { via: 1 } } } })).toThrow(/option "via"/)
-  expect(() => modeOf({ operations: ['lie'], lies: { mute: 'is silent' } })).toThrow(/name of a command of the lab/)
+  expect(() => modeOf({ operations: ['lie'], lies: { mute: 'is silent' } })).toThrow(/same name as a built-in command/)
   const mode = modeOf({ operations: ['lie', 'join'], queries: { ring: query } })
   expect(['lie', 'join', 'ring'].map((line) => parse(line, mode))).toMatchObject([{ word: 'lie' }, { word: 'join' }, { word: 'ring' }])
 })

@@ -67,7 +67,7 @@ describe('the language', () => {
 
   test('reserved names of commands and settings are refused', () => {
     expect(generalSettings(mode).filter(({ name }) => !RESERVED_SETTINGS.includes(name))).toEqual([])
-    expect(() => modeOf({ operations: ['kill'] })).toThrow(/"kill" has the name of a command/)
+    expect(() => modeOf({ operations: ['kill'] })).toThrow(/"kill" has the same name as a built-in command/)
     expect(() => modeOf({ settings: { seed: 1 } })).toThrow(/"seed"/)
     expect(() => modeOf({ settings: { beatMs: 1, 'beat-ms': 2 } })).toThrow(/both --beat-ms/)
   })

@@ -30,7 +30,7 @@ export const tableSettings: readonly SettingSpec[] = [
     defaultValue: NO_TABLES,
     live: false,
     fixedOnResume: true,
-    help: 'tables of your own: "orders: id=number region city, rows region: Europe | Asia"',
+    help: 'defines your own tables, such as "orders: id=number region city, rows region: Europe | Asia"',
   },
 ]
 

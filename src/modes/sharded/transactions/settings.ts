@@ -14,7 +14,7 @@ export const transactionSettings: readonly SettingSpec[] = [
     choices: ISOLATION_LEVELS,
     defaultValue: 'serializable',
     live: true,
-    help: 'the default isolation level of transactions. With strict, plain writes do the commit wait too',
+    help: 'the default isolation level of transactions. With strict, writes outside transactions also do the commit wait',
   },
   {
     name: 'coordinator',
@@ -30,7 +30,7 @@ export const transactionSettings: readonly SettingSpec[] = [
     kind: 'duration',
     defaultValue: '5ms',
     live: true,
-    help: 'how far a clock may be from the true time; a strict commit waits twice as long',
+    help: 'how far a clock may be from the true time; a strict commit waits for twice this value',
   },
   {
     name: 'txn-timeout',

@@ -2,16 +2,16 @@
 import { declareSituations } from '../../../protocol/situations.ts'
 
 export const situations = declareSituations('transactions', {
-  wounded: 'an older transaction aborted a younger holder of a lock',
-  woundedPrepared: 'a coordinator aborted a prepared transaction for an older one',
+  wounded: 'an older transaction aborted a younger transaction that held a lock',
+  woundedPrepared: 'a coordinator aborted a prepared transaction because an older transaction needed its lock',
   lockExpired: 'the locks of a silent client expired',
   votesTimedOut: 'a coordinator aborted a transaction whose client and votes timed out',
   voteInherited: 'a new leader voted for a transaction that an earlier leader prepared',
   decisionInherited: 'a new coordinator announced a commit that an earlier one decided',
   commitWaited: 'a strict commit waited for its timestamp to pass',
   readWaited: 'a read without locks waited for a prepared write',
-  plainWriteBlocked: 'a plain write met the lock of a transaction',
-  plainReadBlocked: 'a plain read met a prepared write',
-  abortedByMove: 'a shard that began to move aborted a holder of its locks',
-  moveWaited: 'a move waited for a prepared transaction',
+  plainWriteBlocked: 'a write outside a transaction was blocked by the lock of a transaction',
+  plainReadBlocked: 'a read outside a transaction was blocked by a write of a prepared transaction',
+  abortedByMove: 'a transaction was aborted because it held a lock in a shard that began to move',
+  moveWaited: 'the move of a shard waited for a prepared transaction',
 })

@@ -2,6 +2,6 @@
 import { declareSituations } from '../../../protocol/situations.ts'
 
 export const controllerSituations = declareSituations('council', {
-  tookOver: 'a newly elected member took over from a stored decision',
-  deposed: 'the deciding member lost its lead, and dropped the messages that it held back',
+  tookOver: 'a newly elected controller continued from a stored decision',
+  deposed: 'the leading controller lost its leadership, and dropped the messages that it had not sent yet',
 })

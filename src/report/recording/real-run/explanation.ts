@@ -37,7 +37,7 @@ function captionOf(focus: Focus, events: FocusEvents, { shown }: SelectedMessage
   else if (events.unrecorded > 0) {
     if (events.evidence === null)
       sentences.push(
-        `The run was busy: the record lacks ${plural(events.unrecorded, 'message')} of that time, so some may be missing here.`,
+        `The run was busy: the recording lacks ${plural(events.unrecorded, 'message')} from this period, so some may be missing here.`,
       )
     else sentences.push('The run was busy, so the hidden messages are only a sample.')
   } else if (shown.length > 0 && shown.every(({ body }) => body === '')) sentences.push('The bodies of these messages were not recorded.')

@@ -5,6 +5,6 @@ import { bundlePath } from '../../../../src/util/io/bundle-paths.ts'
 
 test.each([...modes.keys()])('%s has a node bundle that refuses to run another mode', async (name) => {
   const { exitCode, stderr } = await execa(process.execPath, [bundlePath(`node-${name}.cjs`), '{"mode":"paxos"}'], { reject: false })
-  expect(stderr).toContain('a node process is started by the lab')
+  expect(stderr).toContain('do not run this program directly')
   expect(exitCode).toBe(2)
 })

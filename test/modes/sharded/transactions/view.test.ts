@@ -101,7 +101,7 @@ describe('txns', () => {
     expect(await txns(clusterOf({ n1: null, n2: { floorAheadUs: 60_000_000 } }))).toEqual([
       'no transaction holds a lock or waits for one',
       'g1 does not answer, so its locks are not listed',
-      'g2: timestamps are 60.0 s ahead of its clock; a strict commit waits for that',
+      'g2: timestamps are 60.0 s ahead of its clock; a strict commit waits until the clock catches up',
     ])
   })
 })

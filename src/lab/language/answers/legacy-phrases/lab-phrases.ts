@@ -2,6 +2,12 @@
 import type { PhraseChange } from './phrase-rewriter.ts'
 
 export const LAB_PHRASES: readonly PhraseChange[] = [
+  ['lists only its first {1} entries', 'lists only its first {1}'],
+  ['a strict commit waits until the clock catches up', 'a strict commit waits for that'],
+  ['are fixed: choose their number with --nodes at the start', 'are fixed: start with --nodes'],
+  ['fixed; to stop a server, use kill', 'fixed; kill takes one away'],
+  ['which faults cannot affect', 'which no fault touches'],
+  ['nodes, but this cluster has', 'nodes, this cluster has'],
   ['ok changed the clock of ', 'ok bent the clock of '],
   ['are correct again', 'are true again'],
   ['counters and the health timeline start here', 'counts and the ribbon start here'],

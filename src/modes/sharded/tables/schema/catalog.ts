@@ -43,7 +43,7 @@ export function validateTableSettings(settings: Settings, placement: Placement):
   const clash = tables.find(({ name }) => BUILT_IN_TABLE_NAMES.includes(name))
   if (clash !== undefined) return `${TABLES_SETTING}: there is a table ${clash.name} already`
   if (tables.length > 0 && isDirectoryPlacement(placement))
-    return `${TABLES_SETTING}: placement=${placement} puts each key in a shard of its own, and the rows of a table need shards that hold many`
+    return `${TABLES_SETTING}: placement=${placement} puts each key in a shard of its own, but a table needs shards that hold many keys`
   const tooFragmented = tables.find((table) => !fitsPlacement(placeTable(table, placement), placement))
   return tooFragmented === undefined
     ? null

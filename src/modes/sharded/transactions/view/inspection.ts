@@ -70,14 +70,14 @@ export const transactionSubjects: readonly SubjectSpec[] = [
   countSubject('kept-versions', 'versions', 'how many overwritten values a group keeps'),
   {
     name: 'coordinator',
-    help: 'who decides the commit that stop= holds: t0, or the leader of a group',
+    help: 'the coordinator of the commit paused by stop=: t0, or the leader of a group',
     args: [],
     selects: true,
     read: (cluster) => readCoordinator(cluster, 'leader'),
   },
   {
     name: 'coordinators',
-    help: 'all servers of the group that decides that commit, or t0',
+    help: 'all servers of the group that coordinates the paused commit, or t0',
     args: [],
     selects: true,
     read: (cluster) => readCoordinator(cluster, 'all'),

@@ -50,9 +50,10 @@ export function transactionTable(cluster: ClusterReports, wallMs: number | undef
 export function tableNotes({ reports, silent }: ClusterReports): readonly ViewLine[] {
   const notes = silent.filter((site) => site !== SINGLE_COORDINATOR).map((group) => `${group} does not answer, so its locks are not listed`)
   for (const { site, counts, floorAheadUs } of reports) {
-    if (Math.max(counts.open, counts.waiting, counts.decisions) > MAX_REPORTED) notes.push(`${site} lists only its first ${MAX_REPORTED}`)
+    if (Math.max(counts.open, counts.waiting, counts.decisions) > MAX_REPORTED)
+      notes.push(`${site} lists only its first ${MAX_REPORTED} entries`)
     if (floorAheadUs >= MIN_NOTED_FLOOR_LEAD_US)
-      notes.push(`${site}: timestamps are ${formatWait(floorAheadUs)} ahead of its clock; a strict commit waits for that`)
+      notes.push(`${site}: timestamps are ${formatWait(floorAheadUs)} ahead of its clock; a strict commit waits until the clock catches up`)
   }
   return notes.map((note) => styled(note, 'dim'))
 }
