@@ -29,7 +29,7 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   'udp-relay': async (print) => {
     const relay = await benchUdpRelay()
     print(
-      `udp-relay with rules against a bare relay: ${formatRatio(relay.againstBare)} (rounds ${relay.againstBareRounds.map(formatRatio).join(' ')})`,
+      `udp-relay speed with fault rules, relative to a bare relay: ${formatRatio(relay.againstBare)} (rounds ${relay.againstBareRounds.map(formatRatio).join(' ')})`,
     )
     print(
       `          ${Math.round(relay.relayRoundTripsPerSecond)} against ${Math.round(relay.bareRoundTripsPerSecond)} round trips a second`,

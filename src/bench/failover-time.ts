@@ -10,7 +10,9 @@ const ROUNDS = 20
 
 export async function benchFailover(print: (line: string) => void): Promise<void> {
   for (const preset of ['fast', 'default'])
-    print(`failover  ${preset.padEnd(8)} leader killed to first write answered: ${formatQuantiles(await measureFailovers(preset))}`)
+    print(
+      `failover  ${preset.padEnd(8)} time from killing the leader to the first answered write: ${formatQuantiles(await measureFailovers(preset))}`,
+    )
 }
 
 function measureFailovers(preset: string): Promise<number[]> {

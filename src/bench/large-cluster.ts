@@ -36,11 +36,11 @@ export async function benchNodes(print: (line: string) => void): Promise<void> {
   try {
     const timeouts = Object.entries(LONG_TIMEOUTS).map(([name, value]) => `${name}=${value}`)
     print(`nodes     ${NODES} processes started: ${formatElapsed()}; ${timeouts.join(' ')}`)
-    await waitUntil('one map on every node', async () => {
+    await waitUntil('the same membership map on every node', async () => {
       await lab.run.refresh()
       return haveSameRing(lab.run.views())
     })
-    print(`          one map on every node: ${formatElapsed()}`)
+    print(`          the same membership map on every node: ${formatElapsed()}`)
     await waitUntil('every node serves', () => allNodesServe(lab))
     print(`          a write through each node, read through another: ${formatElapsed()}`)
     for (const [name, field] of [

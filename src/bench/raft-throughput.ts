@@ -39,7 +39,7 @@ export function measureRaft(plan: RoundPlan, etcd: EtcdBinary | null, onRow: (ro
 
 export async function benchRaft(print: (line: string) => void): Promise<void> {
   const etcd = findEtcd()
-  print(`raft      ${NODES} nodes, values of ${VALUE_BYTES} bytes, a put is on a majority of disks, a read is linearizable`)
+  print(`raft      ${NODES} nodes, values of ${VALUE_BYTES} bytes, puts are stored on a majority of disks, reads are linearizable`)
   print(
     etcd === null
       ? '          no etcd to compare with: apt-get install etcd-server, or SPLITBRAIN_ETCD=/path/to/etcd'

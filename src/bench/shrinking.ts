@@ -54,10 +54,10 @@ function firstFailingSeed(mode: SimulatedMode, bug: string, ms: number): number 
 async function measure(mode: SimulatedMode, bug: string, budget: ShrinkBudget): Promise<Measurement | string> {
   if (hasDirectedScenario(mode, bug)) return 'caught by a scenario, not by a seed'
   const seed = firstFailingSeed(mode, bug, budget.searchMs)
-  if (seed === null) return 'no seed failed in time'
+  if (seed === null) return 'no seed failed within the time limit'
   const startMs = ownCpuMs()
   const shrunk = await shrinkSeedToSchedule({ mode, bug, seed, limitMs: Number.POSITIVE_INFINITY, ...cpuLimit(budget.shrinkMs) })
-  if (shrunk === null) return `no schedule repeats seed ${seed}`
+  if (shrunk === null) return `no schedule reproduces the failure of seed ${seed}`
   const { schedule, steps, stepsBefore } = shrunk
   const seconds = ((ownCpuMs() - startMs) / 1000).toFixed(1)
   const control = new ScheduleRun({ mode, ...schedule })
@@ -92,7 +92,7 @@ export async function benchShrinkProtocols(print: Print, paths: readonly string[
     }
   }
   const [steps, calls] = ([0, 1] as const).map((at) => median(ratios.map((ratio) => ratio[at])).toFixed(2))
-  print(`shrink    protocols: a median of ${steps} times the steps of explore, over ${ratios.length} of ${bugs} bugs`)
+  print(`shrink    protocols: a median of ${steps} times as many steps as explore needs, over ${ratios.length} of ${bugs} bugs`)
   print(`          ${calls} times if every call of a handler counts as a step`)
 }
 

@@ -13,7 +13,7 @@ export async function benchStart(print: (line: string) => void): Promise<void> {
     firstWriteMs.push(sample.ms)
     rss.push(...sample.rssMb)
   }
-  print(`start     process start to first write answered, 5 nodes: ${formatQuantiles(firstWriteMs)}`)
+  print(`start     time from process start to the first answered write, 5 nodes: ${formatQuantiles(firstWriteMs)}`)
   print(`          resident memory of a node after it: median ${quantile(rss, 0.5).toFixed(0)} MB, max ${Math.max(...rss).toFixed(0)} MB`)
 }
 

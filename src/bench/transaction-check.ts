@@ -43,7 +43,7 @@ async function measure(folder: string, args: readonly string[]): Promise<{ reado
   const startedMs = performance.now()
   const { exitCode, cause } = await start([process.execPath, ...args], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'], env })
   const seconds = (performance.now() - startedMs) / 1000
-  if (exitCode !== 0) throw new Error(`the measured command ended with ${exitCode}`, { cause })
+  if (exitCode !== 0) throw new Error(`the measured command exited with code ${exitCode}`, { cause })
   const peakKb = readFileSync(peaks, 'utf8')
     .split('\n')
     .reduce((sum, line) => sum + Number(line), 0)

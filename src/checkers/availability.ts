@@ -76,7 +76,7 @@ function addOperation(cell: AvailabilityCell, operation: HistoryOperation): Avai
 /** Reports how many requests were served after each fault. It has no threshold, so its verdict is never `invalid`. */
 export const availabilityChecker: Checker = {
   name: 'availability',
-  help: 'a report: how many requests got an answer after each fault, and how soon; not-found has a count of its own',
+  help: 'reports how many requests got an answer after each fault, and how soon; not-found is counted separately',
   check: (history, _limits, faults = []) => report(history, faults),
 }
 
@@ -84,7 +84,7 @@ export const availabilityChecker: Checker = {
 export const availableChecker: Checker = {
   name: 'available',
   wantsScene: true,
-  help: 'every operation was answered, within a second; not-found is an answer',
+  help: 'every operation was answered within a second; not-found counts as an answer',
   check: (history, _limits, _faults, scene) => checkAvailable(history, scene?.atNs ?? Number.POSITIVE_INFINITY),
 }
 

@@ -14,7 +14,7 @@ import { withLeftOut } from './scope.ts'
 export const locksChecker: Checker = {
   name: 'locks',
   of: 'locks',
-  help: 'a lock has one holder at a time, its tokens grow, and no write under an old token happens',
+  help: 'a lock has one holder at a time, its fencing tokens increase, and no write with an old token succeeds',
   check(history) {
     const { operations, counts } = dataOperations(history)
     const observations = tokenObservationsOf(operations)

@@ -44,7 +44,7 @@ export function elementOf(value: unknown): string {
 
 export function elementsOf(read: HistoryOperation): string[] {
   const value = read.completion?.value
-  if (!Array.isArray(value)) throw new BadHistory(completionLine(read), 'a read of a set must answer a list')
+  if (!Array.isArray(value)) throw new BadHistory(completionLine(read), 'a read of a set must return a list')
   return value.map(elementOf)
 }
 

@@ -23,7 +23,7 @@ export async function* readLines(input: Readable): AsyncGenerator<string> {
 }
 
 function refuseOverlongLine(): never {
-  throw new UsageError(`a line of more than ${MAX_LINE_BYTES} bytes`)
+  throw new UsageError(`the input has a line of more than ${MAX_LINE_BYTES} bytes`)
 }
 
 /**

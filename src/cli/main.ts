@@ -88,7 +88,7 @@ function rejectFlagsBeforeCommand(command: Command, program: Command): void {
   if (flag == null) return
   const taken = command.options.some(({ long }) => long === flag)
   throw new UsageError(
-    taken ? `${flag} must come after ${command.name()}` : `${flag} is for the lab itself; ${command.name()} does not take it`,
+    taken ? `${flag} must come after ${command.name()}` : `${flag} is an option of the interactive lab; ${command.name()} does not take it`,
   )
 }
 

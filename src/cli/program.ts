@@ -85,7 +85,7 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   program
     .command('new')
     .description('create a lab, protocol or exercise from a template')
-    .argument('<file>', 'the file to write; for --exercise and --applications, the folder; for --autograder, the key')
+    .argument('<file>', 'the file to write; for --exercise and --applications, the folder; for --autograder, the exercise to mark')
     .option('--protocol', 'a small protocol in TypeScript or JavaScript, with a bug to switch on')
     .option('--service', 'a YAML file that describes your own TCP server, with a toy server and client')
     .option('--exercise <name>', 'a programming exercise, without its solution')
@@ -103,9 +103,9 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   program
     .command('join')
     .description('merge the results of runs that used --shard')
-    .argument('<results...>', 'folders of run --report, files of run --json and sim --json, and tables of mark')
+    .argument('<results...>', 'the outputs of run --report, run --json, sim --json or mark --csv')
     .option('--report <folder>', 'write the reports of all labs, an index, result.json and junit.xml')
-    .option('--csv <file>', 'the marks of all students; - is standard output')
+    .option('--csv <file>', 'write the marks of all students to this file; use - for standard output')
     .action(async (results: readonly string[], flags: JoinFlags) =>
       done(await (await import('./commands/join.ts')).joinCommand(context, results, flags)),
     )

@@ -214,7 +214,7 @@ export class Cluster extends ReadOnlyCluster {
   ): Promise<T[]> {
     return this.#forEachMember(ids, async (member) => {
       const { id, state } = member
-      if (states?.includes(state) === false) throw new FileFaultRefused(`${id} still has its files open; first: kill ${id}`)
+      if (states?.includes(state) === false) throw new FileFaultRefused(`${id} still has its files open; stop it first with: kill ${id}`)
       const folder = this.#launcher.dataFolderOf?.(id) ?? { id, dir: dataDirOf(member), logFiles: OWN_LOG_FILES }
       return work(member, folder).catch((error: unknown) => {
         const isSystemError = error instanceof Error && 'errno' in error

@@ -55,7 +55,7 @@ export async function planRestore(folder: DataFolder, snapshot: FolderSnapshot |
     for (const entry of folders) if (present.get(entry.path)?.isDirectory() !== true) await recreate(root, entry)
     for (const entry of files) await recreate(root, entry)
     const what = files.length === 1 ? files[0]?.path : `${files.length} files`
-    return `restored ${what} of ${id} from the snapshot${deleted === 0 ? '' : `, and deleted ${deleted} newer`}`
+    return `restored ${what} of ${id} from the snapshot${deleted === 0 ? '' : `, and deleted ${deleted} created after it`}`
   }
 }
 

@@ -73,5 +73,5 @@ describe('the frame reader', () => {
 it('the screen benchmark is skipped with a one-line message when `script` is not installed', async () => {
   const lines: string[] = []
   await benchScreen((line) => lines.push(line), 'no-such-script-program')
-  expect(lines).toEqual(['screen    skipped: script of util-linux is not on this machine'])
+  expect(lines).toEqual(['screen    skipped: the program "script" (util-linux) is not installed'])
 })

@@ -84,7 +84,7 @@ describe('set-full', () => {
   test('reports the latency until each element became stable', () => {
     const verdict = judge('set-full', `${TWO}\nc3:cart get -> ,a = c1.1 @ 110-120\nc3:cart get -> ,a | ,b = c1.1 c2.1 @ 140-150`)
     expect(formatVerdict(verdict)).toEqual([
-      'valid: 2 of 2 elements were seen to stay, none was lost; 1 was missed by a read after they were known',
+      'valid: 2 of 2 elements stayed in the set, and none was lost; 1 was missed by a read, although already known to be in the set',
       '  stays after, quantile 0       0.0 ms',
       '  stays after, quantile 0.5   100.0 ms',
       '  stays after, quantile 0.95  100.0 ms',

@@ -177,7 +177,7 @@ describe('an object that was judged does not cover one that was not', () => {
 
 test('a job counts as kept only after a look into its queue', () => {
   const push: Step = ['push', 'jobs', 'x', { facts: { job: 1, atMs: 0 } }]
-  expect(inLab('queue', push, ['queue', 'jobs', null, { type: 'fail' }])).toMatchObject(unknown('1 job never came out'))
+  expect(inLab('queue', push, ['queue', 'jobs', null, { type: 'fail' }])).toMatchObject(unknown('1 job never reached a worker'))
   expect(inLab('queue', push, ['queue', 'jobs', null, { facts: { jobs: 1 } }])?.verdict).toBe('valid')
 })
 

@@ -75,6 +75,8 @@ test('restore brings back contents, sizes, modes and owners, and deletes newer f
   for (const path of ['db', 'newer']) fs.writeFileSync(at(path), 'new!')
   expect(await (await planRestore(folder, snapshot, '1.wal'))()).toBe('restored wal/1.wal of n1 from the snapshot')
   expect([read('wal/1.wal'), read('db')]).toEqual([LOG.toString(), 'new!'])
-  expect(await (await planRestore(folder, snapshot, null))()).toBe('restored 3 files of n1 from the snapshot, and deleted 1 newer')
+  expect(await (await planRestore(folder, snapshot, null))()).toBe(
+    'restored 3 files of n1 from the snapshot, and deleted 1 created after it',
+  )
   expect([access(), await describeFiles(folder, null)]).toEqual([accessBefore, filesBefore])
 })

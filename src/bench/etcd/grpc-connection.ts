@@ -111,7 +111,7 @@ export class GrpcConnection {
   #onFrame(type: number, flags: number, stream: number, payload: Buffer): void {
     if (type === SETTINGS && (flags & ACK) === 0) this.#socket.write(encodeFrame(SETTINGS, ACK, 0, Buffer.alloc(0)))
     if (type === PING && (flags & ACK) === 0) this.#socket.write(encodeFrame(PING, ACK, 0, payload))
-    if (type === GO_AWAY) this.#fail(new Error('the server takes no more calls'))
+    if (type === GO_AWAY) this.#fail(new Error('the server accepts no more calls'))
     if (stream !== this.#stream) return
     if (type === DATA) this.#hasResponse = true
     if (type === RESET) this.#end(false)

@@ -108,7 +108,7 @@ export function formatPolicyResults(rows: readonly PolicyResult[]): readonly str
   })
   // Policies that queue jobs at the balancer have far higher times outside the server. The median over all policies discounts them.
   const awayMs = median(rows.map((row) => median(row.awayMs)))
-  const overheadNote = `a job spent ${awayMs.toFixed(1)} ms outside its server (median); on a busy machine that is more`
+  const overheadNote = `a job spent ${awayMs.toFixed(1)} ms outside its server (median); this time is longer on a busy machine`
   return [...alignColumns([head, ...cells], (column) => column > 0), ...orders, overheadNote]
 }
 

@@ -36,6 +36,6 @@ export function simulateJobs(config: BalancerConfig, jobs: readonly BenchJob[], 
     world.at(arrivalUs(operation.id) + Math.round(random.next() * MAX_JITTER_US), () => world.invoke(CLIENT, operation))
   }
   if (!world.runUntil(arrivalUs(jobs.length) + DRAIN_TIMEOUT_US, () => pending === 0))
-    throw new Error(`${pending} jobs have no answer in virtual time`)
+    throw new Error(`${pending} jobs got no answer in the simulation`)
   return tookMs
 }

@@ -86,7 +86,7 @@ async function measureThroughput(print: Print, runDir: string, program: string, 
     await compareInterleaved(1, routed, copied, Number, 3)
     const { first, second, ratios } = await compareInterleaved(rounds, routed, copied, Number)
     const formatted = ratios.map((ratio) => ratio.toFixed(2)).join(' ')
-    print(`maelstrom the router against a bare loop that copies lines: ${median(ratios).toFixed(2)} (rounds ${formatted}; goal 0.70)`)
+    print(`maelstrom router speed relative to a bare loop that copies lines: ${median(ratios).toFixed(2)} (rounds ${formatted}; goal 0.70)`)
     print(
       `          ${Math.round(median(first))} against ${Math.round(median(second))} messages a second, ${THROUGHPUT_NODES} forwarding nodes`,
     )

@@ -23,6 +23,6 @@ export async function timeFirstWrite(
     if (Number.isNaN(ms) && /^ok/m.test(text)) ms = performance.now() - startedMs
   })
   const { exitCode, cause } = await child
-  if (exitCode !== 0 || Number.isNaN(ms)) throw new Error(`the lab ended with ${exitCode}: ${text}`, { cause })
+  if (exitCode !== 0 || Number.isNaN(ms)) throw new Error(`the lab exited with code ${exitCode}: ${text}`, { cause })
   return { ms, text }
 }

@@ -43,7 +43,8 @@ async function measureWithRetry(measure: () => Promise<number>): Promise<number>
   for (let tries = 1; ; tries++) {
     const value = await measure()
     if (Number.isFinite(value) && value > 0) return value
-    if (tries === MAX_TRIES) throw new Error(`${MAX_TRIES} slices in a row carried no traffic: the machine is too busy to measure`)
+    if (tries === MAX_TRIES)
+      throw new Error(`${MAX_TRIES} measurement intervals in a row had no traffic: the machine is too busy to measure`)
   }
 }
 

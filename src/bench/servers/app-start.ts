@@ -26,7 +26,7 @@ export async function benchAppStart(print: (line: string) => void, rounds = ROUN
   const format = (ms: readonly number[]): string =>
     `${quantile(ms, 0.5).toFixed(0)} ms (${Math.min(...ms).toFixed(0)} to ${Math.max(...ms).toFixed(0)})`
   const addedMs = quantile(labMs, 0.5) - quantile(directMs, 0.5)
-  print(`app       the start of a Node.js server beside etcd; median and range of ${rounds} starts. The lab may add 500 ms`)
+  print(`app       the start of a Node.js server beside etcd; median and range of ${rounds} starts. Goal: the lab adds at most 500 ms`)
   print(`          the lab adds ${addedMs.toFixed(0)} ms: ${format(labMs)} against ${format(directMs)} directly`)
 }
 

@@ -14,7 +14,9 @@ const MODES = ['etcd', 'redis', 'postgres']
 const ROUNDS = 9
 
 export async function benchServers(print: (line: string) => void, modes = MODES, rounds = ROUNDS): Promise<void> {
-  print(`servers   start to first write answered, 3 nodes; median and range of ${rounds} starts. The lab may add 500 ms`)
+  print(
+    `servers   time from start to the first answered write, 3 nodes; median and range of ${rounds} starts. Goal: the lab adds at most 500 ms`,
+  )
   for (const name of modes) {
     const result = await compareStarts(name, rounds).catch((error: unknown) =>
       error instanceof ProgramNotInstalled ? `skipped: ${error.message}` : Promise.reject(error),

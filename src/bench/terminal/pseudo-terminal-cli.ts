@@ -78,7 +78,7 @@ export class TerminalLab {
   }
 
   get pid(): number {
-    if (this.#pid === null) throw new Error('the lab has not begun')
+    if (this.#pid === null) throw new Error('the lab has not started')
     return this.#pid
   }
 
@@ -132,7 +132,7 @@ export class TerminalLab {
   async quit(): Promise<void> {
     this.enter('quit')
     const code = await this.#waitForExit()
-    if (code !== 0) throw new Error(`the lab ended with ${code}; it showed:\n${this.text()}`)
+    if (code !== 0) throw new Error(`the lab exited with code ${code}; it showed:\n${this.text()}`)
   }
 
   async close(): Promise<void> {

@@ -30,7 +30,7 @@ const WORD = 'overlappingquorums'
 type Print = (line: string) => void
 
 export async function benchScreen(print: Print, script = 'script'): Promise<void> {
-  if (!hasScript(script)) return print('screen    skipped: script of util-linux is not on this machine')
+  if (!hasScript(script)) return print('screen    skipped: the program "script" (util-linux) is not installed')
   const startTimes: StartTimes[] = []
   for (let i = 0; i < STARTS; i++) startTimes.push(await withLab(SMALL, [], measureStart))
   print(`screen    ${STARTS} starts, 5 nodes: first frame ${formatRange(startTimes.map((start) => start.firstFrameMs))}`)

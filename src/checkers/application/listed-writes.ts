@@ -93,7 +93,7 @@ function judgeDuplicates(writes: readonly ListedWrite[], evidence: Evidence): Ju
     // The earliest write, or else the majority, shows how often one record names its id.
     const isOncePerRecord = first !== listed[0] || 2 * repeated.length < listed.length
     if (facts.inferred !== undefined && !isOncePerRecord)
-      return undecided(`the read lists even the first write ${count} times, which may be its format; ${idsAdvice(facts)}`)
+      return undecided(`the read lists even the first write ${count} times, so its format may simply repeat each id; ${idsAdvice(facts)}`)
     const why = `${repeated.length} of ${plural(writes.length, 'write')} ${repeated.length === 1 ? 'was' : 'were'} applied more than once`
     const shown = [write, abridged(read, Array(count).fill(id))]
     return invalid(`${why}: ${describeWrite(id, write)}, and the read ${describeRead(read)} lists it ${count} times`, shown)
@@ -107,7 +107,7 @@ function describeNoAcknowledgement([first]: readonly ListedWrite[]): string {
   const { error, facts } = first?.write.completion ?? {}
   return facts?.answer === undefined
     ? why
-    : `${why}; the first got ${error} (${facts.answer}). If that means success, correct success under "write:"`
+    : `${why}; the first got ${error} (${facts.answer}). If that answer means success, correct the success line under "write:"`
 }
 
 function findUnclear(writes: readonly ListedWrite[]): Judgement | null {

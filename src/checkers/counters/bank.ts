@@ -9,7 +9,7 @@ import { withLeftOut } from '../scope.ts'
 
 export const bankChecker: Checker = {
   name: 'bank',
-  help: 'transfer and read of all accounts: the total never changes, no account is in debt',
+  help: 'transfers never change the total of all accounts, and no balance is negative',
   check(history) {
     const { operations, counts } = dataOperations(history)
     const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').toSorted((a, b) => a.end - b.end)
@@ -35,7 +35,7 @@ function findBalanceError(balances: ReadonlyMap<string, Big>, expected: Readonly
   const debtor = [...balances].find(([, balance]) => balance.lt(0))
   if (debtor !== undefined) return `a read shows account ${debtor[0]} at ${debtor[1].toFixed()}`
   const actual = sum(balances)
-  return actual.eq(total) ? null : `a read totals ${actual.toFixed()}, the first one ${total.toFixed()}`
+  return actual.eq(total) ? null : `a read totals ${actual.toFixed()}, but the first read totalled ${total.toFixed()}`
 }
 
 function balancesOf(read: HistoryOperation): Map<string, Big> {

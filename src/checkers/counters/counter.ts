@@ -21,7 +21,7 @@ export const counterChecker: Checker = {
   name: 'counter',
   operations: ['get', 'add', 'put', 'resolve'],
   wantsReads: 'every-key',
-  help: 'add (never negative) and read, or get, add one, put: no read below the acknowledged adds or above the attempted ones',
+  help: 'each read of a growing counter (add, or get then put) is between the sums of the acknowledged and the attempted adds',
   check: checkCounter,
 }
 
@@ -33,14 +33,14 @@ function checkCounter(history: readonly HistoryEvent[]): Verdict {
   const violation = violations.find(({ missed }) => !missed) ?? violations[0]
   if (violation !== undefined) {
     const { counter, read, value, least, most, missed } = violation
-    const why = `${keyPrefix(counter)}a read ${describeClientAndTime(read)} answered ${value.toFixed()}, where the adds allow ${least.toFixed()} to ${most.toFixed()}`
+    const why = `${keyPrefix(counter)}a read ${describeClientAndTime(read)} answered ${value.toFixed()}, but the adds allow only values from ${least.toFixed()} to ${most.toFixed()}`
     const details = { ...(missed ? { missed } : {}), ...(counter.key === '' ? {} : { key: counter.key }) }
     return { verdict: 'invalid', why, witness: witnessOf([read]), ...details, ...counts }
   }
   const unknown = (why: string): Verdict => ({ verdict: 'unknown', why, witness: [], ...counts })
   const decreased = all.find((counter) => !counters.includes(counter))
   if (decreased !== undefined) return unknown(`${keyPrefix(decreased)}the counter was also decreased`)
-  if (all.length === 0) return unknown('no key is a counter: a number that is only added to')
+  if (all.length === 0) return unknown('no key is used as a counter (a number that is only added to)')
   const [reads, adds] = [counters.flatMap((counter) => counter.reads).length, counters.flatMap((counter) => counter.additions).length]
   if (reads === 0) return unknown('the counter was never read')
   const why = `${plural(reads, 'read lies', 'reads lie')} within what ${plural(adds, 'add allows', 'adds allow')}`

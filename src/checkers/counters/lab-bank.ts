@@ -11,7 +11,7 @@ const BANK_OPERATIONS: ReadonlyMap<string, string> = new Map([
 
 export const labBankChecker: Checker = {
   name: bankChecker.name,
-  help: 'postgres mode: balances always shows the same total, and nobody in debt',
+  help: 'postgres mode: the balances command always shows the same total, and no negative balance',
   check: (history, limits) => bankChecker.check(history.map(toBankEvent), limits),
 }
 

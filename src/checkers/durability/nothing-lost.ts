@@ -26,7 +26,7 @@ import { findLostAdds, findLostAppend } from './lost-adds-and-appends.ts'
 export const nothingLostChecker: Checker = {
   name: 'nothing-lost',
   wantsReads: 'every-key',
-  help: 'the last read of each key shows every acknowledged write, or one that may have replaced it',
+  help: 'the last read of each key shows every acknowledged write, or another write that may have replaced it',
   check: checkNothingLost,
 }
 
@@ -55,7 +55,10 @@ function checkNothingLost(history: readonly HistoryEvent[], _limits: CheckLimits
   }
   if (acknowledged === 0) return { ...undecided('no write was acknowledged, so none could be lost'), ...counts }
   if (unread.length > 0) return { ...undecided(describeUnreadKeys(unread)), ...counts }
-  return { ...valid(`${plural(acknowledged, 'acknowledged write')} on ${plural(keys.size, 'key')}, all there or replaced`), ...counts }
+  return {
+    ...valid(`${plural(acknowledged, 'acknowledged write')} on ${plural(keys.size, 'key')}, all still present or overwritten`),
+    ...counts,
+  }
 }
 
 function lastRead(steps: readonly KvOperation[]): KvOperation | null {

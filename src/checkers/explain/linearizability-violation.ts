@@ -113,7 +113,7 @@ function explainFailedWriteObserved({ key, table, last, others, evidence }: Viol
   const writtenFrom = firstWriter === undefined ? NEVER : table.begin(firstWriter)
   const readerRow = others.find((row) => table.required(row) === value && table.end(row) < writtenFrom)
   if (readerRow === undefined) {
-    const why = `${describeOperation(failed)} was refused at ${timeOf(failed)}, but answers before that show that it happened`
+    const why = `${describeOperation(failed)} was refused at ${timeOf(failed)}, but earlier answers show that it took effect`
     return { why: withViolationTitle('refused', key, why), witness: [...evidence(), last] }
   }
   const reader = table.describe(readerRow)
@@ -138,7 +138,7 @@ function explainSiblingRead({ key, table, last }: ViolationContext): Explanation
   const read = table.describe(last)
   if (read.step.kind !== 'see-many') return null
   const { length } = read.step.values
-  const why = `${describeResult(read)} at ${timeOf(read.operation)}: ${length} values at once, where one copy of the key holds one`
+  const why = `${describeResult(read)} at ${timeOf(read.operation)}: ${length} values at once, but a single copy of a key holds only one`
   return { why: withViolationTitle('several', key, why), witness: [last] }
 }
 
@@ -274,7 +274,7 @@ function explainWrongResult(context: ViolationContext): Explanation {
   const at = timeOf(result.operation)
   const what =
     correct === undefined
-      ? 'no order of the operations before it allows that'
+      ? 'no order of the earlier operations gives this result'
       : `${describeRegisterValue(table.values.valueAt(table.after(correct)))} would have been right`
   return { why: withViolationTitle('wrong', key, `${describeResult(result)} at ${at}, but ${what}`), witness: [...evidence(), last] }
 }

@@ -33,24 +33,31 @@ export const historyFileModels: ReadonlyMap<string, HistoryFileModel> = new Map(
     {
       ...keyValueOnly({
         name: 'kv',
-        help: "linearizable, as the lab's own store: get put del cas add mul append; absent at first",
+        help: 'checks that get, put, del, cas, add, mul and append are linearizable; the store starts empty',
         values: 'register',
         wantsReads: 'unread-keys',
         check: checkInferredKv,
       }),
       semantics: BUILT_IN_KV,
     },
-    linearizableModel('kv-strings', 'linearizable get put append on text; "" at first, appends answer nothing', {
-      ...REGISTER,
-      initial: '',
-    }),
-    linearizableModel('register', 'linearizable read write, one value; null at first', REGISTER),
-    linearizableModel('cas-register', 'as register with cas; a failed cas says nothing', REGISTER),
-    linearizableModel('cas-register-strict', 'as cas-register, but a failed cas met another value', {
+    linearizableModel(
+      'kv-strings',
+      'checks that get, put and append on text are linearizable; keys start as "", and append returns no value',
+      {
+        ...REGISTER,
+        initial: '',
+      },
+    ),
+    linearizableModel('register', 'checks that reads and writes of one value are linearizable; the value starts as null', REGISTER),
+    linearizableModel('cas-register', 'like register, with compare-and-set (cas); a failed cas is ignored', REGISTER),
+    linearizableModel('cas-register-strict', 'like cas-register, but a cas may fail only if the value is not the expected one', {
       ...REGISTER,
       refusedCas: 'mismatch',
     }),
-    linearizableChecker('mutex', 'linearizable acquire release; free at first', { ...REGISTER, initial: MUTEX_FREE }),
+    linearizableChecker('mutex', 'checks that acquire and release are linearizable; the lock starts unlocked', {
+      ...REGISTER,
+      initial: MUTEX_FREE,
+    }),
     ...[nothingLostChecker, versionsChecker, sessionsChecker, stalenessChecker].map((checker) =>
       keyValueOnly({ ...checker, values: 'siblings' }),
     ),

@@ -16,7 +16,7 @@ const ECHO_NOTE = 'append, add and mul only echo their argument here, so their a
 
 export function checkInferredKv(history: readonly HistoryEvent[], limits: CheckLimits): Verdict {
   const semantics: KvSemantics = absentReadsAsEmptyString(history) ? { ...BUILT_IN_KV, initial: '' } : BUILT_IN_KV
-  const notes = semantics === BUILT_IN_KV ? [] : ['a key that nobody wrote reads as "" here']
+  const notes = semantics === BUILT_IN_KV ? [] : ['in this history, reading a key that was never written returns ""']
   const verdict = judgeLinearizable(history, limits, semantics)
   if (verdict.verdict !== 'invalid' || !updatesEchoArguments(history)) return withNotes(verdict, notes)
   const ignoringResults = checkLinearizable(history, limits, { ...semantics, answers: false })

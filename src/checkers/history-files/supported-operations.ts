@@ -72,6 +72,6 @@ function rejectListAppends(history: readonly HistoryEvent[]): void {
   )
   if (at === -1) return
   const why =
-    'this read answers a list of what was appended, and the model judges appends to text. Rename append to add, and choose --model set-full'
+    'this read returns a list of the appended elements, but the model checks appends to text. Rename append to add, and choose --model set-full'
   throw new BadHistory(at + 1, why)
 }

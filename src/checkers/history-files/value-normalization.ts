@@ -121,7 +121,9 @@ function computedKeyNotes(drafts: readonly DraftEvent[]): readonly string[] {
   const written = writtenValues(drafts.filter(({ key }) => computed.has(key)))
   const [first] = findAmbiguousStrings((visit) => written.forEach(visit))
   if (first === undefined) return []
-  return [`the text ${canonicalText(first)} and the value ${first} are both written, and count as one on keys with add, mul or append`]
+  return [
+    `the text ${canonicalText(first)} and the value ${first} are both written, and count as the same value on keys with add, mul or append`,
+  ]
 }
 
 function writtenValues(drafts: readonly DraftEvent[]): readonly unknown[] {

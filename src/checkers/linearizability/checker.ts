@@ -71,7 +71,7 @@ function keyOf(table: StepTable, rows: Rows): string {
 function invalidVerdict(table: StepTable, rows: Rows, result: InvalidKey): Pick<Verdict, 'verdict' | 'why' | 'witness' | 'key'> {
   const key = keyOf(table, rows)
   const { why, witness } = explainNonLinearizable(key, table, rows, result) ?? {
-    why: `${key === '' ? '' : `${key}: `}these operations fit no order`,
+    why: `${key === '' ? '' : `${key}: `}no order of these operations explains their results`,
     witness: [...new Set(result.witness)].map((row) => table.describe(row)),
   }
   const unsequenced = Array.from(
@@ -85,7 +85,7 @@ function unknownVerdict(
   key: string,
   result: KeyVerdict & { readonly verdict: 'unknown' },
 ): Pick<Verdict, 'verdict' | 'why' | 'witness' | 'key'> {
-  const why = `${result.why}; the first ${result.reached} of ${result.returns} answers fit`
+  const why = `${result.why}; the first ${result.reached} of ${result.returns} answers are linearizable`
   return { verdict: 'unknown', why: key === '' ? why : `${key}: ${why}`, witness: [], key }
 }
 

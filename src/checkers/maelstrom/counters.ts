@@ -66,7 +66,8 @@ export const checkCounter: WorkloadChecker = (history) => {
     return acceptable !== null && !acceptable.some(([low, high]) => low <= value && value <= high)
   })
   const verdict = (): Verdict => {
-    if (acceptable === null) return judge('unknown', `the adds of unknown outcome allow over ${MAX_RANGES} separate sums`)
+    if (acceptable === null)
+      return judge('unknown', `the adds of unknown outcome allow over ${MAX_RANGES} separate sums, which is too many to check`)
     if (attempted.length === 0) return judge('unknown', 'the counter had no final read after the last add')
     const allowed = `${plural(adds.length, 'add allows', 'adds allow')} ${formatRanges(acceptable)}`
     const impossible = errors.find((read) => findImpossibleRead([read], adds) !== null)
@@ -123,5 +124,5 @@ function findUnanswered(finalReads: readonly HistoryOperation[]): Gap | null {
   const [first] = unanswered
   if (first === undefined) return null
   const count = `${unanswered.length} of ${plural(finalReads.length, 'final read')}`
-  return { ...finding(`${count} returned no value and went unchecked, the first ${whereAndWhen(first)}`, first), missed: true }
+  return { ...finding(`${count} returned no value and could not be checked; the first was ${whereAndWhen(first)}`, first), missed: true }
 }

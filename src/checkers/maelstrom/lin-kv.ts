@@ -80,7 +80,7 @@ export const checkLinKv: WorkloadChecker = (history, { limits }) => {
     const { verdict, why, witness } = checkRegister(ofKey, strictReading, remaining())
     if (verdict === 'unknown') unjudgedGaps.push(`the errors 20 and 22 could not be checked on ${why}`)
     if (verdict !== 'invalid') continue
-    gaps.push({ why: `an error 20 or 22, or a read of null, was wrong: ${why}`, witness })
+    gaps.push({ why: `an error 20 (key does not exist) or 22 (precondition failed), or a read of null, was wrong: ${why}`, witness })
     break
   }
   const reads = operations.filter(({ f }) => f === 'read')

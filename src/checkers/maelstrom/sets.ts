@@ -49,10 +49,7 @@ export const checkSet: WorkloadChecker = (history) => {
   const verdict = (): Verdict => {
     if (lost[0] !== undefined) return { ...judge('invalid', explainLoss(lost[0], lost.length, elements.length)), missed: true }
     if (stable.length === 0) return judge('unknown', 'no element was read after it was added, so nothing can be judged')
-    return judge(
-      'valid',
-      `${stable.length} of ${plural(elements.length, 'element')} stayed in every read from some time on, and none was lost`,
-    )
+    return judge('valid', `${stable.length} of ${plural(elements.length, 'element')} eventually appeared in every read, and none was lost`)
   }
   const unread = neverRead.filter(({ knownBy }) => knownBy !== null)
   const worstStale = stale.toSorted((a, b) => b.latencyMs - a.latencyMs).slice(0, MAX_WORST_STALE)

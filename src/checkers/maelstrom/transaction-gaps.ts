@@ -195,10 +195,10 @@ function checkReplication(
       unjudged.push(node)
       continue
     }
-    const why = `${node} never returned a value that was written through another node, although ${missed.length} of its reads came a second or more after such a write, as for key ${showJson(example.key)}: the nodes do not seem to replicate`
+    const why = `${node} never returned a value that was written through another node, although ${missed.length} of its reads came at least one second after such a write, for example for key ${showJson(example.key)}: the nodes do not seem to replicate`
     return { gap: { why, witness: witnessOf([example.write, example.reader]), missed: true }, unjudgedGaps: [] }
   }
-  const clause = `${unjudged.join(' ')} never returned another node's write, but too few reads without a fault could have shown one`
+  const clause = `${unjudged.join(' ')} never returned another node's write, but there were too few fault-free reads to judge replication`
   return { gap: null, unjudgedGaps: unjudged.length === 0 ? [] : [clause] }
 }
 

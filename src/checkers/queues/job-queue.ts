@@ -15,7 +15,7 @@ import { withLeftOut } from '../scope.ts'
  */
 export const jobQueueChecker: Checker = {
   name: 'queue',
-  help: 'push, take and done: every confirmed job comes out until it is done, and never to two workers at once',
+  help: 'with push, take and done, every confirmed job is delivered until it is done, and never to two workers at once',
   check(history) {
     const { operations, counts } = dataOperations(history)
     const jobs = [...jobHistoriesOf(operations).values()]
@@ -57,7 +57,7 @@ function checkJobs(operations: readonly HistoryOperation[], all: readonly JobHis
   const delivered = all.filter(({ taken }) => taken.length > 0).length
   if (put + delivered === 0) return undecided('no job was enqueued, so none could be lost')
   // No push was acknowledged, so the delivered jobs came from an earlier run or from pushes with unknown outcome.
-  if (put === 0) return valid(`${plural(delivered, 'job')} came out, never to two workers at once; no push was confirmed in this run`)
+  if (put === 0) return valid(`${plural(delivered, 'job')} delivered, never to two workers at once; no push was confirmed in this run`)
   const done = all.filter((job) => job.done.some(({ outcome }) => outcome === 'ok')).length
   const redelivered = all.filter(({ taken }) => taken.length > 1).length
   const repeated = redelivered === 0 ? '' : `; ${redelivered} redelivered after a timeout`
@@ -70,7 +70,7 @@ function describeUnseenJobs(operations: readonly HistoryOperation[], all: readon
     ({ f, outcome, completion }) => outcome === 'ok' && (f === 'queue' || (f === 'take' && completion?.facts?.job === undefined)),
   )
   const unseen = all.filter(({ put, taken }) => put !== null && taken.length === 0 && put.end > (lastLook?.begin ?? -1))
-  return unseen.length === 0 ? [] : [`${plural(unseen.length, 'job')} never came out, and no later read of the queue was answered`]
+  return unseen.length === 0 ? [] : [`${plural(unseen.length, 'job')} never reached a worker, and no later read of the queue was answered`]
 }
 
 function jobHistoriesOf(operations: readonly HistoryOperation[]): Map<number, JobHistory> {
@@ -161,7 +161,8 @@ function findLostJob(operations: readonly HistoryOperation[], all: readonly JobH
   const isInspectedLater = operations.some(({ f, outcome, begin }) => f === 'queue' && outcome === 'ok' && begin > first.look.end)
   if (found.length <= indeterminateTakes.length && isInspectedLater) return null
   const name = `job ${first.job.id}, ${formatHistoryValue(first.put.invoke.value)},`
-  if (found.length <= indeterminateTakes.length) return undecided(`${name} is missing, but a take of unknown outcome may have it`)
+  if (found.length <= indeterminateTakes.length)
+    return undecided(`${name} is missing, but a take with an unknown outcome may have received it`)
   const why = `${name} was confirmed and is not done, but ${describeClient(first.look.invoke)} found nothing to take`
   return invalid(why, [first.put, ...first.job.taken.map(({ operation }) => operation), first.look])
 }

@@ -18,7 +18,7 @@ export const queueChecker: Checker = {
   name: 'queue',
   of: 'queues',
   wantsReads: 'every-queue',
-  help: 'every job that was put in comes out until it is done, and not to two workers at once; enqueue and dequeue: once',
+  help: 'every job is delivered until it is done, never to two workers at once; each enqueued element is dequeued once',
   check(history, ...rest) {
     const jobPositions = [...history.keys()].filter((at) => storeOfOperation(history[at]?.f ?? '') === 'queues')
     return jobPositions.length === 0
@@ -63,14 +63,14 @@ function checkElements(operations: readonly HistoryOperation[], elements: readon
   const names = missing.map(({ element }) => element)
   const evidence = dequeues.filter((operation) => operation.begin === lastEmpty || operation.outcome === 'info')
   if (lost > indeterminate.length) return violation('was acknowledged, but never dequeued', names, evidence, indeterminate.length + 1)
-  if (lost > 0) return undecided(`${namesOf(names)} never came out, but a dequeue of unknown outcome may have taken it`)
+  if (lost > 0) return undecided(`${namesOf(names)} never left the queue, but a dequeue of unknown outcome may have taken it`)
   const dequeued = elements.filter(({ dequeues }) => dequeues.length > 0)
   if (dequeued.length === 0) return undecided('nothing was dequeued')
   const late = elements.filter(({ enqueues, dequeues }) => {
     const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok')
     return countMatched(acknowledged, dequeues) < acknowledged.length
   })
-  if (late.length > 0) return undecided(`${namesOf(late)} did not come out, but no dequeue found the queue empty after that was put in`)
+  if (late.length > 0) return undecided(`${namesOf(late)} may still be in the queue, because no later dequeue found the queue empty`)
   return valid(`${plural(dequeued.length, 'element')} dequeued, each as often as it was enqueued`)
 }
 

@@ -17,7 +17,7 @@ export const setChecker: Checker = {
   name: 'set',
   operations: SET_OPERATIONS,
   wantsReads: 'every-key',
-  help: 'elements added, and one last read: none missing that was acknowledged, none there that nobody added',
+  help: 'the last read of a set shows every acknowledged element, and no element that was never added',
   check: checkSet,
 }
 

@@ -44,7 +44,7 @@ export const setFullChecker: Checker = {
   name: 'set-full',
   operations: SET_OPERATIONS,
   wantsReads: 'every-key',
-  help: 'elements added, and many reads: once known, none is missing for good, none is there twice, none that nobody added',
+  help: 'over all reads of a set, no element is permanently lost, appears twice, or appears without being added',
   check: checkSetFull,
 }
 
@@ -81,7 +81,8 @@ function checkSetFull(history: readonly HistoryEvent[]): Verdict {
     return { verdict: 'invalid', why, witness, missed: true, ...counts }
   }
   const stable = all.filter(isStable)
-  if (stable.length === 0) return { verdict: 'unknown', why: 'no element was read after it was known', witness: [], ...counts }
+  if (stable.length === 0)
+    return { verdict: 'unknown', why: 'no element was read after it was known to be in the set', witness: [], ...counts }
   const verdict: Verdict = { verdict: 'valid', why: summary(all, stable), witness: [], rows: latencyRows(stable), ...counts }
   return withNotes(
     withLeftOut(verdict, candidates.flatMap(whyUnjudged).slice(0, REPORTED_SETS)),
@@ -179,8 +180,8 @@ function isStable({ lastPresent, lastAbsent }: ElementTimeline): boolean {
 function summary(all: readonly ElementTimeline[], stable: readonly ElementTimeline[]): string {
   const stale = stable.filter((element) => stableLatencyMs(element) > 0).length
   const unseen = all.filter(({ lastPresent, lastAbsent }) => lastPresent === null && lastAbsent === null).length
-  const parts = [`${stable.length} of ${all.length} elements were seen to stay, none was lost`]
-  if (stale > 0) parts.push(`${plural(stale, 'was', 'were')} missed by a read after they were known`)
+  const parts = [`${stable.length} of ${all.length} elements stayed in the set, and none was lost`]
+  if (stale > 0) parts.push(`${plural(stale, 'was', 'were')} missed by a read, although already known to be in the set`)
   if (unseen > 0) parts.push(`${unseen} never looked for`)
   return parts.join('; ')
 }

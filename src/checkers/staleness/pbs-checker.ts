@@ -52,19 +52,20 @@ export interface PbsComparison {
 export const pbsChecker: Checker = {
   name: 'pbs',
   wantsScene: true,
-  help: 'reads are as fresh as the delays between nodes predict: at once within 0.05, and the time until 90 % are within 25 %',
+  help: 'network delays predict the share of fresh reads just after a write (±0.05), and the time until 90 % are fresh (±25 %)',
   check: (history, _limits, _faults, context) => {
     const { operations, counts } = clientOperations(history)
     const unknown = (why: string): Verdict => ({ ...undecided(why), ...counts })
     if (context === undefined) return unknown('the history does not record the delays between nodes')
     if (!hasLineage(history)) return unknown('the history has no version information')
     const quorum = quorumOf(context)
-    if (quorum === null) return unknown('the mode has no n, r and w')
+    if (quorum === null) return unknown('this mode has no quorum settings (n, r and w)')
     const { sinceMs, samplesMs } = context.delays
     if (samplesMs.length < MIN_DELAY_SAMPLES)
-      return unknown(`${samplesMs.length} delays between nodes were measured; at least ${MIN_DELAY_SAMPLES} are needed`)
+      return unknown(`${samplesMs.length} delays between nodes were measured, but at least ${MIN_DELAY_SAMPLES} are needed`)
     const probes = freshnessSamplesOf(operations).filter(({ write }) => write.invoke.time >= sinceMs * 1e6)
-    if (probes.length < MIN_READS) return unknown(`${probes.length} reads since the last link change; at least ${MIN_READS} are needed`)
+    if (probes.length < MIN_READS)
+      return unknown(`${probes.length} reads were made since the last link change, but at least ${MIN_READS} are needed`)
     return { ...checkAgainstPrediction(probes, samplesMs, quorum), ...counts }
   },
 }
@@ -83,7 +84,10 @@ function checkAgainstPrediction(
     `at once ${atOnce.measured.toFixed(3)} of ${atOnce.reads} reads were fresh, predicted ${atOnce.predicted.toFixed(3)}; ` +
     `90 % after ${(stretch * predictedT90Ms).toFixed(0)} ms, predicted ${predictedT90Ms.toFixed(0)} ms (a message takes ${meanMs.toFixed(1)} ms on average)`
   if (atOnce.reads < MIN_IMMEDIATE_READS)
-    return { ...undecided(`${atOnce.reads} reads directly followed a write; at least ${MIN_IMMEDIATE_READS} are needed; ${summary}`), rows }
+    return {
+      ...undecided(`${atOnce.reads} reads directly followed a write, but at least ${MIN_IMMEDIATE_READS} are needed; ${summary}`),
+      rows,
+    }
   const isWithinTolerance =
     Math.abs(atOnce.measured - atOnce.predicted) <= PROBABILITY_TOLERANCE && Math.abs(stretch - 1) <= TIME_SCALE_TOLERANCE
   if (isWithinTolerance) return { ...valid(summary), rows }

@@ -59,7 +59,7 @@ export function freshnessBuckets(samples: readonly FreshnessSample[]): Freshness
 
 export const stalenessChecker: Checker = {
   name: 'staleness',
-  help: 'a report: how likely a read is fresh so long after a write was acknowledged, and how many versions it misses',
+  help: 'reports how likely a read is to be fresh at a given time after a write, and how many versions it misses',
   check: checkStaleness,
 }
 

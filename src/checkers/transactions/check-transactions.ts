@@ -120,7 +120,9 @@ export function dependencyGraph(table: TransactionTable, order: VersionOrder, fo
 function checkCycles(table: TransactionTable, order: VersionOrder, findings: Findings, deadlineMs: number): string | null {
   const { cycles, isComplete } = findCycles(dependencyGraph(table, order, findings.forbidden), findings.forbidden, deadlineMs)
   for (const { type, hops } of cycles) findings.add(type, () => explainCycle(table, order, type, hops))
-  return isComplete ? null : 'the time ran out in the search for a cycle with one rw edge. Check a shorter history, or snapshot-isolation'
+  return isComplete
+    ? null
+    : 'the time ran out in the search for a cycle with one rw edge. Check a shorter history, or check for snapshot-isolation instead'
 }
 
 function toAnomaly(

@@ -75,7 +75,9 @@ export function validateCheckOptions(kind: TransactionKind, models: readonly str
   for (const model of models) requireKnown('consistency model', model, CONSISTENCY_MODELS)
   for (const assumption of assume) requireKnown('assumption', assumption, ASSUMPTIONS)
   if (kind === 'list-append' && assume.length > 0)
-    throw new UnknownCheckOption(`${assume[0]} is an assumption for rw-register. A list shows the order of its versions, so leave it out`)
+    throw new UnknownCheckOption(
+      `${assume[0]} is an assumption for rw-register. Remove the assumption, because a list already shows the order of its versions`,
+    )
 }
 
 /** Returns the given models and all weaker ones. */

@@ -107,7 +107,7 @@ class RegisterOrder implements VersionOrder {
     if (from === NONE || from === to) return
     if (this.graph.edges >= MAX_VERSION_PAIRS)
       throw new TooManyVersionPairs(
-        `the assumptions order more than ${MAX_VERSION_PAIRS} pairs of versions. Assume less, or check a shorter history`,
+        `the assumptions order more than ${MAX_VERSION_PAIRS} pairs of versions. Use fewer assumptions, or check a shorter history`,
       )
     this.graph.addEdge(from, to, WW, assumption)
     this.#earlier.push(earlier)

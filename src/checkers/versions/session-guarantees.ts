@@ -49,7 +49,7 @@ export interface SessionReport {
  */
 export const sessionsChecker: Checker = {
   name: 'sessions',
-  help: 'each client reads its own writes and never goes back; its writes come after what it wrote and read before',
+  help: 'each client reads its own writes and never older values than before; its writes follow its earlier reads and writes',
   check: checkSessions,
 }
 
@@ -74,7 +74,7 @@ function checkWithLineage(history: readonly HistoryEvent[]): Verdict {
     return { verdict: 'invalid', why, witness: eventsOfOperations(first.witness), key: first.key, rows, ...counts }
   }
   if ([...report.counts.values()].every(({ judged }) => judged === 0))
-    return { verdict: 'unknown', why: 'no client came back to a key it had read or written', witness: [], ...counts }
+    return { verdict: 'unknown', why: 'no client used a key again after reading or writing it', witness: [], ...counts }
   return { verdict: 'valid', why: rates(() => true), witness: [], rows, ...counts }
 }
 
@@ -85,7 +85,7 @@ function checkViaLinearizability(history: readonly HistoryEvent[], limits: Check
     limits,
   )
   if (verdict.verdict === 'valid') return { ...verdict, why: `${verdict.why}, and so does every session` }
-  const why = 'the history has no version information, and no one order of all operations shows that sessions hold'
+  const why = 'the history has no version information, and was not shown to be linearizable, so the session guarantees cannot be decided'
   return { ...verdict, verdict: 'unknown', why, witness: [] }
 }
 

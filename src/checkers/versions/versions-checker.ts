@@ -28,7 +28,7 @@ import { classifyWrites, type FailedWrites, type PhantomVersion, type WriteOutco
 export const versionsChecker: Checker = {
   name: 'versions',
   wantsReads: 'every-key',
-  help: 'where keys have siblings: no write lost, no deleted value back, nothing never written, no sibling that was replaced',
+  help: 'for keys with siblings: no write is lost, and no read returns a value that was deleted, replaced or never written',
   check: (history) => checkVersions(history, 'all'),
 }
 
@@ -168,7 +168,7 @@ function describePhantom(kind: PhantomVersion['why'], name: string, write: Histo
   const writer = write === undefined ? name : describeOperation(write)
   switch (kind) {
     case 'nobody':
-      return `no client wrote ${name}, which is its version`
+      return `this value has the version ${name}, which no client wrote`
     case 'refused':
       return `${writer} had been refused`
     case 'later':

@@ -126,7 +126,7 @@ function findGap(watch: RecordedWatch, events: readonly KnownEvent[], leftOut: s
     if (next === undefined) continue
     const isPartial = next.event.revision === event.revision
     if (next.after === 'unknown' && !isPartial) {
-      leftOut.push(`${describeWatch(watch)} has a gap where one of its answers is unknown`)
+      leftOut.push(`${describeWatch(watch)} has a gap, but one of its responses is unknown and may have held the missing events`)
       continue
     }
     const rule = isPartial ? 'not atomic' : next.after === 'resumed' ? 'not resumable' : 'not reliable'

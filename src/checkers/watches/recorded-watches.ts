@@ -64,7 +64,7 @@ function messagesOf(operation: HistoryOperation): readonly WatchMessage[] {
   const value = operation.completion?.value
   if (Array.isArray(value) && value.every(isMessage)) return value
   const example = '[{"start":5},{"events":[{"revision":5,"key":"a","value":"1"}]},{"resumed":"n2"},{"compacted":9}]'
-  throw new BadHistory(completionLine(operation), `watch must answer a list of messages, like ${example}`)
+  throw new BadHistory(completionLine(operation), `watch must return a list of messages, like ${example}`)
 }
 
 function isMessage(message: unknown): message is WatchMessage {

@@ -54,7 +54,7 @@ async function targetOf(
   const { nodes, scenario, bug = 'none' } = flags
   if (saved !== undefined) {
     const [name] = Object.entries({ seed: flags.seed, nodes, scenario, ...settings }).find(([, value]) => value !== undefined) ?? []
-    if (name !== undefined) throw new UsageError(`${saved} has its own cluster; leave out --${name}`)
+    if (name !== undefined) throw new UsageError(`${saved} already defines the cluster; leave out --${name}`)
     return { kind: 'saved', ...(await loadSchedule(saved, flags)) }
   }
   const given = loadedMode ?? (await modeFromFlag(flags.mode ?? DEFAULT_MODE))

@@ -57,7 +57,7 @@ export async function maelstromCommand(baseContext: CliContext, argv: readonly s
   for (const [name, advice] of Object.entries(REPLACED_COMMANDS)) {
     const command = program.command(name, { hidden: true }).allowUnknownOption().allowExcessArguments()
     command.action(() => {
-      printLine(context.stderr, `splitbrain: there is no maelstrom ${name}; ${advice()}`)
+      printLine(context.stderr, `splitbrain: maelstrom has no subcommand "${name}"; ${advice()}`)
       code = EXIT_CODES.usage
     })
   }
@@ -137,7 +137,7 @@ function challengeLines(options: TestOptions, outcome: Extract<TestOutcome, { an
       ? `run --challenge ${improvesOn} in this folder to compare`
       : `${now < before ? 'fewer' : 'not fewer'} than your last valid run of ${improvesOn}, with ${formatMessagesPerOperation(before)}`
   return [
-    `The aim is fewer messages than in ${improvesOn}, with no set number: ${formatMessagesPerOperation(now)}; ${comparison}.`,
+    `The aim is fewer messages than in ${improvesOn}, with no fixed target: ${formatMessagesPerOperation(now)}; ${comparison}.`,
     verdict,
   ]
 }

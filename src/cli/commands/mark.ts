@@ -25,11 +25,13 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   if (key === undefined) throw new UsageError('--key is required: the lab, exercise or list of challenges that checks the solutions')
   if (flags.gradescope !== undefined || flags.classroom50 !== undefined)
     return (await import('./mark-for-platform.ts')).markForPlatform(baseContext, solutions, key, flags)
-  if (flags.timeLimit !== undefined) throw new UsageError('--time-limit is for --gradescope and --classroom50')
+  if (flags.timeLimit !== undefined) throw new UsageError('--time-limit works only with --gradescope or --classroom50')
   // A platform gets no warning, because the generated autograder passes --memory for every kind of key.
   if (flags.memory !== undefined && isLabKey(key))
-    printLines(baseContext.stderr, ['warning: --memory has no effect here. It limits programs, and the solutions of a lab are commands'])
-  if (csv === undefined) throw new UsageError('--csv FILE is required for the marks; - is standard output')
+    printLines(baseContext.stderr, [
+      'warning: --memory has no effect here. It limits programs, but the solutions of a lab are only lab commands',
+    ])
+  if (csv === undefined) throw new UsageError('--csv FILE is required for the marks; use - for standard output')
   checkWritable([csv])
   if (MARKING_WARNING !== null) printLines(baseContext.stderr, [`warning: ${MARKING_WARNING}`])
   const progress = new ProgressLine(baseContext, csv === '-')

@@ -105,7 +105,7 @@ async function openWithProgress({ stderr, terminal }: CliContext, path: string):
 function omissionNotice({ left }: Recording): string | null {
   const parts = [
     left.lines === 0 ? '' : `${plural(left.lines, 'line')} of events.jsonl could not be read`,
-    left.landmarks === 0 ? '' : `${left.landmarks} events are beyond the limit for stepping`,
+    left.landmarks === 0 ? '' : `${left.landmarks} events are skipped when stepping (too many)`,
   ].filter((part) => part !== '')
   return parts.length > 0 ? parts.join('; ') : null
 }

@@ -64,7 +64,7 @@ export async function simCommand(context: CliContext, sim: Command, settings?: S
     sim.error('error: --json cannot be combined with --trace, --minimise or --all-bugs')
   if (coverage && !isPlainRange) sim.error('error: --coverage counts over a range of seeds; leave out --trace, --minimise and --all-bugs')
   if ((out ?? save) !== undefined && allBugs)
-    sim.error(`error: --${out === undefined ? 'save' : 'out'} saves one seed; use --bug NAME in place of --all-bugs`)
+    sim.error(`error: --${out === undefined ? 'save' : 'out'} saves only one run; use --bug NAME instead of --all-bugs`)
   checkOutputs()
   const progress = new ProgressLine(context, false)
   let seedsSoFar = isPlainRange ? 'no seed has finished' : undefined

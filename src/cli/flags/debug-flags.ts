@@ -21,8 +21,8 @@ export function addDebugFlags(command: Command): void {
     .option('--seed <seed>', 'debug the simulated run with this seed; by default, start a new cluster', parseSeedFlag)
     .option('--bug <name>', 'a deliberate bug, or none')
     .option('--nodes <count>', 'the number of nodes of a fresh cluster or a protocol file', parseNodeCount)
-    .option('--scenario <name>', 'run this directed scenario of a protocol')
-    .option('--minimise', 'first leave out the steps that the violation does not need')
+    .option('--scenario <name>', 'run this scripted scenario of a protocol')
+    .option('--minimise', 'first remove the steps that the violation does not need')
     .option('--ascii', 'use only ASCII characters')
   addThemeFlag(command)
 }

@@ -52,7 +52,7 @@ export function addExploreFlags(command: Command): void {
   command
     .option('--mode <file>', 'your protocol, such as ./mine.ts')
     .option('--bug <name>', 'a deliberate bug')
-    .option('--from <file>', 'start after the steps of a schedule, or of a folder of --out')
+    .option('--from <file>', 'start after the steps of a schedule, or of a trace saved with --out')
     .option('--step <number>', 'with --from: start after this step', integerParser(0, 1_000_000))
     .option('--nodes <count>', 'how many nodes', parseNodeCount)
     .option('--clients <count>', 'how many clients', integerParser(0, MAX_CLIENTS))
@@ -61,8 +61,12 @@ export function addExploreFlags(command: Command): void {
     .option('--timers <count>', 'maximum timers that fire in a trace; 2 by default', integerParser(0, MAX_BUDGET))
     .option('--depth <steps>', 'maximum steps in a trace; by default the search stops after a few seconds', integerParser(1, 1_000_000))
     .addOption(new Option('--time <limit>', 'stop after this time').argParser(parseTime).default(parseTime('10m'), '10m'))
-    .addOption(new Option('--memory <limit>', 'stop at this much memory').argParser(parseMemory).default(parseMemory('1gb'), '1gb'))
+    .addOption(
+      new Option('--memory <limit>', 'stop when the search uses this much memory')
+        .argParser(parseMemory)
+        .default(parseMemory('1gb'), '1gb'),
+    )
     .option('--out <folder>', 'save a failing trace for replay, report and debug')
-    .option('--save <file>', 'save a failing trace as a schedule, a test for splitbrain run', parseSchedulePath)
+    .option('--save <file>', 'save a failing trace as a schedule file, which splitbrain run can use as a test', parseSchedulePath)
     .addHelpText('after', EXPLORE_HELP)
 }

@@ -25,7 +25,7 @@ export function addMarkFlags(command: Command): void {
   command
     .argument('[solutions...]', "students' files, and folders of them")
     .option('--key <lab>', "the teacher's lab, a programming exercise, or a YAML list of challenges")
-    .option('--csv <file>', 'the output file for the marks; an existing file is resumed; - is standard output')
+    .option('--csv <file>', 'the output file for the marks; marking resumes if the file exists; use - for standard output')
     .option('--gradescope <file>', "mark one student's upload, and write Gradescope's results.json")
     .option('--classroom50 <file>', "mark one student's repository, and write Classroom 50's result.json")
     .option(
@@ -35,7 +35,7 @@ export function addMarkFlags(command: Command): void {
     )
     .option(
       '--memory <mb>',
-      "the memory limit of a student's program, not for labs; 1024 by default, 512 for nodes or Gradescope",
+      "the memory limit of a student's program in MB (not used for labs); 1024 by default, 512 for Maelstrom nodes or Gradescope",
       integerParser(128, 65_536),
     )
     .option('--excel', 'write the CSV file in a format for Excel')
@@ -48,7 +48,11 @@ export function addMarkFlags(command: Command): void {
     )
     .addOption(new Option('--seed-from <what>', 'derive a fixed seed from each file name').choices(['name']))
     .option('--seeds <count>', 'run each solution with this many seeds; two or three by default', parseSeedCount)
-    .option('--shard <part/of>', 'mark one shard of the students, such as 2/5 or auto', parseCiSliceFlag)
+    .option(
+      '--shard <part/of>',
+      'mark only a part of the students: 2/5 is the second of five parts, auto asks the CI system',
+      parseCiSliceFlag,
+    )
     .option('--jobs <count>', 'students to mark in parallel; the default depends on the machine', parseJobCount)
     .option('--patience <factor>', 'multiply the time limits of expect, operations and stages by this factor', parsePatienceFlag, 1)
     .option('--blank <lab>', 'print a student handout: the answer key without its answers')

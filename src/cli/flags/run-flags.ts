@@ -30,13 +30,13 @@ export interface RunFlags extends FolderFlag {
 
 export function addRunFlags(command: Command): void {
   command
-    .argument('<paths...>', 'lab files, schedule files and folders, or names that splitbrain labs lists; - is standard input')
+    .argument('<paths...>', 'lab files, schedule files and folders, or names that splitbrain labs lists; use - for standard input')
     .addOption(
       new Option('-t, --tag <tag>', 'only labs with this tag (repeatable)')
         .argParser((tag: string, all: readonly string[]) => [...all, tag])
         .default([], 'all'),
     )
-    .option('--shard <part/of>', 'run one shard of the labs, such as 2/5 or auto', parseCiSliceFlag)
+    .option('--shard <part/of>', 'run only a part of the labs: 2/5 is the second of five parts, auto asks the CI system', parseCiSliceFlag)
     .option('--jobs <count>', 'the number of labs to run in parallel', parseJobCount, 1)
     .option('--repeat <count>', 'run each lab this many times', parseRepeatCount, 1)
     .option('--until-fail', 'repeat until one fails')
@@ -44,13 +44,13 @@ export function addRunFlags(command: Command): void {
     .option('--patience <factor>', 'multiply the time limits of expect and operations by this factor', parsePatienceFlag, 1)
     .option('--seed <seed>', "override each lab's seed", parseSeedFlag)
     .option('--mode <file>', 'your protocol file, instead of the one that each lab names')
-    .option('--bin <path>', 'another build of the real server that the labs run: its file or folder')
-    .option('--app <command>', 'starts your application in this folder, instead of the one that each lab names')
+    .option('--bin <path>', 'run the labs with the real server program in this file or folder')
+    .option('--app <command>', 'the command that starts your application in the current folder; replaces the application of each lab')
     .option('--app-copies <count>', 'how many copies of the application run')
     .option('--app-env <variables>', 'extra environment variables of the application: "POOL=5 MODE=test"')
     .option('--app-write <request>', 'the HTTP request that writes: "POST /orders/{id}"')
     .option('--app-read <request>', 'the HTTP request that lists the written ids: "GET /orders"')
-    .option('--json <file>', 'the result as JSON; - is standard output')
+    .option('--json <file>', 'write the result as JSON; use - for standard output')
     .option('--junit <file>', 'the result as JUnit XML')
     .option('--report <folder>', 'write an HTML page for each lab, result.json and junit.xml into a folder')
     .option('--check', 'parse only')

@@ -40,19 +40,27 @@ export function addSimFlags(command: Command): void {
     .option('--mode <name>', 'the protocol: a built-in one, or a file of yours', DEFAULT_MODE)
     .option('--seeds <A..B>', 'a range of seeds, or a single seed', parseSeedRangeFlag)
     .addOption(new Option('--seed <seed>', 'the same as --seeds').argParser(parseSeedRangeFlag).conflicts('seeds'))
-    .option('--for <time>', 'search for a violation this long, such as 60s, and shrink it; --seeds N repeats a search', parseTime)
+    .option(
+      '--for <time>',
+      'search for a violation for this time, such as 60s, and shrink the failing run; --seeds N repeats a search',
+      parseTime,
+    )
     .option('--bug <name>', 'a deliberate bug', 'none')
     .option('--nodes <count>', 'the number of nodes of a protocol file', parseNodeCount)
-    .option('--scenario <name>', 'run this directed scenario of a protocol in every seed')
+    .option('--scenario <name>', 'run this scripted scenario of a protocol in every seed')
     .option('--out <folder>', 'save the first failing seed, or the only seed, for replay, report and debug')
-    .option('--save <file>', "save that seed's shrunk schedule, as a test for splitbrain run", parseSchedulePath)
+    .option('--save <file>', "save the failing seed's shrunk schedule, as a test for splitbrain run", parseSchedulePath)
     .option('--schedule <file>', 'replay a schedule file, and print its steps')
     .option('--jobs <count>', 'worker threads; all cores by default', parseJobCount)
-    .option('--shard <part/of>', 'run one shard of the seeds or the search, such as 2/5 or auto', parseCiSliceFlag)
-    .option('--json <file>', 'write the results as JSON, for splitbrain join; - is standard output')
+    .option(
+      '--shard <part/of>',
+      'run only a part of the seeds or the search: 2/5 is the second of five parts, auto asks the CI system',
+      parseCiSliceFlag,
+    )
+    .option('--json <file>', 'write the results as JSON, for splitbrain join; use - for standard output')
     .option('--coverage', "count the mode's rare situations, and exit 1 if one never occurred")
     .option('--stage <number>', 'run the file of --mode under the rules and seeds of this stage of an exercise')
-    .option('--key <exercise>', 'the exercise of --stage; by default the rules.ts beside the file')
+    .option('--key <exercise>', 'the exercise that --stage refers to; by default the rules.ts beside the file')
     .option('--trace', 'print every event of a single seed')
     .option('--minimise', 'shrink a failing seed to a few steps that break the same rule')
     .addOption(

@@ -83,11 +83,15 @@ export function addMaelstromTestFlags(command: Command): Command {
     .option('--nemesis <faults>', `the faults to inject, comma-separated: ${NEMESIS_FAULTS.join(', ')}`, parseFaults)
     .option('--nemesis-interval <seconds>', 'the mean duration of a fault, and of the pause between faults', interval, 10)
     .addOption(choice('--topology <name>', 'broadcast: the neighbours that are suggested to the nodes', TOPOLOGIES, 'grid'))
-    .option('--availability <fraction>', 'how many operations must succeed: total, or a number from 0 to 1', parseAvailability)
+    .option(
+      '--availability <fraction>',
+      'the share of operations that must succeed: "total" (all of them), or a number from 0 to 1',
+      parseAvailability,
+    )
     .option('--consistency-models <names>', 'transactions: the models to check, comma-separated', parseModels, DEFAULT_CONSISTENCY_MODEL)
     .option('--key-count <n>', 'transactions and kafka: how many keys are in use at a time', anyCount, 10)
-    .option('--max-txn-length <n>', 'transactions: maximum reads and writes in each', parseRepeatCount, 4)
-    .option('--max-writes-per-key <n>', 'transactions and kafka: the writes after which a key is replaced', anyCount, 16)
+    .option('--max-txn-length <n>', 'the maximum number of reads and writes in a transaction', parseRepeatCount, 4)
+    .option('--max-writes-per-key <n>', 'transactions and kafka: how many writes a key gets before a new key replaces it', anyCount, 16)
     .option('--test-count <n>', 'repeat the test, and stop at the first run that is not valid', anyCount, 1)
     .option('--log-stderr', 'print what the nodes write to standard error')
     .option('--log-net-send', 'print each message when it is sent')
@@ -121,7 +125,7 @@ export function parseModels(text: string): string {
 /** Maelstrom takes any positive integer, and its users write a huge one for "never". No run reaches `cap`, so that stands for all above it. */
 function cappedCountParser(cap: number): (text: string) => number {
   return (text) => {
-    if (!/^\+?0*[1-9]\d*$/.test(text)) throw new InvalidArgumentError('expected a whole number from 1.')
+    if (!/^\+?0*[1-9]\d*$/.test(text)) throw new InvalidArgumentError('expected a whole number of at least 1.')
     return Math.min(Number(text), cap)
   }
 }
@@ -141,7 +145,7 @@ function parseAvailability(text: string): number {
   try {
     return text === 'total' ? 1 : decimalParser(0, 1)(text)
   } catch {
-    throw new InvalidArgumentError('expected total, or a number from 0 to 1.')
+    throw new InvalidArgumentError('expected "total", or a number from 0 to 1.')
   }
 }
 

@@ -81,7 +81,7 @@ function optionsOf(flags: MaelstromFlags, args: readonly string[], seed: number)
     limits: null,
   }
   if (options.concurrency > MAX_CONCURRENCY)
-    throw new UsageError(`--concurrency gives ${options.concurrency} workers, and at most ${MAX_CONCURRENCY} are possible`)
+    throw new UsageError(`--concurrency gives ${options.concurrency} workers, but at most ${MAX_CONCURRENCY} are allowed`)
   const problem = workload?.validate?.(options) ?? null
   if (problem !== null) throw new UsageError(problem)
   // Building the run's options applies the mode's own rules, before anything is written to store/.

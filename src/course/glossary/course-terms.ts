@@ -17,7 +17,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'quorum',
-    means: 'as many servers as must answer before a read or a write counts',
+    means: 'the number of servers that must answer for a read or a write to succeed',
     example: 'three of five in Raft mode',
     lesson: 'failures/how-many-failures',
   },
@@ -50,7 +50,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'lost-write',
     means: 'a write was confirmed, and later it is not there',
-    example: 'the only server that had it dies',
+    example: 'the only server that stored the write dies',
     lesson: 'primary/async-forgets',
   },
   {
@@ -75,15 +75,15 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'vector-clock',
-    means: 'a counter for each server, kept with a value. Two of them tell whether one write had seen the other',
-    example: 'n1:2 n2:1 has seen n1:1; n1:2 and n2:1 have not seen each other',
+    means: 'a counter for each server, kept with a value. Comparing two vector clocks shows whether one write had seen the other',
+    example: '[n1:2 n2:1] is newer than [n1:1], but [n1:2] and [n2:1] are concurrent',
     lesson: 'dynamo/siblings',
   },
   {
     word: 'last-writer-wins',
     also: ['lww', 'last-write-wins'],
-    means: 'of two values the one with the later time stamp stays, and the other one is gone',
-    example: 'a clock that is an hour ahead wins for an hour',
+    means: 'when two values conflict, the value with the later timestamp is kept and the other is lost',
+    example: 'a write from a clock that is an hour ahead beats all writes of the next hour',
     lesson: 'dynamo/lww-loses',
   },
   {
@@ -107,13 +107,13 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'at-least-once',
-    means: 'a request that gets no answer is sent again, and may count again',
+    means: 'a request that gets no answer is sent again, so it may be applied more than once',
     example: 'add visits 1 is sent three times, and visits grows by two or three',
     lesson: 'clients/ask-again',
   },
   {
     word: 'at-most-once',
-    means: 'a request that is sent again counts only one time',
+    means: 'a request that is sent again is never applied twice',
     example: 'add visits 1 is sent three times, and visits grows by one',
     lesson: 'clients/retries-once',
   },
@@ -121,14 +121,14 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     word: 'fencing-token',
     also: ['fence'],
     means: 'a number that comes with a lock and only grows. The store refuses a write with an old number',
-    example: 'a client that slept too long with the lock cannot overwrite the next holder',
+    example: 'a client whose lock has expired cannot overwrite the next holder’s data',
     lesson: 'coordination/lock-and-fencing',
   },
   {
     word: 'state-machine',
     also: ['replicated-state-machine'],
     means: 'a store that does the same commands in the same order has the same result on every server',
-    example: 'first + 100, then × 1.1 makes 1,210 of 1,000 on each of them',
+    example: 'every server starts at 1,000, adds 100, multiplies by 1.1, and gets 1,210',
     lesson: 'clients/bank',
   },
   {
@@ -141,7 +141,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'gossip',
     means: 'each server tells a random other one what it knows, until all know it',
-    example: 'who belongs to the ring',
+    example: 'the news that a server has joined spreads from server to server',
     lesson: 'dynamo/map-on-every-node',
   },
   {
@@ -160,7 +160,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'lamport-clock',
     means: 'a counter on each server that grows with each event, and jumps above the number on each message that comes',
-    example: 'a server at 3 gets a message with 7, and is at 8',
+    example: 'a server’s clock is 3; a message with timestamp 7 moves it to 8',
     lesson: 'clocks/a-smaller-number',
   },
   {
@@ -186,7 +186,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'byzantine',
     also: ['byzantine-fault'],
-    means: 'a server does not only stop: it says something wrong, or different things to different servers',
+    means: 'a fault in which a server sends wrong information, or tells different servers different things',
     example: 'one server votes twice in the same term',
     lesson: 'byzantine/votes-twice',
   },
@@ -200,7 +200,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     word: 'consistency',
     also: ['strong-consistency', 'consistent'],
     means: 'in CAP, the store looks as if there were one copy: after a write is confirmed, every later read sees it',
-    example: 'one side of a network partition confirms Bergen, so the other side must not answer Oslo',
+    example: 'one side of a network partition confirms a write, so the other must not return the old value',
     lesson: 'dynamo/cap',
   },
   {
@@ -294,15 +294,15 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'isolation-level',
     also: ['snapshot-isolation', 'write-skew', 'read-skew'],
-    means: 'how much a transaction may notice of others; below serializable, some results fit no order of the transactions',
+    means: 'how much concurrent transactions can affect each other; levels weaker than serializable allow anomalies',
     example: 'write skew: two transactions read both accounts, and each empties a different one',
     lesson: 'transactions/isolation-ladder',
   },
   {
     word: 'wound-wait',
     also: ['deadlock'],
-    means: 'prevents a deadlock, a circle of waiting: a younger transaction waits, an older one aborts the younger',
-    example: 'c1 and c2 need the locks of each other; c2 began later, and is aborted',
+    means: 'prevents deadlock: a younger transaction waits for an older one’s lock, but an older one aborts the younger',
+    example: 'c1 and c2 need each other’s locks; c2 is aborted because it began later',
     lesson: 'transactions/deadlock',
   },
   {
@@ -351,13 +351,13 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'election-timeout',
     means: 'how long a follower waits without hearing a leader before it tries to become one',
-    example: 'each server draws a time between 300 and 600 ms',
+    example: 'each server picks a random time between 300 and 600 ms',
     lesson: 'election/split-vote',
   },
   {
     word: 'split-vote',
     means: 'several candidates share the votes, so that none has a majority',
-    example: 'two votes for n1 and two for n2, of four',
+    example: 'of four servers, two vote for n1 and two for n2',
     lesson: 'election/split-vote',
   },
   {
@@ -375,19 +375,19 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'lease-refusal',
     means: 'a server ignores requests for votes while it hears a leader',
-    example: 'a removed server asks for votes, and nobody follows it',
+    example: 'a removed server asks for votes, and the others ignore it',
     lesson: 'membership/removed-server-disturbs',
   },
   {
     word: 'read-index',
     also: ['readindex'],
     means: 'before it answers a read, the leader asks a majority whether it still leads',
-    example: 'a leader that slept learns of the new one, and gives no old value',
+    example: 'a paused leader learns that it was replaced, so it returns no old value',
     lesson: 'election/sleeping-leader',
   },
   {
     word: 'lease',
-    means: 'a right that ends by itself after some time, unless it is renewed',
+    means: 'a permission that expires after some time, unless it is renewed',
     example: 'the holder of a lock dies, and later another client gets the lock',
     lesson: 'coordination/lock-and-fencing',
   },
@@ -427,7 +427,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'joint-consensus',
     means: 'while the list of servers changes, a decision needs a majority of the old list and of the new one',
-    example: 'from three servers to five: two of the three, and three of the five',
+    example: 'growing from three servers to five needs two of the old three and three of the new five',
     lesson: 'membership/grow-and-shrink',
   },
   {
@@ -439,19 +439,19 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'idempotent',
     also: ['idempotence', 'idempotency'],
-    means: 'doing it twice has the same effect as doing it once',
+    means: 'doing an operation twice has the same effect as doing it once',
     example: '"put city Oslo" is idempotent, and "add visits 1" is not',
     lesson: 'clients/ask-again',
   },
   {
     word: 'exactly-once',
-    means: 'a request counts one time, because the client asks until it gets an answer and the server knows repeats',
+    means: 'a request is applied once, because the client retries until it is answered and the server detects duplicates',
     example: '"add visits 1" is sent until ok comes, and visits grows by one',
     lesson: 'clients/retries-once',
   },
   {
     word: 'session',
-    means: 'the servers remember the last request of a client and its answer, so that a repeat is not done again',
+    means: 'the servers remember the last request of a client and its answer, so that a retry is not applied twice',
     example: 'request 4 comes twice, and gets the same answer twice',
     lesson: 'clients/retries-once',
   },
@@ -490,7 +490,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     word: 'checksum',
     also: ['crc'],
     means: 'a number that is computed from data and kept with them, to notice when they are damaged',
-    example: 'one bit on the disk flips, and the checksum no longer fits',
+    example: 'one bit on the disk flips, and the checksum no longer matches',
     lesson: 'storage/flipped-bit',
   },
   {
@@ -503,13 +503,13 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'page-cache',
     means: 'the memory in which the operating system keeps data of files, also those not yet on the disk',
-    example: 'the power fails, and a write that was only there is gone',
+    example: 'the power fails, and a write that was only in the page cache is lost',
     lesson: 'storage/power-cut',
   },
   {
     word: 'fsync',
     means: 'the call that waits until the written data of a file are really on the disk',
-    example: 'a server says ok only after it, so a power cut loses nothing that was confirmed',
+    example: 'a server says ok only after fsync, so a power cut loses nothing that was confirmed',
     lesson: 'storage/power-cut',
   },
   {
@@ -551,7 +551,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'read-replica',
-    means: 'a server that is only there to be read, and may show old values',
+    means: 'a read-only server, which may show old values',
     example: 'the seat is sold, and the replica still shows it as free',
     lesson: 'primary/free-seat',
   },
@@ -559,14 +559,14 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     word: 'read-your-writes',
     also: ['read-your-own-writes'],
     means: 'a client’s reads show what this client wrote before, or something newer',
-    example: 'c1 writes the news, and sees them in its next read',
+    example: 'c1 writes a value, and sees that value in its next read',
     lesson: 'primary/back-in-time',
   },
   {
     word: 'monotonic-reads',
     also: ['monotonic-read'],
     means: 'a client never reads an older value than one that it has read before',
-    example: 'after Tuesday it does not read Monday',
+    example: 'a client that has read version 2 never reads version 1 afterwards',
     lesson: 'primary/back-in-time',
   },
   {
@@ -587,18 +587,21 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     example: 'the node that carries out a put in Dynamo mode; the one that gives out tasks in MapReduce',
     lesson: 'dynamo/eleven-coordinators',
     inMode: {
-      sharded: { example: 'g1 and g2 have both voted yes, so t0 logs the commit and tells them', lesson: 'transactions/coordinator-dies' },
+      sharded: {
+        example: 'g1 and g2 have both voted yes, so the coordinator t0 logs the commit and tells them',
+        lesson: 'transactions/coordinator-dies',
+      },
     },
   },
   {
     word: 'sloppy-quorum',
     means: 'a read or a write counts the first servers that can be reached, even if they do not usually keep the key',
-    example: 'n4 is away, so the answer of n2 counts in its place',
+    example: 'n4 is unreachable, so the answer of n2 counts instead',
     lesson: 'dynamo/sloppy-and-hints',
   },
   {
     word: 'fallback-node',
-    means: 'a server that takes the writes for a replica that is away: the next one on the preference list',
+    means: 'a server that takes the writes for an unreachable replica: the next server on the preference list',
     example: 'n4 is down, so n2 takes its writes',
     lesson: 'dynamo/sloppy-and-hints',
   },
@@ -611,7 +614,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'hinted-handoff',
     also: ['hinted-hand-off'],
-    means: 'a fallback node keeps a write for a replica that is away, and hands it over when that one is back',
+    means: 'a fallback node keeps a write for an unreachable replica, and delivers it when the replica is back',
     example: 'n2 keeps a write for n4, and sends it when n4 runs again',
     lesson: 'dynamo/sloppy-and-hints',
   },
@@ -623,7 +626,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'read-repair',
-    means: 'a read that found an old copy sends the newer one there',
+    means: 'a read that finds an old value on a replica sends it the newer value',
     example: 'n1 answers Bergen and n2 answers Oslo, the older value, so n2 gets Bergen',
     lesson: 'dynamo/monotonic',
   },
@@ -642,8 +645,8 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'tombstone',
-    means: 'what a delete leaves, so that an old copy cannot bring the value back',
-    example: 'n3 was away during the delete, and later the tombstone replaces its value',
+    means: 'a marker that records a delete, so that an old copy cannot bring the value back',
+    example: 'n3 was down during the delete, and later the tombstone replaces its value',
     lesson: 'dynamo/deletes-come-back',
   },
   {
@@ -655,7 +658,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   {
     word: 'sibling-explosion',
     means: 'a key gets more and more siblings, because writes add values and do not replace them',
-    example: 'each write adds one more, until the key is too large',
+    example: 'each write adds one more sibling, until the key is too large',
     lesson: 'dynamo/sibling-explosion',
   },
   {
@@ -668,12 +671,12 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     word: 'hot-key',
     also: ['hot-spot'],
     means: 'a key that is asked for so often that its servers cannot keep up',
-    example: 'most clients ask for the same key, and more groups do not help',
+    example: 'most clients ask for the same key, so adding servers does not help',
     lesson: 'sharded/hot-key',
   },
   {
     word: 'round-robin',
-    means: 'each server in turn, however busy it is',
+    means: 'requests go to each server in turn, however busy it is',
     example: 'jobs go to n1, n2, n3, and then to n1 again',
     lesson: 'jobs/in-turn',
   },

@@ -59,7 +59,7 @@ test('a dequeue that failed with an empty error string means that the queue was 
 test('list-append histories are rejected because lists are indistinguishable from siblings', async () => {
   const appends = [...done(0, 'append', 1), ...done(0, 'append', 2)]
   await expect(check(lines(...appends, ...done(0, 'read', [1, 2])), 'kv')).rejects.toThrow(
-    'standard input:6: this read answers a list of what was appended',
+    'standard input:6: this read returns a list of the appended elements',
   )
   expect(await check(lines(...appends, ...done(0, 'read', [1, 3])), 'kv')).toMatchObject({ verdict: 'invalid' })
 })
@@ -90,13 +90,13 @@ describe('regressions: histories once wrongly judged valid', () => {
       'long sums',
       'counter',
       numbers(lines(...done(0, 'add', BIG), ...done(0, 'read', NEAR))),
-      `answered ${NEAR}, where the adds allow ${BIG}`,
+      `answered ${NEAR}, but the adds allow only values from ${BIG}`,
     ],
     [
       'long balances',
       'bank',
       numbers(lines(...done(0, 'read', { a: BIG, b: 0 }), ...done(0, 'read', { a: NEAR, b: 0 }))),
-      `totals ${NEAR}, the first one ${BIG}`,
+      `totals ${NEAR}, but the first read totalled ${BIG}`,
     ],
     [
       'a queue that was drained and had lost one',
@@ -194,7 +194,7 @@ describe('regressions: histories once wrongly judged invalid or rejected', () =>
       operations: 4,
     })
     await expect(check(lines(...good, ...done(0, 'read', 2, { key: 'b' })), 'set')).rejects.toThrow(
-      'standard input:8: a read of a set must answer a list',
+      'standard input:8: a read of a set must return a list',
     )
   })
 })
@@ -207,7 +207,7 @@ describe('Jepsen-style appends whose reply echoes the argument', () => {
     const verdict = await check(lines(...read(''), ...appends, ...read('ab')), 'kv')
     expect(verdict).toMatchObject({
       verdict: 'valid',
-      notes: [expect.stringContaining('reads as ""'), expect.stringContaining('only echo their argument')],
+      notes: [expect.stringContaining('returns ""'), expect.stringContaining('only echo their argument')],
     })
   })
 

@@ -141,7 +141,7 @@ test('a list that was read but never written is treated as siblings', async () =
 test('on a key with add operations, a number may be read as a numeric string', async () => {
   expect((await check('json', 'kv', ['add', '5'], ['get', '"5"'])).verdict).toBe('valid')
   const { notes } = await check('json', 'kv', ['add', '5'], ['put', '1'], ['put', '"1"'])
-  expect(notes).toEqual([expect.stringContaining('count as one on keys with add')])
+  expect(notes).toEqual([expect.stringContaining('count as the same value on keys with add')])
 })
 
 test('bank accepts keywords as accounts and compares big integers exactly', async () => {

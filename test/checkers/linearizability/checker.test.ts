@@ -138,7 +138,7 @@ describe('linearizability of a store with siblings', () => {
       'c1:cart put eggs = c1.1 @ 0-10\nc2:cart put milk = c2.1 @ 0-10\nc3:cart get -> eggs | milk = c1.1 c2.1 @ 20-30',
     )
     expect(formatVerdict(verdict)).toEqual([
-      'invalid: Several values in cart: c3 read eggs | milk at 0.030 s: 2 values at once, where one copy of the key holds one',
+      'invalid: Several values in cart: c3 read eggs | milk at 0.030 s: 2 values at once, but a single copy of a key holds only one',
       '  who  asked     from ms  to ms  answer',
       '  c3   get cart     20.0   30.0  eggs | milk',
     ])

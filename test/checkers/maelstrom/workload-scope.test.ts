@@ -23,7 +23,9 @@ test.each([...workloads.values()])('the checker of $name knows its operations, a
   const history = historyOf(...[...commands.map(({ f }) => f), 'shuffle'].map((f): Operation => ['n0', f, null, 'fail']))
   const invocations = history.map((event) => (event.f === 'send' ? { ...event, value: [['send', '0', 1]] } : event))
   const leftOut = workloadCheckers.get(name)?.(invocations, OPTIONS).leftOut ?? []
-  expect(leftOut.filter((clause) => clause.includes('unknown kind'))).toEqual(['1 operation of the unknown kind shuffle went unjudged'])
+  expect(leftOut.filter((clause) => clause.includes('unknown kind'))).toEqual([
+    '1 operation of the unknown kind shuffle could not be checked',
+  ])
 })
 
 test('the live check is unknown if a node answered no final read', () => {

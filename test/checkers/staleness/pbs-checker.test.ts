@@ -120,9 +120,9 @@ describe('invalid and unknown verdicts', () => {
 
   test.each<[string, Truth, Readonly<Record<string, string>>, RegExp]>([
     ['too few reads', { count: 300 }, SETTINGS, /300 reads .* are needed/],
-    ['too few of them at once', { count: 900 }, SETTINGS, /reads directly followed a write; at least/],
-    ['a mode without quorums', {}, {}, /no n, r and w/],
-    ['writes of before the last change of the links', { count: 3_000 }, SETTINGS, /^0 reads since/],
+    ['too few of them at once', { count: 900 }, SETTINGS, /reads directly followed a write, but at least/],
+    ['a mode without quorums', {}, {}, /no quorum settings/],
+    ['writes of before the last change of the links', { count: 3_000 }, SETTINGS, /^0 reads were made since/],
   ])('unknown: %s', (what, truth, settings, why) => {
     const random = seededRandom('pbs/delays')
     const delays = {

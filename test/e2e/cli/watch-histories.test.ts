@@ -60,7 +60,7 @@ test.each<[string, (readonly unknown[] | null)[], RegExp]>([
   ['resumable: a needless end', [[START, list(A), { compacted: 3 }]], /^failed.*not resumable.*compaction/],
   ['an event that nobody wrote', [[START, list(A, event(2, 'k9'))]], /^failed.*no client had written/],
   ['an event from before the start', [[{ start: 3 }, list(A)]], /^failed.*did not ask for/],
-  ['a gap at an unknown answer', [[START, list(A)], null, [list(D)]], /^failed.*unknown.*has a gap where/],
+  ['a gap at an unknown answer', [[START, list(A)], null, [list(D)]], /^failed.*unknown.*has a gap, but/],
   ['a malformed answer', [[START, list({ revision: 'x' })]], /^failed.*10.*list of messages/],
 ])('%s', async (_name, answers, expected) => {
   expect(await check(answers)).toMatch(expected)

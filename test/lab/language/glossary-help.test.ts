@@ -56,7 +56,7 @@ test('lookup accepts spaces, plurals, capitals and synonyms', () => {
 test('a glossary entry comes after the command and before the checker of the same name', () => {
   expect(lines('linearizable').at(-1)).toBe(`check linearizable looks for this: ${checkers.get('linearizable')?.help}`)
   expect(lines('availability')[0]).toMatch(/^availability: every request/)
-  expect(lines('availability').at(-1)).toMatch(/^availability: a report/)
+  expect(lines('availability').at(-1)).toMatch(/^availability: reports/)
   expect(lines('log')[0]).toMatch(/^log S/)
   expect(lines('log').at(-3)).toMatch(/^the word log: the list of all writes/)
   expect(lines('ring')[0]).toMatch(/^ring belongs to dynamo/)

@@ -55,7 +55,7 @@ describe('the kafka workload in virtual time', () => {
 
   test.each([
     ['forget-commits', /has no committed offset, although c\d+'s commit of offset \d+ had been acknowledged/],
-    ['invent-commits', /but no client had committed that far/],
+    ['invent-commits', /but no client had committed such a high offset/],
     ['late-first-poll', /polled from offset 0 and got offset 15 first/],
     ['blind-node', /final polls of n1 never returned message 1 /],
   ])('warns about the bug %s, which Maelstrom lets pass', async (bug, explanation) => {

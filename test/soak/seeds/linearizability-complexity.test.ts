@@ -208,14 +208,14 @@ describe('limits', () => {
     const verdict = linearizabilityChecker.check(history, { timeMs: 60_000, configurations: 5_000 })
     expect(verdict).toMatchObject({
       verdict: 'unknown',
-      why: 'n: more than 5000 configurations to consider; the first 0 of 1 answers fit',
+      why: 'n: more than 5000 configurations to consider; the first 0 of 1 answers are linearizable',
       open: 40,
     })
   })
 
   test('exceeding the time limit gives unknown with the reason', () => {
     const verdict = linearizabilityChecker.check(history, { timeMs: 1, configurations: 100_000_000 })
-    expect(verdict).toMatchObject({ verdict: 'unknown', why: 'n: no answer within 1 ms; the first 0 of 1 answers fit' })
+    expect(verdict).toMatchObject({ verdict: 'unknown', why: 'n: no answer within 1 ms; the first 0 of 1 answers are linearizable' })
   })
 
   test('a violation on another key is still found', () => {

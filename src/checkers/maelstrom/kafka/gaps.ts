@@ -128,7 +128,7 @@ function checkSharing(node: string | undefined, byKey: ReadonlyMap<string, reado
   const example = misses.at(-1)
   if (example === undefined || misses.length < MIN_MISSED_LISTINGS) return
   gaps.add('commit-unshared', () => ({
-    why: `${node} never listed an offset that was committed only through another node, although it was asked ${misses.length} times a second or more after such a commit, as for ${describeKey(example)}`,
+    why: `${node} never listed an offset that was committed only through another node, although it was asked ${misses.length} times at least one second after such a commit, for example for ${describeKey(example)}`,
     operations: example.operations,
     missed: true,
   }))
@@ -164,7 +164,7 @@ function checkListings(key: string, node: string | undefined, items: readonly (C
       const told = `${clientOf(operation)} was told that ${describeKey({ key })} has ${listed === null ? 'no committed offset' : `the committed offset ${listed}`}`
       // One above the highest commit is allowed: it is the next offset to read, and 0 for a key without commits.
       if (listed !== null && listed > highest + 1n)
-        gaps.add('commit-invented', () => ({ why: `${told}, but no client had committed that far`, operations: [operation] }))
+        gaps.add('commit-invented', () => ({ why: `${told}, but no client had committed such a high offset`, operations: [operation] }))
       else if (bounds !== undefined && (listed === null || listed < bounds.lowest.offset)) {
         gaps.add('commit-lost', () => ({
           why: `${told}, although ${clientOf(bounds.after.operation)}'s commit of offset ${bounds.after.offset} had been acknowledged`,

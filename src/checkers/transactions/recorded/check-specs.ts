@@ -13,11 +13,16 @@ export const TRANSACTION_CHECKS: readonly CheckSpec[] = [
   { ...COMMON, name: 'snapshot-isolation', help: 'each transaction saw one state, and no update was lost; write skew is allowed' },
   { ...COMMON, name: 'serializable', help: 'the transactions look as if they ran one at a time, in some order' },
   { ...COMMON, name: STRICTEST_CHECK, help: 'serializable, and a transaction that ended before another began comes first' },
-  { ...COMMON, name: TRANSACTIONS, wantsScene: true, help: 'the transactions kept the weakest isolation level that one of them asked for' },
+  {
+    ...COMMON,
+    name: TRANSACTIONS,
+    wantsScene: true,
+    help: 'the transactions satisfy the weakest isolation level that any of them requested',
+  },
   {
     ...COMMON,
     name: 'total',
     wantsReads: 'every-key-twice',
-    help: 'transfers keep the sum of the accounts, in every total and at the end',
+    help: 'transfers do not change the sum of the accounts, as read by each total command and at the end',
   },
 ]

@@ -45,7 +45,7 @@ export function checkIsolation(
 
   const notes = [...registers.notes]
   const open = transactions.filter(({ isOpen }) => isOpen).length
-  if (open > 0) notes.push(`${plural(open, 'transaction is', 'transactions are')} still open, and not judged before a commit`)
+  if (open > 0) notes.push(`${plural(open, 'transaction is', 'transactions are')} still open, and will be checked only after a commit`)
   if (anomalies.length > 1) notes.push(`anomalies found: ${anomalies.join(', ')}`)
   const leftOut = [...unjudgedSteps(transactions), ...unjudgedLists(transactions, lists), ...registers.leftOut]
   const conclude = (verdict: Pick<Verdict, 'verdict' | 'why'> & Partial<Verdict>): Verdict =>
@@ -84,6 +84,9 @@ function unjudgedLists(transactions: readonly RecordedTransaction[], lists: Read
     ({ outcome, accesses }) =>
       outcome !== 'fail' && accesses.some(({ key }) => lists.has(key)) && accesses.some(({ key }) => !lists.has(key)),
   )
-  if (mixed !== undefined) clauses.push(`${mixed.name} uses a list of txn and another key, and cycles through both are not checked`)
+  if (mixed !== undefined)
+    clauses.push(
+      `${mixed.name} uses both a list of the txn command and an ordinary key, and dependency cycles through both are not checked`,
+    )
   return clauses
 }

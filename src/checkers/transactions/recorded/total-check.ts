@@ -36,7 +36,7 @@ const MAX_SHOWN_BALANCES = 10
 export function judgeTotals(transactions: readonly RecordedTransaction[], deadlineMs: number): TotalVerdict {
   const totals = transactions.flatMap(totalsOf)
   const accounts = new Set([...totals.flatMap(({ reads }) => reads.map(({ key }) => key)), ...transactions.flatMap(transferredKeys)])
-  if (accounts.size === 0) return { verdict: 'unknown', why: 'there was no transfer and no total', witness: [] }
+  if (accounts.size === 0) return { verdict: 'unknown', why: 'the history has no transfer or total operation', witness: [] }
   const changes = balanceChanges(transactions, accounts)
   const versionsOf = indexVersions(transactions)
   const final = finalReading(transactions, changes)
