@@ -110,7 +110,7 @@ const VERDICT_TIPS = {
 export function tipText(scene: Scene, { checked, verdict }: TourProgress): string {
   const { observed, predicted, faults, faultCount, banner } = scene
   if (observed === null) return ''
-  if (scene.slowMotion?.speed === 0) return 'pending lists the messages in flight · pending N shows one · drop N loses it'
+  if (scene.slowMotion?.speed === 0) return 'requests wait until you step · pending lists the messages · drop N loses one'
   if (faults.length === 0) {
     const checkTip = faultCount > 0 && !checked ? 'check tests the guarantees of the store' : ''
     const tip = verdict === null ? checkTip : VERDICT_TIPS[verdict]
