@@ -45,7 +45,10 @@ export async function snapshotText({
   clearTimeout(timer)
   watcher.close()
   if (snapshot === null)
-    return { missing: phase === 'waiting' ? 'the lab ended before it sent its state' : 'the lab sends no state; is it stopped?' }
+    return {
+      missing:
+        phase === 'waiting' ? 'the lab ended before it sent its state' : 'the lab has not sent its state; its process may be suspended',
+    }
   const view = { hello, note: null, silentSeconds: 0, paused: false }
   const scene = snapshot.scene
   const rows = [...titleRows({ ...view, scene }, COLUMNS, style), ...bodyRows(scene, style)]

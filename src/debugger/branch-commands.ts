@@ -28,7 +28,7 @@ export const BRANCH_COMMANDS: readonly DebugCommand[] = [
   },
   {
     names: ['replay'],
-    help: [['replay', 'after another choice, adds the later steps of the old branch: does it still fail?']],
+    help: [['replay', 'repeats the later steps of the old branch on this one, to see if it still fails']],
     async run({ session, signal }, rest) {
       takesNothing('replay', rest)
       await session.replayRest(signal)

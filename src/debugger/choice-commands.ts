@@ -34,12 +34,12 @@ const CHOICES: readonly ChoiceCommand[] = [
   { names: ['drop'], help: [['drop N', 'the network loses it']], parse: onMessage('drop') },
   {
     names: ['duplicate'],
-    help: [['duplicate N', 'the network makes a copy, even of a message that has arrived']],
+    help: [['duplicate N', 'duplicates message N, even if it has already arrived']],
     parse: onMessage('duplicate'),
   },
   {
     names: ['fire'],
-    help: [['fire PROCESS [TIMER]', 'time passes until its next timer fires, or the named one']],
+    help: [['fire PROCESS [TIMER]', 'advances time until the next timer, or TIMER, fires']],
     parse({ moment }, rest) {
       const [word = '', ...others] = wordsOf(rest)
       const { id, timers } = findProcess(moment, word)
@@ -50,14 +50,14 @@ const CHOICES: readonly ChoiceCommand[] = [
       return { does: 'timer', node: id, ...(timer !== undefined && timer !== timers[0] && { name, atUs: timer.dueUs }) }
     },
   },
-  { names: ['crash', 'kill'], help: [['crash NODE', 'it loses its memory, and the writes that are not synced']], parse: onNode('kill') },
-  { names: ['restart'], help: [['restart NODE', 'it starts again from its disk']], parse: onNode('restart') },
+  { names: ['crash', 'kill'], help: [['crash NODE', 'the node loses its memory and its unsynced writes']], parse: onNode('kill') },
+  { names: ['restart'], help: [['restart NODE', 'restarts the node with the data on its disk']], parse: onNode('restart') },
   { names: ['wipe'], help: [['wipe NODE', 'a crashed node loses its disk']], parse: onNode('wipe') },
   {
     names: ['do'],
     help: [
       ['put K V, get K, …', 'a client begins an operation, as in the lab. Options: as=c2 via=n1'],
-      ['do OPERATION', 'the same, for an operation with the name of a command here'],
+      ['do OPERATION', 'begins an operation whose name is also a debugger command'],
     ],
     parse(session, rest) {
       if (rest === '') throw new UsageError('an operation is missing, such as put city Oslo')
@@ -71,13 +71,13 @@ const CHOICES: readonly ChoiceCommand[] = [
       const [, name = '', args = ''] = /^(\S*)\s*(.*)$/s.exec(rest) ?? []
       const choice = CHOICES.find(({ names }) => names.includes(name))?.parse(session, args)
       if (choice?.does !== 'deliver' && choice?.does !== 'timer' && choice?.does !== 'restart' && choice?.does !== 'sync')
-        throw new UsageError('hold goes before deliver, fire, restart or sync: hold deliver 3')
+        throw new UsageError('hold must be followed by deliver, fire, restart or sync, as in hold deliver 3')
       return { ...choice, unsynced: true }
     },
   },
   {
     names: ['sync'],
-    help: [['sync NODE', 'its unsynced writes reach the disk']],
+    help: [['sync NODE', 'saves the unsynced writes of the node to its disk']],
     parse({ moment }, rest) {
       const { id, writing } = findProcess(moment, rest)
       return { does: 'sync', node: id, stream: writing[0] ?? 'log' }
@@ -86,8 +86,8 @@ const CHOICES: readonly ChoiceCommand[] = [
   {
     names: ['recover'],
     help: [
-      ['recover', 'all faults end, the cluster runs by itself, and the final checks judge it'],
-      ['recover NODE…', 'the same, but first these nodes must serve while the others are down'],
+      ['recover', 'ends all faults, lets the cluster run, and then runs the final checks'],
+      ['recover NODE…', 'like recover, but first these nodes must serve while the others are down'],
     ],
     parse({ moment }, rest) {
       const quorum = [...new Set(wordsOf(rest).map((word) => findProcess(moment, word).id))]

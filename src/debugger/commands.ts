@@ -25,9 +25,9 @@ const EXPRESSIONS: DebugCommand['help'] = [
 const KEYS: DebugCommand['help'] = [
   ['Left, Right', 'one step back or forward, on an empty line. With ctrl or alt: to a change'],
   ['Home, End', 'to the start, or to the last step'],
-  ['Enter', 'repeats the last command that moved'],
+  ['Enter', 'repeats the last movement command'],
   ['PgUp, PgDn', 'scroll the states or an answer. Esc closes an answer'],
-  ['ctrl-c', 'stops a long command; twice exits, as quit and ctrl-d do'],
+  ['ctrl-c', 'stops a long command; press it twice to quit (or ctrl-d)'],
 ]
 
 const entriesOf = (commands: readonly DebugCommand[]): DebugCommand['help'] => commands.flatMap(({ help }) => help)

@@ -17,8 +17,8 @@ export const MOVE_COMMANDS: readonly DebugCommand[] = [
     names: ['next', 'n'],
     help: [
       ['next [N]', 'one or N steps forward. Past the last step, the cluster runs without faults'],
-      ['next PROCESS', 'to the next step of that process'],
-      ['next change', 'to the next step that is not routine, such as a heartbeat'],
+      ['next PROCESS', 'goes to the next step of that process'],
+      ['next change', 'goes forward, and skips routine steps such as heartbeats'],
     ],
     run: (scope, rest) => (/^\d*$/.test(rest) ? next(scope, numberOf(rest || '1', 'a number of steps')) : findStep(scope.session, rest, 1)),
   },
@@ -45,7 +45,7 @@ export const MOVE_COMMANDS: readonly DebugCommand[] = [
   },
   {
     names: ['run', 'continue', 'c'],
-    help: [['run', 'to the violation, or to the last step if there is none']],
+    help: [['run', 'goes to the violation, or else to the last step']],
     run({ session }, rest) {
       takesNothing('run', rest)
       const { length, violation } = session.branch
@@ -56,14 +56,14 @@ export const MOVE_COMMANDS: readonly DebugCommand[] = [
     names: ['until'],
     help: [
       ['until EXPR', 'forward to the step that makes the expression true'],
-      ['back until EXPR', 'back to the last step that made it true'],
-      ['until changed EXPR', 'forward to the step that changes its value'],
+      ['back until EXPR', 'back to the last step that made the expression true'],
+      ['until changed EXPR', 'forward to the step that changes the value of EXPR'],
     ],
     run: (scope, rest) => search(scope, rest, 1),
   },
   {
     names: ['changed'],
-    help: [['changed EXPR', 'back to the last step that changed its value: changed n1.disk.term']],
+    help: [['changed EXPR', 'back to the last step that changed EXPR, as in changed n1.disk.term']],
     run: (scope, rest) => search(scope, `changed ${rest}`, -1),
   },
   {
@@ -71,7 +71,8 @@ export const MOVE_COMMANDS: readonly DebugCommand[] = [
     help: [['sender [N]', "back to the step that sent this step's message, or message N"]],
     run({ session }, rest) {
       const message = rest === '' ? session.moment.steps[0]?.message : findMessage(session.moment, rest)
-      if (message === undefined) throw new UsageError('this step receives no message; sender N takes the number of a pending one')
+      if (message === undefined)
+        throw new UsageError('this step receives no message; type sender N, where N is the number of a pending message')
       return goTo(session, message.heldSince ?? message.sentIn)
     },
   },

@@ -31,7 +31,7 @@ export const VIEW_COMMANDS: readonly DebugCommand[] = [
   },
   {
     names: ['show'],
-    help: [['show WHAT…|all', 'narrows the states on the screen in the same way']],
+    help: [['show WHAT…|all', 'chooses which parts of the states the screen shows']],
     run({ session }, rest) {
       session.shown = rest === 'all' || rest === '' ? [] : checkedFilter(session, rest)
       return {}
@@ -49,7 +49,7 @@ export const VIEW_COMMANDS: readonly DebugCommand[] = [
   },
   {
     names: ['watch'],
-    help: [['watch EXPR', 'shows its value at every step']],
+    help: [['watch EXPR', 'shows the value of the expression at every step']],
     run({ session }, rest) {
       const watch = new Expression(rest)
       session.watches = [...session.watches.filter(({ text }) => text !== rest), watch]
@@ -88,7 +88,7 @@ export const VIEW_COMMANDS: readonly DebugCommand[] = [
       takesNothing('why', rest)
       const { mode, bug, ...start } = branch.start
       const stall = explainStall({ mode, bug, schedule: { ...start, choices: branch.choices() } })
-      if (stall === null) throw new UsageError('why explains a branch that ends with recover and is then stuck. This one is not')
+      if (stall === null) throw new UsageError('the command why works only on a branch that is still stuck after recover')
       return { lines: [...formatStall(stall, width), ...(stall.step === undefined ? [] : [`to see that step, type goto ${stall.step}`])] }
     },
   },
@@ -105,7 +105,7 @@ export const VIEW_COMMANDS: readonly DebugCommand[] = [
   },
   {
     names: ['trace'],
-    help: [['trace [N|all]', `the last ${TRACED_STEPS} or N steps up to here. Only all has the routine ones`]],
+    help: [['trace [N|all]', `the last ${TRACED_STEPS} or N steps. trace all also shows routine steps`]],
     run({ session: { branch, position }, width }, rest) {
       const steps = branch.frames.slice(0, position + 1).flatMap((frame) => frame.steps)
       if (rest === 'all') return { lines: formatSteps(steps, { width }) }

@@ -52,7 +52,8 @@ export function findUsageProblem({ program, bug, flags }: Pick<ExploreRequest, '
   if (bug !== 'none' && !bugs.includes(bug)) return `${program.name} has no bug ${bug}; it has ${bugs.join(', ') || 'none'}`
   for (const { nodes, scripts, crashes, timers } of planSearches(program, flags)) {
     const roleless = nodeIds(nodes).find((id) => roleOf(program, id) === undefined)
-    if (roleless !== undefined) return `${roleless} has no role in ${program.name}. Use fewer nodes, or write n in roles for every node`
+    if (roleless !== undefined)
+      return `${roleless} has no role in ${program.name}. Use fewer nodes, or add the key n to roles, which covers every node`
     if (scripts.length > MAX_CLIENTS || scripts.some(({ length }) => length > MAX_OPERATIONS) || Math.max(crashes, timers) > MAX_BUDGET)
       return `explore takes at most ${MAX_CLIENTS} clients with ${MAX_OPERATIONS} operations each, and ${MAX_BUDGET} crashes and timers`
     const names = scripts.flat().flatMap((planned) => (typeof planned === 'string' ? planned : (planned?.f ?? [])))

@@ -194,7 +194,8 @@ export class HistoryRecorder {
    */
   #clampToWatermark(event: HistoryEvent): HistoryEvent {
     if (event.time >= this.#watermarkNs) return event
-    if (event.type === 'invoke') throw new RangeError(`an invoke of ${event.time} ns came after ${this.#watermarkNs} ns was final`)
+    if (event.type === 'invoke')
+      throw new RangeError(`an invoke at ${event.time} ns arrived, but the history up to ${this.#watermarkNs} ns was already final`)
     return { ...event, time: this.#watermarkNs }
   }
 
@@ -219,7 +220,7 @@ export class HistoryRecorder {
       if (this.#written.length >= this.#limit) {
         this.#full = true
         this.#buffered = []
-        this.#options.onFull?.(`the history is full at ${this.#limit} events: what follows is neither kept nor checked`)
+        this.#options.onFull?.(`the history is full at ${this.#limit} events: later events are neither recorded nor checked`)
         return
       }
       this.#written.push(entry)

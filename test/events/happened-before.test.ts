@@ -43,6 +43,6 @@ it('a dropped message creates no causal order, and neither does a later Lamport 
 
 it('a partly recorded message chain is reported as incomplete', () => {
   expect(told([records[0] ?? sent(0, '', '', ''), ...records.slice(3)], 'n1:1', 'n3:4')).toBe(
-    'n1:1 happened before n3:4: n3 had heard of it, through messages that are not all recorded',
+    'n1:1 happened before n3:4: n3 had learned of the earlier event, but not all messages between them were recorded',
   )
 })

@@ -83,7 +83,7 @@ describe('order', () => {
     const load = recorder.source('load')
     load.push([], 100 * MS)
     recorder.close()
-    expect(() => load.push([event('invoke', 'l1', 50)], 200 * MS)).toThrow('was final')
+    expect(() => load.push([event('invoke', 'l1', 50)], 200 * MS)).toThrow('was already final')
   })
 })
 
@@ -169,7 +169,7 @@ test('a full history is reported once, and remains a valid prefix', () => {
     recorder.events()
   }
   expect(recorder.full).toBe(true)
-  expect(said).toEqual(['the history is full at 3 events: what follows is neither kept nor checked'])
+  expect(said).toEqual(['the history is full at 3 events: later events are neither recorded nor checked'])
   expect(lines).toHaveLength(3)
   expect(pairOperations(recorder.events()).map(({ outcome }) => outcome)).toEqual(['ok', 'info'])
 })

@@ -105,7 +105,7 @@ export async function readLesson(file: string): Promise<LabSource> {
   if (source !== undefined && sources.length === 1) return source
   const examples = sources.slice(0, 3).map((one) => bundledLabName(resolve(one.file)) ?? one.file)
   throw new UsageError(
-    `play takes one lab, and ${file} holds ${sources.length}: ${examples.join(' ')}${sources.length > examples.length ? ' …' : ''}`,
+    `play takes one lab, but ${file} contains ${sources.length}: ${examples.join(' ')}${sources.length > examples.length ? ' …' : ''}`,
   )
 }
 
@@ -225,7 +225,7 @@ function progressSummary(lessons: readonly LessonInfo[], at: 'prompt' | 'shell')
   return [
     `${finished.length} of ${lessons.length} finished${unfinished === 0 ? '' : `, and in ${unfinished} of them a question is still open (○)`}`,
     ...(unfinished === 0 ? [] : ['○ run: played to its end   ✓ learnt: and every question answered correctly']),
-    ...(next === null ? [`You have been through all of them. ${commandHint('splitbrain new FILE')} begins one of your own.`] : offer(next)),
+    ...(next === null ? [`You have completed all lessons. ${commandHint('splitbrain new FILE')} creates your own lab.`] : offer(next)),
   ]
 }
 

@@ -33,11 +33,11 @@ export function todoOfRow(block: string): { readonly todo: string; readonly hidd
 export function readAnswerKey(path: string, separatesHidden = false): AnswerKey {
   const sources = readLabs({ paths: [path], stdin: null, tags: [] })
   const [source] = sources
-  if (source === undefined || sources.length > 1) throw new UsageError(`--key takes one lab, and ${path} is ${sources.length}`)
+  if (source === undefined || sources.length > 1) throw new UsageError(`--key takes one lab, but ${path} contains ${sources.length}`)
   const fences = exerciseFences(source.text)
   const todos = fences.filter(({ kind }) => kind === 'todo')
   const [first] = todos
-  if (first === undefined) throw new UsageError(`${source.file} has no block lab todo NAME, so there is nothing to mark`)
+  if (first === undefined) throw new UsageError(`${source.file} has no "lab todo NAME" block, so there is nothing to mark`)
   const maxPoints = new Map(todos.map(({ name }) => [name, 0]))
   const hiddenLines = new Set(fences.filter(({ hidden }) => hidden && separatesHidden).map(({ fence }) => fence.line))
   for (const [line, { name, points }] of checkBlocks(source)) {
@@ -46,7 +46,7 @@ export function readAnswerKey(path: string, separatesHidden = false): AnswerKey 
   }
   for (const { name, fence } of todos) {
     if (maxPoints.get(name) === 0 && !maxPoints.has(`${name}${HIDDEN_SUFFIX}`))
-      throw new UsageError(`${source.file}:${fence.line}: no block lab check ${name} judges this todo`)
+      throw new UsageError(`${source.file}:${fence.line}: this todo needs a "lab check ${name}" block that checks it`)
   }
   return {
     source,

@@ -29,7 +29,8 @@ export async function newAutograder(given: string): Promise<string[]> {
     ...warnings.map((warning) => `warning: ${warning}. Shorten the key, or raise the limits: docs/teaching/platforms.md#limits`),
     `Gradescope: upload ${join(target, 'gradescope.zip')}`,
   ]
-  if (publicFiles === null) return [...lines, 'Classroom 50: nothing written. It publishes its files, and this key needs its hidden parts']
+  if (publicFiles === null)
+    return [...lines, 'Classroom 50: nothing written, because that platform would publish the hidden parts of this key']
   const marker = zipOf([...below('key', publicFiles), ...program])
   const script = classroom50Script(key)
   const mib = (marker.length + script.length) / 2 ** 20

@@ -17,7 +17,7 @@ export function newProtocol(file: string): string[] {
   return [
     `wrote ${file}`,
     ...provideDeclarations(dirname(file)),
-    'run it on real processes, simulate it, search it, and find its bug:',
+    'run it on real processes, simulate it, explore its states, and find its bug:',
     ...commands.map((command) => `  ${commandHint(`splitbrain ${command}`)}`),
   ]
 }

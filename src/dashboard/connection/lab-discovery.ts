@@ -41,7 +41,7 @@ export function noLabMessage(target: LabTarget): string {
     case 'newest':
       return `no lab is running; start one with ${commandHintForAnyFolder('splitbrain')} in another terminal, or wait for it: ${commandHint('splitbrain top --wait')}`
     case 'lab':
-      return `no lab of process ${target.pid}${target.number === null ? '' : ` (its lab ${target.number})`} is running`
+      return `no lab with process id ${target.pid}${target.number === null ? '' : ` (its lab ${target.number})`} is running`
     case 'socket':
       return `no lab is listening at ${target.path}`
   }

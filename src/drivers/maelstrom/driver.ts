@@ -178,7 +178,7 @@ function openServices(router: Router, problems: ProblemLog, seed: string, nowMs:
       }
       if (!isObject(request)) return true
       const reply = service.handle(message.src, request, nowMs())
-      if (reply === null) return ignore(message, 'it has no request of this type')
+      if (reply === null) return ignore(message, 'it does not support this request type')
       const body = stringifyExact({ ...reply, in_reply_to: request.msg_id ?? null })
       router.send({ src: name, dest: message.src, type: String(reply.type), body })
       return true

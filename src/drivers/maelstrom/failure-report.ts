@@ -75,7 +75,7 @@ export function silenceHints(program: NodeProgram, { stdout, stderr, unfinishedL
   else if (stdout.length > 0) hints.push("The reply must go to the request's src, with in_reply_to set to the request's msg_id.")
   else {
     hints.push('It wrote nothing to standard output. Flush the output after each message (in Python: print(…, flush=True)).')
-    if (stderr.length === 0) hints.push('If it only starts slowly, raise --init-timeout.')
+    if (stderr.length === 0) hints.push('If the node needs more time to start, raise --init-timeout.')
   }
   return hints.filter((hint) => hint !== null)
 }

@@ -88,7 +88,7 @@ function explainMissing(path: string): string {
   const found = command.includes('/') ? undefined : findInPath(command)
   if (found === undefined) return `there is no file ${path}`
   if (words.length === 0) return `--bin takes a path, and does not search PATH. Write --bin ${found}`
-  return 'there is no such file, and --bin takes one file, not a command. Give your script a #! line and chmod +x, and name it alone'
+  return 'there is no such file, and --bin takes one file, not a command. Give your script a #! line and chmod +x, and pass only its path'
 }
 
 function findInterpreterProblem(line: string): string | null {

@@ -112,7 +112,7 @@ export class ServerConnection implements ClientConnection {
     const { system, settingsApplied } = this.#context
     const { via } = operation
     const { signal } = client
-    let failure: Outcome = { outcome: 'fail', code: 'no-leader', why: `${client.id} found no server to send it to` }
+    let failure: Outcome = { outcome: 'fail', code: 'no-leader', why: `${client.id} found no server to send the request to` }
     do {
       let node: EndpointId | null = null
       try {

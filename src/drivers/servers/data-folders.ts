@@ -106,7 +106,8 @@ export class DataFolders {
 /** Creates a temporary folder that other users can pass through, but neither list nor change. */
 function makePrivateFolder(): string {
   const parent = [tmpdir(), '/tmp', '/var/tmp'].find(isOpenToAll)
-  if (parent === undefined) throw new Error('the user "nobody" cannot access any temporary folder; set TMPDIR to one')
+  if (parent === undefined)
+    throw new Error('the user "nobody" cannot access any temporary folder; set TMPDIR to a folder that this user can access')
   const folder = mkdtempSync(resolve(parent, 'splitbrain-data-'))
   chmodSync(folder, 0o711)
   return folder

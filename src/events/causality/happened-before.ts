@@ -40,7 +40,7 @@ export function explainCausalOrder(a: StampedEvent, b: StampedEvent, all: readon
 function describeChain(first: StampedEvent, last: StampedEvent, all: readonly StampedEvent[]): string {
   if (first.id === last.id) return `both are events of ${first.id}, one after the other`
   const chain = findMessageChain(first, last, all)
-  if (chain === null) return `${last.id} had heard of it, through messages that are not all recorded`
+  if (chain === null) return `${last.id} had learned of the earlier event, but not all messages between them were recorded`
   return chain.map(({ id, to, what, name }) => `${id} told ${to} (${what} ${name})`).join(', then ')
 }
 

@@ -52,7 +52,7 @@ export function pathOfLostValue({ value, node, readNs }: LostValue, messages: re
   const deliveries = [...firstDelivery.values()].filter((message, at) => at < MAX_DELIVERY_HOPS || message === arrival)
   const hops = deliveries.map((message) => ({ text: `${message.to} got it from ${message.from} (${message.type})`, message }))
   if (arrival !== undefined)
-    return { summary: `${shown} reached ${node} in a message from ${arrival.from}, but its later read lacks it.`, hops }
+    return { summary: `${shown} reached ${node} in a message from ${arrival.from}, but a later read there did not return it.`, hops }
 
   // A node that was never reached may have been the link to `node`, so its drops matter too.
   const fatal = drops.filter(([first]) => first !== undefined && !firstDelivery.has(first.to))

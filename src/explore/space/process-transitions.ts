@@ -344,7 +344,7 @@ export class Processes {
   #role(process: number): Role {
     const id = this.ids[process] ?? ''
     const role = roleOf(this.#setup.program, id)
-    if (role === undefined) throw new ProtocolMistake(`${id} has no role. Add it to roles, or write n for every node`)
+    if (role === undefined) throw new ProtocolMistake(`${id} has no role. Add it to roles, or use the key n, which covers every node`)
     return role
   }
 }

@@ -103,7 +103,9 @@ export class HistoryBuilder {
   }
 
   addTruncated(text: string, line: number): void {
-    this.note(`line ${line} was cut off: its content is unknown, and an operation that it answered counts as not answered`)
+    this.note(
+      `line ${line} was cut off: its content is unknown, so if it was the answer to an operation, that operation counts as not answered`,
+    )
     if (!/type\W+(?:ok|fail|info)\b/.test(text)) this.#truncatedInvokeLine = line
   }
 

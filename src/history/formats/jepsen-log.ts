@@ -23,7 +23,7 @@ export function jepsenLogParser(builder: HistoryBuilder, file: string): ChunkPar
       operation = parseJepsenLine(text)
     } catch (error) {
       if (!(error instanceof Unfinished || error instanceof BadForm)) throw error
-      if (ended) throw new BadHistory(line, 'an operation whose value cannot be read (nil where there is none)', file)
+      if (ended) throw new BadHistory(line, 'the value of this operation cannot be read (write nil for no value)', file)
       return builder.addTruncated(text, line)
     }
     if (operation !== null) {

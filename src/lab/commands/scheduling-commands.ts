@@ -59,7 +59,7 @@ async function executeSpeed(run: Run, speed: number | null): Promise<CommandOutc
   }
   if (speed === 0) return ok(`time is stopped; next event: ${builtInName(run.mode, 'step')}; resume: ${builtInName(run.mode, 'speed')} 1`)
   return ok(
-    speed === 1 ? 'normal speed' : `slow motion: one second of the lab takes ${Number((1 / speed).toPrecision(4))} s; back: speed 1`,
+    speed === 1 ? 'normal speed' : `slow motion: one second of the lab takes ${Number((1 / speed).toPrecision(4))} s; undo: speed 1`,
   )
 }
 

@@ -42,6 +42,6 @@ export async function readSubject(run: Run, session: Session, subject: SubjectSp
  */
 export function variableValue({ variables }: Session, name: string): string | number | null {
   const value = variables.get(name)
-  if (value === undefined) throw new Refusal(`nothing is named $${name}`)
+  if (value === undefined) throw new Refusal(`there is no variable $${name}`)
   return typeof value === 'object' && value !== null ? value.join(' ') : value
 }

@@ -126,7 +126,12 @@ export class AlwaysMonitor {
     const { text } = expectation
     if (brokenSinceNs === null) return { text, verdict: 'valid', why: 'it held at every check', brokenIn: null }
     const seconds = ((run.clock.nowNs() - brokenSinceNs) / 1e9).toFixed(1)
-    return { text, verdict: 'unknown', why: `at the end it had been broken for ${seconds} s, within the allowed time`, brokenIn: null }
+    return {
+      text,
+      verdict: 'unknown',
+      why: `at the end the condition had been false for ${seconds} s, which is within the allowed time`,
+      brokenIn: null,
+    }
   }
 
   async #poll(rule: ArmedRule): Promise<void> {

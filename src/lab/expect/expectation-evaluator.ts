@@ -122,7 +122,7 @@ function debounceHealth({ run }: CommandScope, { claim }: Expectation, evaluatio
     holds: false,
     undecided: true,
     early: true,
-    actual: `${evaluation.actual}, for a moment, though the faults allow ${predicted.state}`,
+    actual: `${evaluation.actual}, but only briefly; the state expected with these faults is ${predicted.state}`,
   }
 }
 

@@ -91,7 +91,7 @@ export function describeFailure({ node, error = 'no answer', facts }: HistoryEve
 /** The time counts from this command. With `not`, the expectation holds if the recovery does not come in that time. */
 export async function expectRecovered({ run, session, signal }: CommandScope, { not, time, text }: Expectation): Promise<CommandOutcome> {
   const clients = await run.load.clients()
-  if (clients.length === 0) throw new Refusal('recovered is judged by the requests of a load; type load start before the fault')
+  if (clients.length === 0) throw new Refusal('the condition "recovered" needs a running load; type load start before the fault')
   const ms = time?.ms ?? 0
   const isUninterrupted = time?.kind === 'for' && !not
   const startNs = run.clock.nowNs()

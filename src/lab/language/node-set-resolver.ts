@@ -221,7 +221,7 @@ function nonEmpty(ids: readonly EndpointId[], why: string): ItemResolution {
 
 function fromVariable(name: string, context: SetContext): ItemResolution {
   const value = context.variable(name)
-  if (value === undefined) return { why: `nothing is named $${name}` }
+  if (value === undefined) return { why: `there is no variable $${name}` }
   const ids = typeof value === 'string' ? (context.groups?.get(value) ?? [value]) : value
   const { members, helpers = [] } = context
   if (Array.isArray(ids) && ids.length > 0 && ids.every((id) => isNode(id) || helpers.includes(id))) {

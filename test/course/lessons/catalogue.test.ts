@@ -79,7 +79,7 @@ test('a finished lesson with questions still answered wrongly is listed as run, 
     /○ .*\(run, 0 of 1 predictions right\)\n\n1 of 1 finished, and in 1 of them a question is still open \(○\)\n○ run: .*\nnext: /s,
   )
   expect(listed({ ...done, right: 0, learnt: 1 })).toMatch(
-    /✓ .*\(learnt, 0 of 1 predictions right\)\n\n1 of 1 finished\nYou have been through all/s,
+    /✓ .*\(learnt, 0 of 1 predictions right\)\n\n1 of 1 finished\nYou have completed all/s,
   )
 })
 
@@ -163,7 +163,7 @@ test('a heading is found by its text or a unique prefix; otherwise the nearest i
 test('lessonLoadError reports a theme or an unparsable file before the current lab is closed', async () => {
   const folder = papers({ 'slip.md': '---\nmode: raft\n---\n# Slip\n```lab\n> kil n1\n```\n' })
   expect(await lessonLoadError('election/split-vote')).toBeNull()
-  expect(await lessonLoadError('soak')).toBe('play takes one lab, and soak holds 3: soak/long soak/short soak/transactions')
+  expect(await lessonLoadError('soak')).toBe('play takes one lab, but soak contains 3: soak/long soak/short soak/transactions')
   expect(await lessonLoadError(join(folder, 'slip.md'))).toMatch(/slip\.md:6: .*kil/)
   expect(await lessonLoadError('split-vote')).toBe('there is no split-vote. Did you mean election/split-vote?')
 })

@@ -93,9 +93,9 @@ it('a handout parses as a lab: the key without ticks, explanations or todo comma
 
 it('an answer key is rejected if it has an unanswered question, no todo, or a todo without a check', () => {
   expect(() => keyOf(keyText(who() + TODO))).toThrow(/key\.md:9: no choice is marked as correct/)
-  expect(() => keyOf(keyText(who('two') + fence('lab', '> status')))).toThrow(/key\.md has no block lab todo NAME/)
+  expect(() => keyOf(keyText(who('two') + fence('lab', '> status')))).toThrow(/key\.md has no "lab todo NAME" block/)
   const unjudged = fence('lab todo back', '> restart n1')
-  expect(() => keyOf(keyText(TODO + unjudged))).toThrow(/key\.md:16: no block lab check back judges this todo/)
+  expect(() => keyOf(keyText(TODO + unjudged))).toThrow(/key\.md:16: this todo needs a "lab check back" block that checks it/)
   expect(() => keyOf(keyText(TODO.replace('check crash', 'check crash points=0')))).toThrow(
     /key\.md:13: lab check takes one name, and points=1 to/,
   )
@@ -104,7 +104,7 @@ it('an answer key is rejected if it has an unanswered question, no todo, or a to
 
 it('a folder of labs is rejected as an answer key', async () => {
   const { readAnswerKey: readKey } = await import('../../../src/course/marking/answer-key.ts')
-  expect(() => readKey(papers({ 'a.md': KEY, 'b.md': KEY }))).toThrow(/--key takes one lab, and .* is 2/)
+  expect(() => readKey(papers({ 'a.md': KEY, 'b.md': KEY }))).toThrow(/--key takes one lab, but .* contains 2/)
 })
 
 it('autocorrected capitals, quotes and dashes do not affect matching of questions and choices', () => {

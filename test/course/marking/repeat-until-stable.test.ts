@@ -114,7 +114,7 @@ it('points lost by every CPU-starved run count as lost only if a run alone loses
   expect(stopped.row).toMatchObject({
     points: null,
     result: 'not marked',
-    failed: expect.stringMatching(/busy, and this failed each time: key/),
+    failed: expect.stringMatching(/busy, and every run had this failure: key/),
   })
 })
 

@@ -118,7 +118,7 @@ it('an existing table keeps its rows, corrections and columns; an unrelated file
   const [all, part, list] = [written(text), await marked(['ada']), written('name,room\n')]
   expect(await cli(['join', part, '--csv', all])).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining('other points for the same work of ada'),
+    stderr: expect.stringContaining('different points for the same work of ada'),
   })
   expect(read(all)).toBe(text)
   expect([(await cli(['join', part, '--csv', list])).code, read(list)]).toEqual([2, 'name,room\n'])

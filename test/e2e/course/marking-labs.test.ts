@@ -147,7 +147,7 @@ test('ctrl-c stops marking, and unmarked students are distinguished from those w
     ['ada first 3/3', 'ada second 4/4'],
     ['bob first null/3', 'bob second null/4'],
   ])
-  expect(reason('bob', 'first')).toBe('the marking was interrupted before it')
+  expect(reason('bob', 'first')).toBe('the marking was interrupted before it reached this work')
 })
 
 test('a submission with nothing to run starts no run, and nothing but run folders is written', async () => {

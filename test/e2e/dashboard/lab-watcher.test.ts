@@ -102,7 +102,7 @@ describe('the lab watcher', () => {
 
   it('explains in one line why no lab was found', async () => {
     expect(await following().connect()).toMatch(/^no lab is running; start one with splitbrain/)
-    expect(await following(target('4194303')).connect()).toBe('no lab of process 4194303 is running')
+    expect(await following(target('4194303')).connect()).toBe('no lab with process id 4194303 is running')
     expect(await following(target('./nothing.sock')).connect()).toMatch(/^cannot connect to \.\/nothing\.sock \(ENOENT\)$/)
   })
 
@@ -137,7 +137,7 @@ describe('attaching to a lab', () => {
     await fake(path, (socket) => socket.write(hello({ protocol: 1, pid: 77 })))
     expect(await attachToLab(path, deaf)).toEqual({
       kind: 'refused',
-      why: 'lab 77 is splitbrain 9.9.9, which speaks protocol 1; this top speaks 2',
+      why: 'lab 77 is splitbrain 9.9.9, which speaks protocol 1, but this dashboard speaks 2',
     })
   })
 
@@ -196,6 +196,6 @@ describe('a text snapshot of a lab that sends only its hello', () => {
 
   it('gives up when the lab stays silent', async () => {
     await fake(join(folder, `${process.pid}-900.sock`), (socket) => socket.write(hello({})))
-    expect(await take()).toEqual({ missing: 'the lab sends no state; is it stopped?' })
+    expect(await take()).toEqual({ missing: 'the lab has not sent its state; its process may be suspended' })
   })
 })

@@ -40,7 +40,9 @@ it('follows a value to its dropped sends, and ignores a node that cannot have ha
 })
 
 it('says that a value arrived if it did, and claims no missing send if a body was cut short', () => {
-  expect(pathOfLostValue(lost, [request, message(2, 'n1>n3', { type: 'state', all: [7] })])?.summary).toContain('its later read lacks it')
+  expect(pathOfLostValue(lost, [request, message(2, 'n1>n3', { type: 'state', all: [7] })])?.summary).toContain(
+    'a later read there did not return it',
+  )
   const unsure = pathOfLostValue(lost, [request, message(2, 'n1>n2', '{"type":"state","all":[1,2…')])
   expect(unsure?.summary).toContain('is not known')
   expect(unsure?.hops).toHaveLength(1)

@@ -61,7 +61,7 @@ describe('notations', () => {
     [
       'a missing bracket',
       lines(REGISTER).replace('"value":4}', '"value":4'),
-      'h:3: a name without a colon after it, in the entry that begins on line 1',
+      'h:3: expected a colon after the field name, in the entry that begins on line 1',
     ],
     [
       'a value beyond all depth, beside a long number',
@@ -79,9 +79,9 @@ describe('notations', () => {
     const text = REGISTER.map(printed).join('\n')
     expect(await refusal(`${text}\nconnection reset\n`)).toBe('h:7: not JSON, not EDN, and not a Jepsen log line: connection reset')
     expect(await refusal(text.replace(':ok\t:write\t4', ':ok\t:write\t\n'))).toBe(
-      'h:3: an operation whose value cannot be read (nil where there is none)',
+      'h:3: the value of this operation cannot be read (write nil for no value)',
     )
-    expect(await refusal(text.replace(':ok\t:write\t4', ':ok\t:write\t4 ℃'))).toContain('h:3: an operation whose value cannot be read')
+    expect(await refusal(text.replace(':ok\t:write\t4', ':ok\t:write\t4 ℃'))).toContain('h:3: the value of this operation cannot be read')
     const log = ['INFO  jepsen.core - Worker 1 starting', ...REGISTER.map((entry) => `INFO  jepsen.util - ${printed(entry)}`)]
     expect((await read(log.join('\n'))).notes).toEqual(['not judged, as they are not operations: 1 line of a log'])
     expect(await refusal(log.join('\n').replace('\t:ok', '\t:okay'))).toContain('h:4: ')
@@ -218,7 +218,9 @@ describe('a truncated file', () => {
     ] as const) {
       const { events, notes } = await read(text)
       expect(events).toHaveLength(1)
-      expect(notes).toEqual([`line ${line} was cut off: its content is unknown, and an operation that it answered counts as not answered`])
+      expect(notes).toEqual([
+        `line ${line} was cut off: its content is unknown, so if it was the answer to an operation, that operation counts as not answered`,
+      ])
     }
   })
 
@@ -256,7 +258,7 @@ describe('values', () => {
   test('a write with no value in its invoke and no completion to supply one is rejected', async () => {
     const write = (process: number, type: string, value: unknown = null) => ({ process, type, f: 'write', value })
     const asked = [write(0, 'invoke'), write(0, 'ok', 1), write(1, 'invoke')]
-    const why = 'h:3: a write without a value in either its invoke or its answer'
+    const why = 'h:3: this write has no value in either its invoke or its answer'
     expect(await refusal(lines(asked))).toBe(why)
     expect(await refusal(lines([...asked, write(1, 'info', ':timeout')]))).toBe(why)
     expect((await read(lines([...asked, write(1, 'info', 5)]))).events[2]?.value).toBe(5)
@@ -280,6 +282,6 @@ describe('values', () => {
       [3, 'fail', 'dequeue', null],
     ])
     expect(from).toEqual([1, 1, 1, 2, 2, 2])
-    expect(await refusal(lines(drain.slice(0, 1)))).toBe('h:1: a drain without an answer: the dequeued elements are unknown')
+    expect(await refusal(lines(drain.slice(0, 1)))).toBe('h:1: this drain operation has no answer, so the dequeued elements are unknown')
   })
 })

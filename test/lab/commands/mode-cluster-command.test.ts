@@ -28,7 +28,7 @@ test.each([
 })
 
 test('a group that would exceed the server limit is not started', async () => {
-  await expect(order(126, 'grow', 'g43')).rejects.toThrow('that would make 129 servers, and a cluster can have 128')
+  await expect(order(126, 'grow', 'g43')).rejects.toThrow('that would make 129 servers, but a cluster can have at most 128')
 })
 
 test('only the next group, or an incomplete one, needs new servers', () => {

@@ -48,7 +48,7 @@ describe('bad input', () => {
     ['kill "n1"', 'column 6: a quoted word is never a set: write n1 without quotes'],
     ['kill rest', 'column 6: rest means the nodes that other groups leave out; there are no groups here'],
     ['kill random(0)', 'column 13: random(N) takes a number from 1, not "0"'],
-    ['kill $olt', 'column 6: nothing is named $olt yet; let olt = … names it. Did you mean $old?'],
+    ['kill $olt', 'column 6: there is no variable $olt yet; let olt = … names it. Did you mean $old?'],
     ['get x via=n9', 'column 11: unknown node n9; the nodes are n1 … n5'],
     // The network.
     ['partition n1 n2 | n2 n3', 'column 19: n2 is in two groups'],
@@ -112,7 +112,7 @@ describe('bad input', () => {
     ['set election=600-300', 'column 14: election takes two durations, low first, like 300-600 or 300ms-600ms, not "600-300"'],
     ['set pre-vote=maybe', 'column 14: pre-vote is on or off, not "maybe"'],
     ['set sync=never', 'column 5: sync cannot change while the cluster runs. Did you mean reset sync=never?'],
-    ['set city Oslo', 'column 5: set changes settings, set NAME=VALUE; put stores values. Did you mean put city Oslo?'],
+    ['set city Oslo', 'column 5: set changes settings, as in set NAME=VALUE; to store a value, use put. Did you mean put city Oslo?'],
     ['set', 'column 4: missing setting: set NAME=VALUE; help settings lists them'],
     ['reset preset=papr', 'column 14: preset is default, paper or fast, not "papr". Did you mean paper?'],
     ['reset nodes=0', 'column 13: nodes is at least 1, not 0'],
@@ -122,7 +122,7 @@ describe('bad input', () => {
     // Checks and names.
     ['check linear', 'column 7: unknown check linear; available: nothing-lost, linearizable, locks or queue. Did you mean linearizable?'],
     ['check converged', 'column 7: converged belongs to dynamo; for a new cluster with it, type: reset mode=dynamo'],
-    ['let = leader', 'column 5: a name is missing here: letters, digits, - and _, without $. Did you mean let NAME = leader?'],
+    ['let = leader', 'column 5: a name is missing here: use letters, digits, - and _, without $. Did you mean let NAME = leader?'],
     ['let x', 'column 6: let x = …: "=" is missing'],
     ['let x = healthy', 'column 9: healthy is not a fact with a value; let takes a set of nodes or a fact like term or commit(leader)'],
   ])('%s', (line, message) => {

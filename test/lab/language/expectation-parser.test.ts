@@ -80,7 +80,7 @@ describe('parsing expect', () => {
     ['expect term > none', 'column 15: > compares numbers, and none means no value'],
     ['expect term > "3"', 'column 15: > compares numbers, and "3" in quotes is text'],
     ['expect term =', 'column 14: a value is missing after ='],
-    ['expect term = $d', 'column 15: nothing is named $d yet; let d = … names it. Did you mean $c?'],
+    ['expect term = $d', 'column 15: there is no variable $d yet; let d = … names it. Did you mean $c?'],
     ['expect predicted = helthy', 'column 20: a state is healthy, degraded or unhealthy, not "helthy". Did you mean healthy?'],
     ['expect ribbon = heathy', 'column 17: a state is healthy, degraded or unhealthy, not "heathy". Did you mean healthy?'],
     ['expect ribbon > healthy', 'column 17: ribbon is compared with = or !=, not >'],

@@ -170,7 +170,7 @@ describe('a lab file', () => {
       ),
     ).toEqual([
       'a.md:6: unknown node n4; the nodes are n1, n2, n3 (column 8)',
-      'a.md:9: nothing is named $old yet; let old = … names it (column 8)',
+      'a.md:9: there is no variable $old yet; let old = … names it (column 8)',
     ])
   })
 

@@ -76,7 +76,7 @@ describe('a set is resolved once, when its command runs', () => {
     ['$term', '$term is 7, not a node'],
     ['$nobody', '$nobody is none, not a node'],
     ['$gone', '$gone is n8, which this cluster does not have'],
-    ['$never', 'nothing is named $never'],
+    ['$never', 'there is no variable $never'],
   ])('%s is refused: %s', (text, why) => {
     expect(resolveSet(setOf(text), cluster())).toEqual({ ok: false, why })
   })

@@ -94,8 +94,8 @@ describe('membership commands', () => {
 
   it.each([
     ['join', 'a node is missing'],
-    ['join six', 'a node that joins is named n6 or 6, not "six"'],
-    ['join n0', 'a node that joins is named n6 or 6, not "n0"'],
+    ['join six', 'expected a name such as n6 or 6 for the new node, not "six"'],
+    ['join n0', 'expected a name such as n6 or 6 for the new node, not "n0"'],
     ['join n6 n7', '"n7" is one word too many'],
     ['join n6 seed=n9', 'unknown node n9; the nodes are n1 … n5'],
     ['leave n9', 'unknown node n9'],

@@ -42,7 +42,7 @@ export function parseMarksCsv(file: string, text: string): CsvTable {
     )
   const rejectUnclosedQuote = (at: number): never => {
     const line = text.slice(0, text.length - body.length + at).split(/\r\n|\n|\r/).length
-    throw new UsageError(`${file}:${line}: a cell begins with " and does not end with one. Close it, and write a " inside it twice`)
+    throw new UsageError(`${file}:${line}: a cell begins with " but has no closing quote. Add it, and write "" for a quote inside the cell`)
   }
   const padded = firstLine.split(separator).some((name) => name.startsWith(' ') || name.endsWith(' '))
   const [head = [], ...rows] = dsvFormat(separator).parseRows(normaliseCells(body, separator, padded, rejectUnclosedQuote))

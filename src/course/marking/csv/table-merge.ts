@@ -28,7 +28,7 @@ export function joinMarks(files: readonly TableFile[], existing: TableFile | nul
     const differing = first.table.merge(table)
     if (differing.length > 0)
       notes.push(
-        `${file} has other points for the same work of ${differing.join(', ')}. The earlier points stay. To use the new ones, give them first and name a new file after --csv`,
+        `${file} has different points for the same work of ${differing.join(', ')}. The earlier points are kept. To use the new points, list their table first and name a new file after --csv`,
       )
   }
   // Warn if no single table holds all of a student's hand-ins, because their order is then uncertain.

@@ -40,10 +40,10 @@ const MIN_AVAILABILITY_TIME_LIMIT_S = 15
 export function readChallengeKey(path: string): ChallengeKey {
   return readYamlFile(path, displayPath(path), (root) => {
     const expected = 'one line for each challenge, such as 3c: 2'
-    if (!root.hasKeys) root.fail(`a key needs challenges: and below it ${expected}`)
+    if (!root.hasKeys) root.fail(`the answer key needs the line "challenges:", followed by ${expected}`)
     const fields = root.map('keys', ['challenges', 'build', 'run', 'seed', 'build-time-limit'])
     const listed = fields.get('challenges')?.map(expected, [...challenges.keys()]) ?? new Map<string, Field>()
-    if (listed.size === 0) root.fail(`a key needs challenges: and below it ${expected}`)
+    if (listed.size === 0) root.fail(`the answer key needs the line "challenges:", followed by ${expected}`)
     const seed = wholeNumber(fields.get('seed'), 0, MAX_SEED) ?? 1
     return {
       challenges: [...listed].map(([id, field]) => readChallenge(id, field, seed, commandsIn(fields))),
@@ -62,7 +62,7 @@ function readChallenge(id: string, field: Field, keySeed: number, defaults: Node
     for (const name of ['time-limit', 'rate', 'latency'])
       fields
         .get(name)
-        ?.fail(`the limits of ${id} hold for a run of ${challenge.timeLimitS} s at its own rate and latency. Remove its ${name}`)
+        ?.fail(`the limits of ${id} apply only to a run of ${challenge.timeLimitS} s at the default rate and latency. Remove its ${name}`)
   const rate = wholeNumber(fields.get('rate'), MIN_RATE, MAX_RATE)
   const needsLongPartition = flags.includes('--availability') && flags.includes('--nemesis')
   const timeLimitS = wholeNumber(timeLimit, needsLongPartition ? MIN_AVAILABILITY_TIME_LIMIT_S : MIN_TIME_LIMIT_S, MAX_SECONDS)

@@ -24,7 +24,7 @@ export async function markNodes(
   onStart?: (student: string, of: number) => void,
 ): Promise<MarkResult> {
   if (request.seeds !== undefined || request.seedFromName)
-    throw new UsageError('--seeds and --seed-from are for labs. The seed of a challenge is in the key')
+    throw new UsageError('--seeds and --seed-from apply only to labs. The seed of a challenge is set in the answer key')
   const key = readChallengeKey(keyFile)
   const folders = findSubmissionFolders(request.solutions, key, request.single !== undefined)
   const csv = request.csv === null ? null : resolve(request.csv)

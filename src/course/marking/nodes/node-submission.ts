@@ -38,7 +38,9 @@ export function readSubmission({ student, root, nodeFiles }: SubmissionFolder, k
     if (isArchive || (files.length > 0 && files.every(({ name }) => ARCHIVE.test(name)))) problem = PACKED
     else if (files.length === 0) throw new UsageError('the folder is empty')
     else if (second !== undefined)
-      throw new UsageError(`it has several ${NODE_FILE}: ${nodeFiles.map((path) => relative(root, path)).join(', ')}. Keep one, at the top`)
+      throw new UsageError(
+        `the submission has several ${NODE_FILE} files: ${nodeFiles.map((path) => relative(root, path)).join(', ')}. Keep only one, in the top folder`,
+      )
     else if (nodeFile !== undefined) commands = readNodeFile(nodeFile)
   } catch (error) {
     problem =

@@ -56,7 +56,7 @@ export function judgeRun(ending: RunEnding, host: HostConditions): Outcome {
     const sentTooFew = rateShare < MIN_RATE_SHARE_OF_PASS && (labFaults.length > 0 || host.wait > MAX_WAIT_FRACTION)
     const tooFew = sentTooFew ? `only ${percent(rateShare)} of the requests were sent` : null
     const disturbance = ofFigures ?? heldUp(host, MAX_PEAK_WAIT_OF_PASS, MAX_STALL_MS_OF_PASS) ?? tooFew
-    return disturbance === null ? { result: 'passed' } : { result: 'disturbed', why: `${disturbance}, so a pass proves too little` }
+    return disturbance === null ? { result: 'passed' } : { result: 'disturbed', why: `${disturbance}, so the run does not count as passed` }
   }
   const { check, isProven, why, lines } = failure
   if (check === 'challenge' && !isProven) return { result: 'disturbed', why }
@@ -78,7 +78,9 @@ function disturbanceOfFailure(host: HostConditions, wait: number): string | null
 
 function heldUp({ peakWait, longestStallMs }: HostConditions, maxPeakWait: number, maxStallMs: number): string | null {
   if (longestStallMs >= maxStallMs) return `the lab stalled for ${Math.round(longestStallMs)} ms`
-  return peakWait > maxPeakWait ? `the lab or a node waited for a CPU ${percent(peakWait)} of ${PEAK_WINDOW_MS / 1000} s` : null
+  return peakWait > maxPeakWait
+    ? `the lab or a node waited for a CPU during ${percent(peakWait)} of a ${PEAK_WINDOW_MS / 1000} s period`
+    : null
 }
 
 function percent(share: number): string {

@@ -58,7 +58,9 @@ function studentsAt(path: string, defaultWords: ReadonlySet<string>, isSingle: b
   if (kind === 'file') {
     if (ARCHIVE.test(path)) return [folder]
     if (NODE_FILE_NAME.test(basename(path))) return [dirname(folder)]
-    throw new UsageError(`${path} is a file. With this key a submission is a folder, with a node.yaml that says how to run the node`)
+    throw new UsageError(
+      `${path} is a file. With this answer key, a submission must be a folder with a node.yaml that says how to run the node`,
+    )
   }
   if (isSingle || !isClass(folder, defaultWords)) return [folder]
   const names = namesIn(folder)
@@ -95,7 +97,7 @@ function possibleClassWarning(folder: string, defaultWords: ReadonlySet<string>)
   if (isCertain || names.length === 0) return null
   return (
     `${sanitiseLine(displayPath(folder))} is marked as one student's work, with ${names.map(sanitiseLine).join(', ')}. ` +
-    'If it is a class, give each student a folder, and move the other files out'
+    'If it contains the work of a whole class, give each student a folder, and move the other files out'
   )
 }
 

@@ -20,7 +20,7 @@ export interface StageFeedback {
 }
 
 export const NOT_MARKED = 'NOT MARKED'
-const ADVICE = 'The 0 is not a mark. Submit again, and tell your teacher if it happens again.'
+const ADVICE = 'The score of 0 is not your real mark. Submit again, and tell your teacher if it happens again.'
 
 /** With the bounds on a line, these keep a stage to about 30,000 characters. */
 const MAX_STEPS = 150

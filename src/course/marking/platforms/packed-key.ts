@@ -75,16 +75,18 @@ function warningsAbout(challenges: readonly KeyChallenge[]): string[] {
   const large = challenges.filter(({ runs }) => runs.some(({ limits }) => limits !== undefined)).map(({ id }) => id)
   const fast = challenges.filter(({ rate }) => rate > HALF_CORE_RATE).map(({ id }) => id)
   return [
-    ...(fast.length > 0 ? [`half a core is too little for the rate of ${fast.join(', ')}, unless you set rate: ${HALF_CORE_RATE}`] : []),
-    ...(seconds > TIME_LIMIT_SECONDS ? [`the challenges take ${seconds} s, and the time limit is ${TIME_LIMIT_SECONDS} s`] : []),
-    ...(large.length > 0 ? [`half a core and 768 MB are too little for the 25 nodes of ${large.join(' and ')}`] : []),
+    ...(fast.length > 0
+      ? [`half a CPU core is not enough for the request rate of ${fast.join(', ')}, unless you set rate: ${HALF_CORE_RATE}`]
+      : []),
+    ...(seconds > TIME_LIMIT_SECONDS ? [`the challenges take ${seconds} s, but the time limit is ${TIME_LIMIT_SECONDS} s`] : []),
+    ...(large.length > 0 ? [`half a CPU core and 768 MB of memory are not enough for the 25 nodes of ${large.join(' and ')}`] : []),
   ]
 }
 
 function packLab(file: string): PackedKey {
   const { source, todos, checks } = readAnswerKey(file)
   const own = source.lab.runs.find(({ mode }) => findModeEntry(mode) == null)
-  if (own !== undefined) throw new UsageError(`${file} has the mode ${own.mode}, and an autograder carries only the built-in modes`)
+  if (own !== undefined) throw new UsageError(`${file} has the mode ${own.mode}, but an autograder supports only the built-in modes`)
   // A restricted command stays in its todo, because that is what allows students to use it.
   const nothingAllowed = { allowedCommands: new Set<string>(), reservedVariables: new Set<string>() }
   const steps = source.lab.runs.flatMap(({ parts }) => parts.flatMap((part) => (part.kind === 'lab' ? part.steps : [])))

@@ -88,7 +88,10 @@ async function markSubmission(
     const outcome = await runStage(stageFile, seeds, limitsFor(seeds, patience, memoryMb), stop, { imports, ...options })
     clearTimeout(timer)
     if (timeMs === null || outcome.result !== 'not marked' || outcome.cause !== 'aborted') return outcome
-    return { ...outcome, why: 'the time for this stage ran out: it is too slow, it waits for something, or the machine is overloaded' }
+    return {
+      ...outcome,
+      why: 'the time for this stage ran out: the program is too slow, it waits for something, or the machine is overloaded',
+    }
   }
   for (const [index, { name, points, seeds, hidden = false }] of exercise.stages.entries()) {
     const timeMs = single === undefined ? null : shareOfTime(single.deadlineMs, limits.slice(index))

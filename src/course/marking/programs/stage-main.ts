@@ -83,7 +83,7 @@ async function runSeeds(): Promise<StageReport> {
     for (const name of stats.situations) unseen.delete(name)
     if (violation !== undefined)
       return { kind: 'failed', seed, cause: 'violation', why: `broke "${violation.invariant}": ${violation.why}` }
-    if (verdict === 'unknown') return { kind: 'failed', seed, why: 'a check of the history could not decide' }
+    if (verdict === 'unknown') return { kind: 'failed', seed, why: 'a checker could not decide whether the history is correct' }
     if (verdict === 'thin') thin.push(seed)
     if (simExitCode({ done: job.seeds, invalid: [], unknown: [], thin }) !== 0)
       return { kind: 'failed', seed, why: `too few operations succeeded, in ${thin.length} of the first ${seed} seeds` }

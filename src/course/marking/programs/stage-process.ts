@@ -73,7 +73,11 @@ export async function runStage(
   if (/out of memory|Fatal JavaScript invalid size/.test(stderr)) return { result: 'failed', why: exceeded('memoryMb', limits), seed }
   if (ended.signal !== undefined) return { result: 'not marked', why: `its process was ended by ${ended.signal}`, seed }
   const thrown = /^\w*Error\b.*/m.exec(stderr)?.[0]
-  return { result: 'failed', why: `its process ended with exit code ${ended.exitCode}: ${thrown ?? 'remove process.exit and await'}`, seed }
+  return {
+    result: 'failed',
+    why: `its process ended with exit code ${ended.exitCode}: ${thrown ?? 'do not use process.exit or await in your code'}`,
+    seed,
+  }
 }
 
 function exceeded(limit: keyof StageLimits, limits: StageLimits): string {

@@ -70,5 +70,5 @@ function unexpectedLeader(leader: string | null, run: RunOptions): string | null
   const expected = predictFirstLeader(String(run.seed), run)
   return expected === null || expected === leader
     ? null
-    : `the machine was busy: ${leader ?? 'nobody'} leads, and under seed ${run.seed} ${expected} should`
+    : `the machine was busy: ${leader ?? 'nobody'} is the leader, but with seed ${run.seed} the leader should be ${expected}`
 }

@@ -107,7 +107,7 @@ export class SubmissionGroup {
     if (why !== null) return notMarkedRows(this.#key, student, `${file}: it could not be marked: ${why}`)
     if (!content.ok) return zeroPointRows(this.#key, student, `${file}: ${content.why}`)
     if (taken === null || this.#sampler === null) return taken === null ? [] : scoreSubmission(this.#key, student, content.text, taken, [])
-    if (samples.length === 0) return notMarkedRows(this.#key, student, 'the marking was interrupted before it')
+    if (samples.length === 0) return notMarkedRows(this.#key, student, 'the marking was interrupted before it reached this work')
     return combineSeedMarks(
       samples.map((sample) => ({ sample, rows: scoreAttempt(this.#key, submission, sample.attempt) })),
       this.#sampler.minReliableRuns,

@@ -105,7 +105,7 @@ function failureReason({ result, suite, abortingCase }: Pick<BlockOutcome, 'resu
   const at = formatSourceLocation(failureLocation(result))
   if (result.status !== 'skipped' || result.why !== null) return `${at}: ${failureSummary(result)}`
   if (suite.cut === 'time-limit') return `${at}: the time limit was reached before it ran`
-  if (suite.cut === 'interrupted') return `${at}: the marking was interrupted before it`
+  if (suite.cut === 'interrupted') return `${at}: the marking was interrupted before it reached this work`
   return `${at}: not reached${abortingCase === undefined ? '' : `: ${formatSourceLocation(failureLocation(abortingCase))}: ${failureSummary(abortingCase)}`}`
 }
 

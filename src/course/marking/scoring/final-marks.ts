@@ -44,8 +44,8 @@ function combineBlockMarks(first: MarkRow, all: readonly SeedMark[], minReliable
 }
 
 function notMarkedReason(suspect: SeedMark | undefined, all: readonly SeedMark[]): string {
-  if (suspect !== undefined) return `the machine was busy, and once this failed: ${suspect.row.failed ?? ''}`
+  if (suspect !== undefined) return `the machine was busy, and one run had this failure: ${suspect.row.failed ?? ''}`
   const spoiled = all.find(({ sample }) => sample.attempt.spoiled !== null)?.sample.attempt.spoiled
   const lost = all.find(({ sample, row }) => sample.doubtful && row.failed !== null)?.row.failed
-  return spoiled ?? (lost == null ? 'too few runs finished' : `the machine was busy, and this failed each time: ${lost}`)
+  return spoiled ?? (lost == null ? 'too few runs finished' : `the machine was busy, and every run had this failure: ${lost}`)
 }

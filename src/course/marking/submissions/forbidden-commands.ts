@@ -14,7 +14,7 @@ const FORBIDDEN_COMMANDS: Readonly<Record<string, string>> = {
   reset: 'the cluster, its settings and its seed are fixed',
   set: 'the settings are fixed',
   mark: 'the lab sets where counting begins',
-  after: 'it would continue after this block; "at" waits inside it',
+  after: 'it would continue after this block; use "at", which waits inside the block',
   'chaos start': 'it would continue after this block',
   'load start': 'it would continue after this block',
   run: 'it runs another lab',
@@ -39,7 +39,7 @@ export function policyViolation(command: ParsedCommand, policy: CommandPolicy): 
   const last = chain.at(-1) ?? command
   // Unless the policy allows `&`, only data commands may run in the background, because their results are still checked there.
   if (command.background && !isClientCommand(last) && !policy.allowedCommands.has('&'))
-    return `${typedWordOf(last)} & would continue after this block; only data commands may`
+    return `${typedWordOf(last)} & would continue after this block, which is allowed only for data commands`
   return null
 }
 

@@ -33,7 +33,7 @@ export function warningsAbout({ searched, submissions, expected, warnings = [] }
     })
   const unmarked = new Set(searched.flatMap((path) => unmarkedIn(resolve(path))))
   const describe = (path: string): string =>
-    `${sanitiseLine(displayPath(path))} has no row. If it is a student's work, make it ${expected} with the student's name`
+    `${sanitiseLine(displayPath(path))} was not marked. If it is a student's work, make it ${expected} with the student's name`
   return [...warnings, ...[...unmarked].map(describe)]
 }
 

@@ -60,7 +60,8 @@ export class HttpClients {
         probe: (id, timeoutMs) => servers.system.probe(id, timeoutMs),
         ...(route !== undefined && { route }),
         connect: async (client, server) => {
-          if (!workload.isApplication && servers.system.servesClients?.(server) === false) throw new Error('clients do not call its role')
+          if (!workload.isApplication && servers.system.servesClients?.(server) === false)
+            throw new Error('the role of this server does not serve clients')
           const port = workload.isApplication ? '' : ((system.nodePorts?.(server) ?? system).clientPort ?? '')
           const address = workload.isApplication ? application.addressOf(server) : await client.addressOf(server, port)
           return openHttpSession(

@@ -75,7 +75,7 @@ export class HttpOperation {
       const records = selectRecords(page, ids).filter((record) => record !== 'null')
       if (records.some((record) => record.includes(id))) return found(true)
       if (!isNamed || (records.length === 0 && hasList(page, ids))) return found(false)
-      throw new UnusableAnswer(`answers with the id, but not at ${ids.text} (${this.#excerpt(page.body)}); correct ids in read`)
+      throw new UnusableAnswer(`answers with the id, but not at ${ids.text} (${this.#excerpt(page.body)}); correct "ids:" under "read:"`)
     }
     if (isNamed || EMPTY_JSON.test(page.body)) return found(isNamed)
     throw new UnusableAnswer(
@@ -97,7 +97,7 @@ export class HttpOperation {
       if (bytes > MAX_ANSWER_BYTES) throw new UnusableAnswer(TOO_LARGE)
       if (isPastLastPage(read, pages, page)) break
       if (NO_ROUTE_STATUSES.includes(page.status))
-        throw new UnusableAnswer(`answers ${method} ${path} with ${page.status}; correct the request in read`)
+        throw new UnusableAnswer(`answers ${method} ${path} with ${page.status}; correct the request under "read:"`)
       if (!isAnswered(template, page, '')) return this.#failure(page)
       if (read.ids !== null && !hasList(page, read.ids) && !EMPTY_JSON.test(page.body))
         return this.#failure({ ...page, body: `nothing at ${read.ids.text} in ${page.body}` })

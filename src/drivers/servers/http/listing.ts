@@ -70,7 +70,9 @@ function selectStated(pages: readonly Page[], selector: Selector, { read, writte
     const records = selectRecords(page, selector)
     const keys = read.key === null ? null : selectRecords(page, read.key)
     if (keys !== null && keys.length !== records.length)
-      throw new UnusableAnswer(`answers with ${records.length} values at ids and ${keys.length} at key; each record needs one of each`)
+      throw new UnusableAnswer(
+        `answers with ${records.length} values for "ids:" and ${keys.length} for "key:", but each record needs one of each`,
+      )
     size += records.length
     return records.flatMap((record, at) => {
       const ids = distinctIds(record, written)

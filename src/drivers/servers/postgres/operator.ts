@@ -109,7 +109,7 @@ export class Operator {
       await this.reconfigure()
     }
     const missed = this.#others().filter((id) => !standbys.includes(id) && !this.#diverged.has(id))
-    const warning = missed.length === 0 ? '' : `${missed.join(' ')} did not answer, and may have received more; `
+    const warning = missed.length === 0 ? '' : `${missed.join(' ')} did not answer, and may have received more of the log; `
     const rejoins = [...this.#diverged].sort().map((id) => `rejoin ${id}`)
     return { outcome: 'ok', node: this.#primary, note: `${warning}to restore replication: ${rejoins.join(', ')}` }
   }

@@ -45,7 +45,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
   }
 
   async function connect(client: ClientContext, node: EndpointId): Promise<Session> {
-    if (!servers.includes(node)) return refusingSession(`${node} has the role ${templates.roleOf(node).name}, which clients do not call`)
+    if (!servers.includes(node)) return refusingSession(`${node} has the role ${templates.roleOf(node).name}, which does not serve clients`)
     const template = spec.client ?? []
     const listed = uses(template, 'addresses') ? servers : []
     const command = templates.clientCommand(template, await Promise.all(listed.map((id) => addressFor(client, id))))

@@ -47,7 +47,7 @@ function drainsOf({ events, lines }: DraftHistory, file: string): Map<number, Dr
   const drains = new Map<number, Drain>()
   const pending = new Map<number, number>()
   const indeterminateError = (at: number) =>
-    new BadHistory(lines[at] ?? 0, 'a drain without an answer: the dequeued elements are unknown', file)
+    new BadHistory(lines[at] ?? 0, 'this drain operation has no answer, so the dequeued elements are unknown', file)
   for (const [at, { f, type, process, value }] of events.entries()) {
     if (f !== 'drain') continue
     const invokedAt = pending.get(process)

@@ -21,7 +21,7 @@ export function copyWriteValuesToInvokes({ events, lines }: DraftHistory, file: 
     } else first ??= begin
   }
   if (!chosenLate || first === undefined) return
-  throw new BadHistory(lines[first] ?? 0, 'a write without a value in either its invoke or its answer', file)
+  throw new BadHistory(lines[first] ?? 0, 'this write has no value in either its invoke or its answer', file)
 }
 
 /** Whether a completion reports the written value. A string in an `info` completion does not count: it may be an error (`:timeout`). */

@@ -177,7 +177,7 @@ export class JsonEdnReader {
   #colon(): void {
     const char = this.skip()
     if (char === '') throw new Unfinished()
-    if (char !== ':') throw new BadForm(this.at, 'a name without a colon after it')
+    if (char !== ':') throw new BadForm(this.at, 'expected a colon after the field name')
     this.at += 1
   }
 

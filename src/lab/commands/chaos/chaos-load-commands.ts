@@ -30,7 +30,9 @@ export async function executeChaos(
   const possible = allowedChaosFaults(run.mode).filter((fault) => isFaultPossible(fault, change.keep, run.cluster.ids.length))
   if (!change.faults.some((fault) => possible.includes(fault))) {
     const spared = change.keep === 'majority' ? ' that keeps its majority; keep=none allows more, and' : ';'
-    throw new Refusal(`no such fault in a cluster of ${run.cluster.ids.length}${spared} faults=${possible.join(',')} can happen`)
+    throw new Refusal(
+      `none of these faults is possible in a cluster of ${run.cluster.ids.length}${spared} faults=${possible.join(',')} can happen`,
+    )
   }
   const planner = new ChaosPlanner(options, seededRandom(`${run.options.seed}/chaos/${++run.chaosStarts}`))
   run.chaos = new ChaosRunner(run, planner, options, executeLine)

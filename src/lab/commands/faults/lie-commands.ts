@@ -10,7 +10,7 @@ export async function executeLie(scope: CommandScope, command: LieCommand): Prom
   const { ids } = await resolveNodes(scope, command.nodes)
   if (command.name === 'honest') {
     const liars = run.views().flatMap(({ id, lie }) => (lie !== undefined && ids.includes(id) ? [id] : []))
-    if (liars.length === 0) return ok(`no lie to end on ${ids.join(' ')}`)
+    if (liars.length === 0) return ok(`nothing changed, because no lie is active on ${ids.join(' ')}`)
     for (const id of liars) run.setLie(id, null)
     run.recordFault(faultRecord('honest', liars))
     await run.refresh()

@@ -77,7 +77,7 @@ async function heal(scope: CommandScope): Promise<CommandOutcome> {
   if (author === 'chaos') run.plan.healOwnedBy('chaos')
   else repair(scope, (plan) => plan.heal())
   await run.applyNetwork(faultRecord('heal'))
-  if (author === 'chaos') return ok('its own cuts are repaired')
+  if (author === 'chaos') return ok('the links that chaos cut are repaired')
   const left = run.plan.describe()
   return ok(left.length === 0 ? 'all links open' : `no cuts; still in force: ${left.join('; ')}`)
 }

@@ -26,7 +26,7 @@ export function resolveJoiningNode({ session }: CommandScope, named: string | { 
   const [id, ...others] = Array.isArray(value) ? value : [value]
   if (typeof id === 'string' && isNode(id) && others.length === 0) return id
   const valueText = Array.isArray(value) ? value.join(' ') : (value ?? 'none')
-  throw new Refusal(value === undefined ? `nothing is named $${variable}` : `join takes one node, and $${variable} is ${valueText}`)
+  throw new Refusal(value === undefined ? `there is no variable $${variable}` : `join takes one node, but $${variable} is ${valueText}`)
 }
 
 export function refuseExistingNode({ run }: CommandScope, node: EndpointId): void {

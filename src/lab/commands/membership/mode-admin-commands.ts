@@ -54,7 +54,7 @@ async function startServers(run: Run, wanted: readonly EndpointId[]): Promise<re
   return run.turns.runExclusive(wanted, async () => {
     const missing = wanted.filter((id) => !run.cluster.ids.includes(id))
     const total = run.cluster.ids.length + missing.length
-    if (total > MAX_NODES) throw new Refusal(`that would make ${total} servers, and a cluster can have ${MAX_NODES}`)
+    if (total > MAX_NODES) throw new Refusal(`that would make ${total} servers, but a cluster can have at most ${MAX_NODES}`)
     try {
       for (const id of missing) await addNode(run, id)
     } catch (error) {

@@ -64,7 +64,7 @@ async function outcomeOfLeave(scope: CommandScope, node: EndpointId, end: LeaveO
       const why = stateOf(scope, node) === 'asleep' ? 'is asleep' : 'does not answer'
       return unknown(
         'silent',
-        `${node} ${why}, and others may lack what it has: it stays, unless the request still reaches it; ask again later, or: remove ${node}`,
+        `${node} ${why}, and other nodes may not have its data. It stays a member unless the request still reaches it. Try again later, or type remove ${node}`,
       )
     }
   }
@@ -118,7 +118,7 @@ async function resolveDepartingNode(
   const { run } = scope
   const node = await resolveOneNode(scope, nodes, name)
   const contact = via === null ? null : await resolveOneNode(scope, via, 'via=')
-  if (contact === node && name === 'remove') throw new Refusal(`${node} cannot remove itself; name another, or leave via= out`)
+  if (contact === node && name === 'remove') throw new Refusal(`${node} cannot remove itself; name another node in via=, or omit via=`)
   if (contact !== null && stateOf(scope, contact) !== 'live')
     throw new Refusal(`${contact}, which must handle the request, is ${stateOf(scope, contact)}`)
   await run.turns.runExclusive([node], async () => {

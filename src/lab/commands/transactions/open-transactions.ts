@@ -53,7 +53,10 @@ export function adviceWithoutTransaction(run: Run, f: string, named: EndpointId 
   if (named === undefined && others.length > 0)
     return `${client} has no transaction, but ${others.join(' ')} ${others.length === 1 ? 'has' : 'have'} one; type ${f} as=${others[0]}`
   const waiting = clientOfUnansweredCommit(run, f === 'go' ? named : client)
-  return waiting && `the last commit of ${waiting} got no answer, and ends without the client; txns shows whether it still holds locks`
+  return (
+    waiting &&
+    `the last commit of ${waiting} got no answer, and the servers will finish it without the client; txns shows whether it still holds locks`
+  )
 }
 
 /** Returns the client if its latest transaction ended with an unknown outcome. Without `client`, looks at the latest commit of any client. */

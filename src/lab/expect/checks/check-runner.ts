@@ -61,7 +61,7 @@ export function outOfScopeOf({ mode, history, sceneTracker }: Run): readonly str
   return [
     ...describeOutOfScope(mode, history.events()),
     ...(mode.data?.http?.read?.hasId === true ? ['writes that were applied twice: a read of one id cannot show them'] : []),
-    ...invariants.map(({ name }) => `the invariant "${name}": no snapshot had all that it reads; sim checks every step`),
+    ...invariants.map(({ name }) => `the invariant "${name}": no snapshot contained all the state that it needs; sim checks every step`),
   ]
 }
 
@@ -201,7 +201,7 @@ function findChecker({ mode }: Run, name: string): CheckSpec {
 }
 
 function emptyHistoryVerdict(name: string): Verdict {
-  return nothingJudged(`no operation was acknowledged, so ${name} says nothing`)
+  return nothingJudged(`no operation was acknowledged, so ${name} has nothing to check`)
 }
 
 /**

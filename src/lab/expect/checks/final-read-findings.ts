@@ -64,7 +64,7 @@ export function describeGaps(results: readonly ReadResult[], { excusesSilence }:
     if (silent.length > 0 && !excusesSilence) gaps.leftOut.push(`${nameNodes(silent)} did not answer the last reads (${reasonOf(silent)})`)
     const refusing = failed.filter(({ failure }) => failure?.kind === 'refused')
     if (refusing.length > 0)
-      gaps.notes.push(`${nameNodes(refusing)} refused last reads, which other nodes answered (${reasonOf(refusing)})`)
+      gaps.notes.push(`${nameNodes(refusing)} refused the last reads, which other nodes answered (${reasonOf(refusing)})`)
   }
   return gaps
 }

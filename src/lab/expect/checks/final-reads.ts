@@ -134,7 +134,8 @@ async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, rep
     // The other nodes will follow the leader, so what it lacks does not come back.
     if (unsettled === null && leader !== null && judged.includes(leader)) return checked
     const reason = advice ?? `the lab ${unsettled}`
-    if (disagreement !== null || unsettled !== null) return undecided(`what a read missed may not have arrived yet: ${reason}`)
+    if (disagreement !== null || unsettled !== null)
+      return undecided(`a write that a read did not return may still be on its way: ${reason}`)
     return judged.length < run.cluster.ids.length ? undecided(`${UNREACHED_COPY}: ${reason}`) : checked
   }
   if (disagreement === null) return checked
@@ -146,7 +147,7 @@ async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, rep
   return { ...last, verdict: { ...last.verdict, why: `${last.verdict.why}; ${waited}` } }
 }
 
-const UNREACHED_COPY = 'what a read missed may be on a copy that it did not reach'
+const UNREACHED_COPY = 'a missing write may be on a replica that the read did not reach'
 
 export function unknownUntil(reason: string, { why, operations, open, leftOut }: Verdict): Verdict {
   return { verdict: 'unknown', why: `${reason}; until then: ${why}`, witness: [], operations, open, ...(leftOut && { leftOut }) }

@@ -41,7 +41,7 @@ export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: 
 }
 
 async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Promise<Verdict> {
-  if (workload.read === null) return nothingJudged('no read is described; add one, such as read: GET /orders')
+  if (workload.read === null) return nothingJudged('the workload defines no read request; add one, such as read: GET /orders')
   if (workload.read.hasId && name === NO_DUPLICATES)
     return nothingJudged('a read of one id cannot show a write that was applied twice; describe a read that lists all ids')
   const writes = (): readonly ListedWrite[] => listedWrites(run.history.settle())
@@ -62,13 +62,13 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   const advice = checkRetryAdvice(run)
   const gaps = [...round.failed].map(([server, result]) => ({ text: describeFailure(server, result), isSilent: result.code === 'timeout' }))
   if (round.listed.size === 0) {
-    const why = gaps.map(({ text }) => text).join('; ') || memory || 'no process that answers it is running'
+    const why = gaps.map(({ text }) => text).join('; ') || memory || 'no process that can answer the read is running'
     return nothingJudged(`the last read got no usable answer: ${why}${advice === null ? '' : `; ${advice}`}`)
   }
   let verdict = await reader.recordAndJudge(round, judge)
   const early = advice ?? (unsettled === null ? (isChanging ? 'the answers to the read still change' : null) : `the lab ${unsettled}`)
   const isMiss = verdict.missed === true || (name !== NO_DUPLICATES && verdict.verdict === 'unknown' && reader.lacksWrites(round))
-  if (isMiss && early !== null) verdict = unknownUntil(`what a read missed may not have arrived yet: ${early}`, verdict)
+  if (isMiss && early !== null) verdict = unknownUntil(`a write that a read did not return may still be on its way: ${early}`, verdict)
   else if (verdict.verdict === 'unknown' && advice !== null) verdict = { ...verdict, why: `${verdict.why}; ${advice}` }
   else if (early !== null && advice === null) verdict = withLeftOut(verdict, [`the last reads may have come too early: ${early}`])
   const texts = (isLeftOut: boolean): string[] =>

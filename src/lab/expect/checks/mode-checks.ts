@@ -33,7 +33,7 @@ export async function judgeLiveCheck(run: Run, name: string): Promise<Judgement 
 
 export async function runModeCheck(run: Run, check: ModeCheck): Promise<Verdict> {
   const safety = await judgeSafety(run, check)
-  if (check.liveness === undefined) return safety ?? nothingJudged(`${check.name} has no part to judge`)
+  if (check.liveness === undefined) return safety ?? nothingJudged(`${check.name} defines no safety or liveness condition to check`)
   if (safety?.verdict === 'invalid') return safety
   // A live check may pass under faults: the replicas can be equal all the same.
   const advice = check.reads === 'states' ? null : checkRetryAdvice(run)

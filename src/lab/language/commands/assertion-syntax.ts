@@ -33,7 +33,7 @@ export const assertionCommands: readonly CommandDefinition[] = inGroup('say', [
   {
     name: 'set',
     usage: ['set NAME=VALUE'],
-    help: 'changes a setting that help settings marks live',
+    help: 'changes a setting while the cluster runs; "help settings" marks such settings as live',
     examples: [],
     args: [{ kind: 'setting' }],
     reads: 'free',
@@ -58,7 +58,11 @@ function parseLet(cursor: ArgumentCursor, inner: NestedParser): CommandBody {
   const expression = new ExpressionLexer(source, inner.start, inner.end)
   const name = expression.next()
   if (name.kind !== 'word' || !/^[A-Za-z][A-Za-z0-9_-]*$/.test(name.text)) {
-    reject('a name is missing here: letters, digits, - and _, without $', name.column, `let NAME = ${exampleNodeSet(cursor.context.mode)}`)
+    reject(
+      'a name is missing here: use letters, digits, - and _, without $',
+      name.column,
+      `let NAME = ${exampleNodeSet(cursor.context.mode)}`,
+    )
   }
   expression.need('=', `let ${name.text} = …`)
   const value = parseLetValue(cursor, expression, inner)
@@ -92,7 +96,11 @@ function parseSetCommand(cursor: ArgumentCursor): CommandBody {
   if (cursor.settings.length === 0) {
     if (!cursor.atEnd && cursor.line.tokens.length > 2) {
       const typed = cursor.line.source.slice(cursor.column - 1, cursor.line.end)
-      reject('set changes settings, set NAME=VALUE; put stores values', cursor.column, typed.length < 40 ? `put ${typed}` : 'put K V')
+      reject(
+        'set changes settings, as in set NAME=VALUE; to store a value, use put',
+        cursor.column,
+        typed.length < 40 ? `put ${typed}` : 'put K V',
+      )
     }
     reject('missing setting: set NAME=VALUE; help settings lists them', cursor.column)
   }

@@ -84,7 +84,7 @@ function parseLoadTransactions(
   const used = WHOLE_TRANSACTIONS.filter((f) => (mix[f] ?? 0) > 0)
   if (used.length === 0) return isolation === undefined ? undefined : reject('isolation= needs transactions: add mix=pay or mix=txn', 1)
   if (used.some((f) => f !== 'txn') && (keys < 2 || keys > MAX_TRANSACTION_KEYS))
-    reject(`keys= is 2 to ${MAX_TRANSACTION_KEYS} in a load of transfers, because one transaction reads all accounts`, 1)
+    reject(`keys= must be 2 to ${MAX_TRANSACTION_KEYS} in a load of transfers, because one transaction reads all accounts`, 1)
   const unused = ['hot', 'spread'].find((name) => name in cursor.options() && Object.keys(mix).every((f) => f === 'txn'))
   if (unused !== undefined) reject(`${unused}= does not apply: mix=txn chooses its own lists`, 1)
   return isolation === undefined ? {} : { isolation }
@@ -95,10 +95,10 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     {
       name: 'clock',
       usage: ['clock S +60s', 'clock S drift=1%', 'clock S ok'],
-      help: 'moves clocks, or makes them fast or slow; ok corrects them',
+      help: 'shifts clocks, or makes them run fast or slow; the argument "ok" resets them',
       examples: ['clock n1 +60s', 'clock leader drift=-1%', 'clock all ok'],
       args: [NODES, { kind: 'skew', choices: ['ok'], optional: true }],
-      options: [{ name: 'drift', kind: 'signed-percent', help: 'time runs this much faster, or slower with -' }],
+      options: [{ name: 'drift', kind: 'signed-percent', help: 'the clock runs this much faster, or slower if the value is negative' }],
       parse: parseClock,
     },
     diskCommand,
@@ -114,7 +114,12 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
         { name: 'faults', kind: 'choices', choices: CHAOS_FAULTS, help: 'fault types; the first six by default' },
         { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
         { name: 'hold', kind: 'duration', min: 50, help: 'duration of a fault; 3s by default' },
-        { name: 'keep', kind: 'choice', choices: ['majority', 'none'], help: 'majority: never more than f nodes down at once' },
+        {
+          name: 'keep',
+          kind: 'choice',
+          choices: ['majority', 'none'],
+          help: 'majority: a majority of the nodes always stays up; none: no such limit',
+        },
       ],
       parse: parseChaos,
     },
@@ -129,8 +134,13 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
         { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'number of keys; 10 by default' },
         { name: 'rate', kind: 'ops-rate', help: 'total operations per second, or max; 200/s by default' },
         { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'weight of each operation' },
-        { name: 'hot', kind: 'percent', help: 'share of operations that use the first key: k1, sum1' },
-        { name: 'spread', kind: 'choice', choices: ['even', 'zipf'], help: 'zipf: the tenth key is asked a tenth as often as the first' },
+        { name: 'hot', kind: 'percent', help: 'share of operations that use the first key, such as k1 or sum1' },
+        {
+          name: 'spread',
+          kind: 'choice',
+          choices: ['even', 'zipf'],
+          help: 'even: all keys are used equally often; zipf: key N is used 1/N as often as the first',
+        },
         { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'timeout of a request; 3s by default' },
       ],
       parse: parseLoad,

@@ -87,7 +87,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   {
     name: 'get',
     usage: ['get K'],
-    help: 'reads a value; none if there is none',
+    help: 'reads the value of a key; prints none if the key has no value',
     examples: ['get city', 'get city via=n3'],
     args: [KEY],
     parse: (cursor) => ({ name: 'get', key: cursor.key(), options: parseDataOptions(cursor) }),
@@ -117,7 +117,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   {
     name: 'add',
     usage: ['add K N'],
-    help: 'adds a number and returns the sum; no value counts as 0',
+    help: 'adds a number and returns the sum; a missing value counts as 0',
     examples: ['add balance 10', 'add balance -2.5'],
     args: [KEY, NUMBER],
     parse: (cursor) => ({ name: 'add', key: cursor.key(), amount: cursor.decimal(), options: parseDataOptions(cursor) }),

@@ -27,15 +27,19 @@ export const diskCommand: CommandEntry = {
     'disk S files [file=F]',
     'disk S ok',
   ],
-  help: "makes disks slow, full or failing, until ok; or damages a stopped node's files",
+  help: "makes disks slow, full or failing (the argument ok ends this), or damages a stopped node's files",
   examples: ['disk leader slow=200ms', 'disk n2 full', 'disk n2 ok', 'disk n2 truncate bytes=10'],
   args: [{ kind: 'nodes' }, { kind: 'word', choices: DISK_WORDS, optional: true }],
   options: [
     { name: 'slow', kind: 'duration', max: 60_000, help: 'every sync takes this much longer' },
-    { name: 'file', kind: 'text', help: 'a path in the data folder, where * is any text; by default the log, and all files for restore' },
+    {
+      name: 'file',
+      kind: 'text',
+      help: 'a path in the data folder, where * matches any text; the default is the log (for restore: all files)',
+    },
     { name: 'byte', kind: 'count', min: 0, help: 'the offset of the byte to flip a bit in; random by default' },
     { name: 'bytes', kind: 'count', min: 1, help: 'how many written bytes truncate removes; 1 to 256 by default' },
-    { name: 'to', kind: 'count', min: 0, help: 'the length that truncate leaves, in place of bytes=' },
+    { name: 'to', kind: 'count', min: 0, help: 'the length of the file after truncate; an alternative to bytes=' },
   ],
   parse: parseDisk,
 }

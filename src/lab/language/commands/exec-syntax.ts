@@ -13,7 +13,7 @@ const EXEC: readonly CommandDefinition[] = inGroup('lab', [
     examples: ['exec printenv', "exec as=c1 timeout=5s psql -Atc 'select count(*) from orders'"],
     args: [{ kind: 'value' }],
     options: [
-      { name: 'as', kind: 'client', help: 'the client that the program counts as for faults; c0 by default' },
+      { name: 'as', kind: 'client', help: 'network faults of this client also apply to the program; c0 by default' },
       { name: 'timeout', kind: 'duration', min: 1, max: MAX_TIMEOUT_MS, help: 'the program is killed after this time; 30s by default' },
     ],
     parse: (cursor) => ({

@@ -14,34 +14,38 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
   {
     name: 'join',
     usage: ['join N [seed=S]'],
-    help: 'starts a node and brings it into the cluster; seed= is its first contact',
+    help: 'starts a node and brings it into the cluster; seed= names the node that it contacts first',
     examples: ['join n6', 'join n6 seed=n1'],
     args: [{ kind: 'word' }],
-    options: [{ name: 'seed', kind: 'node', help: 'the node it asks first; the first live one by default' }],
+    options: [{ name: 'seed', kind: 'node', help: 'the node that the new node contacts first; by default the first live node' }],
     parse: (cursor) => ({ name: 'join', node: parseJoiningNode(cursor), seed: cursor.nodeOption('seed') ?? null, standby: false }),
   },
   {
     name: 'leave',
     usage: ['leave S [via=S]'],
-    help: 'takes a node out of the cluster once others have its data, then stops it; waits for one that does not answer, and removes a dead one',
+    help: 'takes a node out of the cluster once others have its data, then stops it. Waits if the node does not answer, and removes it if it is dead',
     examples: ['leave n2', 'leave n2 via=n3'],
     args: [{ kind: 'nodes' }],
     options: [
-      { name: 'via', kind: 'node', help: 'the node that handles the request; the one that leaves by default, or another if it is down' },
+      {
+        name: 'via',
+        kind: 'node',
+        help: 'the node that handles the request; by default the leaving node, or another node if that is down',
+      },
     ],
     parse: (cursor) => ({ name: 'leave', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
   },
   {
     name: 'remove',
     usage: ['remove S [via=S]'],
-    help: 'takes a node out at once, dead or alive, without its data: what no other node has is lost',
+    help: 'removes a live or dead node at once, without copying its data, so data that only this node has is lost',
     examples: ['remove n2', 'remove n2 via=n3'],
     args: [{ kind: 'nodes' }],
     options: [{ name: 'via', kind: 'node', help: 'the node to notify; the first live one by default' }],
     parse: (cursor) => ({ name: 'remove', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
   },
   nodeSetCommand('promote', 'lets a learner vote, once it has caught up', 'promote n5'),
-  nodeSetCommand('transfer', 'the leader hands over to this node, which is brought up to date first', 'transfer n3', 'transfer follower'),
+  nodeSetCommand('transfer', 'transfers leadership to this node, after its log has caught up', 'transfer n3', 'transfer follower'),
 ])
 
 function logBasedDeparture(name: 'leave' | 'remove', help: string, examples: readonly string[]): CommandEntry {
@@ -65,7 +69,14 @@ const LOG_BASED_COMMANDS: readonly CommandDefinition[] = inGroup('members', [
     help: 'starts a node and brings it into the cluster: it gets the log, and votes once it has caught up',
     examples: ['join n6', 'join n6 as=learner'],
     args: [{ kind: 'word' }],
-    options: [{ name: 'as', kind: 'choice', choices: ['learner'], help: 'it gets the log and does not vote until promote' }],
+    options: [
+      {
+        name: 'as',
+        kind: 'choice',
+        choices: ['learner'],
+        help: 'learner: the node receives the log, but does not vote until you promote it',
+      },
+    ],
     parse: (cursor) => ({ name: 'join', node: parseJoiningNode(cursor), seed: null, standby: cursor.text('as') === 'learner' }),
   },
   logBasedDeparture('leave', 'takes a node out of the cluster, dead or alive, then stops it; refused if no majority would remain', [
@@ -73,7 +84,7 @@ const LOG_BASED_COMMANDS: readonly CommandDefinition[] = inGroup('members', [
     'leave leader',
     'leave n2 process=runs',
   ]),
-  logBasedDeparture('remove', 'the same as leave: a majority of the others has what the node has', ['remove n2']),
+  logBasedDeparture('remove', 'the same as leave, because the other nodes already have the committed data', ['remove n2']),
 ])
 
 const TIMEOUT_OPTION: CommandDefinition['options'][number] = {
@@ -132,6 +143,7 @@ function parseJoiningNode(cursor: ArgumentCursor): string | { readonly variable:
   if (variable !== null) return { variable }
   const word = cursor.word('a node')
   const number = parseCount(word.replace(/^n/, ''))
-  if (number === null || number < 1 || number > MAX_NODE_NUMBER) reject(`a node that joins is named n6 or 6, not "${word}"`, column)
+  if (number === null || number < 1 || number > MAX_NODE_NUMBER)
+    reject(`expected a name such as n6 or 6 for the new node, not "${word}"`, column)
   return `n${number}`
 }

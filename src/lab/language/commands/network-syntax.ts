@@ -13,10 +13,15 @@ const TOPOLOGIES: readonly Topology[] = ['halves', 'bridge', 'ring']
 const IMPAIRMENT_OPTIONS: readonly OptionSpec[] = [
   { name: 'delay', kind: 'duration', max: 60_000, help: 'every message takes this much longer' },
   { name: 'jitter', kind: 'duration', max: 60_000, help: 'random variation of the delay' },
-  { name: 'shape', kind: 'choice', choices: ['uniform', 'exp'], help: 'exp: delays are exponentially distributed, with mean delay=' },
+  {
+    name: 'shape',
+    kind: 'choice',
+    choices: ['uniform', 'exp'],
+    help: 'uniform: delays vary evenly by jitter=; exp: delays are exponentially distributed, with mean delay=',
+  },
   { name: 'loss', kind: 'percent', help: 'share of messages lost' },
   { name: 'dup', kind: 'percent', help: 'share of messages duplicated' },
-  { name: 'reorder', kind: 'percent', help: 'share of messages delivered after the next' },
+  { name: 'reorder', kind: 'percent', help: 'share of messages that are delivered after the following message' },
   { name: 'corrupt', kind: 'percent', help: 'share of messages with a changed byte' },
   { name: 'rate', kind: 'bit-rate', help: 'maximum bandwidth; 0 means no limit' },
 ]
@@ -33,7 +38,7 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
   {
     name: 'isolate',
     usage: ['isolate S'],
-    help: 'cuts each of these nodes from everyone',
+    help: 'cuts all network links of each of these nodes',
     examples: ['isolate leader'],
     args: [{ kind: 'nodes' }],
     parse: (cursor) => ({ name: 'isolate', nodes: cursor.nodesAndServices() }),
@@ -50,7 +55,7 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
   {
     name: 'hold',
     usage: ['hold A -> B', 'hold A | B'],
-    help: 'messages wait until release, and arrive late',
+    help: 'holds messages back until you type release, so they arrive late',
     examples: ['hold leader -> n3'],
     args: [{ kind: 'groups' }],
     parse: (cursor) => ({ name: 'hold', link: parseLink(cursor) }),
@@ -72,7 +77,7 @@ export const tcpCommands: readonly CommandDefinition[] = inGroup('network', [
   {
     name: 'disconnect',
     usage: ['disconnect A | B'],
-    help: 'resets the connections between both sides, and each new one until heal. A cut only makes them wait',
+    help: 'resets the connections between the two sides, including new ones, until you type heal. In contrast, cut makes connections hang',
     examples: ['disconnect n1 | rest', 'disconnect c1 | n2'],
     args: [{ kind: 'groups' }],
     parse: (cursor) => {

@@ -235,7 +235,7 @@ export function variableName(text: string, column: number, context: LanguageCont
   const { variables } = context
   if (variables !== undefined && !variables.includes(name)) {
     const near = nearestWord(name, variables)
-    reject(`nothing is named $${name} yet; let ${name} = … names it`, column, near === undefined ? undefined : `$${near}`)
+    reject(`there is no variable $${name} yet; let ${name} = … names it`, column, near === undefined ? undefined : `$${near}`)
   }
   return name
 }

@@ -47,7 +47,7 @@ describe.runIf(process.platform === 'linux').concurrent('writes over HTTP', () =
       ...['> expect nothing-lost', 'unknown expected: *no write was acknowledged*'],
       ...[bug('late'), '> write timeout=20s', '> expect nothing-lost', '> expect no-duplicates', '> read', '1'],
       ...[bug('twice'), '> write via=a2 timeout=20s', 'unknown http-503*', '> expect not no-duplicates'],
-      ...[bug('forget'), '> write timeout=20s', '> kill a2', '> expect nothing-lost', 'unknown expected: *may not have arrived yet*'],
+      ...[bug('forget'), '> write timeout=20s', '> kill a2', '> expect nothing-lost', 'unknown expected: *may still be on its way*'],
       ...['> recover', '> expect not nothing-lost'],
     ])
     expect(code, out).toBe(0)

@@ -36,7 +36,7 @@ describe.runIf(process.platform === 'linux')('a service', () => {
     ['ipv6-short', /(called|is connected to) n[12] at \[0:0:0:0:0:0:0:1\]/],
     ['unix-short', /(called|is connected to) n[12] at the Unix socket \.\/n[12]\.sock/],
     ['unix-lasting', /n[12] is connected to n[12] at the Unix socket/],
-  ] as const)('that copies by %s through a partition gets no valid verdict', async ([channel, reason], { skip }) => {
+  ] as const)('that copies by %s through a partition cannot get the verdict "valid"', async ([channel, reason], { skip }) => {
     if (LACKS[channel]) skip()
     const { out } = await run(channel, DURING_PARTITION)
     expect(out).toMatch(/linearizable: unknown/)

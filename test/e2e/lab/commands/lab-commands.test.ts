@@ -148,7 +148,7 @@ describe('on three nodes', () => {
     const read = parseLine('expect leader != $old', forgotten)
     expect(read.ok && (await shared.lab.execute(read.command)), 'a lab file was read before the reset').toMatchObject({
       status: 'refused',
-      text: 'nothing is named $old',
+      text: 'there is no variable $old',
     })
     expect(await say('get city timeout=10s')).toBe('none')
     expect(await say('expect acked = 1')).toBe('ok')

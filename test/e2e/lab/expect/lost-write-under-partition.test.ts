@@ -20,7 +20,7 @@ test('nothing-lost is unknown for a write that a read missed while the replicas 
   await must(lab, 'put city Bergen as=c1', 'put city Turku as=c2')
   expect(await lab.check('nothing-lost')).toMatchObject({
     verdict: 'unknown',
-    why: expect.stringMatching(/^what a read missed may be on a copy that it did not reach: n\d .*; faults are in force: /),
+    why: expect.stringMatching(/^a missing write may be on a replica that the read did not reach: n\d .*; faults are in force: /),
   })
   expect(await say(lab, 'check')).toMatch(/^unknown/)
   await must(lab, 'heal', 'expect converged within 30s')

@@ -2,6 +2,14 @@
 import type { PhraseChange } from './phrase-rewriter.ts'
 
 export const DRIVER_PHRASES: readonly PhraseChange[] = [
+  [', which does not serve clients', ', which clients do not call'],
+  ['this client does not hold the lock', 'this client does not hold it'],
+  ['and may have received more of the log;', 'and may have received more;'],
+  [' values for "ids:" and {1} for "key:", but each', ' values at ids and {1} at key; each'],
+  ['; correct the request under "read:"', '; correct the request in read'],
+  ['; correct "ids:" under "read:"', '; correct ids in read'],
+  ['the role of this server does not serve clients', 'clients do not call its role'],
+  ['found no server to send the request to', 'found no server to send it to'],
   ['it sent no message within {1} s', 'no word from it in {1} s'],
   ['" is not a node, service or client', '" is no node, service or client'],
   ['omits further standard error', 'leaves out further standard error'],
