@@ -36,14 +36,14 @@ const dataOptions: readonly DataOptionSpec[] = [
     name: 'quorum',
     kind: 'choice',
     choices: ['sloppy', 'strict'],
-    help: 'strict: only replicas count, fallback nodes do not',
+    help: 'with strict, only replicas count for the quorum; with sloppy, fallback nodes count too',
     operations: ['put', ...READS],
   },
   { name: 'blind', kind: 'flag', help: 'writes without the context of the last read, which creates a sibling', operations: ['put', 'del'] },
   {
     name: 'context',
     kind: 'text',
-    help: 'the versions to replace, as the context that a get returned to a program',
+    help: 'for programs: the context from an earlier get, which names the versions to replace',
     operations: ['put', 'del'],
   },
 ]

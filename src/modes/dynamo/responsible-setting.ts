@@ -42,13 +42,9 @@ function blameQuorums({ write, read, hadFault }: MissedWrite): Responsible | nul
   if (r + w <= n)
     return {
       name: `r: ${r}, w: ${w}, n: ${n}`,
-      effect: `R + W is not more than N, so a read need not ask any replica that has ${write.text}.`,
+      effect: `R + W is not more than N, so a read can miss every replica that has ${write.text}.`,
     }
   const sloppy = [hadFault.atWrite && write, hadFault.atRead && read].find((one) => one && one.settings.quorum === 'sloppy')
   if (!sloppy) return null
-  return blame(
-    sloppy,
-    'quorum',
-    `During a fault, fallback nodes count for a quorum, so a read need not ask any node that has ${write.text}.`,
-  )
+  return blame(sloppy, 'quorum', `During a fault, fallback nodes count for a quorum, so a read can miss every node that has ${write.text}.`)
 }

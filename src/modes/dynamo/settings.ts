@@ -15,7 +15,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['sloppy', 'strict'],
     defaultValue: 'sloppy',
     live: true,
-    help: 'sloppy: the first N healthy nodes count; strict: only the replicas do',
+    help: 'which nodes count for a quorum: the first N healthy nodes (sloppy), or only the replicas (strict)',
   },
   {
     name: 'strategy',
@@ -32,7 +32,7 @@ export const settings: readonly SettingSpec[] = [
     defaultValue: '64',
     live: false,
     fixedOnResume: true,
-    help: 'Q: equal partitions of the ring (strategies 2 and 3)',
+    help: 'Q: how many equal partitions the ring has (strategies 2 and 3)',
   },
   { name: 'tokens', kind: 'count', defaultValue: '16', live: false, fixedOnResume: true, help: 'T: tokens per node (strategies 1 and 2)' },
   {
@@ -42,7 +42,7 @@ export const settings: readonly SettingSpec[] = [
     defaultValue: 'none',
     live: false,
     fixedOnResume: true,
-    help: 'nodes by rack, n1,n2/n3,n4/n5; replicas go to different racks',
+    help: 'the nodes of each rack, such as n1,n2/n3,n4/n5; replicas are placed in different racks',
   },
   {
     name: 'versions',
@@ -51,7 +51,7 @@ export const settings: readonly SettingSpec[] = [
     defaultValue: 'dotted',
     live: false,
     fixedOnResume: true,
-    help: "dotted version vectors; the paper's clock per version; one clock for all siblings; the last writer wins",
+    help: 'dotted: dotted version vectors; classic: a clock per version; merged: a clock per key; lww: last writer wins',
   },
   { name: 'clock-cap', kind: 'count', defaultValue: '10', live: false, help: 'maximum entries in a classic or merged vector clock' },
   { name: 'sibling-warn', kind: 'count', defaultValue: '25', live: true, help: 'warn when a key has this many siblings' },
@@ -68,10 +68,16 @@ export const settings: readonly SettingSpec[] = [
     choices: ['async', 'blocking', 'off'],
     defaultValue: 'async',
     live: true,
-    help: 'repair old copies that a read found: after the answer, before it, or never',
+    help: 'when a read repairs stale copies: after it answers (async), before (blocking), or never (off)',
   },
   { name: 'hinted-handoff', kind: 'on-off', defaultValue: 'on', live: true, help: 'fallback nodes keep writes for unreachable replicas' },
-  { name: 'hint-window', kind: 'duration', defaultValue: '10m', live: true, help: 'no new hint once the oldest for a replica is this old' },
+  {
+    name: 'hint-window',
+    kind: 'duration',
+    defaultValue: '10m',
+    live: true,
+    help: 'a node stores no more hints for a replica once its oldest hint for that replica is this old',
+  },
   {
     name: 'hint-scan',
     kind: 'duration',
@@ -81,7 +87,7 @@ export const settings: readonly SettingSpec[] = [
   },
   { name: 'hint-rate', kind: 'count', defaultValue: '1000', live: true, help: 'hints per second that one fallback node delivers' },
   { name: 'anti-entropy', kind: 'on-off', defaultValue: 'on', live: true, help: 'compare Merkle trees with a random peer' },
-  { name: 'anti-entropy-every', kind: 'duration', defaultValue: '5s', live: true, help: 'how often' },
+  { name: 'anti-entropy-every', kind: 'duration', defaultValue: '5s', live: true, help: 'how often a node compares Merkle trees' },
   {
     name: 'gossip',
     kind: 'duration',
@@ -95,7 +101,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['none', 'all'],
     defaultValue: 'n1',
     live: true,
-    help: 'nodes that everyone gossips with now and then',
+    help: 'the seed nodes, with which all other nodes also gossip regularly',
   },
   {
     name: 'founders',
@@ -103,7 +109,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['together'],
     defaultValue: 'together',
     live: false,
-    help: 'initial membership: together, or separate rings such as n1,n2/n3,n4,n5',
+    help: 'whether the nodes start in one ring (together), or in separate rings such as n1,n2/n3,n4,n5',
   },
   {
     name: 'detector',
@@ -111,7 +117,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['local', 'swim'],
     defaultValue: 'local',
     live: true,
-    help: 'swim: others are asked before a peer counts as down',
+    help: 'how a node decides that a peer is down: by itself (local), or after asking other nodes (swim)',
   },
   {
     name: 'detector-timeout',
@@ -133,7 +139,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['client', 'server'],
     defaultValue: 'client',
     live: false,
-    help: 'client: clients know the ring; server: they ask a load balancer',
+    help: 'where clients send requests: directly to a replica (client), or to a load balancer (server)',
   },
   { name: 'map-poll', kind: 'duration', defaultValue: '10s', live: false, help: 'how often a client fetches the membership map' },
   {
@@ -142,7 +148,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['all', 'one', 'buffered'],
     defaultValue: 'all',
     live: false,
-    help: 'which replicas sync a write before they acknowledge it; the others buffer it',
+    help: 'how many replicas sync a write to disk before they acknowledge it: all, one, or none (buffered)',
   },
   { name: 'flush-every', kind: 'duration', defaultValue: '100ms', live: true, help: 'how long a write may wait in the buffer' },
   {
@@ -287,6 +293,6 @@ export function validateDynamoSettings(given: Settings, nodes: number): string |
   if (w > n) return `w=${w} is more than n=${n}: no write could be acknowledged`
   if (strategy !== 1 && partitions > MAX_PARTITIONS) return `partitions=${partitions} is more than ${MAX_PARTITIONS}`
   if (strategy !== 3 && tokens * nodes > MAX_PARTITIONS)
-    return `tokens=${tokens} on ${nodes} nodes: that is more than ${MAX_PARTITIONS} in all`
+    return `tokens=${tokens} on ${nodes} nodes exceeds the limit of ${MAX_PARTITIONS} tokens in total`
   return null
 }

@@ -11,12 +11,12 @@ export const commands: readonly ModeCommandSpec[] = [
   {
     name: WATCH,
     usage: ['watch PREFIX [for=T]'],
-    help: 'begins to watch the keys with this prefix; each later watch shows the changes that the client has received since',
+    help: 'starts watching the keys with this prefix; repeat the command to see the changes received since the last call',
     examples: ['watch config/', 'watch config/ for=2s as=c1'],
     kind: 'operation',
     readOnly: true,
     args: { PREFIX: 'key' },
-    duration: { defaultValue: '1s', help: 'how long to wait for a change, within timeout=; 1s by default' },
+    duration: { defaultValue: '1s', help: 'how long to wait for a change (limited by timeout=); 1s by default' },
   },
   {
     name: 'compact',

@@ -18,14 +18,14 @@ export const settings: readonly SettingSpec[] = [
     defaultValue: 'revision',
     live: true,
     clientOnly: true,
-    help: 'where a broken watch resumes; revision: after the last event that it received; now: it misses what happened meanwhile',
+    help: 'where an interrupted watch resumes: after its last event (revision), or at the present, skipping missed events (now)',
   },
   {
     name: 'election-timeout',
     kind: 'duration',
     defaultValue: '1s',
     live: false,
-    help: 'a follower that gets no heartbeat starts an election after one to two times this',
+    help: 'a follower that gets no heartbeat starts an election after one to two times this duration',
   },
   { name: 'heartbeat', kind: 'duration', defaultValue: '100ms', live: false, help: 'how often a leader sends heartbeats' },
   {
@@ -62,5 +62,5 @@ export function findSettingsConflict(given: Settings): string | null {
   if (electionTimeoutMs > MAX_ELECTION_TIMEOUT_MS) return `etcd takes an election-timeout of at most ${MAX_ELECTION_TIMEOUT_MS / 1_000}s`
   const minimumMs = MIN_HEARTBEATS_PER_ELECTION * heartbeatMs
   if (electionTimeoutMs >= minimumMs) return null
-  return `etcd needs an election-timeout of ${MIN_HEARTBEATS_PER_ELECTION} heartbeats: raise it to ${minimumMs}ms, or lower heartbeat`
+  return `etcd needs an election-timeout of at least ${MIN_HEARTBEATS_PER_ELECTION} heartbeat intervals: raise it to ${minimumMs}ms, or lower heartbeat`
 }

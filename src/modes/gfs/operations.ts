@@ -47,7 +47,13 @@ export const operations: Record<string, OperationSpec> = {
     options: {
       raw: false,
       fresh: false,
-      last: { default: MAX_READ_CHUNKS, kind: 'count', min: 1, max: MAX_READ_CHUNKS, help: 'how many chunks to read, from the end' },
+      last: {
+        default: MAX_READ_CHUNKS,
+        kind: 'count',
+        min: 1,
+        max: MAX_READ_CHUNKS,
+        help: 'how many chunks to read, counted from the end of the file',
+      },
     },
     examples: ['read log', 'read log raw via=n2', 'read log fresh last=1'],
     readOnly: true,

@@ -22,7 +22,7 @@ export default p.define({
     lease: { default: 2000, kind: 'duration', min: 500, max: 600_000, fixed: true, help: "how long a primary's lease lasts" },
     silence: { default: 1000, kind: 'duration', min: 500, max: 600_000, help: 'how long the master waits for a heartbeat' },
     retry: { default: 200, kind: 'duration', min: 50, max: 60_000, help: 'how long a client waits before it tries again' },
-    cache: { default: 30_000, kind: 'duration', min: 0, max: 3_600_000, help: 'how long a client reads from cached locations' },
+    cache: { default: 30_000, kind: 'duration', min: 0, max: 3_600_000, help: 'how long a client caches the locations of chunks' },
     clones: { default: 2, kind: 'count', min: 0, max: 64, help: 'how many chunks are re-replicated at once; 0 for none' },
   },
   validate(nodes, settings) {
@@ -50,8 +50,8 @@ export default p.define({
     'ok-after-primary': { breaks: 'an append succeeds only when all replicas have the record', caughtBy: 'records' },
     'own-end': { breaks: 'a secondary writes at the slot that the primary chose', caughtBy: 'records' },
     'current-first': { breaks: 'a version becomes current only after its replicas have it', caughtBy: 'the current version has a replica' },
-    'clone-under-lease': { breaks: 'a chunk is not cloned while it takes appends', caughtBy: 'records' },
-    'clone-unsealed': { breaks: 'the source of a clone refuses late writes of the expired lease', caughtBy: 'records' },
+    'clone-under-lease': { breaks: 'a chunk is not cloned while it accepts appends', caughtBy: 'records' },
+    'clone-unsealed': { breaks: 'a replica that is being cloned refuses late writes sent under the expired lease', caughtBy: 'records' },
   },
   view,
   queries,
@@ -71,7 +71,7 @@ export default p.define({
       hole: 'A slot that a replica skipped, because it missed the write. Readers ignore it.',
       duplicate: 'A record that is stored again, because the client retried its append. Readers drop it by its id.',
       stale: "A replica whose version is below the master's. It may lack records, so the master counts it as absent.",
-      're-replication': 'The master has a chunk with too few replicas cloned to another chunkserver.',
+      're-replication': 'When a chunk has too few replicas, the master tells another chunkserver to copy it.',
     },
   },
 })

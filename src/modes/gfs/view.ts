@@ -121,11 +121,11 @@ function selector(help: string, read: (state: ChunkState) => ReturnType<SubjectS
 
 export const subjects: NonNullable<Definition['subjects']> = {
   primary: selector("the holder of the lease on a file's last chunk", ({ primary }) => primary, whyNoPrimary),
-  secondary: selector("another current replica of a file's last chunk", (state) => secondaries(state)[0] ?? null),
+  secondary: selector("a current replica of a file's last chunk that is not the primary", (state) => secondaries(state)[0] ?? null),
   holders: selector("the current replicas of a file's last chunk", ({ current }) => current),
   version: ofLastChunk("the current version of a file's last chunk", ({ chunk }) => chunk.version),
   replicas: {
-    help: 'the fewest current replicas that a chunk of the file has on chunkservers that are up',
+    help: 'how many current replicas the least replicated chunk of the file has on running chunkservers',
     args: ['FILE'],
     read(world, file = '') {
       const counts = chunkStates(world, handlesOf(world, file)).map(({ current }) => current.length)
@@ -136,7 +136,7 @@ export const subjects: NonNullable<Definition['subjects']> = {
     help: 'the stale replicas on chunkservers that are up',
     read: (world) => chunkStates(world).flatMap(({ stale }) => stale).length,
   },
-  stored: slotCount('the records of a file on a chunkserver, with duplicates', false),
+  stored: slotCount('how many records of a file a chunkserver stores, including duplicates', false),
   holes: slotCount("the holes in a chunkserver's replicas of a file", true),
 }
 

@@ -7,13 +7,13 @@ import { bugs as sparkBugs } from './spark/bugs.ts'
 export const bugs = [
   {
     name: 'count-leaks',
-    breaks: 'a job whose server stopped answering counts as open for ever, so the balancer avoids that server',
-    caughtBy: 'the simulator: the counts of a balancer do not agree; settled',
+    breaks: 'a job whose server stopped answering counts as unfinished forever, so the balancer avoids that server',
+    caughtBy: 'the simulator: the job counts of a balancer are inconsistent; also the check settled',
   },
   {
     name: 'retry-all',
     breaks: 'a job that failed on one server is sent to all others at once, and the load multiplies',
-    caughtBy: 'the simulator: the counts of a balancer do not agree',
+    caughtBy: 'the simulator: the job counts of a balancer are inconsistent',
   },
   { name: 'no-bound', breaks: 'a server accepts jobs even when its queue is full', caughtBy: 'the simulator: a queue exceeds its limit' },
   {

@@ -27,7 +27,7 @@ export const settings: readonly SettingSpec[] = [
     max: MAX_WEIGHT,
     defaultValue: '1',
     live: true,
-    help: 'policy=weighted: the share of each server, 3,1; the last number is for all others',
+    help: 'the weight of each server under policy=weighted, such as 3,1; the last number applies to the remaining servers',
   },
   {
     name: 'order',
@@ -35,21 +35,21 @@ export const settings: readonly SettingSpec[] = [
     choices: ORDERS,
     defaultValue: 'blocks',
     live: true,
-    help: 'policy=weighted with 3,1: blocks gives n1 n1 n1 n2, smooth gives n1 n1 n2 n1',
+    help: 'the order of servers under policy=weighted; with weights=3,1, blocks gives n1 n1 n1 n2, smooth gives n1 n1 n2 n1',
   },
   {
     name: 'work',
     kind: 'durations',
     defaultValue: '20ms',
     live: true,
-    help: 'how long a job takes at each server, 20ms,60ms; the last time is for all others',
+    help: 'how long a job takes at each server, such as 20ms,60ms; the last value applies to the remaining servers',
   },
   {
     name: 'vary',
     kind: 'on-off',
     defaultValue: 'off',
     live: true,
-    help: 'some jobs are short and some are long (exponential); work is the mean',
+    help: 'makes job durations random (exponential distribution), with the setting "work" as the mean',
   },
   { name: 'slots', kind: 'count', max: 64, defaultValue: '1', live: true, help: 'how many jobs a server runs at the same time' },
   {
@@ -59,7 +59,7 @@ export const settings: readonly SettingSpec[] = [
     max: 10_000,
     defaultValue: '100',
     live: true,
-    help: 'how many jobs may wait at a server; it refuses more',
+    help: 'how many jobs may wait at a server before it refuses new jobs',
   },
   {
     name: 'balancers',
@@ -90,7 +90,7 @@ export const settings: readonly SettingSpec[] = [
     kind: 'duration',
     defaultValue: '400ms',
     live: true,
-    help: 'counts=told: how often servers report how many jobs they have',
+    help: 'how often servers report their number of jobs; used only with counts=told',
   },
   {
     name: 'tries',
@@ -121,7 +121,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['ignore', 'count'],
     defaultValue: 'ignore',
     live: true,
-    help: 'count: a job that failed counts as open for one second more',
+    help: 'whether a failed job counts as load on its server for one more second (count) or not (ignore)',
   },
   fixedRpcSetting('at-least-once', 'a job without an answer goes to another server, which does not know whether it was done'),
   {
@@ -131,7 +131,7 @@ export const settings: readonly SettingSpec[] = [
     defaultValue: 'one',
     live: false,
     fixedOnResume: true,
-    help: 'who assigns the tasks of a job with lines= or files=: one process, q0, or three on Raft, of which one may fail',
+    help: 'who assigns MapReduce tasks: a single coordinator, q0 (one), or three coordinators that tolerate one failure (raft)',
   },
   {
     name: 'backups',

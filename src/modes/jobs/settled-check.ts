@@ -7,7 +7,7 @@ import { asBalancerStatus, asJobServerStatus, totalOpenJobs } from './view.ts'
 
 export const settledCheck: ModeCheck = {
   name: 'settled',
-  help: 'no job waits or runs, and no balancer counts one as open',
+  help: 'no job is waiting or running, and no balancer counts a job as unfinished',
   withinMs: (settings) => {
     const { queue, slots, workUs, silenceUs } = parseJobsOptions(settings)
     return 5_000 + 2 * (silenceUs / 1_000) + (Math.max(...workUs) / 1_000) * Math.ceil((queue + slots) / slots)
@@ -28,7 +28,8 @@ async function checkSettled(port: ClusterInspector): Promise<Judgement> {
     const balancer = asBalancerStatus(await port.inspect(id, { what: 'status' }))
     if (balancer === null) return { holds: false, why: `${id} does not answer, so its jobs cannot be counted` }
     const [server, open] = Object.entries(balancer.open).find(([, count]) => count !== 0) ?? []
-    if (server !== undefined) return { holds: false, why: `${id} counts ${plural(open ?? 0, 'job')} as open at ${server}, which has none` }
+    if (server !== undefined)
+      return { holds: false, why: `${id} counts ${plural(open ?? 0, 'job')} as unfinished at ${server}, but that server has no jobs` }
     if (balancer.jobs !== 0 || totalOpenJobs(balancer) !== 0)
       return { holds: false, why: `${id} still has ${plural(balancer.jobs, 'job')}` }
   }

@@ -37,7 +37,7 @@ function nodeSubject(
 export const subjects: readonly SubjectSpec[] = [
   nodeSubject(
     'waiting',
-    'how many jobs wait there: waiting(n1), waiting(b0)',
+    'how many jobs wait at a server or balancer: waiting(n1), waiting(b0)',
     ({ waiting }) => waiting,
     ({ waiting }) => waiting,
   ),
@@ -49,18 +49,18 @@ export const subjects: readonly SubjectSpec[] = [
   ),
   nodeSubject(
     'done',
-    'how many jobs it has done since it started',
+    'how many jobs the node has finished since it started',
     ({ done }) => done,
     ({ done }) => done,
   ),
   nodeSubject(
     'refused',
-    'how many jobs it refused because its queue was full; for a balancer: all jobs that it gave up on',
+    'how many jobs a server refused because its queue was full; for a balancer: all jobs that it gave up on',
     ({ refused }) => refused,
     ({ notDone }) => notDone,
   ),
-  nodeSubject('failures', 'how many jobs failed there', ({ failed }) => failed),
-  nodeSubject('speed', 'how many jobs it did in the last second', ({ perSecond }) => perSecond),
+  nodeSubject('failures', 'how many jobs failed on the server', ({ failed }) => failed),
+  nodeSubject('speed', 'how many jobs the server finished in the last second', ({ perSecond }) => perSecond),
   clusterSubject('longest-queue', 'the length of the longest server queue', (nodes) => {
     const waiting = nodes.flatMap(({ state, status }) => (state === 'live' ? (asJobServerStatus(status)?.waiting ?? []) : []))
     return waiting.length === 0 ? null : Math.max(...waiting)

@@ -33,14 +33,17 @@ function checkSettled({ world, history }: Run): Verdict {
   const blocked = caches.find(({ memory }) => Object.keys(memory.leases).length > 0)
   if (blocked !== undefined) {
     const why = `${blocked.id} still has a lease that was never used, and readers of its key must wait`
-    return Number(world.settings.leaseTime) <= MAX_EXPIRY_MS ? why : { unknown: `${why}; lease-time is too long to wait for its end` }
+    return Number(world.settings.leaseTime) <= MAX_EXPIRY_MS
+      ? why
+      : { unknown: `${why}; lease-time is too long for the check to wait until the lease expires` }
   }
-  if (stale.length > 0) return { unknown: `${GUTTER} has a stale entry, and gutter-ttl is too long to wait for its end` }
+  if (stale.length > 0)
+    return { unknown: `${GUTTER} has a stale entry, and gutter-ttl is too long for the check to wait until the entry expires` }
   const entries = caches.reduce((sum, { memory }) => sum + Object.keys(memory.entries).length, 0)
   if (entries > 0) return { valid: `cached entries: ${entries}, all as in the database` }
   const wasUsed = history.some(({ f, outcome, note = '' }) => f === 'get' && outcome === 'ok' && /^(hit|miss) /.test(note))
   return wasUsed
-    ? { valid: 'no entry and no lease is left from the reads' }
+    ? { valid: 'the caches hold no entries and no leases' }
     : { unknown: 'no read went through a cache, so no entry was compared with the database' }
 }
 
@@ -67,10 +70,10 @@ function checkFresh({ history, initial }: Run): Verdict {
     const found = `${read.client} read ${read.key} = ${read.result ?? 'none'} (${read.note})`
     const source = byVersion.get(versionOf(read))
     if (source !== undefined && (source.key !== read.key || (source.value ?? null) !== read.result))
-      return `${found}, which is not what that version wrote`
+      return `${found}, but that version was written with a different value`
     // A version that no answer names comes from a write without an outcome, or from the run that this one resumes.
     if (source === undefined && read.result !== null && initial === undefined && !unconfirmed.has(`${read.key} ${read.result}`))
-      return `${found}, which nobody wrote as that version`
+      return `${found}, but no client wrote that value with that version`
     const write = newest.get(read.key)
     if (write === undefined) continue
     checked++
@@ -86,7 +89,7 @@ function checkFresh({ history, initial }: Run): Verdict {
 }
 
 export const guarantees: Record<string, Guarantee> = {
-  fresh: { help: 'after a write and its confirmed delete, only the gutter returns an older value', safety: checkFresh },
+  fresh: { help: 'once a write has invalidated its key, only the gutter (the spare cache) may return an older value', safety: checkFresh },
   'cache-settles': {
     help: 'once faults and writes have ended, each cached entry equals the database, and no lease remains',
     liveness: checkSettled,

@@ -86,7 +86,13 @@ export const subjects: Record<string, SubjectSpec> = {
     read: (world) => percent(sumOverCaches(world, 'hits'), sumOverCaches(world, 'misses')),
   },
   'stale-keys': { help: 'cached entries that differ from the database', read: (world) => staleEntries(world)?.length ?? null },
-  'refused-fills': { help: 'sets that a cache refused for an invalid lease token', read: (world) => sumOverCaches(world, 'refused') },
-  'db-readers': { help: 'clients at the prompt that wait for a read of the database', read: (world) => readers(world).length },
-  'lease-waiters': { help: "clients at the prompt that wait for another client's set", read: (world) => waiters(world).length },
+  'refused-fills': {
+    help: 'set requests that a cache refused because the lease token was invalid',
+    read: (world) => sumOverCaches(world, 'refused'),
+  },
+  'db-readers': { help: 'interactive clients that are waiting for a database read', read: (world) => readers(world).length },
+  'lease-waiters': {
+    help: 'interactive clients that are waiting for another client to fill the cache',
+    read: (world) => waiters(world).length,
+  },
 }

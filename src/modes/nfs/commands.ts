@@ -12,7 +12,7 @@ function validateName({ file }: Arguments): string | null {
 function validateWrite(args: Arguments): string | null {
   const { block, word } = args
   if (block !== 'end' && !(/^\d+$/.test(block) && Number(block) < MAX_BLOCKS))
-    return `the block is a whole number from 0 to ${MAX_BLOCKS - 1}, or end`
+    return `the block must be a whole number from 0 to ${MAX_BLOCKS - 1}, or the word "end"`
   if (!/^\S+$/.test(word) || word.length > MAX_WORD_LENGTH) return `a block holds one word of up to ${MAX_WORD_LENGTH} characters`
   return validateName(args)
 }
@@ -23,7 +23,7 @@ export const operations: Record<string, OperationSpec> = {
   create: onFile('creates the file if it does not exist, and opens it'),
   open: onFile('opens the file, and asks the server whether it has changed'),
   read: {
-    ...onFile('prints the blocks of an open file; - is a block that was never written'),
+    ...onFile('prints the blocks of an open file; "-" marks a block that was never written'),
     readOnly: true,
     format: ({ blocks = [] }: FileResult) => formatBlocks(blocks),
   },

@@ -81,7 +81,7 @@ class Checker {
     const first = this.#atRest.get(key) ?? { reader, value }
     this.#atRest.set(key, first)
     if (first.value === value || [value, first.value].some((found) => this.#isDueToRepeat(reading, block, found))) return null
-    return `but ${first.reader} read ${first.value ?? 'nothing'} there, and all writers had closed the file before both`
+    return `but ${first.reader} read ${first.value ?? 'nothing'} there, although all writers had closed the file before both reads`
   }
 
   /** A repeat can bring back a value, or empty a block, only in place of a write that the server had executed before it. */
@@ -140,7 +140,8 @@ function checkCloseToOpen(run: Run): Verdict {
   const fault = findFaultOnDisk(checker, run.world, initial)
   if (fault !== null) return fault
   const { index, lastRepeat, harmfulRepeat } = checker
-  if (reads + index.closed === 0) return { unknown: 'no read was answered and no write was closed, so no contents were checked' }
+  if (reads + index.closed === 0)
+    return { unknown: 'no read was answered and no file was closed after a write, so no contents were checked' }
   const checked = `reads: ${reads}, closed writes: ${index.closed}`
   const repeat = harmfulRepeat ?? lastRepeat
   if (repeat === undefined) return { valid: checked }
@@ -149,6 +150,6 @@ function checkCloseToOpen(run: Run): Verdict {
 }
 
 export const closeToOpen: Guarantee = {
-  help: 'a client that opens a file sees all writes that were closed before, and they are on disk',
+  help: 'a client that opens a file sees the writes of all clients that closed it earlier, and those writes are on disk',
   safety: checkCloseToOpen,
 }

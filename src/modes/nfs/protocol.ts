@@ -24,10 +24,25 @@ export default p.define({
   workload,
   probe: { f: 'ls' },
   settings: {
-    writes: { default: 'unstable', choices: ['unstable', 'stable'], help: 'stable: the server syncs each write before it answers' },
+    writes: {
+      default: 'unstable',
+      choices: ['unstable', 'stable'],
+      help: 'when the server syncs a write to disk: before it answers (stable), or at the commit (unstable)',
+    },
     attrCache: { default: 3000, kind: 'duration', min: 0, help: 'how long a client trusts cached attributes' },
-    cto: { default: 'on', choices: ['on', 'off'], help: 'off: open trusts cached attributes too, which gives up close-to-open' },
-    replyCache: { default: 64, kind: 'count', min: 0, max: 1024, fixed: true, help: 'how many replies the server keeps for duplicates' },
+    cto: {
+      default: 'on',
+      choices: ['on', 'off'],
+      help: 'close-to-open consistency: open asks the server (on), or trusts cached attributes (off)',
+    },
+    replyCache: {
+      default: 64,
+      kind: 'count',
+      min: 0,
+      max: 1024,
+      fixed: true,
+      help: 'how many replies the server keeps to answer duplicate requests',
+    },
   },
   configure: (random) => ({
     settings: {
@@ -43,10 +58,13 @@ export default p.define({
     'forget-after-write': { breaks: 'a client keeps an unstable block until it is committed', caughtBy },
     'commit-before-sync': { breaks: 'the server answers a commit only when the file is on disk', caughtBy },
     'open-trusts-cache': { breaks: 'open always asks the server', caughtBy },
-    'keep-overwritten-block': { breaks: "a cached block of the client's own is dropped if another client has overwritten it", caughtBy },
+    'keep-overwritten-block': {
+      breaks: 'a client drops a block that it wrote from its cache if another client has overwritten the block',
+      caughtBy,
+    },
     'close-without-flush': { breaks: 'close sends and commits all writes', caughtBy },
     'no-generation': { breaks: 'the handle of a removed file stays stale when its inode is used again', caughtBy },
-    'new-xid-on-retry': { breaks: 'a retransmission has the xid of the first transmission', caughtBy },
+    'new-xid-on-retry': { breaks: 'a retransmission has the same call id (xid) as the first transmission', caughtBy },
   },
   sometimes: {
     'a client resends blocks after a restart': (world) => world.events('resending').length > 0,

@@ -88,10 +88,10 @@ export const subjects: Record<string, SubjectSpec> = {
   dirty: ofClient('written blocks that the server has not yet acknowledged', (memory) => pendingOf(memory).filter(isDirty).length),
   kept: ofClient('written blocks that the client keeps until they are committed', (memory) => pendingOf(memory).length),
   resent: ofClient('blocks that the client sent again because the verifier had changed', ({ resent }) => resent),
-  calls: ofClient('calls that the client has made, without retransmissions', ({ xids }) => xids),
+  calls: ofClient('calls that the client has made, not counting retransmissions', ({ xids }) => xids),
   verifier: { help: "the server's write verifier", read: (world) => liveServer(world)?.memory.verifier ?? null },
   replayed: {
-    help: 'duplicates that the server answered from its reply cache',
+    help: 'duplicate requests that the server answered from its reply cache',
     read: (world) => liveServer(world)?.memory.replayed ?? null,
   },
   'on-disk': {

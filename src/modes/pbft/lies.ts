@@ -9,7 +9,7 @@ export const lies = {
   'two-faced': 'tells some replicas that a sequence number holds the request, and others that it holds the null request',
   'wrong-digest': 'proposes and votes for a digest that no request has',
   'wrong-reply': 'answers every get with "forged", twice, and before the request is committed',
-  forge: 'invents a request, and votes for it in the names of the others',
+  forge: 'invents a request, and forges votes for it from the other replicas',
   censor: {
     help: 'as the primary, ignores one client: censor=c2 (default c1)',
     validate: (client: string) => (/^[cl]\d+$/.test(client) ? null : 'censor takes a client, such as censor=c2'),

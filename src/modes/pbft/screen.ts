@@ -120,7 +120,7 @@ export const queries: NonNullable<Definition['queries']> = {
     },
   },
   cost: {
-    help: "the messages between replicas for the last request, beside Raft's",
+    help: 'how many messages the replicas exchanged for the last request, compared with Raft',
     run(world) {
       const cost = costByPhase(world)
       if (cost === null) return { error: 'no request has been ordered yet. Try: put city Oslo' }

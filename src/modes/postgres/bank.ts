@@ -15,7 +15,7 @@ export interface Payment {
   readonly amount: number
 }
 
-const OUT_OF_SCOPE = 'weak isolation levels allow a debt, so only expect bank judges them'
+const OUT_OF_SCOPE = 'weak isolation levels allow a negative balance, so only "expect bank" checks these operations'
 
 export const bankCommands: readonly ModeCommandSpec[] = [
   {
@@ -43,7 +43,7 @@ export const bankCommands: readonly ModeCommandSpec[] = [
 /** Returns what is wrong with a payment, or null. */
 export function validatePayment({ from, account, to, amount }: Payment): string | null {
   const stranger = [from, to].find((name) => !CUSTOMERS.includes(name))
-  if (stranger !== undefined) return `there is no customer ${stranger}; there are ${CUSTOMERS.join(' ')}`
-  if (!ACCOUNTS.includes(account)) return `there is no account ${account}; there are ${ACCOUNTS.join(' ')}`
+  if (stranger !== undefined) return `there is no customer ${stranger}; available: ${CUSTOMERS.join(' ')}`
+  if (!ACCOUNTS.includes(account)) return `there is no account ${account}; available: ${ACCOUNTS.join(' ')}`
   return Number.isSafeInteger(amount) && amount > 0 ? null : 'the amount must be a whole number of at least 1'
 }

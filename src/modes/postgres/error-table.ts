@@ -28,7 +28,7 @@ export function classifyError({ message, code = '', severity }: PostgresError, w
   const rollbackCode = severity === 'ERROR' ? ROLLBACK_CODES.find(([sqlState]) => sqlState.test(code))?.[1] : undefined
   if (rollbackCode !== undefined) return { outcome: 'fail', code: rollbackCode, why: message }
   if (code === LOCK_NOT_AVAILABLE && !wasCommitSent)
-    return { outcome: 'fail', code: 'locked', why: 'another transaction holds the row; txns shows which' }
+    return { outcome: 'fail', code: 'locked', why: 'another transaction has locked the row; type txns to see which one' }
   if (code === IDLE_IN_TRANSACTION_TIMEOUT && !wasCommitSent)
     return { outcome: 'fail', code: 'expired', why: 'the server heard nothing from the client for too long' }
   return { outcome: wasCommitSent ? 'info' : 'fail', code: severity === 'ERROR' ? 'error' : 'disconnected', why: message }

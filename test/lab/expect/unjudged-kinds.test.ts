@@ -45,5 +45,5 @@ test('a history with an operation that no final check judges is unknown', () => 
 test('an operation that is declared out of scope is reported with its reason', async () => {
   const jobs = await loadMode('jobs')
   expect(judgeScope(jobs, historyOf('job'))).toBeNull()
-  expect(describeOutOfScope(jobs, historyOf('job'))).toEqual([expect.stringMatching(/^1 operation \(job\): a job stores nothing/)])
+  expect(describeOutOfScope(jobs, historyOf('job'))).toEqual([expect.stringMatching(/^1 operation \(job\): jobs store no data/)])
 })

@@ -12,7 +12,7 @@ describe('validation of incompatible settings', () => {
     // Strategy 1 does not use `partitions` and strategy 3 does not use `tokens`, so those limits do not apply.
     [{ partitions: '16385', strategy: '1' }, 5, null],
     [{ tokens: '99999' }, 5, null],
-    [{ tokens: '4000', strategy: '2' }, 5, 'tokens=4000 on 5 nodes: that is more than 16384 in all'],
+    [{ tokens: '4000', strategy: '2' }, 5, 'tokens=4000 on 5 nodes exceeds the limit of 16384 tokens in total'],
     [{ racks: 'n1,n2/n2,n3' }, 5, 'racks=n1,n2/n2,n3 names n2 twice: a node can be in only one group'],
     [{ founders: 'n1,n2/n3,n1' }, 5, 'founders=n1,n2/n3,n1 names n1 twice: a node can be in only one group'],
     [{ racks: 'n1,n2/n3,n4/n5', founders: 'together' }, 5, null],

@@ -22,7 +22,7 @@ function step(node: string, inputs: readonly Input[], send: Output['send'] = [],
 const START: Input = { kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 }
 
 test.each([
-  [['n1', 'n2', 'n3'], 'b0 tried j1 3 times, and tries is 2'],
+  [['n1', 'n2', 'n3'], 'b0 tried j1 3 times, but the setting tries allows only 2'],
   [['n1', 'n1'], 'b0 tried j1 at n1 again'],
 ])('detects a balancer that tries a job at %j', (servers, why) => {
   const job = (id: string) => ({ type: 'job', name: 'j1', id })
@@ -43,7 +43,7 @@ function table(...attempts: readonly (readonly [task: number, worker: string, st
 test('each task table invariant fails on a table that violates it', () => {
   expect(() => checkTaskTable(table([0, 'n1', 'done'], [0, 'n2', 'done']), null, true)).toThrow('count as done')
   expect(() => checkTaskTable(table([0, 'n1', 'running'], [0, 'n2', 'running']), null, false)).toThrow('run at once')
-  expect(() => checkTaskTable(table([0, 'n1', 'running'], [1, 'n1', 'running']), null, true)).toThrow('another such task')
+  expect(() => checkTaskTable(table([0, 'n1', 'running'], [1, 'n1', 'running']), null, true)).toThrow('another task of the same kind')
   expect(() => checkTaskTable(table([2, 'n1', 'running']), table(), true)).toThrow('before map 1 is done')
   expect(() => checkIncarnation(table([0, 'n1', 'done']), 'n1', 2)).toThrow('has restarted since')
 })
@@ -59,11 +59,13 @@ test('each coordinator-worker invariant fails on steps that violate it', () => {
     monitor.attach(() => status)
     return monitor
   }
-  expect(() => watching(table()).onStep(step('n1', [orders(1), orders(2)]))).toThrow('attempt 1 was map 1 at n1, and is now map 2')
+  expect(() => watching(table()).onStep(step('n1', [orders(1), orders(2)]))).toThrow(
+    'attempt number 1 was used for map 1 at n1, and is now reused for map 2',
+  )
   expect(() => watching(table([0, 'n1', 'done'])).onHelperStep(step('q0', []))).toThrow('n1 never reported it')
   const monitor = watching(table())
   const server = (execution: string | null) => ({ role: 'server', waiting: 0, running: 0, tasks: { execution } })
   monitor.onStep(step('n1', [orders(1, 'x')], [], server('x')))
-  expect(() => monitor.onHelperStep(step('q0', []))).toThrow('workers were told to drop it')
-  expect(() => monitor.onStep(step('n1', [], [], server(null)))).toThrow('n1 dropped x')
+  expect(() => monitor.onHelperStep(step('q0', []))).toThrow('workers were told to discard that job run')
+  expect(() => monitor.onStep(step('n1', [], [], server(null)))).toThrow('n1 discarded the job run x')
 })

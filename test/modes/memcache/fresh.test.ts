@@ -32,7 +32,7 @@ describe('the guarantee fresh', () => {
   })
 
   it('rejects an old value that carries a new version', () => {
-    expect(judge({ ...stale, note: 'hit n1, v2' })).toContain('not what that version wrote')
+    expect(judge({ ...stale, note: 'hit n1, v2' })).toContain('that version was written with a different value')
   })
 })
 
@@ -56,7 +56,7 @@ describe('the verdicts of memcache mode', () => {
   })
 
   it('reject a value that nobody wrote', () => {
-    expect(judge({ result: 'other', note: 'hit n1, v9' })).toContain('nobody wrote')
+    expect(judge({ result: 'other', note: 'hit n1, v9' })).toContain('no client wrote that value')
   })
 
   it('do not blame the gutter for an entry that is not due to expire yet', () => {

@@ -34,17 +34,17 @@ function checkSameMap(nodes: readonly NodeSnapshot[]): string | null {
   const [first, ...others] = members
   if (first === undefined) return 'nobody is a member'
   const other = others.find(({ status }) => status.mapDigest !== first.status.mapDigest)
-  if (other !== undefined) return `the maps of ${first.truth.id} and ${other.truth.id} differ`
+  if (other !== undefined) return `the membership maps of ${first.truth.id} and ${other.truth.id} differ`
   const inMap = first.status.members.join(' ')
   const actual = members.map(({ truth }) => truth.id).join(' ')
-  return inMap === actual ? null : `the map names ${inMap}, but members are ${actual}`
+  return inMap === actual ? null : `the membership map lists ${inMap}, but the actual members are ${actual}`
 }
 
 function checkNoPendingWork(nodes: readonly NodeSnapshot[]): string | null {
   for (const { truth, status } of nodes) {
     const work = describePendingWork(truth.id, status)
     if (work !== null) return work
-    if (!status.isMember && status.keys > 0) return `${truth.id} is not a member and keeps ${status.keys} keys`
+    if (!status.isMember && status.keys > 0) return `${truth.id} is not a member, but still stores ${status.keys} keys`
     if (status.unsynced > 0) return `${truth.id} has ${status.unsynced} writes that are not on its disk`
     if (status.down.length > 0) return `${truth.id} considers ${status.down.join(' ')} down`
   }

@@ -69,7 +69,10 @@ export class NodeDiskModel {
     for (const { record } of this.#retained[stream]) afterCompaction.apply(record)
     const missing = afterCompaction.findMissing(this.synced, stream)
     if (missing !== null) {
-      throw new Violation('nothing needed is dropped', `${this.node} deletes its ${stream} up to record ${upTo}, and with it ${missing}`)
+      throw new Violation(
+        'nothing needed is dropped',
+        `${this.node} deletes its ${stream} log up to record ${upTo}, and so loses ${missing}`,
+      )
     }
     this.#counts[stream].compact(upTo)
   }

@@ -20,10 +20,11 @@ export function checkNoPhantom(graph: CausalityGraph, key: string, seen: readonl
   for (const op of seen) {
     const write = graph.get(op)
     if (write?.outcome === 'fail') throw new Violation('phantom', `a get of ${key} showed ${op}, which was reported as failed`)
-    if (write !== undefined && write.key !== key) throw new Violation('phantom', `a get of ${key} showed ${op}, which wrote ${write.key}`)
+    if (write !== undefined && write.key !== key)
+      throw new Violation('phantom', `a get of ${key} showed ${op}, but that was a write to the key ${write.key}`)
     const { value } = write ?? {}
     if (values !== null && typeof value === 'string' && !values.includes(value))
-      throw new Violation('phantom', `a get of ${key} showed ${op}, but not what it wrote`)
+      throw new Violation('phantom', `a get of ${key} showed ${op}, but with a different value than that operation wrote`)
   }
 }
 
@@ -40,7 +41,10 @@ export function checkFinalRead(
   if (guarantees.losesNothing) {
     for (const { op } of graph.frontier(key)) {
       if (graph.covers(seen, op) || allowed.isExcused(op) || allowed.wasPurged(op)) continue
-      throw new Violation('no acknowledged write lost', `the last get of ${key} shows ${formatWrites(seen)}: ${op} is lost`)
+      throw new Violation(
+        'no acknowledged write lost',
+        `the last get of ${key} shows ${formatWrites(seen)}, so the acknowledged write ${op} is lost`,
+      )
     }
   }
   if (!guarantees.noFalseSiblings) return
@@ -53,8 +57,14 @@ export function checkFinalRead(
     if (successor === undefined) continue
     const deleted = successors.find(({ value }) => value === null)
     if (deleted !== undefined)
-      throw new Violation('no deleted value returns', `the last get of ${key} shows ${formatWrites(seen)}: ${deleted.op} deleted ${older}`)
-    throw new Violation('no false sibling', `the last get of ${key} shows ${formatWrites(seen)}: ${successor.op} replaced ${older}`)
+      throw new Violation(
+        'no deleted value returns',
+        `the last get of ${key} shows ${formatWrites(seen)}, although ${deleted.op} deleted ${older}`,
+      )
+    throw new Violation(
+      'no false sibling',
+      `the last get of ${key} shows ${formatWrites(seen)}, although ${successor.op} replaced ${older}`,
+    )
   }
 }
 

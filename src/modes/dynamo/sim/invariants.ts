@@ -107,7 +107,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
         if (this.#graph.coverage(returned, op) !== 'uncovered' || this.#graph.get(op) === undefined) continue
         throw new Violation(
           'hints are served',
-          `${from} answered a read of ${key} with ${returned.join(' ') || 'nothing'}, but it keeps ${op}`,
+          `${from} answered a read of ${key} with ${returned.join(' ') || 'nothing'}, although it stores the write ${op}`,
         )
       }
   }
@@ -183,7 +183,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
     const onDisk = [...written.hints.values()].reduce((sum, ofKey) => sum + ofKey.size, 0)
     const found = Object.values(hints).reduce((sum, count) => sum + count, 0)
     if (found < onDisk)
-      throw new Violation('no hint forgotten', `${node} has ${onDisk} hints on its disk and knows of ${found} after its restart`)
+      throw new Violation('no hint forgotten', `${node} has ${onDisk} hints on its disk, but recovered ${found} after its restart`)
   }
 
   #onRecord(node: NodeDiskModel, stream: Stream, record: DynamoRecord): void {
@@ -237,7 +237,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
   #checkEmptyIfRemoved({ node, history, written }: NodeDiskModel): void {
     const [key] = [...written.copies.keys(), ...written.hints.keys()]
     if (key !== undefined && removedNodesOf(history ?? []).has(node))
-      throw new Violation('a removed node keeps nothing', `${node} records that it was removed, and still has ${key}`)
+      throw new Violation('a removed node keeps nothing', `${node} records that it was removed, but still stores the key ${key}`)
   }
 
   /** Checks that every replica had a tombstone before it was purged. A replica that never got it would resurrect the value. */
@@ -251,7 +251,7 @@ export class DynamoInvariantChecker implements InvariantChecker {
         if (!this.#tombstones.has(`${replica} ${op}`))
           throw new Violation(
             'all homes before reaping',
-            `${node} reaped ${op} of ${key}, and its replica ${replica} never had that delete`,
+            `${node} purged the tombstone ${op} of ${key}, but the replica ${replica} never received that delete`,
           )
   }
 
@@ -277,7 +277,10 @@ export class DynamoInvariantChecker implements InvariantChecker {
       // Look only for a sibling that superseded `older` directly, because a causal context may omit events that were superseded long ago.
       const newer = ops.find((op) => this.#graph.isDirectlySupersededBy(older, op))
       if (newer === undefined || this.hasDuplicates(older)) continue
-      throw new Violation('siblings are concurrent', `${node} keeps ${older} of ${key} beside ${newer}, whose context held it`)
+      throw new Violation(
+        'siblings are concurrent',
+        `${node} keeps ${older} of ${key} as a sibling of ${newer}, which should have replaced it`,
+      )
     }
   }
 }

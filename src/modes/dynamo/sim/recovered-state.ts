@@ -90,7 +90,7 @@ export class RecoveredState {
       return null
     }
     for (const [key, copy] of other.copies) if (this.copies.get(key) !== copy) return `the copy of ${key}`
-    for (const [key, copy] of other.#purged) if (this.#purged.get(key) !== copy) return `the delete of ${key} that was reaped`
+    for (const [key, copy] of other.#purged) if (this.#purged.get(key) !== copy) return `the purged tombstone of ${key}`
     const known = this.#listKnownWrites()
     for (const name of other.#listKnownWrites()) if (!known.has(name)) return `that there was ${name}`
     return this.#history === other.#history ? null : 'the map'

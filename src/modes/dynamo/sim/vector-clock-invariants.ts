@@ -27,12 +27,18 @@ export class ClockInvariants {
       const name = `${key} ${event}`
       const firstWrite = this.#writeByDot.get(name)
       if (firstWrite !== undefined && firstWrite !== op)
-        throw new Violation('counters never go back', `event ${event} of ${key} made ${firstWrite}, and on ${node} it makes ${op}`)
+        throw new Violation(
+          'counters never go back',
+          `event ${event} of ${key} already identifies the write ${firstWrite}, but ${node} uses it again for ${op}`,
+        )
       this.#writeByDot.set(name, op)
       const dots = this.#dots.get(op) ?? new Set<string>()
       this.#dots.set(op, dots.add(event))
       if (this.#versions === 'classic' && (Object.hasOwn(clock, dot.actor) ? (clock[dot.actor] ?? 0) : 0) < dot.n)
-        throw new Violation('clocks descend', `the clock of ${op} of ${key} on ${node} does not hold its own event ${event}`)
+        throw new Violation(
+          'clocks descend',
+          `the vector clock of write ${op} to ${key} on ${node} does not include that write's event ${event}`,
+        )
     }
     // Only dotted version vectors are checked, because the other versioning schemes truncate history on purpose.
     if (this.#versions === 'dotted' && before !== null && !coversContext(copy.seen, before.seen))

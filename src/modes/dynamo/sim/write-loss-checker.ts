@@ -162,7 +162,10 @@ export class WriteLossChecker {
       this.#suspicions.set(key, waiting)
       return
     }
-    throw new Violation('no acknowledged write lost', `${node} lost ${old} of ${key}, which nothing there replaced: ${how}`)
+    throw new Violation(
+      'no acknowledged write lost',
+      `${node} lost ${old} of ${key}, although no newer write replaced it on that node: ${how}`,
+    )
   }
 
   dropped(node: NodeDiskModel, key: string, before: KeyCopy | null): void {
@@ -220,7 +223,7 @@ export class WriteLossChecker {
     if (!this.losesNothing || this.#options.durability !== 'all') return
     for (const op of writeIdsOf(before))
       if (this.#mustSurvive(key, op) && !this.#disks.isOnSomeDisk(key, op))
-        throw new Violation('no acknowledged write lost', `${op} of ${key} is on no disk any more: ${node} ${how}`)
+        throw new Violation('no acknowledged write lost', `${op} of ${key} is no longer on any disk, because ${node} ${how}`)
   }
 
   #checkDurable({ op, key }: GraphWrite, { needed, era }: WriteRequirement): void {
@@ -238,7 +241,7 @@ export class WriteLossChecker {
     if (holders.length < needed && !this.isExcused(op))
       throw new Violation(
         'durable before reply',
-        `${op} of ${key} was acknowledged for ${needed} nodes, but only ${holders.map(({ node }) => node).join(' ') || 'none'} had it on a disk`,
+        `${op} of ${key} was acknowledged as stored on ${needed} nodes, but only ${holders.map(({ node }) => node).join(' ') || 'none'} had it on a disk`,
       )
   }
 

@@ -43,22 +43,22 @@ export const dynamoSubjects: readonly SubjectSpec[] = [
     const statuses = freshStatuses(nodes)
     return statuses.length === 0 ? null : ringMembersOf(mergedHistoryOf(statuses)).length
   }),
-  clusterSubject('maps', 'how many different maps the live nodes have; 1 when all agree', (nodes) => {
+  clusterSubject('maps', 'how many different membership maps the live nodes have; 1 when all agree', (nodes) => {
     const statuses = freshStatuses(nodes)
     return statuses.length === 0 ? null : countDistinctMaps(statuses)
   }),
-  nodeSubject('keys', 'how many keys it stores, including tombstones', ({ keys }) => keys),
-  nodeSubject('hints', 'copies it keeps for replicas that were unreachable', totalHintsOf),
-  nodeSubject('down', 'the nodes that it thinks are down, n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
-  nodeSubject('incoming', 'partitions that it is still receiving', ({ incoming }) => incoming),
+  nodeSubject('keys', 'how many keys the node stores, including tombstones', ({ keys }) => keys),
+  nodeSubject('hints', 'how many copies the node keeps for replicas that were unreachable', totalHintsOf),
+  nodeSubject('down', 'the peers that the node considers down, such as n2,n3', ({ down }) => (down.length === 0 ? null : down.join())),
+  nodeSubject('incoming', 'how many partitions the node is still receiving', ({ incoming }) => incoming),
   nodeSubject(
     'uncounted',
-    'partitions in which it does not yet count for reads or strict writes, because it has synced with too few replicas',
+    'how many partitions the node must still sync before it counts in their read quorums and strict write quorums',
     ({ uncounted }) => uncounted ?? 0,
   ),
-  nodeSubject('outgoing', 'copies it keeps until their new replicas confirm them', ({ outgoing }) => outgoing),
-  nodeSubject('unsynced', 'writes in its buffer, not on the disk yet', ({ unsynced }) => unsynced),
-  nodeSubject('map', 'the first digits of the digest of its membership map', ({ mapDigest }) => shortDigest(mapDigest)),
+  nodeSubject('outgoing', 'how many copies the node keeps until the new replicas confirm receiving them', ({ outgoing }) => outgoing),
+  nodeSubject('unsynced', 'how many writes the node has buffered but not yet synced to disk', ({ unsynced }) => unsynced),
+  nodeSubject('map', 'a short hash of the membership map that the node has', ({ mapDigest }) => shortDigest(mapDigest)),
 ]
 
 export const dynamoKeySubjects: readonly SubjectSpec[] = [

@@ -86,7 +86,7 @@ export function findUnequalTrees(ring: PartitionedRing, roots: RootsByNode): str
       const reference = first.get(partition)
       if (reference === undefined) first.set(partition, { id, root })
       else if (reference.root !== root)
-        return `the trees of ${ring.nameOf(partition)} differ on ${reference.id} and ${id}, though their copies do not`
+        return `the Merkle trees of ${ring.nameOf(partition)} differ on ${reference.id} and ${id}, although both store the same data`
     }
   }
   return null

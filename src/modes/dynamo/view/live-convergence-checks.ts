@@ -113,7 +113,7 @@ async function findRecentRepair(port: ClusterInspector, members: readonly Endpoi
   }
   if (newest === null) return null
   const [ago, wanted] = [newest.agoMs, quietMs].map((ms) => (ms / 1_000).toFixed(1))
-  return `${newest.cause} repaired ${formatKey(newest.key)} on ${newest.id} ${ago} s ago: not quiet for ${wanted} s`
+  return `${newest.cause} repaired ${formatKey(newest.key)} on ${newest.id} ${ago} s ago, but the check requires ${wanted} s without repairs`
 }
 
 function checkPlacement({ ring, copies }: ClusterSnapshot): Judgement {

@@ -46,11 +46,13 @@ export class DynamoLiveInvariants implements InvariantWatch {
   /** Checks that nodes with equal membership histories report equal ring digests, as the history determines the ring (Dynamo §4.8.1). */
   #checkDeterministicRing({ history, mapDigest, id }: DynamoStatus): void {
     if (this.#histories.getOrInsert(mapDigest, history) !== history)
-      this.#ringIsDeterministic.markViolated(`${id} uses map ${shortDigest(mapDigest)}, which others have from another history`)
+      this.#ringIsDeterministic.markViolated(
+        `${id} uses map ${shortDigest(mapDigest)}, but other nodes computed that map from different membership changes`,
+      )
     const map = this.#maps.getOrInsert(history, mapDigest)
     if (map !== mapDigest)
       this.#ringIsDeterministic.markViolated(
-        `${id} uses map ${shortDigest(mapDigest)} and others use ${shortDigest(map)}, from the same history`,
+        `${id} uses map ${shortDigest(mapDigest)} and others use ${shortDigest(map)}, although they know the same membership changes`,
       )
     this.#ringIsDeterministic.markHeld(this.#maps.size === 1 ? 'one map so far' : `${this.#maps.size} maps so far`)
   }
@@ -66,7 +68,7 @@ export class DynamoLiveInvariants implements InvariantWatch {
     if (Object.hasOwn(status.hints, id))
       this.#noHintsForSelf.markViolated(`${id} keeps ${plural(status.hints[id] ?? 0, 'hint')} for itself`)
     if (status.down.includes(id)) this.#noHintsForSelf.markViolated(`${id} thinks that it is down itself`)
-    this.#noHintsForSelf.markHeld('no node keeps one for itself')
+    this.#noHintsForSelf.markHeld('no node has a hint for itself')
   }
 
   #checkMonotonic(id: EndpointId, before: DynamoStatus, now: DynamoStatus): void {
@@ -76,7 +78,8 @@ export class DynamoLiveInvariants implements InvariantWatch {
     this.#countersAreMonotonic.markHeld('within each incarnation of each node')
     for (const [cause, count] of Object.entries(before.repairs)) {
       const current = Object.hasOwn(now.repairs, cause) ? (now.repairs[cause as keyof typeof now.repairs] ?? 0) : 0
-      if (current < count) this.#countersAreMonotonic.markViolated(`${id} counted ${count} repairs by ${cause}, and now ${current}`)
+      if (current < count)
+        this.#countersAreMonotonic.markViolated(`${id} counted ${count} repairs by ${cause} earlier, but now counts only ${current}`)
     }
     const known = new Set(now.history.split(' '))
     const forgotten =

@@ -14,8 +14,8 @@ export const bugs = [
   },
   {
     name: 'rerun-all',
-    breaks: 'when one worker dies all tasks run again, also those whose results are safe',
-    caughtBy: 'the simulator: a task runs again after its result was safe',
+    breaks: 'when one worker dies all tasks run again, even those whose results were not lost',
+    caughtBy: 'the simulator: a task runs again although its result was already saved',
   },
   {
     name: 'random-map',

@@ -51,14 +51,14 @@ export function parseJobSpec({ key, options = {} }: Operation, request: string):
   if (lines !== null && files !== null) return 'a job takes lines= or files=, not both'
   const config = { request, functions: key, reducers, combine: options.combine === 'on', files, out }
   if (lines === null && files === null) return 'the job needs input: lines="aba abc cd", or files= with a file or a folder'
-  if (out !== null && files === null) return 'out= is for a job over files; the result of lines= is the answer'
+  if (out !== null && files === null) return 'out= works only with files=, because a job with lines= prints its result directly'
   if (files !== null && out === null) return 'the job needs an output file, such as out=result.txt'
   if (lines === null) return { ...config, lines: null }
   if (!BUILT_IN_JOB_NAMES.includes(key))
-    return `there is no job ${key} for lines: use ${BUILT_IN_JOB_NAMES.join(' or ')}; your own functions need files= and out=`
+    return `there is no built-in job ${key}: with lines=, use ${BUILT_IN_JOB_NAMES.join(' or ')}; your own functions need files= and out=`
   if (!fitsInBytes(lines, MAX_INLINE_INPUT_BYTES)) return `lines= takes ${MAX_INLINE_INPUT_BYTES} bytes at most`
   const words = lines.split(/\s+/).filter((line) => line !== '')
-  if (words.length === 0) return 'lines= is empty: write lines="aba abc cd", and each word is a line'
+  if (words.length === 0) return 'lines= is empty: write lines="aba abc cd", where each word is one input line'
   return { ...config, lines: splitLines(words) }
 }
 

@@ -76,7 +76,7 @@ function needsQuotes(text: string, separators: RegExp): boolean {
 
 const HINTS: Readonly<Record<string, string>> = {
   Undefined: 'Use null for "no value"',
-  Number: 'Check the numbers that it is made from',
+  Number: 'Check the calculation that produced this value',
   BigInt: 'Use Number(value) or String(value)',
   Set: 'Use [...set]',
   Map: 'Use Object.fromEntries(map)',
@@ -100,7 +100,7 @@ function encode(value: unknown, isFinal: boolean, parents: object[]): string {
 
 function encodeObject(value: object, isFinal: boolean, parents: object[]): string | null {
   const tag = typeTag(value)
-  if (tag === 'Date' && Number.isNaN(Number(value))) throw new BadOutput('an invalid Date. Check the text that it is made from')
+  if (tag === 'Date' && Number.isNaN(Number(value))) throw new BadOutput('an invalid Date. Check the text from which the Date was created')
   const plain: unknown = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON() : value
   if (plain !== value) return encode(plain, isFinal, parents)
   if (tag === 'Object' || (isFinal && value instanceof Map)) {

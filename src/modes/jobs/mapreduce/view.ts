@@ -54,11 +54,11 @@ export async function fetchCoordinatorStatus(port: ClusterInspector): Promise<Co
 }
 
 export const commands: readonly ModeCommandSpec[] = [
-  plainView('tasks', 'the tasks of the last job with lines=, files= or rounds=: who did them, and what was lost', async (port) => {
+  plainView('tasks', 'the tasks of the last MapReduce or Spark job, their workers, and which results were lost', async (port) => {
     const status = await fetchCoordinatorStatus(port)
     if (status === null) return { ok: false, code: 'no-coordinator', why: 'cannot list the tasks: no coordinator answers' }
     const overview = taskOverviewOf(status)
-    return { ok: true, lines: overview === null ? ['no job yet: job count lines="aba abc cd"'] : formatTaskOverview(overview) }
+    return { ok: true, lines: overview === null ? ['no job has run yet. Try: job count lines="aba abc cd"'] : formatTaskOverview(overview) }
   }),
 ]
 

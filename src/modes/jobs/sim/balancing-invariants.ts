@@ -74,7 +74,10 @@ export class BalancingInvariantChecker implements InvariantChecker {
       const { requests, servers } = this.#dispatchOf(node, body)
       servers.set(String(body.id), to)
       if (servers.size > requests.size * this.#tries)
-        throw new Violation('bounded retries', `${node} tried ${body.name} ${servers.size} times, and tries is ${this.#tries}`)
+        throw new Violation(
+          'bounded retries',
+          `${node} tried ${body.name} ${servers.size} times, but the setting tries allows only ${this.#tries}`,
+        )
       if ([...servers.values()].filter((server) => server === to).length > requests.size)
         throw new Violation('bounded retries', `${node} tried ${body.name} at ${to} again`)
     }
@@ -115,12 +118,13 @@ export class BalancingInvariantChecker implements InvariantChecker {
     const body = parseRpcBody(message)
     if (body?.type !== 'done') return
     const request = this.#requestLogs.get(node)?.requests.get(`${to} ${body.re}`)
-    if (request === undefined) throw new Violation('work comes before the answer', `${node} answers ${to}, which did not ask`)
+    if (request === undefined)
+      throw new Violation('work comes before the answer', `${node} sent an answer to ${to}, which had sent no request`)
     const { name, sinceUs, workUs } = request
     if (nowUs - sinceUs < workUs)
       throw new Violation(
         'work comes before the answer',
-        `${node} says after ${nowUs - sinceUs} us that it did ${name}, which takes ${workUs} us`,
+        `${node} says after ${nowUs - sinceUs} us that it finished ${name}, but that job takes ${workUs} us`,
       )
     const servers = this.#doneBy.get(name) ?? new Set()
     if (!servers.has(node)) this.#done++
@@ -132,11 +136,12 @@ export class BalancingInvariantChecker implements InvariantChecker {
     const server = asJobServerStatus(status)
     if (server === null) return
     const { waiting, running, done, refused, failed, bound, slots } = server
-    if (waiting > bound) throw new Violation('bounded queue', `${waiting} jobs wait at ${node}, and its bound is ${bound}`)
-    if (running > slots) throw new Violation('bounded queue', `${node} does ${running} jobs at the same time, and may do ${slots}`)
+    if (waiting > bound) throw new Violation('bounded queue', `${waiting} jobs wait at ${node}, but its queue limit is ${bound}`)
+    if (running > slots) throw new Violation('bounded queue', `${node} runs ${running} jobs at the same time, but its limit is ${slots}`)
     const counted = waiting + running + done + refused + failed
     const asked = this.#requestLogs.get(node)?.requests.size ?? 0
-    if (counted !== asked) throw new Violation('a question counts once', `${node} counts ${counted} jobs and was asked for ${asked}`)
+    if (counted !== asked)
+      throw new Violation('a question counts once', `${node} counts ${counted} jobs, but the number of requests was ${asked}`)
   }
 
   /** Checks that each job that a balancer holds is either in its queue or in progress at exactly one server. */
@@ -146,7 +151,7 @@ export class BalancingInvariantChecker implements InvariantChecker {
     const { jobs, waiting } = balancer
     const open = totalOpenJobs(balancer)
     if (jobs !== waiting + open)
-      throw new Violation('counts agree', `${id} has ${jobs} jobs, and counts ${waiting} as waiting and ${open} as open at servers`)
+      throw new Violation('counts agree', `${id} has ${jobs} jobs, but counts ${waiting} as waiting and ${open} as open at servers`)
   }
 
   onCrash(node: EndpointId): void {

@@ -56,7 +56,10 @@ export class MapReduceInvariantChecker implements InvariantChecker {
     }
     const [before, now] = [this.#executions.get(node) ?? null, asJobServerStatus(status)?.tasks.execution ?? null]
     if (before !== null && before !== now && !retired.includes(before))
-      throw new Violation('only a retired execution is dropped', `${node} dropped ${before}, and nobody had told it that this is over`)
+      throw new Violation(
+        'only a retired execution is dropped',
+        `${node} discarded the job run ${before} without being told that the run had ended`,
+      )
     this.#executions.set(node, now)
     for (const { message } of output.send) {
       const report = parseCoordinatorMessage(message)
@@ -92,10 +95,13 @@ export class MapReduceInvariantChecker implements InvariantChecker {
     if (!isSingleCoordinator) return
     for (const { from, life, execution } of reports) if (execution === now.execution) checkIncarnation(now, from, life)
     if (this.#retired.has(now.execution) && now.state !== 'done' && now.state !== 'failed')
-      throw new Violation('a retired execution is over', `${node} runs ${now.execution}, and workers were told to drop it`)
+      throw new Violation(
+        'a retired execution is over',
+        `${node} runs ${now.execution}, although workers were told to discard that job run`,
+      )
     for (const { kind, number, isDone } of now.tasks)
       if (kind === 'reduce' && !isDone && this.#committedReduces.has(`${now.execution} ${number}`))
-        throw new Violation('what is safe runs once', `reduce ${number} runs again, although its result was safe`)
+        throw new Violation('what is safe runs once', `reduce ${number} runs again, although its result was already saved`)
   }
 
   /**
@@ -109,7 +115,10 @@ export class MapReduceInvariantChecker implements InvariantChecker {
       const [name, assignment] = [`${terms.request} ${attempt}`, `${kind} ${number} at ${worker}${lines === null ? '' : ` (${lines})`}`]
       const firstAssignment = this.#attemptAssignments.get(name) ?? assignment
       if (firstAssignment !== assignment)
-        throw new Violation('an attempt number is used once', `attempt ${attempt} was ${firstAssignment}, and is now ${assignment}`)
+        throw new Violation(
+          'an attempt number is used once',
+          `attempt number ${attempt} was used for ${firstAssignment}, and is now reused for ${assignment}`,
+        )
       this.#attemptAssignments.set(name, assignment)
     }
     const table = this.#coordinators.length === 1 ? this.#tables.get(this.#coordinators[0] ?? '') : undefined

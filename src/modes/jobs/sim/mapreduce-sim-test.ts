@@ -128,7 +128,7 @@ class MapReduceSimTest implements SimTest, Workload {
     const input = findBuiltInJob(key) === undefined ? 'rounds' : 'lines'
     return input in options
       ? null
-      : 'this run judges only MapReduce jobs with lines=, and Spark jobs with rounds=. For load balancing, debug an odd seed, or none'
+      : 'this run judges only MapReduce jobs with lines=, and Spark jobs with rounds=. For load balancing, debug an odd seed or omit --seed'
   }
 
   onResult(_client: EndpointId, { outcome, value, why, facts }: OperationResult, request: ClientRequest): void {

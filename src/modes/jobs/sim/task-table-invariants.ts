@@ -28,7 +28,7 @@ export function checkTaskTable(now: CoordinatorStatus, before: CoordinatorStatus
       const slot = `${worker} ${task.kind === 'map'}`
       // A Spark task that waits for lost input shares its worker, so the rule holds for MapReduce only.
       if (task.kind !== 'round' && busy.has(slot))
-        throw new Violation('one task at a time', `${worker} got ${nameOf(task)} while it runs another such task`)
+        throw new Violation('one task at a time', `${worker} got ${nameOf(task)} while still running another task of the same kind`)
       busy.add(slot)
     }
     const isBegunNow = before !== null && running.some(([id]) => id > before.runs)

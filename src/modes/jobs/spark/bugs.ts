@@ -20,7 +20,7 @@ export const bugs = [
   },
   {
     name: 'wide-as-narrow',
-    breaks: 'a task that runs again reads one parent partition, although it depends on all',
+    breaks: 'a task that runs again reads only one parent partition, although it depends on all of them',
     caughtBy: 'same-result',
   },
 ] as const satisfies readonly BugSpec[]

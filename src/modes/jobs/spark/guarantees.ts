@@ -14,7 +14,7 @@ export function checkSameResult({ job, failure, spark }: SparkJobStatus): Judgem
   if (spark.result === null) return { holds: false, why: `${job} has no result: ${failure ?? 'it is not done'}` }
   const expected = runInOneProcess(job ?? '', spark.rounds)
   return spark.result === expected
-    ? { holds: true, why: `${job} answered ${expected}, as one process does` }
+    ? { holds: true, why: `${job} answered ${expected}, the same result as a single process` }
     : { holds: false, why: `${job} answered ${spark.result}, but a single process computes ${expected}` }
 }
 
@@ -73,5 +73,5 @@ export function checkOnlyLost({ job, tasks, runs, spark }: SparkJobStatus): Judg
   }
   const why = checkStarts(runs)
   if (why !== null) return { holds: false, why }
-  return { holds: true, why: `${job} computed ${plural(spark.recomputed, 'partition')} again, and none without need` }
+  return { holds: true, why: `${job} computed ${plural(spark.recomputed, 'partition')} again, with no unnecessary work` }
 }

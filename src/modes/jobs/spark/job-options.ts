@@ -24,11 +24,17 @@ export const sparkDataOptions: readonly DataOptionSpec[] = [
     ...COMMON,
     name: 'rounds',
     kind: 'count',
-    help: 'K is the Spark job sums or ranks, run for this many rounds; timeout is 10m by default',
+    help: 'runs the Spark job K ("sums" or "ranks") for this many rounds; timeout is 10m by default',
   },
   { ...COMMON, name: 'parts', kind: 'count', help: `how many partitions a Spark job has; ${DEFAULT_PARTITIONS} by default` },
-  { ...COMMON, name: 'cache', kind: 'choice', choices: ['on', 'off'], help: 'sums keeps its input in memory; on by default' },
-  { ...COMMON, name: 'checkpoint', kind: 'count', help: 'ranks saves its partitions every N rounds; never by default' },
+  {
+    ...COMMON,
+    name: 'cache',
+    kind: 'choice',
+    choices: ['on', 'off'],
+    help: 'whether the Spark job "sums" keeps its input in memory; on by default',
+  },
+  { ...COMMON, name: 'checkpoint', kind: 'count', help: 'the Spark job "ranks" saves its partitions every N rounds; never by default' },
 ]
 
 type GivenOptions = Readonly<Record<string, string>>
@@ -57,8 +63,10 @@ export function parseSparkOptions(name: string, given: GivenOptions): SparkOptio
   const checkpoint = Number(given.checkpoint ?? 0)
   if (!oneTo(MAX_ROUNDS)(rounds)) return `rounds=${given.rounds} is out of range: expected 1 to ${MAX_ROUNDS}`
   if (!oneTo(MAX_PARTITIONS)(partitions)) return `parts=${given.parts} is out of range: expected 1 to ${MAX_PARTITIONS}`
-  if (name === 'ranks' && given.cache !== undefined) return 'cache= is for sums; ranks reads its input only once'
-  if (name === 'sums' && given.checkpoint !== undefined) return 'checkpoint= is for ranks; the input of sums is in the store already'
+  if (name === 'ranks' && given.cache !== undefined)
+    return 'cache= applies only to the job sums, because the job ranks reads its input only once'
+  if (name === 'sums' && given.checkpoint !== undefined)
+    return 'checkpoint= applies only to the job ranks, because the input of the job sums is already stored'
   if (given.checkpoint !== undefined && !oneTo(rounds - 1)(checkpoint))
     return `checkpoint=${given.checkpoint} saves nothing: it must be at least 1, and less than rounds=${rounds}`
   return { rounds, partitions, cache: name === 'sums' && given.cache !== 'off', checkpoint }

@@ -36,11 +36,7 @@ export const subjects: readonly SubjectSpec[] = [
     ),
   ),
   numberedSubject('round-ms', 'how many milliseconds a round of the last Spark job took: round-ms(6)', ({ spark }) => spark.roundMs),
-  numberedSubject(
-    'cached-at',
-    'the server at which the driver knows a partition to be cached: cached-at(3)',
-    ({ spark }) => spark.cachedAt,
-  ),
+  numberedSubject('cached-at', 'the server that caches a partition, according to the driver: cached-at(3)', ({ spark }) => spark.cachedAt),
 ]
 
 function numberedSubject(name: string, help: string, list: (status: SparkJobStatus) => readonly (string | number | null)[]): SubjectSpec {
@@ -86,8 +82,8 @@ function liveCheck(name: string, help: string, check: 'checkSameResult' | 'check
 }
 
 export const liveChecks: readonly ModeCheck[] = [
-  liveCheck('same-result', 'the last Spark job has the result that one process computes', 'checkSameResult'),
-  liveCheck('only-lost', 'the last Spark job computed again only what was lost and needed', 'checkOnlyLost'),
+  liveCheck('same-result', 'the last Spark job has the same result as a single process would compute', 'checkSameResult'),
+  liveCheck('only-lost', 'the last Spark job recomputed only partitions that were lost and still needed', 'checkOnlyLost'),
 ]
 
 /** Turns the names `sums` and `ranks` in the mix of `load` into small Spark jobs. */

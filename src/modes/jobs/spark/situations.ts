@@ -7,6 +7,6 @@ export const situations = declareSituations('spark', {
   cacheLost: 'cached partitions were lost with their worker',
   shuffleLost: 'shuffle output was lost with its worker',
   fetchFailed: 'shuffle output counted as lost because a worker could not fetch it',
-  deepRecovery: 'a task ran again although a later round than its own had been done',
+  deepRecovery: 'a task of an earlier round ran again after a later round had finished',
   checkpointRead: 'a lost partition was read from its checkpoint',
 })

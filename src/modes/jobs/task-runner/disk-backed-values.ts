@@ -96,7 +96,9 @@ class OverflowFile {
 
   #read(block: OverflowBlock): CachedBlock {
     if (block.isStale)
-      throw new Error('reduce changed its values and read them again, but this key has too many to keep. Change a copy: [...values]')
+      throw new Error(
+        'reduce modified its values and read them again, but this key has too many values to keep in memory. Modify a copy instead: [...values]',
+      )
     const bytes = Buffer.allocUnsafe(block.bytes)
     readSync(this.#file, bytes, 0, block.bytes, block.offset)
     const text = bytes.toString()

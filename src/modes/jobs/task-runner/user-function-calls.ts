@@ -88,7 +88,7 @@ export async function combineGroup(functions: UserFunctions, [key, values]: Enco
   const once = await reduceKey(functions, key, decodeValues(values), encodeValue)
   const twice = verify ? await reduceKey(functions, key, decodeValues([once]), encodeValue) : once
   if (twice === once) return [key, [once]]
-  const why = `${previewText(twice)} for its own result ${previewText(once)}, so it cannot be done in steps. Leave out combine=on`
+  const why = `${previewText(twice)} for its own result ${previewText(once)}, so it cannot be applied to partial results. Remove combine=on`
   throw await toTaskFailure(functions, 'reduce', new BadOutput(why), `key ${previewText(key)}`)
 }
 

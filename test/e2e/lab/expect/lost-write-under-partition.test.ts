@@ -42,6 +42,6 @@ test('a write that no replica has is reported lost, even while an unrelated faul
 
 test('a lost write is reported even if the last repair is too recent for `converged`', async () => {
   await must(lab, 'set anti-entropy-every=5m')
-  expect(await lab.check('converged')).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('not quiet for') })
+  expect(await lab.check('converged')).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('s without repairs') })
   expect(await lab.check('nothing-lost')).toMatchObject({ verdict: 'invalid' })
 })

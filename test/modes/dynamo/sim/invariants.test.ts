@@ -96,7 +96,9 @@ describe('dots and clocks', () => {
   test('detects a dot issued twice, as when a node loses its data and reuses its actor id (V6)', () => {
     const { store } = cluster()
     store('n1', record(copyOf(['c1.1 n1:1'])))
-    expect(() => store('n2', record(copyOf(['c2.7 n1:1'])))).toThrow(/event n1:1 of k made c1.1, and on n2 it makes c2.7/)
+    expect(() => store('n2', record(copyOf(['c2.7 n1:1'])))).toThrow(
+      /event n1:1 of k already identifies the write c1.1, but n2 uses it again for c2.7/,
+    )
   })
 
   test('detects a copy whose causal context goes backwards', () => {
@@ -107,7 +109,7 @@ describe('dots and clocks', () => {
 
   test("detects a classic vector clock that lacks its version's own dot (V5)", () => {
     const { store } = cluster({ versions: 'classic' })
-    expect(() => store('n1', record(copyOf(['c1.2 n1:2'])))).toThrow(/does not hold its own event n1:2/)
+    expect(() => store('n1', record(copyOf(['c1.2 n1:2'])))).toThrow(/does not include that write's event n1:2/)
   })
 })
 
@@ -116,7 +118,7 @@ test('detects a node that records its forced removal and keeps its data', () => 
   monitor.recordRemoval('n1')
   store('n1', record(copyOf(['c1.1 n1:1'])))
   const history = [...FOUNDERS, { kind: 'leave', node: 'n1', at: 1, by: 'n2' } as const]
-  expect(() => store('n1', { kind: 'map', history, arriving: [] })).toThrow(/was removed, and still has k/)
+  expect(() => store('n1', { kind: 'map', history, arriving: [] })).toThrow(/was removed, but still stores the key k/)
 })
 
 describe('no acknowledged write lost', () => {
@@ -125,7 +127,7 @@ describe('no acknowledged write lost', () => {
     store('n1', record(copyOf(['c1.1 n1:1'])))
     answer('c1.1')
     answer('c2.1', [], 'info')
-    expect(() => store('n1', record(copyOf(['c2.1 n2:1'], { n1: 1 })))).toThrow(/n1 lost c1.1 of k, which nothing there replaced/)
+    expect(() => store('n1', record(copyOf(['c2.1 n2:1'], { n1: 1 })))).toThrow(/n1 lost c1.1 of k, although no newer write replaced it/)
   })
 
   test('allows dropping a version that was in the context of a later write', () => {
@@ -159,7 +161,7 @@ describe('no acknowledged write lost', () => {
     store('n2', hint('n3', copyOf(['c1.1 n1:1'])))
     answer('c1.1')
     write('n3', record(copyOf(['c1.1 n1:1'])))
-    expect(() => store('n2', { kind: 'hint-gone', home: 'n3', key: KEY })).toThrow(/c1.1 of k is on no disk any more/)
+    expect(() => store('n2', { kind: 'hint-gone', home: 'n3', key: KEY })).toThrow(/c1.1 of k is no longer on any disk/)
   })
 
   test('a hint may be dropped if its replica just lost its disk, not if it lost it long ago or never had the write', () => {
@@ -174,8 +176,8 @@ describe('no acknowledged write lost', () => {
       return () => store('n2', { kind: 'hint-gone', home: 'n3', key: KEY })
     }
     expect(letsGoAfter(1)).not.toThrow()
-    expect(letsGoAfter(5)).toThrow(/c1.1 of k is on no disk any more/)
-    expect(letsGoAfter(1, false)).toThrow(/c1.1 of k is on no disk any more/)
+    expect(letsGoAfter(5)).toThrow(/c1.1 of k is no longer on any disk/)
+    expect(letsGoAfter(1, false)).toThrow(/c1.1 of k is no longer on any disk/)
   })
 
   test('a fallback node that has handed off its hint counts towards the write only if the hint was synced', () => {
@@ -198,7 +200,7 @@ describe('no acknowledged write lost', () => {
     store('n1', record(tombstone(copyOf(['c1.1 n1:1']))))
     answer('c1.1')
     store('n1', { kind: 'drop', key: KEY, reaped: null })
-    expect(() => answer('c2.1')).toThrow(/c2.1 of k was acknowledged for 1 nodes, but only none had it on a disk/)
+    expect(() => answer('c2.1')).toThrow(/c2.1 of k was acknowledged as stored on 1 nodes, but only none had it on a disk/)
   })
 
   test('excuses a lost write when the only disk that held it is wiped', () => {
@@ -231,7 +233,7 @@ describe('no acknowledged write lost', () => {
     for (const durability of ['buffered', 'all']) {
       const { monitor, answer } = cluster({ durability }, [])
       if (durability === 'all') {
-        expect(() => answer('c1.1')).toThrow(/acknowledged for 1 nodes, but only none had it on a disk/)
+        expect(() => answer('c1.1')).toThrow(/acknowledged as stored on 1 nodes, but only none had it on a disk/)
         continue
       }
       answer('c1.1')
@@ -246,7 +248,7 @@ describe('disks', () => {
     const { store, write, answer } = cluster()
     store('n1', record(copyOf(['c1.1 n1:1'])))
     write('n2', record(copyOf(['c1.1 n1:1'])))
-    expect(() => answer('c1.1', [], 'ok', 2)).toThrow(/acknowledged for 2 nodes, but only n1 had it on a disk/)
+    expect(() => answer('c1.1', [], 'ok', 2)).toThrow(/acknowledged as stored on 2 nodes, but only n1 had it on a disk/)
   })
 
   test('detects synced records that are missing after a restart', () => {
@@ -260,7 +262,7 @@ describe('disks', () => {
     const made = (op: string): DynamoRecord => ({ kind: 'made', writes: [[KEY, [[op, 'n1', 1, 0, {}]]]] })
     const needed: readonly (readonly [DynamoRecord, DynamoRecord, RegExp])[] = [
       [record(copy), record(copy), /the copy of k/],
-      [{ kind: 'drop', key: KEY, reaped: copy }, { kind: 'reaped', key: KEY, copy }, /the delete of k that was reaped/],
+      [{ kind: 'drop', key: KEY, reaped: copy }, { kind: 'reaped', key: KEY, copy }, /the purged tombstone of k/],
       [{ kind: 'map', history: [], arriving: [] }, { kind: 'map', history: [], arriving: [] }, /the map/],
       [made('c1.1'), made('c1.1'), /that there was c1.1 of k/],
     ]
@@ -284,7 +286,7 @@ describe('disks', () => {
     hints.set('n2', { n3: 1 })
     expect(() => start('n2', [], [kept])).not.toThrow()
     hints.set('n2', {})
-    expect(() => start('n2', [], [kept])).toThrow(/n2 has 1 hints on its disk and knows of 0/)
+    expect(() => start('n2', [], [kept])).toThrow(/n2 has 1 hints on its disk, but recovered 0/)
   })
 
   test('detects a transfer source that deletes a key before the new replica has it', () => {
@@ -293,7 +295,7 @@ describe('disks', () => {
     store('n1', { kind: 'map', history, arriving: [] })
     store('n1', record(copyOf(['c1.1 n1:1'])))
     answer('c1.1')
-    expect(() => store('n1', { kind: 'drop', key: KEY, reaped: null })).toThrow(/before its replica n\d had c1.1|on no disk any more/)
+    expect(() => store('n1', { kind: 'drop', key: KEY, reaped: null })).toThrow(/before its replica n\d had c1.1|no longer on any disk/)
   })
 
   test('a source may drop a write that its only replica lost in a wipe, but not one that the replica never had', () => {
@@ -309,7 +311,7 @@ describe('disks', () => {
       monitor.onWipe('n1')
       const drop = (): void => store('n2', { kind: 'drop', key: KEY, reaped: null })
       if (had) expect(drop).not.toThrow()
-      else expect(drop).toThrow(/c1.1 of k is on no disk any more/)
+      else expect(drop).toThrow(/c1.1 of k is no longer on any disk/)
     }
   })
 
@@ -346,7 +348,9 @@ describe('siblings and hints', () => {
     const { store, answer } = cluster()
     answer('c1.1', [], 'info')
     answer('c2.1', ['c1.1'], 'info')
-    expect(() => store('n1', record(copyOf(['c1.1 n1:1', 'c2.1 n2:1'])))).toThrow(/n1 keeps c1.1 of k beside c2.1, whose context held it/)
+    expect(() => store('n1', record(copyOf(['c1.1 n1:1', 'c2.1 n2:1'])))).toThrow(
+      /n1 keeps c1.1 of k as a sibling of c2.1, which should have replaced it/,
+    )
   })
 
   test('allows a duplicate of a retried write as a sibling of the write that superseded the original', () => {
@@ -367,7 +371,7 @@ describe('siblings and hints', () => {
       step('n2', [], records, [], [{ to: 'n1', message: { type: 'copy', copy, arriving: null, re: id } as Message }])
     }
     expect(() => ask('q1', copyOf(['c1.1 n1:1']))).not.toThrow()
-    expect(() => ask('q2', null)).toThrow(/n2 answered a read of k with nothing, but it keeps c1.1/)
+    expect(() => ask('q2', null)).toThrow(/n2 answered a read of k with nothing, although it stores the write c1.1/)
     // The answer need not include a hint written in the same step: the write may follow the answer, which may be sent much later.
     answer('c2.1', ['c1.1'], 'info')
     expect(() => ask('q3', copyOf(['c1.1 n1:1']), hint('n3', copyOf(['c2.1 n1:2'])))).not.toThrow()
@@ -399,6 +403,6 @@ test('a tombstone may be purged only after every replica has stored it', () => {
     for (const home of homes) store(home, record(deleted))
     store('n1', { kind: 'drop', key: KEY, reaped: deleted })
   }
-  expect(reapAfter(['n1', 'n2'])).toThrow('n1 reaped c1.1 of k, and its replica n3 never had that delete')
+  expect(reapAfter(['n1', 'n2'])).toThrow('n1 purged the tombstone c1.1 of k, but the replica n3 never received that delete')
   expect(reapAfter(NODES)).not.toThrow()
 })

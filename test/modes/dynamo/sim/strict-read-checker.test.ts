@@ -28,7 +28,7 @@ describe('strict reads are fresh', () => {
   test('a read must return every write acknowledged before it began, or one that supersedes it', () => {
     const { get, fresh } = store()
     expect(() => get(['c1.2'])).not.toThrow()
-    expect(() => get(['c1.1'])).toThrow(/R=2 showed c1.1: it missed c1.2, acknowledged before with W=2/)
+    expect(() => get(['c1.1'])).toThrow(/R=2 showed c1.1, so it missed the write c1.2, which was acknowledged earlier with W=2/)
     expect(() => get([])).toThrow(/showed nothing/)
     expect(fresh.checkedReads).toBe(3)
   })
@@ -36,7 +36,7 @@ describe('strict reads are fresh', () => {
   test('a read may miss a write acknowledged while it was in flight', () => {
     const { get } = store()
     expect(() => get(['c1.1'], {}, 1)).not.toThrow()
-    expect(() => get([], {}, 1)).toThrow(/missed c1.1/)
+    expect(() => get([], {}, 1)).toThrow(/missed the write c1.1/)
   })
 
   test('per-operation R and W override the settings', () => {
@@ -55,6 +55,6 @@ describe('strict reads are fresh', () => {
 
   test('a read may miss a write that was lost with all the replica disks that held it', () => {
     expect(() => store(STRICT, {}, ['c1.2']).get(['c1.1'])).not.toThrow()
-    expect(() => store(STRICT, {}, ['c1.2']).get([])).toThrow(/missed c1.1/)
+    expect(() => store(STRICT, {}, ['c1.2']).get([])).toThrow(/missed the write c1.1/)
   })
 })

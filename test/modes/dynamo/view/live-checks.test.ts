@@ -69,7 +69,9 @@ describe('converged (C4)', () => {
   it('detects a stale Merkle tree although all copies are equal', async () => {
     const cluster = filled()
     cluster.node('n2').rootOf = () => 'feedfeedfeedfeed'
-    expect((await look('converged', cluster)).why).toMatch(/^the trees of p\d+ differ on n\d and n\d, though their copies do not$/)
+    expect((await look('converged', cluster)).why).toMatch(
+      /^the Merkle trees of p\d+ differ on n\d and n\d, although both store the same data$/,
+    )
   })
 
   it('queries in pages of at most 64 KB, and reads every page', async () => {
@@ -99,7 +101,7 @@ describe('continuing repairs (C4)', () => {
   it('a store with a recent repair has not converged, even if all copies are equal now', async () => {
     expect(await look('converged', repaired(4_900))).toEqual({
       holds: false,
-      why: 'merkle repaired city on n3 4.9 s ago: not quiet for 10.0 s',
+      why: 'merkle repaired city on n3 4.9 s ago, but the check requires 10.0 s without repairs',
       equalNow: true,
     })
     expect((await look('placement', repaired(4_900))).holds).toBe(true)

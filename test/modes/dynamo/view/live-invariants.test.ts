@@ -54,17 +54,17 @@ describe('live invariants', () => {
     [
       'same membership, same ring',
       [view('n1'), view('n2', { mapDigest: 'bbbb2222' })],
-      'n2 uses map bbbb and others use aaaa, from the same history',
+      'n2 uses map bbbb and others use aaaa, although they know the same membership changes',
     ],
     [
       'same membership, same ring',
       [view('n1'), view('n2', { history: 'n1 n2' })],
-      'n2 uses map aaaa, which others have from another history',
+      'n2 uses map aaaa, but other nodes computed that map from different membership changes',
     ],
     ['replicas are different nodes', [view('n1', { doubled: 2 })], 'n1 lists a node twice among the replicas of 2 partitions'],
     ['a node keeps hints only for others', [view('n1', { hints: { n1: 1 } })], 'n1 keeps 1 hint for itself'],
     ['a node keeps hints only for others', [view('n1', { down: ['n1'] })], 'n1 thinks that it is down itself'],
-    ['counters never go back', [view('n1', { repairs: {} })], 'n1 counted 2 repairs by hint, and now 0'],
+    ['counters never go back', [view('n1', { repairs: {} })], 'n1 counted 2 repairs by hint earlier, but now counts only 0'],
     ['counters never go back', [view('n1', { life: 0 })], 'n1 went back from incarnation 1 to incarnation 0'],
   ] as const)('%s: is the only invariant violated, and stays violated', (name, nodes, why) => {
     const red = [...rowsAfter([view('n1')], nodes, [view('n1')]).values()].filter(({ holds }) => holds === false)

@@ -45,7 +45,7 @@ test('a mutation of a value that is paged to disk is never lost silently', () =>
     for (const value of values) value.n++
     return total(values)
   }
-  expect(() => paged(objects(), changeAndRead)).toThrow('Change a copy')
+  expect(() => paged(objects(), changeAndRead)).toThrow('Modify a copy')
 })
 
 test('the values of a frequent key are split over lines of bounded length', () => {

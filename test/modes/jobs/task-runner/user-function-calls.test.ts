@@ -57,7 +57,7 @@ test('map may return nothing for a line, and a number as a key', async () => {
 test('reduce may use values.length, except with combine=on, where it would count map tasks', async () => {
   const reduce: UserFunctions['reduce'] = (_, values) => values.length
   expect(await run({ reduce })).toBe('elm\t1\noak\t2\n')
-  await expect(run({ reduce }, true)).rejects.toThrow(/Leave out combine=on .*key "oak"/)
+  await expect(run({ reduce }, true)).rejects.toThrow(/Remove combine=on .*key "oak"/)
 })
 
 test.each<[unknown, string]>([

@@ -32,7 +32,7 @@ export function expandBraces(pattern: string): string[] {
       for (const choice of (innermost[1] as string).split(',').reverse()) pending.push(before + choice + after)
     }
     if (expanded.length + pending.length > MAX_ALTERNATIVES)
-      throw new Error(`the braces in files= make more than ${MAX_ALTERNATIVES} names: use *`)
+      throw new Error(`the braces in files= expand to more than ${MAX_ALTERNATIVES} names: use a pattern with * instead`)
   }
   return [...new Set(expanded)]
 }

@@ -16,7 +16,7 @@ export function listInputFiles(list: string): string[] {
     if (stats === null) throw new Error(`${displayPath(path)} is a broken symbolic link: repair or delete it`)
     if (!stats.isFile() && !stats.isDirectory())
       throw new Error(
-        `${displayPath(path)} is ${specialKind(stats)}, and a task must be able to read its input again: save the text in a file`,
+        `${displayPath(path)} is ${specialKind(stats)}, but a task must be able to read its input again: save the text in a file`,
       )
     if (!isFirstVisit(path, seen)) return
     if (stats.isDirectory()) for (const child of visibleChildren(path)) add(child)

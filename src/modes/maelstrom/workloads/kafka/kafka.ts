@@ -16,7 +16,7 @@ export const kafka: Workload = {
     },
     {
       f: 'poll',
-      help: 'fetch and commit the new messages of the keys that you sent to or assigned',
+      help: 'fetch and commit the new messages of each key that you used with send or assign',
       args: {},
       example: 'poll',
       toOperation: () => ({ f: 'poll', value: [['poll', OWN_KEYS]] }),
