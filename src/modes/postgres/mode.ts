@@ -27,7 +27,7 @@ export const postgres: Mode = serverMode({
     {
       name: 'promote',
       usage: ['promote [S]'],
-      help: 'makes a standby the primary; by default the one that has received most',
+      help: 'makes a standby the primary; by default, the standby with the most WAL',
       examples: ['promote', 'promote n2'],
       kind: 'administration',
       args: { 'S?': 'nodes' },
@@ -37,7 +37,7 @@ export const postgres: Mode = serverMode({
     {
       name: 'rejoin',
       usage: ['rejoin S'],
-      help: 'restarts a server as a standby of the primary; pg_rewind discards what only it had',
+      help: 'restarts a server as a standby of the primary; pg_rewind discards writes that the primary lacks',
       examples: ['rejoin n1'],
       kind: 'administration',
       args: { S: 'nodes' },
@@ -53,7 +53,7 @@ export const postgres: Mode = serverMode({
       refused: {
         strict: 'PostgreSQL has read-committed, snapshot and serializable',
         stop: 'PostgreSQL commits on one server, without two-phase commit',
-        at: 'PostgreSQL cannot read at a timestamp; begin isolation=snapshot keeps one state',
+        at: 'PostgreSQL cannot read at a timestamp; to read from one snapshot, use begin isolation=snapshot',
       },
     },
     finalReads: { nodes: 'leader' },
@@ -63,6 +63,6 @@ export const postgres: Mode = serverMode({
     claim: 'run PostgreSQL, a primary and its standbys',
     alone: 'runs PostgreSQL',
     tries: ['put city Oslo', 'kill primary', 'get city via=n2'],
-    keeps: { word: 'promote', means: 'makes a standby the primary; nothing fails over by itself' },
+    keeps: { word: 'promote', means: 'makes a standby the primary; failover is not automatic' },
   },
 })

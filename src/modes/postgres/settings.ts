@@ -35,7 +35,7 @@ export const settings: readonly SettingSpec[] = [
     choices: COMMIT_LEVELS,
     defaultValue: 'on',
     live: true,
-    help: 'when a synchronous standby confirms: once it has saved the commit (on), or once its reads show it',
+    help: 'when a synchronous standby confirms a commit. on: once the commit is on its disk; remote_apply: once its reads show the commit',
   },
   {
     name: 'apply-delay',
@@ -66,7 +66,7 @@ export const settings: readonly SettingSpec[] = [
     kind: 'duration',
     defaultValue: '10s',
     live: true,
-    help: 'how long the transaction of a client that is cut off keeps its locks',
+    help: 'how long a transaction keeps its locks after its client becomes unreachable',
   },
   {
     name: 'demote',
@@ -74,14 +74,14 @@ export const settings: readonly SettingSpec[] = [
     choices: DEMOTIONS,
     defaultValue: 'restart',
     live: true,
-    help: 'what switchover does with the old primary: restarts it as a standby, or leaves it read-only with its sessions open',
+    help: 'what switchover does with the old primary. restart: restarts it as a standby; read-only: makes it read-only and keeps its sessions open',
   },
   {
     name: 'database',
     kind: 'text',
     defaultValue: 'postgres',
     live: false,
-    help: "the database of an application and of exec; another name gives a new one, without the lab's tables",
+    help: "the database that your application and exec use; any name but the default creates a new database without the lab's tables",
   },
 ]
 
@@ -123,6 +123,6 @@ export function validatePostgresSettings(given: Settings, nodes: number): string
   if (transactionTimeoutMs < MIN_TRANSACTION_TIMEOUT_MS || transactionTimeoutMs > MAX_TRANSACTION_TIMEOUT_MS)
     return `txn-timeout must be from ${MIN_TRANSACTION_TIMEOUT_MS}ms to ${MAX_TRANSACTION_TIMEOUT_MS / 1000}s`
   if (applyDelayMs > MAX_APPLY_DELAY_MS) return `apply-delay can be at most ${MAX_APPLY_DELAY_MS / 1000}s`
-  if (syncStandbys >= nodes) return `sync-standbys=${syncStandbys} needs ${syncStandbys + 1} servers, and there are ${nodes}`
-  return reads === 'standby' && nodes === 1 ? 'reads=standby needs 2 servers, and there is 1' : null
+  if (syncStandbys >= nodes) return `sync-standbys=${syncStandbys} needs ${syncStandbys + 1} servers, but there are only ${nodes}`
+  return reads === 'standby' && nodes === 1 ? 'reads=standby needs 2 servers, but there is only 1' : null
 }

@@ -6,7 +6,7 @@ export const bugs = [
   {
     name: 'accept-old-epoch',
     breaks: 'a backup accepts entries from a primary of an earlier epoch',
-    caughtBy: 'the simulator: two servers write the entries of one log',
+    caughtBy: 'the simulator: two servers both add entries to the log as primary',
   },
   {
     name: 'whole-too-early',
@@ -25,7 +25,7 @@ export const bugs = [
   },
   {
     name: 'lease-from-reply',
-    breaks: 'the primary counts its lease from when the answer came, not from when it asked',
+    breaks: 'the primary starts its lease when the monitor replies, not when it sent the request',
     caughtBy: 'the simulator: the old primary still serves when a new one may be appointed',
   },
   {
@@ -48,12 +48,12 @@ export const bugs = [
   {
     name: 'apply-out-of-order',
     breaks: 'a server that gets several entries at once applies the last of them first',
-    caughtBy: 'the simulator, and the rule equal stores: two servers have the same log but different stores',
+    caughtBy: 'the simulator, and the invariant "equal stores": two servers have the same log but different stores',
   },
   {
     name: 'not-a-function',
-    breaks: 'each server adds the time on its own clock to what is appended',
-    caughtBy: 'the simulator, and the rule equal stores: two servers have the same log but different stores',
+    breaks: 'each server adds its own clock time to an appended value',
+    caughtBy: 'the simulator, and the invariant "equal stores": two servers have the same log but different stores',
   },
   {
     name: 'forget-position',

@@ -2,12 +2,12 @@
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [
-  { word: 'primary', means: 'the one server that takes writes; it sends them to the backups in the order in which it took them' },
-  { word: 'backup', means: 'a server that has what the primary wrote, and can take its place' },
+  { word: 'primary', means: 'the only server that accepts writes; it sends them to the backups in the same order' },
+  { word: 'backup', means: 'a server that keeps a copy of the data, and can replace the primary' },
   { word: 'monitor', means: 'the process v0 that watches the servers, and says which of them is the primary' },
   { word: 'failover', means: 'the monitor makes a backup the primary because the old one is silent' },
   { word: 'epoch', means: 'a number that grows each time the monitor changes the roles of the servers' },
-  { word: 'replication', means: 'sync: a write is answered once all backups have it; semi: one of them; async: only the primary' },
+  { word: 'replication', means: 'a write is acknowledged once it is on all backups (sync), one backup (semi), or the primary (async)' },
   { word: 'lag', means: 'how many entries of the primary a server does not have yet' },
   {
     word: 'lease',
@@ -15,8 +15,8 @@ export const glossary: readonly GlossaryEntry[] = [
   },
   { word: 'fencing', means: 'the servers refuse messages from a primary of an earlier epoch' },
   { word: 'read-replica', means: 'a read-only server: no write waits for it, so it may show old values' },
-  { word: 'semi-synchronous', means: 'the primary waits for one backup, but not longer than semi-wait; after that it answers alone' },
-  { word: 'promote', means: 'make a backup the primary on purpose' },
+  { word: 'semi-synchronous', means: 'the primary waits for one backup, but after the time semi-wait it answers without a backup' },
+  { word: 'promote', means: 'the command that makes a backup the primary' },
   { word: 'last', means: 'the column with the number of the newest entry in the log of a server' },
   { word: 'joining', means: 'a server that catches up with the primary, and is not a backup yet' },
   { word: 'replica', means: 'a read-only copy of the primary: no write waits for it' },

@@ -28,7 +28,7 @@ export class PrimaryLiveInvariants implements InvariantWatch {
         if (status.role === 'joining' || status.lost) continue
         const firstDigest = this.#digests.getOrInsert(`${status.lastEpoch} ${index}`, digest)
         if (firstDigest !== digest)
-          this.#oneLog.markViolated(`at entry ${index} the log of ${id} differs from another one of epoch ${status.lastEpoch}`)
+          this.#oneLog.markViolated(`at entry ${index} the log of ${id} differs from another log of epoch ${status.lastEpoch}`)
         else this.#oneLog.markHeld(`the logs are the same up to entry ${index}`)
       }
     }
@@ -39,7 +39,7 @@ export class PrimaryLiveInvariants implements InvariantWatch {
     const first = this.#stores.getOrInsert(`${lastEpoch} ${last}`, { id, sessionDigest })
     if (first.sessionDigest !== sessionDigest)
       this.#oneStore.markViolated(`${first.id} and ${id} have the same log up to entry ${last} but different stores`)
-    else if (first.id !== id) this.#oneStore.markHeld(`${first.id} and ${id} are the same at entry ${last}`)
+    else if (first.id !== id) this.#oneStore.markHeld(`${first.id} and ${id} have equal stores at entry ${last}`)
   }
 
   onEvent(node: EndpointId, event: MachineEvent): void {
@@ -51,7 +51,7 @@ export class PrimaryLiveInvariants implements InvariantWatch {
     }
     if (event.type === 'discarded') {
       const answered = Number(event.answered)
-      if (answered > 0) this.#noAcknowledgedLoss.markViolated(`${node} discarded ${answered} that it had answered`)
+      if (answered > 0) this.#noAcknowledgedLoss.markViolated(`${node} discarded ${answered} of its acknowledged writes`)
       else this.#noAcknowledgedLoss.markHeld(`${node} discarded ${event.entries}, none of them answered`)
     }
   }

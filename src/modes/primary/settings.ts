@@ -14,7 +14,7 @@ export const settings: readonly SettingSpec[] = [
     choices: REPLICATION_MODES,
     defaultValue: 'sync',
     live: true,
-    help: 'when a write is answered: once all backups have it, one of them, or only the primary',
+    help: 'when a write is acknowledged. sync: once all backups have it; semi: once one backup has it; async: once the primary has it',
   },
   {
     name: 'semi-wait',
@@ -37,7 +37,7 @@ export const settings: readonly SettingSpec[] = [
     choices: LEASE_CHECKS,
     defaultValue: 'both',
     live: true,
-    help: 'when the primary checks its lease: at each request and before its answer, at the request, or by a timer',
+    help: 'when the primary checks its lease. both: when a request arrives and before the reply; request: only when it arrives; timer: only on a timer',
   },
   {
     name: 'fencing',
@@ -52,7 +52,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['auto', 'manual'],
     defaultValue: 'auto',
     live: true,
-    help: 'who replaces a primary that is silent: the monitor, or promote',
+    help: 'who replaces a primary that stops responding. auto: the monitor; manual: you, with the promote command',
   },
   {
     name: 'controller',
@@ -61,7 +61,7 @@ export const settings: readonly SettingSpec[] = [
     defaultValue: 'one',
     live: false,
     fixedOnResume: true,
-    help: 'the monitor: one process, v0, or three on Raft, of which one may fail',
+    help: 'how the monitor runs. one: as a single process, v0; raft: as three processes that use Raft and tolerate one failure',
   },
   {
     name: 'silence',
@@ -77,7 +77,7 @@ export const settings: readonly SettingSpec[] = [
     min: 0,
     defaultValue: '0',
     live: false,
-    help: 'how many servers, the last ones, are read-only replicas: no write waits for them, and none becomes primary',
+    help: 'how many servers (those with the highest numbers) are read-only replicas: no write waits for them, and none becomes primary',
   },
   {
     name: 'reads',
@@ -85,7 +85,7 @@ export const settings: readonly SettingSpec[] = [
     choices: READ_POLICIES,
     defaultValue: 'primary',
     live: true,
-    help: 'who answers reads. any: any server, from its own copy. own-writes, sticky, position: the same, each with a way to avoid stale reads',
+    help: 'who answers reads. primary: the primary; any: any server; own-writes: any server, but the primary after a write; sticky: one server per client; position: any server that has the entries the client has seen',
   },
   {
     name: 'own-writes-for',
@@ -100,9 +100,9 @@ export const settings: readonly SettingSpec[] = [
     defaultValue: '4096',
     live: false,
     fixedOnResume: true,
-    help: 'client sessions kept; the least recently used expires',
+    help: 'how many client sessions are kept; above this limit, the least recently used session expires',
   },
-  { name: 'keep-tail', kind: 'count', defaultValue: '5000', live: true, help: 'log entries kept for backups that lag' },
+  { name: 'keep-tail', kind: 'count', defaultValue: '5000', live: true, help: 'how many log entries are kept for backups that are behind' },
   rpcSetting,
 ]
 
@@ -152,7 +152,7 @@ export function parsePrimaryOptions(given: Settings): PrimaryOptions {
 export function validatePrimarySettings(given: Settings, nodes: number): string | null {
   const { pingUs, silenceUs, leaseUs, replicas } = parsePrimaryOptions(given)
   const ms = (us: number): string => `${us / 1_000}ms`
-  if (replicas >= nodes) return `replicas=${replicas} leaves no server that can be the primary: there are ${nodes}`
+  if (replicas >= nodes) return `replicas=${replicas} leaves no server that can be the primary: the number of servers is ${nodes}`
   if (2 * pingUs > silenceUs)
     return `ping=${ms(pingUs)} is too long: the monitor considers a server down after silence=${ms(silenceUs)}, so ping must be at most half of that`
   if (2 * pingUs > leaseUs)

@@ -72,15 +72,19 @@ export const subjects: readonly SubjectSpec[] = [
   ),
   processSubject(
     'role',
-    'primary, backup, joining (it is behind), replica, or waiting for a first primary; of monitors: monitor, or standby',
+    'a server is primary, backup, joining (catching up), replica or waiting (no role yet); a monitor is monitor or standby',
     ({ status }) => asPrimaryNodeStatus(status)?.role ?? asMonitorStatus(status)?.role ?? null,
   ),
-  hiddenInTable(nodeSubject('epoch-known', 'the newest epoch that it knows', ({ epoch }) => epoch)),
-  nodeSubject('last', 'the last entry of its log', ({ last }) => last),
-  nodeSubject('lag', 'how many entries of the primary it lacks', (status, _id, nodes) => lagOf(status, nodes)),
+  hiddenInTable(nodeSubject('epoch-known', 'the newest epoch that the server knows', ({ epoch }) => epoch)),
+  nodeSubject('last', 'the index of the last entry in the log', ({ last }) => last),
+  nodeSubject('lag', 'how many entries of the primary the server lacks', (status, _id, nodes) => lagOf(status, nodes)),
   nodeSubject('lease', "the time left on the primary's lease, in milliseconds", ({ leaseMs }) => leaseMs),
   hiddenInTable(
-    nodeSubject('discarded', 'entries that it discarded because the new primary does not have them', ({ discarded }) => discarded),
+    nodeSubject(
+      'discarded',
+      'how many entries the server discarded because the new primary does not have them',
+      ({ discarded }) => discarded,
+    ),
   ),
   hiddenInTable(
     nodeSubject(
@@ -178,7 +182,7 @@ const EVENT_TEXTS: Readonly<Record<string, (node: EndpointId, event: MachineEven
   'lease-over': (node) => `${node} lost its lease, and stops serving`,
   'answers-alone': (node, { after }) => `${node} answers without a backup: none kept up for ${after} ms`,
   'waits-again': (node) => `${node} waits for a backup again`,
-  'lost-disk': (node) => `${node} lost its disk: it does not count until it has caught up`,
+  'lost-disk': (node) => `${node} lost its disk: it is not a backup until it catches up`,
   discarded: (node, { entries, answered }) =>
     `${node} discards ${formatEntryCount(entries)} that no other server has${formatAcknowledged(answered)}`,
   'setting-refused': (node, { name, why }) => `${node} refused ${name}: ${why}`,

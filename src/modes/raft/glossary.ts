@@ -11,11 +11,11 @@ export const glossary: readonly GlossaryEntry[] = [
     means: 'a server that gets the log and does not vote yet: it has just joined, or has lost its disk',
   },
   { word: 'term', means: 'a number that grows with each election. Each term has one leader at most. A higher term ends the old one' },
-  { word: 'log', means: "the list of all writes in their order; every server has a copy, and the leader's decides" },
+  { word: 'log', means: "the ordered list of all writes; every server keeps a copy that must match the leader's" },
   { word: 'entry', means: 'one row of the log: a write, or an internal record, such as noop and open' },
   {
     word: 'noop',
-    means: 'the empty entry with which a new leader begins: older entries are committed together with one of its own term',
+    means: 'the empty entry that a new leader writes first; committing it also commits the entries of earlier terms',
   },
   { word: 'open', means: "the entry that starts a client's session: from then on, a request that is sent twice is applied once" },
   {
@@ -35,7 +35,7 @@ export const glossary: readonly GlossaryEntry[] = [
   },
   {
     word: 'lease',
-    means: 'a right that ends after some time: to a lock, to a job, or to answer reads without asking (reads=lease)',
+    means: 'a time-limited right to hold a lock or a job, or to answer reads without asking a majority (reads=lease)',
   },
   {
     word: 'token',

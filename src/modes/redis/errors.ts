@@ -24,5 +24,9 @@ export function classifyError(node: string, message: string, isRead: boolean): F
 
 /** The result of a write after a WAIT that fell short or failed. The primary has applied the write, and a failover may or may not keep it. */
 export function unconfirmedWrite(node: string, confirmed: number, needed: number): Failure {
-  return { outcome: 'info', code: 'unconfirmed', why: `${node} has the write, but ${confirmed} of ${needed} replicas confirmed it (WAIT)` }
+  return {
+    outcome: 'info',
+    code: 'unconfirmed',
+    why: `${node} has the write, but only ${confirmed} of ${needed} required replicas confirmed it (WAIT)`,
+  }
 }

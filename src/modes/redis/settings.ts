@@ -29,7 +29,7 @@ export const settings: readonly SettingSpec[] = [
     min: 0,
     defaultValue: '0',
     live: true,
-    help: 'clients send WAIT after each write; the write is unknown unless this many replicas confirm it',
+    help: 'clients send WAIT after each write; the outcome of the write is unknown unless this many replicas confirm it',
   },
   { name: 'wait-timeout', kind: 'duration', defaultValue: '300ms', live: true, help: 'how long WAIT waits for the replicas' },
   {
@@ -76,7 +76,7 @@ export const settings: readonly SettingSpec[] = [
     choices: DEMOTIONS,
     defaultValue: 'disconnect',
     live: true,
-    help: "what switchover does with the old primary's connections: closes them, or leaves them open, so that writes get READONLY",
+    help: "what switchover does with the old primary's connections. disconnect: closes them; read-only: leaves them open, so writes fail with READONLY",
   },
 ]
 
@@ -115,7 +115,7 @@ export function parseRedisOptions(given: Settings): RedisOptions {
 export function validateRedisSettings(given: Settings, nodes: number): string | null {
   const { text, count, duration } = settingsReader(settings, given)
   for (const name of ['min-replicas-to-write', 'wait-replicas'])
-    if (count(name, 0) >= nodes) return `${name}=${text(name)} needs ${count(name, 0) + 1} servers, and there are only ${nodes}`
+    if (count(name, 0) >= nodes) return `${name}=${text(name)} needs ${count(name, 0) + 1} servers, but there are only ${nodes}`
   if (duration('min-replicas-max-lag') % 1_000_000 !== 0)
     return `min-replicas-max-lag=${text('min-replicas-max-lag')}: Redis counts it in whole seconds, such as 1s`
   return null

@@ -43,7 +43,7 @@ function commandsOf({ write, read }: HttpWorkload): readonly ModeCommandSpec[] {
     examples: [WRITE],
   }
   if (read === null) return [writeCommand]
-  const action = 'command' in read.source ? 'runs the command of read' : `sends ${read.source.method} ${read.source.path}`
+  const action = 'command' in read.source ? 'runs the configured read command' : `sends ${read.source.method} ${read.source.path}`
   const readCommand: ModeCommandSpec = {
     ...common,
     name: READ,

@@ -34,7 +34,11 @@ export function readHttpWorkload(fields: ReadonlyMap<string, Field>): HttpWorklo
   if (write === undefined) return read?.fail('read needs write, such as write: POST /orders/{id}')
   const other = ['client', 'operations', 'check', 'app'].find((key) => fields.has(key))
   if (other !== undefined)
-    write.fail(other === 'app' ? 'with app, write and read belong under app' : `write takes the place of a client program. Remove ${other}`)
+    write.fail(
+      other === 'app'
+        ? 'this file has the key app, so move the keys write and read under app'
+        : `write and ${other} cannot be used together, because write replaces the client program. Remove ${other}`,
+    )
   return {
     isApplication: false,
     write: readRequest('write', parseWrite, write),

@@ -31,14 +31,14 @@ const FAMILIES: readonly Family[] = [
   {
     operations: [...operationsOf('locks'), FENCE],
     required: ['lock'],
-    why: 'it gives out the tokens',
+    why: 'that operation issues the fencing tokens',
     checks: ['locks'],
     defaultChecks: ['locks'],
   },
   {
     operations: operationsOf('queues'),
     required: operationsOf('queues'),
-    why: 'the check follows each job from push to done, and counts the rest',
+    why: 'the check follows each job from push to done, and counts the remaining jobs',
     checks: ['queue'],
     defaultChecks: ['queue'],
   },
@@ -78,7 +78,7 @@ export function readClientOffer(fields: ReadonlyMap<string, Field>): ClientOffer
   for (const family of FAMILIES.filter((one) => !offered.includes(one) && !(one === KEYS && operations.includes('txn')))) {
     const idle = named?.find((check) => family.checks.includes(check))
     if (idle !== undefined)
-      checkField?.fail(`${idle} has nothing to judge. Add these to operations: ${impliedOperations(family, [idle]).join(', ')}`)
+      checkField?.fail(`${idle} has no operations to check. Add these to operations: ${impliedOperations(family, [idle]).join(', ')}`)
   }
   return { operations, checks: named ?? [...new Set(offered.flatMap(({ defaultChecks }) => defaultChecks))] }
 }

@@ -58,7 +58,7 @@ export function readNodes(root: Field, fields: Fields, settingNames: readonly st
 }
 
 function readRoles(field: Field, top: Fields, settingNames: readonly string[]): ReadNodes {
-  top.get('nodes')?.fail('a file with roles gives the number of nodes in each role. Move nodes there')
+  top.get('nodes')?.fail('a file with roles sets the number of nodes per role. Move the key nodes into each role')
   const expected = `1 to ${MAX_SERVICE_NODES} names, each with its keys, such as router: { nodes: 2, start: [my-router] }`
   const entries = field.map(expected)
   if (entries.size === 0 || entries.size > MAX_SERVICE_NODES) field.fail(`roles takes ${expected}`)
@@ -189,7 +189,8 @@ function readSetup(field: Field | undefined, scope: Scope): Pick<RoleSpec, 'setu
 }
 
 function readLeaders(field: Field, hasProbe: boolean): number | 'any' {
-  if (!hasProbe) field.fail(`${field.label} counts the nodes on which the leader probe holds. Add the key leader`)
+  if (!hasProbe)
+    field.fail(`${field.label} counts the nodes on which the leader probe succeeds, but there is no such probe. Add the key leader`)
   const expected = `any, or a whole number from 1 to ${MAX_SERVICE_NODES}`
   const text = field.text(expected).toLowerCase()
   if (text === 'any') return text

@@ -32,7 +32,7 @@ const PROMOTE: ModeCommandSpec = {
 const WRITE_EXAMPLES: Readonly<Record<string, string>> = { put: 'put city Oslo', append: 'append cart ,eggs', add: 'add visits 1' }
 const OTHER_EXAMPLES: Readonly<Record<string, string>> = { lock: 'lock printer', push: 'push jobs mail', txn: 'txn append 1 7 r 1' }
 
-const NO_STEPS = 'the client of a service file gets each transaction whole, as txn'
+const NO_STEPS = 'the client of a service file cannot run a transaction step by step; use txn'
 const ONLY_TXN = { hasOnlyTxn: true, refused: { stop: NO_STEPS, at: NO_STEPS } } as const
 
 export function serviceMode(source: ModeSource): Mode {

@@ -12,7 +12,7 @@ export const JOINED_LEADERS = 'joined-leaders'
 /** Without this subject, `expect leader = n1` would be answered with the advice to change the mode. */
 const NO_SINGLE_LEADER: SubjectSpec = {
   name: 'leader',
-  help: 'has no value, since several nodes lead; as a set it is one of them, and leaders is all of them',
+  help: 'has no value, because there are several leaders. In commands, leader selects one of them, and leaders selects all',
   args: [],
   readsStatuses: true,
   read: () => ({ why: 'this service has several leaders; test one node, as in role(n1) = leader, or count them, as in leaders = 3' }),

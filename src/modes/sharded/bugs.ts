@@ -27,12 +27,12 @@ export const bugs: readonly BugSpec[] = [
   },
   {
     name: 'accept-old-map',
-    breaks: 'a group executes a controller command that is older than its map',
+    breaks: 'a group executes a controller command from an outdated version of the shard map',
     caughtBy: 'nothing-lost, linearizable',
   },
   {
     name: 'first-map-again',
-    breaks: 'a controller that lost its disk begins with its first map, and does not ask the groups what they have',
+    breaks: 'a controller that lost its disk uses the initial shard map, and does not ask the groups which shards they have',
     caughtBy: 'the simulator: keys that clients wrote are not found',
   },
   ...transactionBugs,

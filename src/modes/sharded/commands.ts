@@ -65,7 +65,7 @@ export const commands: readonly ModeCommandSpec[] = [
       const { placement } = parseShardOptions(port.settings)
       const shard = shardAt(status.map, keyPosition(String(K), placement))
       const why = isDirectoryPlacement(placement)
-        ? `the directory does not know ${K}: it gets a place when it is first written`
+        ? `the directory does not know ${K}: a key is assigned to a group when it is first written`
         : `no shard has ${K} yet`
       return shard === null
         ? { ok: false, code: 'no-part', why }
@@ -123,7 +123,7 @@ const MAP_CHANGE_COMMANDS: readonly MapChange[] = [
   },
   {
     name: 'split',
-    hints: { P: 'a shard like p7', AT: 'the first key or place of the new shard' },
+    hints: { P: 'a shard like p7', AT: 'the key or position where the new shard starts' },
     usage: ['split P AT'],
     help: 'splits a shard in two, so that one half can move',
     examples: ['split p10 k3'],

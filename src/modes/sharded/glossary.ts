@@ -8,9 +8,9 @@ const RAFT_ROW = ['leader', 'follower', 'candidate', 'pre-candidate', 'learner',
 export const glossary: readonly GlossaryEntry[] = [
   {
     word: 'shard',
-    means: 'some of the keys, which one group keeps and which move together: p0 to p63 with slots. Also called a partition',
+    means: 'a set of keys that one group stores and that move together (p0 to p63 by default). Also called a partition',
   },
-  { word: 'group', means: 'servers that keep the same shards, on a Raft log of their own: g1 is n1 n2 n3' },
+  { word: 'group', means: 'servers that store the same shards and share one Raft log; for example, g1 is n1 n2 n3' },
   { word: 'replica', means: 'one of the servers of a group; each has all the shards of its group' },
   { word: 'part', means: 'another word for a shard; it is the p in p0' },
   { word: 'placement', means: 'how keys are split into shards, and how many move when a group is added' },

@@ -79,7 +79,7 @@ export const sharded: MachineMode = {
     const { replicas, groups, placement } = parseShardOptions(given)
     if (nodes % replicas !== 0) return `nodes=${nodes} is not a multiple of replicas=${replicas}`
     if (groups * replicas > nodes)
-      return `groups=${groups} with replicas=${replicas} needs ${groups * replicas} nodes, and there are ${nodes}`
+      return `groups=${groups} with replicas=${replicas} needs ${groups * replicas} nodes, but there are only ${nodes}`
     return validateTableSettings(given, placement) ?? refuseRaft(given)
   },
   subjects: [...RAFT_NODE_SUBJECTS, ...controllerSubjects, ...transactionSubjects],
@@ -106,9 +106,9 @@ export const sharded: MachineMode = {
   },
   data: {
     unsupported: {
-      leader: 'each group here has its own; type nodes to see them, then name one, such as n1',
+      leader: 'each group has its own leader; type nodes to see them, then name one, such as n1',
       join: 'the servers of a group are fixed; add g3 starts the servers of one more group',
-      leave: 'the servers of a group are fixed; drain takes the keys from a group',
+      leave: 'the servers of a group are fixed; use drain to move all keys out of a group',
     },
     transactions: {},
     // The clients of a resumed run's earlier transactions are gone, so the servers need not wait for them.

@@ -21,7 +21,7 @@ const shardSettings: readonly SettingSpec[] = [
     defaultValue: '2',
     live: false,
     fixedOnResume: true,
-    help: 'how many groups have keys from the start; the others wait for add',
+    help: 'how many groups have keys from the start; the other groups stay empty until you use the add command',
   },
   {
     name: 'placement',
@@ -39,7 +39,7 @@ const shardSettings: readonly SettingSpec[] = [
     defaultValue: 'one',
     live: false,
     fixedOnResume: true,
-    help: 'who keeps the map: one process, v0, or three on Raft, of which one may fail',
+    help: 'who stores the shard map. one: a single process, v0; raft: three processes that use Raft and tolerate one failure',
   },
 ]
 

@@ -2,11 +2,13 @@
 
 import { AssertionFailed } from '../../protocol/assert.ts'
 import { ModeLoadError } from '../../protocol/mode-load-error.ts'
+import { rewritePhrases } from '../../util/phrase-rewriter.ts'
 import { withPureGlobals } from '../invariants/determinism-guard.ts'
 import { Violation } from '../invariants/invariant-checker.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import { readTranscript, type Stanza, writeTranscript } from './file-format.ts'
 import { TranscriptError, TranscriptInterpreter } from './interpreter.ts'
+import { TRANSCRIPT_PHRASES } from './legacy-phrases.ts'
 
 /** Loads the mode that a `cluster` command names, or the default mode. Rejects with ModeLoadError. */
 export type ModeLoader = (name: string | undefined) => Promise<SimulatedMode>
@@ -46,11 +48,19 @@ export async function playTranscript(text: string, loadMode: ModeLoader): Promis
       }
       rows.push(...(cluster?.takeRows() ?? []))
     }
-    if (difference === null && stanza.commands.length > 0 && !rowsMatch(stanza.expected, rows))
+    if (difference === null && stanza.commands.length > 0 && !matchesInAnyWording(stanza.expected, rows, rowsMatch))
       difference = { line: stanza.commands[0]?.line ?? 0, expected: stanza.expected, actual: rows }
     played.push({ ...stanza, expected: rows })
   }
   return { text: writeTranscript(played), difference }
+}
+
+/** Also accepts expected rows that an earlier version saved in its own wording. */
+function matchesInAnyWording(expected: readonly string[], actual: readonly string[], rowsMatch: typeof areRowsEqual): boolean {
+  if (rowsMatch(expected, actual)) return true
+  const isExpected = (wording: string): boolean => expected.some((row) => rowsMatch([row], [wording]))
+  const reworded = actual.map((row) => rewritePhrases(row, TRANSCRIPT_PHRASES).slice(1).find(isExpected) ?? row)
+  return rowsMatch(expected, reworded)
 }
 
 function areRowsEqual(expected: readonly string[], actual: readonly string[]): boolean {

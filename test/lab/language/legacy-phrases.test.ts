@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { matchAnswer } from '../../../src/lab/language/answers/answer-matching.ts'
 import { PHRASE_CHANGES } from '../../../src/lab/language/answers/legacy-phrases/all-phrases.ts'
-import { type PhraseChange, rewritePhrases } from '../../../src/lab/language/answers/legacy-phrases/phrase-rewriter.ts'
+import { type PhraseChange, rewritePhrases } from '../../../src/util/phrase-rewriter.ts'
 
 const PLACEHOLDER = /\{(\d)\}/g
 

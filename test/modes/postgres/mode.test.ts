@@ -17,7 +17,7 @@ describe('PostgreSQL mode', () => {
 
   it('refuses settings that cannot work', () => {
     expect(validatePostgresSettings({ 'sync-standbys': '2' }, 3)).toBeNull()
-    expect(validatePostgresSettings({ 'sync-standbys': '3' }, 3)).toBe('sync-standbys=3 needs 4 servers, and there are 3')
+    expect(validatePostgresSettings({ 'sync-standbys': '3' }, 3)).toBe('sync-standbys=3 needs 4 servers, but there are only 3')
     expect(validatePostgresSettings({ reads: 'standby' }, 1)).toMatch(/needs 2 servers/)
     expect(validatePostgresSettings({ 'apply-delay': '11s' }, 3)).toMatch(/at most 10s/)
   })

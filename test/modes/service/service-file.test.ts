@@ -95,7 +95,7 @@ describe('the parser of service files', () => {
     ['roles: { aa: { nodes: 1 }, bb: { nodes: 1 } }', /^3: client-role is missing/],
     ['roles: { all: { nodes: 1 } }', /^3: all already has a meaning in commands/],
     ['roles: { n1: { nodes: 1 } }', /^3: n1 cannot be the name of a role/],
-    ['nodes: 3\nroles: { aa: { nodes: 1 } }', /^3: .*Move nodes there/],
+    ['nodes: 3\nroles: { aa: { nodes: 1 } }', /^3: .*Move the key nodes/],
     ['roles: { aa: { start: [b] } }', /^2: start has no effect here/],
     ['roles: { aa: { after: bb }, bb: { nodes: 1 } }\nclient-role: aa', /^3: roles\.aa\.after can name only a role that is defined above/],
     ['roles: { aa: { nodes: 5 }, bb: { nodes: 5 } }\nclient-role: aa', /^3: the roles have 10 nodes/],

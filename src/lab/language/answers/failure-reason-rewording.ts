@@ -3,7 +3,7 @@
  * into the simulator's traces, so changing it would make every recorded seed run differently.
  */
 
-import { type PhraseChange, rewritePhrases } from './legacy-phrases/phrase-rewriter.ts'
+import { type PhraseChange, rewritePhrases } from '../../../util/phrase-rewriter.ts'
 import { REPLY_PHRASES } from './legacy-phrases/reply-phrases.ts'
 
 const SENT_AS_SHOWN = REPLY_PHRASES.map(([shown, sent]): PhraseChange => [sent, shown])

@@ -1,7 +1,8 @@
 /** Matches answers against the output formats of earlier versions, so that existing lab files still pass. */
+
+import { rewritePhrases } from '../../../util/phrase-rewriter.ts'
 import { type AnswerMatch, matchAnswer } from './answer-matching.ts'
 import { PHRASE_CHANGES } from './legacy-phrases/all-phrases.ts'
-import { rewritePhrases } from './legacy-phrases/phrase-rewriter.ts'
 import { withLegacyTerms } from './legacy-terms.ts'
 
 /** The largest number of checks that any mode runs at once. The limit is needed because matching tries every ordering of their verdicts. */

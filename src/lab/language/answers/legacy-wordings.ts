@@ -1,6 +1,7 @@
 /** Maps answer lines back to the wording of earlier versions, so that the expected answers in existing lab files keep matching. */
+
+import { rewritePhrases } from '../../../util/phrase-rewriter.ts'
 import { PHRASE_CHANGES } from './legacy-phrases/all-phrases.ts'
-import { rewritePhrases } from './legacy-phrases/phrase-rewriter.ts'
 import { withLegacyTerms } from './legacy-terms.ts'
 
 /** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */

@@ -85,14 +85,20 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     this.#checkSyncedIndex(node, input, output, now)
     this.#checkDurability(node, now, before, input.inputs.some(isSnapshotChunk))
     if (before !== undefined && now.last < before.last && !discards)
-      throw new Violation('log only grows', `the log of ${node} went from ${before.last} entries to ${now.last}, and it discarded none`)
+      throw new Violation(
+        'log only grows',
+        `the log of ${node} shrank from ${before.last} entries to ${now.last}, but it reported no discard`,
+      )
     if (now.settled > (before?.settled ?? 0)) this.#checkCommit(node, now, before)
     this.#semiSync?.onStep(node, input, now, before)
     this.#checkReplies(node, output, now, before)
     // Without `replication=sync`, a restarted server recovers what it had answered before, and has settled nothing yet.
     const hasAnswered = now.answered > (before?.answered ?? now.answered)
     if (hasAnswered && now.role === 'primary' && now.answered > now.settled)
-      throw new Violation('replicated before answered', `${node} answered entry ${now.answered}, and ${now.settled} are settled`)
+      throw new Violation(
+        'replicated before answered',
+        `${node} acknowledged entry ${now.answered}, but the commit index is ${now.settled}`,
+      )
     if (now.answered > this.#acknowledgedIndex) {
       this.#acknowledgedIndex = now.answered
       this.#acknowledgedEpoch = epochAt(now, now.answered) ?? this.#acknowledgedEpoch
@@ -112,7 +118,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
       if (status !== undefined && !status.lost && !this.#hasAcknowledgedWrites(status))
         throw new Violation(
           'candidates are whole',
-          `${node} would let ${id} take over, which lacks the answered entry ${this.#acknowledgedIndex}`,
+          `${node} would let ${id} become the primary, but ${id} lacks the acknowledged entry ${this.#acknowledgedIndex}`,
         )
     }
   }
@@ -165,11 +171,14 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     const { epoch, last, leaseMs, map, life } = now
     this.#newestServingEpoch = Math.max(this.#newestServingEpoch, epoch)
     if (now.lost || map.primary !== node || map.life !== life)
-      throw new Violation('appointed incarnation', `${node} serves in incarnation ${life}, which the map of epoch ${epoch} does not name`)
+      throw new Violation(
+        'appointed incarnation',
+        `${node} serves as primary in incarnation ${life} (each restart begins a new one), but epoch ${epoch} did not appoint that incarnation`,
+      )
     if (leaseMs !== null && epoch < this.#newestServingEpoch)
       throw new Violation(
         'lease',
-        `${node} serves under a lease in epoch ${epoch}, and epoch ${this.#newestServingEpoch} has another primary`,
+        `${node} serves under a lease in epoch ${epoch}, but epoch ${this.#newestServingEpoch} already has another primary`,
       )
     if (epoch < this.#newestServingEpoch || (before?.serves === true && before.epoch === epoch)) return
     this.#newestPrimary = node
@@ -177,7 +186,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     else if (!this.#hasAcknowledgedWrites(now))
       throw new Violation(
         'the primary is whole',
-        `${node} is the primary of epoch ${epoch} with ${last} entries, and lacks the answered entry ${this.#acknowledgedIndex} of epoch ${this.#acknowledgedEpoch}`,
+        `${node} is the primary of epoch ${epoch} with ${last} entries, but lacks the acknowledged entry ${this.#acknowledgedIndex} of epoch ${this.#acknowledgedEpoch}`,
       )
   }
 
@@ -201,7 +210,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     if (reply?.at === undefined || !now.serves) return
     if (reply.at.index > now.settled) {
       const rule = now.reads > (before?.reads ?? 0) ? 'read safety' : 'replicated before answered'
-      throw new Violation(rule, `${node} answers as of entry ${reply.at.index}, and only ${now.settled} are settled`)
+      throw new Violation(rule, `${node} answers with the state at entry ${reply.at.index}, but the commit index is ${now.settled}`)
     }
     if (node === this.#newestPrimary) this.#shown = reply.at
     else this.hasForked = !this.#isSync
@@ -228,7 +237,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     if (isOnNoBackup && this.#options.replication === 'async') reached(situations.answeredBeforeBackup)
     const late = [node, ...(this.#isSync || (needsOne && isOnNoBackup) ? map.backups : [])].find(lacks)
     if (late !== undefined)
-      throw new Violation('replicated before answered', `${node} takes entry ${settled} as settled, which ${late} has never synced`)
+      throw new Violation('replicated before answered', `${node} treats entry ${settled} as committed, but ${late} never synced it to disk`)
   }
 
   /** Entries that a server reported as synced must survive a crash. */
@@ -242,7 +251,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     const needed = this.#mustRecover.get(node)
     if (getsSnapshot) this.#mustRecover.delete(node)
     else if (before === undefined && last < (needed ?? 0))
-      throw new Violation('synced entries survive', `${node} had synced ${needed} entries, and restarts with ${last}`)
+      throw new Violation('synced entries survive', `${node} had synced ${needed} entries to disk, but restarts with only ${last}`)
     else if (before === undefined || needed !== undefined) this.#mustRecover.set(node, durable)
   }
 

@@ -21,7 +21,8 @@ export function withWeakGuarantees(test: SimTest, checker: PrimaryInvariantCheck
       checkRecovery(phase)
       phase.mustSucceed({ f: 'put', key: FINAL_KEY, value: 'last' })
       const { value } = phase.mustSucceed({ f: 'get', key: FINAL_KEY, value: null })
-      if (value !== 'last') throw new Violation('nothing lost', `with every fault over, get ${FINAL_KEY} misses the put before it`)
+      if (value !== 'last')
+        throw new Violation('nothing lost', `after all faults ended, get ${FINAL_KEY} did not return the value of the last put`)
     },
     checkHistory: (history) => (checker.hasForked ? null : checkHistory(history)),
   } satisfies Partial<SimTest>)

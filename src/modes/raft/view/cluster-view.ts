@@ -81,7 +81,7 @@ export const raftSubjects: readonly SubjectSpec[] = [
   ),
   clusterSubject(
     'voters',
-    'how many members vote; none during a change of voters',
+    'how many members vote; has no value while the voters change',
     clusterSubjectReader(({ voters, outgoing }) => (outgoing.length > 0 ? null : voters.length)),
   ),
   clusterSubject(
@@ -89,14 +89,14 @@ export const raftSubjects: readonly SubjectSpec[] = [
     'how many members receive the log but do not vote',
     clusterSubjectReader(({ learners }) => learners.length),
   ),
-  nodeSubject('role', 'follower, pre-candidate, candidate or leader; learner; outsider, which is not a member', displayRoleOf),
-  nodeSubject('first', 'the index of the first entry in the log; what came before is in a snapshot', (status) => status.first),
+  nodeSubject('role', 'follower, pre-candidate, candidate, leader, learner, or outsider (not a member)', displayRoleOf),
+  nodeSubject('first', 'the index of the first entry in the log; earlier entries are in a snapshot', (status) => status.first),
   nodeSubject('last', 'the index of the last entry', (status) => status.last),
   nodeSubject('commit', 'the commit index', (status) => status.commit),
   nodeSubject('applied', 'the last entry applied', (status) => status.applied),
   nodeSubject('uncommitted', 'entries after the commit index', (status) => status.uncommitted),
   nodeSubject('snapshot', 'the last entry that its newest snapshot covers; 0 without one', (status) => status.snapshot),
-  nodeSubject('vote', 'whom it voted for in its term', (status) => status.vote),
+  nodeSubject('vote', 'the candidate that the node voted for in its current term', (status) => status.vote),
 ]
 
 export function summarizeRaft(nodes: readonly NodeView[]): ClusterSummary {
@@ -148,9 +148,8 @@ const EVENT_FORMATTERS: Readonly<Record<string, (node: EndpointId, event: Machin
   // All nodes snapshot at about the same index, so show only the leader's event.
   'snapshot-taken': (node, { index, bytes, leads }) =>
     leads === true ? `${node} wrote a snapshot of its store up to entry ${index}, ${formatSize(bytes)}, as every node does` : null,
-  'snapshot-sent': (node, { to, index }) => `${node} sent ${to} a snapshot up to entry ${index}: the log begins later than ${to} needs`,
-  'snapshot-installed': (node, { index, from }) =>
-    `${node} took the snapshot of ${from} up to entry ${index} in the place of its own store`,
+  'snapshot-sent': (node, { to, index }) => `${node} sent ${to} a snapshot up to entry ${index}: ${to} needs compacted entries`,
+  'snapshot-installed': (node, { index, from }) => `${node} replaced its store with the snapshot from ${from} (entries up to ${index})`,
   'transfer-began': (node, { to }) => `${node} hands over to ${to}`,
   'transfer-given-up': (node, { to }) => `${node} stays leader: ${to} did not take over in time`,
   'members-changed': (_node, { words }) => `members: ${words}`,

@@ -83,7 +83,7 @@ export class RaftLiveInvariants implements InvariantWatch {
     const { commit, by, inTerm } = this.#highestCommit
     if (status.term > inTerm && status.last < commit)
       this.#committedKept.markViolated(
-        `${id} leads term ${status.term} and ends at entry ${status.last}, but ${by} had committed up to ${commit} in term ${inTerm}`,
+        `${id} leads term ${status.term} and its log ends at entry ${status.last}, but ${by} had committed up to ${commit} in term ${inTerm}`,
       )
     for (const [index, term] of tailOf(status)) {
       const earlier = this.#committed.get(index)
@@ -108,12 +108,12 @@ export class RaftLiveInvariants implements InvariantWatch {
     if (commit === 0) return
     const earlier = this.#commitDigests.getOrInsert(commit, { by: id, digest: commitDigest })
     if (earlier.digest !== commitDigest)
-      this.#committedKept.markViolated(`${earlier.by} and ${id} both committed ${commit} entries, and they differ`)
+      this.#committedKept.markViolated(`${earlier.by} and ${id} both committed ${commit} entries, but those entries differ`)
     for (const [index, term] of tailOf(status)) {
       if (index > commit) break
       const entry = this.#committed.getOrInsert(index, { by: id, term, inTerm })
       if (entry.term !== term)
-        this.#committedKept.markViolated(`entry ${index}: ${entry.by} committed one of term ${entry.term}, ${id} one of term ${term}`)
+        this.#committedKept.markViolated(`entry ${index}: ${entry.by} committed it with term ${entry.term}, but ${id} with term ${term}`)
     }
     if (commit > this.#highestCommit.commit) this.#highestCommit = { commit, by: id, inTerm }
     this.#committedKept.markHeld(`up to entry ${this.#highestCommit.commit}`)
@@ -136,7 +136,7 @@ export class RaftLiveInvariants implements InvariantWatch {
         if (status[name] < before[name]) this.#monotonicity.markViolated(`${id} went back from ${name} ${before[name]} to ${status[name]}`)
       }
     }
-    this.#monotonicity.markHeld('within each incarnation of each node')
+    this.#monotonicity.markHeld('on each node, between its restarts')
   }
 }
 

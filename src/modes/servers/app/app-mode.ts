@@ -33,7 +33,7 @@ export function withApplication(mode: Mode, defaults: Settings = {}): Mode {
 function findAppProblem(settings: Settings, defaults: Settings): string | null {
   if (!hasApp(settings) && !hasApp(defaults) && settings['app-dir'] === 'auto') {
     const stray = ['app-write', 'app-read', 'app-env'].find((name) => settings[name] !== 'none')
-    return stray === undefined ? null : `${stray} needs app, the command that starts your application`
+    return stray === undefined ? null : `${stray} needs the setting app, which is the command that starts your application`
   }
   try {
     const { write = null, read = null, ready } = appSpecOf(settings) ?? {}

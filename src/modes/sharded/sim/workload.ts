@@ -77,7 +77,7 @@ export class ShardedWorkload implements Workload {
   }
 
   whyNotJudged({ f }: ClientRequest): string | null {
-    return ['begin', ...WHOLE_TRANSACTIONS].includes(f) ? 'this seed has no transactions; a fresh cluster, without --seed, has them' : null
+    return ['begin', ...WHOLE_TRANSACTIONS].includes(f) ? 'this seed has no transactions; to use transactions, start without --seed' : null
   }
 
   onRequest(client: EndpointId, ask: ClientRequest, nowUs: number): void {

@@ -162,7 +162,7 @@ describe('log invariants', () => {
 
   test('persist order: detects an entry stored before its term', () => {
     const { step } = cluster()
-    expect(() => step('n1', [entry(1, 1), hard(1, null)], { term: 1, last: 1 })).toThrow(/before that term itself/)
+    expect(() => step('n1', [entry(1, 1), hard(1, null)], { term: 1, last: 1 })).toThrow(/before it stored that term as its current term/)
   })
 
   test("a node's term, vote and log must match its stored records", () => {
@@ -184,7 +184,9 @@ describe('commit invariants', () => {
     const { step } = cluster()
     step('n2', [hard(2, 'n1'), entry(1, 1)], { term: 2, vote: 'n1', last: 1 })
     step('n1', [hard(2, 'n1'), entry(1, 1)], { term: 2, vote: 'n1', role: 'leader', last: 1 })
-    expect(() => step('n1', [], { term: 2, vote: 'n1', role: 'leader', last: 1, commit: 1 })).toThrow(/counted entry 1 of term 1/)
+    expect(() => step('n1', [], { term: 2, vote: 'n1', role: 'leader', last: 1, commit: 1 })).toThrow(
+      /counted replicas to commit entry 1 of term 1/,
+    )
   })
 
   test('state machine safety: two nodes commit different entries at one index (§5.4.3)', () => {
@@ -196,7 +198,7 @@ describe('commit invariants', () => {
 
   test('detects truncation of a committed entry', () => {
     const { step } = committedOnTwo()
-    expect(() => step('n2', [hard(2, null), entry(1, 2)], { term: 2, last: 1 })).toThrow(/cut entry 1, which is committed/)
+    expect(() => step('n2', [hard(2, null), entry(1, 2)], { term: 2, last: 1 })).toThrow(/deleted entry 1, which is committed/)
   })
 
   test("a leader's match index must not exceed what the follower has on disk", () => {
@@ -215,7 +217,9 @@ describe('commit invariants', () => {
     const leads = { term: 1, vote: 'n1', role: 'leader', last: 1, commit: 1 } as const
     expect(() => step('n1', [], { ...leads, peers: [{ ...peer, match: 1 }] })).toThrow(/believes that n3 holds its log up to 1/)
     expect(() => step('n1', [], { ...leads, peers: [{ ...peer, id: 'n2', match: 1 }] })).not.toThrow()
-    expect(() => step('n1', [], { ...leads, peers: [{ ...peer, id: 'n2', match: 2 }] })).toThrow(/entry 2 next, but holds 2 for matched/)
+    expect(() => step('n1', [], { ...leads, peers: [{ ...peer, id: 'n2', match: 2 }] })).toThrow(
+      /next index 2 for n2, which is not above the match index 2/,
+    )
   })
 
   test('equal logs must produce equal session tables (dissertation §6.3)', () => {
@@ -234,7 +238,9 @@ describe('commit invariants', () => {
 
   test('commit index and term never decrease within an incarnation', () => {
     const { step } = committedOnTwo()
-    expect(() => step('n1', [], { term: 1, vote: 'n1', role: 'leader', last: 1, commit: 0 })).toThrow(/back from commit 1 to 0/)
+    expect(() => step('n1', [], { term: 1, vote: 'n1', role: 'leader', last: 1, commit: 0 })).toThrow(
+      /commit index of n1 decreased from 1 to 0/,
+    )
     expect(() => cluster().step('n1', [hard(2, null), hard(1, null)], { term: 1 })).toThrow(/stored term 1 after term 2/)
   })
 })
@@ -246,7 +252,7 @@ describe('send invariants', () => {
   test('a vote may be sent only after it is synced', () => {
     const { monitor, store, sync } = cluster()
     store('n2', [hard(1, 'n1')], { term: 1, vote: 'n1' })
-    expect(() => monitor.onSend('n2', 'n1', grant)).toThrow(/its vote for n1 in term 1 before its disk had it/)
+    expect(() => monitor.onSend('n2', 'n1', grant)).toThrow(/its vote for n1 in term 1 before that state was synced/)
     sync('n2')
     expect(() => monitor.onSend('n2', 'n1', grant)).not.toThrow()
   })
@@ -257,7 +263,7 @@ describe('send invariants', () => {
     sync('n2')
     step('n1', [hard(1, 'n1'), entry(1, 1)], { term: 1, vote: 'n1', role: 'leader', last: 1 })
     store('n2', [entry(1, 1)], { term: 1, vote: 'n1', last: 1 })
-    expect(() => monitor.onSend('n2', 'n1', have)).toThrow(/entry 1, which it says it has, before/)
+    expect(() => monitor.onSend('n2', 'n1', have)).toThrow(/acknowledgement of entry 1 before/)
     sync('n2')
     expect(() => monitor.onSend('n2', 'n1', have)).not.toThrow()
   })
@@ -279,14 +285,14 @@ describe('send invariants', () => {
     store('n2', [entry(1, 1)], { term: 1, vote: 'n1', last: 1 })
     monitor.onCrash('n2')
     start('n2', [hard(1, 'n1')], 2, { term: 1, vote: 'n1' })
-    expect(() => monitor.onSend('n2', 'n1', have)).toThrow(/before its disk had it/)
+    expect(() => monitor.onSend('n2', 'n1', have)).toThrow(/before that state was synced/)
   })
 
   test("a vote request may be sent only after the candidate's own vote is synced (§5.2)", () => {
     const { monitor, store, sync } = cluster()
     const ask = { type: 'vote', term: 1, lastIndex: 0, lastTerm: 0 }
     store('n2', [hard(1, 'n2')], { term: 1, vote: 'n2', role: 'candidate' })
-    expect(() => monitor.onSend('n2', 'n1', ask)).toThrow(/its candidacy in term 1 before its disk had it/)
+    expect(() => monitor.onSend('n2', 'n1', ask)).toThrow(/a vote request for term 1 before that state was synced/)
     sync('n2')
     expect(() => monitor.onSend('n2', 'n1', ask)).not.toThrow()
   })
@@ -296,7 +302,7 @@ describe('send invariants', () => {
     const ask = { type: 'vote', term: 2, lastIndex: 1, lastTerm: 1 }
     step('n2', [hard(1, null), hard(2, 'n2')], { term: 2, vote: 'n2', role: 'candidate' })
     store('n2', [entry(1, 1)], { term: 2, vote: 'n2', last: 1, role: 'candidate' })
-    expect(() => monitor.onSend('n2', 'n1', ask)).toThrow(/a log that ends at 1 in term 1, for which it asks for votes, before/)
+    expect(() => monitor.onSend('n2', 'n1', ask)).toThrow(/a log that ends at entry 1 of term 1 before/)
     sync('n2')
     expect(() => monitor.onSend('n2', 'n1', ask)).not.toThrow()
   })
@@ -320,7 +326,7 @@ describe('send invariants', () => {
     const { monitor } = committedOnTwo()
     const beat = { type: 'heartbeat', term: 1, commit: 0, round: 1 }
     expect(() => monitor.onSend('n1', 'n3', beat)).not.toThrow()
-    expect(() => monitor.onSend('n3', 'n2', beat)).toThrow(/n3 speaks as leader of term 1, which n1 leads/)
+    expect(() => monitor.onSend('n3', 'n2', beat)).toThrow(/n3 acts as leader of term 1, but n1 leads/)
   })
 
   test('recovery finds everything that was synced', () => {

@@ -58,7 +58,7 @@ describe('votes', () => {
     rules.checkStep(step(FOLLOWER, to('n3', echo({ promiseUs: 300 }))))
     rules.checkStep({ ...votesFor(2), nowUs: 300 })
     rules.checkStep({ ...votesFor(2, { handed: true }), nowUs: 299 })
-    expect(() => rules.checkStep({ ...votesFor(2), nowUs: 299 })).toThrow(/1 µs before its promise/)
+    expect(() => rules.checkStep({ ...votesFor(2), nowUs: 299 })).toThrow(/1 µs before the lease that it granted/)
   })
 
   test('detects a vote or a counted ack from a node that lost its disk', () => {
@@ -115,9 +115,9 @@ describe('reads', () => {
     rules.checkStep(step(LEADER, to('n2', { type: 'heartbeat', term: 2, commit: 0, round: 1, promiseUs: 300 })))
     rules.checkStep(step(LEADER, { ...from('n2', echo({ promiseUs: 300 })), nowUs: 100 }))
     readsAlone(299)
-    expect(() => readsAlone(300)).toThrow(/without running promises/)
+    expect(() => readsAlone(300)).toThrow(/not currently granted by a majority/)
     rules.checkStep(step(LEADER, to('n2', { type: 'timeout-now', term: 2, index: 2, indexTerm: 2 })))
-    expect(() => readsAlone(299)).toThrow(/after it offered the lead to n2/)
+    expect(() => readsAlone(299)).toThrow(/after it began to transfer leadership to n2/)
   })
 })
 
@@ -132,7 +132,7 @@ describe('client replies', () => {
     const appended = [encodeEntry(3, 2, { kind: 'write', client: 'c1', ...write })]
     rules.checkStep(step(LEADER, { ...from('c1', { type: 'write', request: 'w', attempt: 1, life: 1, ...write }), appended }))
     rules.checkStep(refuses(false))
-    expect(() => rules.checkStep(refuses(true))).toThrow(/certainly did not happen/)
+    expect(() => rules.checkStep(refuses(true))).toThrow(/had definitely failed/)
   })
 
   test('detects a membership change reported as done before it is committed', () => {

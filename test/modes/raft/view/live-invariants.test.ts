@@ -82,7 +82,7 @@ describe('on a cluster with partitions and crashes', () => {
   test('an earlier-term entry committed by counting replicas is overwritten (§5.4.2, Figure 8)', () => {
     const violations = figure8('commit-old-term')
     expect([...violations.keys()]).toEqual(['committed entries are kept'])
-    expect(violations.get('committed entries are kept')).toMatch(/^entry (\d+): n\d committed one of term 1, n\d one of term 2$/)
+    expect(violations.get('committed entries are kept')).toMatch(/^entry (\d+): n\d committed it with term 1, but n\d with term 2$/)
     expect(figure8('none')).toEqual(new Map())
   })
 
@@ -106,7 +106,7 @@ describe('from node statuses', () => {
     [
       'committed entries are kept',
       [view('n1'), view('n2', { commitDigest: 'other' })],
-      'n1 and n2 both committed 2 entries, and they differ',
+      'n1 and n2 both committed 2 entries, but those entries differ',
     ],
     [
       'committed entries are kept',
@@ -131,7 +131,7 @@ describe('from node statuses', () => {
     [
       'committed entries are kept',
       [view('n1'), view('n2', { term: 3, last: 1, lastTerm: 1, digest: 'd1', commit: 0, applied: 0, tail: [[1, 1]], role: 'leader' })],
-      'n2 leads term 3 and ends at entry 1, but n1 had committed up to 2 in term 2',
+      'n2 leads term 3 and its log ends at entry 1, but n1 had committed up to 2 in term 2',
     ],
     [
       'same state at the same entry',

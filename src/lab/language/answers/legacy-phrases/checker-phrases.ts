@@ -1,5 +1,5 @@
 /** Reworded phrases in the verdicts of checks. */
-import type { PhraseChange } from './phrase-rewriter.ts'
+import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
 
 export const CHECKER_PHRASES: readonly PhraseChange[] = [
   ['the answer contains an id outside its list of records', 'the answer names an id outside its list'],

@@ -1,5 +1,5 @@
 /** Reworded phrases in the answers of the drivers, the cluster, the TCP relay and the clients. */
-import type { PhraseChange } from './phrase-rewriter.ts'
+import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
 
 export const DRIVER_PHRASES: readonly PhraseChange[] = [
   [', which does not serve clients', ', which clients do not call'],

@@ -1,5 +1,5 @@
 /** Reworded phrases in the answers of the built-in commands. */
-import type { PhraseChange } from './phrase-rewriter.ts'
+import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
 
 export const LAB_PHRASES: readonly PhraseChange[] = [
   ['lists only its first {1} entries', 'lists only its first {1}'],

@@ -1,5 +1,5 @@
 /** Reworded phrases in the status lines, refusals and violations of the modes. */
-import type { PhraseChange } from './phrase-rewriter.ts'
+import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
 
 export const MODE_PHRASES: readonly PhraseChange[] = [
   ['so a read can miss every replica that has', 'so a read need not ask any replica that has'],
@@ -99,6 +99,46 @@ export const MODE_PHRASES: readonly PhraseChange[] = [
   ['no customer {1}; available:', 'no customer {1}; there are'],
   ['no account {1}; available:', 'no account {1}; there are'],
   ['another transaction has locked the row; type txns to see which one', 'another transaction holds the row; txns shows which'],
+  [
+    'primary starts its lease when the monitor replies, not when it sent the request',
+    'primary counts its lease from when the answer came, not from when it asked',
+  ],
+  ['adds its own clock time to an appended value', 'adds the time on its own clock to what is appended'],
+  ['only the entries that are known to match the leader (§5.3,', 'only what an append proved to match (§5.3,'],
+  ['apply writes in order', 'apply in order'],
+  [
+    'a leader adds or removes one voter without joint consensus, even before it has committed an entry (a bug in Raft, fixed in 2015)',
+    'voters change one at a time in one step, even before the leader has committed an entry: the algorithm of 2014, corrected in 2015',
+  ],
+  ['command from an outdated version of the shard map', 'command that is older than its map'],
+  [
+    'disk uses the initial shard map, and does not ask the groups which shards they',
+    'disk begins with its first map, and does not ask the groups what they',
+  ],
+  ['up to entry {1}: {2} needs compacted entries', 'up to entry {1}: the log begins later than {2} needs'],
+  [
+    'replaced its store with the snapshot from {1} (entries up to {2})',
+    'took the snapshot of {1} up to entry {2} in the place of its own store',
+  ],
+  ['and its log ends at entry {1}, but', 'and ends at entry {1}, but'],
+  ['entries, but those entries differ', 'entries, and they differ'],
+  ['committed it with term {1}, but {2} with term', 'committed one of term {1}, {2} one of term'],
+  ['on each node, between its restarts', 'within each incarnation of each node'],
+  ['has the write, but only {1} of {2} required replicas confirmed', 'has the write, but {1} of {2} replicas confirmed'],
+  ['cannot run a transaction step by step; use txn', 'gets each transaction whole, as txn'],
+  ['a key is assigned to a group when it is first written', 'it gets a place when it is first written'],
+  ['each group has its own leader; type nodes', 'each group here has its own; type nodes'],
+  ['use drain to move all keys out of a group', 'drain takes the keys from a group'],
+  ['to read from one snapshot, use begin isolation=snapshot', 'begin isolation=snapshot keeps one state'],
+  ['servers, but there are only {1}', 'servers, and there are {1}'],
+  ['needs 2 servers, but there is only 1', 'needs 2 servers, and there is 1'],
+  ['servers, but there are only {1}', 'servers, and there are only {1}'],
+  ['nodes, but there are only {1}', 'nodes, and there are {1}'],
+  ['differs from another log of epoch', 'differs from another one of epoch'],
+  ['have equal stores at entry {1}', 'are the same at entry {1}'],
+  ['discarded {1} of its acknowledged writes', 'discarded {1} that it had answered'],
+  ['can be the primary: the number of servers is {1}', 'can be the primary: there are {1}'],
+  ['it is not a backup until it catches up', 'it does not count until it has caught up'],
   ['is a learner and does not vote', 'learns and does not vote'],
   ['are learners and do not vote', 'learn and do not vote'],
   ['cannot compare {1} with itself', '{1} and itself are equal'],

@@ -1,6 +1,6 @@
 /** The reasons in replies as the lab shows them, and as the protocols still send them. See `failure-reason-rewording.ts`. */
 
-import type { PhraseChange } from './phrase-rewriter.ts'
+import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
 
 export const REPLY_PHRASES: readonly PhraseChange[] = [
   ['the remaining voters ({1}) would have no majority', 'of {1} too few would be left'],

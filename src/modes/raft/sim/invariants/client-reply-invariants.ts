@@ -46,7 +46,7 @@ export class ClientReplyInvariants {
       const [client, request] = attempt.split(' ')
       throw new Violation(
         'refused for certain',
-        `${id} has the write ${request} in its log, and told ${client} that it certainly did not happen`,
+        `${id} has the write ${request} in its log, but told ${client} that the write had definitely failed`,
       )
     }
     this.#attempts.set(attempt, outcome)

@@ -106,7 +106,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     if (output.events.some(({ type }) => type === 'snapshot-installed')) this.#checkSnapshotInstall(node, after)
     if (changesLog || before === null) this.#membershipInvariants.checkActiveConfiguration(id, records.stored, after)
     if (changesLog && this.#ghost.committedPrefixLength(records.stored) < heldCommitted) {
-      throw new Violation('committed immutable', `${id} cut entry ${heldCommitted}, which is committed`)
+      throw new Violation('committed immutable', `${id} deleted entry ${heldCommitted}, which is committed`)
     }
     this.#checkMonotonic(node, before, after)
     // Stop counting the log from before the wipe once the node's readmission is committed.
@@ -175,17 +175,17 @@ export class RaftInvariantChecker implements InvariantChecker {
     } else if (sent.type === 'vote-reply' || sent.type === 'append-reply') {
       // A vote reply or append reply may be sent only once its term is durable. Heartbeat replies are exempt, because they only confirm who
       // was leader.
-      if (durable.term < sent.term) this.#failSentBeforeSync(from, `term ${sent.term}, which its answer names,`)
+      if (durable.term < sent.term) this.#failSentBeforeSync(from, `a reply with term ${sent.term}`)
       if (sent.type === 'append-reply' && sent.ok) this.#checkAcknowledgement(from, durable, sent)
     } else if (sent.type === 'heartbeat-reply') {
       const { promiseUs = 0 } = sent
-      if (durable.promiseUs < promiseUs) this.#failSentBeforeSync(from, `that it may promise to elect nobody else for ${promiseUs} µs`)
+      if (durable.promiseUs < promiseUs) this.#failSentBeforeSync(from, `its guarantee not to vote for another node for ${promiseUs} µs`)
     } else if (sent.type === 'vote') {
       this.#checkVoteRequest(from, durable, sent)
     } else if (sent.type === 'append' || sent.type === 'heartbeat' || sent.type === 'snapshot') {
       const leader = this.#ghost.leaderOf(sent.term)
       if (leader !== from)
-        throw new Violation('election safety', `${from} speaks as leader of term ${sent.term}, which ${leader ?? 'nobody'} leads`)
+        throw new Violation('election safety', `${from} acts as leader of term ${sent.term}, but ${leader ?? 'nobody'} leads that term`)
       if (durable.term < sent.term) this.#failSentBeforeSync(from, `term ${sent.term}, which it leads,`)
     }
   }
@@ -196,10 +196,10 @@ export class RaftInvariantChecker implements InvariantChecker {
    */
   #checkVoteRequest(from: EndpointId, durable: RaftLogModel, { term, lastIndex, lastTerm }: Extract<RaftMessage, { type: 'vote' }>): void {
     if (durable.term > term) return
-    if (durable.term < term || durable.vote !== from) this.#failSentBeforeSync(from, `its candidacy in term ${term}`)
+    if (durable.term < term || durable.vote !== from) this.#failSentBeforeSync(from, `a vote request for term ${term}`)
     // Skip this check once the term has a leader, which may have overwritten the entries. The vote request can no longer win then.
     if (durable.termAt(lastIndex) !== lastTerm && this.#ghost.leaderOf(term) === null) {
-      this.#failSentBeforeSync(from, `a log that ends at ${lastIndex} in term ${lastTerm}, for which it asks for votes,`)
+      this.#failSentBeforeSync(from, `a vote request for a log that ends at entry ${lastIndex} of term ${lastTerm}`)
     }
   }
 
@@ -211,7 +211,7 @@ export class RaftInvariantChecker implements InvariantChecker {
     // If the follower has moved to a newer term, a newer leader may have overwritten the entries. The reply to the old leader is then
     // harmless, so skip the check.
     if (durable.term !== term) return
-    if (durable.last < index) this.#failSentBeforeSync(from, `entry ${index}, which it says it has,`)
+    if (durable.last < index) this.#failSentBeforeSync(from, `an acknowledgement of entry ${index}`)
     if (!this.#ghost.matchesLeaderLog(term, index, durable.digestAt(index))) {
       throw new Violation('acknowledged log', `${from} says in term ${term} that its log matches up to ${index}, but the leader's differs`)
     }
@@ -368,21 +368,24 @@ export class RaftInvariantChecker implements InvariantChecker {
       throw new Violation('index order', `${id} applied ${applied}, committed ${commit}, last ${last}`)
     }
     if (first > snapshot + 1 || snapshot > applied) {
-      throw new Violation('index order', `${id} begins with entry ${first}, its snapshot ends at ${snapshot}, and it applied ${applied}`)
+      throw new Violation(
+        'index order',
+        `the indexes of ${id} are inconsistent: its log starts at ${first}, its snapshot ends at ${snapshot}, and it applied up to ${applied}`,
+      )
     }
     if (before === null) return
     if (after.term < before.term) throw new Violation('monotonic term', `${id} went back from term ${before.term} to ${after.term}`)
     if (after.commit < before.commit)
-      throw new Violation('monotonic commit', `${id} went back from commit ${before.commit} to ${after.commit}`)
+      throw new Violation('monotonic commit', `the commit index of ${id} decreased from ${before.commit} to ${after.commit}`)
     if (after.applied < before.applied)
-      throw new Violation('monotonic commit', `${id} went back from applied ${before.applied} to ${after.applied}`)
+      throw new Violation('monotonic commit', `the applied index of ${id} decreased from ${before.applied} to ${after.applied}`)
   }
 
   #checkCommit(node: ObservedNode, configuration: Membership, before: BriefRaftStatus | null, after: BriefRaftStatus): void {
     if (wasLeaderThroughout({ before, after }) && node.records.stored.termAt(after.commit) !== after.term) {
       throw new Violation(
         'commit only the current term',
-        `${node.id} leads term ${after.term} and counted entry ${after.commit} of term ${node.records.stored.termAt(after.commit)}`,
+        `${node.id} leads term ${after.term}, but counted replicas to commit entry ${after.commit} of term ${node.records.stored.termAt(after.commit)}`,
       )
     }
     if (this.#ghost.recordCommit(node.id, node.records.stored, after.commit, after.term))
@@ -398,7 +401,8 @@ export class RaftInvariantChecker implements InvariantChecker {
     for (const { id, match, next } of after.peers) {
       const previous = before?.peers[position++]
       if (match < next && previous?.id === id && previous.match === match) continue
-      if (match >= next) throw new Violation('progress', `${node.id} sends ${id} entry ${next} next, but holds ${match} for matched`)
+      if (match >= next)
+        throw new Violation('progress', `${node.id} has next index ${next} for ${id}, which is not above the match index ${match}`)
       if (match === 0 || before?.peers.find((peer) => peer.id === id)?.match === match) continue
       const {
         records: { durable },
@@ -409,7 +413,7 @@ export class RaftInvariantChecker implements InvariantChecker {
       if (durable.digestAt(match) === leaderDigest || logBeforeWipe?.digestAt(match) === leaderDigest) continue
       throw new Violation(
         'progress',
-        `${node.id} believes that ${id} holds its log up to ${match}; the disk of ${id} ends at ${durable.last} or differs`,
+        `${node.id} believes that ${id} holds its log up to ${match}, but the log on the disk of ${id} ends at ${durable.last} or differs`,
       )
     }
   }
@@ -427,7 +431,7 @@ export class RaftInvariantChecker implements InvariantChecker {
   }
 
   #failSentBeforeSync(from: EndpointId, what: string): never {
-    throw new Violation('durable before reply', `${from} sent ${what} before its disk had it`)
+    throw new Violation('durable before reply', `${from} sent ${what} before that state was synced to its disk`)
   }
 }
 

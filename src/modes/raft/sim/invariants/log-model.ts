@@ -76,7 +76,8 @@ export class RaftLogModel {
     } else if (record.kind === 'entry') {
       const { index, term, bytes, command } = record.entry
       if (index > this.last + 1) throw new Violation('no gap', `${node} stored entry ${index} after entry ${this.last}`)
-      if (term > this.term) throw new Violation('persist order', `${node} stored an entry of term ${term} before that term itself`)
+      if (term > this.term)
+        throw new Violation('persist order', `${node} stored an entry of term ${term} before it stored that term as its current term`)
       if (index <= this.last) this.entries.length = index - 1
       const membership = command.kind === 'members' ? command.membership : this.membership
       this.entries.push({ term, digest: crc32(bytes, this.digestAt(index - 1) ?? 0), membership })
@@ -109,10 +110,10 @@ export class RaftLogModel {
   describeDifference(other: RaftLogModel): string | null {
     if (this.term !== other.term || this.vote !== other.vote)
       return `term ${this.term}, vote ${this.vote}, not ${other.term}, ${other.vote}`
-    if (this.promiseUs !== other.promiseUs) return `that it promised ${this.promiseUs} µs, not ${other.promiseUs}`
-    if (this.lostIn !== other.lostIn) return 'nothing of the disk that was lost'
+    if (this.promiseUs !== other.promiseUs) return `that it grants leases of ${this.promiseUs} µs instead of ${other.promiseUs} µs`
+    if (this.lostIn !== other.lostIn) return 'no trace of the earlier loss of its disk'
     if (this.last !== other.last || this.digestAt(this.last) !== other.digestAt(other.last)) {
-      return `a log of ${this.last} entries that differs from the ${other.last} it had`
+      return `a log of ${this.last} entries that differs from its earlier log of ${other.last} entries`
     }
     return null
   }
@@ -133,11 +134,11 @@ export class RaftLogModel {
     if (covered.length < about.index || covered.at(-1)?.term !== about.term) {
       throw new Violation(
         'snapshot',
-        `${node} has a snapshot up to entry ${about.index} of term ${about.term}, which is not what is committed there`,
+        `${node} has a snapshot up to entry ${about.index} of term ${about.term}, but a different entry is committed at that index`,
       )
     }
     if (last > about.index && this.last < last)
-      throw new Violation('no gap', `${node} had entries up to ${last}, of which its records have ${this.last}`)
+      throw new Violation('no gap', `${node} had entries up to ${last}, but its stored log ends at entry ${this.last}`)
     this.entries.splice(0, Math.min(about.index, this.last), ...covered)
     this.entries.length = last
     this.marker = marker

@@ -28,7 +28,7 @@ export class MembershipInvariants {
     // Exception: an initial voter that left and is rejoining with an empty disk assumes a configuration of only the other initial voters.
     const isRejoining = log.membership === null && !claimed.has(node)
     if (claimed.description === (isRejoining ? new Membership({ voters: logged.others(node) }) : logged).description) return
-    throw new Violation('membership', `${node} uses ${claimed.description}, but its log says ${logged.description}`)
+    throw new Violation('membership', `${node} uses the configuration ${claimed.description}, but its log says ${logged.description}`)
   }
 
   /** A snapshot must hold the configuration in effect at its last entry, not a later one (Raft dissertation §5.1). */
@@ -51,13 +51,19 @@ export class MembershipInvariants {
     const before = this.configurationOf(log)
     // A leader must commit in its own term before changing membership, as an earlier change may still be in effect (2015 fix to §4.1).
     if (log.termAt(commit) !== log.term) {
-      throw new Violation('membership', `${node} goes to ${next.description} before an entry of its term ${log.term} is committed`)
+      throw new Violation(
+        'membership',
+        `${node} changes the membership to ${next.description} before an entry of its term ${log.term} is committed`,
+      )
     }
     // After a joint configuration, the only valid next step is the one that completes the change. A second joint configuration would start
     // an overlapping change.
     const isBusy = before.isJoint && next.isJoint
     if (membershipIndex <= commit && !isBusy) return
-    throw new Violation('membership', `${node} goes to ${next.description} before the change to ${before.description} is over`)
+    throw new Violation(
+      'membership',
+      `${node} changes the membership to ${next.description} before the change to ${before.description} is over`,
+    )
   }
 
   checkTransition(node: EndpointId, log: RaftLogModel, next: Membership): void {
@@ -68,7 +74,7 @@ export class MembershipInvariants {
     if (disjoint !== null) {
       throw new Violation(
         'membership',
-        `${node} goes from ${before.description} to ${next.description}: ${disjoint.join(' ')} would decide without the others`,
+        `${node} changes the membership from ${before.description} to ${next.description}, so ${disjoint.join(' ')} could form a majority without the others`,
       )
     }
   }

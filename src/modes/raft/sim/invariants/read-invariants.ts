@@ -124,9 +124,9 @@ export class ReadInvariants {
     const lease = this.#lease
     const reads = `${id} answers reads under its lease of term ${after.term}`
     if (lease !== null && lease.transferTarget !== null)
-      throw new Violation('lease', `${reads}, after it offered the lead to ${lease.transferTarget}`)
+      throw new Violation('lease', `${reads}, after it began to transfer leadership to ${lease.transferTarget}`)
     const hasPromised = (voter: EndpointId): boolean => voter === id || nowUs < (lease?.promises.get(voter) ?? 0)
     if (memberships.some((membership) => isQuorum(membership, hasPromised))) return
-    throw new Violation('lease', `${reads}, without running promises of a majority`)
+    throw new Violation('lease', `${reads}, but that lease is not currently granted by a majority`)
   }
 }

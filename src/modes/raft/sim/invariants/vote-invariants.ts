@@ -44,7 +44,7 @@ export class VoteInvariants {
     for (const { type, term } of step.events) if (type === 'became-leader') this.#checkElectionWin(step, Number(term))
     for (const { peer, message } of step.sent) {
       if ('lost' in message && !message.lost && isUntrusted(step)) {
-        throw new Violation('lost disk', `${id} lost its disk and was not readmitted, but lets ${peer} count it`)
+        throw new Violation('lost disk', `${id} lost its disk and was not readmitted, but lets ${peer} count it towards a majority`)
       }
       if (message.type === 'heartbeat-reply') this.#promisedUntilUs = Math.max(this.#promisedUntilUs, nowUs + (message.promiseUs ?? 0))
     }
@@ -59,7 +59,7 @@ export class VoteInvariants {
       ({ message }) => message.type === 'timeout-now' || (message.type === 'vote' && message.handed === true),
     )
     if (nowUs < this.#promisedUntilUs && !isReleased) {
-      throw new Violation('lease', `${votes}, ${this.#promisedUntilUs - nowUs} µs before its promise to a leader ends`)
+      throw new Violation('lease', `${votes}, ${this.#promisedUntilUs - nowUs} µs before the lease that it granted expires`)
     }
     // The next check, that the candidate's log is up to date, is skipped if this step changed the voter's log: its state at the moment of
     // the vote is then unknown.
@@ -70,7 +70,7 @@ export class VoteInvariants {
       (request) => request.lastTerm < lastTerm || (request.lastTerm === lastTerm && request.lastIndex < log.last),
     )
     if (behind.length > 0 && behind.length === requests.length) {
-      const ends = `entry ${behind[0]?.lastIndex} of term ${behind[0]?.lastTerm}, against entry ${log.last} of term ${lastTerm}`
+      const ends = `entry ${behind[0]?.lastIndex} of term ${behind[0]?.lastTerm}, while the voter has entry ${log.last} of term ${lastTerm}`
       throw new Violation('election restriction', `${votes}, whose log is behind its own: it ends with ${ends}`)
     }
   }

@@ -100,7 +100,10 @@ export class RaftWalModel {
     const records = stream === 'log' ? this.#log : this.#bulk
     const unsynced = records.pending.find(({ position }) => position <= upTo)
     if (unsynced !== undefined) {
-      throw new Violation('compaction', `${this.#id} lets record ${unsynced.position} of its ${stream} go, which is not synced`)
+      throw new Violation(
+        'compaction',
+        `${this.#id} discards record ${unsynced.position} of its ${stream} file before that record is synced to disk`,
+      )
     }
     records.drop(upTo)
     if (this.durable.marker !== null) this.#checkSnapshotChunks(this.durable.marker)
@@ -110,7 +113,8 @@ export class RaftWalModel {
       this.#committed,
     )
     const difference = remaining.describeDifference(this.durable)
-    if (difference !== null) throw new Violation('compaction', `${this.#id} deleted records that it needs: the rest say ${difference}`)
+    if (difference !== null)
+      throw new Violation('compaction', `${this.#id} deleted records that it needs: the remaining records show ${difference}`)
   }
 
   recordCrash(): void {
@@ -125,11 +129,11 @@ export class RaftWalModel {
     if (chunks.length < about.chunks) {
       throw new Violation(
         'snapshot',
-        `${this.#id} counts on a snapshot of ${about.chunks} chunks, of which ${chunks.length} are on its disk`,
+        `${this.#id} relies on a snapshot of ${about.chunks} chunks, but only ${chunks.length} are on its disk`,
       )
     }
     if (this.#hashOf(chunks) === about.hash) return
-    throw new Violation('snapshot', `${this.#id} took chunks of another snapshot for one up to entry ${about.index}`)
+    throw new Violation('snapshot', `${this.#id} mixed chunks of a different snapshot into its snapshot up to entry ${about.index}`)
   }
 
   #hashOf(chunks: readonly Uint8Array[]): string {
@@ -142,6 +146,6 @@ export class RaftWalModel {
 
 function decodeBulkOrFail(node: EndpointId, bytes: Uint8Array): RaftBulkRecord {
   const record = decodeBulkRecord(bytes)
-  if (record === null) throw new Violation('records', `${node} stored bytes in its bulk stream that are not a record`)
+  if (record === null) throw new Violation('records', `${node} stored bytes in its snapshot file that are not a valid record`)
   return record
 }

@@ -90,7 +90,8 @@ export class CommitLedger {
       if (this.timestampOf(id) === null) continue
       for (const [group, { writes }] of votes) {
         const lost = writes.find(([key]) => !storedKeys.has(key))
-        if (lost !== undefined) throw new Violation('all or nothing', `${id} has committed, but ${group} never stored its ${lost[0]}`)
+        if (lost !== undefined)
+          throw new Violation('all or nothing', `${id} has committed, but ${group} never stored its write to ${lost[0]}`)
       }
     }
   }
@@ -112,6 +113,9 @@ function checkVotes(id: string, votes: ReadonlyMap<string, Vote>, timestamp: num
     const vote = votes.get(group)
     if (vote === undefined) throw new Violation('all voted yes', `${id} commits without the vote of ${group}`)
     if (vote.timestamp > timestamp)
-      throw new Violation('all voted yes', `${id} commits at ${timestamp}, but ${group} voted for ${vote.timestamp} or later`)
+      throw new Violation(
+        'all voted yes',
+        `${id} commits at timestamp ${timestamp}, but the vote of ${group} requires ${vote.timestamp} or later`,
+      )
   }
 }

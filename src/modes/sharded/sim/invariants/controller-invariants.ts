@@ -71,7 +71,8 @@ export class ControllerInvariants {
     if (this.#checked.has(map)) return
     this.#checked.add(map)
     for (const { id, from, to, group } of map.parts) {
-      if (!this.#ledger.hasOpened(group, id)) throw new Violation('true map', `${node} says that ${group} has ${id}, which it never opened`)
+      if (!this.#ledger.hasOpened(group, id))
+        throw new Violation('true map', `${node} says that ${group} has shard ${id}, but ${group} never served it`)
       const now = `"${from}" to "${to ?? ''}" in ${group}`
       const before = this.#announced.get(`${map.version} ${id}`) ?? now
       if (before !== now) throw new Violation('true map', `in map ${map.version}, ${id} was ${before}, and now ${node} says ${now}`)

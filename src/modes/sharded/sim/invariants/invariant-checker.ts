@@ -117,9 +117,9 @@ export class ShardedInvariantChecker extends GroupRaftInvariants {
     const mapped = new Set(activeController.map.parts.map((shard) => show(shard, shard.group, 'open')))
     const held = new Set(this.ledger.held.map(({ group, part: shard }) => show(shard, group, shard.standing)))
     const unmapped = [...held].find((shard) => !mapped.has(shard))
-    if (unmapped !== undefined) return `the map does not have ${unmapped}`
+    if (unmapped !== undefined) return `the shard map does not list ${unmapped}`
     const missing = [...mapped].find((shard) => !held.has(shard))
-    if (missing !== undefined) return `only the map has ${missing}`
+    if (missing !== undefined) return `the shard map lists ${missing}, but the groups do not have it`
     const outsider = activeController.map.parts.find(({ group }) => !activeController.map.groups.includes(group))
     return outsider === undefined ? null : `${outsider.group} was drained, but still has ${outsider.id}`
   }

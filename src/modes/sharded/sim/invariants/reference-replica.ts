@@ -62,7 +62,10 @@ export class ReferenceReplica {
     this.#comparedAt.set(node, this.#commandCount)
     const { digest } = inspect(node, { what: 'mode', about: 'store', args: {} }) as StoreDigest
     if (digest === formatDigest([...this.#store.snapshot()].reduce(extendDigest, EMPTY_DIGEST))) return
-    throw new Violation('equal stores', `after entry ${applied} the store of ${node} is not what the log of ${this.#group} builds`)
+    throw new Violation(
+      'equal stores',
+      `after entry ${applied} the store of ${node} differs from the result of replaying the log of ${this.#group}`,
+    )
   }
 
   #recordEntry(node: EndpointId, bytes: Uint8Array): void {

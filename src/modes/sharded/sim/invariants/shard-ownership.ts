@@ -158,13 +158,16 @@ export class ShardLedger {
 
   #checkSingleOwner(group: string, part: HeldShard): void {
     this.#opened.add(`${group} ${part.id}`)
-    if (!shardContains(part, part.from)) throw new Violation('one owner', `${group} has ${part.id} open, which holds no place`)
+    if (!shardContains(part, part.from)) throw new Violation('one owner', `${group} serves shard ${part.id}, whose key range is empty`)
     const rivals = this.#held.filter((held) => held.part !== part && held.part.standing === 'open')
     const rival = rivals.find(
       (held) => held.part.id === part.id || shardContains(held.part, part.from) || shardContains(part, held.part.from),
     )
     if (rival !== undefined)
-      throw new Violation('one owner', `${group} opened ${part.id}, while ${rival.group} serves the same places as ${rival.part.id}`)
+      throw new Violation(
+        'one owner',
+        `${group} began to serve shard ${part.id}, while ${rival.group} serves the overlapping shard ${rival.part.id}`,
+      )
   }
 
   /**
@@ -176,7 +179,8 @@ export class ShardLedger {
     while (position !== null && (to === null || position < to)) {
       const at: string = position
       const holder = this.#held.find(({ part }) => part.standing !== 'coming' && shardContains(part, at))
-      if (holder === undefined) throw new Violation('no part lost', `${group} gave up ${id}, and no group has its place "${at}"`)
+      if (holder === undefined)
+        throw new Violation('no part lost', `${group} dropped shard ${id}, but no group has the keys at position "${at}"`)
       position = holder.part.to
     }
   }
@@ -199,7 +203,7 @@ export class ShardLedger {
       const copies = owner === null ? this.#held.filter(({ part }) => part.standing === 'frozen' && shardContains(part, position)) : [owner]
       if (copies.some(({ group }) => this.#groupStates.get(group)?.keys.read(key).value === value)) continue
       const holders = copies.map(({ group }) => group)
-      throw new Violation('keys travel', `the copy of ${key} in ${holders.join(' ') || 'no group'} is not what its last write left`)
+      throw new Violation('keys travel', `the copy of ${key} in ${holders.join(' ') || 'no group'} differs from the last value written`)
     }
   }
 }

@@ -76,7 +76,7 @@ export class TransactionInvariants {
   /** Checks that a site's message reports only what its log has committed, since the receiver acts on it for good. */
   onSiteMessage(site: string, message: PeerMessage | TransactionReply): void {
     const claim = this.#unloggedClaimOf(site, message)
-    if (claim !== null) throw new Violation('logged before sent', `${site} ${claim} before its log has that`)
+    if (claim !== null) throw new Violation('logged before sent', `${site} ${claim} before this is recorded in its log`)
   }
 
   #unloggedClaimOf(site: string, message: PeerMessage | TransactionReply): string | null {

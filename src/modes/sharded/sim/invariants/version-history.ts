@@ -40,7 +40,10 @@ export class VersionHistory {
     if (timestamp <= newest.timestamp)
       throw new Violation('timestamp order', `${writer} writes ${key} at ${timestamp}, after ${newest.writer} did at ${newest.timestamp}`)
     if (snapshot !== undefined && newest.timestamp > snapshot)
-      throw new Violation('first committer wins', `${writer} overwrites the ${key} of ${newest.writer}, which its snapshot does not have`)
+      throw new Violation(
+        'first committer wins',
+        `${writer} overwrites ${key}, but its snapshot lacks the version that ${newest.writer} wrote`,
+      )
     const mark = this.#marks.get(key)?.find((read) => read.reader !== writer && read.timestamp >= timestamp)
     if (mark !== undefined)
       throw new Violation(mark.invariant, `${writer} writes ${key} at ${timestamp}, after ${mark.reader} read it at ${mark.timestamp}`)
@@ -78,7 +81,10 @@ export class VersionHistory {
     const { reader, timestamp, invariant } = mark
     const replayed = this.#versionsOf(key).findLast((other) => other.timestamp <= timestamp && other.writer !== reader) ?? ABSENT
     if (replayed.value !== value || (version !== INITIAL_VERSION && version !== replayed.writer))
-      throw new Violation(invariant, `${reader} read the ${key} of ${version}, but at ${timestamp} it is that of ${replayed.writer}`)
+      throw new Violation(
+        invariant,
+        `${reader} read ${key} as written by ${version}, but the version at timestamp ${timestamp} was written by ${replayed.writer}`,
+      )
     this.#marks.set(key, [...(this.#marks.get(key) ?? []), mark])
   }
 

@@ -1,4 +1,4 @@
-/** Replaces reworded phrases in an answer line with their earlier wording. */
+/** Replaces reworded phrases in a line of output with their earlier wording. */
 
 /** A phrase and its earlier wording. `{1}` to `{9}` stand for values, which are carried over. */
 export type PhraseChange = readonly [today: string, before: string]
