@@ -8,7 +8,7 @@ const EVERYDAY_NAMES: ReadonlyMap<string, string> = new Map([
   ['garbage-read', 'a read of a value that nobody wrote'],
   ['duplicate-elements', 'a write applied twice'],
   ['G1a', 'aborted read'],
-  ['dirty-update', 'a write on top of an aborted one'],
+  ['dirty-update', 'a write based on a value from an aborted transaction'],
   ['incompatible-order', 'diverging lists'],
   ['future-read', 'a read from the future'],
   ['G1b', 'intermediate read'],

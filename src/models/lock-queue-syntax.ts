@@ -42,15 +42,15 @@ export const lockQueueCommands: readonly ModeCommandSpec[] = [
   {
     name: 'take',
     usage: ['take K [for=T]'],
-    help: 'takes the oldest job, with a receipt; it comes back if it is not done in time. none if no job is free',
+    help: 'returns the oldest free job and a receipt, or none; a job not finished in time returns to the queue',
     examples: ['take jobs', 'take jobs for=5s as=c1'],
     ...OF_KEY,
-    duration: { defaultValue: '10s', help: 'how long nobody else gets the job; 10s by default' },
+    duration: { defaultValue: '10s', help: 'how long the job is hidden from other clients; 10s by default' },
   },
   {
     name: 'done',
     usage: ['done K RECEIPT'],
-    help: 'tells a queue that a job is finished, by the receipt that came with it',
+    help: 'tells a queue that a job is finished; give the receipt that take returned',
     examples: ['done jobs 1.1'],
     ...OF_KEY_AND_VALUE,
     valueLabel: 'receipt',
@@ -62,7 +62,7 @@ export const fenceOptions: readonly DataOptionSpec[] = [
   {
     name: 'fence',
     kind: 'text',
-    help: 'a lock and a token, printer:1; fails once the lock has given out a newer token',
+    help: 'a lock and its token, such as printer:1; the operation fails if the lock has issued a newer token',
     operations: operationsOf('keys'),
   },
 ]

@@ -44,7 +44,7 @@ test.each<[string, readonly Write[], string | null, RegExp]>([
   ['a lost update', [ADA, ['update', '1 city=Rome', 'ok']], row('Ada', 'Oslo'), /has city Oslo, which is not/],
   ['a lost update of a row from an earlier run', [['update', '1 city=Rome', 'ok']], row('Ada', 'Oslo'), /has city Oslo/],
   ['an updated row from an earlier run', [['update', '1 city=Rome', 'ok']], row('Ada', 'Rome'), /^valid/],
-  ['a lost row', [ADA], null, /was inserted, and is in no fragment/],
+  ['a lost row', [ADA], null, /was inserted, but is in no fragment/],
   ['no row after an unknown insert', [['insert', row('Ada', 'Oslo'), 'info']], null, /^valid/],
 ])('%s', (_, writes, stored, verdict) => {
   const history = historyOf(writes)
@@ -74,7 +74,7 @@ test('a table scan concurrent with an update may see it half applied, and the ve
   const answer = history.invoke('update', '1 fname=Eve city=Rome')
   history.invoke('table', '')(holding(row('Eve', 'Oslo')).run('table'))
   answer({ outcome: 'ok' })
-  expect(history.verdict()).toMatch(/^unknown: users: it was written after the last read/)
+  expect(history.verdict()).toMatch(/^unknown: users: the table was changed after the last read/)
 })
 
 interface Update {

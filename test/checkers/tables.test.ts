@@ -58,7 +58,7 @@ test('a half-inserted row is reported until it is inserted again', () => {
   expect(story.verdict()).toBe('unknown: users: not all of its fragments could be read')
   story.groups.silent.clear()
   story.tell('table')
-  expect(story.verdict()).toBe('invalid: users: half of row 105 is missing: it has fname lname, and no city country account birthdate')
+  expect(story.verdict()).toBe('invalid: users: half of row 105 is missing: it has fname lname, but not city country account birthdate')
   expect(story.groups.say('select', 'user_id=105 show=fname,city')).toBe('fname  city\nAnn    ?\nasked 2 of 2')
   expect(story.tell('insert', ANN).tell('table').verdict()).toMatch(/^valid: users: 5 rows/)
 })
@@ -70,7 +70,7 @@ test('a row moved without deleting the original is reported as being in two frag
 
 test('writes after the last scan give unknown, and a row that fits no fragment is not counted as lost', () => {
   expect(new Story('account').tell('table').tell('insert', ANN).verdict()).toBe(
-    'unknown: users: it was written after the last read of its fragments',
+    'unknown: users: the table was changed after the last read of its fragments',
   )
   expect(new Story('account').tell('insert', '105 Ann Lee Haifa Israel Gold null').tell('table').verdict()).toMatch(/^valid: users: 4 rows/)
 })

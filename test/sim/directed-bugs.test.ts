@@ -24,7 +24,7 @@ describe.each([
   ['sharded', 'sessions-stay-behind', /^exactly once: get city showed Oslo;Voss;Bergen;Bergen;/],
   ['sharded', 'install-twice', /^nothing lost: get city showed Oslo;, not Bergen;/],
   ['sharded', 'accept-old-map', /^nothing lost: get city showed undefined, not Oslo;/],
-  ['sharded', 'null-nowhere', /^tables: users: row 102 was inserted, and is in no fragment/],
+  ['sharded', 'null-nowhere', /^tables: users: row 102 was inserted, but is in no fragment/],
   ['sharded', 'move-inserts-only', /^tables: users: row 101 is in two fragments, Normal and Premium/],
   ['sharded', 'gather-ignores-silent', /^tables: users: c2's select show=user_id did not show row 10\d/],
   ['sharded', 'early-unlock', /^timestamp order:/],

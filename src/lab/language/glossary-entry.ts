@@ -10,7 +10,7 @@ export interface CourseTerm extends GlossaryEntry {
   readonly inMode?: Readonly<Record<string, Pick<CourseTerm, 'example' | 'lesson'>>>
 }
 
-export const NO_LESSON = 'no lesson shows it, and Splitbrain does not run it'
+export const NO_LESSON = 'no lesson covers this topic, and Splitbrain does not implement it'
 
 /** Whether `query` names the term `word`, ignoring case, hyphens and a plural s: `Stale reads` matches `stale-read`. */
 export function matchesTerm(query: string, word: string): boolean {

@@ -181,7 +181,7 @@ function settingsHelp(settings: ReturnType<typeof allSettings>): string[] {
     const choices = setting.choices === undefined || setting.choices.length > 8 ? '' : ` (${setting.choices.join(' ')})`
     return [`${setting.name}=${setting.defaultValue}`, `${setting.help}${choices}${setting.live ? ' · live' : ''}`]
   })
-  return [...twoColumns(rows), '', 'live ones: set NAME=VALUE; the others: reset NAME=VALUE']
+  return [...twoColumns(rows), '', 'change live settings with set NAME=VALUE, others with reset NAME=VALUE']
 }
 
 const MAX_FIRST_COLUMN_WIDTH = 28

@@ -95,7 +95,7 @@ export function resolveGroups(groups: readonly SetExpr[], context: SetContext, c
   }
   const left = context.members.filter((id) => !named.has(id))
   if (cover && left.length > 0) {
-    return { ok: false, why: `${listNodes(left)} ${left.length === 1 ? 'is' : 'are'} in no group; end with | rest` }
+    return { ok: false, why: `${listNodes(left)} ${left.length === 1 ? 'is' : 'are'} in no group; add "| rest" at the end of the command` }
   }
   return { ok: true, groups: found.map((group) => group.sort(compareIds)) }
 }
@@ -161,7 +161,7 @@ function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>
         `no node is ${item.kind}`,
       )
     case 'last':
-      return nonEmpty(context.last, 'no fault command named nodes yet')
+      return nonEmpty(context.last, 'no fault command has named any nodes yet')
     case 'all':
       return { ids: members }
     case 'rest':
@@ -184,7 +184,7 @@ function pick(item: SetItem, context: SetContext, taken: ReadonlySet<EndpointId>
 
 function pickHelper(id: EndpointId, { helpers = [] }: SetContext): ItemResolution {
   if (helpers.includes(id)) return { ids: [id] }
-  return { why: helpers.length === 0 ? `there is no ${id} under these settings` : `there is no ${id}; there is ${helpers.join(' ')}` }
+  return { why: helpers.length === 0 ? `there is no ${id} under these settings` : `there is no ${id}; available: ${helpers.join(' ')}` }
 }
 
 function pickGroup(name: string, { groups = new Map() }: SetContext): ItemResolution {
@@ -234,5 +234,5 @@ function fromVariable(name: string, context: SetContext): ItemResolution {
 function replicaAt(key: string, place: number, context: SetContext): ItemResolution {
   const homes = context.homes?.(key) ?? []
   const id = homes[place - 1]
-  return id === undefined ? { why: `${key} has ${homes.length} replicas, so no replica ${place}` } : { ids: [id] }
+  return id === undefined ? { why: `${key} has ${homes.length} replicas, so there is no replica ${place}` } : { ids: [id] }
 }

@@ -62,7 +62,7 @@ export function generalSettings(mode: Mode, modes: readonly Mode[] = [mode]): Se
       kind: 'choice',
       choices: ['always', 'batch', 'never'],
       defaultValue: 'always',
-      help: 'when a write is on disk: before its answer (batch: every 10 ms), or some time after',
+      help: 'when a write is synced: always (before the reply), batch (also before, every 10 ms), never (the reply does not wait)',
     },
     {
       name: 'preset',
@@ -138,7 +138,7 @@ export function findSettingsConflict(mode: Mode, values: Readonly<Record<string,
     const value = values[name] ?? ''
     if (kind !== 'nodes' || choices.includes(value)) continue
     const unknownNode = value.split(',').find((id) => !nodeNames.includes(id))
-    if (unknownNode !== undefined) return `${name} names ${unknownNode}; the nodes are ${nodeNames[0]} to ${nodeNames.at(-1)}`
+    if (unknownNode !== undefined) return `${name} names ${unknownNode}, but the nodes are ${nodeNames[0]} to ${nodeNames.at(-1)}`
   }
   return mode.validateSettings?.(values, nodes) ?? null
 }
@@ -216,7 +216,7 @@ function normalise(setting: Setting, value: string, column: number): string {
 function onOff(setting: Setting, value: string, column: number): string {
   if (value === 'on' || value === 'true' || value === 'yes') return 'on'
   if (value === 'off' || value === 'false' || value === 'no') return 'off'
-  reject(`${setting.name} is on or off, not "${value}"`, column)
+  reject(`${setting.name} must be on or off, not "${value}"`, column)
 }
 
 function checkRange(
@@ -233,8 +233,8 @@ function checkRange(
       column,
     )
   const { min = 1, max = MAX_SETTING_VALUE } = setting
-  if (parsed < min) reject(`${setting.name} is at least ${format(min)}, not ${value}`, column)
-  if (parsed > max) reject(`${setting.name} is at most ${format(max)}, not ${value}`, column)
+  if (parsed < min) reject(`${setting.name} must be at least ${format(min)}, not ${value}`, column)
+  if (parsed > max) reject(`${setting.name} must be at most ${format(max)}, not ${value}`, column)
   return parsed
 }
 

@@ -24,7 +24,7 @@ export class OverheadMeter {
     const parts = [...this.#parts].map(([name, ms]) => [name, Math.round(name === 'start' ? ms - nodesMs : ms)] as const)
     const total = parts.reduce((sum, [, ms]) => sum + ms, 0)
     const details = `${parts.map(([name, ms]) => `${name} ${ms}`).join(', ')}; CPU time of all threads ${Math.round(this.#cpuMs)}`
-    return `Splitbrain's own share of the run: ${total} ms (${details}). Starting the nodes took another ${Math.round(nodesMs)} ms.`
+    return `Time used by Splitbrain itself: ${total} ms (${details}). Starting the nodes took another ${Math.round(nodesMs)} ms.`
   }
 }
 

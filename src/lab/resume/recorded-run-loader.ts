@@ -45,14 +45,14 @@ export async function loadRecordedRun(base: string, run: string): Promise<Record
   const { started, hasExternalNodes } = summary
   if (started === null) return refuse('its servers never started')
   if (hasExternalNodes) refuse(needsMachinesMessage({ name: started.mode }, '--resume'))
-  if (!existsSync(join(folder, 'data'))) refuse(`the data of its servers are not there (${join(folder, 'data')})`)
+  if (!existsSync(join(folder, 'data'))) refuse(`the data folder of its servers is missing (${join(folder, 'data')})`)
   try {
     const storedRecords = readIncarnationRecords(folder)
     const members = storedRecords.size > 0 ? storedRecords : inferMembers(folder, summary, started.nodes)
     // Every node needs a data folder, but other processes only if their kind has a disk.
     const needsData = (id: EndpointId, { left, hasFiles }: IncarnationRecord): boolean => !left && (isNode(id) || hasFiles)
     const missing = [...members].find(([id, record]) => needsData(id, record) && !existsSync(join(folder, 'data', id)))
-    if (missing !== undefined) refuse(`the data of ${missing[0]} are not there (${join(folder, 'data', missing[0])})`)
+    if (missing !== undefined) refuse(`the data folder of ${missing[0]} is missing (${join(folder, 'data', missing[0])})`)
     const clientLives = readClientIncarnations(folder) ?? { clients: summary.maxIncarnations, loads: summary.maxIncarnations }
     return {
       folder,

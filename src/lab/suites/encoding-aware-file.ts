@@ -20,7 +20,7 @@ export function readTextFile(path: string): TextFile {
 /** Edits a file, keeping all other bytes. Throws if it no longer holds `expectedText` or cannot encode the new text. */
 export function editTextFile(path: string, expectedText: string, change: (text: string) => string): void {
   const before = decodeText(readFileSync(rawPath(path)), 'windows-1252')
-  if (withBom(before) !== expectedText) throw new Error(`${path} was changed while it ran, and stays as it is; run --update again`)
+  if (withBom(before) !== expectedText) throw new Error(`${path} was changed while the lab ran, so it was not updated; run --update again`)
   const text = change(before.text)
   if (text === before.text) return
   const bytes = encodeText({ ...before, text })

@@ -52,7 +52,8 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
     files.push({ ...read, ...(await protocols.parseLab(read.text, read.file, context)) })
   const labs = selectLabs(files, selection)
   const builtIn = selection.mode === undefined ? undefined : labs.find((lab) => !lab.protocols?.some(({ source }) => source !== undefined))
-  if (builtIn !== undefined) throw new UsageError(`--mode replaces a lab's protocol file, but ${builtIn.file} names none. Leave out --mode`)
+  if (builtIn !== undefined)
+    throw new UsageError(`--mode replaces a lab's protocol file, but ${builtIn.file} has no protocol file. Leave out --mode`)
   const [unused] = labs.some(({ lab }) => lab.runs.some(({ settings }) => 'app-dir' in settings && hasApp(settings)))
     ? []
     : (selection.appSettings ?? [])
@@ -93,7 +94,7 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection): read
 }
 
 function emptySelectionMessage({ paths, tags }: LabSelection, sources: readonly LabSource[]): string {
-  if (sources.length === 0) return `no labs in ${paths.join(' ')}: a lab is a .md file whose front matter has mode`
+  if (sources.length === 0) return `no labs in ${paths.join(' ')}: a lab is a .md file whose front matter has a line like mode: raft`
   const known = [...new Set(sources.flatMap(({ lab }) => lab.tags))].sort()
   const close = nearestWord(tags[0] ?? '', known)
   return `no lab has the tag ${tags.join(' or ')}${close === undefined ? `; there are ${known.join(', ') || 'none'}` : `. Did you mean ${close}?`}`
@@ -137,7 +138,7 @@ function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] 
 function labInFolder(path: string, note: LabSelection['note']): readonly LabFile[] {
   const file = displayPath(path)
   if (pathKindOf(path) !== 'file') {
-    note?.(`${file} is left out: it is not a file or folder that can be read`)
+    note?.(`${file} is skipped: it is not a readable file or folder`)
     return []
   }
   const [read] = labFileAt(path, 'skip')

@@ -229,7 +229,8 @@ function modesForBin(bin: string, sources: readonly LabSource[]): readonly strin
   const takers = modes.filter(takesBin)
   const builtIn = takers.filter(({ driver }) => driver !== 'service')
   const names = [...new Set((builtIn.length > 0 ? builtIn : takers).map(({ name }) => name))]
-  if (names.length === 0) throw new UsageError('--bin names the program of a mode such as etcd, but no lab here has one. Leave out --bin')
+  if (names.length === 0)
+    throw new UsageError('--bin names the program of a mode such as etcd, but none of these labs uses such a mode. Leave out --bin')
   if (names.length > 1 && pathKindOf(bin) === 'file')
     throw new UsageError(`--bin names one program, but the labs run ${names.join(' and ')}. Name a folder that holds them all`)
   return names

@@ -24,7 +24,7 @@ export async function loadTests(selection: LabSelection): Promise<Tests> {
   for (const file of files) {
     const loaded = await (await import('../../modes/load-schedule.ts')).loadSchedule(displayPath(resolve(file)), { mode })
     if (mode !== undefined && !loaded.namesFile)
-      throw new UsageError(`--mode replaces a schedule's protocol file, but ${loaded.file} names none. Leave out --mode`)
+      throw new UsageError(`--mode replaces a schedule's protocol file, but ${loaded.file} has no protocol file. Leave out --mode`)
     schedules.push(loaded)
   }
   return { labs, schedules }

@@ -97,7 +97,7 @@ function parseTable(tokens: readonly Token[], source: string): TableDefinition {
   const [head = [], ...clauses] = split(tokens, ',')
   const [first, colon, ...fields] = head
   if (first === undefined || first.punctuation !== null || colon?.punctuation !== ':')
-    refuse(`a table begins with its name and a colon, like ${EXAMPLE}`)
+    refuse(`a table definition must begin with its name and a colon, like ${EXAMPLE}`)
   const name = first.text
   if (!TABLE_NAME.test(name)) refuse(`a table name must be in lower case, like orders, not ${formatFieldValue(name)}`)
   try {
@@ -120,13 +120,13 @@ function parseColumns(tokens: readonly Token[]): readonly TableColumn[] {
       kind = expectWord(tokens, at + 2, `${name}= followed by a type`)
       at += 2
     }
-    if (!COLUMN_NAME.test(name)) refuse(`a column has a name like city or user_id, not ${formatFieldValue(name)}`)
+    if (!COLUMN_NAME.test(name)) refuse(`expected a column name like city or user_id, not ${formatFieldValue(name)}`)
     if (RESERVED_COLUMN_NAMES.includes(name)) refuse(`a column cannot be called ${name}, since commands have an option of that name`)
     if (columns.some((column) => column.name === name)) refuse(`the column ${name} is defined twice`)
     if (!isKind(kind)) refuse(`${name} is ${Object.keys(COLUMN_TYPES).join(', ')}, not ${formatFieldValue(kind)}`)
     columns.push({ name, kind })
   }
-  if (columns.length < 2) refuse('a table has two columns or more')
+  if (columns.length < 2) refuse('a table needs at least two columns')
   if (columns.length > MAX_COLUMNS) refuse(`${columns.length} columns are too many; the limit is ${MAX_COLUMNS}`)
   return columns
 }
@@ -195,7 +195,8 @@ function parseHorizontalFragmentation(tokens: readonly Token[], columns: readonl
   const [name, colon, ...values] = tokens
   const column = columns.find((candidate) => name?.punctuation === null && candidate.name === name.text)
   if (column === undefined) refuse(name === undefined ? 'rows needs a column' : `there is no column ${formatFieldValue(name.text)}`)
-  if (colon?.punctuation !== ':') refuse(`after rows ${column.name} come a colon and its values, like rows region: Europe | Asia`)
+  if (colon?.punctuation !== ':')
+    refuse(`after rows ${column.name}, expected a colon and the values of that column, like rows region: Europe | Asia`)
   const pieces = split(values, '|').map((piece) => parseRowFragment(piece, column))
   const all = pieces.flatMap(({ ranges }) => ranges)
   for (const [at, range] of all.entries()) {
@@ -206,14 +207,14 @@ function parseHorizontalFragmentation(tokens: readonly Token[], columns: readonl
 }
 
 function parseRowFragment(tokens: readonly Token[], column: TableColumn): RowFragmentSpec {
-  if (tokens.length === 0) refuse(`a fragment needs a value of ${column.name}; null is placed automatically`)
+  if (tokens.length === 0) refuse(`a fragment needs a value of ${column.name}; rows with null get a fragment automatically`)
   const ranges = tokens.map((token) => parseRange(token, column))
   return { name: ranges.map(formatRange).join(' '), ranges }
 }
 
 function parseRange({ punctuation, text, isQuoted }: Token, column: TableColumn): ValueRange {
   if (punctuation !== null) refuse(`expected a value of ${column.name}, not ${punctuation}`)
-  if (text === 'null' && !isQuoted) refuse(`null is placed automatically; leave it out`)
+  if (text === 'null' && !isQuoted) refuse(`rows with null get a fragment automatically; leave it out`)
   const at = isQuoted ? -1 : text.indexOf('..')
   const range = at === -1 ? { from: text, to: text } : { from: text.slice(0, at) || null, to: text.slice(at + 2) || null }
   for (const end of [range.from, range.to]) {

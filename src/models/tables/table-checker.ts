@@ -19,7 +19,7 @@ import { buildTable, type FragmentedTable, fragmentAccepts, TABLE_OPERATIONS } f
  */
 export const tables: ModeStore = {
   name: 'tables',
-  help: 'the fragments of each table, put together, are what was written: no row is lost, duplicated, partial or mixed',
+  help: 'the fragments of each table together hold exactly the written data: no row is lost, duplicated, partial or mixed',
   operations: TABLE_OPERATIONS,
   readAllOperation: 'table',
   notFoundCode: 'no-table',
@@ -60,7 +60,7 @@ function checkTableHistory(history: readonly RecordedOperation[]): StoreVerdict 
   const hasLaterWrite = operations.some(({ f, begin, end, outcome }) => {
     return (f === 'insert' || f === 'update') && outcome !== 'fail' && (begin > last.begin || (outcome === 'ok' && end > last.begin))
   })
-  if (hasLaterWrite) return { verdict: 'unknown', why: `${name}: it was written after the last read of its fragments`, witness: [] }
+  if (hasLaterWrite) return { verdict: 'unknown', why: `${name}: the table was changed after the last read of its fragments`, witness: [] }
   return {
     verdict: 'valid',
     why: `${name}: ${plural(rows.length, 'row')}, each whole, in its place, and as it was written`,
@@ -95,7 +95,7 @@ function checkPlacement(
     const names = (listed: FragmentedTable['fragments']): string => listed.map((fragment) => fragment.name).join(' and ')
     const violation = (why: string): StoreVerdict => invalid(`${name}: ${why}`, written.get(key)?.operations ?? [])
     if (rangeColumn === null) {
-      if (lacks.length > 0) return violation(`half of row ${key} is missing: it has ${names(has)}, and no ${names(lacks)}`)
+      if (lacks.length > 0) return violation(`half of row ${key} is missing: it has ${names(has)}, but not ${names(lacks)}`)
       continue
     }
     if (has.length > 1) return violation(`row ${key} is in two fragments, ${names(has)}`)
@@ -119,7 +119,7 @@ function checkContents(
     if (row.changesDuring(finalScan)) continue
     const found = rowsByKey.get(key)
     const violation = (why: string): StoreVerdict => invalid(`${table.name}: row ${key} ${why}`, [...row.operations, finalScan])
-    if (found === undefined && row.mustExist(finalScan)) return violation('was inserted, and is in no fragment')
+    if (found === undefined && row.mustExist(finalScan)) return violation('was inserted, but is in no fragment')
     if (found === undefined || row.canProduce(found, finalScan)) continue
     const columns = columnNames(table)
     const wrong = columns.find((column) => isImpossibleValue(row, column, found, finalScan))

@@ -33,7 +33,7 @@ function findWrongView({ id, up, disk, memory }: Server): string | null {
   for (const [name, actual, expected] of views) {
     const [shown, wanted] = [formatCalendar(actual), formatCalendar(expected)]
     if (new Set(actual.bookings.map(({ hour }) => hour)).size < actual.bookings.length) return `${id} books an hour twice: ${shown}`
-    if (shown !== wanted) return `the ${name} of ${id} is "${shown}", but its log gives "${wanted}"`
+    if (shown !== wanted) return `the ${name} of ${id} is "${shown}", but replaying its log gives "${wanted}"`
   }
   return null
 }
@@ -95,7 +95,8 @@ function findWrongRead({ history, initial }: Run): string | null {
       return `${client} read a calendar that books an hour twice: ${formatCalendar(result as ReadResult)}`
     // The history of a resumed run lacks the earlier bookings.
     const invented = bookings.find(({ title, hour }) => initial === undefined && (askedAt.get(`${title} ${hour}`) ?? Infinity) > end)
-    if (invented !== undefined) return `${client} read that ${invented.title} is at ${invented.hour}, which nobody had asked for`
+    if (invented !== undefined)
+      return `${client} read that ${invented.title} is at ${invented.hour}, but no client had requested that booking`
   }
   return null
 }
@@ -148,7 +149,7 @@ function checkLogs(run: Run): Verdict {
   if (acknowledged.size === 0) return { unknown: 'no write was acknowledged, so there was none to check' }
   const changed = changedAnswers(servers, acknowledged)
   const stable = changed.find(({ csn }) => csn !== null)
-  if (stable !== undefined) return `${nameOf(stable)} was answered as committed, but a log gives it another outcome`
+  if (stable !== undefined) return `${nameOf(stable)} was reported as committed, but has a different outcome in a log`
   const tentative = plural(changed.length, 'tentative answer')
   return { valid: `${plural(acknowledged.size, 'acknowledged write')}; ${tentative} changed in the logs, which is allowed` }
 }
@@ -177,7 +178,7 @@ function findDivergence(servers: readonly Server[], acknowledged: readonly Answe
 function judgeWithoutGossip(history: readonly HistoryEntry[]): Verdict {
   const meetings = history.filter(isMeeting).length
   if (meetings === 0) return { unknown: 'gossip is off and no replicas have met, so convergence was not checked' }
-  return { valid: `gossip is off, so writes spread only by meet: ${plural(meetings, 'meeting')}, and none left a write behind` }
+  return { valid: `gossip is off, so writes spread only by meet: ${plural(meetings, 'meeting')}, and each one exchanged all writes` }
 }
 
 function checkConverged({ history, world, initial }: Run): Verdict {

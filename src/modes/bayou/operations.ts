@@ -16,7 +16,8 @@ export function argumentProblem(f: string, { title, hours, first, second }: Argu
   if (typeof title !== 'string' || !TITLE.test(title))
     return 'a title begins with a letter and has up to 16 letters and digits, such as staff'
   if (f === 'cancel') return null
-  if (!Array.isArray(hours) || hours.length === 0 || hours.length > MAX_CHOICES) return `name 1 to ${MAX_CHOICES} hours, the best one first`
+  if (!Array.isArray(hours) || hours.length === 0 || hours.length > MAX_CHOICES)
+    return `name 1 to ${MAX_CHOICES} hours, in order of preference`
   return hours.every(isHour) ? null : 'an hour is a whole number from 0 to 23'
 }
 
@@ -28,7 +29,7 @@ const stability = ({ csn }: WriteResult): string => (csn === null ? 'tentative' 
 
 export const operations: Record<string, OperationSpec> = {
   book: {
-    help: 'books the room for a meeting, at the first of the hours that is free. A meeting that is booked already moves',
+    help: 'books the room for a meeting, at the first given hour that is free. If the meeting is already booked, it is moved',
     args: { title: 'text', hours: 'numbers' },
     examples: ['book staff 10 11 via=n2'],
     validate: validator('book'),
@@ -49,7 +50,7 @@ export const operations: Record<string, OperationSpec> = {
     format: formatCalendar,
   },
   meet: {
-    help: 'runs anti-entropy between two replicas: the first sends what the second lacks, and then the second sends',
+    help: 'runs anti-entropy between two replicas: each in turn sends the writes that the other lacks',
     args: { first: 'node', second: 'node' },
     examples: ['meet n2 n3'],
     // A meeting adds no write, and repeating it does no harm. So the client may retry it at any node, like a read.

@@ -84,7 +84,7 @@ export const queries: NonNullable<Definition['queries']> = {
 
 export const subjects: NonNullable<Definition['subjects']> = {
   slot: {
-    help: "the hour of a meeting in a replica's calendar, with tentative writes",
+    help: "the hour of a meeting in a replica's calendar, including tentative writes",
     args: ['TITLE', 'S'],
     read(world, title = '', id = '') {
       const server = serverOf(world, id)

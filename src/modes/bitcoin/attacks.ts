@@ -27,11 +27,11 @@ function signAsMiner(me: Node, from: string, to: string, amount: number, inputs:
 
 export const lies: NonNullable<Definition['lies']> = {
   'double-spend': {
-    help: `pays ${SELLER} ${PRICE}, and tries once to undo that after 2 confirmations, or after Z with double-spend=Z`,
+    help: `pays ${SELLER} ${PRICE}, and tries once to undo the payment after 2 confirmations (double-spend=Z waits for Z)`,
     validate: (z) =>
       /^[1-9]\d*$/.test(z) && Number(z) <= MAX_CONFIRMATIONS ? null : `double-spend takes 1 to ${MAX_CONFIRMATIONS} confirmations`,
   },
-  selfish: 'hides its blocks, and publishes them when that wastes the work of the others',
+  selfish: 'hides its blocks, and publishes them later so that the work of other miners is wasted',
   'bad-block': {
     help: `mines on an invalid block; bad-block=KIND chooses one of ${FORGERIES.join(', ')}`,
     validate: (kind) => (FORGERIES.includes(kind) ? null : `bad-block takes one of ${FORGERIES.join(', ')}`),

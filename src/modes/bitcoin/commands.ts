@@ -16,7 +16,7 @@ export function hashrateDefect(hashrate: number, difficulty: number): string | n
   const limit = Math.min(MAX_HASHRATE, MAX_BLOCKS_PER_SECOND * difficulty)
   return hashrate === 0 || (hashrate >= 1 && hashrate <= limit)
     ? null
-    : `at difficulty ${difficulty}, a hash rate is 0, or 1 to ${limit} a second`
+    : `at difficulty ${difficulty}, the hash rate must be 0, or 1 to ${limit} hashes per second`
 }
 
 function accountDefect(name: string, known: readonly string[]): string | null {
@@ -40,7 +40,7 @@ export const operations: Record<string, OperationSpec> = {
     format: (confirmations: number) => `ok, ${confirmations} confirmation${confirmations === 1 ? '' : 's'}`,
   },
   balance: {
-    help: "what an account or a miner owns on one node's chain",
+    help: "shows the balance of an account or a miner on one node's chain",
     args: { account: 'text' },
     examples: ['balance bob', 'balance bob via=n2'],
     readOnly: true,
@@ -50,7 +50,7 @@ export const operations: Record<string, OperationSpec> = {
 
 export const actions: Record<string, ActionSpec> = {
   mine: {
-    help: 'makes a node do the work for a block at once, outside its budget',
+    help: 'makes a node mine a block immediately, regardless of its hash rate',
     args: { 'blocks?': 'number' },
     examples: ['mine n2', 'mine n2 3'],
     validate: ({ blocks = 1 }) =>
@@ -63,7 +63,7 @@ export const actions: Record<string, ActionSpec> = {
     },
   },
   hashrate: {
-    help: "sets one node's budget, in hashes per second",
+    help: "sets one node's mining speed, in hashes per second",
     args: { hashes: 'number' },
     examples: ['hashrate n5 400'],
     validate: ({ hashes }, { settings }) => hashrateDefect(hashes, Number(settings.difficulty)),
@@ -78,7 +78,7 @@ export const actions: Record<string, ActionSpec> = {
 export const queries: Record<string, QuerySpec> = {
   chain: { help: "the newest blocks, with each node's tip", run: view },
   measure: {
-    help: 'runs an experiment in virtual time, apart from the cluster: double-spend, selfish or forks',
+    help: 'runs an experiment in simulated time, without using the running cluster: double-spend, selfish or forks',
     args: { experiment: 'text' },
     options: {
       share: { default: 30, min: 1, max: 90, help: "the attacker's percentage of the hash power" },

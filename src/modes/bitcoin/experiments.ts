@@ -116,7 +116,7 @@ function doubleSpend({ share, confirmations, blocks, seed }: Arguments): string 
   }
   const measured = fraction(wins, attempts, 'double spends succeeded')
   if (forgoneWins / attempts < HALF_OF_LAST_DIGIT) return measured
-  return `${measured}; the attacker gave up in ${abandoned}. By §11, one that never gives up wins ${percent(wins + forgoneWins, attempts)}`
+  return `${measured}; the attacker gave up in ${abandoned}. By §11 of the paper, an attacker who never gives up wins ${percent(wins + forgoneWins, attempts)}`
 }
 
 function selfish({ share, blocks, seed }: Arguments): string {

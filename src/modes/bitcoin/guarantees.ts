@@ -55,7 +55,7 @@ function ledgerDefect(disk: Disk): string | null {
     const block = blockAt(disk, height)
     for (const payment of block.payments) {
       if (!payment.inputs.every((coin) => unspent.delete(keyOf(coin))))
-        return `follows ${nameOf(block)}, which spends a spent or unknown coin`
+        return `follows ${nameOf(block)}, which spends a coin that is unknown or already spent`
       for (const coin of outputsOf(payment)) unspent.add(keyOf(coin))
     }
     unspent.add(keyOf(rewardOf(block)))
@@ -63,7 +63,9 @@ function ledgerDefect(disk: Disk): string | null {
   const coins = allCoins(disk.coins)
   const issued = ACCOUNTS.length * OPENING_BALANCE + REWARD * heightOf(disk)
   if (sum(coins) !== issued) return `has coins worth ${sum(coins)}, but its chain has issued ${issued}`
-  return coins.length === unspent.size && coins.every((coin) => unspent.has(keyOf(coin))) ? null : 'has coins that its chain does not give'
+  return coins.length === unspent.size && coins.every((coin) => unspent.has(keyOf(coin)))
+    ? null
+    : 'has a set of unspent coins that does not match its chain'
 }
 
 export const guarantees: Record<string, Guarantee> = {
@@ -79,7 +81,7 @@ export const guarantees: Record<string, Guarantee> = {
     safety: ({ world }) => judgeEach(world, 'no chain spends a coin twice', ledgerDefect),
   },
   'one-chain': {
-    help: 'after all faults, the honest nodes agree on the tip; while blocks are rare, a tie may remain',
+    help: 'after all faults, the honest nodes agree on the newest block; if blocks are rare, equally long branches may remain',
     withinMs: ONE_CHAIN_WITHIN_MS,
     liveness({ world }) {
       const tips = honestNodes(world).map(({ id, disk }) => ({ id, ...tipOf(disk) }))
@@ -103,7 +105,7 @@ export const bugs: NonNullable<Definition['bugs']> = {
   'no-reorg': { breaks: 'a node switches to a longer branch', caughtBy: 'valid-chain' },
   'no-undo': { breaks: 'a reorganisation undoes the payments and rewards of the old branch', caughtBy: 'spent-once' },
   'input-twice': { breaks: 'a payment lists each coin once', caughtBy: 'spent-once' },
-  'no-coin-check': { breaks: 'a block spends only coins that its branch has', caughtBy: 'spent-once' },
+  'no-coin-check': { breaks: 'a block spends only coins that exist on its branch', caughtBy: 'spent-once' },
   'no-parent-fetch': { breaks: 'a node asks for the blocks that it has missed', caughtBy: 'one-chain' },
 }
 

@@ -81,7 +81,7 @@ function ofNode(world: World, id: string, read: (disk: Disk) => number, account 
 
 export const subjects: Record<string, SubjectSpec> = {
   tips: {
-    help: 'how many different tips the nodes have',
+    help: 'how many different tips (newest blocks) the nodes have',
     read: (world) => new Set(byHeight(world).map(({ disk }) => tipOf(disk).hash)).size,
   },
   stale: { help: 'how many published blocks are not on the longest chain', read: (world) => staleBlocks(world).length },

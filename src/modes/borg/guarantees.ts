@@ -58,7 +58,7 @@ function overlapsOf({ trace, world }: Run, executions: readonly Execution[]): { 
       if (overlapMs <= EVENT_DELAY_MS) continue
       const older = earlier.attempt < later.attempt ? earlier : later
       const what = `${later.task} ran on ${earlier.machine} and ${later.machine} at once`
-      if (!abandoned.has(older.attempt)) return `${what}, although the master had not given up ${older.machine}`
+      if (!abandoned.has(older.attempt)) return `${what}, although the master had not abandoned the task on ${older.machine}`
       // The tasks of a paused machine outlast its lease, but they do no work.
       if (config(world).unreachable === 'lease' && (earlier.workedUntil ?? 0) > later.start + EVENT_DELAY_MS)
         return `${what}, despite the lease`
@@ -82,7 +82,8 @@ function lostOperation({ history, world }: Run): string | null {
     // A job of the same name with other parameters can only have been accepted after the submitted one was lost.
     const isSubmitted =
       job !== undefined && (['tasks', 'cores', 'priority'] as const).every((name) => (args?.[name] ?? job[name]) === job[name])
-    if (!mayBeUndone && !(f === 'submit' ? isSubmitted : job === undefined)) return `the master acknowledged ${f} ${key}, and lost it`
+    if (!mayBeUndone && !(f === 'submit' ? isSubmitted : job === undefined))
+      return `the master acknowledged ${f} ${key}, but then lost that change`
   }
   return null
 }
@@ -120,11 +121,11 @@ function liveness({ world }: Run): Verdict {
   if (missing !== undefined) return `${missing} is assigned, but does not run`
   const waitingJobs = new Set(pendingQueue(cell).map(({ job }) => job))
   const fitting = [...waitingJobs].find((job) => largestOffer(world, cell, world.nodes, job) >= job.cores)
-  return fitting === undefined || `a task of ${fitting.name} is pending, although it fits`
+  return fitting === undefined || `a task of ${fitting.name} is pending, although a machine has room for it`
 }
 
 export const cell: Guarantee = {
-  help: 'machines are not overloaded, victims are needed and have a lower priority, and in the end each task runs once or fits nowhere',
+  help: 'no machine is overloaded, tasks are preempted only when a higher priority needs room, and in the end each task that fits runs once',
   safety,
   liveness,
 }

@@ -25,14 +25,14 @@ export const operations: Record<string, OperationSpec> = {
     options: {
       tasks: { default: 1, kind: 'count', min: 1, max: MAX_TASKS, help: 'how many tasks the job has' },
       cores: { default: 1, kind: 'count', min: 1, help: 'the cores that each task needs' },
-      priority: { default: 'prod', choices: PRIORITIES, help: 'a task may preempt those of a lower priority' },
+      priority: { default: 'prod', choices: PRIORITIES, help: 'a task may preempt (stop) tasks of a lower priority' },
     },
     examples: ['submit web tasks=3 cores=2 priority=prod'],
     validate: jobProblem,
   },
   withdraw: { help: 'removes a job and stops its tasks', args: { key: 'text' }, keyName: 'JOB', examples: ['withdraw web'] },
   abandon: {
-    help: 'tells the master to replace the tasks of a machine that is down, which it never does by itself with unreachable=wait',
+    help: 'tells the master to replace the tasks of a machine that is down; with unreachable=wait, this is not automatic',
     args: { machine: 'node' },
     examples: ['abandon n1'],
   },

@@ -118,13 +118,13 @@ function taskCount(help: string, tasks: (world: World) => readonly { task: strin
 }
 
 export const subjects: NonNullable<Definition['subjects']> = {
-  running: taskCount('the tasks that machines really run; one that runs twice counts twice', runningTasks),
+  running: taskCount('how many tasks really run; a task on two machines counts twice', runningTasks),
   believed: taskCount('the tasks that the master has assigned to machines', (world) => activeAssignments(masterOf(world))),
   pending: taskCount('the tasks that wait for a machine', (world) => pendingQueue(masterOf(world))),
   twice: taskCount('the tasks that run on several machines', (world) => [...runningTwice(runningTasks(world))].map((task) => ({ task }))),
   preempted: { help: 'how many tasks have been preempted so far', read: (world) => masterOf(world).disk.preemptions },
   ticks: {
-    help: 'the work that a task has done since it last started; of two attempts, the larger count',
+    help: 'the work that a task has done since it last started; if it runs twice, the larger amount',
     args: ['TASK'],
     read(world, name) {
       const counts = runningTasks(world).flatMap(({ task, ticks }) => (task === name ? [ticks] : []))

@@ -6,7 +6,7 @@ import { node } from './node.ts'
 import type { LookupResult } from './state.ts'
 
 const oneRing: Guarantee = {
-  help: 'the live members lead into one ordered ring, and in the end all their pointers are right',
+  help: 'the successor pointers of all live members lead to one ordered ring, and in the end all pointers are correct',
   safety({ world }) {
     const members = liveMembers(world)
     if (members.length === 0) return { unknown: 'no member is up' }
@@ -54,7 +54,7 @@ function steadyMembers({ world, trace, initial }: Run): (Peer & { untilMs: numbe
  * until that node leaves or is dropped, so no earlier lookup may pass over it. If the members never change, that fixes every answer.
  */
 const owners: Guarantee = {
-  help: 'no lookup passes over a node that was in the ring all the time until then',
+  help: 'no lookup skips a node that has been in the ring since the start',
   safety(run) {
     const { history, world, trace } = run
     const results = history.flatMap(({ f, outcome, result }) => (f === 'lookup' && outcome === 'ok' ? [result as LookupResult] : []))
@@ -76,7 +76,7 @@ const owners: Guarantee = {
     const lookups = plural(results.length, 'lookup')
     if (leftOut > 0)
       return { unknown: `${leftOut} of ${lookups} could not be judged: every node had left the ring or been dropped by then` }
-    return { valid: `${lookups}, against ${plural(fewest, 'node')} that never left the ring` }
+    return { valid: `${lookups}, checked against ${plural(fewest, 'node')} that never left the ring` }
   },
 }
 

@@ -47,7 +47,8 @@ export function pointerProblem(world: World, ring: readonly Member[]): string | 
       return `${name} has the successors ${names(successors)}, not ${names(ideal.successors)}`
     if (predecessor?.node !== ideal.predecessor.node)
       return `${name} has the predecessor ${predecessor?.node}, not ${ideal.predecessor.node}`
-    if (state.memory.step?.kind === 'candidate') return `${name} still asks ${state.memory.step.to}, which may become its successor`
+    if (state.memory.step?.kind === 'candidate')
+      return `${name} is still waiting for ${state.memory.step.to}, which may become its successor`
   }
   return null
 }
@@ -78,5 +79,5 @@ export function invariantProblem(members: readonly Member[], r: number): string 
     }
   }
   const principals = members.length - skipped.size
-  return principals > r ? null : `only ${principals} nodes are skipped by no successor list, and ${r + 1} are needed`
+  return principals > r ? null : `only ${principals} nodes are principals (no successor list skips them), but ${r + 1} are needed`
 }

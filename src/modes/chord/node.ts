@@ -80,7 +80,7 @@ export const node = p.role(nodeState, {
 
 export const actions: Record<string, ActionSpec> = {
   join: {
-    help: 'lets a node join the ring. It asks the member SEED for its place, or else random nodes',
+    help: 'lets a node join the ring. It asks the member SEED for its position; without SEED, it asks random nodes',
     args: { 'seed?': 'node' },
     examples: ['join n8', 'join n8 n1'],
     run(me: Node, { seed = null }) {

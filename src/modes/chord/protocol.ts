@@ -37,9 +37,9 @@ export default p.define({
   probe: { f: 'lookup', args: { key: 'probe' } },
   settings: {
     successors: { default: 3, kind: 'count', min: 1, max: 8, fixed: true, help: 'entries in a successor list' },
-    outside: { default: 1, kind: 'count', max: 126, fixed: true, help: 'how many nodes, the last ones, start outside the ring' },
+    outside: { default: 1, kind: 'count', max: 126, fixed: true, help: 'how many of the highest-numbered nodes start outside the ring' },
     bits: { default: 16, kind: 'count', min: 2, max: 32, fixed: true, help: 'bits of an identifier' },
-    ids: { default: 'hash', fixed: true, help: 'the identifiers of the nodes, such as 0,1,3,7; or hash' },
+    ids: { default: 'hash', fixed: true, help: 'the identifiers of the nodes, such as 0,1,3,7, or "hash" to hash their names' },
     silence: {
       default: 1000,
       kind: 'duration',
@@ -47,7 +47,11 @@ export default p.define({
       max: MAX_SILENCE_MS,
       help: 'how long a neighbour may be silent until it counts as dead',
     },
-    stabilise: { default: 'auto', choices: ['auto', 'manual'], help: 'whether nodes stabilise by themselves, or only on command' },
+    stabilise: {
+      default: 'auto',
+      choices: ['auto', 'manual'],
+      help: 'whether nodes stabilise by themselves (auto) or only on command (manual)',
+    },
     fingers: { default: true, help: 'whether lookups use fingers, or only successors' },
     autoJoin: { default: false, help: 'whether nodes outside the ring join by themselves, at random times' },
   },
@@ -64,9 +68,12 @@ export default p.define({
   scenarios,
   bugs: {
     'adopt-unasked': { breaks: 'a node becomes a successor only after it has answered', caughtBy: INVARIANT },
-    'join-without-list': { breaks: 'a newcomer copies a whole successor list', caughtBy: INVARIANT },
+    'join-without-list': { breaks: 'a joining node copies a whole successor list', caughtBy: INVARIANT },
     'never-copy-list': { breaks: "each stabilisation copies the successor's list", caughtBy: 'one-ring' },
-    'keep-dead-predecessor': { breaks: 'a dead predecessor is replaced by the node that notifies', caughtBy: 'one-ring' },
+    'keep-dead-predecessor': {
+      breaks: 'a dead predecessor is replaced by the next node that sends a notify message',
+      caughtBy: 'one-ring',
+    },
     'finger-as-owner': { breaks: "only a key's predecessor can name its owner", caughtBy: 'owners' },
   },
   actions,
@@ -85,7 +92,8 @@ export default p.define({
       finger: 'A shortcut to the owner of the place 1, 2, 4, 8, … ahead of a node. Fingers make lookups fast; successors make them right.',
       hop: "One more node that a lookup asks. The last one is the key's predecessor, which names the owner.",
       stabilisation: "A node asks its successor for that node's list and predecessor, corrects its own list, and notifies the successor.",
-      principal: 'A member that no successor list skips. The ring is safe while there are more of them than a list has entries.',
+      principal:
+        'A member that no successor list skips. The ring is safe while there are more principals than entries in a successor list.',
     },
   },
 })

@@ -57,7 +57,7 @@ export function view(world: World): Line[] {
 }
 
 export const queries: Record<string, QuerySpec> = {
-  ring: { help: "shows the rings and each member's pointers. A ? marks those that differ from one ideal ring", run: view },
+  ring: { help: "shows the rings and each member's pointers. A ? marks each pointer that would differ in a correct ring", run: view },
   fingers: {
     help: "shows a node's finger table",
     args: { server: 'node' },
@@ -75,7 +75,10 @@ export const queries: Record<string, QuerySpec> = {
 
 export const subjects: Record<string, SubjectSpec> = {
   members: { help: 'how many live nodes have a successor list', read: (world) => liveMembers(world).length },
-  rings: { help: 'how many cycles the first live successors form', read: (world) => topology(liveMembers(world)).rings.length },
+  rings: {
+    help: 'how many rings result from following the first live successor of each node',
+    read: (world) => topology(liveMembers(world)).rings.length,
+  },
   ideal: {
     help: 'how many live members are on a ring in which all successor lists and predecessors are right',
     read: (world) => topology(liveMembers(world)).rings.flatMap((ring) => (pointerProblem(world, ring) === null ? ring : [])).length,

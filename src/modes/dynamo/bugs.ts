@@ -15,7 +15,7 @@ export const bugs = [
   },
   {
     name: 'hide-hints',
-    breaks: 'a fallback node does not serve the hints it keeps',
+    breaks: 'a fallback node does not answer reads from the hinted writes that it stores',
     caughtBy: 'an acknowledged write is reachable by a sloppy read',
   },
   {
@@ -40,12 +40,12 @@ export const bugs = [
   },
   {
     name: 'delete-first',
-    breaks: 'the source of a transfer deletes before the destination has confirmed',
+    breaks: 'the source of a transfer deletes its data before the destination has confirmed receiving it',
     caughtBy: 'no acknowledged write lost',
   },
   {
     name: 'old-confirmation',
-    breaks: 'the source of a transfer deletes what a replica had confirmed long ago, though that replica may have lost its disk since',
+    breaks: 'the source of a transfer deletes data that a replica confirmed long ago, though that replica may have lost its disk since',
     caughtBy: 'no acknowledged write lost',
   },
   {
@@ -60,7 +60,8 @@ export const bugs = [
   },
   {
     name: 'trust-one-map',
-    breaks: 'an empty replica counts in strict writes as soon as one other replica has the same map, though most may have another',
+    breaks:
+      'an empty replica counts in strict writes as soon as one other replica has the same membership map, although the majority may have a different map',
     caughtBy: 'strict reads are fresh',
   },
   {

@@ -2,7 +2,7 @@
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [
-  { word: 'ring', means: 'the keys laid on a circle by their hash and split into partitions; each partition has its nodes' },
+  { word: 'ring', means: 'a circle of key hashes, split into partitions; each partition is stored on several nodes' },
   { word: 'replica', means: 'one of the N nodes that keep a key: the first N on its preference list' },
   { word: 'home', means: 'another word for a replica of a key' },
   {
@@ -10,7 +10,7 @@ export const glossary: readonly GlossaryEntry[] = [
     means: 'the nodes in the order in which they are asked about a key: its replicas first, then the fallback nodes',
   },
   { word: 'coordinator', means: 'the node that carries out one request: it asks the others and answers the client' },
-  { word: 'quorum', means: 'how many must answer: R for a read, W for a write, of the N that keep the key' },
+  { word: 'quorum', means: 'how many of the N replicas of a key must answer: R for a read, W for a write' },
   { word: 'fallback-node', means: 'a node that accepts a write for an unreachable replica; with quorum=strict there are none' },
   { word: 'fallback', means: 'short for fallback node; fallback(K) names those of a key' },
   { word: 'stand-in', means: 'another word for a fallback node' },
@@ -23,11 +23,11 @@ export const glossary: readonly GlossaryEntry[] = [
     word: 'context',
     means: 'what a client gets with a read and gives back with its next write. It says: I have seen these values, replace them',
   },
-  { word: 'tombstone', means: 'what a delete leaves, so that an old copy cannot bring the value back' },
-  { word: 'read-repair', means: 'a read that found an old copy sends the newer one there' },
-  { word: 'merkle-tree', means: 'hashes over hashes of a partition: two nodes find what differs without sending everything' },
-  { word: 'gossip', means: 'each node tells a random other one what it knows of the members, until all know the same' },
-  { word: 'diverging', means: 'two sides take writes of the same key without seeing each other' },
+  { word: 'tombstone', means: 'the marker of a deleted key, so an old copy cannot bring the value back' },
+  { word: 'read-repair', means: 'a read sends the newest value to each outdated replica' },
+  { word: 'merkle-tree', means: 'a tree of hashes that lets two nodes find differing keys without sending all their data' },
+  { word: 'gossip', means: 'each node sends its list of members to a random other node, until all lists are equal' },
+  { word: 'diverging', means: 'both sides of a network partition accept writes to the same key' },
   { word: 'keys', means: 'the column that shows how many keys a node stores, tombstones included' },
   { word: 'siblings', means: 'the column with the most siblings that one key has on a node' },
   { word: 'down', means: 'the column with the nodes that the failure detector of this node believes to be down' },

@@ -235,7 +235,7 @@ describe('a resume that is not possible is refused and leaves nothing behind', (
     expect(readdirSync(join(base, '.splitbrain')).sort()).toEqual(['.gitignore', 'runs'])
     expect(runsIn(base)).toEqual([])
     rmSync(join(run, 'data', 'n2'), { recursive: true })
-    await expect(goOn(base, { resume: run })).rejects.toThrow(/the data of n2 are not there/)
+    await expect(goOn(base, { resume: run })).rejects.toThrow(/the data folder of n2 is missing/)
     rmSync(join(run, 'data'), { recursive: true })
     mkdirSync(join(run, 'data'))
     await expect(goOn(base, { resume: run })).rejects.toThrow(/old cannot be resumed/)

@@ -37,7 +37,9 @@ test.each(COURSE_TERMS)('$word', (course) => {
       const help = lines(name, mode)
       const { example, lesson } = inMode[mode.name] ?? course
       expect(help).toContain(
-        lesson === null ? '  no lesson shows it, and Splitbrain does not run it' : `  a lesson that shows it: play ${lesson}`,
+        lesson === null
+          ? '  no lesson covers this topic, and Splitbrain does not implement it'
+          : `  a lesson that shows it: play ${lesson}`,
       )
       // If the term is also a command, its help lists the example without the "for example:" prefix.
       expect(help.filter((line) => line === `  ${example}` || line === `  for example: ${example}`)).toHaveLength(1)
@@ -102,7 +104,7 @@ test('learn accepts glossary terms too', () => {
   expect(learnt('siblings')).toContain('play dynamo/siblings')
   expect(JSON.stringify(learnAbout({}, 'split brain', 'shell'))).toMatch(/splitbrain\S* play primary\/two-primaries/)
   expect(learnt('hinted handoff')).toContain('play dynamo/sloppy-and-hints')
-  expect(learnt('Paxos')).toContain('no lesson shows it')
+  expect(learnt('Paxos')).toContain('no lesson covers this topic')
   expect(learnt('p99')).toContain('p99: 99 of a hundred')
   expect(learnt('cooking')).toContain('there is no week or theme cooking')
 })

@@ -170,7 +170,7 @@ describe('a lab file', () => {
       ),
     ).toEqual([
       'a.md:6: unknown node n4; the nodes are n1, n2, n3 (column 8)',
-      'a.md:9: there is no variable $old yet; let old = … names it (column 8)',
+      'a.md:9: there is no variable $old yet; define it with let old = VALUE (column 8)',
     ])
   })
 
@@ -207,22 +207,22 @@ describe('lab file errors are reported with their line numbers', () => {
     [front('mode: sharding'), ['a.md:2: sharding is called sharded here: write mode=sharded']],
     [front('mode: [raft, raft]') + block('> mark'), ['a.md:2: mode raft is named twice']],
     [front('mode: raft', 'nodes: [1, 2]') + block('> mark'), ['a.md:3: nodes takes one value']],
-    [front('mode: raft', 'nodes: 0') + block('> mark'), ['a.md:3: nodes is at least 1, not 0']],
+    [front('mode: raft', 'nodes: 0') + block('> mark'), ['a.md:3: nodes must be at least 1, not 0']],
     [front('mode: raft', 'dynamo: {n: 3}') + block('> mark'), ["a.md:3: unknown key dynamo; this lab's mode is raft"]],
     [front('mode: raft', 'raft: {hartbeat: 50ms}') + block('> mark'), ['a.md:3: unknown setting hartbeat. Did you mean heartbeat?']],
     [front('mode: raft', 'raft: fast') + block('> mark'), ['a.md:3: raft takes its settings, {NAME: VALUE}']],
     [
       front('mode: raft', 'checks: linearizable') + block('> mark'),
-      ["a.md:3: checks takes none; without it the mode's checks end the lab"],
+      ["a.md:3: the only value of checks is none; omit this line to run the mode's checks at the end of the lab"],
     ],
     [front('mode: raft', 'title: [1]') + block('> mark'), ['a.md:3: title takes a text']],
     [front('mode: raft'), ['a.md:2: a lab needs a ```lab block with commands']],
     [`${front('mode: raft')}\`\`\`lab\n> mark\n`, ['a.md:4: this lab block is never closed']],
     [
       `${front('mode: raft')}${block('> mark')}\`\`\`text\nforgotten\n\n${block('> expect healthy')}`,
-      ['a.md:10: this block begins inside the one of line 7, which is not closed before it'],
+      ['a.md:10: this block begins inside the block of line 7; close that block first'],
     ],
-    [`${front('mode: raft')}${block('> mark')}${block('> mark').replace('lab', 'Lab')}`, ['a.md:7: a block is called lab, not Lab']],
+    [`${front('mode: raft')}${block('> mark')}${block('> mark').replace('lab', 'Lab')}`, ['a.md:7: this block must be named lab, not Lab']],
     [front('mode: raft') + block(), ['a.md:4: this lab block holds no command; commands begin with "> "']],
     [front('mode: raft') + block('ok', '> mark'), ['a.md:5: this line is neither a command ("> …") nor the answer to one']],
     [front('mode: raft') + block('> # only a comment', 'ok'), ['a.md:5: an answer cannot follow a comment; a command begins with "> "']],
@@ -232,7 +232,7 @@ describe('lab file errors are reported with their line numbers', () => {
     ],
     [`${front('mode: raft')}\`\`\`lab check x\n> mark\n\`\`\``, ['a.md:4: lab check x has no lab todo x above it']],
     [`${front('mode: raft')}\`\`\`lab todo\n> mark\n\`\`\``, ['a.md:4: lab todo takes one name']],
-    [`${front('mode: raft')}\`\`\`lab todo x\n\`\`\`\n\`\`\`lab todo x\n\`\`\``, ['a.md:6: there are two blocks lab todo x']],
+    [`${front('mode: raft')}\`\`\`lab todo x\n\`\`\`\n\`\`\`lab todo x\n\`\`\``, ['a.md:6: two lab todo blocks have the name x']],
   ])('%j', (text, said) => {
     expect(problems(text)).toEqual(said)
   })
@@ -251,8 +251,8 @@ describe('lab file errors are reported with their line numbers', () => {
       'a.md:4: no choice is marked as correct; mark one with - [x]',
     ])
     expect(problems(predict('Who?', '- [x] a'))).toEqual([
-      'a.md:4: a prediction needs two choices or more, lines like - [ ] the second',
-      'a.md:4: a prediction ends with because: and the explanation',
+      'a.md:4: a prediction needs at least two choices, each on a line like - [ ] TEXT',
+      'a.md:4: a prediction must end with a line like because: EXPLANATION',
     ])
     expect(problems(predict('Who?', '- [x] a', '- [ ] b', 'so it is', 'because: x'))).toEqual([
       'a.md:8: expected "because:" and an explanation after the choices',
@@ -280,7 +280,9 @@ describe('lab file errors are reported with their line numbers', () => {
     ])
     expect(roles(exercise(' points=1000'))).toMatchObject([{}, { points: 1000 }])
     for (const bad of [' points=0', ' points=1001', ' points=1.5', ' points', ' y', ' points=2 points=3'])
-      expect(problems(exercise(bad))).toEqual(['a.md:11: lab check takes one name, and points=1 to points=1000 and hidden'])
+      expect(problems(exercise(bad))).toEqual([
+        'a.md:11: lab check takes one name, and optionally points=N (1 to 1000) and the word hidden',
+      ])
     expect(problems(exercise('').replace('todo x', 'todo x points=2'))).toEqual(['a.md:9: lab todo takes one name'])
   })
 
@@ -384,7 +386,7 @@ describe('hand-written front matter', () => {
   it.each([
     ['---\nmode: raft\nnodes: five\n---', 'a.md:3: nodes takes a whole number, not "five"'],
     ['---\nmode: raft\nnodes 5\n---', 'a.md:3: front matter: this cannot be read: expected a line like nodes: 5'],
-    ['# My lab\n\n---\nmode: raft\n---', 'a.md:3: front matter must be at the very top of the file; move what is above it below it'],
+    ['# My lab\n\n---\nmode: raft\n---', 'a.md:3: front matter must be at the very top of the file; move the text above it further down'],
     ['<!-- x -->\n---\nmode: raft\n', 'a.md:2: the front matter is never closed with a line ---'],
   ])('%j is reported with its line number', (text, message) => {
     expect(problems(`${text}\n${rest}`)[0]).toContain(message)

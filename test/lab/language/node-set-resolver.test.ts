@@ -92,7 +92,7 @@ describe('a set is resolved once, when its command runs', () => {
     const calm = cluster(1, { leader: null, state: () => 'live', last: [] })
     expect(resolveSet(setOf('leader'), calm)).toEqual({ ok: false, why: 'there is no leader now' })
     expect(resolveSet(setOf('dead'), calm)).toEqual({ ok: false, why: 'no node is dead' })
-    expect(resolveSet(setOf('last'), calm)).toEqual({ ok: false, why: 'no fault command named nodes yet' })
+    expect(resolveSet(setOf('last'), calm)).toEqual({ ok: false, why: 'no fault command has named any nodes yet' })
     expect(resolveSet(setOf('follower'), cluster(1, { state: () => 'dead' }))).toEqual({ ok: false, why: 'there is no live follower' })
   })
 
@@ -108,7 +108,7 @@ describe('a set is resolved once, when its command runs', () => {
     if (command.name !== 'log') throw new Error('no log')
     const homes = cluster(1, { homes: () => ['n3', 'n5'], fallbacks: () => ['n1'] })
     expect(resolveSet(command.nodes, homes)).toEqual({ ok: true, ids: ['n1', 'n5'], exact: ['n5'] })
-    expect(resolveSet(command.nodes, cluster())).toEqual({ ok: false, why: 'city has 0 replicas, so no replica 2' })
+    expect(resolveSet(command.nodes, cluster())).toEqual({ ok: false, why: 'city has 0 replicas, so there is no replica 2' })
   })
 })
 
@@ -159,7 +159,7 @@ describe('groups', () => {
     expect(resolveGroups(groupsOf('leader | n1 rest'), cluster(), true)).toEqual({ ok: false, why: 'n1 is in two groups' })
     expect(resolveGroups(groupsOf('leader | n2 n3'), cluster(), true)).toEqual({
       ok: false,
-      why: 'n4, n5 are in no group; end with | rest',
+      why: 'n4, n5 are in no group; add "| rest" at the end of the command',
     })
     expect(resolveGroups(groupsOf('leader | n2 n3'), cluster(), false)).toMatchObject({ ok: true })
     expect(resolveGroups(groupsOf('all | rest'), cluster(), true)).toEqual({ ok: false, why: 'rest selects no node' })

@@ -97,7 +97,7 @@ describe('help and completion', () => {
     expect(offered('put x 1 via=')).toEqual(['primary', 'backup'])
     expect(offered('expect e')).toEqual(['elections', 'ended-ops', 'epoch'])
     expect([...offered('kill l'), ...offered('kill f')]).toEqual(['last'])
-    expect(lines('sets')).toContain('the primary, the one of the highest epoch')
+    expect(lines('sets')).toContain('the primary; if there are several, the one with the highest epoch')
   })
 
   it("the examples of the common commands use the mode's terms, and all parse", () => {

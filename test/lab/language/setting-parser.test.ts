@@ -33,13 +33,13 @@ describe('settings', () => {
   })
 
   it.each([
-    ['flag', 'maybe', 'flag is on or off, not "maybe"'],
+    ['flag', 'maybe', 'flag must be on or off, not "maybe"'],
     ['time', '10', 'time takes a duration like 250ms or 3s, not "10"'],
-    ['time', '0ms', 'time is at least 1ms, not 0ms'],
+    ['time', '0ms', 'time must be at least 1ms, not 0ms'],
     ['range', '0-5', 'range takes two durations, low first, like 300-600 or 300ms-600ms, not "0-5"'],
     ['size', 'big', 'size takes a size like 64kb, not "big"'],
     ['count', '-1', 'count takes a whole number, not "-1"'],
-    ['count', '0', 'count is at least 1, not 0'],
+    ['count', '0', 'count must be at least 1, not 0'],
     ['choice', 'rigth', 'choice is left or right, not "rigth"'],
     ['seed', 'any', 'seed takes a whole number or random, not "any"'],
     ['flg', 'on', 'unknown setting flg'],
@@ -70,7 +70,7 @@ describe('settings', () => {
   it('batch-size is limited to 128kb', () => {
     expect(checkSetting(raft.settings, 'batch-size', '128kb').ok).toBe(true)
     expect(checkSetting(raft.settings, 'batch-size', '1mb')).toMatchObject({
-      error: { message: 'batch-size is at most 128kb, not 1mb' },
+      error: { message: 'batch-size must be at most 128kb, not 1mb' },
     })
   })
 

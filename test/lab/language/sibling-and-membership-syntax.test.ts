@@ -26,7 +26,7 @@ describe('options that the mode adds to data commands', () => {
 
   it.each([
     ['get cart w=1', 'column 10: get has no option w='],
-    ['put cart eggs w=0', 'column 17: w= is at least 1, not 0'],
+    ['put cart eggs w=0', 'column 17: w= must be at least 1, not 0'],
     ['put cart eggs w=two', 'column 17: w= takes a whole number, not "two"'],
     ['put cart eggs quorum=stric', 'column 22: quorum= takes sloppy or strict, not "stric". Did you mean strict?'],
     ['put cart eggs context=', 'column 23: context= takes a text, not ""'],
@@ -178,7 +178,7 @@ describe('a lab file', () => {
   it('with impossible settings is rejected before it starts', () => {
     expect(problems(lab(['mode: dynamo', 'nodes: 3', 'n: 4'], ['mark']))).toEqual(['2: n=4 is more than the 3 nodes there are'])
     expect(problems(lab(['mode: raft', 'nodes: 3', 'bug: double-vote', 'bug-on: n4'], ['mark']))).toEqual([
-      '2: bug-on names n4; the nodes are n1 to n3',
+      '2: bug-on names n4, but the nodes are n1 to n3',
     ])
     expect(problems(lab(['mode: [raft, dynamo]', 'dynamo: {w: 4}'], ['mark']))).toEqual(['2: w=4 is more than n=3'])
   })

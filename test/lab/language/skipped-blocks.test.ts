@@ -56,10 +56,10 @@ it.each([
   [`<!note\n${BLOCK}`, '8: this block is hidden by the <! of line 7'],
   [`<!-- one\n${BLOCK}<!-- two -->`, '7: this comment is not closed with --> before the next one begins'],
   [`<!-- one -->${BLOCK}`, '7: this comment ends inside a block'],
-  [`~~~text\n${BLOCK}`, '8: this block begins inside the one of line 7'],
-  [`\`\`\`\`\n${BLOCK}`, '8: this block begins inside the one of line 7'],
-  [`~~~text\n${BLOCK}~~~sh\nls\n~~~`, '8: this block begins inside the one of line 7'],
-  [inside(['- '], `\`\`\`text\n${BLOCK}`), '8: this block begins inside the one of line 7'],
+  [`~~~text\n${BLOCK}`, '8: this block begins inside the block of line 7'],
+  [`\`\`\`\`\n${BLOCK}`, '8: this block begins inside the block of line 7'],
+  [`~~~text\n${BLOCK}~~~sh\nls\n~~~`, '8: this block begins inside the block of line 7'],
+  [inside(['- '], `\`\`\`text\n${BLOCK}`), '8: this block begins inside the block of line 7'],
   [`1. Read.\n\n${BLOCK.replace(/^(?=.)/gm, '        ')}`, '9: this block is indented too far'],
   [`Read.\n${BLOCK.replace(/^(?=.)/gm, '    ')}---`, '8: this block is indented too far'],
   [`<details>${BLOCK}`, '7: this is read as text'],
@@ -68,7 +68,10 @@ it.each([
   ["'''lab\n> get b\n'''", '7: this is read as text'],
   ['```lab```\n> get b\n', '7: this is read as text'],
   ['```lab > get b```', '7: this is read as text'],
-  ...['labs', 'lba', 'lab:', '{.lab}', 'lab\u200b', 'ｌａｂ'].map((name) => [BLOCK.replace('lab', name), '7: a block is called lab, not']),
+  ...['labs', 'lba', 'lab:', '{.lab}', 'lab\u200b', 'ｌａｂ'].map((name) => [
+    BLOCK.replace('lab', name),
+    '7: this block must be named lab, not',
+  ]),
 ])('%j is refused with its line', (rest, problem) => {
   expect(outcome(rest).problems).toEqual([expect.stringContaining(problem)])
 })

@@ -48,9 +48,9 @@ describe('tokenizing a line', () => {
 
   it.each([
     ['put x "abc', 7, 'this quote is never closed'],
-    ['put x a"b"', 8, 'a quote inside a word; put the whole word in quotes'],
+    ['put x a"b"', 8, 'a quote is not allowed inside a word; put the whole word in quotes'],
     ['put x "a"b', 10, 'expected a space after the closing quote'],
-    ['put x \u0007', 7, 'a control character; write it as \\n, \\t or \\u001b inside quotes'],
+    ['put x \u0007', 7, 'the line contains a control character; write it as \\n, \\t or \\u001b inside quotes'],
   ])('%j is rejected at column %i', (line, column, message) => {
     expect(tryParse(() => tokenize(line))).toEqual({ ok: false, error: { column, message } })
   })
@@ -134,5 +134,6 @@ describe('tokenizing a line', () => {
 it('reads a JSON list or object with strings as one word', () => {
   for (const json of ['[["append",1,5],["r", 1, null]]', '{"a":"] #|"}'])
     expect(tokenize(`txn ${json} via=n1`).tokens).toMatchObject([{ text: 'txn' }, { kind: 'word', text: json }, { kind: 'option' }])
-  for (const broken of ['["a"', '["a]', '["a"]b', '[1]"a"']) expect(() => tokenize(`txn ${broken}`)).toThrow('a quote inside a word')
+  for (const broken of ['["a"', '["a]', '["a"]b', '[1]"a"'])
+    expect(() => tokenize(`txn ${broken}`)).toThrow('a quote is not allowed inside a word')
 })

@@ -38,9 +38,9 @@ test.each([
 
 test.each([
   ['pay a a 1', sharded, 'two different keys'],
-  ['pay a b 0', sharded, 'whole number from 1'],
+  ['pay a b 0', sharded, 'whole number of at least 1'],
   ['pay a b 1.5', sharded, 'not a whole number'],
-  ['pay a b -5', sharded, 'too small; write a whole number from 1'],
+  ['pay a b -5', sharded, 'too small; write a whole number of at least 1'],
   ['pay a b 99999999999999999999', sharded, 'too large'],
   ['pay alice bob', postgres, 'the amount is missing'],
   ['isolate c1', sharded, 'partition c1 | rest'],

@@ -90,6 +90,6 @@ it('the error for an unwritable folder gives the path, the reason and a workarou
   const base = freshFolder()
   writeFileSync(join(base, '.splitbrain'), 'a file')
   expect(() => makeRunFolder(base, 1, new Date())).toThrow(
-    `cannot write the run folder ${join(base, '.splitbrain', 'runs')}: ENOTDIR (not a directory); --folder PATH keeps runs in another place`,
+    `cannot write the run folder ${join(base, '.splitbrain', 'runs')}: ENOTDIR (not a directory); --folder PATH stores runs in another folder`,
   )
 })

@@ -140,7 +140,7 @@ describe("in a user's project", () => {
     expect(labs.map(({ file }) => file)).toEqual(['labs/a.md'])
     expect(notes).toEqual([
       'labs/b.md:4: this block does not run: the file has no front matter with a mode',
-      'labs/c.md is left out: it is not a file or folder that can be read',
+      'labs/c.md is skipped: it is not a readable file or folder',
       'labs/a.md:8: this block is indented by four spaces or a tab, so it is an example and does not run',
     ])
   })

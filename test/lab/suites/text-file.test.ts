@@ -41,7 +41,7 @@ describe('a lab is rewritten in its own encoding', () => {
     const bytes = Buffer.from(lab('2'), 'latin1')
     const path = written('narrow.md', bytes)
     expect(() => editTextFile(path, readText(path), (text) => `${text} 漢`)).toThrow(/stays as it is: save the file as UTF-8/)
-    expect(() => editTextFile(path, 'another text', () => '')).toThrow('was changed while it ran')
+    expect(() => editTextFile(path, 'another text', () => '')).toThrow('was changed while the lab ran')
     expect(readFileSync(path)).toEqual(bytes)
   })
 

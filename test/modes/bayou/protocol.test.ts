@@ -119,7 +119,7 @@ describe('the guarantee calendar', () => {
     const { booking, runOf } = afterOneBooking()
     const answered = (csn: number | null) => calendar.safety?.(runOf({ ...booking, result: { ...booking.result, hour: 11, csn } }))
     expect(answered(null)).toEqual({ valid: expect.stringContaining('1 tentative answer changed') })
-    expect(answered(1)).toMatch(/answered as committed/)
+    expect(answered(1)).toMatch(/reported as committed/)
   })
 
   it('rejects a read that gives an hour twice, or one that nobody asked for', () => {
@@ -130,7 +130,7 @@ describe('the guarantee calendar', () => {
     }
     expect(read(10)).toHaveProperty('valid')
     expect(read(10, 10)).toMatch(/an hour twice/)
-    expect(read(11)).toMatch(/nobody had asked for/)
+    expect(read(11)).toMatch(/no client had requested/)
   })
 })
 

@@ -92,7 +92,7 @@ describe('the guarantee owners', () => {
   }
 
   it('lets a lookup pass over a node only if that was dropped before', () => {
-    expect(judge({ node: 'n3', id: 3 }, { n2: 4000 })).toEqual({ valid: '1 lookup, against 2 nodes that never left the ring' })
+    expect(judge({ node: 'n3', id: 3 }, { n2: 4000 })).toEqual({ valid: '1 lookup, checked against 2 nodes that never left the ring' })
     expect(judge({ node: 'n3', id: 3 }, { n2: 9000 })).toMatch(/n2 at 1 comes first/)
   })
 

@@ -5,12 +5,12 @@ import type { ArgSpec } from './command-spec.ts'
 const NODES: ArgSpec = { kind: 'nodes' }
 
 export const processCommands: readonly CommandDefinition[] = inGroup('processes', [
-  nodeSetCommand('kill', 'kills node processes (SIGKILL); their disks stay', 'kill leader', 'kill n1 n2', 'kill random(2)'),
+  nodeSetCommand('kill', 'kills node processes (SIGKILL), but keeps their data on disk', 'kill leader', 'kill n1 n2', 'kill random(2)'),
   nodeSetCommand('restart', 'starts nodes again with their disks; live ones are killed first', 'restart last', 'restart dead'),
   {
     name: 'sleep',
     usage: ['sleep S [for=T]'],
-    help: 'freezes nodes (SIGSTOP) until wake, or for a time',
+    help: 'freezes nodes (SIGSTOP) until you type wake, or for a given time',
     examples: ['sleep leader', 'sleep n1 n2 for=6s'],
     args: [NODES],
     options: [{ name: 'for', kind: 'duration', min: 1, help: 'wakes them after this time' }],
@@ -20,7 +20,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
   {
     name: 'powercut',
     usage: ['powercut S [torn]'],
-    help: 'kills nodes and loses what was not yet on disk; torn: the last write is cut in the middle',
+    help: 'kills nodes and discards data not yet on disk; with torn, only part of the last write is stored',
     examples: ['powercut all', 'powercut n1 torn'],
     args: [NODES, { kind: 'word', choices: ['torn'], optional: true }],
     parse: (cursor) => ({ name: 'powercut', nodes: cursor.nodes(['torn']), torn: cursor.takeWord('torn') }),
@@ -32,7 +32,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
     examples: ['wipe n2', 'wipe n2 as=amnesiac'],
     args: [NODES],
     options: [
-      { name: 'as', kind: 'choice', choices: ['amnesiac'], help: 'it comes back as if it had never voted. This is a deliberate bug' },
+      { name: 'as', kind: 'choice', choices: ['amnesiac'], help: 'the node restarts as if it had never voted. This is a deliberate bug' },
     ],
     parse: (cursor) => ({ name: 'wipe', nodes: cursor.nodes(), amnesiac: cursor.text('as') === 'amnesiac' }),
   },

@@ -5,18 +5,20 @@ import type { Mode } from '../../../protocol/mode.ts'
 
 const NO_LOCAL_COPY = "the lab cannot read a node's memory"
 const NO_TIMESTAMPS = 'their messages carry no logical clocks'
-const OWN_FAILOVER = 'they choose who leads; kill or isolate that node to cause a failover'
+const OWN_FAILOVER = 'the servers choose their own leader; kill or isolate the leader to cause a failover'
 const FIXED_MEMBERS = 'reset nodes=N starts a cluster of another size'
 
 /** Each command or subject, with the reason or with what to use instead. */
 const RUNTIME_FEATURES: ReadonlyMap<string, string> = new Map([
-  ['log', 'stderr shows what a node printed'],
+  ['log', 'type stderr to see what a node printed'],
   ['peek', NO_LOCAL_COPY],
   ['keys', NO_LOCAL_COPY],
   ['local', NO_LOCAL_COPY],
-  ['speed', "they all read this machine's clock, which the lab cannot slow down; link delay=500ms slows their messages"],
-  ...['step', 'pending', 'drop'].map((word) => [word, 'the lab cannot stop their clock; hold and cut stop their messages'] as const),
-  ['offset', "they all read this machine's clock"],
+  ['speed', "all servers read this machine's clock, which the lab cannot slow down; link delay=500ms slows their messages"],
+  ...['step', 'pending', 'drop'].map(
+    (word) => [word, 'the lab cannot stop the clocks of the servers; use hold or cut to stop their messages'] as const,
+  ),
+  ['offset', "all servers read this machine's clock"],
   ...['before', 'order', 'lamport', 'sent'].map((word) => [word, NO_TIMESTAMPS] as const),
   ...['join', 'leave', 'remove'].map((word) => [word, FIXED_MEMBERS] as const),
   ...['promote', 'transfer'].map((word) => [word, OWN_FAILOVER] as const),

@@ -14,7 +14,7 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
   {
     name: 'learn',
     usage: ['learn [WEEK | THEME]'],
-    help: 'the lessons of a week or a theme, how far you are, and which comes next',
+    help: 'lists the lessons of a week or a theme, your progress, and the next lesson',
     examples: ['learn', 'learn 5', 'learn network'],
     args: [{ kind: 'word', optional: true }],
     parse: (cursor) => ({ name: 'learn', theme: remainingWords(cursor, 'a theme') }),
@@ -30,7 +30,7 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
   {
     name: 'save',
     usage: ['save FILE [force]'],
-    help: 'writes what you typed as a lab file; force overwrites',
+    help: 'writes what you typed as a lab file; add force to overwrite an existing file',
     examples: ['save mine.md'],
     args: [{ kind: 'file' }, { kind: 'word', choices: ['force'], optional: true }],
     parse: (cursor) => ({ name: 'save', file: cursor.word('a file'), force: cursor.takeWord('force') }),

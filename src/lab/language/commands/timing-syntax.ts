@@ -42,7 +42,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   {
     name: 'every',
     usage: ['every T CMD [times=N]', 'every stop'],
-    help: 'runs the command again and again, until every stop or the end of the block',
+    help: 'runs the command repeatedly, until you type "every stop" or the block ends',
     examples: ['every 2s kill follower times=5', 'every stop'],
     args: [{ ...TIME, choices: ['stop'] }, COMMAND],
     options: [{ name: 'times', kind: 'count', min: 1, max: MAX_TIMES, help: 'number of repetitions' }],
@@ -52,7 +52,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   {
     name: 'await',
     usage: ['await C', 'await all'],
-    help: 'waits until the pending operations of a client, or all, are answered',
+    help: 'waits until the pending operations of one client, or of all clients, are answered',
     examples: ['await c2', 'await all'],
     args: [{ kind: 'client', choices: ['all'] }],
     parse: (cursor) => ({ name: 'await', client: cursor.takeWord('all') ? null : cursor.client() }),
@@ -60,7 +60,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   {
     name: 'speed',
     usage: ['speed [FRACTION]'],
-    help: 'slows all clocks down, and shows each message on its way; 0 stops time; alone, it shows the speed',
+    help: 'slows all clocks and shows each message in flight; 0 stops time; with no argument, prints the speed',
     examples: ['speed 1/20', 'speed 0', 'speed 1', 'speed'],
     args: [{ kind: 'number', choices: ['1', '1/5', '1/20', '1/100', '0'], optional: true }],
     parse: (cursor) => ({ name: 'speed', speed: cursor.atEnd ? null : speedArgument(cursor) }),
@@ -84,7 +84,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   {
     name: 'drop',
     usage: ['drop N...'],
-    help: 'the network loses pending message N',
+    help: 'drops message N from the list that the command pending shows',
     examples: ['drop 3', 'drop 3 4'],
     args: [{ kind: 'number' }],
     parse: parseDrop,
@@ -141,6 +141,6 @@ function parseEvery(_: ArgumentCursor, inner: NestedParser): CommandBody {
   if (given?.kind !== 'option') return { name: 'every', ms, times: null, command }
   const times = parseCount(given.value)
   if (times === null || times < 1 || times > MAX_TIMES)
-    reject(`times= is a number from 1 to ${MAX_TIMES}, not "${given.value}"`, given.valueStart + 1)
+    reject(`times= must be a number from 1 to ${MAX_TIMES}, not "${given.value}"`, given.valueStart + 1)
   return { name: 'every', ms, times, command }
 }

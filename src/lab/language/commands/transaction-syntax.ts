@@ -13,7 +13,12 @@ import type { OptionSpec } from './command-spec.ts'
 import { OPTIONS_WITHOUT_VIA, parseDataOptions } from './data-syntax.ts'
 import { hasTransactionFeature } from './transaction-support.ts'
 
-const STOP: OptionSpec = { name: 'stop', kind: 'choice', choices: COMMIT_STOPS, help: 'holds two-phase commit at this step, until go' }
+const STOP: OptionSpec = {
+  name: 'stop',
+  kind: 'choice',
+  choices: COMMIT_STOPS,
+  help: 'pauses two-phase commit at this step until you type go',
+}
 const AT: OptionSpec = { name: 'at', kind: 'text', help: 'reads the value at this timestamp, or at $t after let t = timestamp' }
 
 export function isolationOption(mode: Mode): OptionSpec {
@@ -26,7 +31,7 @@ export function isolationOption(mode: Mode): OptionSpec {
       ['strict', whyNotStrict && `strict does not work here: ${whyNotStrict}`],
       ['repeatable-read', "PostgreSQL's repeatable read is snapshot isolation; type isolation=snapshot"],
     ]),
-    help: 'the isolation level; by default that of the setting isolation',
+    help: 'the isolation level; the default comes from the setting "isolation"',
   }
 }
 
@@ -48,7 +53,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
   const go: CommandEntry = {
     name: 'go',
     usage: ['go [as=c1]'],
-    help: 'continues a commit that stop= holds; without as=, the only one that is held',
+    help: 'continues a commit that was paused with stop=; if several are paused, choose the client with as=',
     examples: ['go', 'go as=c1'],
     options: OPTIONS_WITHOUT_VIA,
     parse: (cursor) => bodyOf('go', cursor),

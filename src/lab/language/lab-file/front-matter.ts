@@ -162,7 +162,8 @@ function limitAt(entries: readonly Entry[], report: ProblemReporter): number {
 function checksAt(entries: readonly Entry[], report: ProblemReporter): boolean {
   const entry = entries.find(({ key }) => key === 'checks')
   if (entry === undefined) return true
-  if (scalarText(entry.node) !== 'none') report(entry.line, "checks takes none; without it the mode's checks end the lab")
+  if (scalarText(entry.node) !== 'none')
+    report(entry.line, "the only value of checks is none; omit this line to run the mode's checks at the end of the lab")
   return false
 }
 

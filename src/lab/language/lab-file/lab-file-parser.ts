@@ -71,7 +71,7 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     const hidden = findMisplacedFrontMatter(splitLines(text))
     const front = 'a lab begins with front matter: a line ---, lines like mode: raft, a line ---'
     if (hidden === null) report(1, front)
-    else report(hidden, 'front matter must be at the very top of the file; move what is above it below it')
+    else report(hidden, 'front matter must be at the very top of the file; move the text above it further down')
     return null
   }
   if (!first.closed) {
@@ -146,7 +146,7 @@ function reportUnmatchedChecks(parts: readonly LabPart[], report: ProblemReporte
   for (const part of parts) {
     if (part.kind !== 'lab' || part.role.kind === 'steps') continue
     const { kind, name } = part.role
-    if (kind === 'todo' && todos.includes(name)) report(part.line, `there are two blocks lab todo ${name}`)
+    if (kind === 'todo' && todos.includes(name)) report(part.line, `two lab todo blocks have the name ${name}`)
     if (kind === 'todo') todos.push(name)
     else if (!todos.includes(name)) report(part.line, `lab check ${name} has no lab todo ${name} above it`, nearestWord(name, todos))
   }
@@ -247,7 +247,9 @@ class BlockParser {
     if (name === undefined || others.length > (points === null ? 0 : 1))
       this.#report(
         line,
-        kind === 'check' ? `lab check takes one name, and points=1 to points=${MAX_POINTS} and hidden` : 'lab todo takes one name',
+        kind === 'check'
+          ? `lab check takes one name, and optionally points=N (1 to ${MAX_POINTS}) and the word hidden`
+          : 'lab todo takes one name',
       )
     if (kind === 'todo') return { kind, name: name ?? '' }
     return { kind, name: name ?? '', points: points ?? 1, ...(hidden ? { hidden } : {}) }

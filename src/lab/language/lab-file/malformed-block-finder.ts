@@ -42,7 +42,7 @@ function skippedInLeaf(block: MarkdownBlock, lines: readonly string[], nested: b
   switch (block.kind) {
     case 'fence': {
       const inner = swallowedBy(block, openings).map((line) =>
-        error(line, `this block begins inside the one of line ${begin}, which is not closed before it`),
+        error(line, `this block begins inside the block of line ${begin}; close that block first`),
       )
       const wrong = wrongName(block)
       return wrong === null ? inner : [error(block.line, wrong), ...inner]
@@ -104,8 +104,8 @@ function wrongName({ info, body }: BlockOfKind<'fence'>): string | null {
   const [word = ''] = info.split(/\s/, 1)
   if (word === 'lab' || word === 'predict') return null
   const plain = normalizeForComparison(word).normalize('NFKC').toLowerCase()
-  if (plain === 'lab' || plain === 'predict') return `a block is called ${plain}, not ${word}`
-  return MISSPELT_NAME.test(plain) && COMMAND.test(nextText(body, 0)) ? `a block is called lab, not ${word}` : null
+  if (plain === 'lab' || plain === 'predict') return `this block must be named ${plain}, not ${word}`
+  return MISSPELT_NAME.test(plain) && COMMAND.test(nextText(body, 0)) ? `this block must be named lab, not ${word}` : null
 }
 
 /**

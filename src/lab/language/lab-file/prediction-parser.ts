@@ -12,9 +12,9 @@ export function readPrediction(fence: Fence, heading: string, report: ProblemRep
   const prediction = parseQuizQuestion(fence.body, (index, problem) => report(fence.bodyLine + index, problem))
   const { choices } = prediction
   if (prediction.question === '') report(fence.line, 'a prediction begins with a question')
-  if (choices.length < 2) report(fence.line, 'a prediction needs two choices or more, lines like - [ ] the second')
+  if (choices.length < 2) report(fence.line, 'a prediction needs at least two choices, each on a line like - [ ] TEXT')
   if (!exercise && choices.length > 0 && !choices.some(({ right }) => right))
     report(fence.line, 'no choice is marked as correct; mark one with - [x]')
-  if (!exercise && prediction.because === '') report(fence.line, 'a prediction ends with because: and the explanation')
+  if (!exercise && prediction.because === '') report(fence.line, 'a prediction must end with a line like because: EXPLANATION')
   return { kind: 'predict', line: fence.line, heading, ...prediction }
 }

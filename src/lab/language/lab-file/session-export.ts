@@ -68,7 +68,8 @@ export function saveLab(session: SessionToSave, context: LabContext): SaveResult
   const parsed = parseLab(text, 'saved', context)
   if (parsed.ok) return { ok: true, text, ...caveatOf(steps) }
   const older = [...measured.keys()].find((name) => text.includes(`$${name}`))
-  if (older !== undefined) return { ok: false, why: `$${older} was measured before the last reset, and only what followed it can be saved` }
+  if (older !== undefined)
+    return { ok: false, why: `$${older} was measured before the last reset, but only commands after that reset can be saved` }
   const [problem] = parsed.problems
   return { ok: false, why: `the saved lab would not be valid: ${problem === undefined ? 'unknown' : describeLabProblem(problem)}` }
 }

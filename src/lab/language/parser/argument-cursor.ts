@@ -155,7 +155,7 @@ export class ArgumentCursor {
   value(): string {
     const column = this.column
     const value = this.valueOrNone('a value')
-    if (value === null) reject('none means no value; to store the word put it in quotes, "none"', column, 'del K')
+    if (value === null) reject('none means no value; to store the word itself, put it in quotes: "none"', column, 'del K')
     return value
   }
 
@@ -189,7 +189,7 @@ export class ArgumentCursor {
     const count = parseCount(text)
     if (count !== null && count >= min) return count
     const shown = `"${abbreviate(text)}"`
-    if (count !== null || /^-\d+$/.test(text)) reject(`${shown} is too small; write a whole number from ${min}`, start + 1)
+    if (count !== null || /^-\d+$/.test(text)) reject(`${shown} is too small; write a whole number of at least ${min}`, start + 1)
     reject(/^\d+$/.test(text) ? `${shown} is too large; write at most 15 digits` : `${shown} is not a whole number`, start + 1)
   }
 
@@ -203,7 +203,7 @@ export class ArgumentCursor {
   /** Reads a word or a quoted text. The token tells which of the two it was. */
   wordToken(what: string): Token & { kind: 'word' | 'quoted' } {
     const token = this.next(what)
-    if (token.kind === 'operator') reject(`unexpected ${token.text}; a text that holds it needs quotes`, token.start + 1)
+    if (token.kind === 'operator') reject(`unexpected ${token.text}; to use it as text, put the text in quotes`, token.start + 1)
     if (token.kind === 'option') reject(`unexpected option ${token.name}=`, token.start + 1)
     if (token.kind === 'word' && /^\$[A-Za-z]/.test(token.text)) {
       reject(`${abbreviate(token.text)} is a variable, not ${what}; as a text: ${quote(abbreviate(token.text))}`, token.start + 1)
@@ -261,7 +261,7 @@ export class ArgumentCursor {
     const { spec } = this
     const text = textOf(token)
     rejectIfUnavailable(token.kind === 'word' ? this.#dataOptionElsewhere(text, text) : undefined, column)
-    if (token.kind === 'operator') reject(`unexpected ${text}; a text that holds it needs quotes`, column)
+    if (token.kind === 'operator') reject(`unexpected ${text}; to use it as text, put the text in quotes`, column)
     const before = this.#words[this.#at - 1]
     const hint = spec.args.at(-1)?.kind === 'value' && before !== undefined ? quote(`${textOf(before)} ${text}`) : undefined
     const advice = hint === undefined || hint.length > 60 ? '' : `; a value with spaces needs quotes: ${hint}`

@@ -76,16 +76,16 @@ function readCommandName(token: Token, line: TokenizedLine, context: LanguageCon
     const near = isSetting
       ? `set ${token.name}=${abbreviate(token.value)}`
       : `put ${abbreviate(token.name)} ${quoteIfNeeded(abbreviate(token.value))}`
-    reject(`a line begins with a command, not with ${abbreviate(text)}`, column, near)
+    reject(`a line must begin with a command, not with ${abbreviate(text)}`, column, near)
   }
-  reject(`a line begins with a command, not with ${abbreviate(text)}`, column)
+  reject(`a line must begin with a command, not with ${abbreviate(text)}`, column)
 }
 
 function unknownCommand(name: string, column: number, context: LanguageContext): never {
   const { mode } = context
   if (isOperation(name) && usesProtocolApi(mode)) {
     const other = otherModeHint(context, name, (candidate) => hasCommand(candidate, name))
-    const own = `${name} is not a command of ${mode.name}; its clients know ${mode.operations.join(' ')}`
+    const own = `${name} is not a command of ${mode.name}; its client operations are ${mode.operations.join(' ')}`
     if (other !== undefined) rejectUnavailable(`${own}. ${other}`, column)
   }
   const instead = isOperation(name) ? `clients of ${mode.name} know ${mode.operations.join(' ')}` : undefined

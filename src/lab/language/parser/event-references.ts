@@ -28,7 +28,7 @@ export function parseLamport(expression: ExpressionLexer, context: LanguageConte
 }
 
 export function parseSent(expression: ExpressionLexer): Fact {
-  const usage = 'sent takes a client or a server, sent(c1)'
+  const usage = 'sent takes a client or a server, for example sent(c1)'
   expression.need('(', usage)
   const { text, column } = expression.next()
   if (!/^[a-z]\d{1,4}$/.test(text)) reject(usage, column)

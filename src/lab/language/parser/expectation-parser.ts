@@ -44,27 +44,27 @@ const OPS: readonly ComparisonOp[] = ['=', '!=', '<', '<=', '>', '>=']
 /** The values that `expect` can test in all modes, with their help texts. Modes and checkers add more. */
 const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['healthy', 'the cluster answers through every node (observed)'],
-  ['degraded', 'it answers through some (observed)'],
-  ['unhealthy', 'it answers through none (observed)'],
+  ['degraded', 'the cluster answers through only some nodes (observed)'],
+  ['unhealthy', 'the cluster answers through no node (observed)'],
   ['recovered', 'the requests of the running load succeed again, and keep doing so: recovered within 5s'],
-  ['predicted', 'the health that the faults imply: predicted = degraded'],
+  ['predicted', 'the health expected from the active faults: predicted = degraded'],
   ['failed', 'how many nodes are dead or asleep'],
-  ['local(K,S)', "a node's own copy of a key, no protocol involved"],
-  ['elections', 'elections since the block or mark'],
-  ['acked(C)', 'operations answered ok to a client since the block or mark'],
-  ['unknown(C)', 'operations with an unknown outcome since the block or mark'],
-  ['failed-ops', 'operations that failed since the block or mark'],
-  ['ended-ops', 'completed operations, with any outcome, since the block or mark'],
-  ['faults', 'fault commands since the block or mark'],
-  ['messages', 'messages between nodes since the block or mark'],
+  ['local(K,S)', "a node's own copy of a key, read without asking other nodes"],
+  ['elections', 'elections since the block began or the last mark'],
+  ['acked(C)', 'operations answered ok to a client since the block began or the last mark'],
+  ['unknown(C)', 'operations with an unknown outcome since the block began or the last mark'],
+  ['failed-ops', 'operations that failed since the block began or the last mark'],
+  ['ended-ops', 'completed operations, with any outcome, since the block began or the last mark'],
+  ['faults', 'fault commands since the block began or the last mark'],
+  ['messages', 'messages between nodes since the block began or the last mark'],
   ['metric(NAME)', 'a counter of the metrics command'],
   ['order(A,B)', 'the order of events A and B: before, after or concurrent; events are called n1:42, or $a after let a = sent(c1)'],
   ['sent(C)', 'the name of the newest message that a client or a server sent'],
   ['lamport(A)', 'the Lamport time of an event'],
-  ['offset(A,B)', "how far the clock of B is ahead of A's, in ms, asked over the network as NTP does it"],
-  ['latency(p99)', 'how long answered operations took since the block or mark, in ms; also mean p50 p90 p99.9'],
+  ['offset(A,B)', "how far the clock of B is ahead of A's, in ms, measured over the network as in NTP"],
+  ['latency(p99)', 'how long answered operations took since the block began or the last mark, in ms; also mean p50 p90 p99.9'],
   ['ratio($a,$b)', 'the first number divided by the second, both saved with let'],
-  ['ribbon', 'observed states since mark, in order: ribbon = healthy degraded'],
+  ['ribbon', 'the health states since the last mark, in order: ribbon = healthy degraded'],
   ['used COMMAND', 'the command was used (in lab check blocks)'],
 ]
 
@@ -117,7 +117,7 @@ function parseClaim(
   const operatorToken = expression.peek()
   const op = operatorToken.kind === 'punct' ? OPS.find((item) => item === operatorToken.text) : undefined
   if ('statement' in subject) {
-    if (op !== undefined) reject(`${token.text} is true or false; it takes no ${op}`, operatorToken.column)
+    if (op !== undefined) reject(`${token.text} is true or false, so it cannot be compared with ${op}`, operatorToken.column)
     return { kind: 'statement', statement: subject.statement }
   }
   if (op === undefined) {
@@ -211,7 +211,7 @@ function unknownSubject(token: ExprToken, context: LanguageContext): never {
   )
   const common = commonSubjectsOf(context.mode).map(([written]) => written.replace(/[( ].*/, ''))
   const all = [...common, ...modeSubjectNames(context.mode), ...checkNames(context)]
-  reject(`unknown subject ${token.text}; help expect lists them`, token.column, nearestWord(token.text, all))
+  reject(`unknown subject ${token.text}; type help expect to list the subjects`, token.column, nearestWord(token.text, all))
 }
 
 function modeSubjectNames(mode: Mode): string[] {
@@ -231,8 +231,8 @@ function bracketNodes(source: string, name: string, expression: ExpressionLexer,
 }
 
 function parseLocal(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {
-  const key = expression.firstText('local takes a key and a node, local(city, n3)')
-  expression.need(',', 'local takes a key and a node, local(city, n3)')
+  const key = expression.firstText('local takes a key and a node, for example local(city, n3)')
+  expression.need(',', 'local takes a key and a node, for example local(city, n3)')
   const nodes = parseBracketSet(source, expression, setRules(context))
   expression.need(')', `after local(${key}, ${nodes.text}`)
   return { kind: 'local', key: normalizeKey(key), nodes }
@@ -278,7 +278,7 @@ function parseLatency(expression: ExpressionLexer): Fact {
 }
 
 function parseRatio(expression: ExpressionLexer, context: LanguageContext): Fact {
-  const usage = 'ratio takes two variables set by let, ratio($slow, $fast)'
+  const usage = 'ratio takes two variables set by let, for example ratio($slow, $fast)'
   const [over, under] = expression.pair(usage, () => {
     const { text, column } = expression.next()
     return text.startsWith('$') ? variableName(text, column, context) : reject(usage, column)
@@ -311,7 +311,7 @@ function parseAnomaly({ text, column }: ExprToken, op: ComparisonOp): Operand {
   if (text === 'none') return { kind: 'none' }
   const word = ANOMALY_WORDS.find((known) => known.toLowerCase() === text.toLowerCase())
   if (word === undefined)
-    reject(`there is no anomaly ${text}; some are lost-update, G-single, G2-item and none`, column, nearestWord(text, ANOMALY_WORDS))
+    reject(`there is no anomaly ${text}; examples are lost-update, G-single, G2-item and none`, column, nearestWord(text, ANOMALY_WORDS))
   return { kind: 'text', text: word, exact: true }
 }
 
@@ -331,7 +331,7 @@ function parseRibbon(expression: ExpressionLexer, op: ComparisonOp): Operand {
   if (isOrdering(op)) reject(`ribbon is compared with = or !=, not ${op}`, first.column)
   const states: (typeof HEALTH_STATES)[number][] = []
   while (expression.peek().kind === 'word' && !isTimeKeyword(expression.peek())) states.push(parseHealthState(expression.next()))
-  if (states.length === 0) reject('ribbon takes a list of states, ribbon = healthy degraded', first.column)
+  if (states.length === 0) reject('ribbon takes a list of health states, for example ribbon = healthy degraded', first.column)
   return { kind: 'ribbon', states }
 }
 
@@ -343,17 +343,18 @@ function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim
   const kind = claim.kind === 'statement' ? claim.statement.kind : claim.fact.kind
   const verdict = kind === 'verdict' || kind === 'used' || kind === 'anomaly'
   const token = expression.peek()
-  if (kind === 'recovered' && word === 'always') reject('recovered is judged after a fault; type expect recovered within 5s', token.column)
+  if (kind === 'recovered' && word === 'always')
+    reject('recovered cannot be used with always; after a fault, type expect recovered within 5s', token.column)
   if (!isTimeKeyword(token)) {
     const untimed = word === 'always' || verdict || kind === 'live'
     return untimed ? null : { kind: 'within', ms: kind === 'health' || kind === 'recovered' ? HEALTH_WITHIN_MS : DEFAULT_WITHIN_MS }
   }
-  if (verdict) reject(`a verdict is computed once; it takes no ${token.text}`, token.column)
-  if (word === 'always' && token.text === 'for') reject('always applies until the lab ends; it takes no for', token.column)
+  if (verdict) reject(`a verdict is computed only once, so it cannot be used with ${token.text}`, token.column)
+  if (word === 'always' && token.text === 'for') reject('always applies until the lab ends, so it cannot be used with "for"', token.column)
   const ms = takeDuration(expression)
   if (token.text === 'for') {
     const next = expression.peek()
-    if (isTimeKeyword(next) && next.text === 'within') reject('within comes before for: within 8s for 2s', next.column)
+    if (isTimeKeyword(next) && next.text === 'within') reject('"within" must come before "for", as in: within 8s for 2s', next.column)
     return { kind: 'for', ms }
   }
   if (word === 'always' || !isTimeKeyword(expression.peek()) || expression.peek().text !== 'for') return { kind: 'within', ms }

@@ -22,13 +22,13 @@ const COMMON_WORDS: readonly SetWord[] = [
   ['last', 'the nodes of the last fault command'],
   ['rest', 'all nodes that the other groups leave out'],
   ['all', 'every node'],
-  ['clients', 'in network commands: every client there is now, those of the load too'],
+  ['clients', 'in network commands: all current clients, including the load clients'],
 ]
 
 const REPLICA_WORDS: readonly SetWord[] = [
   ['replica(K,1)', 'the first replica of a key; replica(K,2) the second. Also: home(K,1)'],
   ['replicas(K)', 'the nodes that keep a key. Also: homes(K)'],
-  ['fallback(K)', 'the fallback nodes: they take its writes now for a replica that is down'],
+  ['fallback(K)', 'the nodes that now accept writes of key K for a replica that is down'],
 ]
 
 type ReplicaSetKind = 'home' | 'homes' | 'fallback'
@@ -46,7 +46,7 @@ const GROUP_WORD: SetWord = ['g1', 'the servers of a group; g2 is the next group
 
 function leaderSetWords({ lead, follow, followAll, term }: LeaderLabels): readonly SetWord[] {
   return [
-    [lead, `the ${lead}, the one of the highest ${term}`],
+    [lead, `the ${lead}; if there are several, the one with the highest ${term}`],
     [follow, 'one live node that does not lead'],
     [followAll, `all live nodes that do not lead; ${followAll}(2): two of them`],
   ]
@@ -59,11 +59,13 @@ export function setWordsOf(mode: Mode): readonly SetWord[] {
   return [
     ...(roleNames === undefined ? [] : leaderSetWords(roleNames)),
     ...(groups === undefined ? [] : [GROUP_WORD]),
-    ...roleItems(mode).map(([word, { name, all }]): SetWord => [word, all ? `every ${name}` : `the ${name}; of several, the active one`]),
+    ...roleItems(mode).map(
+      ([word, { name, all }]): SetWord => [word, all ? `every ${name}` : `the ${name}; if there are several, the active one`],
+    ),
     ...mode.subjects.filter(({ selects }) => selects).map((subject): SetWord => [subjectUsage(subject), subject.help]),
     ...COMMON_WORDS,
     ...(mode.topology?.services ?? []).map(
-      (name): SetWord => [name, 'in network commands: this service. Left out of a partition, it reaches every side'],
+      (name): SetWord => [name, 'in network commands: this service. If a partition does not name it, it reaches every side'],
     ),
     ...(replicasOf === undefined ? [] : REPLICA_WORDS),
   ]
@@ -131,7 +133,7 @@ export function parseSet(source: string, tokens: readonly Token[], column: numbe
     reject(`a node or a set of nodes is missing here, for example n1 or ${exampleNodeSet(rules.context.mode)}`, column)
   const items: SetItem[] = []
   for (const token of tokens) {
-    if (token.kind === 'quoted') reject(`a quoted word is never a set: write ${token.text} without quotes`, token.start + 1)
+    if (token.kind === 'quoted') reject(`a quoted word cannot name nodes: write ${token.text} without quotes`, token.start + 1)
     if (token.kind === 'operator') reject(`unexpected ${token.text}`, token.start + 1)
     const expression = new ExpressionLexer(source, token.start, token.end)
     while (expression.peek().kind !== 'end') {
@@ -158,7 +160,7 @@ function parseItem(expression: ExpressionLexer, rules: SetRules): SetItem {
   const token = expression.next()
   const { text, column } = token
   if (token.kind === 'end') reject(`a node is missing here, for example n1 or ${exampleNodeSet(rules.context.mode)}`, column)
-  if (token.kind === 'quoted') reject(`a quoted word is never a set: write ${text} without quotes`, column)
+  if (token.kind === 'quoted') reject(`a quoted word cannot name nodes: write ${text} without quotes`, column)
   const node = /^n?(0|[1-9]\d{0,3})$/.exec(text)
   if (node !== null && (node[1] !== '0' || rules.context.mode.topology?.nodeIds !== undefined))
     return { kind: 'node', id: requireKnownNode(`n${node[1]}`, column, rules.context) }
@@ -235,7 +237,7 @@ export function variableName(text: string, column: number, context: LanguageCont
   const { variables } = context
   if (variables !== undefined && !variables.includes(name)) {
     const near = nearestWord(name, variables)
-    reject(`there is no variable $${name} yet; let ${name} = … names it`, column, near === undefined ? undefined : `$${near}`)
+    reject(`there is no variable $${name} yet; define it with let ${name} = VALUE`, column, near === undefined ? undefined : `$${near}`)
   }
   return name
 }
@@ -244,7 +246,8 @@ function countArgument(expression: ExpressionLexer, word: string): number | null
   if (!expression.take('(')) return null
   const token = expression.next()
   const count = parseCount(token.text)
-  if (count === null || count < 1 || count > MAX_NODES) reject(`${word}(N) takes a number from 1, not "${token.text}"`, token.column)
+  if (count === null || count < 1 || count > MAX_NODES)
+    reject(`${word}(N) takes a number from 1 to ${MAX_NODES}, not "${token.text}"`, token.column)
   expression.need(')', `after ${word}(${count}`)
   return count
 }
@@ -261,7 +264,7 @@ function parseReplicaSet(
       otherModeHint(context, word, ({ topology: { replicasOf } = {} }) => replicasOf !== undefined),
       column,
     )
-    reject(`${word} is not available here: ${context.mode.name} gives keys no preference list`, column)
+    reject(`${word} is not available here: ${context.mode.name} has no preference lists for keys`, column)
   }
   const key = expression.firstText(`${word} takes a key`)
   let place = 1
@@ -269,7 +272,7 @@ function parseReplicaSet(
     expression.need(',', `${word} takes a key and a position, ${word}(K, 1)`)
     const token = expression.next()
     place = parseCount(token.text) ?? 0
-    if (place < 1 || place > MAX_NODES) reject(`the position is a number from 1, not "${token.text}"`, token.column)
+    if (place < 1 || place > MAX_NODES) reject(`the position must be a number from 1 to ${MAX_NODES}, not "${token.text}"`, token.column)
   }
   expression.need(')', `after ${word}(…`)
   return kind === 'home' ? { kind, key: normalizeKey(key), place } : { kind, key: normalizeKey(key) }

@@ -57,8 +57,8 @@ export function readOption(spec: OptionSpec, token: OptionToken, source: string,
 
 function checkRange(spec: OptionSpec, value: number, column: number, format: (value: number) => string): number {
   const { min = 0, max = Number.MAX_SAFE_INTEGER } = spec
-  if (value < min) reject(`${spec.name}= is at least ${format(min)}, not ${format(value)}`, column)
-  if (value > max) reject(`${spec.name}= is at most ${format(max)}, not ${format(value)}`, column)
+  if (value < min) reject(`${spec.name}= must be at least ${format(min)}, not ${format(value)}`, column)
+  if (value > max) reject(`${spec.name}= must be at most ${format(max)}, not ${format(value)}`, column)
   return value
 }
 

@@ -54,7 +54,7 @@ export function tokenize(source: string): TokenizedLine {
 export function requirePlainLine(source: string): void {
   if (source.length > MAX_LINE_LENGTH) reject(`the line has ${source.length} characters; the limit is ${MAX_LINE_LENGTH}`, 1)
   const control = source.search(/[\u0000-\u0008\u000a-\u001f\u007f]/)
-  if (control >= 0) reject('a control character; write it as \\n, \\t or \\u001b inside quotes', control + 1)
+  if (control >= 0) reject('the line contains a control character; write it as \\n, \\t or \\u001b inside quotes', control + 1)
 }
 
 /** Returns the command's text without surrounding spaces, `&` and comment, as events and the transcript record it. */
@@ -81,7 +81,7 @@ function readWord(source: string, start: number): Token {
     if (char === '"') {
       const jsonEnd = before.endsWith('=') ? null : endOfJson(source, start)
       if (jsonEnd !== null) return { kind: 'word', text: source.slice(start, jsonEnd), start, end: jsonEnd }
-      if (!before.endsWith('=')) reject('a quote inside a word; put the whole word in quotes', at + 1)
+      if (!before.endsWith('=')) reject('a quote is not allowed inside a word; put the whole word in quotes', at + 1)
       const quoted = readQuoted(source, at)
       requireSeparator(source, quoted.end)
       const name = OPTION.exec(before)?.[1]

@@ -67,14 +67,16 @@ export function warningsOf({ gaps, caveats }: Analysis, { options, malformed, pr
         all.reduce((sum, { count }) => sum + count, 0),
         'time',
       )
-      return `${kind.replace('-', ' ')}: ${times}, at ${abbreviateIds(all.map(({ node }) => node))}; jepsen.log has the first`
+      return `${kind.replace('-', ' ')}: ${times}, at ${abbreviateIds(all.map(({ node }) => node))}; see jepsen.log for the first case`
     })
   return [
     ...mistakes,
     ...malformed.map(({ f, why, count }) => `${plural(count, 'reply', 'replies')} to ${f} had the wrong form; the first: ${why}`),
     ...gaps.map(({ why }) => `${why}${suffix}`),
     ...caveats.map((caveat) => `${caveat} (with --strict, this run would not pass)`),
-    ...labFaults.map((clause) => `${clause}, so the latencies and the rate are not your nodes' own. Is the computer busy?`),
+    ...labFaults.map(
+      (clause) => `${clause}, so the latencies and the rate do not show the real speed of your nodes. Is the computer busy?`,
+    ),
     ...(slowNodes === null ? [] : [slowNodes]),
   ]
 }

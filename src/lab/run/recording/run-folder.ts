@@ -40,7 +40,7 @@ export function makeRunFolder(base: string, seed: number, now: Date): RunFolder 
     makeFolder(join(path, 'nodes'))
     writeFileSync(join(path, 'pid'), ownerMark())
   } catch (cause) {
-    const advice = '--folder PATH keeps runs in another place (baseDir in a program)'
+    const advice = '--folder PATH stores runs in another folder (in the API, use the option baseDir)'
     throw new EnvironmentFailure(`cannot write the run folder ${path}: ${systemReasonOf(cause)}; ${advice}`, cause)
   }
   updateLatestLink(runs, path)

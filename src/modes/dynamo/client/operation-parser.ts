@@ -33,10 +33,10 @@ export interface RejectedOperation {
 export const DYNAMO_OPERATIONS = ['put', 'get', 'del', 'append', 'resolve', 'join', 'leave', 'remove'] as const
 
 export const UNSUPPORTED_OPERATIONS: Readonly<Record<string, string>> = {
-  cas: 'no node may decide alone what the value is: get, then put with the context read',
-  add: 'two sides of a partition would count from one value and lose a sum: append, or get and put',
-  mul: 'two sides of a partition would count from one value and lose a product: get and put',
-  lock: 'two sides of a partition would give it to two clients',
+  cas: 'no single node knows the current value: use get, then put with the returned context',
+  add: 'two sides of a partition could both change the same value, and one addition would be lost: use append, or get and put',
+  mul: 'two sides of a partition could both change the same value, and one multiplication would be lost: use get and put',
+  lock: 'two sides of a partition would give one lock to two clients',
   take: 'two sides of a partition would give one job to two workers',
 }
 

@@ -35,7 +35,7 @@ function findKey(ring: PartitionedRing, wanted: readonly EndpointId[]): { readon
   if (exact !== null) return { key: exact, inOrder: true }
   const sorted = [...wanted].sort().join()
   const inAnyOrder = partitionsWhere(lists, (list) => [...list].sort().join() === sorted)
-  if (inAnyOrder.size === 0) return `no partition of ${ring.partitions} has ${wanted.join(' ')} first in its list`
+  if (inAnyOrder.size === 0) return `none of the ${ring.partitions} partitions has ${wanted.join(' ')} first in its preference list`
   const key = firstKeyIn(ring, inAnyOrder)
   return key === null ? `none of ${MAX_KEYS_TRIED} keys tried lies in a partition of ${wanted.join(' ')}` : { key, inOrder: false }
 }

@@ -32,7 +32,7 @@ export async function compareMerkleTrees(
   const [mine, theirs] = await Promise.all([fetchMerkleRoots(port, left), fetchMerkleRoots(port, right)])
   if (status === undefined || mine === null) return timedOut(left)
   if (theirs === null) return timedOut(right)
-  if (mine.mapDigest !== theirs.mapDigest) return refusedView(`${left} and ${right} have different maps: wait until they agree`)
+  if (mine.mapDigest !== theirs.mapDigest) return refusedView(`${left} and ${right} have different membership maps: wait until they agree`)
   const ring = ringSeenBy(status, port.settings)
   const shared = mine.roots.flatMap((root): [PartitionRoot, PartitionRoot][] => {
     const other = theirs.roots.find(({ partition }) => partition === root.partition)

@@ -42,7 +42,7 @@ function describePartitioning(ring: PartitionedRing, settings: Settings): string
     case 2:
       return `${plural(ring.partitions, 'partition')}, placed by ${plural(ring.tokenCount, 'token')} (strategy 2)`
     case 3:
-      return `${plural(ring.partitions, 'partition')}, dealt to nodes (strategy 3)`
+      return `${plural(ring.partitions, 'partition')}, assigned to nodes (strategy 3)`
   }
 }
 

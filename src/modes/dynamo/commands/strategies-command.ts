@@ -77,7 +77,7 @@ function currentClusterLines(port: ClusterInspector, history: readonly RingChang
   return [
     ...wrapText(`here: ${plural(members.length, 'node')}, N = ${options.n} (${now}), and if ${newcomer} joined:`),
     ...formatTable(['strategy', 'partitions', 'tokens', 'efficiency', 'copies moved', 'partitions split'], rows),
-    `a newcomer's even share would be ${formatPercent(1 / (members.length + 1))} of all copies`,
+    `a new node's fair share would be ${formatPercent(1 / (members.length + 1))} of all copies`,
   ]
 }
 

@@ -38,7 +38,7 @@ test('a valid run leaves only store/, which analyze, report and check can read',
   expect(code).toBe(0)
   expect(readdirSync(cwd)).toEqual(['store'])
   expect(readdirSync(join(cwd, 'store/lin-kv/latest/node-logs'))).toEqual(['a.log', 'b.log'])
-  expect(read('jepsen.log')).toMatch(/own share of the run: \d+ ms/)
+  expect(read('jepsen.log')).toMatch(/used by Splitbrain itself: \d+ ms/)
   expect(read('report.html')).toContain('lin-kv')
   const results = read('results.edn')
   expect(await run('maelstrom analyze')).toMatchObject({ code: 0 })

@@ -8,7 +8,7 @@ import { describeWith } from '../../../servers.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 test.each([
-  [['smoke', '--bin', '/bin/sh'], /no lab here has one/],
+  [['smoke', '--bin', '/bin/sh'], /none of these labs uses such a mode/],
   [['real/async-failover', '--bin', '/bin/sh'], /the labs run redis and postgres/],
   [['etcd', '--bin', ''], /--bin is empty/],
 ])('run refuses %j', async (args, message) => {

@@ -83,5 +83,5 @@ test("a resumed cluster restores the helper's state, and cannot resume without t
   lab = await open({ resumeFrom: goesOnFrom })
   await counts(1, true)
   rmSync(join(folder, 'data', 'v0'), { recursive: true })
-  await expect(loadRecordedRun(baseDir, folder)).rejects.toThrow('the data of v0 are not there')
+  await expect(loadRecordedRun(baseDir, folder)).rejects.toThrow('the data folder of v0 is missing')
 })

@@ -116,8 +116,8 @@ describe('a lab in Dynamo mode', () => {
   it("status and errors use Dynamo's terms, and status mentions no leader", async () => {
     expect(await say(lab, 'status')).toMatch(/\nhints +0\n/)
     expect(await say(lab, 'status')).not.toContain('leader')
-    expect(() => lab.parse('cas cart a b')).toThrow('cas belongs to raft, primary, sharded: no node may decide alone')
-    expect(() => lab.parse('lock printer')).toThrow('lock belongs to raft: two sides of a partition would give it to two clients')
+    expect(() => lab.parse('cas cart a b')).toThrow('cas belongs to raft, primary, sharded: no single node knows the current value')
+    expect(() => lab.parse('lock printer')).toThrow('lock belongs to raft: two sides of a partition would give one lock to two clients')
     expect(() => lab.parse('expect term = 1')).toThrow('term belongs to raft')
     expect(() => lab.parse('kill b0')).not.toThrow()
     expect(await say(lab, 'kill b0')).toBe('refused: there is no b0 under these settings')

@@ -43,7 +43,7 @@ test.concurrent.each([
     'close-to-open',
     /block 0 of a.*disk of n1/s,
   ],
-  ['borg', 'submit web tasks=3; wipe v0; restart v0; submit web tasks=2', 'cell', /submit web, and lost it.*disk of v0/s],
+  ['borg', 'submit web tasks=3; wipe v0; restart v0; submit web tasks=2', 'cell', /submit web, but then lost that change.*disk of v0/s],
   ['memcache', 'put a 1; put a 2; wipe d0; restart d0; put a 3; get a', 'fresh', /reads after a write: 1/],
 ])('the verdict of %s is true after a lost disk', async (mode, commands, guarantee, verdict) => {
   await session({ baseDir: freshFolder(), mode }, commands, async (lab) => expect(await say(lab, `check ${guarantee}`)).toMatch(verdict))

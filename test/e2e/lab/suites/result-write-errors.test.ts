@@ -14,7 +14,9 @@ test('--update does not overwrite a file that was edited during the run, and rep
     if (event.type === 'case-end') writeFileSync(event.result.file, saved)
   })
   expect(readFileSync(join(ran.folder, 'a.md'), 'utf8')).toBe(saved)
-  expect(ran.run.unwritten).toEqual([expect.stringMatching(/a\.md was changed while it ran, and stays as it is; run --update again$/)])
+  expect(ran.run.unwritten).toEqual([
+    expect.stringMatching(/a\.md was changed while the lab ran, so it was not updated; run --update again$/),
+  ])
   expect(exitOfRun(ran.run)).toBe(3)
 })
 

@@ -33,7 +33,7 @@ describe('ring', () => {
     cluster.node('n4').down = ['n2']
     cluster.node('n2').state = 'dead'
     const shown = await lines(cluster, 'ring')
-    expect(shown[0]).toMatch(/^5 nodes, N = 3; 64 partitions, dealt to nodes \(strategy 3\); all on map [0-9a-f]{4}$/)
+    expect(shown[0]).toMatch(/^5 nodes, N = 3; 64 partitions, assigned to nodes \(strategy 3\); all on map [0-9a-f]{4}$/)
     expect(
       shown
         .slice(2, 6)
@@ -154,7 +154,7 @@ describe('keyfor', () => {
       ['n2', 'n5'],
       ['n3', 'n4'],
     ].find((pair) => ![0, 1, 2, 3, 4].some((p) => [...ring.preferenceListOf(p).slice(0, 2)].sort().join() === pair.join()))
-    expect((await refused(never ?? [])).why).toMatch(/^no partition of 5 has n\d n\d first in its list$/)
+    expect((await refused(never ?? [])).why).toMatch(/^none of the 5 partitions has n\d n\d first in its preference list$/)
   })
 })
 
@@ -184,7 +184,7 @@ describe('merkle', () => {
     cluster.node('n2').history += ' +n4.1.n2'
     expect(await ask(cluster, 'merkle', { A: ['n1'], B: ['n2'] })).toMatchObject({
       ok: false,
-      why: 'n1 and n2 have different maps: wait until they agree',
+      why: 'n1 and n2 have different membership maps: wait until they agree',
     })
     cluster.node('n3').state = 'asleep'
     expect(await ask(cluster, 'merkle', { A: ['n1'], B: ['n3'] })).toEqual({ ok: false, code: 'timeout', why: 'n3 does not answer' })

@@ -20,7 +20,7 @@ test('names that are not command options are parsed as columns, and quotes are p
   expect(typed('insert users user_id=7 fname="null" lname=null')).toMatchObject({ value: 'user_id=7 fname="null" lname=null' })
   expect(typed('select users')).toMatchObject({ value: '' })
   expect(typed('insert users 7 $old')).toBe('$old is a variable, not a value; as a text: "$old"')
-  expect(typed('insert users 7 a|b')).toBe('unexpected |; a text that holds it needs quotes')
+  expect(typed('insert users 7 a|b')).toBe('unexpected |; to use it as text, put the text in quotes')
 })
 
 test('field values round-trip through formatting and parsing', () => {

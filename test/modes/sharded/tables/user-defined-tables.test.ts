@@ -14,9 +14,9 @@ const ORDERS = 'orders: region number=number customer total=number, key region n
 
 describe('an invalid definition gets a one-sentence error', () => {
   test.each([
-    ['orders', 'a table begins with its name and a colon, like orders: id=number region city, rows region: Europe | Asia'],
+    ['orders', 'a table definition must begin with its name and a colon, like orders: id=number region city, rows region: Europe | Asia'],
     ['Orders: a b, columns', 'a table name must be in lower case, like orders, not Orders'],
-    ['orders: id', 'orders: a table has two columns or more'],
+    ['orders: id', 'orders: a table needs at least two columns'],
     ['orders: id id, columns', 'orders: the column id is defined twice'],
     ['orders: id=whole city, columns', 'orders: id is text, number, date, not whole'],
     ['orders: id show, columns', 'orders: a column cannot be called show, since commands have an option of that name'],
@@ -25,8 +25,11 @@ describe('an invalid definition gets a one-sentence error', () => {
       'orders: missing fragmentation: give either rows with a column and its values, or columns, like rows region: Europe | Asia',
     ],
     ['orders: id city, rows town: Oslo', 'orders: there is no column town'],
-    ['orders: id city, rows city', 'orders: after rows city come a colon and its values, like rows region: Europe | Asia'],
-    ['orders: id city, rows city: Oslo | null', 'orders: null is placed automatically; leave it out'],
+    [
+      'orders: id city, rows city',
+      'orders: after rows city, expected a colon and the values of that column, like rows region: Europe | Asia',
+    ],
+    ['orders: id city, rows city: Oslo | null', 'orders: rows with null get a fragment automatically; leave it out'],
     ['orders: id=number city, rows id: 1..9 | 5..', 'orders: id 1..9 and 5.. have values in common'],
     ['orders: id=number city, rows id: 9..1', 'orders: 9..1 is an empty range: put the lower bound first'],
     ['orders: id=number city, rows id: few', 'orders: id is a whole number like 101, not few'],

@@ -3,6 +3,8 @@
 import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
 
 export const REPLY_PHRASES: readonly PhraseChange[] = [
+  [' siblings, but the limit is ', ' siblings, the limit is '],
+  ['siblings would take {1} kB, but the limit', 'siblings would take {1} kB, the limit'],
   ['the remaining voters ({1}) would have no majority', 'of {1} too few would be left'],
   ['is not a member', 'is no member'],
   ['is being removed', 'is on its way out'],
