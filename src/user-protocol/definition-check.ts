@@ -118,11 +118,16 @@ const initialData: Check = (value, keys) => {
 
 const isRole = (value: unknown): value is Role => isPlainObject(value) && value.kind === 'role'
 
+const callable = must('a function', (value) => typeof value === 'function')
+const immediate = must('a function that is not async', (value) => typeof value === 'function' && value.constructor.name === 'Function')
+const objectHandlers = fields({ create: callable, receive: callable, request: callable, show: immediate, row: immediate }, 'create')
+
 const role: Check = (value, keys) => {
   if (!isRole(value)) refuse(keys, `must be a role, not ${show(value)}. Write p.role({ disk: {}, memory: {} }, { …handlers })`)
-  if (!isPlainObject(value.state) || !isPlainObject(value.handlers))
-    refuse(keys, 'needs its state and its handlers: p.role({ disk: {}, memory: {} }, { …handlers })')
+  const usage = value.holdsObject ? 'p.objectRole({ disk: {} }, { create, … })' : 'p.role({ disk: {}, memory: {} }, { …handlers })'
+  if (!isPlainObject(value.state) || !isPlainObject(value.handlers)) refuse(keys, `needs its state and its handlers: ${usage}`)
   fields({ disk: initialData, memory: initialData })(value.state, keys)
+  if (value.holdsObject) return objectHandlers(value.handlers, keys)
   for (const [name, handler] of Object.entries(value.handlers)) {
     const at = [...keys, name]
     if (name.startsWith('$')) refuse(at, 'is reserved, like every name that begins with $. Choose another')
@@ -141,6 +146,7 @@ const roleId: Check = (id, keys) => {
 
 const client: Check = (value, keys) => {
   if (!isRole(value)) return fields({ route: synchronous, delivery: oneOf(['at-most-once', 'at-least-once']) })(value, keys)
+  if (value.holdsObject) refuse(keys, 'cannot be an object role. Use p.role, or keep the object in a node or a helper such as v0')
   role(value, keys)
   if (Object.keys(value.state.disk ?? {}).length > 0) refuse(keys, 'cannot have a disk. Keep its state in memory')
   if (!Object.hasOwn(value.handlers, 'request')) refuse(keys, 'needs the handler request(me, op), which sends the operation to a node')

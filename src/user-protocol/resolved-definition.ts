@@ -92,6 +92,10 @@ export function isKeyValue({ operations }: Pick<Program, 'operations'>, f: strin
   return KV_OPERATIONS.includes(f) && operations[f]?.options === undefined
 }
 
+export function hasObjectRole({ roles }: Definition): boolean {
+  return Object.values(roles).some(({ holdsObject }) => holdsObject === true)
+}
+
 export function isClientId(id: Id): boolean {
   return isClient(id) || id === PROBE
 }

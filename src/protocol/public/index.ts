@@ -12,6 +12,7 @@ export type * from './types.ts'
 export function protocol<M extends Message = never>(): ProtocolBuilder<M> {
   return {
     role: (state, handlers) => ({ kind: 'role', state, handlers }),
+    objectRole: (state, handlers) => ({ kind: 'role', state: { memory: {}, ...state }, handlers, holdsObject: true }),
     define: (definition) => ({ ...definition, kind: 'protocol' }),
   }
 }

@@ -161,8 +161,33 @@ export type Handlers<M extends Message, S extends State> = {
   row?(process: Process<S>): { readonly [column: string]: Data }
 } & { readonly [T in M['type']]?: (me: Me<M, S>, message: Extract<M, { readonly type: T }>, from: Id) => void }
 
+/** The `me` of an object role. It stays valid until the process crashes, also in callbacks. For timers, use `setTimeout`. */
+export type ObjectMe<M extends Message = Message, S extends State = State> = Omit<Me<M, S>, 'after' | 'every' | 'cancel' | 'op'>
+
+/** The handlers of a role that holds a live object of type `O`, which may use classes, promises and Node's timers. */
+export interface ObjectHandlers<M extends Message, S extends State, O, V extends object> {
+  /** Builds the object at each start, with `disk` recovered. If it is async, messages and requests wait for it. */
+  create(me: ObjectMe<M, S>): O | Promise<O>
+  /** Handles every message. It may be async. */
+  receive?(object: O, message: M, from: Id, me: ObjectMe<M, S>): unknown
+  /**
+   * Performs an operation. It may be async. Its result answers the client, unless `me.ok`, `me.fail`, `me.reply` or `me.redirect` has
+   * already done so.
+   */
+  request?(object: O, op: Op, me: ObjectMe<M, S>): unknown
+  /** Returns the object's state as plain data. It is called after every step, and its fields appear in the process's `memory`. */
+  show?(object: O): V
+  /** As `Handlers.row`. */
+  row?(process: Process<ShownState<S, V>>): { readonly [column: string]: Data }
+}
+
+/** The state of an object role. A process that is down or still in `create` has only the initial `memory` of `S`. */
+export type ShownState<S extends State, V extends object> = S & { readonly memory: Partial<V> }
+
 export interface Role<S extends State = State> {
   readonly kind: 'role'
   readonly state: S
   readonly handlers: object
+  /** Set by `objectRole`. `handlers` then has the type `ObjectHandlers`. */
+  readonly holdsObject?: true
 }

@@ -16,7 +16,21 @@ import type {
   Scenario,
   World,
 } from './checking-types.ts'
-import type { Handlers, Id, Message, Op, Random, Request, Result, Role, Settings, SettingValue, State } from './process-types.ts'
+import type {
+  Handlers,
+  Id,
+  Message,
+  ObjectHandlers,
+  Op,
+  Random,
+  Request,
+  Result,
+  Role,
+  Settings,
+  SettingValue,
+  ShownState,
+  State,
+} from './process-types.ts'
 import type {
   About,
   ActionSpec,
@@ -140,6 +154,8 @@ export interface Stage {
 
 export interface ProtocolBuilder<M extends Message> {
   role<S extends State>(state: S, handlers: Handlers<M, S>): Role<S>
+  /** Defines a role that holds a live object, such as an instance of an existing library. */
+  objectRole<S extends State, O, V extends object = object>(state: S, handlers: ObjectHandlers<M, S, O, V>): Role<ShownState<S, V>>
   /** Builds the protocol from its definition. The result must be the default export of the protocol's file. */
   define(definition: Definition<NetworkMessage<M>>): Protocol
 }
