@@ -50,6 +50,8 @@ export interface Environment {
   readonly nowMs: number
   readonly wallMs: number
   readonly random: Random
+  /** Draws a float on which a search does not branch, such as a part of a unique id. Default: `random.next`. */
+  sampleRandom?(): number
   readonly settings: Settings
   readonly bug: string
   readonly lie?: Lie | null | undefined

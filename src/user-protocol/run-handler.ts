@@ -8,6 +8,7 @@ import { type Effects, type Environment, type ProcessEvent, type ProcessState, R
 import { explainError, ProtocolMistake, reservedType, suggest } from './protocol-errors.ts'
 import type { Program } from './resolved-definition.ts'
 import { withOptionDefaults } from './settings.ts'
+import { setRunningEnvironment } from './sources.ts'
 import { admit } from './write-deduplication.ts'
 
 export * from './process-state.ts'
@@ -27,6 +28,7 @@ export function handle(
   const sent = event.kind === 'start' ? program.file?.reservedTypes.find(({ isSent }) => isSent) : undefined
   if (sent !== undefined) throw new ProtocolMistake(`${sent.place}: ${reservedType(sent.type)}`)
   const step = new Step(program, state, environment)
+  const outer = setRunningEnvironment(environment)
   try {
     dispatch(step, event)
     afterwards?.()
@@ -34,6 +36,7 @@ export function handle(
   } catch (error) {
     throw explainStep(program, environment.id, step, error)
   } finally {
+    setRunningEnvironment(outer)
     step.close()
   }
 }

@@ -3,8 +3,9 @@
  */
 import { seededRandom } from '../../protocol/random.ts'
 import { copyPlain } from '../plain-data.ts'
-import { outsideVariable, ProtocolMistake } from '../protocol-errors.ts'
+import { ProtocolMistake } from '../protocol-errors.ts'
 import { isInUserCall } from './loop-and-sharing-guard.ts'
+import { overlay } from './overlay.ts'
 
 const TIME = "reads the host's clock, which the simulator cannot repeat. In a handler, write me.now or me.wall"
 const RANDOM = 'cannot be repeated from a seed. In a handler, write me.random.next() or me.random.between(1, 6)'
@@ -71,29 +72,6 @@ function refusal(call: string, why: string): (argument?: unknown) => unknown {
 
 function refusals(prefix: string, reasons: Readonly<Record<string, string>>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(reasons).map(([name, why]) => [name, refusal(prefix + name, why)]))
-}
-
-/** Returns a view of `real` in which `members` take the place of its own. An assignment changes `members` if that is allowed at all. */
-function overlay(name: string, real: () => object, members: Record<PropertyKey, unknown>, isWritable = false): object {
-  const get = (_: object, key: PropertyKey): unknown => (Object.hasOwn(members, key) ? members[key] : Reflect.get(real(), key))
-  const set = (_: object, key: PropertyKey, value: unknown): boolean => {
-    if (!isWritable) throw outsideVariable(`${name}.${String(key)}`)
-    return Reflect.set(members, key, value)
-  }
-  // The target is no plain object, so that `freezeShared` leaves the view alone.
-  return new Proxy(Object.create(overlay.prototype), {
-    get,
-    set,
-    has: (_, key) => Object.hasOwn(members, key) || key in real(),
-    defineProperty: (target, key, descriptor) => set(target, key, descriptor.value) && Reflect.defineProperty(target, key, descriptor),
-    // Bundled packages copy the members of a module that they import.
-    ownKeys: (target) => [...new Set([...Reflect.ownKeys(real()), ...Reflect.ownKeys(target)])],
-    getOwnPropertyDescriptor(target, key) {
-      const found = Reflect.getOwnPropertyDescriptor(real(), key)
-      const shown = found && { get: () => get(target, key), enumerable: found.enumerable === true, configurable: true }
-      return Reflect.getOwnPropertyDescriptor(target, key) ?? shown
-    },
-  })
 }
 
 /** `structuredClone`, extended to `disk` and `memory`. It refuses them, because a handler sees them through proxies. */
