@@ -3,9 +3,9 @@ import type { AnyNode } from 'acorn'
 import { analyseScopes, guardedRangeOf, isGuarded, type Scope } from './scopes.ts'
 import { lineOf, walk } from './syntax-tree.ts'
 
-const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/
+export const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/
 
-interface Wrapping {
+export interface Wrapping {
   readonly start: number
   readonly end: number
   readonly before: string
@@ -74,7 +74,7 @@ function computedKeyOf(node: AnyNode, parent: AnyNode | undefined): AnyNode | nu
  * Inserts text before and after ranges of code, which may nest. If two ranges are equal, the one listed first is the outer one. An empty
  * range comes before any other range that starts at the same offset.
  */
-function applyWrappings(code: string, wrappings: readonly Wrapping[]): string {
+export function applyWrappings(code: string, wrappings: readonly Wrapping[]): string {
   const isEmpty = ({ start, end }: Wrapping): number => Number(start === end)
   const sorted = [...wrappings].sort((a, b) => a.start - b.start || isEmpty(b) - isEmpty(a) || b.end - a.end)
   const open: Wrapping[] = []

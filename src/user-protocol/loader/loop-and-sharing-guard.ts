@@ -13,7 +13,7 @@ const MAX_GROWTH_BYTES = 512 * 1024 * 1024
 /** Reading CPU time and memory use costs a system call, so they are measured only after a call has looped for this long. */
 const MEASURE_AFTER_MS = 50
 /** Loops in the user's code call `check` once in this many iterations. */
-const CHECK_EVERY = 1024
+export const CHECK_EVERY = 1024
 
 /** Matches V8's error messages for an attempt to change a frozen object. */
 const FROZEN = /^Cannot (?:assign to read only property|delete property|redefine property)|object is not extensible$/

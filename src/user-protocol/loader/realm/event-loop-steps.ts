@@ -1,0 +1,146 @@
+/** Runs one step in a vm context: a callback, and then its ticks, microtasks and immediates in Node's order. */
+import type { Context } from 'node:vm'
+import { ProtocolMistake } from '../../protocol-errors.ts'
+import { CHECK_EVERY, Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
+import { type ContextPromises, listenToPromises, type PromiseListener, trackPromises } from './event-loop-promises.ts'
+import type { Immediate, Timeout, Timers } from './event-loop-timers.ts'
+
+/** Limit on the promises, ticks and timers made in one step. It is lower than the limit on iterations, since each takes memory. */
+const MAX_JOBS = 250_000
+/** Code may poll with setImmediate until a message arrives. After this many rounds the rest waits for a timer, so that time can pass. */
+const MAX_IMMEDIATE_ROUNDS = 100
+
+const ENDLESS_JOBS =
+  `this loop does not end: it was stopped after ${MAX_JOBS.toLocaleString('en-US')} promises and callbacks in one step. ` +
+  'To wait for a message or for time to pass, use setTimeout'
+const HOST_PROMISE =
+  'this code calls an asynchronous function of Node that would finish outside the simulation. Use a synchronous function or events instead'
+
+function checkCallback(callback: unknown): CallableFunction {
+  if (typeof callback === 'function') return callback
+  const error = new TypeError(`The "callback" argument must be of type function. Received ${typeof callback}`)
+  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' })
+}
+
+export class StepRunner implements PromiseListener {
+  readonly immediates = new Map<Immediate, () => void>()
+  readonly #promises: ContextPromises
+  readonly #timers: Timers
+  readonly #guard = new Guard()
+  readonly #ticks: (() => void)[] = []
+  readonly #hostPromises: Promise<unknown>[] = []
+  #immediateTimer: Timeout | null = null
+  #failure: { readonly error: unknown } | null = null
+  #jobs = 0
+  #isRunning = false
+
+  constructor(context: Context, timers: Timers) {
+    this.#timers = timers
+    this.#promises = trackPromises(context, this.countIteration)
+  }
+
+  /** After a failure every call throws, so code that catches the error still comes to an end. */
+  readonly countIteration = (): void => {
+    if (!this.#isRunning) return
+    if (--this.#guard.fuel % CHECK_EVERY === 0) this.#attempt(this.#checkGuard)
+    if (this.#jobs > MAX_JOBS) this.#failure ??= { error: new ProtocolMistake(ENDLESS_JOBS) }
+    if (this.#failure !== null) throw this.#failure.error
+  }
+
+  readonly #checkGuard = (): void => this.#guard.check()
+
+  /** Checks and counts a callback that is about to be queued. */
+  admit(callback: unknown): CallableFunction {
+    this.#jobs++
+    this.countIteration()
+    return checkCallback(callback)
+  }
+
+  readonly nextTick = (callback: unknown, ...args: readonly unknown[]): void => {
+    const target = this.admit(callback)
+    this.#ticks.push(() => target(...args))
+  }
+
+  readonly queueMicrotask = (callback: unknown): void => {
+    const target = this.admit(callback)
+    this.#promises.enqueue(() => this.#attempt(target))
+  }
+
+  created(promise: Promise<unknown>): void {
+    this.#jobs++
+    if (promise instanceof this.#promises.Promise) return
+    this.#failure ??= { error: new ProtocolMistake(HOST_PROMISE) }
+    this.#hostPromises.push(promise)
+  }
+
+  settled(promise: Promise<unknown>): void {
+    if (promise instanceof this.#promises.Promise) this.#promises.observe(promise)
+  }
+
+  run<T>(callback: () => T): T {
+    if (this.#isRunning) return callback()
+    const hostNextTick = process.nextTick
+    const outerListener = listenToPromises(this)
+    // Node's streams, EventEmitter and EventTarget look up process.nextTick at each use.
+    process.nextTick = this.nextTick
+    this.#isRunning = true
+    this.#jobs = 0
+    try {
+      return this.#guard.call(this.#step, this, [callback], MAX_ITERATIONS.rule) as T
+    } finally {
+      this.#isRunning = false
+      this.#failure = null
+      process.nextTick = hostNextTick
+      listenToPromises(outerListener)
+      // The step has already failed for these promises. A later rejection of one must not end the process.
+      while (this.#hostPromises.length > 0) this.#hostPromises.pop()?.catch(() => undefined)
+    }
+  }
+
+  #step(callback: () => unknown): unknown {
+    let result: unknown
+    this.#runTask(() => {
+      result = callback()
+    })
+    this.#runImmediates()
+    if (this.#failure !== null) throw this.#failure.error
+    return result
+  }
+
+  #runImmediates(): void {
+    for (let round = 0; round < MAX_IMMEDIATE_ROUNDS && this.immediates.size > 0; round++) {
+      for (const [handle, task] of [...this.immediates]) {
+        if (this.immediates.delete(handle)) this.#runTask(task)
+      }
+    }
+    if (this.immediates.size === 0) return
+    const immediate = (): void => {
+      this.#immediateTimer = null
+    }
+    this.#immediateTimer ??= this.#timers.set(immediate, 1, [], false)
+  }
+
+  /** Tasks and ticks run inside a microtask. Otherwise a `require` in them, which runs a script, would run the microtasks too early. */
+  #runTask(task: () => void): void {
+    this.#ticks.push(task)
+    while (this.#ticks.length > 0) {
+      this.#promises.enqueue(this.#runTicks)
+      this.#promises.drain()
+    }
+    const rejection = this.#promises.takeUnhandled()
+    if (rejection !== undefined) this.#failure ??= { error: rejection.reason }
+  }
+
+  readonly #runTicks = (): void => {
+    for (const tick of this.#ticks) this.#attempt(tick)
+    this.#ticks.length = 0
+  }
+
+  #attempt(task: CallableFunction): void {
+    try {
+      if (this.#failure === null) task()
+    } catch (error) {
+      this.#failure ??= { error }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+/** Node's event loop for one vm context, in virtual time. docs/internals/object-roles.md explains the design. */
+import { promisify } from 'node:util'
+import { type Context, Script } from 'node:vm'
+import { createModules } from './event-loop-modules.ts'
+import { StepRunner } from './event-loop-steps.ts'
+import { Immediate, type PendingTimer, Timers } from './event-loop-timers.ts'
+
+export type { PendingTimer }
+
+export interface EventLoop {
+  readonly globals: Readonly<Record<string, unknown>>
+  /** Replacements for Node's modules, by name without `node:`. Each is made when it is first read. */
+  readonly modules: Readonly<Record<string, unknown>>
+  nextTick(callback: unknown, ...args: readonly unknown[]): void
+  /** Performs one step, and throws its first exception or unhandled rejection. Inside a step it only calls the callback. */
+  run<T>(callback: () => T): T
+  /** The timers in firing order. The array is the same while nothing changes, and an entry is replaced when its timer is armed again. */
+  pendingTimers(): readonly PendingTimer[]
+  /** Performs the step of a timer, if it is pending. */
+  fire(name: string): void
+  /** Throws if the step has run for too long. */
+  countIteration(): void
+}
+
+/** The name of `countIteration` in the context. It is a lexical variable, because reading a property of a vm global is much slower. */
+export const COUNT_ITERATION = '$countIteration'
+const DECLARE_COUNTER = new Script(`let ${COUNT_ITERATION}; (count) => { ${COUNT_ITERATION} = count }`)
+
+/** The context must be new, and made with `microtaskMode: 'afterEvaluate'`. */
+export function createEventLoop(context: Context, clock: { nowMs(): number }): EventLoop {
+  const timers = new Timers(() => clock.nowMs())
+  const steps = new StepRunner(context, timers)
+  DECLARE_COUNTER.runInContext(context)(steps.countIteration)
+  const functions = {
+    setTimeout: (callback: unknown, ms?: unknown, ...args: unknown[]) => timers.set(steps.admit(callback), ms, args, false),
+    setInterval: (callback: unknown, ms?: unknown, ...args: unknown[]) => timers.set(steps.admit(callback), ms, args, true),
+    setImmediate(callback: unknown, ...args: unknown[]): Immediate {
+      const target = steps.admit(callback)
+      const handle = new Immediate()
+      steps.immediates.set(handle, () => Reflect.apply(target, handle, args))
+      return handle
+    },
+    clearTimeout: (timer: unknown) => timers.clear(timer),
+    clearInterval: (timer: unknown) => timers.clear(timer),
+    clearImmediate: (handle: Immediate) => void steps.immediates.delete(handle),
+  }
+  const modules = createModules(context, functions)
+  for (const name of ['setTimeout', 'setImmediate'] as const) {
+    Object.defineProperty(functions[name], promisify.custom, { get: () => modules['timers/promises']?.[name] })
+  }
+  return {
+    globals: { ...functions, queueMicrotask: steps.queueMicrotask, AbortSignal: virtualAbortSignal(timers) },
+    modules,
+    nextTick: steps.nextTick,
+    run: (callback) => steps.run(callback),
+    pendingTimers: () => timers.pending(),
+    fire: (name) => steps.run(() => timers.fire(name)),
+    countIteration: steps.countIteration,
+  }
+}
+
+function virtualAbortSignal(timers: Timers): typeof AbortSignal {
+  const timeout = (ms: number): AbortSignal => {
+    const controller = new AbortController()
+    const abort = (): void => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
+    timers.set(abort, ms, [], false)
+    return controller.signal
+  }
+  return new Proxy(AbortSignal, { get: (target, key) => (key === 'timeout' ? timeout : Reflect.get(target, key)) })
+}
