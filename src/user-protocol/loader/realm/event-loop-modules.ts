@@ -128,12 +128,62 @@ const MODULES = new Script(
     }
     promisify.custom = util.promisify.custom
 
+    async function* chunksOf(readable) {
+      let wake = nothing
+      let outcome = null
+      readable.on('readable', () => wake())
+      stream.finished(readable, { writable: false }, (error) => {
+        outcome = { error }
+        wake()
+      })
+      try {
+        while (true) {
+          const chunk = readable.destroyed ? null : readable.read()
+          if (chunk !== null) yield chunk
+          else if (outcome === null) await new Promise((resolve) => (wake = resolve))
+          else if (outcome.error) throw outcome.error
+          else return
+        }
+      } finally {
+        if (outcome === null) readable.destroy()
+      }
+    }
+
+    function from(source, options) {
+      const items = (async function* () {
+        yield* typeof source === 'string' || builtIn('node:buffer').Buffer.isBuffer(source) ? [source] : source
+      })()
+      const read = () => void items.next().then(({ value, done }) => readable.push(done ? null : value), (error) => readable.destroy(error))
+      const destroy = (error, done) => void items.return().then(() => done(error), done)
+      const readable = new streamClasses.Readable({ objectMode: true, highWaterMark: 1, ...options, read, destroy })
+      return readable
+    }
+
+    // Each class gets a prototype of this context for "for await". It is a function, since older code calls "Readable.call(this)".
+    const streamClasses = {}
+    for (const name of ['Readable', 'Duplex', 'Transform', 'PassThrough']) {
+      const Base = stream[name]
+      function Local(options) {
+        return this instanceof Base ? Base.call(this, options) : new Local(options)
+      }
+      Object.setPrototypeOf(Local, Base)
+      Object.setPrototypeOf(Local.prototype, Base.prototype)
+      Local.prototype[Symbol.asyncIterator] = function () {
+        return chunksOf(this)
+      }
+      function hasInstance(value) {
+        return (this === Local ? Base : this).prototype.isPrototypeOf(value)
+      }
+      streamClasses[name] = Object.defineProperties(Local, { name: { value: name }, [Symbol.hasInstance]: { value: hasInstance } })
+    }
+    streamClasses.Readable.from = from
+
     return {
       timers: { ...timers, promises: timerPromises },
       'timers/promises': timerPromises,
       events: replacing(events, { once, on }),
       util: replacing(util, { promisify }),
-      stream: replacing(stream, { promises: streamPromises }),
+      stream: replacing(stream, { ...streamClasses, promises: streamPromises }),
       'stream/promises': streamPromises,
     }
   })`,

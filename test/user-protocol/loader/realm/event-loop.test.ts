@@ -74,6 +74,8 @@ describe('timers and modules', () => {
       'const s = new stream.PassThrough(); s.on("data", (d) => log(String(d))).end("a"); await stream.promises.finished(s); log(1)',
       ['a', 1],
     ],
+    ['for await (const n of stream.Readable.from([1, 2]).pipe(new stream.PassThrough({ objectMode: true }))) log(n)', [1, 2]],
+    ['class A extends stream.Duplex {}; log(new A() instanceof stream.Readable); log(new stream.Duplex() instanceof A)', [true, false]],
   ])('runs in virtual time: %s', (source, expected) => {
     const { run, fireAll, logged } = openLoop()
     run(`(async (timers, stream) => { ${source} })(require('timers/promises'), require('stream'))`)
