@@ -26,11 +26,19 @@ const FRAME = /^\s+at (?:async )?(?:.*? \()?(?:file:\/\/)?(.+?):(\d+):\d+\)?$/
 const OWN_FOLDER = framesOf(new Error())[0]?.file.replace(/(?:user-protocol[/\\]|chunks[/\\])?[^/\\]*$/, '') ?? ''
 
 function framesOf(error: unknown): { readonly text: string; readonly file: string; readonly line: string }[] {
-  const lines = error instanceof Error ? String(error.stack).split('\n') : []
+  // An error from a realm is no instance of this context's Error.
+  const lines = String((error as Partial<Error> | null)?.stack).split('\n')
   return lines.flatMap((text) => {
     const [, file, line] = FRAME.exec(text) ?? []
     return file === undefined || line === undefined ? [] : [{ text, file, line }]
   })
+}
+
+/** Returns a text such as ` (at lodash/map.js:12)` if the error was thrown in a package, and otherwise an empty one. */
+export function packagePlaceOf(error: unknown): string {
+  const frame = framesOf(error).find(({ file }) => !file.startsWith(OWN_FOLDER) && !file.startsWith('node:'))
+  const [, file] = /.*[/\\]node_modules[/\\](.*)/.exec(frame?.file ?? '') ?? []
+  return file === undefined ? '' : ` (at ${file}:${frame?.line})`
 }
 
 /**
@@ -42,7 +50,7 @@ export function explainError(error: unknown, context: string, fallback?: () => s
   const frames = framesOf(error).filter(({ file }) => !file.startsWith(OWN_FOLDER) && !/^node:|[/\\]node_modules[/\\]/.test(file))
   const [innermost] = frames
   const place = innermost === undefined ? fallback?.() : `${innermost.file.replace(/^.*[/\\]/, '')}:${innermost.line}`
-  const message = `${place === undefined ? '' : `${place}: `}${context}: ${describeError(error).replace(/\s*\n\s*/g, ' ')}`
+  const message = `${place === undefined ? '' : `${place}: `}${context}: ${describeError(error).replace(/\s*\n\s*/g, ' ')}${packagePlaceOf(error)}`
   const explained = new (error instanceof AssertionFailed ? AssertionFailed : ProtocolMistake)(message, { cause: error })
   explained.stack = [`${explained.name}: ${message}`, ...frames.map(({ text }) => text)].join('\n')
   return explained

@@ -4,6 +4,8 @@ import type { BugSpec, Definition, Id, OperationSpec, Role, SettingSpec } from '
 import { defaultClient } from './default-client.ts'
 import { checkDefinition } from './definition-check.ts'
 import type { Locate } from './protocol-errors.ts'
+import type { Realm } from './realm.ts'
+import type { Sources } from './sources.ts'
 
 export const KV_OPERATIONS: readonly string[] = ['get', 'put', 'del', 'cas', 'add', 'append']
 
@@ -34,6 +36,8 @@ export interface ProtocolFile {
   readonly reservedTypes: readonly { readonly type: string; readonly place: string; readonly isSent: boolean }[]
   /** Runs the files and their packages anew. `owner` seeds the random numbers that packages draw as they load. */
   instantiate(owner: string): Program
+  /** Runs the files and their packages in a new realm, for one incarnation of an object role. */
+  openRealm(sources: Sources): Realm
   /** Returns a function that undoes any change to a built-in object from now on, and returns the name of the property, or null. */
   watchBuiltIns(): () => string | null
 }

@@ -25,7 +25,14 @@ export function compileModule(path: string, text: string): CompiledModule {
     const tree = parse(script, { ecmaVersion: 'latest', sourceType: 'module', locations: true })
     const imports = importsOf(tree, path)
     const code = convert(instrument(script, tree), 'imports')
-    return { code, imports, keys: keysOf(tree), opaqueLine: findOpaqueLine(script, tree), reservedTypes: reservedTypesOf(tree) }
+    return {
+      code,
+      imports,
+      keys: keysOf(tree),
+      opaqueLine: findOpaqueLine(script, tree),
+      reservedTypes: reservedTypesOf(tree),
+      roleKinds: roleKindsOf(tree),
+    }
   } catch (error) {
     if (error instanceof ModeLoadError) throw error
     const { message, loc } = error as Error & { readonly loc?: { readonly line: number } }
@@ -56,6 +63,14 @@ function importsOf(tree: AnyNode, path: string): ModuleImport[] {
     imports.push({ specifier: String(source.value), line, isRequire, names, hasOnlyNames })
   })
   return imports
+}
+
+function roleKindsOf(tree: AnyNode): string[] {
+  const called = new Set<string>()
+  walk(tree, (node) => {
+    if (node.type === 'CallExpression') called.add(nameOf(node.callee.type === 'MemberExpression' ? node.callee.property : node.callee))
+  })
+  return ['role', 'objectRole'].filter((name) => called.has(name))
 }
 
 function keysOf(tree: AnyNode): CompiledModule['keys'] {

@@ -13,15 +13,21 @@ const REQUIRE_CALL = /\brequire\(\s*(['"])([^'"\n]+)\1\s*\)/g
 
 export class PackageCompiler {
   /** The compiled files, keyed by path. The key of a pruned index also lists the exports that it keeps. */
-  readonly modules: Record<string, PackageModule> = {}
+  readonly modules: Record<string, PackageModule>
+
+  /** Adds the files that it compiles to `modules`. */
+  constructor(modules: Record<string, PackageModule> = {}) {
+    this.modules = modules
+  }
 
   /** Compiles a package and what it imports, and returns its key in `modules`. Returns undefined if only Node can load it. */
   add(parent: string, { specifier, isRequire, names, hasOnlyNames }: ModuleImport): string | undefined {
     if (/^splitbrain(?:\/|$)/.test(specifier)) return undefined
-    return this.#add(parent, specifier, isRequire, hasOnlyNames ? names : null)
+    return this.addFile(parent, specifier, isRequire, hasOnlyNames ? names : null)
   }
 
-  #add(parent: string, specifier: string, isRequire: boolean, wanted: readonly string[] | null): string | undefined {
+  /** Like `add`. `wanted` lists the imported names, or is null for all. */
+  addFile(parent: string, specifier: string, isRequire: boolean, wanted: readonly string[] | null): string | undefined {
     const file = isBuiltin(specifier) ? null : resolvePackageFile(parent, specifier, isRequire)
     if (file === null || file.path.endsWith('.node')) return undefined
     const { path } = file
@@ -36,7 +42,7 @@ export class PackageCompiler {
     const requires: Record<string, string> = {}
     this.modules[key] = { path, ...compiled, requires }
     for (const [, , name = ''] of compiled.code.matchAll(REQUIRE_CALL)) {
-      const required = this.#add(path, name, !compiled.isEsm, null)
+      const required = this.addFile(path, name, !compiled.isEsm, null)
       if (required !== undefined) requires[name] = required
     }
     return key

@@ -25,6 +25,8 @@ export interface CompiledModule {
   readonly imports: readonly ModuleImport[]
   /** The line of each key in an object literal, for error messages. `path` includes the enclosing keys: `['roles', 'n1']`. */
   readonly keys: readonly { readonly path: readonly string[]; readonly line: number }[]
+  /** Which of the API's functions `role` and `objectRole` the file calls. */
+  readonly roleKinds?: readonly string[]
   /** The first line that might keep state where no guard sees it. */
   readonly opaqueLine?: number | null
   /** The object literals whose `type` is the name of a special handler. `isSent` if one is the argument of `send` or `sendNow`. */

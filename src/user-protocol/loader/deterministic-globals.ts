@@ -27,7 +27,7 @@ const CRYPTO = {
 const PROCESS = { exit: EXIT, abort: EXIT, hrtime: TIME, uptime: TIME, nextTick: TIMER }
 
 /** The time that a package reads while it loads: 2026-01-01. */
-const LOAD_TIME_MS = 1_767_225_600_000
+export const LOAD_TIME_MS = 1_767_225_600_000
 
 /** While packages load, the source of their random numbers; otherwise null. */
 let nextWhileLoading: (() => number) | null = null

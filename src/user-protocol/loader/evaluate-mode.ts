@@ -1,5 +1,6 @@
 /** Runs a compiled protocol's files, and turns the default export into a `Mode`. */
 import { basename } from 'node:path'
+import { types } from 'node:util'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { ModeSource } from '../../protocol/mode.ts'
 import { ModeLoadError } from '../../protocol/mode-load-error.ts'
@@ -7,13 +8,14 @@ import { protocol } from '../../protocol/public/index.ts'
 import type { Protocol } from '../../protocol/public/types.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { toMode } from '../mode.ts'
-import { type Locate, ProtocolMistake } from '../protocol-errors.ts'
+import { type Locate, ProtocolMistake, packagePlaceOf } from '../protocol-errors.ts'
 import { type Program, type ProtocolFile, toProgram } from '../resolved-definition.ts'
 import { BuiltInSnapshot } from './built-in-snapshot.ts'
 import type { CompiledProtocol } from './compiled-protocol.ts'
 import { Printer } from './console-capture.ts'
 import { type Instance, Instances } from './instances.ts'
 import { freezeShared, guardFunctions } from './limit-loops-and-freeze-shared-values.ts'
+import type { RealmInstances } from './realm/realm-instances.ts'
 import { SourceLines } from './source-lines.ts'
 
 /** The texts of the functions that `protocol()` returns, and of those of `Math`. */
@@ -44,6 +46,11 @@ export function evaluateMode(source: ModeSource, write?: (line: string) => void)
         before?.restore()
         return { ...toGuardedProgram(another, [], name, lines).program, name, file }
       },
+      openRealm(sources) {
+        if (instances instanceof Instances) throw new ProtocolMistake('write p.objectRole(…) in one of your own files, under this name')
+        const { host, exported } = instances.open(source.path, sources)
+        return { definition: protocolOf(exported), loop: host.loop, adopt: (value) => host.adopt(value) }
+      },
       watchBuiltIns() {
         const snapshot = BuiltInSnapshot.take()
         return () => snapshot.restore()
@@ -62,20 +69,32 @@ async function evaluate<T>(
   source: ModeSource,
   compiled: CompiledProtocol,
   printer: Printer,
-  use: (instances: Instances, lines: SourceLines) => T,
+  use: (instances: Instances | RealmInstances, lines: SourceLines) => T,
 ): Promise<T> {
   const { modules } = compiled
   const lines = new SourceLines(modules)
-  const instances = new Instances(compiled, printer)
-  await instances.prepare()
+  const instances = await prepareInstances(compiled, printer)
   try {
     return use(instances, lines)
   } catch (error) {
     if (error instanceof ModeLoadError) throw error
     const what = (error instanceof ProtocolMistake ? error.message : describeThrown(error)).replace(/\s*\n\s*/g, ' ')
     const hasPlace = Object.keys(modules).some((path) => what.startsWith(`${basename(path)}:`))
-    throw new ModeLoadError(hasPlace ? what : `${lines.ofError(error) ?? displayPath(source.path)}: ${what}`, { cause: error })
+    throw new ModeLoadError(hasPlace ? what : `${lines.ofError(error) ?? displayPath(source.path)}: ${what}${packagePlaceOf(error)}`, {
+      cause: error,
+    })
   }
+}
+
+async function prepareInstances(compiled: CompiledProtocol, printer: Printer): Promise<Instances | RealmInstances> {
+  if (Object.values(compiled.modules).some(({ roleKinds }) => roleKinds?.includes('objectRole'))) {
+    // Realms need the compiler, which would slow down the start of every other protocol's processes.
+    const { RealmInstances } = await import('./realm/realm-instances.ts')
+    return new RealmInstances(compiled, printer)
+  }
+  const instances = new Instances(compiled, printer)
+  await instances.prepare()
+  return instances
 }
 
 /** Limits the instance's loops and freezes its values and `moreValues`. `mutable` describes a value that could not be frozen. */
@@ -120,6 +139,6 @@ function readVariable(read: () => unknown): unknown {
 }
 
 function describeThrown(error: unknown): string {
-  if (error instanceof Error) return `while the file loads: ${error.name}: ${error.message}`
+  if (types.isNativeError(error)) return `while the file loads: ${error.name}: ${error.message}`
   return `while the file loads, it throws ${typeof error === 'object' && error !== null ? 'an object' : String(error)}`
 }

@@ -17,7 +17,7 @@ const STATELESS_MODULES = /^(?:node:)?(?:assert|assert\/strict|buffer|crypto|pat
 /** The globals and modules that Node itself changes as it runs. A protocol gets stand-ins for them. */
 const CHANGING = /^(?:node:)?(?:process|console|performance)$/
 /** All instances share the functions of the API. They are frozen, so that none can carry a value. */
-const API = Object.freeze({ ...api })
+export const API = Object.freeze({ ...api })
 for (const member of Object.values(API)) Object.freeze(member)
 
 export interface Instance {
@@ -29,7 +29,18 @@ export interface Instance {
   readonly guard: Guard
 }
 
-export class Instances {
+export interface InstanceFactory {
+  readonly unproven: string | null
+  run(entry: string, owner: string): Instance
+}
+
+/** Returns the packages and their exports. */
+export function exportedValues(packages: readonly unknown[]): Set<unknown> {
+  const valuesOf = (loaded: unknown): unknown[] => Object.values(Object.getOwnPropertyDescriptors(Object(loaded))).map(({ value }) => value)
+  return new Set(packages.flatMap((loaded) => [loaded, ...valuesOf(loaded)]))
+}
+
+export class Instances implements InstanceFactory {
   /** The packages that Node has loaded. All instances in this thread share them. */
   readonly #native = new Map<ModuleImport, object>()
   readonly #compiled: CompiledProtocol
@@ -91,13 +102,10 @@ export class Instances {
     }
     const guard = new Guard()
     guard.watchesPromises = this.#watchesPromises
-    const runner = new ModuleRunner(this.#compiled.modules, packages, guard, this.#printer)
+    const runner = new ModuleRunner(this.#compiled.modules, (one) => packages.get(one), guard, this.#printer)
     const exported = guard.call(() => runner.run(entry), null, [], MAX_ITERATIONS.rule)
     guard.isLoading = false
-    const valuesOf = (loaded: unknown): unknown[] =>
-      Object.values(Object.getOwnPropertyDescriptors(Object(loaded))).map(({ value }) => value)
-    const packageValues = new Set([...packages.values()].flatMap((loaded) => [loaded, ...valuesOf(loaded)]))
-    return { exported, allExports: runner.exports(), packageValues, guard }
+    return { exported, allExports: runner.exports(), packageValues: exportedValues([...packages.values()]), guard }
   }
 
   #packageRunner(): PackageRunner {

@@ -1,5 +1,7 @@
 /** Prepares a loaded protocol for running: limits the loop iterations of its functions, and freezes the values that were made while it loaded. */
+import { types } from 'node:util'
 import type { Definition, Role } from '../../protocol/public/types.ts'
+import { isPlainObject } from '../plain-data.ts'
 import { KEEP_STATE_INSIDE, ProtocolMistake } from '../protocol-errors.ts'
 import { type Guard, MAX_ITERATIONS } from './loop-and-sharing-guard.ts'
 
@@ -61,10 +63,10 @@ export function freezeShared({ roots, foreign, originals, isUserFunction, isStat
   for (const value of values) {
     if (foreign.has(value)) continue
     const prototype = Object.getPrototypeOf(value)
-    if (value instanceof Map || value instanceof Set) {
+    if (types.isMap(value) || types.isSet(value)) {
       for (const entry of value.entries()) entry.forEach(add)
       if (!refuseCalls(value, COLLECTION_CHANGES)) mutable.push(value)
-    } else if (value instanceof WeakMap || value instanceof WeakSet) {
+    } else if (types.isWeakMap(value) || types.isWeakSet(value)) {
       refuseCalls(value, COLLECTION_CHANGES)
       mutable.push(value)
     } else if (typeof value === 'function') {
@@ -72,10 +74,10 @@ export function freezeShared({ roots, foreign, originals, isUserFunction, isStat
         if (!isStateless(value)) mutable.push(value)
         continue
       }
-    } else if (!Array.isArray(value) && prototype !== null && prototype !== Object.prototype && !isUserFunction(prototype.constructor)) {
+    } else if (!Array.isArray(value) && !isPlainObject(value) && !isUserFunction(prototype.constructor)) {
       if (Object.prototype.isPrototypeOf.call(ITERATOR_PROTOTYPE, value)) refuseCalls(value, ['next', 'return', 'throw'])
       // Only a regular expression with the flag g or y keeps a position between calls.
-      if (value instanceof RegExp && !value.global && !value.sticky) Object.freeze(value)
+      if (types.isRegExp(value) && !value.global && !value.sticky) Object.freeze(value)
       else mutable.push(value)
       continue
     }

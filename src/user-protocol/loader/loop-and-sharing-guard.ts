@@ -1,4 +1,5 @@
 /** Run-time checks inserted into a user's code: they stop endless loops, and changes to variables outside the node. */
+import { types } from 'node:util'
 import { IS_INSPECTOR_OPEN } from '../../util/io/inspector-state.ts'
 import { KEEP_STATE_INSIDE, outsideVariable, ProtocolMistake } from '../protocol-errors.ts'
 import { refusingPromises } from './promise-watch.ts'
@@ -131,7 +132,7 @@ function identity<T>(value: T): T {
 }
 
 function explainFrozen(error: unknown): unknown {
-  if (!(error instanceof TypeError) || !FROZEN.test(error.message)) return error
+  if (!types.isNativeError(error) || error.name !== 'TypeError' || !FROZEN.test(error.message)) return error
   const mistake = new ProtocolMistake(
     `this code changes a read-only value, such as an object or array outside the node. ${KEEP_STATE_INSIDE}, or change a copy`,
   )

@@ -2,29 +2,35 @@
 
 import { basename, dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { compileFunction } from 'node:vm'
 import { ModeLoadError } from '../../protocol/mode-load-error.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { noteTableKey } from '../change-tracker.ts'
 import { ProtocolMistake, suggest } from '../protocol-errors.ts'
+import { type CodeHost, OWN_CONTEXT } from './code-host.ts'
 import type { CompiledModule, CompiledProtocol, ModuleImport } from './compiled-protocol.ts'
 import type { Printer } from './console-capture.ts'
-import { globalsWith } from './deterministic-globals.ts'
 import type { Guard } from './loop-and-sharing-guard.ts'
 import { sourceMapComment } from './source-map.ts'
 
-/** V8 compiles each file once, however many instances run it. */
-const functions = new WeakMap<CompiledModule, ReturnType<typeof compileFunction>>()
+type PackageLoader = (imported: ModuleImport, parent: string) => unknown
 
 export class ModuleRunner {
   readonly #modules: CompiledProtocol['modules']
   readonly #guard: Guard
   readonly #printer: Printer
-  readonly #packages: ReadonlyMap<ModuleImport, unknown>
+  readonly #loadPackage: PackageLoader
+  readonly #host: CodeHost
   readonly #started = new Map<string, { exports: unknown; loaded: boolean }>()
 
-  constructor(modules: CompiledProtocol['modules'], packages: ReadonlyMap<ModuleImport, unknown>, guard: Guard, printer: Printer) {
-    this.#packages = packages
+  constructor(
+    modules: CompiledProtocol['modules'],
+    loadPackage: PackageLoader,
+    guard: Guard,
+    printer: Printer,
+    host: CodeHost = OWN_CONTEXT,
+  ) {
+    this.#loadPackage = loadPackage
+    this.#host = host
     this.#modules = modules
     this.#guard = guard
     this.#printer = printer
@@ -34,12 +40,12 @@ export class ModuleRunner {
   run(path: string): unknown {
     const known = this.#started.get(path)
     if (known !== undefined) return known.exports
-    const module = { exports: {}, loaded: false }
+    const module = { exports: this.#host.createExports(), loaded: false }
     this.#started.set(path, module)
     const console = this.#printer.consoleAt(basename(path))
     const consoles: object[] = []
     const scope = {
-      ...globalsWith(console),
+      ...this.#host.fileGlobals(console),
       module,
       exports: module.exports,
       require: Object.freeze((specifier: string) => this.#require(path, specifier)),
@@ -59,10 +65,11 @@ export class ModuleRunner {
     }
     const compiled = this.#modules[path] as CompiledModule
     // The code is wrapped in a block, so that it may declare a name that is also one of the injected parameters.
-    const evaluate =
-      functions.get(compiled) ??
-      compileFunction(`'use strict';{${compiled.code}\n}${sourceMapComment(path, compiled.code)}`, Object.keys(scope), { filename: path })
-    functions.set(compiled, evaluate)
+    const evaluate = this.#host.compile(compiled, () => ({
+      path,
+      parameters: Object.keys(scope),
+      body: `'use strict';{${compiled.code}\n}${sourceMapComment(path, compiled.code)}`,
+    }))
     evaluate(...Object.values(scope))
     module.loaded = true
     return module.exports
@@ -76,7 +83,7 @@ export class ModuleRunner {
     const imports = this.#modules[parent]?.imports.filter((one) => one.specifier === specifier) ?? []
     const [first] = imports
     if (first === undefined) throw new ProtocolMistake(`require needs the name in quotes: require('${specifier}')`)
-    const exported = first.path === undefined ? this.#packages.get(first) : this.run(first.path)
+    const exported = first.path === undefined ? this.#loadPackage(first, parent) : this.run(first.path)
     // In an import cycle, the imported file is still loading and has not exported everything yet. So do not check for missing exports.
     if (first.path !== undefined && this.#started.get(first.path)?.loaded === false) return exported
     for (const { names, line } of imports) {

@@ -1,24 +1,22 @@
 /** Runs one instance of a protocol's compiled packages, with the same deterministic globals as the user's own files. */
-import { createRequire, isBuiltin } from 'node:module'
+import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { compileFunction } from 'node:vm'
+import { type CodeHost, OWN_CONTEXT } from './code-host.ts'
 import type { CompiledProtocol, PackageModule } from './compiled-protocol.ts'
-import { packageGlobalsWith, restrictPackage } from './deterministic-globals.ts'
 
 type Wrapper = (exports: unknown, require: unknown, module: object, filename: string, dirname: string, meta: object) => void
 
-/** V8 compiles each file once, however many instances run it. */
-const factories = new WeakMap<PackageModule, (...globals: unknown[]) => Wrapper>()
-
 export class PackageRunner {
   readonly #modules: CompiledProtocol['packages']
+  readonly #host: CodeHost
   readonly #globalNames: string[]
   readonly #globals: readonly unknown[]
   readonly #started = new Map<string, { exports: unknown }>()
 
-  constructor(modules: CompiledProtocol['packages'], console: object) {
-    const globals = packageGlobalsWith(console)
+  constructor(modules: CompiledProtocol['packages'], console: object, host: CodeHost = OWN_CONTEXT) {
+    const globals = host.packageGlobals(console)
+    this.#host = host
     this.#modules = modules
     this.#globalNames = Object.keys(globals)
     this.#globals = Object.values(globals)
@@ -30,14 +28,13 @@ export class PackageRunner {
     if (known !== undefined) return known.exports
     const compiled = this.#modules[key] as PackageModule
     const { path, code, isEsm } = compiled
-    const module = { exports: {}, id: path, filename: path }
+    const module = { exports: this.#host.createExports(), id: path, filename: path }
     this.#started.set(key, module)
-    let factory = factories.get(compiled)
-    if (factory === undefined) {
-      const wrapped = `return function(exports,require,module,__filename,__dirname,$meta){${code}\n}`
-      factory = compileFunction(wrapped, this.#globalNames, { filename: path }) as () => Wrapper
-      factories.set(compiled, factory)
-    }
+    const factory = this.#host.compile(compiled, () => ({
+      path,
+      parameters: this.#globalNames,
+      body: `return function(exports,require,module,__filename,__dirname,$meta){${code}\n}`,
+    })) as (...globals: unknown[]) => Wrapper
     const require = (specifier: string): unknown => this.#require(compiled, specifier)
     require.resolve = (specifier: string): string => createRequire(path).resolve(specifier)
     const folder = dirname(path)
@@ -59,10 +56,7 @@ export class PackageRunner {
 
   #require({ path, requires, isEsm }: PackageModule, specifier: string): unknown {
     const key = Object.hasOwn(requires, specifier) ? requires[specifier] : undefined
-    if (key === undefined) {
-      const loaded = createRequire(path)(specifier)
-      return isBuiltin(specifier) ? restrictPackage(specifier, loaded) : loaded
-    }
+    if (key === undefined) return this.#host.require(path, specifier)
     const exported = this.run(key)
     // For an ES module in Node, the default export of a CommonJS file is all of `module.exports`, even if that has `__esModule`.
     if (!isEsm || this.#modules[key]?.isEsm === true) return exported

@@ -1,5 +1,6 @@
 /** Finds the line of a function, a key or an error in a user's files. */
 import { basename } from 'node:path'
+import { types } from 'node:util'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import type { CompiledProtocol } from './compiled-protocol.ts'
 
@@ -41,7 +42,7 @@ export class SourceLines {
 
   /** Returns the file and line of the error's innermost stack frame that lies in a user's file. */
   ofError(error: unknown): string | undefined {
-    for (const frame of error instanceof Error ? String(error.stack).split('\n') : []) {
+    for (const frame of types.isNativeError(error) ? String(error.stack).split('\n') : []) {
       const file = Object.keys(this.#modules).find((path) => frame.includes(`${path}:`))
       if (file !== undefined) return `${displayPath(file)}:${Number.parseInt(frame.slice(frame.indexOf(`${file}:`) + file.length + 1), 10)}`
     }

@@ -1,0 +1,71 @@
+/** Makes the instances of a protocol that has an object role. Each runs in a realm of its own. */
+import { seededRandom } from '../../../protocol/random.ts'
+import { ProtocolMistake } from '../../protocol-errors.ts'
+import { handlerSources, type Sources } from '../../sources.ts'
+import { API_SPECIFIER, type CompiledProtocol, type ModuleImport } from '../compiled-protocol.ts'
+import type { Printer } from '../console-capture.ts'
+import { globalsWith, LOAD_TIME_MS } from '../deterministic-globals.ts'
+import { API, exportedValues, type Instance, type InstanceFactory } from '../instances.ts'
+import { Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
+import { ModuleRunner } from '../module-runner.ts'
+import { RealmHost } from './realm-host.ts'
+
+/** Checks nothing: the variables of an object role's modules belong to its node, and the event loop stops endless loops. */
+class IdleGuard extends Guard {
+  override isLoading = false
+
+  override check(): void {}
+}
+
+export class RealmInstances implements InstanceFactory {
+  readonly unproven = 'an object role'
+  readonly #compiled: CompiledProtocol
+  readonly #printer: Printer
+
+  constructor(compiled: CompiledProtocol, printer: Printer) {
+    this.#compiled = compiled
+    this.#printer = printer
+  }
+
+  /** Makes an instance for rules, the workload and plain roles. Its event loop runs only while the files load. */
+  run(entry: string, owner: string): Instance {
+    const random = seededRandom(`packages/${owner}`)
+    const sources: Sources = { random: () => random.next(), nowMs: () => 0, wallMs: () => LOAD_TIME_MS }
+    const guard = new Guard()
+    const { host, ...instance } = this.#load(entry, sources, guard)
+    Object.assign(sources, handlerSources)
+    const refused = Object.entries(globalsWith({})).filter(([name]) => name in host.loop.globals)
+    Object.assign(host.global, Object.fromEntries(refused))
+    guard.isLoading = false
+    guard.watchesPromises = Object.values(this.#compiled.modules).some(({ roleKinds }) => roleKinds?.includes('role'))
+    return { exported: instance.exported, allExports: instance.allExports, packageValues: exportedValues(instance.packages), guard }
+  }
+
+  /** Makes an instance for one incarnation of an object role. */
+  open(entry: string, sources: Sources): Loaded {
+    return this.#printer.muted(() => this.#load(entry, sources, new IdleGuard()))
+  }
+
+  #load(entry: string, sources: Sources, guard: Guard): Loaded {
+    const host = new RealmHost(this.#compiled.packages, sources, this.#printer.consoleAt('a package'))
+    const packages: unknown[] = []
+    const load = (imported: ModuleImport, parent: string): unknown => {
+      packages.push(importPackage(host, imported, parent))
+      return packages.at(-1)
+    }
+    const runner = new ModuleRunner(this.#compiled.modules, load, guard, this.#printer, host)
+    const exported = guard.call(() => host.loop.run(() => runner.run(entry)), null, [], MAX_ITERATIONS.rule)
+    return { host, exported, allExports: runner.exports(), packages }
+  }
+}
+
+interface Loaded extends Pick<Instance, 'exported' | 'allExports'> {
+  readonly host: RealmHost
+  readonly packages: readonly unknown[]
+}
+
+function importPackage(host: RealmHost, { specifier, packageKey }: ModuleImport, parent: string): unknown {
+  if (specifier === API_SPECIFIER) return API
+  if (/^splitbrain(?:\/|$)/.test(specifier)) throw new ProtocolMistake(`import from '${API_SPECIFIER}', not from '${specifier}'`)
+  return packageKey === undefined ? host.require(parent, specifier) : host.packages.run(packageKey)
+}

@@ -1,0 +1,21 @@
+/** Stand-ins for the parts of Node that reach outside a node. They throw when called, because libraries import more than they use. */
+import { ProtocolMistake } from '../../protocol-errors.ts'
+
+export const NETWORK = 'uses the real network. Give the library a transport that calls me.send'
+export const FILES = 'uses real files. Give the library a storage that keeps its data in me.disk'
+export const THREADS = 'needs another thread or process, which a seed cannot repeat. Run the work in the node itself'
+export const THREAD_POOL = "finishes on one of Node's threads, which a seed cannot repeat. Use a synchronous function instead"
+export const EXIT = "would end the lab. To halt this node, write me.assert(false, 'why')"
+
+/** Returns a function that throws. It is no arrow function, so that `new` throws the same error and a class can extend it. */
+export function refusal(name: string, why: string): () => never {
+  return function refused(): never {
+    throw new ProtocolMistake(`${name}() ${why}`)
+  }
+}
+
+/** Returns a refusal for each function of `owner` whose name matches. */
+export function refusalsOf(name: string, owner: object, why: string, pattern = /./): Record<string, unknown> {
+  const functions = Object.keys(owner).filter((key) => pattern.test(key) && typeof Reflect.get(owner, key) === 'function')
+  return Object.fromEntries(functions.map((key) => [key, refusal(`${name}.${key}`, why)]))
+}

@@ -1,0 +1,11 @@
+/** The isolated JavaScript environment in which one incarnation of an object role runs. */
+import type { Protocol } from '../protocol/public/types.ts'
+import type { EventLoop } from './loader/realm/event-loop.ts'
+
+export interface Realm {
+  /** The default export of the user's file, as it ran in this realm. Its functions must be called inside `loop.run`. */
+  readonly definition: Protocol
+  readonly loop: EventLoop
+  /** Returns a deep copy that is made of the realm's objects and arrays, since libraries test `value.constructor === Object`. */
+  adopt<T>(value: T): T
+}
