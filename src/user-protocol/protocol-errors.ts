@@ -36,7 +36,7 @@ function framesOf(error: unknown): { readonly text: string; readonly file: strin
 
 /** Returns a text such as ` (at lodash/map.js:12)` if the error was thrown in a package, and otherwise an empty one. */
 export function packagePlaceOf(error: unknown): string {
-  const frame = framesOf(error).find(({ file }) => !file.startsWith(OWN_FOLDER) && !file.startsWith('node:'))
+  const frame = framesOf(error).find(({ file }) => !file.startsWith(OWN_FOLDER) && !/^node:/.test(file))
   const [, file] = /.*[/\\]node_modules[/\\](.*)/.exec(frame?.file ?? '') ?? []
   return file === undefined ? '' : ` (at ${file}:${frame?.line})`
 }

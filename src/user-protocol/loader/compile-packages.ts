@@ -1,12 +1,11 @@
 /** Compiles the installed packages that a protocol imports to CommonJS, so that each process can run an instance of its own. */
 import { readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
-import { compileFunction } from 'node:vm'
 import { parse } from 'acorn'
-import { transform } from 'sucrase'
 import type { ModuleImport, PackageModule } from './compiled-protocol.ts'
 import { resolvePackageFile } from './package-resolution.ts'
 import { nameOf } from './syntax-tree.ts'
+import { toCommonJs } from './to-common-js.ts'
 
 /** Also matches inside comments and strings. That does no harm, because a module runs only when it is required. */
 const REQUIRE_CALL = /\brequire\(\s*(['"])([^'"\n]+)\1\s*\)/g
@@ -46,27 +45,6 @@ export class PackageCompiler {
       if (required !== undefined) requires[name] = required
     }
     return key
-  }
-}
-
-/** Returns null for a file that cannot run synchronously, such as one with a top-level `await`. */
-function toCommonJs(path: string, text: string): Pick<PackageModule, 'code' | 'isEsm'> | null {
-  if (path.endsWith('.json')) return { code: `module.exports=JSON.parse(${JSON.stringify(text)})`, isEsm: false }
-  if (isScript(text)) return { code: text, isEsm: false }
-  try {
-    const code = transform(text.replace(/\bimport\.meta\b/g, '$meta'), { transforms: ['imports'], disableESTransforms: true }).code
-    return isScript(code) ? { code, isEsm: true } : null
-  } catch {
-    return null
-  }
-}
-
-function isScript(code: string): boolean {
-  try {
-    compileFunction(code)
-    return true
-  } catch {
-    return false
   }
 }
 

@@ -57,3 +57,8 @@ export function cloneInto<T>(global: Global, original: T): T {
   }
   return clone(original) as T
 }
+
+/** Returns a view of the same bytes. */
+export function bufferOf(source: ArrayBuffer | ArrayBufferView): Buffer {
+  return ArrayBuffer.isView(source) ? Buffer.from(source.buffer, source.byteOffset, source.byteLength) : Buffer.from(source)
+}

@@ -1,6 +1,6 @@
 /** Gives a new context, which has only JavaScript's own globals, those of Node. */
 import { EventEmitter } from 'node:events'
-import type { seededGlobals } from '../seeded-globals.ts'
+import type { SeededGlobals } from '../seeded-globals.ts'
 import type { EventLoop } from './event-loop.ts'
 import { acceptForeignInstances, cloneInto, type Global } from './foreign-values.ts'
 import { EXIT, FILES, NETWORK, refusal, THREADS } from './refusals.ts'
@@ -10,7 +10,7 @@ import { installWebAssembly } from './web-assembly.ts'
 export interface RealmParts {
   readonly global: Global
   readonly loop: EventLoop
-  readonly seeded: ReturnType<typeof seededGlobals>
+  readonly seeded: SeededGlobals
   readonly console: object
   require(parent: string, specifier: string): unknown
 }

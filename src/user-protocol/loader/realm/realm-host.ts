@@ -14,6 +14,7 @@ import { createEventLoop, type EventLoop } from './event-loop.ts'
 import { cloneInto, type Global } from './foreign-values.ts'
 import { installGlobals, type RealmParts } from './node-globals.ts'
 import { createNodeModule } from './node-modules.ts'
+import { withSubtle } from './web-crypto.ts'
 
 /** A script belongs to no context, so all realms share its compiled code. */
 const scripts = new WeakMap<object, Script>()
@@ -31,7 +32,7 @@ export class RealmHost implements CodeHost {
     const { global } = this
     this.loop = createEventLoop(global, sources)
     const seeded = seededGlobals(sources, global.Date, (callback) => global.setImmediate(callback))
-    this.#parts = { global, loop: this.loop, seeded, console, require: this.require.bind(this) }
+    this.#parts = { global, loop: this.loop, seeded: withSubtle(seeded, global), console, require: this.require.bind(this) }
     installGlobals(this.#parts)
     this.#compiler = new PackageCompiler(packages)
     this.packages = new PackageRunner(packages, console, this)
@@ -70,7 +71,7 @@ export class RealmHost implements CodeHost {
       return this.#nodeModules.get(name)
     }
     // The name was computed at run time, so the file is compiled now.
-    const key = this.#compiler.addFile(parent, specifier, true, null)
+    const key = this.#compiler.addFile(parent, specifier, true, null) ?? this.#compiler.addFile(parent, specifier, false, null)
     if (key === undefined) throw unloadable(parent, specifier)
     return this.packages.run(key)
   }

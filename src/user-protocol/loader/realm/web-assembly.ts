@@ -1,5 +1,5 @@
 /** WebAssembly in a realm. V8 compiles on other threads for the asynchronous functions, so here they use the synchronous ones. */
-import type { Global } from './foreign-values.ts'
+import { bufferOf, type Global } from './foreign-values.ts'
 
 type Bytes = ArrayBuffer | ArrayBufferView
 
@@ -15,7 +15,7 @@ const MAX_CACHED_MODULES = 32
 const cached: { readonly bytes: Buffer; readonly module: object }[] = []
 
 function compile(source: Bytes): object {
-  const bytes = ArrayBuffer.isView(source) ? Buffer.from(source.buffer, source.byteOffset, source.byteLength) : Buffer.from(source)
+  const bytes = bufferOf(source)
   const known = cached.find((one) => one.bytes.equals(bytes))
   if (known !== undefined) return known.module
   const module = new Module(source)
@@ -27,7 +27,7 @@ export function installWebAssembly(global: Global): void {
   const api: WebAssemblyApi = Reflect.get(global, 'WebAssembly')
   const instantiate = (source: object, imports?: object): object => {
     if (source instanceof Module) return new api.Instance(source, imports)
-    const module = compile(source)
+    const module = compile(source as Bytes)
     return { module, instance: new api.Instance(module, imports) }
   }
   Object.assign(api, {
