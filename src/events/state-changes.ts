@@ -1,17 +1,16 @@
 /** Compares two states of a process. */
 import { isOp } from '../user-protocol/step-text.ts'
 import type { Json } from '../util/exact-json.ts'
+import { showBytes } from '../util/io/bytes.ts'
 import type { StateChange } from './step-types.ts'
 
-/** Returns a copy as JSON would store it. A byte array becomes its size, since its content means nothing to a reader. */
+/** Returns a copy as JSON would store it. A byte array becomes a short description. */
 export function toPlainData(value: unknown): Json {
   return JSON.parse(JSON.stringify(value ?? null, replace))
 }
 
 function replace(this: Record<string, unknown>, key: string, item: unknown): unknown {
-  const original = this[key]
-  if (original instanceof Uint8Array) return `(${original.length} bytes)`
-  return typeof item === 'bigint' ? String(item) : item
+  return typeof item === 'bigint' ? String(item) : showBytes.call(this, key, item)
 }
 
 /** Returns the innermost values that differ. A client's operation counts as one value. */

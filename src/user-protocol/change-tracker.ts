@@ -5,8 +5,10 @@
  * other state or with messages, just as if it had been recovered from disk.
  */
 
+import { isBytes } from '../util/io/bytes.ts'
 import { copyPlain, isScalar, type Path, setOwn } from './plain-data.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
+import { WatchedBytes } from './watched-bytes.ts'
 
 type Key = string | number
 type Container = Record<Key, unknown>
@@ -58,6 +60,7 @@ function resize(array: unknown[], start: number, removed: number, inserted: numb
 interface Journal {
   readonly branches: WeakMap<object, Branch>
   readonly touched: Set<Branch>
+  readonly bytes: WatchedBytes
   /** The deletions and splices, in order. `settle` appends the assignments when the handler ends, using each object's final path. */
   changes: Change[]
   isOpen: boolean
@@ -70,8 +73,9 @@ export class ChangeTracker<T extends object> {
   readonly #journal: Journal
 
   /** Unless the code calls `noteTableKey`, any key may be data, and objects hide their inherited members. */
-  constructor(root: T, notesTableKeys = false) {
-    this.#journal = { branches: new WeakMap(), touched: new Set(), changes: [], isOpen: false, notesTableKeys }
+  constructor(root: T, notesTableKeys = false, keepsReferences = false) {
+    const bytes = new WatchedBytes(keepsReferences)
+    this.#journal = { branches: new WeakMap(), touched: new Set(), bytes, changes: [], isOpen: false, notesTableKeys }
     this.view = new Branch(this.#journal, root as Container, null, '').proxy as T
   }
 
@@ -86,14 +90,14 @@ export class ChangeTracker<T extends object> {
    */
   settle(): readonly Change[] {
     const journal = this.#journal
-    const { changes, touched } = journal
+    const { changes, touched, bytes } = journal
     journal.isOpen = false
-    if (touched.size === 0) return changes
+    if (touched.size === 0 && bytes.isEmpty) return changes
     for (const branch of touched) branch.copyAssigned(changes)
     for (const branch of touched) branch.assigned.clear()
     touched.clear()
     journal.changes = []
-    return changes
+    return bytes.isEmpty ? changes : [...changes, ...bytes.takeWrites()]
   }
 }
 
@@ -133,7 +137,25 @@ class Branch implements ProxyHandler<Container> {
     if (!Object.hasOwn(raw, name)) return this.#inherited(name, value, name === noted)
     const key = this.#array === null ? (name as Key) : Number(name)
     if (this.assigned.has(key)) return value
-    return (this.#journal.branches.get(value as object) ?? new Branch(this.#journal, value as Container, this, key)).proxy
+    return this.#journal.branches.get(value as object)?.proxy ?? this.#track(value, key)
+  }
+
+  /** Returns what a handler sees of a child that has no proxy yet. */
+  #track(child: unknown, key: Key): unknown {
+    if (!isBytes(child)) return new Branch(this.#journal, child as Container, this, key).proxy
+    this.#journal.bytes.watch(child, () => {
+      const path = this.#path()
+      const currentKey = this.#find(child, key)
+      return path === null || currentKey === null ? null : [path, currentKey]
+    })
+    return child
+  }
+
+  /** Returns the key of a child, which a splice may have moved, or null if it is gone. */
+  #find(child: unknown, lastKey: Key): Key | null {
+    if (this.#raw[lastKey] === child) return lastKey
+    const index = this.#array?.indexOf(child) ?? -1
+    return index < 0 ? null : index
   }
 
   set(raw: Container, name: Key | symbol, value: unknown): boolean {
@@ -199,11 +221,9 @@ class Branch implements ProxyHandler<Container> {
   #path(): Key[] | null {
     const parent = this.#parent
     if (parent === null) return []
-    if (parent.#raw[this.#key] !== this.#raw) {
-      const index = parent.#array?.indexOf(this.#raw) ?? -1
-      if (index < 0) return null
-      this.#key = index
-    }
+    const key = parent.#find(this.#raw, this.#key)
+    if (key === null) return null
+    this.#key = key
     const path = parent.#path()
     path?.push(this.#key)
     return path

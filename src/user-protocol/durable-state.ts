@@ -2,6 +2,7 @@
 import { decode, encode } from '../protocol/codec.ts'
 import type { Output } from '../protocol/machine.ts'
 import { applyChange, type Change } from './change-tracker.ts'
+import { parseData, stringifyData } from './data-text.ts'
 
 /**
  * A new snapshot is written once the changes since the last one reach both this size and the last snapshot's size. That amortises the cost
@@ -10,8 +11,8 @@ import { applyChange, type Change } from './change-tracker.ts'
 const MIN_CHARACTERS_BETWEEN_SNAPSHOTS = 64 * 1024
 
 /**
- * Logs a process's durable state as JSON: an object for a snapshot, an array for a set of changes. JSON text is used because the binary
- * codec would rename a key called `__proto__`.
+ * Logs a process's durable state with `stringifyData`: an object for a snapshot, an array for a set of changes. Text is used because the
+ * binary codec would rename a key called `__proto__`.
  */
 export class DurableState {
   readonly #root: object
@@ -26,7 +27,7 @@ export class DurableState {
 
   constructor(root: object) {
     this.#root = root
-    this.#initial = JSON.stringify(root)
+    this.#initial = stringifyData(root)
   }
 
   /**
@@ -52,11 +53,11 @@ export class DurableState {
   /** Stores the changes of one handler as one record, so that a crash keeps all of them or none. */
   store(changes: readonly Change[], output: Output): void {
     if (changes.length === 0) return
-    let text = JSON.stringify(changes)
+    let text = stringifyData(changes)
     this.#position++
     this.#charactersUntilSnapshot -= text.length
     if (this.#charactersUntilSnapshot < 0) {
-      text = JSON.stringify(this.#root)
+      text = stringifyData(this.#root)
       this.#charactersUntilSnapshot = intervalAfter(text)
       this.#pendingSnapshots.push(this.#position)
     }
@@ -76,8 +77,8 @@ export class DurableState {
   /** Returns a copy of the state as last synced to disk, which is certain to survive a crash. Unsynced changes may survive too. */
   recoverable(): object {
     const [snapshot = this.#initial, ...rest] = this.#records.slice(0, this.#records.length - (this.#position - this.#synced))
-    const root = JSON.parse(snapshot)
-    for (const text of rest) for (const change of JSON.parse(text)) applyChange(root, change)
+    const root = parseData<object>(snapshot)
+    for (const text of rest) for (const change of parseData<Change[]>(text)) applyChange(root, change)
     return root
   }
 }

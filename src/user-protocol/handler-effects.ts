@@ -3,7 +3,7 @@ import type { Data, Handlers, Id, Message, Op, Result, State } from '../protocol
 import type { RuntimeMessage } from './default-client.ts'
 import { RESERVED_HANDLERS } from './definition-check.ts'
 import { type StepActions, StepMe } from './handler-context.ts'
-import { copyPlain, encodedSize, isPlainObject } from './plain-data.ts'
+import { copyJson, copyPlain, encodedSize, isPlainObject } from './plain-data.ts'
 import { abandonOperation, type Effects, type Environment, type ProcessState } from './process-state.ts'
 import { ProtocolMistake, reservedType, suggest } from './protocol-errors.ts'
 import { isClientId, isKeyValue, type Program, roleOf } from './resolved-definition.ts'
@@ -108,7 +108,7 @@ export class Step implements StepActions {
   emit(type: string, fields: Readonly<Record<string, Data>>): void {
     if (typeof type !== 'string' || !isPlainObject(fields))
       throw new ProtocolMistake(`an event needs a type and an object: me.emit('elected', { term })`)
-    const event = { ...copyPlain(fields, 'the event'), type, from: this.environment.id }
+    const event = { ...copyJson(fields, 'the event'), type, from: this.environment.id }
     this.#count('event', event, 1)
     this.effects.events.push(event)
   }
@@ -168,7 +168,7 @@ function identify(op: Op | string): { readonly id: string; readonly client: Id }
  * the value is then checked later, at the client.
  */
 function checkResult(given: Result, f: string | undefined): Result {
-  const result = copyPlain(given, 'the result')
+  const result = copyJson(given, 'the result')
   if (result?.ok === false) {
     const { code, why = '', was = null } = result
     if (typeof code === 'string' && code !== '' && typeof why === 'string' && (was === null || typeof was === 'string')) return result

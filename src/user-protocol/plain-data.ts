@@ -1,8 +1,11 @@
 /** Copies plain data and refuses everything else, which could not be stored, sent, hashed or shown. */
 import { utf8Length } from '../protocol/size-limits.ts'
+import { copyBytes, isBytes } from '../util/io/bytes.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
 
 const MAX_DEPTH = 100
+/** A byte array is sent as base64 with its path, for which this many bytes are allowed. */
+const BYTES_PATH_SIZE = 64
 
 export type Path = readonly (string | number)[]
 
@@ -14,6 +17,21 @@ export function copyPlain<T>(value: T, where: string | Path): T {
     // Recreate the error outside the recursion. A stack trace holds only ten frames, so the original may not reach the user's line.
     throw error instanceof ProtocolMistake ? new ProtocolMistake(error.message) : error
   }
+}
+
+/** Like `copyPlain`, for a value that a run's history or events record as JSON, which has no byte arrays. */
+export function copyJson<T>(value: T, where: string): T {
+  const copied = copyPlain(value, where)
+  if (!hasBytes(copied)) return copied
+  throw new ProtocolMistake(`${where} holds bytes, which only messages, timers and state may. Convert them: Array.from(bytes)`)
+}
+
+export function hasBytes(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false
+  if (Array.isArray(value)) return value.some(hasBytes)
+  if (isBytes(value)) return true
+  for (const key in value) if (hasBytes(value[key as never])) return true
+  return false
 }
 
 export function isScalar(value: unknown): boolean {
@@ -37,6 +55,7 @@ export function encodedSize(value: unknown): number {
   if (typeof value !== 'object' || value === null) return Number.isInteger(value) && Math.abs(value as number) < 2 ** 15 ? 3 : 9
   let bytes = 5
   if (Array.isArray(value)) for (const item of value) bytes += encodedSize(item)
+  else if (isBytes(value)) bytes += Math.ceil(value.length / 3) * 4 + BYTES_PATH_SIZE
   else for (const key in value) bytes += encodedSize(key) + encodedSize(value[key as never])
   return bytes
 }
@@ -50,7 +69,10 @@ function copy(value: unknown, path: (string | number)[]): unknown {
     for (let index = 0; index < value.length; index++) items.push(copyAt(index, value[index], path))
     return items
   }
-  if (!isPlainObject(value)) throw new ProtocolMistake(`${path.join('.')} is ${describe(value)}`)
+  if (!isPlainObject(value)) {
+    if (isBytes(value)) return copyBytes(value)
+    throw new ProtocolMistake(`${path.join('.')} is ${describe(value)}`)
+  }
   const fields = {}
   for (const key of Object.keys(value)) {
     const item = value[key]
@@ -78,6 +100,7 @@ function describe(value: unknown): string {
   const name = typeof value === 'object' ? value?.constructor?.name : undefined
   if (name === 'Map') return 'a Map, which is not plain data. Use an object: {}'
   if (name === 'Set') return 'a Set, which is not plain data. Use an array: []'
+  if (name === 'ArrayBuffer' || ArrayBuffer.isView(value)) return `an instance of ${name}, which is not plain data. Use a Uint8Array`
   const kind = typeof value === 'object' ? `an instance of ${name}` : `a ${typeof value}`
   return `${kind}, which is not plain data. Use objects, arrays, strings, numbers, booleans and null`
 }

@@ -7,7 +7,7 @@ import { argumentsOf, type TypedArgumentKind } from '../protocol/mode-commands.t
 import type { Data, Definition, EmittedEvent, Id, Request, Role, Rule, Settings, World } from '../protocol/public/types.ts'
 import type { Signatures } from '../protocol/signatures.ts'
 import { verifySignature } from './handler-signatures.ts'
-import { copyPlain } from './plain-data.ts'
+import { copyJson } from './plain-data.ts'
 import { callExplained, ProtocolMistake } from './protocol-errors.ts'
 import { isClientId, isKeyValue, type Program, roleOf } from './resolved-definition.ts'
 
@@ -104,7 +104,7 @@ export interface DefaultWorkload {
 export function drawRequest(program: Program, context: WorkloadContext, defaults: DefaultWorkload = {}): Request {
   const { definition, operations } = program
   if (definition.workload === undefined) return drawDefaultRequest(program, context, defaults)
-  const request = copyPlain(callExplained('in workload', definition.workload, context), 'the result of workload')
+  const request = copyJson(callExplained('in workload', definition.workload, context), 'the result of workload')
   if (typeof request?.f === 'string' && Object.hasOwn(operations, request.f)) {
     if (request.via !== undefined && ![...context.nodes, ...program.helpers].includes(request.via))
       throw new ProtocolMistake(`workload returned via: ${JSON.stringify(request.via)}. Name a node or a helper, or leave via out`)

@@ -2,6 +2,7 @@
 import type { EmittedEvent, Id, Message, Op, Result } from '../protocol/public/types.ts'
 import type { Json } from '../util/exact-json.ts'
 import { groupBy } from '../util/group-by.ts'
+import { formatBytes, isBytes } from '../util/io/bytes.ts'
 import { isObject } from '../util/schema.ts'
 import { ellipsize } from '../util/text-width.ts'
 import type { RuntimeMessage } from './default-client.ts'
@@ -83,6 +84,7 @@ export function formatValue(value: unknown): string {
 function spell(value: unknown): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'absent'
   if (Array.isArray(value)) return `[${value.slice(0, MAX_VALUE_WIDTH).map(spell).join(', ')}]`
+  if (isBytes(value)) return formatBytes(value)
   if (isOp(value)) return `<${value.id} ${formatOp(value)}>`
   const fields = Object.entries(value).slice(0, MAX_VALUE_WIDTH)
   return `{${fields.map(([name, item]) => `${name}: ${spell(item)}`).join(', ')}}`

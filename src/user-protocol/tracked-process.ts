@@ -1,7 +1,7 @@
 /** Runs handlers on a process's state through change trackers. Every engine does so, and a handler therefore sees the same objects in all. */
 import { type Change, ChangeTracker } from './change-tracker.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
-import { isClientId, type Program } from './resolved-definition.ts'
+import { hasObjectRole, isClientId, type Program } from './resolved-definition.ts'
 import { type Effects, type Environment, handle, type ProcessEvent, type ProcessState } from './run-handler.ts'
 
 export class TrackedProcess {
@@ -13,7 +13,7 @@ export class TrackedProcess {
   constructor(program: Program, state: ProcessState) {
     this.#program = program
     this.#state = state
-    this.#disk = new ChangeTracker(state.durable, program.file !== undefined)
+    this.#disk = new ChangeTracker(state.durable, program.file !== undefined, hasObjectRole(program.definition))
     this.#memory = new ChangeTracker({ memory: state.memory }, program.file !== undefined)
   }
 

@@ -132,3 +132,30 @@ describe('durable state', () => {
     expect(Object.entries(openStore(log).root.disk.table).at(-1)).toEqual([key, [1, 2]])
   })
 })
+
+describe('stored bytes', () => {
+  it.each<[string, (list: Tree) => unknown]>([
+    ['an index', (list) => list[1][0]++],
+    ['a view', (list) => new DataView(list[1].buffer).setUint8(0, 3)],
+    ['an array that then moves', (list) => [list[1].fill(3), list.shift()]],
+    ['an array that was just moved', (list) => list.reverse()[0].fill(3)],
+  ])('recovers a write through %s', (_, write) => {
+    const store = openStore()
+    store.run((disk) => Object.assign(disk, { list: [Uint8Array.of(1), Buffer.of(2)] }))
+    store.run((disk) => disk.list[1][0])
+    expect(store.log).toHaveLength(1)
+    store.run((disk) => write(disk.list))
+    expect(store.root.disk.list).toContainEqual(Buffer.of(3))
+    expect(openStore(store.log).root).toStrictEqual(store.root)
+  })
+
+  it('records a write through a reference from an earlier step', () => {
+    const tracker = new ChangeTracker({ page: Uint8Array.of(1) }, false, true)
+    tracker.open()
+    const { page } = tracker.view
+    expect(tracker.settle()).toEqual([])
+    tracker.open()
+    page[0] = 2
+    expect(tracker.settle()).toEqual([['set', [], 'page', Uint8Array.of(2)]])
+  })
+})

@@ -78,7 +78,7 @@ export function describeSteps(steps: readonly TraceStep[], showsClientState: boo
   return steps.map(({ number, process, transition, sentAt, isDuplicate }, at): Step => {
     const { action, from, to } = transition
     const showsState = showsClientState || !process.startsWith('c')
-    const [before = null, after = null] = showsState ? [from, to].map((local) => visibleState(snapshotOf(local).state)) : []
+    const [before = null, after = null] = showsState ? [from, to].map((local) => toPlainData(visibleState(snapshotOf(local).state))) : []
     const message =
       action.kind === 'deliver' && sentAt !== null
         ? sentBy[sentAt]?.[steps[sentAt]?.transition.sends.indexOf(action.envelope) ?? 0]

@@ -9,6 +9,7 @@ import { DescribedRun } from '../../sim/schedule/described-run.ts'
 import { type Choice, nameOf, type Schedule } from '../../sim/schedule/schedule.ts'
 import type { ScheduleRun } from '../../sim/schedule/schedule-run.ts'
 import type { SimulatedMode } from '../../sim/simulation.ts'
+import { stringifyData } from '../../user-protocol/data-text.ts'
 import { toModeRequest } from '../../user-protocol/mode.ts'
 import { isClientId, type Program } from '../../user-protocol/resolved-definition.ts'
 import { settingSpecsOf } from '../../user-protocol/settings.ts'
@@ -77,7 +78,7 @@ export function scheduleOfTrace(mode: SimulatedMode, program: Program, bug: stri
 /** Prefers an undelivered copy of the same message. If the message holds a time, it may differ, since the simulator's clocks start elsewhere. */
 function findMessage({ messages }: ScheduleRun, { from, to, message }: Envelope): ReturnType<typeof nameOf> | null {
   const series = messages.series({ from, to, type: message.type.replace(/^\$/, '') })
-  const equal = series.filter((sent) => JSON.stringify(fromWire(sent.message)) === JSON.stringify(message))
+  const equal = series.filter((sent) => stringifyData(fromWire(sent.message) ?? {}) === stringifyData(message))
   const candidates = equal.length > 0 ? equal : series
   const found = candidates.find(({ deliveries }) => deliveries === 0) ?? candidates.at(-1)
   return found === undefined ? null : nameOf(found)

@@ -1,5 +1,6 @@
 /** Models the messages in flight during a search, as one inbox per process. Equal inboxes share one object and id. */
 import type { Id, Message } from '../../protocol/public/types.ts'
+import { parseData, stringifyData } from '../../user-protocol/data-text.ts'
 import { Interner } from './interner.ts'
 
 export interface Envelope {
@@ -45,9 +46,9 @@ export class Network {
   }
 
   envelope(from: Id, to: Id, receiver: number, message: Message): Envelope {
-    const text = JSON.stringify(message)
+    const text = stringifyData(message)
     return this.#envelopes.intern(`${from} ${to} ${text}`, (id) => {
-      const copy = JSON.parse(text)
+      const copy = parseData<Message & { readonly id: string }>(text)
       const isAnswer = copy.type === '$reply' || copy.type === '$redirect'
       return { id, from, to, receiver, message: copy, answersSeq: isAnswer ? Number(copy.id.split('.')[1]) : Number.POSITIVE_INFINITY }
     })

@@ -2,6 +2,7 @@
 
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { Id, Op, Random, Request, Role, Settings } from '../../protocol/public/types.ts'
+import { parseData, stringifyData } from '../../user-protocol/data-text.ts'
 import { copyPlain } from '../../user-protocol/plain-data.ts'
 import { ProtocolMistake } from '../../user-protocol/protocol-errors.ts'
 import { ownInstance, type Program, roleOf } from '../../user-protocol/resolved-definition.ts'
@@ -281,9 +282,9 @@ export class Processes {
     const id = this.ids[from.process] ?? ''
     const snapshot = snapshotOf(from)
     const { state } = snapshot
-    const withoutTimers = (): string => JSON.stringify([state.durable, state.memory, state.op])
+    const withoutTimers = (): string => stringifyData([state.durable, state.memory, state.op])
     const before = withoutTimers()
-    const synced = features.has('unsynced') ? JSON.stringify(snapshot.synced ?? state.durable) : null
+    const synced = features.has('unsynced') ? stringifyData(snapshot.synced ?? state.durable) : null
     try {
       const event = prepare(snapshot)
       const { incarnation, lostDisk, nowMs } = snapshot
@@ -292,7 +293,7 @@ export class Processes {
       const { sends, events, ended } = new TrackedProcess(program, state).handle(event, { ...environment, ...clock })
       if (bounds.crashes > 0 && from.process < this.firstClient && sends.some(({ waits }) => !waits)) features.use('unsynced')
       if (synced !== null)
-        snapshot.synced = sends.some(({ waits }) => waits) || synced === JSON.stringify(state.durable) ? undefined : JSON.parse(synced)
+        snapshot.synced = sends.some(({ waits }) => waits) || synced === stringifyData(state.durable) ? undefined : parseData(synced)
       if (ended?.result.ok) this.wasAcknowledged.set(ended.op.f, true)
       if (ended?.result.ok && 'cas' in program.operations) snapshot.seen = ended.op.value ?? (ended.result.value as string | null)
       const envelopes = sends.flatMap(({ to, message }) => {
@@ -323,7 +324,7 @@ export class Processes {
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, timer]) => [name, { ...timer, atMs: timer.atMs - now + nowMs, ms: timer.repeats ? timer.ms : 0 }] as const)
     const normal = { ...state, timers: Object.fromEntries(timers) }
-    const text = JSON.stringify({ process, status, state: normal, incarnation, lostDisk, nowMs, seq, synced, seen })
+    const text = stringifyData({ process, status, state: normal, incarnation, lostDisk, nowMs, seq, synced, seen })
     return this.#locals.intern(text, (id) => ({
       id,
       process,

@@ -2,6 +2,7 @@
 
 import { AssertionFailed } from '../../protocol/assert.ts'
 import type { EmittedEvent, Op, Result } from '../../protocol/public/types.ts'
+import { parseData } from '../../user-protocol/data-text.ts'
 import type { ProcessState } from '../../user-protocol/run-handler.ts'
 import { messageOf } from '../../util/error-message.ts'
 import type { Envelope } from './network.ts'
@@ -70,7 +71,7 @@ export interface Transition {
 }
 
 export function snapshotOf({ text }: Local): Snapshot {
-  return JSON.parse(text)
+  return parseData(text)
 }
 
 /** Converts an error thrown by the user's code to a violation. No location is added, since the error's message already has one. */

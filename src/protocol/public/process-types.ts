@@ -3,8 +3,11 @@
 /** A process id. `n1` is a node, `c1` a client, and any other letter marks an auxiliary (helper) process such as `v0`. */
 export type Id = string
 
-/** Any JSON value. State, messages and timer data must have this type: no class instances, Maps, Sets or functions. */
-export type Data = null | boolean | number | string | readonly Data[] | { readonly [field: string]: Data | undefined }
+/**
+ * JSON values and bytes. State, messages and timer data must have this type: no class instances, Maps, Sets or functions. Events, and the
+ * arguments and results of operations, cannot hold bytes.
+ */
+export type Data = null | boolean | number | string | Uint8Array | readonly Data[] | { readonly [field: string]: Data | undefined }
 
 /** A message between processes. `type` chooses the receiver's handler. */
 export interface Message {

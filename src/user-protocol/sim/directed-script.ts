@@ -11,7 +11,7 @@ import type { SimEndpoint } from '../../sim/world/endpoint.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
 import { parseLie } from '../lies.ts'
 import { toModeRequest } from '../mode.ts'
-import { copyPlain } from '../plain-data.ts'
+import { copyJson } from '../plain-data.ts'
 import { explainError, ProtocolMistake, suggest } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
 import type { MessageFilter } from './message-filters.ts'
@@ -129,7 +129,7 @@ class ScriptRunner extends ClusterCommands {
       act: (id, action, args = {}) => {
         requireName('action', action, program.definition.actions)
         if (this.process(id).state !== 'up') throw new ProtocolMistake(`${id} cannot run ${action}, because it is not running`)
-        this.world.act(this.process(id), action, copyPlain(args, 'the arguments') as JsonObject)
+        this.world.act(this.process(id), action, copyJson(args, 'the arguments') as JsonObject)
         this.wait(TURN_MS)
       },
     }

@@ -37,7 +37,7 @@ export class StepRows {
     if (this.#open === null) return
     const { cause, kind, before } = this.#open
     this.#open = null
-    const changes = state === null ? [] : formatChanges(stateChanges(before, visibleState(state)))
+    const changes = state === null ? [] : formatChanges(stateChanges(before, toPlainData(visibleState(state))))
     const details = [...this.#printed.splice(0), ...[...changes, ...formatOutput(effects)].map((line) => INDENT + line)]
     const text = [cause, ...details].join('\n')
     const isIdle = changes.length === 0

@@ -3,6 +3,8 @@
 import type { InspectQuery, Output, StepInput } from '../../protocol/machine.ts'
 import type { Settings as TextSettings } from '../../protocol/mode.ts'
 import type { EmittedEvent, Process } from '../../protocol/public/types.ts'
+import { isBytes, showBytes } from '../../util/io/bytes.ts'
+import { stringifyData } from '../data-text.ts'
 import { lieSetting, parseLie } from '../lies.ts'
 import { RoleMachine, type RoleMachineOptions } from '../machine.ts'
 import { typedSettings } from '../settings.ts'
@@ -95,7 +97,7 @@ export class InspectedMachine extends RoleMachine {
     const version = `${this.#incarnation}.${this.#steps}`
     if (isVersionOnly) return { version }
     const hasAllEvents = this.#hasAllEvents && this.#incarnation === 1
-    const json = JSON.stringify({ disk, memory, events: [...this.#events.values()], hasAllEvents } satisfies SampledState)
+    const json = stringifyData({ disk, memory, events: [...this.#events.values()], hasAllEvents } satisfies SampledState)
     return { version, emitted: this.#emitted, json: json.length > MAX_STATE_CHARS ? null : json }
   }
 }
@@ -118,7 +120,7 @@ export function withoutRuntimeStamp({ stamp: _, [OWN_STAMP]: stamp, ...fields }:
 }
 
 function isTable(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !isBytes(value)
 }
 
 /**
@@ -145,7 +147,7 @@ function stateLines({ disk, memory }: Process): readonly string[] {
     Object.entries(values).map(([name, value]) => [`${part}.${name}`, value] as const),
   )
   const lines = fields.slice(0, MAX_STATE_LINES).map(([path, value]) => {
-    const line = `${path} = ${JSON.stringify(value)}`
+    const line = `${path} = ${JSON.stringify(value, showBytes)}`
     return line.length > MAX_LINE_CHARS ? `${line.slice(0, MAX_LINE_CHARS)}… (${line.length} characters)` : line
   })
   if (fields.length > lines.length) return [...lines, `and ${fields.length - lines.length} more fields`]

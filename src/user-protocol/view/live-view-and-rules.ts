@@ -6,6 +6,7 @@ import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { ClusterInspector } from '../../protocol/mode.ts'
 import type { Id, Role, World } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { parseData } from '../data-text.ts'
 import type { Program } from '../resolved-definition.ts'
 import { evaluateRule } from '../rules-and-workload.ts'
 import type { SampledState, Status } from './inspected-machine.ts'
@@ -47,7 +48,7 @@ function collect(program: Program, cluster: ClusterInspector): Promise<readonly 
   return Promise.all(
     processesOf(program, cluster).map(async (id) => {
       const { version = null, json = null } = (await askState(cluster, id, 'state')) ?? {}
-      return { id, version, state: json === null ? null : JSON.parse(json) }
+      return { id, version, state: json === null ? null : parseData<SampledState>(json) }
     }),
   )
 }

@@ -1,6 +1,7 @@
 /** Builds a process's status row for the node table. The row's size is bounded, because every process reports it several times a second. */
 import type { Process, Role } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { formatBytes, isBytes } from '../../util/io/bytes.ts'
 
 export type Cell = string | number | null
 export type Row = Readonly<Record<string, Cell>>
@@ -40,7 +41,7 @@ export function toCell(value: unknown, maxChars = MAX_CELL_CHARS): Cell {
 
 /** Reduces a state value to one table cell. An array becomes its length, so that `expect log(n1) = 3` works. */
 function summarize(value: unknown): Cell {
-  if (Array.isArray(value)) return value.length
+  if (Array.isArray(value) || isBytes(value)) return value.length
   if (typeof value !== 'object' || value === null) return toCell(value)
   const keys = countKeys(value)
   const text = keys > MAX_SUMMARY_CHARS ? null : preview(value, MAX_SUMMARY_CHARS)
@@ -59,6 +60,7 @@ function countKeys(table: object): number {
 /** Formats a value without quotes, and stops soon after `room` characters. */
 function preview(value: unknown, room: number): string {
   if (typeof value !== 'object' || value === null) return String(value).slice(0, Math.max(0, room) + 1)
+  if (isBytes(value)) return formatBytes(value)
   const isList = Array.isArray(value)
   let text = ''
   for (const key of isList ? value.keys() : Object.keys(value)) {

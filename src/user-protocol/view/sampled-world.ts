@@ -2,8 +2,10 @@
 
 import type { ClusterInspector } from '../../protocol/mode.ts'
 import type { Id, Role, World } from '../../protocol/public/types.ts'
+import { parseData } from '../data-text.ts'
 import { DurableState } from '../durable-state.ts'
 import { hasLied } from '../lies.ts'
+import { copyPlain } from '../plain-data.ts'
 import { isClientId, type Program, roleOf } from '../resolved-definition.ts'
 import { type ObservedProcess, toWorld } from '../rules-and-workload.ts'
 import { initialState } from '../run-handler.ts'
@@ -96,7 +98,7 @@ async function sampleProcess(cluster: ClusterInspector, id: Id, role: Role, purp
   const memory = memoryOf(cluster)
   const report = await askState(cluster, id, 'state')
   if (typeof report?.json === 'string') {
-    const state: SampledState = JSON.parse(report.json)
+    const state: SampledState = parseData(report.json)
     memory.lastStates.set(id, state)
     if (!isClientId(id)) memory.confirmCount(id, Number.parseInt(report.version, 10), report.emitted ?? 0)
     return { process: { ...state, id, up: true } }
@@ -135,5 +137,5 @@ function recoverDisk(memory: RunMemory, role: Role, log: readonly Uint8Array[]):
     memory.disks.set(log, durable.disk)
   }
   // Copy the disk, because the protocol's function may change what it is given, for example by sorting it.
-  return JSON.parse(JSON.stringify(memory.disks.get(log)))
+  return copyPlain(memory.disks.get(log) as object, 'disk')
 }
