@@ -139,6 +139,7 @@ export const MODE_PHRASES: readonly PhraseChange[] = [
   ['discarded {1} of its acknowledged writes', 'discarded {1} that it had answered'],
   ['can be the primary: the number of servers is {1}', 'can be the primary: there are {1}'],
   ['it is not a backup until it catches up', 'it does not count until it has caught up'],
+  [
     'at the first given hour that is free. If the meeting is already booked, it is moved',
     'at the first of the hours that is free. A meeting that is booked already moves',
   ],
