@@ -178,6 +178,9 @@ function notesOf({ definition, checks, file }: Program, results: readonly Search
     ...(results.some(({ search }) => search.space.processes.hasSampled)
       ? ['only the lowest and highest values of a large random range were tried']
       : []),
+    ...(results.some(({ search }) => search.space.processes.hasUnbranchedDraws)
+      ? ['only one value was tried for each random number of crypto or a package']
+      : []),
     ...(definition.lies === undefined ? [] : ['Byzantine faults (lies) are not explored; use sim for them']),
     ...(file?.unproven ? [`assumes that ${file.unproven} keeps no state between handlers; that was tested, not proved`] : []),
     ...(skipped.length > 0 ? [`only sim checks ${skipped.join(', ')}`] : []),

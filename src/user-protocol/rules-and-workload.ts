@@ -10,6 +10,7 @@ import { verifySignature } from './handler-signatures.ts'
 import { copyJson } from './plain-data.ts'
 import { callExplained, ProtocolMistake } from './protocol-errors.ts'
 import { isClientId, isKeyValue, type Program, roleOf } from './resolved-definition.ts'
+import { withWorkloadRandom } from './sources.ts'
 
 /**
  * A process's state as the user's rules see it. For a crashed process, `disk` is what survived and `memory` is its role's initial memory.
@@ -103,8 +104,10 @@ export interface DefaultWorkload {
 /** Draws the next request from the protocol's `workload`, or else from a default mix of its operations. Throws ProtocolMistake. */
 export function drawRequest(program: Program, context: WorkloadContext, defaults: DefaultWorkload = {}): Request {
   const { definition, operations } = program
-  if (definition.workload === undefined) return drawDefaultRequest(program, context, defaults)
-  const request = copyJson(callExplained('in workload', definition.workload, context), 'the result of workload')
+  const { workload } = definition
+  if (workload === undefined) return drawDefaultRequest(program, context, defaults)
+  const drawn = withWorkloadRandom(context.random, () => callExplained('in workload', workload, context))
+  const request = copyJson(drawn, 'the result of workload')
   if (typeof request?.f === 'string' && Object.hasOwn(operations, request.f)) {
     if (request.via !== undefined && ![...context.nodes, ...program.helpers].includes(request.via))
       throw new ProtocolMistake(`workload returned via: ${JSON.stringify(request.via)}. Name a node or a helper, or leave via out`)

@@ -1,4 +1,5 @@
 /** The clocks and random numbers that JavaScript's own functions read while a handler runs. */
+import type { Random } from '../protocol/public/types.ts'
 import type { Environment } from './process-state.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
 
@@ -10,10 +11,12 @@ export interface Sources {
   wallMs(): number
 }
 
-const NO_RANDOM = 'random numbers come from a node, so draw them in a handler. In a workload or scenario, use its "random"'
+const NO_RANDOM =
+  'random numbers come from the seed, so draw them in a handler or the workload. In a scenario or configure, use its "random"'
 const NO_CLOCK = 'each node has its own clocks (me.now and me.wall), so read the time in a handler'
 
 let running: Environment | null = null
+let workloadRandom: Random | null = null
 
 /** Sets the environment of the running handler, or null for none. Returns the previous one, which the caller must restore. */
 export function setRunningEnvironment(environment: Environment | null): Environment | null {
@@ -26,20 +29,31 @@ export function isInHandler(): boolean {
   return running !== null
 }
 
-function requireRunning(problem: string): Environment {
-  if (running === null) throw new ProtocolMistake(problem)
-  return running
+/** Whether a handler or a workload is running. */
+export function hasRandom(): boolean {
+  return running !== null || workloadRandom !== null
+}
+
+export function withWorkloadRandom<T>(random: Random, call: () => T): T {
+  workloadRandom = random
+  try {
+    return call()
+  } finally {
+    workloadRandom = null
+  }
 }
 
 function readClock(clock: 'nowMs' | 'wallMs'): number {
-  const environment = requireRunning(NO_CLOCK)
-  environment.onClockRead?.()
-  return environment[clock]
+  if (running === null) throw new ProtocolMistake(NO_CLOCK)
+  running.onClockRead?.()
+  return running[clock]
 }
 
-/** The same as `me.random.next()` of the running handler. */
+/** The same as `me.random.next()` of the running handler, or `random.next()` of the running workload. */
 export function branchingRandom(): number {
-  return requireRunning(NO_RANDOM).random.next()
+  const random = running?.random ?? workloadRandom
+  if (random === null) throw new ProtocolMistake(NO_RANDOM)
+  return random.next()
 }
 
 /** The sources of the process whose handler is running. They throw ProtocolMistake outside a handler. */

@@ -15,7 +15,7 @@ import { type HandlerCall, hiddenStateMistake, summarize } from './hidden-state.
 import { Interner } from './interner.ts'
 import type { Envelope, Network } from './network.ts'
 import type { Features } from './optional-state-parts.ts'
-import { forEachChoice, recordingDraws } from './random-branching.ts'
+import { forEachChoice, type Generators, recordingDraws, sampledDraws } from './random-branching.ts'
 import type { SavedProcess, StartState } from './start-state.ts'
 import { type Action, type Local, type Snapshot, snapshotOf, type Transition, violationOf } from './transition-types.ts'
 
@@ -49,6 +49,8 @@ export class Processes {
   readonly firstClient: number
   /** Whether the search skipped some possible outcome of a random draw (`me.random`), and so is not exhaustive. */
   hasSampled = false
+  /** Whether a package or `crypto` drew a number, of which only one outcome is tried. */
+  hasUnbranchedDraws = false
   /** The handler that is running, for the report of an endless loop. */
   running: { readonly from: Local; readonly action: Action } | null = null
   /** The handler calls so far, if the protocol might keep state outside the node. */
@@ -255,7 +257,11 @@ export class Processes {
     const run = (instance: Program): Transition[] =>
       this.#choose((random) => {
         const draws: number[] = []
-        const transition = this.#step(instance, from, action, prepare, recordingDraws(random, draws))
+        const sampleRandom = sampledDraws(draws, () => {
+          this.hasUnbranchedDraws = true
+          return `${id}/${from.text}/${action.kind === 'deliver' ? action.envelope.id : JSON.stringify(action)}`
+        })
+        const transition = this.#step(instance, from, action, prepare, { random: recordingDraws(random, draws), sampleRandom })
         return draws.length === 0 ? transition : { ...transition, draws }
       })
     this.running = { from, action }
@@ -277,7 +283,7 @@ export class Processes {
     return { ...this.#silent(from, action, snapshotOf(from)), violation: violationOf(error) }
   }
 
-  #step(program: Program, from: Local, action: Action, prepare: (snapshot: Snapshot) => ProcessEvent, random: Random): Transition {
+  #step(program: Program, from: Local, action: Action, prepare: (snapshot: Snapshot) => ProcessEvent, generators: Generators): Transition {
     const { bug, features, network, bounds } = this.#setup
     const id = this.ids[from.process] ?? ''
     const snapshot = snapshotOf(from)
@@ -288,7 +294,7 @@ export class Processes {
     try {
       const event = prepare(snapshot)
       const { incarnation, lostDisk, nowMs } = snapshot
-      const environment = { id, nodes: this.nodes, settings: this.settings, bug, random, incarnation, lostDisk, nowMs }
+      const environment = { id, nodes: this.nodes, settings: this.settings, bug, ...generators, incarnation, lostDisk, nowMs }
       const clock = { wallMs: (this.#saved(from.process)?.wallOffsetMs ?? WALL_EPOCH_MS) + nowMs, onClockRead: () => features.use('clock') }
       const { sends, events, ended } = new TrackedProcess(program, state).handle(event, { ...environment, ...clock })
       if (bounds.crashes > 0 && from.process < this.firstClient && sends.some(({ waits }) => !waits)) features.use('unsynced')

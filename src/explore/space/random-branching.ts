@@ -73,3 +73,20 @@ export function recordingDraws(random: Random, draws: number[]): Random {
     },
   }
 }
+
+export interface Generators {
+  readonly random: Random
+  sampleRandom(): number
+}
+
+/**
+ * Returns a generator that does not branch, and appends its floats to `draws`. Packages and `crypto` mostly draw ids, which would collide
+ * if only the lowest and highest values were tried. `seed` is called at the first draw.
+ */
+export function sampledDraws(draws: number[], seed: () => string): () => number {
+  let random: Random | undefined
+  return () => {
+    random ??= recordingDraws(seededRandom(seed()), draws)
+    return random.next()
+  }
+}

@@ -45,6 +45,10 @@ export function watchBuiltIn(name: string, owner: unknown, names: ReadonlySet<st
   }
 }
 
+export function isWatchedBuiltIn(value: unknown): boolean {
+  return owners.has(value as object)
+}
+
 export class BuiltInSnapshot {
   readonly #watched: readonly Watched[] = [...owners].map(([owner, name]) => {
     const descriptors = new Map(keysOf(owner).map((key) => [key, Reflect.getOwnPropertyDescriptor(owner, key) ?? {}]))

@@ -1,14 +1,15 @@
 /**
- * The globals that a user's protocol and its packages see. Nondeterministic ones, such as `Math.random`, throw an error that says what to use instead.
+ * The globals that a user's protocol and its packages see. Clocks and random numbers are those of the running process. Timers and the
+ * network throw an error that says what to use instead.
  */
-import { seededRandom } from '../../protocol/random.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
 import { copyPlain } from '../plain-data.ts'
 import { ProtocolMistake } from '../protocol-errors.ts'
+import { branchingRandom, handlerSources, hasRandom, isInHandler, type Sources } from '../sources.ts'
 import { isInUserCall } from './loop-and-sharing-guard.ts'
 import { overlay } from './overlay.ts'
+import { type SeededGlobals, seededGlobals } from './seeded-globals.ts'
 
-const TIME = "reads the host's clock, which the simulator cannot repeat. In a handler, write me.now or me.wall"
-const RANDOM = 'cannot be repeated from a seed. In a handler, write me.random.next() or me.random.between(1, 6)'
 const TIMER =
   "runs outside the simulator. In a handler, write me.after('name', ms) or me.every('name', ms), and add timers: { name(me) { … } }"
 const CANCEL = "runs outside the simulator. In a handler, write me.cancel('name')"
@@ -16,58 +17,44 @@ const NETWORK = 'bypasses the network of the lab. In a handler, write me.send(to
 const EXIT = "would end the lab. To halt this node, write me.assert(false, 'why')"
 
 const TIMERS = { setTimeout: TIMER, setInterval: TIMER, setImmediate: TIMER, clearTimeout: CANCEL, clearInterval: CANCEL }
-const CRYPTO = {
-  randomUUID: RANDOM,
-  getRandomValues: RANDOM,
-  randomBytes: RANDOM,
-  randomInt: RANDOM,
-  randomFillSync: RANDOM,
-  randomFill: RANDOM,
-}
-const PROCESS = { exit: EXIT, abort: EXIT, hrtime: TIME, uptime: TIME, nextTick: TIMER }
+const PROCESS = { exit: EXIT, abort: EXIT, nextTick: TIMER }
 
-/** The time that a package reads while it loads: 2026-01-01. */
-export const LOAD_TIME_MS = 1_767_225_600_000
+/** The time that a package reads outside a handler. The simulator's clocks start at it, so the time since loading is plausible. */
+export const LOAD_TIME_MS = 1_700_000_000_000
 
-/** While packages load, the source of their random numbers; otherwise null. */
-let nextWhileLoading: (() => number) | null = null
+let fixedRandom = lazyRandom('')
 
-function fillBytes<T extends ArrayBufferView>(view: T, next: () => number): T {
-  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
-  for (let at = 0; at < bytes.length; at++) bytes[at] = next() * 256
-  return view
+/** Few calls draw anything, so the generator is made at the first draw. */
+function lazyRandom(seed: string): () => number {
+  let random: Random | undefined
+  return () => {
+    random ??= seededRandom(`packages/${seed}`)
+    return random.next()
+  }
 }
 
-/** What some refused functions return while packages load, by the function's name. */
-const STAND_INS: Readonly<Record<string, (next: () => number, argument: never) => unknown>> = {
-  'Math.random': (next) => next(),
-  'crypto.getRandomValues': (next, view: ArrayBufferView) => fillBytes(view, next),
-  randomFillSync: (next, view: ArrayBufferView) => fillBytes(view, next),
-  randomBytes: (next, size: number) => fillBytes(Buffer.alloc(size), next),
-  'Date.now': () => LOAD_TIME_MS,
-  'new Date': () => new Date(LOAD_TIME_MS),
-  'performance.now': () => 0,
-}
-
-/** Loads packages. Many draw a seed or note the time as they load, so they get a fixed time, and numbers that depend only on `seed`. */
-export function whileLoadingPackages<T>(seed: string, load: () => T): T {
-  const random = seededRandom(`packages/${seed}`)
-  nextWhileLoading = () => random.next()
+/** Runs code that may use packages outside a handler, such as a rule. There they get numbers that depend only on `seed`. */
+export function withFixedRandom<T>(seed: string, call: () => T): T {
+  const outer = fixedRandom
+  fixedRandom = lazyRandom(seed)
   try {
-    return load()
+    return call()
   } finally {
-    nextWhileLoading = null
+    fixedRandom = outer
   }
 }
 
-function refusal(call: string, why: string): (argument?: unknown) => unknown {
-  const refuse = (argument?: unknown): unknown => {
-    const standIn = STAND_INS[call]
-    if (nextWhileLoading !== null && standIn !== undefined) return standIn(nextWhileLoading, argument as never)
+/** A package is never refused, since its user cannot change it. */
+const PACKAGE_SOURCES: Sources = {
+  random: () => (hasRandom() ? handlerSources.random() : fixedRandom()),
+  nowMs: () => (isInHandler() ? handlerSources.nowMs() : 0),
+  wallMs: () => (isInHandler() ? handlerSources.wallMs() : LOAD_TIME_MS),
+}
+
+function refusal(call: string, why: string): () => never {
+  return Object.freeze(() => {
     throw new ProtocolMistake(`${call}() ${why}`)
-  }
-  // Attach the function to itself as `bigint`, so that `process.hrtime.bigint()` throws the same error as `process.hrtime()`.
-  return Object.freeze(Object.assign(refuse, { bigint: refuse }))
+  })
 }
 
 function refusals(prefix: string, reasons: Readonly<Record<string, string>>): Record<string, unknown> {
@@ -83,33 +70,39 @@ function cloneState(value: unknown, options?: Parameters<typeof structuredClone>
   }
 }
 
-const now = refusal('Date.now', TIME)
 const mathMembers = Object.getOwnPropertyNames(Math).map((name) => [name, Reflect.get(Math, name)])
 
-const GLOBALS = {
-  ...refusals('', { ...TIMERS, queueMicrotask: TIMER, fetch: NETWORK }),
-  Date: new Proxy<DateConstructor>(Date, {
-    apply: refusal('Date', TIME),
-    construct: (target, args, subclass) =>
-      args.length === 0 ? (refusal('new Date', TIME)() as Date) : Reflect.construct(target, args, subclass),
-    get: (target, key) => (key === 'now' ? now : Reflect.get(target, key)),
-  }),
-  // Math without `random`. It is a copy, since a proxy would slow down every call such as Math.max.
-  Math: Object.freeze({ ...Object.fromEntries(mathMembers), random: refusal('Math.random', RANDOM) }),
-  structuredClone: Object.freeze(cloneState),
-  performance: overlay('performance', () => performance, refusals('performance.', { now: TIME })),
-  crypto: overlay('crypto', () => crypto, refusals('crypto.', CRYPTO)),
-  process: overlay('process', () => process, refusals('process.', PROCESS)),
+/** Returns the globals, and the members to replace in Node's modules. */
+function standInsFor(seeded: SeededGlobals) {
+  const processMembers = { ...refusals('process.', PROCESS), ...seeded.process }
+  const globals = {
+    ...refusals('', { ...TIMERS, queueMicrotask: TIMER, fetch: NETWORK }),
+    Date: seeded.Date,
+    // Math is a copy, since a proxy would slow down every call such as Math.max.
+    Math: Object.freeze({ ...Object.fromEntries(mathMembers), random: seeded.random }),
+    structuredClone: Object.freeze(cloneState),
+    performance: seeded.performance,
+    crypto: seeded.crypto,
+    process: overlay('process', () => process, processMembers),
+  }
+  const timers = refusals('', TIMERS)
+  const modules = { ...seeded.modules, process: processMembers, timers, 'timers/promises': timers }
+  return { globals, modules: new Map<string, object>(Object.entries(modules)) }
+}
+
+const STAND_INS = {
+  user: standInsFor({ ...seededGlobals(handlerSources), random: Object.freeze(branchingRandom) }),
+  package: standInsFor(seededGlobals(PACKAGE_SOURCES)),
 }
 
 /**
  * Lets Node load a package. The package sees the real globals, and may keep `Math.random` or `Date.now` for later, so it gets versions that
- * refuse while a protocol's function runs.
+ * are seeded while a protocol's function runs.
  */
 export async function whileNodeLoads<T>(load: () => Promise<T>): Promise<T> {
   const [random, realNow] = [Math.random, Date.now]
-  Math.random = () => (isInUserCall() ? (refusal('Math.random', RANDOM)() as never) : random())
-  Date.now = () => (isInUserCall() ? (now() as never) : realNow())
+  Math.random = () => (isInUserCall() ? PACKAGE_SOURCES.random() : random())
+  Date.now = () => (isInUserCall() ? STAND_INS.package.globals.Date.now() : realNow())
   try {
     return await load()
   } finally {
@@ -119,28 +112,20 @@ export async function whileNodeLoads<T>(load: () => Promise<T>): Promise<T> {
 }
 
 export function globalsWith(console: object): Readonly<Record<string, unknown>> {
-  const global = overlay('globalThis', () => globalThis, { ...GLOBALS, console })
-  return { ...GLOBALS, console, globalThis: global, global }
+  const global = overlay('globalThis', () => globalThis, { ...STAND_INS.user.globals, console })
+  return { ...STAND_INS.user.globals, console, globalThis: global, global }
 }
 
 /** Packages may keep values in `globalThis`, so each instance has its own. */
 export function packageGlobalsWith(console: object): Readonly<Record<string, unknown>> {
-  const members: Record<string, unknown> = { ...GLOBALS, console }
+  const members: Record<string, unknown> = { ...STAND_INS.package.globals, console }
   const global = overlay('globalThis', () => globalThis, members, true)
   return { ...Object.assign(members, { globalThis: global, global }) }
 }
 
-const BUILT_IN_MODULES = new Map<string, Readonly<Record<string, unknown>>>([
-  ['crypto', { ...refusals('', CRYPTO), webcrypto: GLOBALS.crypto }],
-  ['process', refusals('process.', PROCESS)],
-  ['timers', refusals('', TIMERS)],
-  ['timers/promises', refusals('', TIMERS)],
-  ['perf_hooks', { performance: GLOBALS.performance }],
-])
-
-/** Makes the nondeterministic functions of Node's modules, such as `node:crypto`, throw. Returns any other package unchanged. */
-export function restrictPackage(specifier: string, loaded: object): object {
-  const members = BUILT_IN_MODULES.get(specifier.replace(/^node:/, ''))
+/** Replaces the nondeterministic functions of Node's modules, such as `node:crypto`. Returns any other package unchanged. */
+export function restrictPackage(specifier: string, loaded: object, importer: keyof typeof STAND_INS = 'package'): object {
+  const members = STAND_INS[importer].modules.get(specifier.replace(/^node:/, ''))
   if (members === undefined) return loaded
   const restricted: object = overlay(specifier, () => loaded, {
     ...members,

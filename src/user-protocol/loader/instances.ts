@@ -3,9 +3,10 @@ import { isBuiltin } from 'node:module'
 import { basename } from 'node:path'
 import * as api from '../../protocol/public/index.ts'
 import { watchBuiltIn } from './built-in-snapshot.ts'
+import { BuiltInTags, interceptTags } from './built-in-tags.ts'
 import { API_SPECIFIER, type CompiledProtocol, type ModuleImport } from './compiled-protocol.ts'
 import type { Printer } from './console-capture.ts'
-import { restrictPackage, whileLoadingPackages, whileNodeLoads } from './deterministic-globals.ts'
+import { packageGlobalsWith, restrictPackage, whileNodeLoads, withFixedRandom } from './deterministic-globals.ts'
 import { Guard, MAX_ITERATIONS } from './loop-and-sharing-guard.ts'
 import { ModuleRunner } from './module-runner.ts'
 import { PackageRunner } from './package-runner.ts'
@@ -60,10 +61,12 @@ export class Instances implements InstanceFactory {
 
   /** Loads with Node what cannot run from compiled code. Call it before `run`, which is synchronous. Rejects with ModeLoadError. */
   async prepare(): Promise<void> {
+    if (this.#hasPackages) interceptTags(Object.values(packageGlobalsWith(console)))
+    const trialTags = new BuiltInTags()
     const trial = this.#packageRunner()
     const runs = (key: string): boolean => {
       try {
-        this.#printer.muted(() => whileLoadingPackages('', () => trial.run(key)))
+        this.#printer.muted(() => inScope(trialTags, '', () => trial.run(key)))
         return true
       } catch {
         return false
@@ -77,7 +80,7 @@ export class Instances implements InstanceFactory {
       const { specifier, packageKey } = one
       if (specifier === API_SPECIFIER) this.#native.set(one, API)
       else if (packageKey === undefined || !runs(packageKey))
-        this.#native.set(one, restrictPackage(specifier, await whileNodeLoads(() => loadPackage(file, one))))
+        this.#native.set(one, restrictPackage(specifier, await whileNodeLoads(() => loadPackage(file, one)), 'user'))
       if (isBuiltin(specifier) && !CHANGING.test(specifier)) watchBuiltIn(specifier, process.getBuiltinModule(specifier), names)
     }
   }
@@ -94,13 +97,15 @@ export class Instances implements InstanceFactory {
   run(entry: string, owner: string): Instance {
     const packages = new Map<ModuleImport, unknown>(this.#native)
     const compiled = this.#imports.filter(([, one]) => !packages.has(one))
+    const tags = new BuiltInTags()
     if (compiled.length > 0) {
       const runner = this.#packageRunner()
-      whileLoadingPackages(owner, () => {
+      inScope(tags, owner, () => {
         for (const [, one] of compiled) packages.set(one, runner.run(one.packageKey ?? ''))
       })
     }
     const guard = new Guard()
+    if (this.#hasPackages) guard.packageScope = (call) => inScope(tags, `${owner}/call`, call)
     guard.watchesPromises = this.#watchesPromises
     const runner = new ModuleRunner(this.#compiled.modules, (one) => packages.get(one), guard, this.#printer)
     const exported = guard.call(() => runner.run(entry), null, [], MAX_ITERATIONS.rule)
@@ -108,7 +113,15 @@ export class Instances implements InstanceFactory {
     return { exported, allExports: runner.exports(), packageValues: exportedValues([...packages.values()]), guard }
   }
 
+  get #hasPackages(): boolean {
+    return this.#imports.some(([, { specifier }]) => specifier !== API_SPECIFIER && !isBuiltin(specifier))
+  }
+
   #packageRunner(): PackageRunner {
     return new PackageRunner(this.#compiled.packages, this.#printer.consoleAt('a package'))
   }
+}
+
+function inScope<T>(tags: BuiltInTags, seed: string, call: () => T): T {
+  return tags.during(() => withFixedRandom(seed, call))
 }

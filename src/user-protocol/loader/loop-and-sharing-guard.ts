@@ -46,6 +46,8 @@ export class Guard {
   readonly frozen = new Set<object>()
   /** Whether the code may use promises, so that calls must be watched for them. */
   watchesPromises = false
+  /** Wraps each call, if the instance has packages. */
+  packageScope: ((call: () => unknown) => unknown) | null = null
   #budget = 0
   #isInCall = false
   #loopingSinceMs: number | null = null
@@ -63,13 +65,17 @@ export class Guard {
     this.#isInCall = sharesBudget
     callDepth++
     try {
-      return this.watchesPromises ? refusingPromises(() => Reflect.apply(target, self, args)) : Reflect.apply(target, self, args)
+      return this.packageScope === null ? this.#apply(target, self, args) : this.packageScope(() => this.#apply(target, self, args))
     } catch (error) {
       throw this.isLoading ? error : explainFrozen(error)
     } finally {
       callDepth--
       this.#isInCall = false
     }
+  }
+
+  #apply(target: CallableFunction, self: unknown, args: readonly unknown[]): unknown {
+    return this.watchesPromises ? refusingPromises(() => Reflect.apply(target, self, args)) : Reflect.apply(target, self, args)
   }
 
   check(): void {

@@ -20,10 +20,6 @@ const PACKAGES = {
   'node_modules/esm/lib/next.js': "import cjs from 'cjs'; export const next = () => cjs.next()",
   'node_modules/esm/lib/unused.js': "export const unused = 1; throw new Error('nobody imports this')",
   'node_modules/on-global/index.js': 'exports.next = () => (globalThis.count = (globalThis.count ?? 0) + 1)',
-  'node_modules/dice/index.js':
-    "const { random } = Math, { now } = Date; module.exports = { random, now, crypto: require('crypto').webcrypto }",
-  'node_modules/waits/package.json': '{ "type": "module", "main": "index.js" }',
-  'node_modules/waits/index.js': 'await 0; export const { random } = Math',
   'node_modules/cache/index.js': 'const known = new Map(); exports.twice = (n) => known.get(n) ?? known.set(n, 2 * n).get(n)',
 }
 const load = (top: string, start: string, tick?: string) => enginesFor({ 'a.ts': twoNodes(top, start, tick), ...PACKAGES })
@@ -47,10 +43,6 @@ describe('sim and explore refuse', () => {
     ['async function later(me) { await null; me.memory.ticks++ }', 'void later(me)', 'a.ts:2: .*waits for a promise'],
     ['', 'Promise.resolve().then(() => me.memory.ticks++)', 'a.ts:5: .*waits for a promise'],
     ["const check = async (me) => me.assert(false, 'no')", 'check(me)', 'a.ts:2: .*unhandled rejection'],
-    ["import { random } from 'dice'", 'random()', 'a.ts:5: .*Math.random.*me.random'],
-    ["import { random } from 'waits'", 'random()', 'a.ts:5: .*Math.random.*me.random'],
-    ["import { now } from 'dice'", 'now()', 'a.ts:5: .*me.now'],
-    ["import { crypto } from 'dice'", 'crypto.getRandomValues(new Uint8Array(1))', 'a.ts:5: .*me.random'],
     ["const ask = (me) => me.send('n1', { type: 'request' })", '', 'a.ts:2: "request" cannot be the type of a message'],
   ])('%s %s', async (top, start, why) => {
     const { sim, explore } = await load(top, start)

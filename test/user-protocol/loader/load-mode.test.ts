@@ -89,6 +89,7 @@ describe('a top-level error reports its line', () => {
     ['await 1', 'cannot use await'],
     ["import('node:fs')", 'cannot wait for import'],
     ['const began = Date.now()', 'me.now'],
+    ['const id = Math.random()', 'draw them in a handler'],
     ['process.exit(0)', 'would end the lab'],
     ['for (;;);', 'does not end'],
   ])('%s', async (top, words) => {
@@ -105,10 +106,7 @@ describe('a top-level error reports its line', () => {
 
 describe('an error in a handler reports its line', () => {
   it.each([
-    ['', 'new Date()', 'me.wall'],
-    ['', 'globalThis.performance.now()', 'me.now'],
-    ['const { random } = Math', 'random()', 'me.random'],
-    ["import { randomUUID } from 'node:crypto'", 'randomUUID()', 'me.random'],
+    ["import { randomBytes } from 'node:crypto'", 'randomBytes(1, () => {})', 'has no callback'],
     ['', 'setTimeout(() => {}, 5)', 'me.after'],
     ['const sum = () => { for (let i = 0; i < 900; i++); }', 'while (true) sum()', 'does not end'],
     ['const spin = () => { try { for (let i = 0; i < 9; i++); } catch {} }', 'do spin(); while (true)', 'does not end'],
