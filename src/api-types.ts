@@ -307,3 +307,30 @@ export interface LabHandle extends AsyncDisposable {
  * resource.
  */
 export declare function openLab(options?: OpenLabOptions): Promise<LabHandle>
+
+export interface AssertProtocolOptions {
+  /** How many seeds to run, starting at 1. A string names them: `'7'` or `'101..200'`. Default 100. */
+  readonly seeds?: number | string
+  /** Instead of `seeds`: searches for a violation for this time, such as `10s`. */
+  readonly for?: string
+  /** A deliberate bug of the protocol. */
+  readonly bug?: string
+  readonly nodes?: number
+  readonly settings?: Readonly<Record<string, string | number | boolean>>
+  /** The number of threads. Default: all cores. */
+  readonly jobs?: number
+}
+
+/** The error of `assertProtocol`. For a violation, its message has the shrunk trace and the command that opens the debugger. */
+export interface ProtocolFailure extends Error {
+  /** `invalid` and `unknown` are verdicts. `usage`: the file or an option is wrong. `environment`: the simulator could not finish. */
+  readonly code: 'invalid' | 'unknown' | 'usage' | 'environment'
+  /** The path of the failing run's schedule, if one was saved. */
+  readonly schedule?: string
+}
+
+/**
+ * Simulates a protocol as `splitbrain sim` does, and rejects with a ProtocolFailure unless it passes. `file` is a path from the working
+ * directory, or a file URL.
+ */
+export declare function assertProtocol(file: string | { readonly href: string }, options?: AssertProtocolOptions): Promise<void>

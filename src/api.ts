@@ -4,6 +4,7 @@ import { createLabClient } from './api/lab-client.ts'
 import { LabThread } from './api/lab-thread.ts'
 import type * as Api from './api-types.ts'
 
+export { assertProtocol } from './api/assert-protocol.ts'
 export { TransactionFailure } from './api/run-transaction.ts'
 
 export class LabFailure extends Error implements Api.LabFailure {

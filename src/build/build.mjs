@@ -71,6 +71,7 @@ const programs = {
   'check-file': 'src/checkers/history-files/subprocess-main.ts',
   report: 'src/report/page/render-worker.ts',
   sim: 'src/cli/seed-worker.ts',
+  'sim-process': 'src/api/sim-process-main.ts',
   tasks: 'src/modes/jobs/task-runner/task-thread.ts',
   'task-process': 'src/modes/jobs/task-runner/task-process.ts',
   'import-hooks': 'src/modes/jobs/task-runner/import-hooks.ts',

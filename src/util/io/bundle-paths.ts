@@ -14,6 +14,7 @@ export type BundleName =
   | 'report.js'
   | 'page-script.mjs'
   | 'sim.js'
+  | 'sim-process.js'
   | 'tasks.js'
   | 'task-process.js'
   | 'import-hooks.js'

@@ -1,0 +1,107 @@
+/** Runs `splitbrain sim` for a user's test. A subprocess keeps the test's fake timers and the simulator's replaced globals apart. */
+import { spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join, parse } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type * as Api from '../api-types.ts'
+import { packagePath } from '../package.ts'
+import { exit } from '../report/exit-codes.ts'
+import type { SimReport } from '../sim/cli/json-report.ts'
+import { bundlePath } from '../util/io/bundle-paths.ts'
+import { shellQuote } from '../util/io/command-hint.ts'
+import { makeLabDataFolder } from '../util/io/lab-data-folder.ts'
+import { makeFolder } from '../util/io/make-folder.ts'
+import { checkOptionNames, checkOptionValues, checkText } from './argument-checks.ts'
+
+const DEFAULT_SEEDS = 100
+const SCRIPT = packagePath('bin/splitbrain.js')
+const FAILURE_CODES = new Map<number | null, Api.ProtocolFailure['code']>([
+  [exit.failed, 'invalid'],
+  [exit.unknown, 'unknown'],
+  [exit.usage, 'usage'],
+])
+const HEADLINES: Readonly<Record<Api.ProtocolFailure['code'], string>> = {
+  invalid: 'breaks a rule',
+  unknown: 'has the verdict unknown',
+  usage: 'cannot be simulated',
+  environment: 'was not simulated to the end',
+}
+
+interface SimOutput {
+  readonly exitCode: number | null
+  readonly stdout: string
+  readonly stderr: string
+}
+
+export const assertProtocol: typeof Api.assertProtocol = async (file, options = {}) => {
+  const path = pathOf(file)
+  const flags = [`--mode=${path}`, ...flagsOf(options)]
+  if (options.for === undefined) return assertSeeds(path, flags, seedRange(options.seeds ?? DEFAULT_SEEDS))
+  if (options.seeds !== undefined) throw new TypeError('assertProtocol takes either seeds or for, not both')
+  const schedule = newSchedulePath(path)
+  const search = await runSim([...flags, `--for=${options.for}`, `--save=${schedule}`])
+  if (search.exitCode !== exit.passed) throw failure(path, search, schedule)
+}
+
+async function assertSeeds(path: string, flags: readonly string[], seeds: string): Promise<void> {
+  const { exitCode, stdout: json, stderr } = await runSim([...flags, `--seeds=${seeds}`, '--json=-'])
+  if (exitCode === exit.passed) return
+  if (exitCode === exit.failed && json !== '') {
+    const { invalid }: SimReport = JSON.parse(json)
+    const schedule = newSchedulePath(path)
+    const shrunk = await runSim([...flags, `--seeds=${invalid[0]}`, '--minimise', `--save=${schedule}`])
+    if (shrunk.exitCode === exit.failed && existsSync(schedule)) throw failure(path, shrunk, schedule)
+  }
+  // A failure that cannot be shrunk still counts. The range's own output has its trace and its debug command.
+  throw failure(path, { exitCode, stdout: '', stderr })
+}
+
+function pathOf(file: string | { readonly href: string }): string {
+  const text = typeof file === 'string' ? file : (file?.href ?? file)
+  checkText('assertProtocol', text)
+  return text.startsWith('file:') ? fileURLToPath(text) : text
+}
+
+function flagsOf(options: Api.AssertProtocolOptions): string[] {
+  checkOptionNames('assertProtocol', options, ['seeds', 'for', 'bug', 'nodes', 'settings', 'jobs'])
+  const { bug, nodes, jobs, settings = {} } = options
+  checkOptionValues('settings', settings)
+  const assignments = (values: object): string[] =>
+    Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`]))
+  return [...assignments({ bug, nodes, jobs }).map((text) => `--${text}`), ...assignments(settings).flatMap((text) => ['--set', text])]
+}
+
+function seedRange(seeds: number | string): string {
+  if (typeof seeds === 'string') return seeds
+  if (Number.isInteger(seeds) && seeds > 0) return `1..${seeds}`
+  throw new TypeError(`seeds must be a count of at least 1, or a range such as '1..100', not ${seeds}`)
+}
+
+/** The name has a random part, because tests of the same protocol may run at once. */
+function newSchedulePath(protocol: string): string {
+  const folder = join(makeLabDataFolder(process.cwd()), 'failures')
+  makeFolder(folder)
+  return join(folder, `${parse(protocol).name}-${randomBytes(4).toString('hex')}.schedule`)
+}
+
+function runSim(flags: readonly string[]): Promise<SimOutput> {
+  const args = [bundlePath('sim-process.js'), String(process.pid), SCRIPT, 'sim', ...flags]
+  return new Promise((resolve, reject) => {
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] })
+    const output = { stdout: '', stderr: '' }
+    child.stdout.setEncoding('utf8').on('data', (text) => (output.stdout += text))
+    child.stderr.setEncoding('utf8').on('data', (text) => (output.stderr += text))
+    child.on('error', reject)
+    child.on('close', (exitCode) => resolve({ exitCode, ...output }))
+  })
+}
+
+function failure(path: string, { exitCode, stdout, stderr }: SimOutput, schedule?: string): Api.ProtocolFailure {
+  const code = FAILURE_CODES.get(exitCode) ?? 'environment'
+  const message = `${path} ${HEADLINES[code]}\n\n${stdout}${stderr}`.trimEnd()
+  if (schedule === undefined || !existsSync(schedule)) return Object.assign(new Error(message), { code })
+  // The paths are absolute, since a test runner's working directory may differ from the user's.
+  const command = `node ${shellQuote(SCRIPT)} debug ${shellQuote(schedule)}`
+  return Object.assign(new Error(`${message}\nstep by step: ${command}`), { code, schedule })
+}
