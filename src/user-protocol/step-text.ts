@@ -84,7 +84,8 @@ export function formatValue(value: unknown): string {
 function spell(value: unknown): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'absent'
   if (Array.isArray(value)) return `[${value.slice(0, MAX_VALUE_WIDTH).map(spell).join(', ')}]`
-  if (isBytes(value)) return formatBytes(value)
+  // Quoted, so that a message reads the same as its copy in a recorded step, where the bytes are already text.
+  if (isBytes(value)) return spell(formatBytes(value))
   if (isOp(value)) return `<${value.id} ${formatOp(value)}>`
   const fields = Object.entries(value).slice(0, MAX_VALUE_WIDTH)
   return `{${fields.map(([name, item]) => `${name}: ${spell(item)}`).join(', ')}}`

@@ -21,7 +21,7 @@ it('restores any data from text and from the wire', () => {
 it('copies data of another context, and only the viewed part of its bytes', () => {
   const foreign = runInNewContext('({ list: [Uint8Array.of(1, 2, 3).subarray(1)] })')
   expect(copyPlain(foreign, 'x')).toStrictEqual({ list: [Uint8Array.of(2, 3)] })
-  expect(formatValue(foreign)).toBe('{list: [(2 bytes 0203)]}')
+  expect(formatValue(foreign)).toBe('{list: ["(2 bytes 0203)"]}')
 })
 
 it('shows a difference at the end of long bytes', () => {
