@@ -48,6 +48,8 @@ test('passes a correct protocol, and rejects with a trace and a working debug co
 
   vi.useRealTimers()
   const command = error.message.split('step by step: ').at(-1)
-  const { stdout } = await execa('sh', ['-c', command], { cwd: freshFolder(), input: 'print nodes\n' })
+  const { stdout, exitCode } = await execa('sh', ['-c', command], { cwd: freshFolder(), reject: false, input: 'print nodes\n' })
   expect(stdout).toContain('(2 bytes 00ff)')
+  // The debugger exits with 1 at a violation.
+  expect(exitCode).toBe(1)
 })
