@@ -111,7 +111,7 @@ export async function choose({ session, signal }: CommandScope, choice: Choice):
 
 export function findMessage({ messages }: Moment, word: string): NumberedMessage {
   const message = messages[numberOf(word, "a message's number") - 1]
-  if (message === undefined) throw new UsageError(`no message ${word} has been sent so far; pending lists the messages`)
+  if (message === undefined) throw new UsageError(`no message ${word} has been sent so far; type "pending" to list the messages`)
   return message
 }
 

@@ -46,7 +46,7 @@ export function addSimFlags(command: Command): void {
       parseTime,
     )
     .option('--bug <name>', 'a deliberate bug', 'none')
-    .option('--nodes <count>', 'the number of nodes of a protocol file', parseNodeCount)
+    .option('--nodes <count>', 'how many nodes to simulate; only with a protocol file', parseNodeCount)
     .option('--scenario <name>', 'run this scripted scenario of a protocol in every seed')
     .option('--out <folder>', 'save the first failing seed, or the only seed, for replay, report and debug')
     .option('--save <file>', "save the failing seed's shrunk schedule, as a test for splitbrain run", parseSchedulePath)

@@ -65,7 +65,7 @@ function readBytes(parts: Parts, key: string, scope: Scope): ByteTemplate | null
     if (text === undefined) return null
     const template = readTemplate(text, scope, 'a text, such as "PING\\r\\n"')
     if (/\\[rn]$/.test(template))
-      text.fail(`${text.label} ends with the two characters ${template.slice(-2)}. For a line break, use double quotes`)
+      text.fail(`${text.label} ends with a literal ${template.slice(-2)}. For a line break, use double quotes around the value`)
     return { text: template }
   }
   if (text !== undefined) hex.fail(`a probe takes ${key} or ${key}-hex, not both`)

@@ -92,7 +92,7 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopi
       ...(leaderLabels === null ? [] : [roles]),
       [glyphs('starting', 'asleep', 'dead'), 'starting, asleep, dead'],
       ...(leaderLabels === null ? [] : [entries(leaderLabels.term), numbered(leaderLabels.term)]),
-      [glyphs('healthy', 'degraded', 'unhealthy'), 'works; works, but servers or links are missing; does not work'],
+      [glyphs('healthy', 'degraded', 'unhealthy'), 'healthy; degraded (some nodes or links are down); unhealthy'],
       [glyphs('fault', 'undone'), 'a fault was injected, or undone'],
       [style.ascii ? '+--+' : '╭──╮', 'a box around nodes that can communicate; red: clients get no answer there'],
       ['f=2', 'in the top row: the number of node failures that the store tolerates'],

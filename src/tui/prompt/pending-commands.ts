@@ -80,7 +80,7 @@ export class PendingCommands {
     const queued = this.#list.filter((command) => !(this.#opened && this.#begun.has(command)))
     const commands = lines.slice(0, Math.max(0, MAX_PENDING - this.#list.length)).map((line) => this.#register(line, this.#scriptCount))
     if (!follows && queued.length > 0 && lines.every((line) => this.#mayOvertake(line))) {
-      this.#options.note(`this runs before ${plural(queued.length, 'waiting command')}, starting with: ${queued[0]?.line}`)
+      this.#options.note(`this runs before ${plural(queued.length, 'waiting command')}; next in the queue: ${queued[0]?.line}`)
       void this.#runInOrder(commands)
     } else if (follows || queued.length > 0) {
       this.#lastScriptDone = this.#lastScriptDone.then(() => this.#runInOrder(commands))

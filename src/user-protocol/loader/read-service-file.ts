@@ -25,7 +25,7 @@ export function readServiceFile(file: string, baseDir: string): ServiceFile {
     if (stats?.isFile() !== true) throw new Error(`there is no service file ${shownPath}. splitbrain new --service FILE.yaml writes one`)
     if (stats.size > MAX_SERVICE_FILE_BYTES)
       throw new Error(
-        `${shownPath} is too large: the limit for a service file is 64 KiB. Keep long texts in other files, and copy them with init`,
+        `${shownPath} is too large: the limit for a service file is 64 KiB. Keep long texts in other files, and copy them in the "init" step`,
       )
     const { text } = withPathInErrors(path, () => decodeText(readFileSync(path), 'refuse'))
     return { path, stem: basename(path, extname(path)), text }

@@ -157,7 +157,7 @@ class Reader {
     const last = lastTestWrites.get(run)
     const hasGrown = last?.state === state ? last.hasGrown : await this.#growsByTestWrite(server, listing)
     lastTestWrites.set(run, { state, hasGrown })
-    return withNotes(hasGrown ? proven : stated, ['the lab sent one more write, to test whether the read lists everything'])
+    return withNotes(hasGrown ? proven : stated, ['the lab sent one extra write, to test whether the read returns all records'])
   }
 
   async #growsByTestWrite(via: EndpointId, before: OperationResult): Promise<boolean> {
