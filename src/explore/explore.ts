@@ -5,7 +5,7 @@ import type { Step } from '../events/step-types.ts'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import { exit } from '../report/exit-codes.ts'
 import { outsideVariable } from '../user-protocol/protocol-errors.ts'
-import { type Program, roleOf } from '../user-protocol/resolved-definition.ts'
+import { hasObjectRole, type Program, roleOf } from '../user-protocol/resolved-definition.ts'
 import { plural } from '../util/plural.ts'
 import { type BoundFlags, MAX_BUDGET, MAX_CLIENTS, MAX_OPERATIONS } from './bound-flags.ts'
 import { type Bounds, describeBounds, isReliable, planSearches } from './bounds.ts'
@@ -48,6 +48,8 @@ export const formatCount = (count: number): string => count.toLocaleString('en-U
 
 /** Returns why the request cannot be searched, or null. */
 export function findUsageProblem({ program, bug, flags }: Pick<ExploreRequest, 'program' | 'bug' | 'flags'>): string | null {
+  if (hasObjectRole(program.definition))
+    return `${program.name} has an object role. explore must copy and compare states, which it cannot do with a live object. Use sim --for 1m`
   const bugs = Object.keys(program.bugs)
   if (bug !== 'none' && !bugs.includes(bug)) return `${program.name} has no bug ${bug}; it has ${bugs.join(', ') || 'none'}`
   for (const { nodes, scripts, crashes, timers } of planSearches(program, flags)) {

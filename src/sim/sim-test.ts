@@ -9,6 +9,7 @@ import type { Random } from '../protocol/random.ts'
 import type { FaultModel } from './fault-model.ts'
 import type { HistoryCheckResult } from './invariants/history-checks.ts'
 import type { InvariantChecker, SimNodeView } from './invariants/invariant-checker.ts'
+import type { StepDigest } from './invariants/replay-check.ts'
 import type { LastingFaultLimits, LastingFaults } from './liveness/lasting-faults.ts'
 import type { WorldView } from './nemesis/fault-injector.ts'
 import type { ClientRequest, ScriptedFault, SendRequest } from './nemesis/scripted-fault.ts'
@@ -131,6 +132,8 @@ export interface SimTest extends Partial<ProcessViews> {
   onFaultsEnd?(): void
   /** Why a run without a violation proves nothing. Null if it does. */
   readonly whyUndecided?: string | null
+  /** The steps so far, if the code may be nondeterministic. Each seed then runs twice, and the steps must be equal. */
+  readonly stepDigests?: readonly StepDigest[] | undefined
   /** Runs the final checks, and throws Violation if one fails. */
   checkRecovery(phase: RecoveryPhase): void
   /** Runs the history checkers. Returns null if all verdicts are valid. */

@@ -1,10 +1,12 @@
 /** The simulator's entry point: runs one seed through its fault phase and recovery phase, and returns the verdict. */
 import type { HistoryEvent } from '../history/event-types.ts'
 import { withPureGlobals } from './invariants/determinism-guard.ts'
+import { compareRuns } from './invariants/replay-check.ts'
 import type { RecordedAction } from './nemesis/fault-actions.ts'
 import { type SimViolation, toViolation } from './runner/run-violation.ts'
 import type { ScenarioChanges } from './runner/scenario.ts'
 import { SimRun, type SimStats } from './runner/sim-run.ts'
+import type { SimTest } from './sim-test.ts'
 import type { SimulatedMode } from './simulation.ts'
 import { drawSimTest } from './simulation.ts'
 import { SimTrace } from './world/trace.ts'
@@ -44,7 +46,10 @@ const STEP_TAIL_ROWS = 60
 /** Runs one seed. The same mode, seed and bug give the same result, byte for byte. */
 export function simulate(options: SimOptions): SimResult {
   const isTraced = options.rowsOnDemand !== true
-  const first = runSeed(options, isTraced)
+  const test = drawTest(options)
+  const first = runSeed(options, isTraced, test)
+  const difference = findDifference(options, test, first)
+  if (difference !== null) return { ...first, verdict: 'invalid', violation: difference }
   if (first.violation === undefined) return first
   const result = isTraced ? first : runSeed(options, true)
   const { violation } = result
@@ -69,8 +74,24 @@ export function rowsUpTo(options: SimOptions, untilUs: number, maxRows: number):
   return { rows: rows.slice(-maxRows), omitted: Math.max(0, count - maxRows) }
 }
 
-function runSeed(options: SimOptions, isTraced: boolean): SimResult {
-  const test = drawSimTest(options.mode, options.seed, options.changes)
+/** If the test records its steps, runs the seed again, unobserved, and returns how the runs differ. */
+function findDifference(options: SimOptions, { stepDigests }: SimTest, first: SimResult): SimViolation | null {
+  if (stepDigests === undefined) return null
+  const { mode, seed, bug = 'none', skipsFaultPhase = false } = options
+  const test = drawTest(options)
+  const second = runSeed({ mode, seed, bug, skipsFaultPhase }, false, test)
+  const difference = compareRuns(
+    { steps: stepDigests, brokenRule: first.violation?.invariant },
+    { steps: test.stepDigests ?? [], brokenRule: second.violation?.invariant },
+  )
+  return difference && toViolation({ error: difference }, stepDigests.at(-1)?.atUs ?? 0, new SimTrace(null, false))
+}
+
+function drawTest({ mode, seed, changes }: SimOptions): SimTest {
+  return drawSimTest(mode, seed, changes)
+}
+
+function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTest(options)): SimResult {
   const trace = new SimTrace(options.onRow ?? null, isTraced)
   const run = new SimRun({
     mode: options.mode,

@@ -22,7 +22,7 @@ export interface StepActions {
 
 /** The `me` object of one handler call. Its methods are getters that return arrow functions, so they still work when destructured. */
 export class StepMe implements Me {
-  readonly #actions: StepActions
+  #actions: StepActions
 
   constructor(actions: StepActions) {
     this.#actions = actions
@@ -33,6 +33,11 @@ export class StepMe implements Me {
     throw new ProtocolMistake(
       '"me" is used after its handler returned. Use the "me" passed to the current handler, and me.after for later work',
     )
+  }
+
+  /** Makes this `me` act on a later step. The object of an object role keeps one `me` for its whole life. */
+  moveTo(actions: StepActions): void {
+    this.#actions = actions
   }
 
   /** Throws if the handler stored a field directly on `me`, where it would be lost before the next handler. */

@@ -1,5 +1,5 @@
 /** Validates the actions of one handler call, such as sends, timers and replies, and collects their effects. */
-import type { Data, Handlers, Id, Message, Op, Result, State } from '../protocol/public/types.ts'
+import type { Data, Handlers, Id, Message, Op, Result, Role, State } from '../protocol/public/types.ts'
 import type { RuntimeMessage } from './default-client.ts'
 import { RESERVED_HANDLERS } from './definition-check.ts'
 import { type StepActions, StepMe } from './handler-context.ts'
@@ -18,10 +18,22 @@ const MAX_NOTE_CHARS = 1_000
 
 type AnyHandlers = Handlers<never, State> & Readonly<Record<string, unknown>>
 
+/** Takes the events of a process with an object role, in place of plain handlers. */
+export interface ObjectRunner {
+  start(step: Step): void
+  receive(step: Step, message: Message, from: Id): void
+  request(step: Step, op: Op): void
+  fire(step: Step, timer: string): void
+  /** Notes that the operation with this id has its answer, so that the result of `request` is not sent as a second one. */
+  onAnswer(id: string): void
+}
+
 export class Step implements StepActions {
   readonly program: Program
   readonly state: ProcessState
   readonly environment: Environment
+  /** The process's object, if it has an object role. */
+  readonly object: ObjectRunner | null
   readonly effects: Effects = { sends: [], events: [], ended: null }
   readonly me: StepMe = new StepMe(this)
   isOpen = true
@@ -31,14 +43,15 @@ export class Step implements StepActions {
   request: { readonly id: string; readonly attempt: number } | null = null
   #bytes = 0
 
-  constructor(program: Program, state: ProcessState, environment: Environment) {
+  constructor(program: Program, state: ProcessState, environment: Environment, object: ObjectRunner | null) {
     this.program = program
     this.state = state
     this.environment = environment
+    this.object = object
   }
 
   get handlers(): AnyHandlers {
-    return this.#handlersOf(this.environment.id)
+    return this.#roleOf(this.environment.id).handlers as AnyHandlers
   }
 
   close(): void {
@@ -56,10 +69,14 @@ export class Step implements StepActions {
     const message = copyPlain(given, 'the message')
     const type = message?.type
     if (typeof type !== 'string') throw new ProtocolMistake(`a message needs a receiver and a type: me.send('n1', { type: 'ping' })`)
-    if (RESERVED_HANDLERS.includes(type)) throw new ProtocolMistake(reservedType(type))
     const receivers: readonly Id[] = Array.isArray(to) ? to : [to]
     for (const id of receivers) {
-      const handlers = this.#handlersOf(id)
+      const { handlers, holdsObject } = this.#roleOf(id)
+      if (holdsObject && type !== '$request') {
+        if (Object.hasOwn(handlers, 'receive')) continue
+        throw new ProtocolMistake(`${id} has no handler for "${type}". Add receive(object, message, from, me) to its role`)
+      }
+      if (RESERVED_HANDLERS.includes(type)) throw new ProtocolMistake(reservedType(type))
       if (Object.hasOwn(handlers, type === '$request' ? 'request' : type)) continue
       const advice =
         isClientId(id) && Object.hasOwn(handlers, '$reply')
@@ -99,7 +116,7 @@ export class Step implements StepActions {
     const { id, client } = identify(op)
     if (!Object.hasOwn(this.program.client.handlers, '$redirect'))
       throw new ProtocolMistake('only the default client follows me.redirect. Send your client a message of your own')
-    if (to !== null && to !== '') this.#handlersOf(to)
+    if (to !== null && to !== '') this.#roleOf(to)
     const session = this.state.durable.sessions[client]
     const attempt = this.request?.id === id ? this.request.attempt : session?.id === id ? session.attempt : null
     this.#answer(client, { type: '$redirect', id, attempt, to: to || null })
@@ -114,6 +131,7 @@ export class Step implements StepActions {
   }
 
   #answer(client: Id, answer: Exclude<RuntimeMessage, { type: '$request' }>): void {
+    this.object?.onAnswer(answer.id)
     if (recordAnswer(this.state.durable.sessions, client, answer)) this.#post([client], copyPlain(answer, 'the answer'), true)
   }
 
@@ -136,6 +154,7 @@ export class Step implements StepActions {
   }
 
   #checkTimer(name: string): void {
+    if (this.object !== null) throw new ProtocolMistake('an object role has no named timers. Use setTimeout, setInterval and clearTimeout')
     const { timers = {} } = this.handlers
     if (typeof name !== 'string') throw new ProtocolMistake(`a timer's name comes first: me.after('retry', 100)`)
     if (Object.hasOwn(timers, name)) return
@@ -143,14 +162,14 @@ export class Step implements StepActions {
     throw new ProtocolMistake(`there is no timer "${name}". ${advice}`)
   }
 
-  #handlersOf(id: Id): AnyHandlers {
+  #roleOf(id: Id): Role {
     const { helpers } = this.program
     const { nodes } = this.environment
     const exists = typeof id === 'string' && (nodes.includes(id) || helpers.includes(id) || isClientId(id))
     const role = exists ? roleOf(this.program, id) : undefined
     if (role === undefined)
       throw new ProtocolMistake(`there is no process ${JSON.stringify(id)}. Name a client or one of ${[...nodes, ...helpers].join(', ')}`)
-    return role.handlers as AnyHandlers
+    return role
   }
 }
 

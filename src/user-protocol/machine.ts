@@ -21,6 +21,7 @@ import { Fifo } from '../util/fifo-queue.ts'
 import { ClientQueue } from './client-queue.ts'
 import { DurableState } from './durable-state.ts'
 import type { Lie } from './lies.ts'
+import { LiveObject } from './live-object.ts'
 import { copyPlain } from './plain-data.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
 import { ownInstance, type Program, roleOf } from './resolved-definition.ts'
@@ -82,10 +83,12 @@ export class RoleMachine implements Machine {
 
   constructor(options: RoleMachineOptions) {
     this.#options = options
-    const program = ownInstance(options.program, options.id)
+    const { holdsObject } = options.role
+    // An object role gets its own instance as a realm, when the process starts.
+    const program = holdsObject ? options.program : ownInstance(options.program, options.id)
     this.role = program === options.program ? options.role : (roleOf(program, options.id) ?? options.role)
     this.#state = initialState(this.role)
-    this.#process = new TrackedProcess(program, this.#state)
+    this.#process = new TrackedProcess(program, this.#state, holdsObject ? new LiveObject(this.#state) : null)
     this.#durable = new DurableState(this.#state.durable)
     this.#queue = new ClientQueue(options.program, options.id)
   }

@@ -4,9 +4,10 @@ import type { Arguments, Id } from '../protocol/public/types.ts'
 import type { RuntimeMessage } from './default-client.ts'
 import { RESERVED_HANDLERS } from './definition-check.ts'
 import { Step } from './handler-effects.ts'
+import type { LiveObject } from './live-object.ts'
 import { type Effects, type Environment, type ProcessEvent, type ProcessState, RESEND_TIMER } from './process-state.ts'
 import { explainError, ProtocolMistake, reservedType, suggest } from './protocol-errors.ts'
-import type { Program } from './resolved-definition.ts'
+import { hasObjectRole, type Program } from './resolved-definition.ts'
 import { withOptionDefaults } from './settings.ts'
 import { setRunningEnvironment } from './sources.ts'
 import { admit } from './write-deduplication.ts'
@@ -23,11 +24,12 @@ export function handle(
   event: ProcessEvent,
   environment: Environment,
   afterwards?: () => void,
+  object: LiveObject | null = null,
 ): Effects {
   // A handler named after such a message also gets the runtime's calls, and may fail on those before the message is ever sent.
   const sent = event.kind === 'start' ? program.file?.reservedTypes.find(({ isSent }) => isSent) : undefined
-  if (sent !== undefined) throw new ProtocolMistake(`${sent.place}: ${reservedType(sent.type)}`)
-  const step = new Step(program, state, environment)
+  if (sent !== undefined && !hasObjectRole(program.definition)) throw new ProtocolMistake(`${sent.place}: ${reservedType(sent.type)}`)
+  const step = new Step(program, state, environment, object)
   const outer = setRunningEnvironment(environment)
   try {
     dispatch(step, event)
@@ -41,42 +43,47 @@ export function handle(
   }
 }
 
-function explainStep({ locate, name, file }: Program, id: Id, { running }: Step, error: unknown): Error {
+function explainStep({ locate, name, file }: Program, id: Id, { running, object }: Step, error: unknown): Error {
   const context = running === null ? `in ${id}` : `in ${id}, ${running.name}`
   const explained = explainError(error, context, () => (running && locate(running.handler)) ?? name)
   const literal = file?.reservedTypes.find(({ type }) => running?.name === `handler ${type}`)
-  if (literal !== undefined && !explained.message.includes(reservedType(literal.type)))
+  if (literal !== undefined && object === null && !explained.message.includes(reservedType(literal.type)))
     explained.message += `. See also ${literal.place}: ${reservedType(literal.type)}`
   return explained
 }
 
 function dispatch(step: Step, event: ProcessEvent): void {
-  const { state, handlers, program, environment } = step
+  const { state, handlers, program, environment, object } = step
   switch (event.kind) {
     case 'start':
-      call(step, 'handler start', handlers.start)
+      if (object !== null) object.start(step)
+      else call(step, 'handler start', handlers.start)
       return
     case 'invoke':
       state.op = event.op
       state.timers[RESEND_TIMER] = { atMs: environment.nowMs + program.resendMs, ms: program.resendMs, repeats: true, data: null }
       call(step, 'handler request', handlers.request, event.op)
       return
-    case 'timer': {
-      const { name } = event
-      const timer = state.timers[name]
-      if (timer === undefined) return
-      if (timer.repeats) state.timers[name] = { ...timer, atMs: environment.nowMs + timer.ms }
-      else delete state.timers[name]
-      if (name === RESEND_TIMER) call(step, 'handler request', handlers.request, state.op)
-      else call(step, `timer ${name}`, handlers.timers?.[name], timer.data)
+    case 'timer':
+      if (object !== null) object.fire(step, event.name)
+      else fire(step, event.name)
       return
-    }
     case 'action':
       act(step, event.name, event.args)
       return
     case 'message':
       receive(step, event.from, event.message as RuntimeMessage)
   }
+}
+
+function fire(step: Step, name: string): void {
+  const { state, handlers, environment } = step
+  const timer = state.timers[name]
+  if (timer === undefined) return
+  if (timer.repeats) state.timers[name] = { ...timer, atMs: environment.nowMs + timer.ms }
+  else delete state.timers[name]
+  if (name === RESEND_TIMER) call(step, 'handler request', handlers.request, state.op)
+  else call(step, `timer ${name}`, handlers.timers?.[name], timer.data)
 }
 
 function act(step: Step, name: string, args: Arguments): void {
@@ -92,13 +99,15 @@ function act(step: Step, name: string, args: Arguments): void {
 }
 
 function receive(step: Step, from: Id, message: RuntimeMessage): void {
-  const { handlers, program, state } = step
+  const { handlers, program, state, object } = step
   if (message.type === '$request') {
     step.request = { id: message.op.id, attempt: message.attempt }
     const verdict = admit(program, state.durable.sessions, message.op, message.attempt)
-    if (verdict === true) call(step, 'handler request', handlers.request, message.op)
+    if (verdict === true && object !== null) object.request(step, message.op)
+    else if (verdict === true) call(step, 'handler request', handlers.request, message.op)
     else if (verdict !== false) step.effects.sends.push({ to: message.op.client, message: verdict, waits: true })
-  } else if (Object.hasOwn(handlers, message.type) && !RESERVED_HANDLERS.includes(message.type))
+  } else if (object !== null) object.receive(step, message, from)
+  else if (Object.hasOwn(handlers, message.type) && !RESERVED_HANDLERS.includes(message.type))
     call(step, `handler ${message.type}`, handlers[message.type], message, from)
   else if (message.type === '$reply') step.reply(message.id, message.result)
 }

@@ -1,5 +1,6 @@
 /** Runs handlers on a process's state through change trackers. Every engine does so, and a handler therefore sees the same objects in all. */
 import { type Change, ChangeTracker } from './change-tracker.ts'
+import type { LiveObject } from './live-object.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
 import { hasObjectRole, isClientId, type Program } from './resolved-definition.ts'
 import { type Effects, type Environment, handle, type ProcessEvent, type ProcessState } from './run-handler.ts'
@@ -9,8 +10,10 @@ export class TrackedProcess {
   readonly #state: ProcessState
   readonly #disk: ChangeTracker<ProcessState['durable']>
   readonly #memory: ChangeTracker<{ readonly memory: object }>
+  readonly #object: LiveObject | null
 
-  constructor(program: Program, state: ProcessState) {
+  constructor(program: Program, state: ProcessState, object: LiveObject | null = null) {
+    this.#object = object
     this.#program = program
     this.#state = state
     this.#disk = new ChangeTracker(state.durable, program.file !== undefined, hasObjectRole(program.definition))
@@ -23,12 +26,13 @@ export class TrackedProcess {
     const tracked = { durable: this.#disk.view, memory: this.#memory.view.memory, timers, op }
     this.#disk.open()
     this.#memory.open()
-    const effects = handle(this.#program, tracked, event, environment, () => {
+    const settle = (): void => {
       const changes = this.#disk.settle()
       this.#memory.settle()
       if (changes.length > 0 && isClientId(environment.id)) throw new ProtocolMistake('a client has no disk. Use me.memory')
       afterwards?.(changes)
-    })
+    }
+    const effects = handle(this.#program, tracked, event, environment, settle, this.#object)
     this.#state.op = tracked.op
     return effects
   }

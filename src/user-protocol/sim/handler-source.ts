@@ -27,7 +27,7 @@ function handlerOf({ definition }: Program, role: Role, event: ProcessEvent): un
   const handlers = role.handlers as Readonly<Record<string, unknown>> & { readonly timers?: Readonly<Record<string, unknown>> }
   switch (event.kind) {
     case 'start':
-      return handlers.start
+      return role.holdsObject ? handlers.create : handlers.start
     case 'invoke':
       return handlers.request
     case 'action':
@@ -37,6 +37,7 @@ function handlerOf({ definition }: Program, role: Role, event: ProcessEvent): un
     case 'message': {
       const { type } = event.message
       if (type === '$request') return handlers.request
+      if (role.holdsObject) return handlers.receive
       return Object.hasOwn(handlers, type) && !RESERVED_HANDLERS.includes(type) ? handlers[type] : undefined
     }
   }

@@ -6,6 +6,7 @@ import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { EmittedEvent, HistoryEntry, Id, Op, Result, Role, Run, TraceEvent, World } from '../../protocol/public/types.ts'
 import { reached, type Situation } from '../../protocol/situations.ts'
 import { createNoopChecker, type InvariantChecker, Violation } from '../../sim/invariants/invariant-checker.ts'
+import { hashData, type StepDigest } from '../../sim/invariants/replay-check.ts'
 import type { Scenario } from '../../sim/runner/scenario.ts'
 import type { OutgoingMessage, RunAccess } from '../../sim/sim-test.ts'
 import { DurableState } from '../durable-state.ts'
@@ -13,7 +14,7 @@ import { GUARANTEE_PARTS, type GuaranteePart } from '../guarantees.ts'
 import { HONEST, lieSetting } from '../lies.ts'
 import { RoleMachine } from '../machine.ts'
 import { callExplained } from '../protocol-errors.ts'
-import { isClientId, type Program, roleOf } from '../resolved-definition.ts'
+import { hasObjectRole, isClientId, type Program, roleOf } from '../resolved-definition.ts'
 import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../rules-and-workload.ts'
 import { type Effects, initialState, type ProcessEvent, type ProcessState } from '../run-handler.ts'
 import { typedSettings } from '../settings.ts'
@@ -59,6 +60,8 @@ export class ObservedCluster {
   readonly filters = new MessageFilters()
   /** The invocations of operations and, with `result`, their completions, in order. */
   readonly operations: { readonly op: Op; readonly result?: Result }[] = []
+  /** A digest of each handler call. Kept only if the protocol has an object role. */
+  readonly stepDigests: StepDigest[] | undefined
   /** The value of the lie's setting for each node that lies or has lied. */
   readonly #lies = new Map<Id, string>()
   readonly #incarnations = new Map<Id, number>()
@@ -89,6 +92,7 @@ export class ObservedCluster {
     onEnded: (client: Id, result: Result) => void,
   ) {
     this.#program = program
+    this.stepDigests = hasObjectRole(program.definition) ? [] : undefined
     this.#sendsToSelf = sendsToSelf && exploredAfter === undefined
     this.#onEnded = onEnded
     this.#unseen = new Set(mode.situations)
@@ -222,6 +226,12 @@ export class ObservedCluster {
       ...(onHandler !== undefined && { printed: (line) => note?.(`prints ${line}`) }),
       after: (effects, upTo, output) => {
         const { state } = machine
+        this.stepDigests?.push({
+          atUs: this.#run?.now() ?? 0,
+          process: id,
+          handler: handler.replace('$', ''),
+          hash: hashData([state.memory, effects.sends, effects.events, output.store.at(-1)?.bytes]),
+        })
         this.#rows?.end(hidesState ? null : state, effects)
         this.#outgoing.get(id)?.push(...effects.sends.map(({ to, message, waits }) => ({ to, message, isHeld: waits && upTo !== null })))
         if (note !== undefined) for (const line of formatOutput({ ...effects, sends: [] })) note(line)

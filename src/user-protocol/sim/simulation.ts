@@ -192,6 +192,10 @@ class CustomSimTest implements SimTest {
     return this.#scriptFailure === null ? null : `the scenario ends early: ${this.#scriptFailure.error.message}`
   }
 
+  get stepDigests(): SimTest['stepDigests'] {
+    return this.#isControl ? undefined : this.#cluster.stepDigests
+  }
+
   get cluster(): ObservedCluster {
     return this.#cluster
   }

@@ -1,0 +1,147 @@
+/** Runs the object of an object role for one incarnation of its process, in a realm of its own. */
+import { assert } from '../protocol/assert.ts'
+import type { Data, Id, Message, ObjectHandlers, Op, State } from '../protocol/public/types.ts'
+import { StepMe } from './handler-context.ts'
+import type { ObjectRunner, Step } from './handler-effects.ts'
+import { copyPlain, isPlainObject, setOwn } from './plain-data.ts'
+import type { ProcessState } from './process-state.ts'
+import { ProtocolMistake } from './protocol-errors.ts'
+import type { Realm } from './realm.ts'
+import { roleOf } from './resolved-definition.ts'
+import { handlerSources } from './sources.ts'
+
+/** Bounds the memory of a process whose `create` never ends. */
+const MAX_WAITING_INPUTS = 10_000
+
+type Handlers = ObjectHandlers<Message, State, unknown, object>
+
+/** What exists from the process's start on. */
+interface Started {
+  readonly realm: Realm
+  readonly handlers: Handlers
+  readonly me: StepMe
+}
+
+/** A message or a request, as a call of its handler. */
+interface ObjectInput {
+  readonly handler: 'receive' | 'request'
+  call(started: Started, object: unknown): void
+}
+
+export class LiveObject implements ObjectRunner {
+  /** The state without its change trackers. Only the volatile parts are written through it. */
+  readonly #state: ProcessState
+  readonly #waiting: ObjectInput[] = []
+  /** The requests without an answer, by id. A retry after a redirect has the same id, but is another entry. */
+  readonly #unanswered = new Map<string, Op>()
+  #started: Started | null = null
+  /** Null until `create` has ended. */
+  #created: { readonly object: unknown } | null = null
+  #shownFields: readonly string[] = []
+  #copiedTimers: unknown = null
+
+  constructor(state: ProcessState) {
+    this.#state = state
+  }
+
+  start(step: Step): void {
+    const { program, environment } = step
+    assert(program.file !== undefined, "an object role comes from a user's file")
+    const realm = program.file.openRealm(handlerSources)
+    const handlers = roleOf({ ...program, definition: realm.definition }, environment.id)?.handlers as Handlers
+    const me = new StepMe(step)
+    this.#started = { realm, handlers, me }
+    this.#enter(step, 'create')
+    realm.loop.run(() =>
+      whenResolved(handlers.create(me), (object) => {
+        this.#created = { object }
+      }),
+    )
+    this.#finish(step)
+  }
+
+  receive(step: Step, message: Message, from: Id): void {
+    this.#accept(step, {
+      handler: 'receive',
+      call: ({ handlers, realm, me }, object) => void handlers.receive?.(object, realm.adopt(message), from, me),
+    })
+  }
+
+  request(step: Step, op: Op): void {
+    this.#accept(step, { handler: 'request', call: (started, object) => this.#perform(started, object, op) })
+  }
+
+  fire(step: Step, timer: string): void {
+    this.#enter(step, 'create', `timer ${timer}`).realm.loop.fire(timer)
+    this.#finish(step)
+  }
+
+  onAnswer(id: string): void {
+    this.#unanswered.delete(id)
+  }
+
+  #perform({ handlers, realm, me }: Started, object: unknown, op: Op): void {
+    if (handlers.request === undefined) return
+    const entry = this.#unanswered.get(op.id) ?? { ...op }
+    this.#unanswered.set(op.id, entry)
+    whenResolved(handlers.request(object, realm.adopt(op), me), (value) => {
+      if (this.#unanswered.get(op.id) === entry) me.ok(op, value as Data)
+    })
+  }
+
+  #accept(step: Step, input: ObjectInput): void {
+    if (this.#waiting.push(input) > MAX_WAITING_INPUTS)
+      throw new ProtocolMistake(`${MAX_WAITING_INPUTS} messages wait for create to end. Return the object without waiting for a message`)
+    this.#finish(step)
+  }
+
+  /** Points `me` at the step, and names the code that runs next for error messages. */
+  #enter(step: Step, handler: keyof Handlers, name = `handler ${handler}`): Started {
+    assert(this.#started !== null, 'a process starts before its first input')
+    this.#started.me.moveTo(step)
+    step.running = { name, handler: step.handlers[handler] as object }
+    return this.#started
+  }
+
+  /** Hands the waiting inputs to the object if it exists, and then brings the process's state up to date. */
+  #finish(step: Step): void {
+    if (this.#created !== null) {
+      const { object } = this.#created
+      for (const { handler, call } of this.#waiting.splice(0)) {
+        const started = this.#enter(step, handler)
+        started.realm.loop.run(() => call(started, object))
+      }
+      if (this.#started?.handlers.show !== undefined) this.#show(step, object)
+    }
+    this.#copyTimers()
+  }
+
+  #show(step: Step, object: unknown): void {
+    const { running } = step
+    const { realm, handlers } = this.#enter(step, 'show')
+    const shown = realm.loop.run(() => copyPlain(handlers.show?.(object) ?? null, 'show()'))
+    if (!isPlainObject(shown)) throw new ProtocolMistake('show must return an object, as in show: (list) => ({ length: list.length })')
+    const { memory } = this.#state
+    for (const field of this.#shownFields) if (!Object.hasOwn(shown, field)) Reflect.deleteProperty(memory, field)
+    this.#shownFields = Object.keys(shown)
+    for (const field of this.#shownFields) setOwn(memory, field, shown[field])
+    step.running = running
+  }
+
+  /** Replaces all timers, because the machine fires those with the same deadline in the order of their keys. */
+  #copyTimers(): void {
+    const pending = this.#started?.realm.loop.pendingTimers() ?? []
+    if (pending === this.#copiedTimers) return
+    this.#copiedTimers = pending
+    const { timers } = this.#state
+    for (const name of Object.keys(timers)) delete timers[name]
+    for (const { name, atMs, ms, repeats } of pending) setOwn(timers, name, { atMs, ms, repeats, data: null })
+  }
+}
+
+/** Passes on a value at once, or that of a promise when it resolves. A rejection stays unhandled, so that it fails its step. */
+function whenResolved(result: unknown, use: (value: unknown) => void): void {
+  const promise = result as Partial<PromiseLike<unknown>> | null | undefined
+  if (typeof promise?.then === 'function') promise.then(use)
+  else use(result)
+}
