@@ -15,6 +15,8 @@ export interface PackageModule {
   /** CommonJS code, also if the file is an ES module. */
   readonly code: string
   readonly isEsm: boolean
+  /** Whether the file has a top-level `await`. Its code is then the body of an async function. */
+  readonly isAsync?: boolean
   /** The key in `packages` of each specifier that the code requires. Node loads any other. */
   readonly requires: Readonly<Record<string, string>>
 }

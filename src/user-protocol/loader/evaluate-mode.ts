@@ -72,8 +72,8 @@ async function evaluate<T>(
   use: (instances: Instances | RealmInstances, lines: SourceLines) => T,
 ): Promise<T> {
   const { modules } = compiled
-  const lines = new SourceLines(modules)
   const instances = await prepareInstances(compiled, printer)
+  const lines = new SourceLines(instances instanceof Instances ? modules : instances.modules)
   try {
     return use(instances, lines)
   } catch (error) {

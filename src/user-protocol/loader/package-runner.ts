@@ -2,10 +2,18 @@
 import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { ProtocolMistake } from '../protocol-errors.ts'
 import { type CodeHost, OWN_CONTEXT } from './code-host.ts'
 import type { CompiledProtocol, PackageModule } from './compiled-protocol.ts'
 
-type Wrapper = (exports: unknown, require: unknown, module: object, filename: string, dirname: string, meta: object) => void
+type Wrapper = (
+  exports: unknown,
+  require: unknown,
+  module: object,
+  filename: string,
+  dirname: string,
+  meta: object,
+) => Promise<void> | undefined
 
 export class PackageRunner {
   readonly #modules: CompiledProtocol['packages']
@@ -13,6 +21,8 @@ export class PackageRunner {
   readonly #globalNames: string[]
   readonly #globals: readonly unknown[]
   readonly #started = new Map<string, { exports: unknown }>()
+  /** What files with a top-level `await` have thrown. */
+  readonly #failures = new Map<string, unknown>()
 
   constructor(modules: CompiledProtocol['packages'], console: object, host: CodeHost = OWN_CONTEXT) {
     const globals = host.packageGlobals(console)
@@ -27,13 +37,38 @@ export class PackageRunner {
     const known = this.#started.get(key)
     if (known !== undefined) return known.exports
     const compiled = this.#modules[key] as PackageModule
-    const { path, code, isEsm } = compiled
+    if (!compiled.isAsync) return this.#start(key, compiled).module.exports
+    throw (
+      this.#failures.get(key) ??
+      new ProtocolMistake(
+        `${compiled.path} has a top-level await that cannot finish while the package loads. Use the library's CommonJS build`,
+      )
+    )
+  }
+
+  /** Runs a file with a top-level `await` in advance, since `require` cannot wait. `step` must also run the microtasks. */
+  preload(key: string, step: (work: () => void) => void): void {
+    let hasFinished = false
+    step(() => {
+      const { completion } = this.#start(key, this.#modules[key] as PackageModule)
+      completion?.then(
+        () => {
+          hasFinished = true
+        },
+        (error) => this.#failures.set(key, error),
+      )
+    })
+    if (!hasFinished) this.#started.delete(key)
+  }
+
+  #start(key: string, compiled: PackageModule): { module: { exports: unknown }; completion: ReturnType<Wrapper> } {
+    const { path, code, isEsm, isAsync } = compiled
     const module = { exports: this.#host.createExports(), id: path, filename: path }
     this.#started.set(key, module)
     const factory = this.#host.compile(compiled, () => ({
       path,
       parameters: this.#globalNames,
-      body: `return function(exports,require,module,__filename,__dirname,$meta){${code}\n}`,
+      body: `return ${isAsync ? 'async ' : ''}function(exports,require,module,__filename,__dirname,$meta){${code}\n}`,
     })) as (...globals: unknown[]) => Wrapper
     const require = (specifier: string): unknown => this.#require(compiled, specifier)
     require.resolve = (specifier: string): string => createRequire(path).resolve(specifier)
@@ -46,12 +81,20 @@ export class PackageRunner {
       },
     }
     try {
-      factory(...this.#globals).call(isEsm ? undefined : module.exports, module.exports, require, module, path, folder, meta)
+      const completion = factory(...this.#globals).call(
+        isEsm ? undefined : module.exports,
+        module.exports,
+        require,
+        module,
+        path,
+        folder,
+        meta,
+      )
+      return { module, completion }
     } catch (error) {
       this.#started.delete(key)
       throw error
     }
-    return module.exports
   }
 
   #require({ path, requires, isEsm }: PackageModule, specifier: string): unknown {

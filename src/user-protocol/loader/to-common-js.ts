@@ -9,14 +9,15 @@ import { walk } from './syntax-tree.ts'
 const DECLARATION = /(?:\b(?:const|let|var|import|as)\s+|,\s*(?=\w+\s*=[^=]))(require|exports|module|__filename|__dirname)\b/g
 const IMPORT_FUNCTION = 'async function $import(name){await 0;const m=require(name);return m?.__esModule?m:{...m,default:m}}'
 
-/** Returns null for a file that cannot run synchronously, such as one with a top-level `await`. */
-export function toCommonJs(path: string, text: string): Pick<PackageModule, 'code' | 'isEsm'> | null {
+/** Returns null for a file with a syntax error. */
+export function toCommonJs(path: string, text: string): Pick<PackageModule, 'code' | 'isEsm' | 'isAsync'> | null {
   if (path.endsWith('.json')) return { code: `module.exports=JSON.parse(${JSON.stringify(text)})`, isEsm: false }
   try {
     if (isScript(text)) return { code: replaceImportCalls(text), isEsm: false }
     const prepared = renameCommonJsVariables(text).replace(/\bimport\.meta\b/g, '$meta')
     const { code } = transform(prepared, { transforms: ['imports'], disableESTransforms: true })
-    return isScript(code) ? { code, isEsm: true } : null
+    if (isScript(code)) return { code, isEsm: true }
+    return isScript(`async()=>{${code}\n}`) ? { code, isEsm: true, isAsync: true } : null
   } catch {
     return null
   }

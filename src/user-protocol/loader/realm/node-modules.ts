@@ -1,5 +1,6 @@
 /** Node's own modules as a realm sees them. */
 import { createRequire } from 'node:module'
+import { totalmem } from 'node:os'
 import { forward, type RealmParts } from './node-globals.ts'
 import { fileFunctions, pathOf } from './package-files.ts'
 import { NETWORK, refusalsOf, THREAD_POOL, THREADS } from './refusals.ts'
@@ -43,6 +44,9 @@ function replacedMembers(name: string, parts: RealmParts): object | undefined {
   switch (name) {
     case 'fs':
       return fileFunctions(parts)
+    case 'os':
+      // A seed cannot repeat the machine's load.
+      return { uptime: seeded.process.uptime, loadavg: () => [0, 0, 0], freemem: totalmem }
     case 'dns':
       return { promises: require('', 'dns/promises') }
     case 'worker_threads':

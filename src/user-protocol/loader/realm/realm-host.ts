@@ -84,6 +84,6 @@ function unloadable(parent: string, specifier: string): Error {
     return Object.assign(new ProtocolMistake(`Cannot find module '${specifier}'. Install it with npm`), { code: 'MODULE_NOT_FOUND' })
   const problem = file.path.endsWith('.node')
     ? "is native code, which an object role cannot load. Use the library's JavaScript or WebAssembly build"
-    : "has a top-level await or a syntax error, so an object role cannot load it. Use the library's CommonJS build"
+    : 'cannot be compiled as JavaScript. Use a build of the library that Node can load'
   return new ProtocolMistake(`${specifier} ${problem}`)
 }

@@ -8,6 +8,7 @@ import { globalsWith, LOAD_TIME_MS } from '../deterministic-globals.ts'
 import { API, exportedValues, type Instance, type InstanceFactory } from '../instances.ts'
 import { Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
 import { ModuleRunner } from '../module-runner.ts'
+import { countIterations } from './count-iterations.ts'
 import { RealmHost } from './realm-host.ts'
 
 /** Checks nothing: the variables of an object role's modules belong to its node, and the event loop stops endless loops. */
@@ -21,10 +22,18 @@ export class RealmInstances implements InstanceFactory {
   readonly unproven = 'an object role'
   readonly #compiled: CompiledProtocol
   readonly #printer: Printer
+  readonly #asyncFiles: readonly string[]
 
   constructor(compiled: CompiledProtocol, printer: Printer) {
     this.#compiled = compiled
     this.#printer = printer
+    this.#asyncFiles = findAsyncFiles(compiled.packages)
+  }
+
+  /** The user's files with the code that runs in a realm, in which the text of a function can be found. */
+  get modules(): CompiledProtocol['modules'] {
+    const entries = Object.entries(this.#compiled.modules)
+    return Object.fromEntries(entries.map(([path, module]) => [path, { ...module, code: countIterations(module.code) }]))
   }
 
   /** Makes an instance for rules, the workload and plain roles. Its event loop runs only while the files load. */
@@ -48,6 +57,7 @@ export class RealmInstances implements InstanceFactory {
 
   #load(entry: string, sources: Sources, guard: Guard): Loaded {
     const host = new RealmHost(this.#compiled.packages, sources, this.#printer.consoleAt('a package'))
+    for (const key of this.#asyncFiles) host.packages.preload(key, host.loop.run)
     const packages: unknown[] = []
     const load = (imported: ModuleImport, parent: string): unknown => {
       packages.push(importPackage(host, imported, parent))
@@ -62,6 +72,18 @@ export class RealmInstances implements InstanceFactory {
 interface Loaded extends Pick<Instance, 'exported' | 'allExports'> {
   readonly host: RealmHost
   readonly packages: readonly unknown[]
+}
+
+/** Lists the files with a top-level `await`, each after those that it imports. */
+function findAsyncFiles(packages: CompiledProtocol['packages']): string[] {
+  const seen = new Set<string>()
+  const visit = (key: string): string[] => {
+    if (seen.has(key)) return []
+    seen.add(key)
+    const imported = Object.values(packages[key]?.requires ?? {}).flatMap(visit)
+    return packages[key]?.isAsync ? [...imported, key] : imported
+  }
+  return Object.keys(packages).flatMap(visit)
 }
 
 function importPackage(host: RealmHost, { specifier, packageKey }: ModuleImport, parent: string): unknown {

@@ -18,7 +18,9 @@ function library(code: string): () => unknown {
     'main.js': MAIN,
     'node_modules/lib/index.js': code,
     'node_modules/lib/other.js': 'exports.now = Date.now()',
-    'node_modules/lib/waits.mjs': 'export default await 1',
+    'node_modules/lib/waits.mjs': 'await new Promise(() => {})',
+    'node_modules/lib/one.mjs': 'export default await 1',
+    'node_modules/lib/two.mjs': "import one from './one.mjs'; export const two = one + await 1",
     'node_modules/lib/addon.node': '',
     'node_modules/lib/f.wasm': WASM,
   })
@@ -41,6 +43,7 @@ describe('a realm', () => {
 
   it.each([
     ['Math.random() + Date.now() + performance.now()', 1007.25],
+    ["require('./two.mjs').two", 2],
     ["require('./oth' + 'er').now", 1000],
     ["(await import('./other.js')).default.now", 1000],
     ["Buffer.from('a') instanceof Uint8Array && Buffer.from('a').buffer instanceof ArrayBuffer", true],
