@@ -4,8 +4,8 @@ import { setOwn } from '../../plain-data.ts'
 
 export type Global = typeof globalThis
 
-/** The classes whose instances Node's modules and `me` hand to a realm. */
-const CROSSING_CLASSES = ['Object', 'Function', 'Array', 'ArrayBuffer', 'DataView', 'Error', 'TypeError', 'RangeError'] as const
+/** The classes whose instances Node's modules and `me` hand to a realm. Functions stay distinct, for the event loop. */
+const CROSSING_CLASSES = ['Object', 'Array', 'ArrayBuffer', 'DataView', 'Error', 'TypeError', 'RangeError'] as const
 const isInstance = Function.prototype[Symbol.hasInstance]
 
 /** Makes `instanceof` in the realm accept the values of both contexts. */
