@@ -63,7 +63,9 @@ const synchronous: Check = (value, keys) => {
   if (typeof value !== 'function') refuse(keys, `must be a function, not ${show(value)}`)
   const kind = value.constructor.name
   const advice = 'send a message, and continue in the handler of the reply'
-  if (kind === 'AsyncFunction') throw new WrongDefinition(value, `${keys.join('.')} is async. Remove async and await: ${advice}`)
+  const alternative = keys[0] === 'roles' ? '. To keep async code, use p.objectRole' : ''
+  if (kind === 'AsyncFunction')
+    throw new WrongDefinition(value, `${keys.join('.')} is async. Remove async and await: ${advice}${alternative}`)
   if (kind.endsWith('GeneratorFunction'))
     throw new WrongDefinition(value, `${keys.join('.')} is a generator. Remove * and yield: ${advice}`)
 }

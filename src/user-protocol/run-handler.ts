@@ -118,7 +118,9 @@ function call(step: Step, name: string, handler: unknown, ...args: readonly unkn
   const returned = handler(step.me, ...args)
   if (typeof returned?.then === 'function') {
     returned.then(undefined, () => undefined)
-    throw new ProtocolMistake('a handler cannot return a promise. Send a message, and continue in the handler of the reply')
+    throw new ProtocolMistake(
+      'a handler cannot return a promise. Send a message, and continue in the handler of the reply. To keep async code, use p.objectRole',
+    )
   }
   step.me.checkNoFields()
   return returned

@@ -2,7 +2,8 @@
 import { inspect } from 'node:util'
 import { ProtocolMistake } from '../protocol-errors.ts'
 
-const ADVICE = 'Remove async, await and .then(): send a message or set a timer, and continue in its handler'
+const ADVICE =
+  'Remove async, await and .then(): send a message or set a timer, and continue in its handler. To keep async code, use p.objectRole'
 
 interface Created {
   readonly promise: Promise<unknown>
