@@ -35,6 +35,7 @@ export class LiveObject implements ObjectRunner {
   /** The requests without an answer, by id. A retry after a redirect has the same id, but is another entry. */
   readonly #unanswered = new Map<string, Op>()
   #started: Started | null = null
+  #step: Step | null = null
   /** Null until `create` has ended. */
   #created: { readonly object: unknown } | null = null
   #shownFields: readonly string[] = []
@@ -85,7 +86,13 @@ export class LiveObject implements ObjectRunner {
     const entry = this.#unanswered.get(op.id) ?? { ...op }
     this.#unanswered.set(op.id, entry)
     whenResolved(handlers.request(object, realm.adopt(op), me), (value) => {
-      if (this.#unanswered.get(op.id) === entry) me.ok(op, value as Data)
+      const step = this.#step
+      if (step === null || this.#unanswered.get(op.id) !== entry) return
+      // A wrong result is an error of `request`, even if a timer or a message began this step.
+      const { running } = step
+      this.#enter(step, 'request')
+      me.ok(op, value as Data)
+      step.running = running
     })
   }
 
@@ -98,6 +105,7 @@ export class LiveObject implements ObjectRunner {
   /** Points `me` at the step, and names the code that runs next for error messages. */
   #enter(step: Step, handler: keyof Handlers, name = `handler ${handler}`): Started {
     assert(this.#started !== null, 'a process starts before its first input')
+    this.#step = step
     this.#started.me.moveTo(step)
     step.running = { name, handler: step.handlers[handler] as object }
     return this.#started

@@ -21,7 +21,7 @@ import { FAULT_FREE_NETWORK } from '../../sim/world/network.ts'
 import { evaluateGuarantee, type GuaranteePart } from '../guarantees.ts'
 import { programOf } from '../mode.ts'
 import { outsideVariable, ProtocolMistake } from '../protocol-errors.ts'
-import { ownInstance, type Program } from '../resolved-definition.ts'
+import { hasObjectRole, ownInstance, type Program } from '../resolved-definition.ts'
 import { firstBrokenRule } from '../rules-and-workload.ts'
 import { configureSeed } from './configuration.ts'
 import { runScenario, type ScriptFailure } from './directed-script.ts'
@@ -66,6 +66,12 @@ export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): S
 export function clusterOf(test: SimTest): ObservedCluster {
   assert(test instanceof CustomSimTest, "the test is that of a user's protocol")
   return test.cluster
+}
+
+function adviceOnAnswering({ client, definition }: Program): string {
+  if (client === definition.client) return 'Send the client the message that it waits for'
+  if (!hasObjectRole(definition)) return 'End each with me.ok(op, value)'
+  return 'Check that the promises of create and request resolve. No message is delivered before create has ended'
 }
 
 class CustomSimTest implements SimTest {
@@ -232,9 +238,7 @@ class CustomSimTest implements SimTest {
       return result
     }
     if (this.#hasSucceeded) return null
-    const hasOwnClient = this.#program.client === this.#program.definition.client
-    const advice = hasOwnClient ? 'Send the client the message that it waits for' : 'End each with me.ok(op, value)'
-    const why = `no operation succeeded in ${RECOVERY_US / SECOND} s, even without faults. ${advice}`
+    const why = `no operation succeeded in ${RECOVERY_US / SECOND} s, even without faults. ${adviceOnAnswering(this.#program)}`
     throw new Violation(ANSWERS_AT_ALL, why)
   }
 

@@ -50,10 +50,21 @@ test('an async class passes if it restarts from its disk, and fails if it does n
 })
 
 test('a rejection after an await is a finding at the step of its timer', async () => {
-  const { code, out } = await run('sim --seeds 1 --bug reject --minimise')
+  const { code, out } = await run('sim --seeds 1 --bug reject')
   expect(out).toMatch(/store\.js:22: in n1, timer \S+: RangeError: full/)
-  expect(out).toMatch(/; \d of \d+ steps left/)
   expect(code).toBe(1)
+})
+
+test('a shrunk failure replays from its schedule, and opens in the debugger', { tags: ['deep'] }, async () => {
+  const { out, dir } = await run('sim --seeds 1 --bug reject --minimise --save full.schedule')
+  expect(out).toMatch(/; \d of \d+ steps left/)
+  expect(await runBuilt(['run', 'full.schedule'], '', dir)).toMatchObject({ code: 1, out: expect.stringContaining('RangeError') })
+  expect((await runBuilt(['debug', 'full.schedule'], '', dir)).out).toContain('fires the timer sleep')
+})
+
+test('a wrong result of an async request is reported at that handler', async () => {
+  const { out } = await run('sim --seeds 1', folderWith(STORE.replace('store.values.get(op.key)', 'store.values')))
+  expect(out).toContain('store.js:18: in n1, handler request: the result.value is a Map')
 })
 
 test('a run that does not replay is not valid, even if only the shown state differs', async () => {
