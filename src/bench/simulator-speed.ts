@@ -1,8 +1,10 @@
 /** Measures the simulator's processor time per datagram, against a bare event loop that delivers the same number of messages. */
 import { loadSimulatedMode } from '../modes/load-simulation.ts'
+import { packagePath } from '../package.ts'
 import { seededRandom } from '../protocol/random.ts'
 import { tuneV8ForSeeds } from '../sim/runner/v8-settings.ts'
 import { simulate } from '../sim/simulate.ts'
+import type { SimulatedMode } from '../sim/simulation.ts'
 import { Heap } from '../util/heap.ts'
 
 const MODES = ['raft', 'dynamo', 'primary', 'sharded'] as const
@@ -39,31 +41,51 @@ function runBareLoop(count: number): void {
   }
 }
 
-export async function benchSimulator(print: (line: string) => void, { warmUpSeeds, seeds } = DEFAULT_PLAN): Promise<void> {
+interface Totals {
+  readonly datagrams: number
+  readonly steps: number
+  readonly cpuUs: number
+}
+
+async function runSeeds(mode: SimulatedMode, first: number, count: number): Promise<Totals> {
+  const startUs = cpuMicroseconds()
+  let datagrams = 0
+  let steps = 0
+  for (let seed = first; seed < first + count; seed++) {
+    const { violation, stats } = simulate({ mode, seed, rowsOnDemand: true })
+    if (violation !== undefined) throw new Error(`seed ${seed} of ${mode.name} mode breaks "${violation.invariant}": ${violation.why}`)
+    datagrams += stats.messages
+    steps += stats.steps
+    // Yield to Node's event loop, so that ctrl-C is handled.
+    await new Promise(setImmediate)
+  }
+  return { datagrams, steps, cpuUs: cpuMicroseconds() - startUs }
+}
+
+async function microsecondsPerStep(example: string, { warmUpSeeds, seeds }: SimulatorBenchPlan): Promise<number> {
+  const mode = await loadSimulatedMode(packagePath(example))
+  await runSeeds(mode, 1, warmUpSeeds)
+  const { cpuUs, steps } = await runSeeds(mode, warmUpSeeds + 1, seeds)
+  return cpuUs / steps
+}
+
+export async function benchSimulator(print: (line: string) => void, plan = DEFAULT_PLAN): Promise<void> {
+  const { warmUpSeeds, seeds } = plan
   print(`sim       processor time per datagram, over ${seeds} seeds after ${warmUpSeeds} to warm up`)
   tuneV8ForSeeds()
   for (const name of MODES) {
     const mode = await loadSimulatedMode(name)
-    /** Runs the seeds `first` to `last`, and returns how many datagrams they sent. */
-    const runSeeds = async (first: number, last: number): Promise<number> => {
-      let datagrams = 0
-      for (let seed = first; seed <= last; seed++) {
-        const { violation, stats } = simulate({ mode, seed, rowsOnDemand: true })
-        if (violation !== undefined) throw new Error(`seed ${seed} of ${name} mode breaks "${violation.invariant}": ${violation.why}`)
-        datagrams += stats.messages
-        // Yield to Node's event loop, so that ctrl-C is handled.
-        await new Promise(setImmediate)
-      }
-      return datagrams
-    }
-    runBareLoop(await runSeeds(1, warmUpSeeds))
+    runBareLoop((await runSeeds(mode, 1, warmUpSeeds)).datagrams)
+    const { datagrams, cpuUs } = await runSeeds(mode, warmUpSeeds + 1, seeds)
     const startUs = cpuMicroseconds()
-    const datagrams = await runSeeds(warmUpSeeds + 1, warmUpSeeds + seeds)
-    const middleUs = cpuMicroseconds()
     runBareLoop(datagrams)
-    const bareUs = (cpuMicroseconds() - middleUs) / datagrams
-    const simulatorUs = (middleUs - startUs) / datagrams
+    const bareUs = (cpuMicroseconds() - startUs) / datagrams
+    const simulatorUs = cpuUs / datagrams
     const comparison = `bare event loop ${bareUs.toFixed(2)} µs, ${Math.round(simulatorUs / bareUs)} times as much`
     print(`          ${name.padEnd(8)}${simulatorUs.toFixed(1)} µs, ${comparison} (${datagrams.toLocaleString('en-US')} datagrams)`)
   }
+  const plainUs = await microsecondsPerStep('examples/gossip/plain-handlers.ts', plan)
+  const objectUs = await microsecondsPerStep('examples/gossip/object-role.ts', plan)
+  const comparison = `plain handlers ${plainUs.toFixed(1)} µs, ${(objectUs / plainUs).toFixed(1)} times as much`
+  print(`          object role ${objectUs.toFixed(1)} µs per step, ${comparison}`)
 }
