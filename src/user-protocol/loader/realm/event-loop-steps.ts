@@ -22,6 +22,15 @@ function checkCallback(callback: unknown): CallableFunction {
   throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' })
 }
 
+/** Node loads parts of itself at their first use, such as `Headers`, and some make promises then. Only the stack reveals this. */
+function isNodeLoadingItself(): boolean {
+  const limit = Error.stackTraceLimit
+  Error.stackTraceLimit = Number.POSITIVE_INFINITY
+  const { stack } = new Error()
+  Error.stackTraceLimit = limit
+  return String(stack).includes('compileForInternalLoader')
+}
+
 export class StepRunner implements PromiseListener {
   readonly immediates = new Map<Immediate, () => void>()
   readonly #promises: ContextPromises
@@ -68,7 +77,7 @@ export class StepRunner implements PromiseListener {
 
   created(promise: Promise<unknown>): void {
     this.#jobs++
-    if (promise instanceof this.#promises.Promise) return
+    if (promise instanceof this.#promises.Promise || isNodeLoadingItself()) return
     this.#failure ??= { error: new ProtocolMistake(HOST_PROMISE) }
     this.#hostPromises.push(promise)
   }

@@ -41,6 +41,10 @@ describe('errors', () => {
     expect(logged).toHaveLength(1)
   })
 
+  it('lets Node load its own modules during a step', () => {
+    expect(openLoop().loop.run(() => typeof Headers)).toBe('function')
+  })
+
   it('refuses a promise of the host', () => {
     expect(() => openLoop().run('hostAsync()')).toThrow('outside the simulation')
   })
