@@ -11,7 +11,6 @@ interface Tag {
   descriptor: PropertyDescriptor | undefined
 }
 
-const { defineProperty, defineProperties } = Object
 const { defineProperty: tryDefineProperty } = Reflect
 /** The constructors that packages may tag, besides the watched objects. */
 const globalFunctions = new Set<unknown>()
@@ -27,11 +26,17 @@ export function interceptTags(standIns: readonly unknown[]): void {
   if (globalFunctions.size > 0) return
   const globals = Object.values(Object.getOwnPropertyDescriptors(globalThis)).map(({ value }) => value)
   for (const value of [...globals, ...standIns]) if (typeof value === 'function') globalFunctions.add(value)
-  Object.defineProperty = (owner, key, descriptor) => defineProperty(owner, key, noteTag(owner, key, descriptor))
-  Reflect.defineProperty = (owner, key, descriptor) => tryDefineProperty(owner, key, noteTag(owner, key, descriptor))
-  Object.defineProperties = (owner, descriptors) => {
+  interceptTagsIn(globalThis)
+}
+
+/** Makes one context notice new tags. A realm needs this for the classes that it shares, such as `Uint8Array`. */
+export function interceptTagsIn(global: typeof globalThis): void {
+  const { defineProperty, defineProperties } = global.Object
+  global.Object.defineProperty = (owner, key, descriptor) => defineProperty(owner, key, noteTag(owner, key, descriptor))
+  global.Reflect.defineProperty = (owner, key, descriptor) => tryDefineProperty(owner, key, noteTag(owner, key, descriptor))
+  global.Object.defineProperties = (owner, descriptors) => {
     if (!isShared(owner)) return defineProperties(owner, descriptors)
-    for (const key of Reflect.ownKeys({ ...descriptors })) Object.defineProperty(owner, key, Reflect.get(descriptors, key))
+    for (const key of Reflect.ownKeys({ ...descriptors })) global.Object.defineProperty(owner, key, Reflect.get(descriptors, key))
     return owner
   }
 }

@@ -20,7 +20,7 @@ const TIMERS = { setTimeout: TIMER, setInterval: TIMER, setImmediate: TIMER, cle
 const PROCESS = { exit: EXIT, abort: EXIT, nextTick: TIMER }
 
 /** The time that a package reads outside a handler. The simulator's clocks start at it, so the time since loading is plausible. */
-export const LOAD_TIME_MS = 1_700_000_000_000
+const LOAD_TIME_MS = 1_700_000_000_000
 
 let fixedRandom = lazyRandom('')
 
@@ -45,7 +45,7 @@ export function withFixedRandom<T>(seed: string, call: () => T): T {
 }
 
 /** A package is never refused, since its user cannot change it. */
-const PACKAGE_SOURCES: Sources = {
+export const PACKAGE_SOURCES: Sources = {
   random: () => (hasRandom() ? handlerSources.random() : fixedRandom()),
   nowMs: () => (isInHandler() ? handlerSources.nowMs() : 0),
   wallMs: () => (isInHandler() ? handlerSources.wallMs() : LOAD_TIME_MS),

@@ -3,6 +3,7 @@ import { isBuiltin } from 'node:module'
 import { constants, createContext, Script } from 'node:vm'
 import { ProtocolMistake } from '../../protocol-errors.ts'
 import type { Sources } from '../../sources.ts'
+import { BuiltInTags, interceptTagsIn } from '../built-in-tags.ts'
 import type { CodeHost, FunctionSource, ModuleFunction } from '../code-host.ts'
 import { PackageCompiler } from '../compile-packages.ts'
 import type { CompiledProtocol } from '../compiled-protocol.ts'
@@ -24,13 +25,20 @@ export class RealmHost implements CodeHost {
   readonly packages: PackageRunner
   /** Without DONT_CONTEXTIFY, each use of a global would call an interceptor in C++. */
   readonly global = createContext(constants.DONT_CONTEXTIFY, { microtaskMode: 'afterEvaluate' }) as Global
+  readonly tags = new BuiltInTags()
   readonly #parts: RealmParts
   readonly #compiler: PackageCompiler
   readonly #nodeModules = new Map<string, unknown>()
 
   constructor(packages: CompiledProtocol['packages'], sources: Sources, console: object) {
     const { global } = this
-    this.loop = createEventLoop(global, sources)
+    const loop = createEventLoop(global, sources)
+    this.loop = {
+      ...loop,
+      run: (callback) => this.tags.during(() => loop.run(callback)),
+      fire: (name) => this.tags.during(() => loop.fire(name)),
+    }
+    interceptTagsIn(global)
     const seeded = seededGlobals(sources, global.Date, (callback) => global.setImmediate(callback))
     this.#parts = { global, loop: this.loop, seeded: withSubtle(seeded, global), console, require: this.require.bind(this) }
     installGlobals(this.#parts)

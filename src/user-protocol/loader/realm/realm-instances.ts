@@ -1,10 +1,9 @@
 /** Makes the instances of a protocol that has an object role. Each runs in a realm of its own. */
-import { seededRandom } from '../../../protocol/random.ts'
 import { ProtocolMistake } from '../../protocol-errors.ts'
-import { handlerSources, type Sources } from '../../sources.ts'
+import type { Sources } from '../../sources.ts'
 import { API_SPECIFIER, type CompiledProtocol, type ModuleImport } from '../compiled-protocol.ts'
 import type { Printer } from '../console-capture.ts'
-import { globalsWith, LOAD_TIME_MS } from '../deterministic-globals.ts'
+import { globalsWith, PACKAGE_SOURCES, withFixedRandom } from '../deterministic-globals.ts'
 import { API, exportedValues, type Instance, type InstanceFactory } from '../instances.ts'
 import { Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
 import { ModuleRunner } from '../module-runner.ts'
@@ -38,14 +37,12 @@ export class RealmInstances implements InstanceFactory {
 
   /** Makes an instance for rules, the workload and plain roles. Its event loop runs only while the files load. */
   run(entry: string, owner: string): Instance {
-    const random = seededRandom(`packages/${owner}`)
-    const sources: Sources = { random: () => random.next(), nowMs: () => 0, wallMs: () => LOAD_TIME_MS }
     const guard = new Guard()
-    const { host, ...instance } = this.#load(entry, sources, guard)
-    Object.assign(sources, handlerSources)
+    const { host, ...instance } = withFixedRandom(owner, () => this.#load(entry, PACKAGE_SOURCES, guard))
     const refused = Object.entries(globalsWith({})).filter(([name]) => name in host.loop.globals)
     Object.assign(host.global, Object.fromEntries(refused))
     guard.isLoading = false
+    guard.packageScope = (call) => host.tags.during(() => withFixedRandom(`${owner}/call`, call))
     guard.watchesPromises = Object.values(this.#compiled.modules).some(({ roleKinds }) => roleKinds?.includes('role'))
     return { exported: instance.exported, allExports: instance.allExports, packageValues: exportedValues(instance.packages), guard }
   }

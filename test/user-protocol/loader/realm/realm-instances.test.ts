@@ -56,6 +56,13 @@ describe('a realm', () => {
     expect(library(`exports.run = async () => ${code}`)()).toBe(expected)
   })
 
+  it('keeps a tag on a shared class to itself', () => {
+    const run = library(
+      "Object.defineProperty(Uint8Array, 'tag', { value: (Uint8Array.tag ?? 0) + 1 }); exports.run = () => Uint8Array.tag",
+    )
+    expect([run(), run(), 'tag' in Uint8Array]).toEqual([1, 1, false])
+  })
+
   it('runs an ES module that declares the variables of CommonJS', () => {
     const run = library(`import { createRequire } from 'node:module'
       const require = createRequire(import.meta.url), __dirname = 1
