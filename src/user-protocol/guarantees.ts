@@ -1,6 +1,6 @@
 /** Evaluates one part of a protocol's guarantee, and interprets the `Verdict` that it returns; for live labs and `sim`. */
 import type { Guarantee, Run } from '../protocol/public/types.ts'
-import { callExplained, ProtocolMistake } from './protocol-errors.ts'
+import { callExplained, describeReturned, ProtocolMistake } from './protocol-errors.ts'
 
 export const GUARANTEE_PARTS = ['safety', 'liveness'] as const
 export type GuaranteePart = (typeof GUARANTEE_PARTS)[number]
@@ -21,6 +21,6 @@ export function evaluateGuarantee(name: string, guarantee: Guarantee, part: Guar
   const { valid, unknown } = (result ?? {}) as { readonly valid?: unknown; readonly unknown?: unknown }
   if (typeof unknown === 'string') return { verdict: 'unknown', why: unknown }
   if (typeof valid === 'string') return { verdict: 'valid', why: valid }
-  const given = result instanceof Promise ? 'a promise' : (JSON.stringify(result)?.slice(0, 40) ?? 'nothing')
+  const given = describeReturned(result)
   throw new ProtocolMistake(`the guarantee "${name}" returned ${given}. Return true, a sentence, { valid: '…' } or { unknown: '…' }`)
 }

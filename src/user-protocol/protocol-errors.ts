@@ -65,6 +65,12 @@ export function callExplained<A, R>(context: string, userFunction: (argument: A)
   }
 }
 
+/** Names a wrong return value. A promise may come from another realm, where `instanceof` would miss it. */
+export function describeReturned(result: unknown): string {
+  const isPromise = typeof (result as Partial<Promise<unknown>> | null)?.then === 'function'
+  return isPromise ? 'a promise' : (JSON.stringify(result)?.slice(0, 40) ?? 'nothing')
+}
+
 function describeError(error: unknown): string {
   if (error instanceof ProtocolMistake || error instanceof AssertionFailed) return error.message
   if (typeof error !== 'object' || error === null) return `it threw ${String(error)}`

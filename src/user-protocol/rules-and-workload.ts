@@ -8,7 +8,7 @@ import type { Data, Definition, EmittedEvent, Id, Request, Role, Rule, Settings,
 import type { Signatures } from '../protocol/signatures.ts'
 import { verifySignature } from './handler-signatures.ts'
 import { copyJson } from './plain-data.ts'
-import { callExplained, ProtocolMistake } from './protocol-errors.ts'
+import { callExplained, describeReturned, ProtocolMistake } from './protocol-errors.ts'
 import { isClientId, isKeyValue, type Program, roleOf } from './resolved-definition.ts'
 import { withWorkloadRandom } from './sources.ts'
 
@@ -80,7 +80,7 @@ export function evaluateRule<T>(name: string, rule: Rule<T>, subject: T): string
   if (result === true) return null
   if (result === false || result === '') return 'the rule does not hold'
   if (typeof result === 'string') return result
-  const given = result instanceof Promise ? 'a promise' : (JSON.stringify(result)?.slice(0, 40) ?? 'nothing')
+  const given = describeReturned(result)
   throw new ProtocolMistake(`the rule "${name}" returned ${given}. Return true if it holds, and otherwise false or an error message`)
 }
 

@@ -11,7 +11,8 @@ import { overlay } from './overlay.ts'
 import { type SeededGlobals, seededGlobals } from './seeded-globals.ts'
 
 const TIMER =
-  "runs outside the simulator. In a handler, write me.after('name', ms) or me.every('name', ms), and add timers: { name(me) { … } }"
+  "runs outside the simulator. In a handler, write me.after('name', ms) or me.every('name', ms), and add timers: { name(me) { … } }. " +
+  "To keep Node's timers, use p.objectRole"
 const CANCEL = "runs outside the simulator. In a handler, write me.cancel('name')"
 const NETWORK = 'bypasses the network of the lab. In a handler, write me.send(to, message)'
 const EXIT = "would end the lab. To halt this node, write me.assert(false, 'why')"

@@ -100,7 +100,7 @@ test('a saved seed opens in replay and report, and overwrites only another saved
 
   writeFileSync(join(folder, 'events.jsonl'), 'mine')
   expect(() => saveRun(folder, described)).toThrow(/holds other files/)
-  expect(() => saveRun(join(folder, '.splitbrain', 'runs', 'x'), described)).toThrow(/own runs/)
+  expect(() => saveRun(join(folder, '.splitbrain', 'runs', 'x'), described)).toThrow(/reserved for the runs/)
   expect(readFileSync(join(folder, 'events.jsonl'), 'utf8')).toBe('mine')
   expect(readdirSync(folder).sort()).toEqual(['events.jsonl', 'out'])
 })
