@@ -62,7 +62,7 @@ export function generalSettings(mode: Mode, modes: readonly Mode[] = [mode]): Se
       kind: 'choice',
       choices: ['always', 'batch', 'never'],
       defaultValue: 'always',
-      help: 'when a write is synced: always (before the reply), batch (also before, every 10 ms), never (the reply does not wait)',
+      help: 'sync a write before its reply: always, batch (one sync every 10 ms), or never',
     },
     {
       name: 'preset',

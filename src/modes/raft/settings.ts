@@ -37,7 +37,7 @@ export const settings: readonly SettingSpec[] = [
     choices: ['index', 'lease'],
     defaultValue: 'index',
     live: true,
-    help: 'how a leader avoids stale reads. index: it asks a majority whether it is still leader; lease: it relies on its lease',
+    help: 'how a leader avoids stale reads. index: it asks a majority first; lease: it uses its lease',
   },
   {
     name: 'lease-percent',

@@ -41,13 +41,13 @@ describe('the description of an application', () => {
 
   it.each([
     ['app:\n  start: x\n  copie: 2', 5, 'Did you mean copies?'],
-    ['app:\n  start: x\n  copies: 10', 5, 'app-copies is at most 9'],
+    ['app:\n  start: x\n  copies: 10', 5, 'app-copies must be at most 9'],
     ['app:\n  start: x\n  ready: health', 5, 'a path such as /health'],
     ['app:\n  start: x\n  env: { PORT: 80 }', 5, 'the lab chooses a port for each copy'],
     ['app:\n  copies: 2', 3, 'needs the command'],
     ['app:', 3, 'app has no value'],
     ['app: []', 3, 'app is empty'],
-    ['app-env: A=1', 2, 'app-env needs app'],
+    ['app-env: A=1', 2, 'app-env needs the setting app'],
   ])('refuses %j', (front, line, message) => {
     expect(parse(front)).toMatchObject({ problems: [{ line, message: expect.stringContaining(message) }] })
   })

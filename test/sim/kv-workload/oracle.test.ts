@@ -23,7 +23,7 @@ describe("a key's name", () => {
     register.ask('put', key, 'a')(ok())
     register.ask('put', key, 'b')(ok())
     register.ask('get', key)(ok('b'))
-    expect(() => register.ask('get', key)(ok('a'))).toThrow(/b was acknowledged before/)
+    expect(() => register.ask('get', key)(ok('a'))).toThrow(/b replaced that value and was acknowledged before/)
     const list = tape()
     list.ask('append', key, 'a;')(ok('a;'))
     list.ask('append', key, 'b;')(ok('a;b;'))
@@ -45,7 +45,7 @@ describe('registers', () => {
     const { ask } = tape()
     ask('put', 'r1', 'a')(ok())
     ask('put', 'r1', 'b')(ok())
-    expect(() => ask('get', 'r1')(ok('a'))).toThrow(/b was acknowledged before/)
+    expect(() => ask('get', 'r1')(ok('a'))).toThrow(/b replaced that value and was acknowledged before/)
   })
 
   test('a read of none after an acknowledged put is a lost write', () => {

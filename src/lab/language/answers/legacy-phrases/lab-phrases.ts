@@ -187,7 +187,7 @@ export const LAB_PHRASES: readonly PhraseChange[] = [
   ],
   ['the same seed gives the same choices', 'the same seed makes the same ones again'],
   [
-    'when a write is synced: always (before the reply), batch (also before, every 10 ms), never (the reply does not wait)',
+    'sync a write before its reply: always, batch (one sync every 10 ms), or never',
     'when a write is on disk: before its answer (batch: every 10 ms), or some time after',
   ],
   [
