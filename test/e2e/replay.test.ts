@@ -64,7 +64,7 @@ describe.skipIf(skipped)(`splitbrain replay on a real terminal${skipped ? ' (ski
     expect(settings('after')).toBe(settings('before'))
     // A long command wraps onto the next line after a backslash, so strip whitespace and backslashes before matching.
     const said = text().replace(/[\s\\]/g, '')
-    expect(said).toMatch(/leftat\d\.\dsof2\.5s;againfromthere:node\S+splitbrain\.jsreplayr1--at\d\.\d{3}s/)
+    expect(said).toMatch(/leftat\d\.\dsof2\.5s;toresume:node\S+splitbrain\.jsreplayr1--at\d\.\d{3}s/)
     expect(bytes().slice(painted)).not.toMatch(/\x1b\[[23]J/)
   })
 })

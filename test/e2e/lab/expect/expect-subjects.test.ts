@@ -128,10 +128,10 @@ describe('on a cluster with faults', () => {
   const { lab, say, must } = deferred()
 
   test('health observed before a fault does not satisfy an expectation after it', async () => {
-    await must('let sleeper = follower', 'sleep $sleeper')
+    await must('let alone = follower', 'isolate $alone')
     expect(await say('expect healthy within 100ms')).toMatch(/^fail expected: .*not every node has answered since the last fault/)
     expect(await say('expect healthy for 100ms')).toMatch(/^fail expected: .*it is degraded/)
-    await must('wake $sleeper', 'expect healthy within 10s')
+    await must('heal', 'expect healthy within 10s')
   })
 
   test('a dead node counts as failed and degrades the cluster', async () => {
