@@ -1,6 +1,8 @@
 /** Replays a saved schedule on today's code: judges the run, and finds where it departs from the saved one. */
+
 import type { Step } from '../../events/step-types.ts'
 import { plural } from '../../util/plural.ts'
+import { compareRuns, type DigestedRun } from '../invariants/replay-check.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import { type Adaptation, type Departure, SavedReplay, type SavedRun } from './saved-replay.ts'
 import { MAX_OUTCOMES } from './saved-schedule.ts'
@@ -31,7 +33,14 @@ export interface RegressionResult {
  * only stops the protocol does not pass. Any violation fails the test, also that of another rule.
  */
 export function runRegressionTest(saved: SavedRun): RegressionResult {
-  return judgeReplay(replaySaved(saved), saved)
+  const result = judgeReplay(replaySaved(saved), saved)
+  if (result.status === 'failed' || result.run.test.stepDigests === undefined) return result
+  const violation = compareRuns(digestOf(result), digestOf(judgeReplay(replaySaved(saved), saved)))
+  return violation === null ? result : { ...result, status: 'failed', why: violation.message }
+}
+
+function digestOf({ run, violation }: RegressionResult): DigestedRun {
+  return { steps: run.test.stepDigests ?? [], brokenRule: violation?.invariant }
 }
 
 /**

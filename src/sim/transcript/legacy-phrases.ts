@@ -1,4 +1,5 @@
 /** Reworded phrases in the events and violations that saved transcripts contain. Newer changes come first. */
+import { MODE_PHRASES } from '../../protocol/legacy-mode-phrases.ts'
 import type { PhraseChange } from '../../util/phrase-rewriter.ts'
 
 export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [
@@ -81,4 +82,5 @@ export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [
   ['overwrites {1}, but its snapshot lacks the version that {2} wrote', 'overwrites the {1} of {2}, which its snapshot does not have'],
   ['read {1} as written by {2}, but the version at timestamp {3} was written by ', 'read the {1} of {2}, but at {3} it is that of '],
   ['no trace of the earlier loss of its disk', 'nothing of the disk that was lost'],
+  ...MODE_PHRASES,
 ]

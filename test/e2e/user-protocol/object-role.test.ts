@@ -70,9 +70,13 @@ test('a wrong result of an async request is reported at that handler', async () 
 test('a run that does not replay is not valid, even if only the shown state differs', async () => {
   // Node's own functions are shared by all realms, so a property of one outlives a run.
   const source = STORE.replace('size: store.values.size', 'size: (URL.canParse.calls = (URL.canParse.calls ?? 0) + 1)')
-  const { code, out } = await run('sim --seeds 1', folderWith(source))
+  const folder = folderWith(source)
+  const { code, out } = await run('sim --seeds 1', folder)
   expect(out).toContain('not deterministic: a second run of this seed first differs when n1 handles the timer')
   expect(code).toBe(1)
+  await runBuilt(['debug', '--mode', './store.js'], 'next 1\nsave first', folder)
+  const replayed = await runBuilt(['run', 'first.schedule'], '', folder)
+  expect(replayed).toMatchObject({ code: 1, out: expect.stringContaining('not deterministic') })
 })
 
 test('explore refuses an object role', async () => {

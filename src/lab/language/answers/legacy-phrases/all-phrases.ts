@@ -1,10 +1,10 @@
 /** Joins the tables of reworded phrases, one for each area of the source. */
 
+import { MODE_PHRASES } from '../../../../protocol/legacy-mode-phrases.ts'
 import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
 import { CHECKER_PHRASES } from './checker-phrases.ts'
 import { DRIVER_PHRASES } from './driver-phrases.ts'
 import { LAB_PHRASES } from './lab-phrases.ts'
-import { MODE_PHRASES } from './mode-phrases.ts'
 import { REPLY_PHRASES } from './reply-phrases.ts'
 
 export const PHRASE_CHANGES: readonly PhraseChange[] = [

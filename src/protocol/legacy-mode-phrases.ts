@@ -1,5 +1,5 @@
 /** Reworded phrases in the status lines, refusals and violations of the modes. */
-import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
+import type { PhraseChange } from '../util/phrase-rewriter.ts'
 
 export const MODE_PHRASES: readonly PhraseChange[] = [
   ['so a read can miss every replica that has', 'so a read need not ask any replica that has'],
