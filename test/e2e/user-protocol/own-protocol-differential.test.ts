@@ -33,5 +33,5 @@ test('all three engines refuse an async helper, and name its line', async () => 
     'void later(); me.reply',
   )
   for (const { exitCode, all } of await runEngines({ 'a.ts': source }, '> put x 1'))
-    expect({ exitCode, all }).toEqual({ exitCode: 1, all: expect.stringMatching(/a\.ts:2: in n1, handler request: this waits/) })
+    expect({ exitCode, all }).toEqual({ exitCode: 1, all: expect.stringMatching(/a\.ts:2: in n1, handler request: this code waits/) })
 })
