@@ -63,7 +63,9 @@ settled: { run: [touch, "settled-{name}"] }
     expect(out).not.toMatch(/was replaced|each act as/)
     expect(out).toMatch(/^fail unsupported: n1 has the role watcher/m)
     expect(readFileSync(join(dir, 'steps'), 'utf8')).toBe('setup n1\ninit n3 watcher=n1\nwatcher=n2\nsetup n3 blue\n')
-    expect(out).toMatch(new RegExp(`^n3 +${readFileSync(join(dir, 'addresses'), 'utf8').trim()}$`, 'm'))
+    // The hosts differ: a cut drops packets at the address that `status` gives to users' programs, but not at that of the lab's client.
+    expect(readFileSync(join(dir, 'addresses'), 'utf8').trim()).toMatch(/^127\.[\d.]+:17001$/)
+    expect(out).toMatch(/^n3 +127\.[\d.]+:17001$/m)
   })
 
   it('ends a setup at its time limit', async () => {
