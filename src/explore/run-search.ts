@@ -1,7 +1,9 @@
 /** Runs a search in short time slices. Between slices it reports progress and checks the time limit, memory limit and stop signal. */
+
 import { setImmediate } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
 import { Script } from 'node:vm'
+import { setRunningEnvironment } from '../user-protocol/sources.ts'
 import { Search, type SearchOptions } from './search.ts'
 import { Features } from './space/optional-state-parts.ts'
 
@@ -53,6 +55,8 @@ export async function runSearch(options: SearchOptions, limits: Limits): Promise
       goesOn = script.runInNewContext(context, { timeout })
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+      // A timeout skips `finally` blocks, so the interrupted handler would go on supplying time and random numbers.
+      setRunningEnvironment(null)
       const { user, system } = process.cpuUsage(cpuBefore)
       // If the slice timed out but used little CPU, the process was suspended or starved, and not in an endless loop. Restart the search,
       // because the timeout left a step half done.

@@ -4,6 +4,7 @@ import { findUsageProblem } from '../../src/explore/explore.ts'
 import { describeTrace } from '../../src/explore/output/trace-to-run.ts'
 import { forEachChoice } from '../../src/explore/space/random-branching.ts'
 import { toProgram } from '../../src/user-protocol/resolved-definition.ts'
+import { isInHandler } from '../../src/user-protocol/sources.ts'
 import { counter, failureDetector, twoNotes, vote } from './protocols.ts'
 import { runExplore } from './run-explore.ts'
 
@@ -157,6 +158,7 @@ describe('a user error', () => {
       for (;;);
     })
     expect((await runExplore(spin, {}, { watchdogMs: 200 })).text).toContain('endless loop')
+    expect(isInHandler()).toBe(false)
   })
 
   it.each([
