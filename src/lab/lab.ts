@@ -55,6 +55,8 @@ export interface ExecuteOptions {
   readonly blocksInput?: boolean
   /** An id for this command. If the command has effects after it has answered, their events (of type `late`) carry the id. */
   readonly commandId?: number
+  /** The command's line in its lab file, for warnings. */
+  readonly line?: number
 }
 
 export class Lab implements LabPort {

@@ -1,6 +1,7 @@
 /** The state of a user's or lab file's session: variables, marks, pending commands and the transcript. It outlives a `reset`. */
 import { DEFAULT_LEADER_LABELS } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
+import type { LabWarning } from '../report/warning.ts'
 import type { Answer, LabEvent } from './answer-types.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
@@ -43,6 +44,8 @@ export class Session {
   transcript: TranscriptLine[] = []
   /** The timestamp of each client's latest commit. The entry for null is that of the commit that was answered last. */
   readonly commitTimestamps = new Map<EndpointId | null, string | number>()
+  /** Where the session tested less than it seems to. The list outlives a `reset`. */
+  readonly warnings: LabWarning[] = []
   readonly pending = new Set<PendingCommand>()
   /** The start of the current block, from which `at 3s` counts. */
   blockNs = 0

@@ -1,7 +1,7 @@
 /** Merges the results of a CI run that was split across several machines with `--shard`. */
 import { parseJsonObject } from '../util/io/json-lines.ts'
-import { fields, list, number, optional, text } from '../util/schema.ts'
-import { isSavedResult, upgradeSuite } from './recording/saved-result-schema.ts'
+import { boolean, fields, list, number, optional, text } from '../util/schema.ts'
+import { isSavedResult, isWarning, upgradeSuite } from './recording/saved-result-schema.ts'
 import type { RunResult } from './result.ts'
 
 const isRunResult = fields<RunResult>({
@@ -11,6 +11,8 @@ const isRunResult = fields<RunResult>({
   startedAt: text,
   patience: number,
   suites: list(isSavedResult),
+  warnings: optional(list(isWarning)),
+  strict: optional(boolean),
   unwritten: optional(list(text)),
   shards: optional(list(text)),
   missing: optional(list(text)),

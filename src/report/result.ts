@@ -5,6 +5,8 @@
 import type { Verdict } from '../checkers/checker.ts'
 import type { LabEvent } from '../events/event-types.ts'
 import type { HealthState } from '../protocol/mode.ts'
+import type { Exercised } from './exercised.ts'
+import type { LabWarning } from './warning.ts'
 
 export type CaseStatus = 'passed' | 'failed' | 'unknown' | 'skipped' | 'environment'
 
@@ -16,6 +18,8 @@ export interface CommandResult {
   /** The expected output, or null if the lab only expects `ok`. */
   readonly expected: string | null
   readonly actual: string
+  /** Set if the answer matched only in the wording of an earlier version. `run --update` rewrites such a line. */
+  readonly earlierWording?: true
   /** How many milliseconds later the command started than the lab scheduled with `at`. Zero if it was on time or had no `at`. */
   readonly lateMs: number
   readonly ms: number
@@ -115,6 +119,12 @@ export interface SuiteResult {
   readonly outOfScope?: readonly string[]
   /** For a schedule file: where and how the run departs from the saved one, as lines of text. Absent if it does not. */
   readonly departure?: readonly string[]
+  /** Where the lab tested less than it seems to. Absent if there is nothing. */
+  readonly warnings?: readonly LabWarning[]
+  /** Set if a warning leaves the lab without a verdict. */
+  readonly strict?: true
+  /** Absent if no cluster ran, and in the results of earlier versions. */
+  readonly exercised?: Exercised
   readonly verdicts: readonly NamedVerdict[]
   /**
    * Number of operations by outcome (`info` means unknown) since the last `reset`. Covers the user and the load generator, but not the
@@ -149,6 +159,10 @@ export interface RunResult {
   readonly startedAt: string
   readonly patience: number
   readonly suites: readonly SuiteResult[]
+  /** The warnings that belong to no lab, such as an unknown tag. Absent if there are none. */
+  readonly warnings?: readonly LabWarning[]
+  /** Set by `run --strict`. */
+  readonly strict?: true
   /** An error message for each output file that could not be written; absent if all were. The verdicts remain valid. */
   readonly unwritten?: readonly string[]
   /** The parts of a split CI run (`--shard`) that this result covers, such as `2/5`. Absent for a complete run. */

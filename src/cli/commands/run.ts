@@ -91,6 +91,7 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     repeat: flags.repeat,
     untilFail: flags.untilFail === true,
     bail: flags.bail === true,
+    strict: flags.strict === true,
     patience: flags.patience,
     seed: flags.seed ?? null,
     update: flags.update === true,

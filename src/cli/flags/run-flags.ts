@@ -11,6 +11,7 @@ export interface RunFlags extends FolderFlag {
   readonly repeat: number
   readonly untilFail?: true
   readonly bail?: true
+  readonly strict?: true
   readonly patience: number
   readonly seed?: string
   readonly mode?: string
@@ -45,6 +46,7 @@ export function addRunFlags(command: Command): void {
     .option('--repeat <count>', 'run each lab this many times', parseRepeatCount, 1)
     .option('--until-fail', 'repeat the labs until a lab fails')
     .option('--bail', 'stop at the first lab that fails')
+    .option('--strict', 'give no verdict (exit 4) if there is a warning')
     .option('--patience <factor>', 'multiply the time limits of "expect" commands and operations by this factor', parsePatienceFlag, 1)
     .option('--seed <seed>', "override each lab's seed", parseSeedFlag)
     .option('--mode <file>', 'your protocol file, instead of the one that each lab names')

@@ -98,7 +98,7 @@ export class BlockRunner {
     try {
       // In interactive play, the student can resume stopped time.
       const blocksInput = this.#options.before === undefined
-      const answer = await lab.execute(step.command, { signal, blocksInput, scripted: true, commandId })
+      const answer = await lab.execute(step.command, { signal, blocksInput, scripted: true, commandId, line: step.line })
       const lines = formatAnswer(answer, answerFormatOf(innermostCommand(step.command))).map((line) => lab.run.events.redact(line))
       const result = block.judge(step, answer, lines, { ms: clock.nowMs() - startedMs, lateMs }, signal.aborted)
       this.#options.onJudged?.(block, result)

@@ -1,6 +1,7 @@
 /** The state of a lab block while it runs: compares answers with the expected lines, and builds the block's result. */
 import { abortedCommand, describeStall, failedCheck, significantStalls } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
+import type { LabWarning } from '../../report/warning.ts'
 import type { Answer, LabEvent } from '../answer-types.ts'
 import { rephraseForDisplay } from '../language/answers/answer-format.ts'
 import type { AnswerMatch, RecordedAnswer } from '../language/answers/answer-matching.ts'
@@ -21,6 +22,7 @@ export class BlockState {
   waiting = 0
   /** The answers collected for `--update`, except those of `expect` and `check`. */
   readonly answers: RecordedAnswer[] = []
+  readonly warnings: LabWarning[] = []
   readonly #rule: AnswerRule
   #status: CaseStatus = 'skipped'
   #why: string | null = null

@@ -27,6 +27,8 @@ export interface RunLabsRequest extends LabSelection {
   readonly repeat: number
   readonly untilFail: boolean
   readonly bail: boolean
+  /** Whether a warning leaves the run without a verdict. A lab can also ask for that in its front matter. */
+  readonly strict?: boolean
   readonly patience: number
   readonly seed: string | null
   /** Whether to rewrite the expected answers in the lab files, instead of comparing against them. */

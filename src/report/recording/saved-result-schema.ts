@@ -2,7 +2,9 @@
 import type { DependencyCycle, Verdict } from '../../checkers/checker.ts'
 import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
+import type { Exercised, StruckFault } from '../exercised.ts'
 import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, NamedVerdict, Stall, UserOutage } from '../result.ts'
+import type { LabWarning } from '../warning.ts'
 import type { SavedResult } from './model.ts'
 import { parseHistoryEvent } from './operation-pairing.ts'
 
@@ -14,6 +16,7 @@ const command = fields<CommandResult>({
   passed: boolean,
   expected: nullable(text),
   actual: text,
+  earlierWording: optional(boolean),
   lateMs: number,
   ms: number,
 })
@@ -55,6 +58,14 @@ const verdictFields = {
 }
 const check = fields<CheckResult>({ ...verdictFields, name: text, passed: boolean, excused: optional(boolean) })
 
+const exercised = fields<Exercised>({
+  faults: list(fields<StruckFault>({ command: text, count: number })),
+  succeeded: fields<Exercised['succeeded']>({ before: number, during: number, after: number }),
+})
+
+/** Accepts any code, so that the result of a later version opens. */
+export const isWarning = fields<LabWarning>({ code: text, message: text, file: optional(text), line: optional(number) })
+
 /** Validates a checker's verdict, as a `check` event holds it. */
 export const isVerdict = fields<Verdict>(verdictFields) as (value: unknown) => value is Verdict
 
@@ -80,6 +91,9 @@ export const isSavedResult = fields<SavedResult>({
   skipped: optional(text),
   outOfScope: optional(list(text)),
   departure: optional(list(text)),
+  warnings: optional(list(isWarning)),
+  strict: optional(boolean),
+  exercised: optional(exercised),
   reproduce: text,
   folder: nullable(text),
   earlier: optional(list(text)),

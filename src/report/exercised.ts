@@ -1,0 +1,14 @@
+/** What a lab exercised: the scope of its verdict. Counts leave out the health probe and the final reads of the checkers. */
+
+export interface StruckFault {
+  /** The command with its nodes resolved, such as `kill n2`. */
+  readonly command: string
+  /** How often this command struck. */
+  readonly count: number
+}
+
+export interface Exercised {
+  readonly faults: readonly StruckFault[]
+  /** The operations that succeeded before the first fault, while one was in force, and later while none was. */
+  readonly succeeded: { readonly before: number; readonly during: number; readonly after: number }
+}

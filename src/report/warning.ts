@@ -1,0 +1,22 @@
+/** A warning says that a run tested less than it seems to. It changes no exit code, unless the run is strict. */
+
+/** The kinds of warning. Scripts depend on these codes, so a code is never renamed. */
+export type WarningCode =
+  | 'fault-never-struck'
+  | 'scheduled-command-failed'
+  | 'load-without-success'
+  | 'constant-comparison'
+  | 'hidden-failure'
+  | 'unknown-tag'
+  | 'skipped-file'
+  | 'unknown-option'
+
+export interface LabWarning {
+  readonly code: WarningCode
+  /** What was not tested, and what to do about it. */
+  readonly message: string
+  /** Absent if the warning is about the command line or a call of the API. */
+  readonly file?: string
+  /** The line in `file`, 1-based. */
+  readonly line?: number
+}
