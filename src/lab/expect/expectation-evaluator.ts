@@ -15,22 +15,12 @@ import { compareValues } from '../language/value-comparison.ts'
 import { readAnomalies } from './anomaly-subject.ts'
 import { runCheck } from './checks/check-runner.ts'
 import { findModeCheck, judgeLiveCheck, LIVE_POLL_MS } from './checks/mode-checks.ts'
+import type { ClaimEvaluation } from './claim-evaluation.ts'
 import { createFactReader } from './fact-reader.ts'
+import { debounceHealth, evaluateHealth } from './health-expectation.ts'
 import { expectRecovered } from './recovery.ts'
 
-/** The result of evaluating a claim once. `actual` describes the observed state. */
-export interface ClaimEvaluation {
-  readonly holds: boolean
-  /** Whether the claim could not be decided, as with an `unknown` verdict or a dead node. This fails both the claim and its negation. */
-  readonly undecided: boolean
-  /** Set if it is too early to decide the condition, because the observations predate the last fault or repair. */
-  readonly early?: boolean
-  /** The claim holds, but `within` uses its remaining time to wait for the health probe's confirmation. */
-  readonly provisional?: boolean
-  readonly actual: string
-  /** The violation that a check found. It is shown to the user when `expect not …` asked for a violation. */
-  readonly wanted?: string
-}
+export type { ClaimEvaluation }
 
 export type ClaimEvaluator = () => Promise<ClaimEvaluation>
 
@@ -107,26 +97,6 @@ async function expectSteady(
     await abortableDelay(pollMs, signal)
   }
   return unknown('interrupted', `${text}: the wait was cancelled`)
-}
-
-/** A health state that lasts less than this is ignored, as it is in the health timeline. */
-const MIN_HEALTH_STATE_MS = 1_000
-
-/**
- * If the observed health differs from the predicted health, marks the result as undecided until that state has lasted
- * `MIN_HEALTH_STATE_MS`. A busy host can cause such a difference briefly.
- */
-function debounceHealth({ run }: CommandScope, { claim }: Expectation, evaluation: ClaimEvaluation): ClaimEvaluation {
-  if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || evaluation.undecided) return evaluation
-  const { observed, predicted } = run.health
-  if (predicted.uncertain || predicted.state === observed.state) return evaluation
-  if (run.clock.nowNs() - observed.since >= MIN_HEALTH_STATE_MS * 1e6) return evaluation
-  return {
-    holds: false,
-    undecided: true,
-    early: true,
-    actual: `${evaluation.actual}, but only briefly; the state expected with these faults is ${predicted.state}`,
-  }
 }
 
 /**
@@ -213,22 +183,7 @@ function statementEvaluator(scope: CommandScope, wanted: Statement): ClaimEvalua
   const { run, session } = scope
   switch (wanted.kind) {
     case 'health':
-      return async () => {
-        const { state, why } = run.health.observed
-        if (state === 'healthy' && !run.health.healthy)
-          return {
-            holds: false,
-            undecided: true,
-            early: true,
-            actual: 'the health is not known yet, because some nodes have not answered since the last fault',
-          }
-        const holds = state === wanted.state
-        // An outage that a lab has waited for belongs in its timeline, even if the next command ends it at once.
-        if (holds && state === 'unhealthy' && run.health.predicted.state === state) run.health.timeline.keepCurrent()
-        // A dead node shows at once, but only a reply shows that the others still serve.
-        const provisional = state === 'degraded' && run.health.awaitsFirstReply && run.clock.speed > 0
-        return { holds, undecided: false, provisional: holds && provisional, actual: `it is ${state}: ${why}` }
-      }
+      return async () => evaluateHealth(run, wanted.state)
     case 'live':
       return async () => {
         const judgement = await judgeLiveCheck(run, wanted.check)

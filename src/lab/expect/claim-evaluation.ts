@@ -1,0 +1,13 @@
+/** The result of evaluating a claim once. `actual` describes the observed state. */
+export interface ClaimEvaluation {
+  readonly holds: boolean
+  /** Whether the claim could not be decided, as with an `unknown` verdict or a dead node. This fails both the claim and its negation. */
+  readonly undecided: boolean
+  /** Set if it is too early to decide the condition, because the observations predate the last fault or repair. */
+  readonly early?: boolean
+  /** The claim holds, but `within` uses its remaining time to wait for the health probe's confirmation. */
+  readonly provisional?: boolean
+  readonly actual: string
+  /** The violation that a check found. It is shown to the user when `expect not …` asked for a violation. */
+  readonly wanted?: string
+}

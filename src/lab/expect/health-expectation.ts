@@ -1,0 +1,43 @@
+/** Evaluates `healthy`, `degraded` and `unhealthy` in `expect` and `always`. */
+
+import type { HealthState } from '../../protocol/mode.ts'
+import type { CommandScope } from '../commands/command-context.ts'
+import type { Expectation } from '../language/command-ast.ts'
+import type { ClaimEvaluation } from './claim-evaluation.ts'
+
+export function evaluateHealth(run: CommandScope['run'], wanted: HealthState): ClaimEvaluation {
+  const { state, why } = run.health.observed
+  if (state === 'healthy' && !run.health.healthy)
+    return {
+      holds: false,
+      undecided: true,
+      early: true,
+      actual: 'the health is not known yet, because some nodes have not answered since the last fault',
+    }
+  const holds = state === wanted
+  // An outage that a lab has waited for belongs in its timeline, even if the next command ends it at once.
+  if (holds && state === 'unhealthy' && run.health.predicted.state === state) run.health.timeline.keepCurrent()
+  // A dead node shows at once, but only a reply shows that the others still serve.
+  const provisional = state === 'degraded' && run.health.awaitsFirstReply && run.clock.speed > 0
+  return { holds, undecided: false, provisional: holds && provisional, actual: `it is ${state}: ${why}` }
+}
+
+/** A health state that lasts less than this is ignored, as it is in the health timeline. */
+const MIN_HEALTH_STATE_MS = 1_000
+
+/**
+ * If the observed health differs from the predicted health, marks the result as undecided until that state has lasted
+ * `MIN_HEALTH_STATE_MS`. A busy host can cause such a difference briefly.
+ */
+export function debounceHealth({ run }: CommandScope, { claim }: Expectation, evaluation: ClaimEvaluation): ClaimEvaluation {
+  if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || evaluation.undecided) return evaluation
+  const { observed, predicted } = run.health
+  if (predicted.uncertain || predicted.state === observed.state) return evaluation
+  if (run.clock.nowNs() - observed.since >= MIN_HEALTH_STATE_MS * 1e6) return evaluation
+  return {
+    holds: false,
+    undecided: true,
+    early: true,
+    actual: `${evaluation.actual}, but only briefly; the state expected with these faults is ${predicted.state}`,
+  }
+}
