@@ -1,6 +1,6 @@
 /** The interface through which commands use a lab. It avoids an import cycle, because `Lab` depends on the commands. */
 import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
-import type { CommandAuthor } from './commands/command-context.ts'
+import type { CommandAuthor, CommandOrigin } from './commands/command-context.ts'
 import type { CommandOutcome } from './commands/command-outcome.ts'
 import type { AlwaysMonitor } from './expect/always-monitor.ts'
 import type { LabServices } from './injected-services.ts'
@@ -21,7 +21,7 @@ export interface LabPort {
   readonly dashboard: DashboardEndpoint | null
   readonly handout: (() => string) | null
   readonly setup: Pick<SessionToSave, 'mode' | 'nodes' | 'seed' | 'settings'>
-  perform(command: ParsedCommand, signal: AbortSignal, author: CommandAuthor, commandId?: number): Promise<CommandOutcome>
+  perform(command: ParsedCommand, signal: AbortSignal, origin: CommandOrigin): Promise<CommandOutcome>
   typeAs(author: CommandAuthor, line: string): Promise<{ readonly ok: boolean; readonly text: string }>
   reset(options: () => RunOptions | Promise<RunOptions>): Promise<void>
 }

@@ -8,18 +8,20 @@ import { modes } from '../modes/core-modes.ts'
 import { modeArgument } from '../modes/load-mode.ts'
 import { initialNodeIds } from '../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../protocol/leader-labels.ts'
+import type { Exercised } from '../report/exercised.ts'
 import { CleanupStack } from '../util/cleanup-stack.ts'
 import { messageOf } from '../util/error-message.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
 import { Semaphore } from '../util/io/semaphore.ts'
 import type { Answer, LabEvent } from './answer-types.ts'
 import { type DashboardEndpoint, openDashboardEndpoint } from './attach/dashboard-socket.ts'
-import type { CommandAuthor, CommandScope } from './commands/command-context.ts'
+import type { CommandAuthor, CommandOrigin, CommandScope } from './commands/command-context.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
 import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './commands/command-outcome.ts'
 import { classifyFaultChange, NOTHING_BROKEN, resolvedFaultText } from './commands/faults/fault-classification.ts'
 import { EndlessWaitGuard } from './commands/stopped-time/endless-wait-guard.ts'
 import { clientOfCommand } from './commands/transactions/open-transactions.ts'
+import { ExerciseTally } from './exercised/exercise-tally.ts'
 import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
 import { type VerdictCoverage, verdictCoverageOf } from './expect/checks/unchecked-operations.ts'
@@ -39,7 +41,7 @@ import { Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
 import { accessedKeyOf, keysMentionedIn } from './sampling/keys-in-command.ts'
 import { Session } from './session.ts'
-import { endSession } from './suites/result-files.ts'
+import { endSession, type SessionRecord } from './suites/result-files.ts'
 import { UsageError } from './usage-error.ts'
 
 /** How many run folders from before a `reset` the lab remembers. Older folders are pruned from disk anyway. */
@@ -67,6 +69,7 @@ export class Lab implements LabPort {
   /** Run folders of the most recent clusters that `reset` replaced, newest last. */
   readonly earlier: string[] = []
   #run: Run
+  readonly #tally = new ExerciseTally()
   #earlierLagMs = 0
   readonly #stopping = new AbortController()
   readonly #listeners = new Set<(event: LabEvent) => void>()
@@ -109,6 +112,11 @@ export class Lab implements LabPort {
   /** The latest verdict of each check, with the number of operations that it does not cover. */
   get judged(): readonly VerdictCoverage[] {
     return verdictCoverageOf(this.#run.checked, this.#run.history.events())
+  }
+
+  /** The faults and successful operations so far, on all clusters of this lab. */
+  get exercised(): Exercised {
+    return this.#tally.summary(this.#run)
   }
 
   /** The current time in nanoseconds since the run began, as used in the view model (`Scene`). */
@@ -173,7 +181,7 @@ export class Lab implements LabPort {
 
   async #execute(
     command: ParsedCommand,
-    { signal, author = 'person', scripted = false, blocksInput, commandId }: ExecuteOptions,
+    { signal, author = 'person', scripted = false, blocksInput, commandId, line: fileLine }: ExecuteOptions,
   ): Promise<Answer> {
     if (command.name === 'nothing') return { status: 'ok', ms: 0 }
     if (this.#closing !== null) return { ...refused('the lab is closed'), ms: 0 }
@@ -194,7 +202,7 @@ export class Lab implements LabPort {
     const guard = blocksInput === true ? new EndlessWaitGuard(run, command) : null
     const linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal, guard?.signal)
     try {
-      const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, author, commandId), author)
+      const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, { author, commandId, line: fileLine }), author)
       const done = await Promise.race([work, linkedSignal.whenAborted.then(() => interrupted(command))])
       const answer: Answer = { ...done, ms: (run.clock.nowNs() - line.startNs) / 1e6 }
       line.endNs = run.clock.nowNs()
@@ -217,18 +225,25 @@ export class Lab implements LabPort {
   }
 
   /** Runs a command's effect. Shared by top-level commands and those nested in `at`, `after` or `every`. */
-  async perform(command: ParsedCommand, signal: AbortSignal, author: CommandAuthor, commandId?: number): Promise<CommandOutcome> {
+  async perform(command: ParsedCommand, signal: AbortSignal, { author, commandId, line }: CommandOrigin): Promise<CommandOutcome> {
     const { run } = this
     if (run.failure !== null) return refused(`the lab stopped on an error: ${run.failure.message}`)
     if (author === 'person') this.session.noteUsed(typedNameOf(command))
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
-    const done = await dispatchCommand(this, { ...this.#scope(signal, author), commandId }, command).catch(outcomeOfError)
+    const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
+    const done = await dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
     const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {
       const text = author === 'person' ? undefined : `${author}: ${done.text ?? command.text}`
-      run.events.emit(change, text, { command: resolvedFaultText(command, newFaults), beganNs })
+      const resolved = resolvedFaultText(command, newFaults)
+      const restartsLive = newFaults.some(({ kind, nodes }) => kind === 'restart' && nodes.some((id) => live.includes(id)))
+      if (run === this.#subscribedRun) {
+        if (change === 'fault' || restartsLive) this.#tally.struck(run, resolved)
+        else this.#tally.update(run)
+      }
+      run.events.emit(change, text, { command: resolved, beganNs })
     }
     return done
   }
@@ -324,10 +339,12 @@ export class Lab implements LabPort {
       this.#placeholderScene = emptyScene(mode.name, initialNodeIds(mode, nodes, settings), mode.display?.banner)
       try {
         const { folder } = this
-        await endSession(this.#run, this.always.brokenIn(this.#run))
+        const record = this.#sessionRecord(this.always.brokenIn(this.#run))
+        await endSession(this.#run, record)
         const next = await this.#openNext(options)
         this.#earlierLagMs = this.lagMs
         this.#run = next
+        this.#tally.startCluster(names === 'kept' ? record.exercised : null)
         this.earlier.push(folder)
         if (this.earlier.length > MAX_EARLIER_FOLDERS) this.earlier.shift()
       } catch (error) {
@@ -370,7 +387,7 @@ export class Lab implements LabPort {
     const closers = new CleanupStack()
     closers.push(
       () => this.#dashboard?.close(),
-      () => (ended ? this.#run.close() : endSession(this.#run, judged)),
+      () => (ended ? this.#run.close() : endSession(this.#run, this.#sessionRecord(judged))),
       () => this.#stopping.abort(),
       () => this.session.stopRepeating(),
       async () => {
@@ -380,6 +397,12 @@ export class Lab implements LabPort {
       },
     )
     await closers.close()
+  }
+
+  /** Ends the cluster's background work, and returns what the session adds to the cluster's result. */
+  #sessionRecord(alwaysResults: readonly AlwaysResult[]): SessionRecord {
+    this.session.endBackgroundWork()
+    return { alwaysResults, warnings: this.session.warnings, exercised: this.exercised }
   }
 
   #scope(signal: AbortSignal, author: CommandAuthor): CommandScope {
@@ -408,6 +431,7 @@ export class Lab implements LabPort {
     this.#subscribedRun = run
     this.#unsubscribe = run.events.listen((event) => {
       this.session.onEvent(event, elected)
+      this.#tally.onEvent(run)
       for (const listener of this.#listeners) listener(event)
     })
   }

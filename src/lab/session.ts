@@ -3,6 +3,7 @@ import { DEFAULT_LEADER_LABELS } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { LabWarning } from '../report/warning.ts'
 import type { Answer, LabEvent } from './answer-types.ts'
+import { BackgroundWork } from './exercised/background-work.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
 
@@ -46,6 +47,7 @@ export class Session {
   readonly commitTimestamps = new Map<EndpointId | null, string | number>()
   /** Where the session tested less than it seems to. The list outlives a `reset`. */
   readonly warnings: LabWarning[] = []
+  readonly background = new BackgroundWork()
   readonly pending = new Set<PendingCommand>()
   /** The start of the current block, from which `at 3s` counts. */
   blockNs = 0
@@ -83,6 +85,19 @@ export class Session {
     this.blockNs = ns
     this.mark = todoMark
     this.#used = new Set()
+  }
+
+  /** Adds a warning, unless its line already has one of this kind. Without a line, only an equal message is a repetition. */
+  warn(warning: LabWarning): void {
+    const { code, line, message } = warning
+    const isRepeated = (known: LabWarning): boolean =>
+      known.code === code && known.line === line && (line !== undefined || known.message === message)
+    if (!this.warnings.some(isRepeated)) this.warnings.push(warning)
+  }
+
+  /** Warns about the background work that has not succeeded. Call it when that work can no longer run. */
+  endBackgroundWork(): void {
+    for (const warning of this.background.takeWarnings()) this.warn(warning)
   }
 
   noteUsed(command: string): void {
@@ -152,6 +167,7 @@ export class Session {
     this.variables.clear()
     this.forgetRun()
     this.#blockMarks.length = 0
+    this.warnings.length = 0
     this.elections = 0
     this.faults = 0
     this.mark = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }

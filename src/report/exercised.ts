@@ -1,7 +1,7 @@
 /** What a lab exercised: the scope of its verdict. Counts leave out the health probe and the final reads of the checkers. */
 
 export interface StruckFault {
-  /** The command with its nodes resolved, such as `kill n2`. */
+  /** The command with its nodes resolved, such as `kill n2`. The `restart` of a running process is a fault too. */
   readonly command: string
   /** How often this command struck. */
   readonly count: number
@@ -9,6 +9,6 @@ export interface StruckFault {
 
 export interface Exercised {
   readonly faults: readonly StruckFault[]
-  /** The operations that succeeded before the first fault, while one was in force, and later while none was. */
+  /** The operations that succeeded before their cluster's first fault, while one was in force, and later while none was. */
   readonly succeeded: { readonly before: number; readonly during: number; readonly after: number }
 }

@@ -4,9 +4,11 @@
 export type WarningCode =
   | 'fault-never-struck'
   | 'scheduled-command-failed'
+  | 'scheduled-command-never-ran'
   | 'load-without-success'
   | 'constant-comparison'
   | 'hidden-failure'
+  | 'violation-before-reset'
   | 'unknown-tag'
   | 'skipped-file'
   | 'unknown-option'
@@ -19,4 +21,10 @@ export interface LabWarning {
   readonly file?: string
   /** The line in `file`, 1-based. */
   readonly line?: number
+}
+
+/** Returns the warnings of one file in the order of their lines, each once. */
+export function warningsOfFile(file: string, warnings: readonly LabWarning[]): readonly LabWarning[] {
+  const distinct = new Map(warnings.map((warning) => [`${warning.line} ${warning.code} ${warning.message}`, { ...warning, file }]))
+  return [...distinct.values()].sort((a, b) => (a.line ?? 0) - (b.line ?? 0))
 }

@@ -1,4 +1,5 @@
 /** Executes `let`, `expect`, `always`, `mark` and `set`. */
+import { assertsFailedOperations } from '../exercised/asserted-failure.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { executeExpect } from '../expect/expectation-evaluator.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
@@ -11,8 +12,11 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
   switch (command.name) {
     case 'let':
       return executeLet(scope, command)
-    case 'expect':
-      return executeExpect(scope, command.expectation)
+    case 'expect': {
+      const outcome = await executeExpect(scope, command.expectation)
+      if (outcome.status === 'ok' && assertsFailedOperations(session, command.expectation)) session.background.expectFailedOperations()
+      return outcome
+    }
     case 'always':
       await always.arm(command.expectation)
       return ok('this condition is checked until the lab ends')

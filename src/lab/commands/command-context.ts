@@ -27,9 +27,14 @@ export interface CommandScope {
   readonly author: CommandAuthor
   /** The id that the issuer gave the top-level command, if any. Nested commands share it. */
   readonly commandId?: number | undefined
+  /** The top-level command's line in its lab file, for warnings. */
+  readonly line?: number | undefined
   /** Aborted by ctrl-C, the time limit, or the end of the lab. */
   readonly signal: AbortSignal
 }
+
+/** Where a command came from. Nested commands have the origin of the top-level one. */
+export type CommandOrigin = Pick<CommandScope, 'author' | 'commandId' | 'line'>
 
 export type ResolvedSet = Extract<SetResolution, { ok: true }>
 

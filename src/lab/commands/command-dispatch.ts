@@ -80,7 +80,7 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'every-stop':
     case 'await':
     case 'speed':
-      return executeTime(scope, command, (inner, signal) => lab.perform(inner, signal, scope.author, scope.commandId))
+      return executeTime(scope, command, (inner, signal) => lab.perform(inner, signal, scope))
     case 'step':
     case 'pending':
     case 'drop':

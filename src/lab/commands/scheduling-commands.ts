@@ -5,18 +5,22 @@ import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { formatSpeed } from '../../util/lab-time.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
-import { answerFormatOf } from '../language/command-classification.ts'
+import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
 import { builtInName } from '../language/commands/command-table.ts'
 import type { Run } from '../run/run.ts'
 import type { CommandScope } from './command-context.ts'
-import { type CommandOutcome, ok, refused, value } from './command-outcome.ts'
+import { type CommandOutcome, fail, ok, refused, value } from './command-outcome.ts'
 import { classifyFaultChange } from './faults/fault-classification.ts'
 
 type EveryCommand = Extract<TimeCommand, { name: 'every' }>
 
 export type NestedCommandRunner = (command: ParsedCommand, signal: AbortSignal) => Promise<CommandOutcome>
 
-export async function executeTime(scope: CommandScope, command: TimeCommand, runInner: NestedCommandRunner): Promise<CommandOutcome> {
+export async function executeTime(
+  scope: CommandScope,
+  command: TimeCommand & Pick<ParsedCommand, 'text'>,
+  runInner: NestedCommandRunner,
+): Promise<CommandOutcome> {
   const { run, session, signal } = scope
   switch (command.name) {
     case 'wait':
@@ -33,10 +37,10 @@ export async function executeTime(scope: CommandScope, command: TimeCommand, run
       return linkedSignal.signal.aborted ? neverStarted(command.command) : runInner(command.command, signal)
     }
     case 'after':
-      void after(scope, command.ms, command.command, runInner)
+      void after(scope, command.ms, command.command, tracked(scope, command, runInner))
       return ok(`in ${command.ms / 1000} s: ${command.command.text}`)
     case 'every':
-      void repeat(scope, command, runInner)
+      void repeat(scope, command, tracked(scope, command, runInner))
       return ok(`every ${command.ms / 1000} s: ${command.command.text}; undo: every stop`)
     case 'speed':
       return executeSpeed(run, command.speed)
@@ -67,6 +71,27 @@ const LATE_TOLERANCE_MS = 50
 
 function neverStarted(command: ParsedCommand): CommandOutcome {
   return refused(`${command.text} never began`)
+}
+
+/** Registers a scheduled command as background work, and returns a runner that reports each attempt to it. */
+function tracked(
+  { session, line }: CommandScope,
+  { text, command }: { readonly text: string; readonly command: ParsedCommand },
+  runInner: NestedCommandRunner,
+): NestedCommandRunner {
+  const kind = makesFaults(command) || command.name === 'restart' ? 'fault' : isClientCommand(command) ? 'operation' : 'command'
+  const progress = session.background.begin({ kind, text, line })
+  return async (inner, signal) => {
+    progress.attempted()
+    try {
+      const outcome = await runInner(inner, signal)
+      progress.ended(outcome)
+      return outcome
+    } catch (error) {
+      progress.ended(fail('error', messageOf(error)))
+      throw error
+    }
+  }
 }
 
 /**

@@ -5,6 +5,7 @@ import { checkCatalog } from '../../checkers/catalog.ts'
 import { modes } from '../../modes/core-modes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import type { LabWarning } from '../../report/warning.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { isLabText, type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
@@ -37,6 +38,8 @@ export interface LabSelection extends Pick<LabContext, 'appSettings'> {
   readonly mode?: string
   /** Receives a warning for each block or file that looks like a lab but does not run. */
   readonly note?: (text: string) => void
+  /** Receives the warnings that belong to no lab, such as an unknown tag. */
+  readonly warn?: (warning: LabWarning) => void
   /** Whether the selection may hold no lab, because the caller has other tests to run. */
   readonly mayBeEmpty?: boolean
 }

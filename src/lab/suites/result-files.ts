@@ -30,13 +30,17 @@ export function writeLabText(folder: string, text: string): void {
   write(join(folder, 'lab.md'), text)
 }
 
+export interface SessionRecord extends Required<Pick<SuiteResult, 'warnings' | 'exercised'>> {
+  readonly alwaysResults: readonly AlwaysResult[]
+}
+
 /** Writes the run's result, including its `always` rules, and closes the run even if writing fails. */
-export async function endSession(run: Run, alwaysResults: readonly AlwaysResult[]): Promise<void> {
+export async function endSession(run: Run, record: SessionRecord): Promise<void> {
   try {
     await run.endSlowMotion()
     // A held commit is stored on disk, and would keep its locks in a resumed run.
     await endOpenTransactions(run, END_TRANSACTIONS_MS)
-    if (!run.judged) writeSessionResult(run, alwaysResults)
+    if (!run.judged) writeSessionResult(run, record)
   } finally {
     await run.close()
   }
@@ -46,7 +50,7 @@ export async function endSession(run: Run, alwaysResults: readonly AlwaysResult[
  * Writes result.json for an interactive session, a test, or a cluster replaced by `reset`. If a lab file is being run, its own result later
  * overwrites this one.
  */
-function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): void {
+function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: SessionRecord): void {
   const { mode, nodes, seed, given } = run.options
   const settings = Object.fromEntries(
     given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name)).map(({ name, value }) => [name, value]),
@@ -64,6 +68,8 @@ function writeSessionResult(run: Run, alwaysResults: readonly AlwaysResult[]): v
     round: 1,
     cases: [],
     checks: [...sessionChecks(run.checked, run.history.events()), ...alwaysResults.map(alwaysResultToCheck)],
+    ...(warnings.length > 0 && { warnings }),
+    exercised,
     verdicts: [],
     operations: operationCountsOf({ run }),
     ribbon: healthTimelineOf({ run }, 0),

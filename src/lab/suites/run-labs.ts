@@ -6,6 +6,7 @@ import { packageVersion } from '../../package.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
+import type { LabWarning } from '../../report/warning.ts'
 import { type CiSlice, ciSliceOf, formatCiSlice } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { Refusal } from '../commands/command-outcome.ts'
@@ -66,7 +67,13 @@ type SuiteTask = (LabInMode | { readonly schedule: LoadedSchedule }) & {
 export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult> {
   const startedAt = new Date().toISOString()
   const startedMs = performance.now()
-  const { labs, schedules } = given.labsOnly === true ? { labs: await loadLabs(given), schedules: [] } : await loadTests(given)
+  const warnings: LabWarning[] = []
+  const warn = (warning: LabWarning): void => {
+    warnings.push(warning)
+    given.warn?.(warning)
+  }
+  const selection = { ...given, warn }
+  const { labs, schedules } = given.labsOnly === true ? { labs: await loadLabs(selection), schedules: [] } : await loadTests(selection)
   const tests = ciSliceOf([...labs, ...schedules], given.shard)
   const sources = tests.filter((test) => 'lab' in test)
   const { within = [] } = given
@@ -82,6 +89,8 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
     startedAt,
     patience: request.patience,
     ...results,
+    ...(warnings.length > 0 && { warnings }),
+    ...(request.strict === true && { strict: true }),
     ...(request.shard === undefined ? {} : { shards: [formatCiSlice(request.shard)] }),
     ms: performance.now() - startedMs,
   }
@@ -155,6 +164,7 @@ async function runTask(
     run: { ...runOptionsForLab(task, request), files: [...(request.within ?? []), resolve(source.file)] },
     round,
     answers: request.update ? 'rewrite' : 'compare',
+    strict: request.strict,
     afterFailure: 'stop',
     skipsMissingProgram: process.env.SPLITBRAIN_REQUIRE_SERVERS !== '1',
     signal,

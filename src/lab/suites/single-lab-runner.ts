@@ -25,6 +25,8 @@ export interface SuiteOptions {
   readonly run: RunOptions
   readonly round: number
   readonly answers: AnswerRule
+  /** Whether a warning leaves the lab without a verdict, even if its front matter does not say so. */
+  readonly strict?: boolean | undefined
   /**
    * What happens after a block fails. `stop` ends the lab. `next` continues if the block is an exercise's `todo` or `check`, so that later
    * tasks are still scored.
@@ -145,6 +147,8 @@ class SuiteRunner {
         await runner.run(block, () => this.#shouldContinue)
       }
       await runner.settle()
+      // In a lab that ended early, background work had no chance to succeed.
+      if (!this.#shouldContinue) lab.session.background.clear()
       // The time limit covers only the blocks; the final checks have their own timeouts.
       clearTimeout(this.#limit)
       await this.#storeLabText(lab)
@@ -226,6 +230,8 @@ class SuiteRunner {
       witness: this.#incidents,
       checks,
       outOfScope: this.#outOfScope,
+      warnings: lab?.session.warnings ?? [],
+      exercised: lab?.exercised,
       outage: this.#outage,
       verdicts: this.#verdicts,
       operations: this.#operations,

@@ -5,6 +5,7 @@ import { pairOperations } from '../../history/operation-pairing.ts'
 import { WRITE } from '../../models/id-workload.ts'
 import { OutageTracker } from '../../report/outage.ts'
 import type { CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
+import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
@@ -22,6 +23,11 @@ export interface SuiteResultInput {
   readonly witness: IncidentCollector
   readonly checks: readonly CheckResult[]
   readonly outOfScope?: readonly string[]
+  /** The session's warnings. Those of the blocks are added to them. */
+  readonly warnings: readonly LabWarning[]
+  /** Whether the caller demands strictness. The lab's front matter can demand it too. */
+  readonly strict?: boolean | undefined
+  readonly exercised: SuiteResult['exercised']
   readonly verdicts: SuiteResult['verdicts']
   readonly operations: SuiteResult['operations']
   readonly healthTimeline: readonly HealthSpan[]
@@ -34,9 +40,10 @@ export interface SuiteResultInput {
 
 export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   const { source, labRun, run, round, blocks, witness, checks, verdicts, operations, healthTimeline, cut, folder, earlier = [], ms } = input
-  const { outOfScope = [], outage } = input
+  const { outOfScope = [], outage, exercised } = input
   const { file, lab } = source
   const { patience } = run
+  const warnings = warningsOfFile(file, [...input.warnings, ...blocks.flatMap((block) => block.warnings)])
   return {
     file,
     title: lab.title,
@@ -48,6 +55,9 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     cases: blocks.map((block) => block.result(witness.stalls)),
     checks,
     ...(outOfScope.length === 0 ? {} : { outOfScope }),
+    ...(warnings.length > 0 && { warnings }),
+    ...((input.strict === true || lab.strict) && { strict: true }),
+    ...(exercised !== undefined && { exercised }),
     verdicts,
     operations,
     ribbon: healthTimeline,

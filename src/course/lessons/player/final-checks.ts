@@ -41,6 +41,8 @@ export async function runLessonChecks(
     witness,
     checks,
     outOfScope,
+    warnings: lab.session.warnings,
+    exercised: lab.exercised,
     verdicts,
     operations,
     healthTimeline,

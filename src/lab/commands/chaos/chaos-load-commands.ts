@@ -1,19 +1,20 @@
 /** Executes `chaos` and `load`, which start and stop background fault injection and the load generator. */
 
 import { firstUnusedInteger } from '../../../history/unused-integer.ts'
+import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { plural } from '../../../util/plural.ts'
-import type { DisturbanceCommand } from '../../language/command-ast.ts'
+import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import type { ActiveChaos } from '../../run/run-interface.ts'
 import type { CommandScope } from '../command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal } from '../command-outcome.ts'
+import { type CommandOutcome, fail, ok, Refusal, refused } from '../command-outcome.ts'
 import { ChaosPlanner, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, ChaosRunner } from './chaos-runner.ts'
 
 export async function executeChaos(
   scope: CommandScope,
-  command: Extract<DisturbanceCommand, { name: 'chaos' }>,
+  command: Extract<ParsedCommand, { name: 'chaos' }>,
   executeLine: ChaosLineExecutor,
 ): Promise<CommandOutcome> {
   const { run } = scope
@@ -35,7 +36,12 @@ export async function executeChaos(
     )
   }
   const planner = new ChaosPlanner(options, seededRandom(`${run.options.seed}/chaos/${++run.chaosStarts}`))
-  run.chaos = new ChaosRunner(run, planner, options, executeLine)
+  const progress = scope.session.background.begin({ kind: 'chaos', text: command.text, line: scope.line })
+  run.chaos = new ChaosRunner(run, planner, options, async (line) => {
+    const answer = await executeLine(line)
+    progress.ended(answer.ok ? ok() : refused(`${line}: ${answer.text}`))
+    return answer
+  })
   return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; undo: chaos stop`)
 }
 
@@ -44,7 +50,7 @@ function chaosStopOutcome({ injected, stuck }: ActiveChaos): CommandOutcome {
   return fail('stuck', `${plural(injected, 'fault')} made, ${stuck.length} not undone: ${stuck.join('; ')}`)
 }
 
-export async function executeLoad(scope: CommandScope, command: Extract<DisturbanceCommand, { name: 'load' }>): Promise<CommandOutcome> {
+export async function executeLoad(scope: CommandScope, command: Extract<ParsedCommand, { name: 'load' }>): Promise<CommandOutcome> {
   const { run } = scope
   const { change } = command
   if (change.kind === 'stop') {
@@ -70,7 +76,20 @@ export async function executeLoad(scope: CommandScope, command: Extract<Disturba
     timeoutMs,
     seed: String(run.options.seed),
   })
+  watchForSuccess(scope, command.text)
   return ok(
     `${change.clients} clients${isDriverLoad || run.mode.load?.hasOwnWorkload === true ? '' : ` on ${change.keys} keys`}; undo: load stop`,
   )
+}
+
+/** Registers the load that has just started as background work, which succeeds with its first acknowledged operation. */
+function watchForSuccess({ run, session, line }: CommandScope, text: string): void {
+  const progress = session.background.begin({ kind: 'load', text, line })
+  const { starts } = run.load
+  const unlisten = run.history.recorder.listen(({ type, client = '' }) => {
+    if (run.load.starts !== starts) return unlisten()
+    if (type !== 'ok' || !isClient(client) || isUserClient(client)) return
+    progress.ended(ok())
+    unlisten()
+  })
 }

@@ -20,6 +20,7 @@ export interface FrontMatter {
   readonly language: string
   readonly limitMs: number
   readonly checks: boolean
+  readonly strict: boolean
   readonly runs: readonly {
     readonly mode: Mode
     readonly given: readonly SettingChange[]
@@ -30,7 +31,7 @@ export interface FrontMatter {
 export type ProblemReporter = (line: number, message: string, nearest?: string) => void
 
 export const DEFAULT_LIMIT_MS = 120_000
-const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks']
+const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict']
 
 interface Entry {
   readonly key: string
@@ -69,6 +70,7 @@ export function readFrontMatter(
     language: textAt(entries, 'language', report) ?? 'en',
     limitMs: limitAt(entries, report),
     checks: checksAt(entries, report),
+    strict: strictAt(entries, chosen, report),
     runs: chosen.map((mode) => runOf(mode, entries, lineAt, modes, firstLine, report, appSettings)),
   }
 }
@@ -166,6 +168,15 @@ function checksAt(entries: readonly Entry[], report: ProblemReporter): boolean {
   if (scalarText(entry.node) !== 'none')
     report(entry.line, `the field "checks" accepts only the value "none". Remove this line to run the mode's checks at the end of the lab`)
   return false
+}
+
+function strictAt(entries: readonly Entry[], chosen: readonly Mode[], report: ProblemReporter): boolean {
+  const entry = entries.find(({ key }) => key === 'strict')
+  // A user's protocol may have a setting of this name, which keeps its meaning.
+  if (entry === undefined || chosen.some(({ settings }) => settings.some(({ name }) => name === entry.key))) return false
+  const text = scalarText(entry.node)
+  if (text !== 'true' && text !== 'false') report(entry.line, `the field "strict" takes true or false, not "${text ?? ''}"`)
+  return text === 'true'
 }
 
 /** Returns the settings for which the value of `app` stands, each with its line. */

@@ -12,6 +12,8 @@ export interface ParsedLab {
   /** The lab's time limit. */
   readonly limitMs: number
   readonly checks: boolean
+  /** Whether a warning leaves the lab without a verdict. */
+  readonly strict: boolean
   readonly runs: readonly LabRun[]
 }
 

@@ -18,6 +18,7 @@ export class LoadRunner {
   readonly #nextEpoch: () => number
   #active: Promise<ActiveLoad> | null = null
   #ending: Promise<LoadReport> | null = null
+  #starts = 0
 
   /** `nextEpoch` must return a number that no earlier load on this cluster has used. */
   constructor(startLoad: StartLoad, recorder: HistoryRecorder, nextEpoch: () => number) {
@@ -31,10 +32,16 @@ export class LoadRunner {
     return this.#active !== null
   }
 
+  /** How many loads have been started. All loads use the same client ids, so only this number tells them apart. */
+  get starts(): number {
+    return this.#starts
+  }
+
   /** Starts a load, after waiting for a previous one that is still stopping. Resolves once the new load's clients are running. */
   async start(plan: LoadPlan): Promise<void> {
     await this.#ending?.catch(() => {})
     if (this.#active !== null) throw new Refusal('a load is already running. Type "load stop" to end it')
+    this.#starts++
     this.#active = this.#start(plan)
     try {
       await this.#active

@@ -1,0 +1,59 @@
+/** Counts the faults that struck, and the operations that succeeded before, during and after them, over all clusters of a lab. */
+import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
+import type { Exercised } from '../../report/exercised.ts'
+import type { Run } from '../run/run.ts'
+
+type Phase = keyof Exercised['succeeded']
+
+export class ExerciseTally {
+  readonly #faults = new Map<string, number>()
+  /** The counts of the clusters that `reset` replaced. */
+  #earlier: Exercised['succeeded'] = { before: 0, during: 0, after: 0 }
+  /** The changes of phase on the current cluster, in time order. */
+  #phases: { readonly phase: Phase; readonly fromNs: number }[] = []
+  #seenRecords = 0
+
+  struck(run: Run, command: string): void {
+    this.#faults.set(command, (this.#faults.get(command) ?? 0) + 1)
+    this.#enter('during', run.clock.nowNs())
+    this.update(run)
+  }
+
+  /** Notes whether a fault is in force now. */
+  update(run: Run): void {
+    this.#seenRecords = run.history.recorder.faults().length
+    if (this.#phases.length > 0) this.#enter(run.faults().length > 0 ? 'during' : 'after', run.clock.nowNs())
+  }
+
+  /** Notices the changes that no command makes, such as the end of `sleep n1 for 2s`. */
+  onEvent(run: Run): void {
+    if (run.history.recorder.faults().length !== this.#seenRecords) this.update(run)
+  }
+
+  /** An operation belongs to the phase in which it completed. */
+  summary(run: Run): Exercised {
+    const succeeded = { ...this.#earlier }
+    const history = run.history.events()
+    let phase: Phase = 'before'
+    let next = 0
+    for (let at = 0; at < history.length; at++) {
+      if (history.typeAt(at) !== 'ok' || isSyntheticAt(history, at)) continue
+      for (let change = this.#phases[next]; change !== undefined && change.fromNs <= history.timeAt(at); change = this.#phases[++next])
+        phase = change.phase
+      succeeded[phase]++
+    }
+    return { faults: [...this.#faults].map(([command, count]) => ({ command, count })), succeeded }
+  }
+
+  /** Continues on a new cluster, from the summary of the earlier ones. Null starts from nothing. */
+  startCluster(earlier: Exercised | null): void {
+    if (earlier === null) this.#faults.clear()
+    this.#earlier = earlier?.succeeded ?? { before: 0, during: 0, after: 0 }
+    this.#phases = []
+    this.#seenRecords = 0
+  }
+
+  #enter(phase: Phase, fromNs: number): void {
+    if (this.#phases.at(-1)?.phase !== phase) this.#phases.push({ phase, fromNs })
+  }
+}
