@@ -29,18 +29,28 @@ export function unexplainedIncidents({ incidents }: Pick<SuiteResult, 'incidents
   return incidents.filter(({ explained }) => explained === null)
 }
 
+/** Whether a lab or a run is strict, and has a warning of its own. */
+export function hasStrictWarning({ warnings = [], strict }: Pick<SuiteResult, 'warnings' | 'strict'>): boolean {
+  return strict === true && warnings.length > 0
+}
+
+/** A warning takes away only a pass. Every other outcome says more: a lab that reaches its time limit also leaves faults unstruck. */
+function withWarnings(code: number, result: SuiteResult | RunResult): number {
+  return code === exit.passed && hasStrictWarning(result) ? exit.unknown : code
+}
+
 export function exitOfSuite(suite: SuiteResult): number {
   const codes: number[] = suite.cases.map((one) => EXIT_OF_STATUS[one.status])
   codes.push(...suite.checks.map((check) => EXIT_OF_STATUS[statusOfCheck(check)]))
   if (unexplainedIncidents(suite).length > 0) codes.push(exit.failed)
   if (suite.cut === 'time-limit') codes.push(exit.timeLimit)
   if (suite.cut === 'interrupted') codes.push(exit.interrupted)
-  return combineExitCodes(codes)
+  return withWarnings(combineExitCodes(codes), suite)
 }
 
 /** Returns the word for how a suite ended, such as `passed`, `failed` or `skipped`. */
 export function suiteLabel(suite: SuiteResult): string {
-  return suite.skipped === undefined ? exitCodeLabel(exitOfSuite(suite)) : 'skipped'
+  return suite.skipped === undefined || hasStrictWarning(suite) ? exitCodeLabel(exitOfSuite(suite)) : 'skipped'
 }
 
 export function countSuites({ suites }: Pick<RunResult, 'suites'>, label: 'passed' | 'skipped'): number {
@@ -50,12 +60,13 @@ export function countSuites({ suites }: Pick<RunResult, 'suites'>, label: 'passe
 export function exitOfRun(run: RunResult): number {
   // A run that skipped everything has shown nothing, so it must not pass. One part of a split CI run may, since `join` judges the whole.
   const ranNothing = run.suites.length > 0 && countSuites(run, 'skipped') === run.suites.length && run.shards?.length !== 1
-  return combineExitCodes([
+  const code = combineExitCodes([
     ...(ranNothing ? [exit.environment] : []),
     ...run.suites.map(exitOfSuite),
     ...(run.unwritten === undefined ? [] : [exit.environment]),
     ...(run.missing === undefined ? [] : [exit.unknown]),
   ])
+  return withWarnings(code, run)
 }
 
 export function exitCodeLabel(code: number): string {

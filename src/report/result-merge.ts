@@ -1,8 +1,10 @@
 /** Merges the results of a CI run that was split across several machines with `--shard`. */
 import { parseJsonObject } from '../util/io/json-lines.ts'
 import { boolean, fields, list, number, optional, text } from '../util/schema.ts'
+import { hasStrictWarning } from './exit-codes.ts'
 import { isSavedResult, isWarning, upgradeSuite } from './recording/saved-result-schema.ts'
 import type { RunResult } from './result.ts'
+import { distinctWarnings } from './run-warnings.ts'
 
 const isRunResult = fields<RunResult>({
   version: text,
@@ -32,6 +34,9 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: re
   const distinctValues = (pick: (run: RunResult) => string): string => [...new Set(runs.map(pick))].join(', ')
   const suites = runs.flatMap((run) => run.suites).sort((a, b) => a.round - b.round || (a.file < b.file ? -1 : a.file > b.file ? 1 : 0))
   const unwritten = runs.flatMap((run) => run.unwritten ?? [])
+  const warnings = distinctWarnings(runs.flatMap((run) => run.warnings ?? []))
+  // If only some parts were strict, the whole has no verdict exactly if one of those had none.
+  const isStrict = runs.every(({ strict }) => strict) || runs.some(hasStrictWarning)
   return {
     version: distinctValues(({ version }) => version),
     node: distinctValues(({ node }) => node),
@@ -39,6 +44,8 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: re
     startedAt: runs.map(({ startedAt }) => startedAt).sort()[0] ?? first.startedAt,
     patience: Math.max(...runs.map(({ patience }) => patience)),
     suites,
+    ...(warnings.length > 0 && { warnings }),
+    ...(isStrict && { strict: true }),
     ...(unwritten.length === 0 ? {} : { unwritten }),
     // If parts of the split run are missing, record which are present, so that a later merge detects the gap too.
     ...(missing.length === 0 ? {} : { shards: [...new Set(runs.flatMap((run) => run.shards ?? []))], missing }),

@@ -1,8 +1,9 @@
-/** Formats results for GitHub Actions: error annotations on the lines of lab files, and the Markdown step summary. */
+/** Formats results for GitHub Actions: annotations on the lines of lab files, and the Markdown step summary. */
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
 import { statusOfCheck, suiteLabel, unexplainedIncidents } from '../exit-codes.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
+import { type RunWarning, warningsOfRun } from '../run-warnings.ts'
 import { verdictTableOf } from '../verdict-table.ts'
 import {
   describeEarlyEnd,
@@ -13,26 +14,43 @@ import {
   incidentLine,
   incidentTitle,
 } from './reporter-phrases.ts'
+import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
-/** GitHub shows ten error annotations per step and drops the rest. */
+/** GitHub shows ten annotations of each level per step and drops the rest. */
 const MAX_ANNOTATIONS = 10
 /** GitHub discards a step summary over 1024 KB. At up to 4 bytes per character, this many characters stay safely below that. */
 const MAX_SUMMARY_CHARS = 200_000
+const MAX_SUMMARY_WARNINGS = 50
+const MAX_WARNING_CHARS = 500
 
 interface Annotation {
-  readonly file: string
+  readonly file: string | undefined
   readonly line: number
   readonly title: string
   readonly message: string
 }
 
+/** A strict warning is an error, because it fails the job. */
 export function githubAnnotations(run: RunResult): readonly string[] {
-  return run.suites
-    .flatMap(annotationsOfSuite)
+  const warnings = warningsOfRun(run)
+  const errors = [...run.suites.flatMap(annotationsOfSuite), ...warnings.filter(({ strict }) => strict).map(annotationOfWarning)]
+  return [
+    ...workflowCommands('error', errors),
+    ...workflowCommands('warning', warnings.filter(({ strict }) => !strict).map(annotationOfWarning)),
+  ]
+}
+
+function annotationOfWarning({ code, message, file, line = 1, strict }: RunWarning): Annotation {
+  return { file, line, title: `warning ${code}`, message: strict ? `${message}\n${NO_VERDICT_WHEN_STRICT}` : message }
+}
+
+function workflowCommands(level: 'error' | 'warning', annotations: readonly Annotation[]): readonly string[] {
+  return annotations
     .slice(0, MAX_ANNOTATIONS)
     .map(
-      ({ file, line, title, message }) => `::error ${locationProperties(file, line)}title=${escapeProperty(title)}::${escapeData(message)}`,
+      ({ file, line, title, message }) =>
+        `::${level} ${locationProperties(file, line)}title=${escapeProperty(title)}::${escapeData(message)}`,
     )
 }
 
@@ -40,8 +58,8 @@ export function githubAnnotations(run: RunResult): readonly string[] {
  * Formats an annotation's `file` and `line` properties. GitHub needs a path inside the repository, so the result is empty for standard
  * input or a file outside it.
  */
-function locationProperties(file: string, line: number): string {
-  return file === '-' || isAbsolute(file) ? '' : `file=${escapeProperty(file)},line=${line},`
+function locationProperties(file: string | undefined, line: number): string {
+  return file === undefined || file === '-' || isAbsolute(file) ? '' : `file=${escapeProperty(file)},line=${line},`
 }
 
 function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
@@ -63,10 +81,14 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
 }
 
 export function githubStepSummary(run: RunResult): string {
-  const lines = ['| lab | mode | result | time | observed health |', '|---|---|---|---|---|']
-  let length = 0
+  const hasExercised = run.suites.some(({ exercised }) => exercised !== undefined)
+  const head = ['lab', 'mode', 'result', 'time', 'observed health', ...(hasExercised ? ['exercised'] : [])]
+  const lines = [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`]
+  const warnings = warningList(warningsOfRun(run))
+  let length = warnings.join('\n').length
   for (const [at, suite] of run.suites.entries()) {
     const cells = [suite.title, suite.mode, suiteLabel(suite), formatReportDuration(suite.ms), formatHealthTimeline(suite.ribbon)]
+    if (hasExercised) cells.push(suite.exercised === undefined ? '–' : describeExercised(suite.exercised))
     const row = `| ${cells.map(escapeCell).join(' | ')} |`
     length += row.length
     if (length > MAX_SUMMARY_CHARS) {
@@ -75,8 +97,18 @@ export function githubStepSummary(run: RunResult): string {
     }
     lines.push(row)
   }
-  lines.push(...modeComparisonTables(run, MAX_SUMMARY_CHARS - length))
+  lines.push(...warnings, ...modeComparisonTables(run, MAX_SUMMARY_CHARS - length))
   return `${lines.join('\n')}\n`
+}
+
+function warningList(warnings: readonly RunWarning[]): readonly string[] {
+  if (warnings.length === 0) return []
+  const items = warnings
+    .slice(0, MAX_SUMMARY_WARNINGS)
+    .map((warning) => `- ${escapeCell(`${warning.code}: ${locatedMessage(warning)}`.slice(0, MAX_WARNING_CHARS))}`)
+  const others = warnings.length - items.length
+  const consequence = warnings.some(({ strict }) => strict) ? ` (${NO_VERDICT_WHEN_STRICT})` : ''
+  return ['', `**Warnings**${consequence}`, '', ...items, ...(others === 0 ? [] : [`- and ${others} more`])]
 }
 
 /** Adds a verdict table for each lab that ran in several modes, until the size limit is reached. */

@@ -1,12 +1,14 @@
 /**
  * Writes results in the subset of JUnit XML that all CI systems read: one test suite per lab and mode, and one test case per command block
  * or check. A failed or unknown result becomes `failure`, an environment problem `error`, and a case that did not run `skipped`.
+ * JUnit has no warnings, so a strict warning is a `failure` too, and any other is a line of output.
  */
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { characterReference, escapeMarkup } from '../markup-escaping.ts'
 import type { CaseResult, CaseStatus, RunResult, SuiteResult } from '../result.ts'
 import { tableCells, verdictTableOf } from '../verdict-table.ts'
+import type { LabWarning } from '../warning.ts'
 import {
   describeEarlyEnd,
   failureLines,
@@ -16,6 +18,7 @@ import {
   incidentLine,
   incidentTitle,
 } from './reporter-phrases.ts'
+import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
 interface TestCase {
@@ -32,14 +35,16 @@ interface TestCase {
 }
 
 export function toJunit(run: RunResult): string {
-  const suites = run.suites.map((suite) => ({ suite, cases: uniquelyNamedCases(suite) }))
+  const suites = run.suites.map((suite) => ({ suite, cases: uniquelyNamed(allCases(suite)) }))
   const missing = (run.missing ?? []).map(missingCase)
-  const all = [...suites.flatMap(({ cases }) => cases), ...missing]
+  const warned = uniquelyNamed(warningCases(run, 'result.json'))
+  const all = [...suites.flatMap(({ cases }) => cases), ...missing, ...warned]
   const xml = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="splitbrain" ${countAttributes(all)} time="${seconds(run.ms)}">`,
     ...suites.flatMap(({ suite, cases }) => suiteLines(run, suite, cases)),
     ...missingSuite(missing),
+    ...runWarningsSuite(run, warned),
     ...tableSuite(run),
     '</testsuites>',
     '',
@@ -60,6 +65,30 @@ function missingSuite(cases: readonly TestCase[]): readonly string[] {
 
 function missingCase(why: string): TestCase {
   return { name: why, file: 'result.json', line: 1, seconds: 0, status: 'unknown', type: 'unknown', message: why, body: why }
+}
+
+/** Reports the warnings that belong to no lab. */
+function runWarningsSuite({ warnings = [] }: RunResult, cases: readonly TestCase[]): readonly string[] {
+  if (warnings.length === 0) return []
+  return [
+    `  <testsuite name="warnings" ${countAttributes(cases)} time="0">`,
+    ...cases.flatMap((item) => caseLines(item, 'run')),
+    ...warningOutput(warnings),
+    '  </testsuite>',
+  ]
+}
+
+function warningCases({ warnings = [], strict }: Pick<SuiteResult, 'warnings' | 'strict'>, defaultFile: string): readonly TestCase[] {
+  if (strict !== true) return []
+  return warnings.map((warning) => {
+    const { code, file = defaultFile, line = 1, message } = warning
+    const body = `${locatedMessage(warning)}\n${NO_VERDICT_WHEN_STRICT}`
+    return { name: `warning ${code}`, file, line, seconds: 0, status: 'unknown', type: 'unknown', message, body }
+  })
+}
+
+function warningOutput(warnings: readonly LabWarning[]): readonly string[] {
+  return warnings.length === 0 ? [] : [`    <system-err>${escapeText(warnings.map(warningLine).join('\n'))}</system-err>`]
 }
 
 /** If any lab ran in several modes, returns an extra suite without tests, whose output is the table that compares the modes' verdicts. */
@@ -84,6 +113,7 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     version: run.version,
     patience: String(run.patience),
     reproduce: suite.reproduce,
+    ...(suite.exercised !== undefined && { exercised: describeExercised(suite.exercised) }),
     ...suite.settings,
   }
   return [
@@ -93,6 +123,7 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     '    </properties>',
     ...cases.flatMap((item) => caseLines(item, classname)),
     `    <system-out>${escapeText(transcript(suite))}</system-out>`,
+    ...warningOutput(suite.warnings ?? []),
     '  </testsuite>',
   ]
 }
@@ -110,10 +141,10 @@ function modeAndRound({ mode, round }: SuiteResult): string {
   return `[${mode}]${round > 1 ? ` round ${round}` : ''}`
 }
 
-/** Returns the suite's test cases with a number added to repeated names, because CI systems keep only one case per class and name. */
-function uniquelyNamedCases(suite: SuiteResult): readonly TestCase[] {
+/** Returns the test cases with a number added to repeated names, because CI systems keep only one case per class and name. */
+function uniquelyNamed(cases: readonly TestCase[]): readonly TestCase[] {
   const occurrences = new Map<string, number>()
-  return allCases(suite).map((item) => {
+  return cases.map((item) => {
     const occurrence = (occurrences.get(item.name) ?? 0) + 1
     occurrences.set(item.name, occurrence)
     return occurrence === 1 ? item : { ...item, name: `${item.name} (${occurrence})` }
@@ -130,7 +161,7 @@ function allCases(suite: SuiteResult): readonly TestCase[] {
     return ofSuite(`check ${check.name}`, statusOfCheck(check), statusOfCheck(check), check.why, witness)
   })
   const incidents = unexplainedIncidents(suite).map((item) => ofSuite(incidentTitle(item), 'failed', item.kind, incidentLine(item)))
-  const cases = [...suite.cases.map((item) => blockCase(item, suite)), ...checks, ...incidents]
+  const cases = [...suite.cases.map((item) => blockCase(item, suite)), ...checks, ...incidents, ...warningCases(suite, suite.file)]
   const cut = describeEarlyEnd(suite)
   if (cut === null) return cases
   return [...cases, { ...ofSuite(cut.title, suite.cut === 'interrupted' ? 'environment' : 'failed', suite.cut, cut.why), line: cut.line }]

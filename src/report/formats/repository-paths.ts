@@ -17,10 +17,16 @@ export function withRepositoryPaths(run: RunResult, root: string | null, cwd = p
     const inside = relative(from, realPathOrSelf(path))
     return inside.split(sep)[0] === '..' || isAbsolute(inside) ? path : inside
   }
+  const warningsOf = ({ warnings }: Pick<RunResult, 'warnings'>): Pick<RunResult, 'warnings'> =>
+    warnings === undefined
+      ? {}
+      : { warnings: warnings.map((one) => (one.file === undefined ? one : { ...one, file: toRepositoryPath(one.file) })) }
   return {
     ...run,
+    ...warningsOf(run),
     suites: run.suites.map((suite) => ({
       ...suite,
+      ...warningsOf(suite),
       file: toRepositoryPath(suite.file),
       cases: suite.cases.map((one) => ({ ...one, file: toRepositoryPath(one.file) })),
     })),

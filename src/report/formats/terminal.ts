@@ -8,6 +8,7 @@ import { plural } from '../../util/plural.ts'
 import { countSuites, exit, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
+import { warningsOfRun } from '../run-warnings.ts'
 import { tableCells, verdictTableOf } from '../verdict-table.ts'
 import {
   commandAtEarlyEnd,
@@ -20,6 +21,7 @@ import {
   incidentLine,
   stallLine,
 } from './reporter-phrases.ts'
+import { describeExercised, earlierWordingNote, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
 
 const STATUS_GLYPHS: Readonly<Record<CaseStatus, string>> = { passed: '✓', failed: '✗', unknown: '?', skipped: '-', environment: '!' }
 
@@ -58,6 +60,9 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   if (suite.checks.length === 0)
     for (const { name, verdict } of suite.verdicts) lines.push(`  ${name}: ${verdict}, when checked during the run`)
   for (const clause of suite.outOfScope ?? []) lines.push(`  not checked: ${clause}`)
+  if (suite.exercised !== undefined) lines.push(`  exercised: ${describeExercised(suite.exercised)}`)
+  const wording = earlierWordingNote(suite)
+  if (wording !== null) lines.push(`  note: ${wording}`)
   if (exitOfSuite(suite) === exit.passed) for (const line of suite.departure ?? []) lines.push(`  ${line}`)
   if (suite.ribbon.length > 0) lines.push(`  ${formatHealthTimeline(suite.ribbon)}`)
   if (suite.outage !== undefined) lines.push(...describeOutage(suite.outage, suite.ribbon).map((clause) => `  ${clause}`))
@@ -107,7 +112,7 @@ function worstStall({ stalls }: SuiteResult): string {
   return `${stallLine(worst)}, the longest of ${stalls.length}`
 }
 
-/** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. */
+/** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. All warnings follow the table. */
 export function formatVerdictTable(run: RunResult): readonly string[] {
   const lines = alignColumns(tableCells(verdictTableOf(run)))
   const passed = countSuites(run, 'passed')
@@ -116,13 +121,17 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
   const patience = run.patience === 1 ? '' : `, patience ${run.patience}`
   const unwritten = (run.unwritten ?? []).map((why) => `${STATUS_GLYPHS.environment} ${why}`)
   const missing = (run.missing ?? []).map((why) => `${STATUS_GLYPHS.unknown} ${why}`)
+  const warnings = warningsOfRun(run)
+  const warned = warnings.length === 0 ? '' : `, ${plural(warnings.length, 'warning')}`
   return [
     '',
     ...lines,
     '',
+    ...warnings.map(warningLine),
+    ...(warnings.some(({ strict }) => strict) ? [`${STATUS_GLYPHS.unknown} ${NO_VERDICT_WHEN_STRICT}`] : []),
     ...unwritten,
     ...missing,
     ...Array.from(skipReasons, (why) => `${STATUS_GLYPHS.skipped} skipped: ${why}`),
-    `${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${patience}`,
+    `${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${warned}${patience}`,
   ]
 }

@@ -16,6 +16,7 @@ import { throughputLatencySection } from './sections/throughput-latency.ts'
 import { timelineSection } from './sections/timeline.ts'
 import { isSimulated, outcomeBadge, runOutcomeLabel, verdictsSection } from './sections/verdicts.ts'
 import { collectHighlights, violationsSection } from './sections/violations.ts'
+import { warningsSection } from './sections/warnings.ts'
 import { statusBadge } from './status-badge.ts'
 import { HATCH_PATTERNS, PAGE_STYLES } from './styles.ts'
 
@@ -50,7 +51,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
 ${HATCH_PATTERNS}
 ${header(recording, title)}
 <main>${causeSection(recording.explanation)}
-${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
+${warningsSection(recording.result?.warnings ?? [], { strict: recording.result?.strict === true })}${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
 ${reproductionHelp(recording)}
 ${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarge / 1e6).toFixed(1)} MB, which is over the size limit even at the lowest level of detail.</p>`}
 ${recording.explanation.trace?.hasOwnTime ? html`<p><strong>From here on, the page shows the seed's whole run.</strong> Its times differ from those of the steps at the top, and so may its nodes and values.</p>` : null}
@@ -138,5 +139,7 @@ function machineReadableSummary(recording: ReportData): unknown {
     seed: result?.seed ?? story.started.seed,
     reproduce: reproductionCommand(recording),
     checks: judgements.map(({ name: check, verdict, why }) => ({ check, verdict, why })),
+    ...(result?.warnings !== undefined && { warnings: result.warnings }),
+    ...(result?.exercised !== undefined && { exercised: result.exercised }),
   }
 }

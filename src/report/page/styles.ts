@@ -29,6 +29,7 @@ header{padding-top:18px}.outcome{font-size:1.15rem;font-weight:600}.sign{font-we
 .again{display:flex;justify-content:space-between;align-items:center;gap:12px;background:var(--panel);border:1px solid var(--line);border-radius:6px;padding:8px 12px;margin:.6rem 0;overflow-wrap:anywhere}
 .again button{flex:none}nav ul{display:flex;flex-wrap:wrap;gap:4px 18px;padding:0;list-style:none;margin:.6rem 0}
 table{border-collapse:collapse;margin:.6rem 0;max-width:100%}th,td{text-align:left;vertical-align:top;padding:4px 14px 4px 0;border-bottom:1px solid var(--line);overflow-wrap:anywhere}th{overflow-wrap:break-word}thead th{color:var(--faint);font-weight:500;font-size:.9em}.number{text-align:right;font-variant-numeric:tabular-nums;white-space:nowrap}th[scope=row]{font-weight:600}
+#warnings{border-left:4px solid var(--open);background:var(--panel);padding:6px 14px;margin:.8rem 0;overflow-wrap:anywhere}#warnings h2{border:0;margin:0;padding:0;color:var(--open)}
 details{margin:.5rem 0}summary{cursor:pointer;padding:3px 0}.moment>summary{font-weight:600}
 ul.facts,ul.told,ol.faults{padding-left:1.4em;margin:.4rem 0}.told{list-style:none;padding-left:.4em;font-size:.93em;columns:2 360px}
 figure{margin:.6rem 0}.key::before{content:"";display:inline-block;width:.8em;height:.8em;margin-right:.3em;vertical-align:-.05em}.key{margin-left:.8em}.key-ok::before{background:var(--ok)}.key-fail::before{background:var(--fail)}.key-info::before{background:var(--info)}

@@ -52,10 +52,11 @@ function unreachedCommands({ body, line }: FenceText, { commands }: ShownCase): 
   return steps.filter((step) => !answered.has(step.line)).map(({ text }) => text)
 }
 
-function renderCommand({ command: text, passed, expected, actual, ms, lateMs }: CommandResult): Html {
+function renderCommand({ command: text, passed, expected, actual, earlierWording, ms, lateMs }: CommandResult): Html {
   const wrong = passed ? EMPTY_HTML : html`<p class="expected">expected ${expected === null ? 'ok' : html`<code>${expected}</code>`}</p>`
+  const wording = earlierWording ? html`<p class="note">The lab has this answer in the wording of an earlier version.</p>` : EMPTY_HTML
   const late = lateMs > 50 ? `, ${formatReportDuration(lateMs)} late` : ''
-  return html`<div class="command${passed ? '' : ' wrong'}"><p><code class="typed">${truncateText(text, MAX_LINE_CHARS)}</code> <span class="when">${formatReportDuration(ms)}${late}</span></p><pre class="answer">${truncateText(actual, MAX_ANSWER_CHARS)}</pre>${wrong}</div>
+  return html`<div class="command${passed ? '' : ' wrong'}"><p><code class="typed">${truncateText(text, MAX_LINE_CHARS)}</code> <span class="when">${formatReportDuration(ms)}${late}</span></p><pre class="answer">${truncateText(actual, MAX_ANSWER_CHARS)}</pre>${wrong}${wording}</div>
 `
 }
 

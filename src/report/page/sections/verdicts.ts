@@ -2,6 +2,7 @@
 import { plural } from '../../../util/plural.ts'
 import { exitCodeLabel, exitOfSuite } from '../../exit-codes.ts'
 import { formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/reporter-phrases.ts'
+import { describeExercised, earlierWordingNote } from '../../formats/scope-phrases.ts'
 import { isViolation } from '../../recording/check-verdicts.ts'
 import type { ReportData, ReportedCheck, SavedResult } from '../../recording/model.ts'
 import { EMPTY_HTML, type Html, html, slug } from '../html.ts'
@@ -63,6 +64,8 @@ function resultSummary(result: SavedResult): Html {
   const facts = [
     cases.length === 0 ? null : `${steps} of ${cases.length} steps passed in ${formatReportDuration(ms)}`,
     `${plural(operations.ok, 'operation')} answered, ${operations.fail} refused, ${operations.info} of unknown outcome`,
+    result.exercised === undefined ? null : `exercised: ${describeExercised(result.exercised)}`,
+    earlierWordingNote(result),
     ...incidents.map((incident) => {
       const badge = statusBadge(incident.explained === null ? 'bad' : 'quiet', incidentTitle(incident))
       return html`${badge}: ${incidentLine(incident)}${incident.explained === null ? '' : `; explained by ${incident.explained}`}`

@@ -1,0 +1,42 @@
+/** Text about the scope of a result, shared by the reporters: its warnings, and what it exercised. */
+import { plural } from '../../util/plural.ts'
+import type { Exercised } from '../exercised.ts'
+import type { CommandResult, SuiteResult } from '../result.ts'
+import type { LabWarning } from '../warning.ts'
+
+/** Chaos strikes with dozens of different commands. The JSON result lists them all. */
+const MAX_NAMED_FAULTS = 3
+const MAX_NAMED_LINES = 5
+
+export const NO_VERDICT_WHEN_STRICT = 'a strict run gives no verdict if there is a warning'
+
+/** Formats as `file:line: message`, which editors and terminals turn into a link. */
+export function locatedMessage({ file, line, message }: LabWarning): string {
+  if (file === undefined) return message
+  return `${file}${line === undefined ? '' : `:${line}`}: ${message}`
+}
+
+export function warningLine(warning: LabWarning): string {
+  return `warning: ${locatedMessage(warning)} [${warning.code}]`
+}
+
+/** Formats as `kill n2, sleep n1 (2 times); 12 operations succeeded during the faults, 30 after`. */
+export function describeExercised({ faults, succeeded: { before, during, after } }: Exercised): string {
+  if (faults.length === 0) return `no fault struck; ${plural(before + during + after, 'operation')} succeeded`
+  const named = faults.slice(0, MAX_NAMED_FAULTS).map(({ command, count }) => (count === 1 ? command : `${command} (${count} times)`))
+  const others = faults.slice(MAX_NAMED_FAULTS).reduce((sum, { count }) => sum + count, 0)
+  const struck = `${named.join(', ')}${others === 0 ? '' : ` and ${plural(others, 'more fault')}`}`
+  return `${struck}; ${plural(during, 'operation')} succeeded during faults, ${after} after`
+}
+
+/** Names the commands whose answers match only in the wording of an earlier version. Null if there are none. */
+export function earlierWordingNote({ cases }: Pick<SuiteResult, 'cases'>): string | null {
+  const isEarlier = ({ earlierWording }: CommandResult): boolean => earlierWording === true
+  const lines = cases.flatMap(({ commands }) => commands.filter(isEarlier).map(({ line }) => line))
+  if (lines.length === 0) return null
+  const others = lines.length - MAX_NAMED_LINES
+  const named = `${lines.slice(0, MAX_NAMED_LINES).join(', ')}${others > 0 ? ` and ${others} more` : ''}`
+  return lines.length === 1
+    ? `the answer to line ${named} matches only the wording of an earlier version. "run --update" rewrites it`
+    : `the answers to lines ${named} match only the wording of an earlier version. "run --update" rewrites them`
+}

@@ -1,0 +1,24 @@
+/** Collects the warnings of a whole run, for the reporters that show them in one list. */
+import type { RunResult } from './result.ts'
+import type { LabWarning } from './warning.ts'
+
+export interface RunWarning extends LabWarning {
+  /** Whether the warning leaves its lab or the run without a verdict. */
+  readonly strict: boolean
+}
+
+/** Keeps the first of equal warnings. The rounds and modes of a lab repeat its warnings, and every shard repeats those of the run. */
+export function distinctWarnings<Warning extends LabWarning>(warnings: readonly Warning[]): readonly Warning[] {
+  const distinct = new Map<string, Warning>()
+  for (const warning of warnings) {
+    const key = JSON.stringify([warning.code, warning.file, warning.line, warning.message])
+    if (!distinct.has(key)) distinct.set(key, warning)
+  }
+  return [...distinct.values()]
+}
+
+/** Returns the distinct warnings of the run and of its labs, the strict ones first. */
+export function warningsOfRun(run: RunResult): readonly RunWarning[] {
+  const all = [run, ...run.suites].flatMap(({ warnings = [], strict }) => warnings.map((one) => ({ ...one, strict: strict === true })))
+  return distinctWarnings(all.toSorted((a, b) => Number(b.strict) - Number(a.strict)))
+}
