@@ -1,5 +1,6 @@
 /** Defines the exit codes, and derives them from results and errors. */
 import type { CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from './result.ts'
+import { selectionWarningsOf } from './run-warnings.ts'
 
 export const exit = { passed: 0, failed: 1, usage: 2, environment: 3, unknown: 4, timeLimit: 124, interrupted: 130 } as const
 export type ExitCode = (typeof exit)[keyof typeof exit]
@@ -34,9 +35,9 @@ export function hasStrictWarning({ warnings = [], strict }: Pick<SuiteResult, 'w
   return strict === true && warnings.length > 0
 }
 
-/** A warning takes away only a pass. Every other outcome says more: a lab that reaches its time limit also leaves faults unstruck. */
-function withWarnings(code: number, result: SuiteResult | RunResult): number {
-  return code === exit.passed && hasStrictWarning(result) ? exit.unknown : code
+/** A strict warning takes away only a pass. Every other outcome says more: a lab that reaches its time limit also leaves faults unstruck. */
+function withoutPass(code: number): number {
+  return code === exit.passed ? exit.unknown : code
 }
 
 export function exitOfSuite(suite: SuiteResult): number {
@@ -45,7 +46,8 @@ export function exitOfSuite(suite: SuiteResult): number {
   if (unexplainedIncidents(suite).length > 0) codes.push(exit.failed)
   if (suite.cut === 'time-limit') codes.push(exit.timeLimit)
   if (suite.cut === 'interrupted') codes.push(exit.interrupted)
-  return withWarnings(combineExitCodes(codes), suite)
+  const code = combineExitCodes(codes)
+  return hasStrictWarning(suite) ? withoutPass(code) : code
 }
 
 /** Returns the word for how a suite ended, such as `passed`, `failed` or `skipped`. */
@@ -66,7 +68,7 @@ export function exitOfRun(run: RunResult): number {
     ...(run.unwritten === undefined ? [] : [exit.environment]),
     ...(run.missing === undefined ? [] : [exit.unknown]),
   ])
-  return withWarnings(code, run)
+  return selectionWarningsOf(run).some(({ strict }) => strict) ? withoutPass(code) : code
 }
 
 export function exitCodeLabel(code: number): string {

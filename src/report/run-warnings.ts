@@ -17,8 +17,14 @@ export function distinctWarnings<Warning extends LabWarning>(warnings: readonly 
   return [...distinct.values()]
 }
 
+/** Returns the warnings that arose while the labs were selected. One about the file of a strict lab is strict in any run. */
+export function selectionWarningsOf({ warnings = [], strict, suites }: RunResult): readonly RunWarning[] {
+  const strictFiles = new Set<string | undefined>(suites.filter((suite) => suite.strict).map(({ file }) => file))
+  return warnings.map((one) => ({ ...one, strict: strict === true || strictFiles.has(one.file) }))
+}
+
 /** Returns the distinct warnings of the run and of its labs, the strict ones first. */
 export function warningsOfRun(run: RunResult): readonly RunWarning[] {
-  const all = [run, ...run.suites].flatMap(({ warnings = [], strict }) => warnings.map((one) => ({ ...one, strict: strict === true })))
-  return distinctWarnings(all.toSorted((a, b) => Number(b.strict) - Number(a.strict)))
+  const ofLabs = run.suites.flatMap(({ warnings = [], strict }) => warnings.map((one) => ({ ...one, strict: strict === true })))
+  return distinctWarnings([...selectionWarningsOf(run), ...ofLabs].sort((a, b) => Number(b.strict) - Number(a.strict)))
 }

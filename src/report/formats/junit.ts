@@ -7,6 +7,7 @@ import { alignColumns } from '../../util/aligned-columns.ts'
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { characterReference, escapeMarkup } from '../markup-escaping.ts'
 import type { CaseResult, CaseStatus, RunResult, SuiteResult } from '../result.ts'
+import { selectionWarningsOf } from '../run-warnings.ts'
 import { tableCells, verdictTableOf } from '../verdict-table.ts'
 import type { LabWarning } from '../warning.ts'
 import {
@@ -37,7 +38,11 @@ interface TestCase {
 export function toJunit(run: RunResult): string {
   const suites = run.suites.map((suite) => ({ suite, cases: uniquelyNamed(allCases(suite)) }))
   const missing = (run.missing ?? []).map(missingCase)
-  const warned = uniquelyNamed(warningCases(run, 'result.json'))
+  const warned = uniquelyNamed(
+    selectionWarningsOf(run)
+      .filter(({ strict }) => strict)
+      .map(warningCase),
+  )
   const all = [...suites.flatMap(({ cases }) => cases), ...missing, ...warned]
   const xml = [
     '<?xml version="1.0" encoding="UTF-8"?>',
@@ -78,13 +83,10 @@ function runWarningsSuite({ warnings = [] }: RunResult, cases: readonly TestCase
   ]
 }
 
-function warningCases({ warnings = [], strict }: Pick<SuiteResult, 'warnings' | 'strict'>, defaultFile: string): readonly TestCase[] {
-  if (strict !== true) return []
-  return warnings.map((warning) => {
-    const { code, file = defaultFile, line = 1, message } = warning
-    const body = `${locatedMessage(warning)}\n${NO_VERDICT_WHEN_STRICT}`
-    return { name: `warning ${code}`, file, line, seconds: 0, status: 'unknown', type: 'unknown', message, body }
-  })
+function warningCase(warning: LabWarning): TestCase {
+  const { code, file = 'result.json', line = 1, message } = warning
+  const body = `${locatedMessage(warning)}\n${NO_VERDICT_WHEN_STRICT}`
+  return { name: `warning ${code}`, file, line, seconds: 0, status: 'unknown', type: 'unknown', message, body }
 }
 
 function warningOutput(warnings: readonly LabWarning[]): readonly string[] {
@@ -161,7 +163,8 @@ function allCases(suite: SuiteResult): readonly TestCase[] {
     return ofSuite(`check ${check.name}`, statusOfCheck(check), statusOfCheck(check), check.why, witness)
   })
   const incidents = unexplainedIncidents(suite).map((item) => ofSuite(incidentTitle(item), 'failed', item.kind, incidentLine(item)))
-  const cases = [...suite.cases.map((item) => blockCase(item, suite)), ...checks, ...incidents, ...warningCases(suite, suite.file)]
+  const warned = suite.strict ? (suite.warnings ?? []).map(warningCase) : []
+  const cases = [...suite.cases.map((item) => blockCase(item, suite)), ...checks, ...incidents, ...warned]
   const cut = describeEarlyEnd(suite)
   if (cut === null) return cases
   return [...cases, { ...ofSuite(cut.title, suite.cut === 'interrupted' ? 'environment' : 'failed', suite.cut, cut.why), line: cut.line }]
