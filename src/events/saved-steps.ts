@@ -39,6 +39,8 @@ export interface SavedSteps {
     /** One sentence that says what the rule requires. */
     readonly meaning?: string
     readonly why: string
+    /** False if the rule only returned false, so that `why` says nothing. Absent in the files of earlier versions. */
+    readonly hasReason?: boolean
     /** The operations that prove it, at the times of `steps`. Empty unless a check of the history failed. */
     readonly witness: readonly HistoryEvent[]
   }

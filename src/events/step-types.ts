@@ -75,6 +75,8 @@ export interface Step {
   readonly message?: StepMessage
   /** Whether the delivered message had been delivered before. */
   readonly isDuplicate?: true
+  /** For a step of the kind `network`: whether it drops the message. */
+  readonly isDropped?: boolean
   readonly handlers: readonly HandlerCall[]
   readonly changes: readonly StateChange[]
   readonly sent: readonly StepMessage[]

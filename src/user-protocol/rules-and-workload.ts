@@ -5,6 +5,7 @@
 
 import { argumentsOf, type TypedArgumentKind } from '../protocol/mode-commands.ts'
 import type { Data, Definition, EmittedEvent, Id, Request, Role, Rule, Settings, World } from '../protocol/public/types.ts'
+import { NO_REASON } from '../protocol/rule-reason.ts'
 import type { Signatures } from '../protocol/signatures.ts'
 import { verifySignature } from './handler-signatures.ts'
 import { copyJson } from './plain-data.ts'
@@ -78,7 +79,7 @@ export interface BrokenRule {
 export function evaluateRule<T>(name: string, rule: Rule<T>, subject: T): string | null {
   const result: unknown = callExplained(`in the rule "${name}"`, rule, subject)
   if (result === true) return null
-  if (result === false || result === '') return 'the rule does not hold'
+  if (result === false || result === '') return NO_REASON
   if (typeof result === 'string') return result
   const given = describeReturned(result)
   throw new ProtocolMistake(`the rule "${name}" returned ${given}. Return true if it holds, and otherwise false or an error message`)

@@ -1,6 +1,8 @@
 /** Saves what `explore --out` and `explore --save` ask for: a run folder, and a schedule file. */
+
 import type { SavedSteps } from '../../events/saved-steps.ts'
 import { hang } from '../../events/step-text.ts'
+import { NO_REASON } from '../../protocol/rule-reason.ts'
 import { saveRun } from '../../report/recording/simulated-run-writer.ts'
 import { describeScheduleRun } from '../../sim/runner/seed-run-recorder.ts'
 import { causeOfBug, saveSchedule, scheduleFileText, scheduleSteps } from '../../sim/schedule/saved-schedule.ts'
@@ -39,7 +41,7 @@ export function saveTrace(failure: FailingTrace, { mode, program, bug, reproduce
       version: 1,
       starts: failure.steps.filter(({ kind }) => kind === 'start'),
       steps: failure.steps.filter(({ kind }) => kind !== 'start'),
-      violation: { rule: failure.violation.name, why: failure.violation.why, witness: [] },
+      violation: { rule: failure.violation.name, why: failure.violation.why, hasReason: failure.violation.why !== NO_REASON, witness: [] },
       ...causeOfBug(mode, bug),
     }
     // The replayed steps also name their handlers. They are taken only if their numbers are those that were printed.

@@ -20,6 +20,7 @@ const step = fields<Omit<Step, 'timers' | 'isDuplicate' | 'state'>>({
   ...{ number, atUs: number, process: nullable(text), text, message: optional(message), sent: list(message), notes: list(text) },
   kind: oneOf('start', 'deliver', 'timer', 'invoke', 'sync', 'network', 'crash', 'restart', 'fault', 'recover'),
   handlers: list(fields<Omit<HandlerCall, 'name'>>({ cause: text, source: optional(text) })),
+  isDropped: optional(boolean),
   changes: list(fields<Pick<StateChange, 'path'>>({ path: text })),
 })
 const isSavedSteps = fields({
@@ -31,6 +32,7 @@ const isSavedSteps = fields({
     rule: text,
     meaning: optional(text),
     why: text,
+    hasReason: optional(boolean),
     witness: list((value) => parseHistoryEvent(asJsonObject(value)) !== null),
   }),
   stall: optional(fields({ waits: list(text), repeats: list(text), cause: text, step: optional(number) })),
@@ -40,7 +42,17 @@ const isSavedSteps = fields({
 /** Returns null if the text is not what `formatSavedSteps` writes. */
 export function parseSavedSteps(source: string): SavedSteps | null {
   const value = parseJsonObject(source.replace(/^\uFEFF/, ''))
-  return isSavedSteps(value) ? (value as unknown as SavedSteps) : null
+  return isSavedSteps(value) ? upgradeSavedSteps(value as unknown as SavedSteps) : null
+}
+
+/** Adds the fields that the files of earlier versions lack. The texts are those of these versions, so they must never change. */
+function upgradeSavedSteps(saved: SavedSteps): SavedSteps {
+  const { violation, steps } = saved
+  return {
+    ...saved,
+    violation: { hasReason: violation.why !== 'the rule does not hold', ...violation },
+    steps: steps.map((one) => (one.kind === 'network' ? { isDropped: one.text.startsWith('the network drops'), ...one } : one)),
+  }
 }
 
 /** Keeps the last `maxSteps` steps. */
@@ -49,9 +61,7 @@ export function explainSavedSteps(saved: SavedSteps, maxSteps: number): { readon
   const last = saved.steps.at(-1) ?? saved.starts.at(-1)
   // A user's rule that returns false gives no reason.
   const sentence =
-    violation.why === 'the rule does not hold' && last !== undefined
-      ? `The rule does not hold after this step: ${last.text}.`
-      : violation.why
+    violation.hasReason === false && last !== undefined ? `The rule does not hold after this step: ${last.text}.` : violation.why
   const responsible = cause && { name: cause.setting, effect: cause.why }
   return {
     cause: {
@@ -127,8 +137,7 @@ function messagesOf(steps: readonly Step[], hidesRoutine: boolean): readonly Tra
   const sentIn = new Map(steps.flatMap(({ sent }, at) => sent.map((one) => [keyOf(one), at] as const)))
   const ended = new Set<string>()
   const arrow = ({ from, to, type, body }: StepMessage): Pick<TraceMessage, 'from' | 'to' | 'type' | 'body'> => ({ from, to, type, body })
-  const received = steps.flatMap(({ kind, text, message }, endStep): TraceMessage[] => {
-    const isDropped = kind === 'network' && text.startsWith('the network drops')
+  const received = steps.flatMap(({ kind, isDropped, message }, endStep): TraceMessage[] => {
     if (message === undefined || (kind === 'network' && !isDropped)) return []
     ended.add(keyOf(message))
     const sentStep = sentIn.get(keyOf(message)) ?? null

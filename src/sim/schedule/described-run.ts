@@ -99,6 +99,7 @@ export class DescribedRun {
       text: describeChoice(choice, { message, isDuplicate, handlers }),
       ...(message !== undefined && { message }),
       ...(isDuplicate && { isDuplicate }),
+      ...(kind === 'network' && { isDropped: choice.does === 'drop' }),
       notes: [...this.#notesOf(process), ...(hasUnsent ? this.#unsentOf(process, wasStopped) : [])],
       state: process === null ? null : this.stateOf(process),
       ...(process !== null && { timers: this.timersOf(process) }),

@@ -1,9 +1,11 @@
 /** Saves a schedule as a file, with its start state and the outcome of each step, and reads such a file. */
+
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { FOLDER_SCHEDULE, MAX_SAVED_STEPS, type SavedSteps } from '../../events/saved-steps.ts'
 import { stepDetails } from '../../events/step-text.ts'
 import type { Step } from '../../events/step-types.ts'
+import { NO_REASON } from '../../protocol/rule-reason.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
 import { decodeText, TextDecodingError } from '../../util/io/text-decoding.ts'
@@ -58,7 +60,13 @@ export function scheduleSteps({ mode, bug = 'none', schedule }: ScheduleInMode, 
   const meaning = ruleMeaning(mode, violation.invariant)
   return {
     ...{ version: 1, starts, steps, ...(shrunkFrom !== undefined && { shrunkFrom }), ...causeOfBug(mode, bug) },
-    violation: { rule: violation.invariant, why: violation.why, witness: violation.witness ?? [], ...(meaning !== null && { meaning }) },
+    violation: {
+      rule: violation.invariant,
+      why: violation.why,
+      hasReason: violation.why !== NO_REASON,
+      witness: violation.witness ?? [],
+      ...(meaning !== null && { meaning }),
+    },
   }
 }
 

@@ -61,8 +61,23 @@ it('draws the page from the events if the steps are damaged, and says so', async
   expect(page).not.toContain('reads: any')
 })
 
-it('reads the steps with a byte order mark and CRLF', () => {
+it('takes a dropped message and a missing reason from fields, and from the text only in a file without them', () => {
   const saved = staleReadSteps(0)
+  const delivery = saved.steps.find(({ message }) => message !== undefined)
+  const explain = (step: object, violation: object) => {
+    const file = { ...saved, steps: [{ ...delivery, kind: 'network', ...step }], violation: { ...saved.violation, ...violation } }
+    const { cause, trace } = explainSavedSteps(parseSavedSteps(JSON.stringify(file)) ?? saved, 100)
+    return [trace.messages.some(({ lost }) => lost === 'dropped'), cause.sentence !== file.violation.why]
+  }
+  const [text, why] = ['the network drops put', 'the rule does not hold']
+  expect(explain({ text }, { why })).toEqual([true, true])
+  expect(explain({ text: 'other words', isDropped: true }, { why: 'other words', hasReason: false })).toEqual([true, true])
+  expect(explain({ text, isDropped: false }, { why, hasReason: true })).toEqual([false, false])
+})
+
+it('reads the steps with a byte order mark and CRLF', () => {
+  const { violation, ...rest } = staleReadSteps(0)
+  const saved = { ...rest, violation: { ...violation, hasReason: true } }
   expect(parseSavedSteps(`\uFEFF${JSON.stringify(saved, null, 2).replaceAll('\n', '\r\n')}`)).toEqual(saved)
 })
 
