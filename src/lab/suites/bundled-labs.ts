@@ -18,6 +18,11 @@ export function resolveLabPath(path: string): string {
   return existsSync(path) ? path : (findBundledLab(path) ?? renamedLabPath(resolve(path)) ?? path)
 }
 
+/** Whether `path` reads like a file of the user's, but selects a bundled lab because there is no such file. */
+export function replacesMissingFile(path: string): boolean {
+  return path.endsWith('.md') && resolveLabPath(path) !== path && bundledLabName(resolve(path)) === null
+}
+
 /** Matches what cannot be a lab name: an absolute path, a `.` or `..` segment, or a trailing slash. */
 const EXPLICIT_PATH = /^\/|(?:^|\/)\.\.?(?:\/|$)|\/$/
 

@@ -5,19 +5,22 @@ import { checkCatalog } from '../../checkers/catalog.ts'
 import { modes } from '../../modes/core-modes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { locatedMessage } from '../../report/formats/scope-phrases.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { isLabText, type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
-import { firstNonAsciiCommandLine, isLabFence, readMarkdown } from '../language/lab-file/lab-file-splitter.ts'
+import { firstNonAsciiCommandLine } from '../language/lab-file/lab-file-splitter.ts'
 import { describeLabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
 import { findSkippedBlocks } from '../language/lab-file/malformed-block-finder.ts'
+import { parseLine } from '../language/parser/command-parser.ts'
 import { nearestWord } from '../language/spelling-suggestions.ts'
 import { UsageError } from '../usage-error.ts'
-import { resolveLabPath } from './bundled-labs.ts'
+import { replacesMissingFile, resolveLabPath } from './bundled-labs.ts'
 import { readTextFile, type TextFile } from './encoding-aware-file.ts'
-import { findMarkdownFiles, pathKindOf } from './markdown-files.ts'
+import { findMarkdownFiles, isMarkdown, pathKindOf } from './markdown-files.ts'
 import { LabProtocols } from './protocol-file-loader.ts'
+import { asksForStrict, findLabWithoutMode, findMisnamedLab, type SkippedLab } from './skipped-files.ts'
 
 export interface LabSource {
   /** The path for display: relative to the working directory, or `-` for standard input. */
@@ -36,13 +39,15 @@ export interface LabSelection extends Pick<LabContext, 'appSettings'> {
   readonly tags: readonly string[]
   /** A protocol file to run instead of the protocol files that the labs name. */
   readonly mode?: string
-  /** Receives a warning for each block or file that looks like a lab but does not run. */
+  /** Receives the warnings as text if there is no `warn`, or if the selection fails and so has no result to hold them. */
   readonly note?: (text: string) => void
-  /** Receives the warnings that belong to no lab, such as an unknown tag. */
+  /** Receives a warning for each part of the selection that does not run as it seems to. */
   readonly warn?: (warning: LabWarning) => void
   /** Whether the selection may hold no lab, because the caller has other tests to run. */
   readonly mayBeEmpty?: boolean
 }
+
+type Warn = (warning: LabWarning) => void
 
 export const labContext: LabContext = { modes: [...modes.values()], checkers: [...checkCatalog.values()] }
 
@@ -51,9 +56,10 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
   const protocols = new LabProtocols(selection.mode)
   const context = { ...labContext, appSettings: selection.appSettings }
   const files: ParsedFile[] = []
-  for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection)))
+  const warnings: LabWarning[] = []
+  for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection, (warning) => warnings.push(warning))))
     files.push({ ...read, ...(await protocols.parseLab(read.text, read.file, context)) })
-  const labs = selectLabs(files, selection)
+  const labs = selectLabs(files, selection, warnings)
   const builtIn = selection.mode === undefined ? undefined : labs.find((lab) => !lab.protocols?.some(({ source }) => source !== undefined))
   if (builtIn !== undefined)
     throw new UsageError(`--mode replaces a lab's protocol file, but ${builtIn.file} has no protocol file. Leave out --mode`)
@@ -69,10 +75,12 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
 
 /** Reads labs of built-in modes. Throws a UsageError with one `file:line:` message per problem. */
 export function readLabs(selection: LabSelection): readonly LabSource[] {
-  const files = selection.paths.flatMap((path) => readLabFilesAt(path, selection))
+  const warnings: LabWarning[] = []
+  const files = selection.paths.flatMap((path) => readLabFilesAt(path, selection, (warning) => warnings.push(warning)))
   return selectLabs(
     files.map((read) => ({ ...read, parsed: parseLab(read.text, read.file, labContext) })),
     selection,
+    warnings,
   )
 }
 
@@ -80,7 +88,8 @@ interface ParsedFile extends LabFile, Pick<LabSource, 'protocols'> {
   readonly parsed: LabParseResult
 }
 
-function selectLabs(files: readonly ParsedFile[], selection: LabSelection): readonly LabSource[] {
+function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFiles: readonly LabWarning[]): readonly LabSource[] {
+  const noteOf: Warn = (warning) => selection.note?.(locatedMessage(warning))
   const problems: string[] = []
   const sources: LabSource[] = []
   for (const { file, text, foreign, parsed, protocols = [] } of files) {
@@ -90,17 +99,39 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection): read
     else if (parsed.ok) sources.push({ file, text, lab: parsed.lab, ...(protocols.length > 0 && { protocols }) })
     else problems.push(...parsed.problems.map(describeLabProblem))
   }
-  if (problems.length > 0) throw new UsageError(problems.join('\n'))
   const chosen = sources.filter(({ lab }) => selection.tags.length === 0 || lab.tags.some((tag) => selection.tags.includes(tag)))
-  if (chosen.length === 0 && selection.mayBeEmpty !== true) throw new UsageError(emptySelectionMessage(selection, sources))
-  const { note } = selection
-  if (note !== undefined)
-    for (const { file, text } of chosen) for (const { line, why } of findSkippedBlocks(text)) note(`${file}:${line}: ${why}`)
+  if (problems.length === 0 && chosen.length === 0 && selection.mayBeEmpty !== true)
+    problems.push(emptySelectionMessage(selection, sources))
+  if (problems.length > 0) {
+    for (const warning of ofFiles) noteOf(warning)
+    throw new UsageError(problems.join('\n'))
+  }
+  const { warn = noteOf } = selection
+  for (const warning of [...ofFiles, ...unknownTags(selection.tags, sources), ...chosen.flatMap(skippedBlocks)]) warn(warning)
   return chosen
+}
+
+function unknownTags(tags: readonly string[], sources: readonly LabSource[]): readonly LabWarning[] {
+  const unknown = [...new Set(tags)].filter((tag) => !sources.some(({ lab }) => lab.tags.includes(tag)))
+  return unknown.map((tag) => ({ code: 'unknown-tag', message: unknownTagMessage([tag], sources) }))
+}
+
+function skippedBlocks({ file, text, lab, protocols = [] }: LabSource): readonly LabWarning[] {
+  const ownModes = [...protocols, ...labContext.modes].filter(({ name }) => lab.runs.some(({ mode }) => mode === name))
+  const isCommand = (line: string): boolean =>
+    ownModes.some((mode) => {
+      const parsed = parseLine(line, { ...labContext, mode })
+      return parsed.ok && parsed.command.name !== 'nothing'
+    })
+  return findSkippedBlocks(text, isCommand).map(({ line, why }) => ({ code: 'skipped-file', message: why, file, line }))
 }
 
 function emptySelectionMessage({ paths, tags }: LabSelection, sources: readonly LabSource[]): string {
   if (sources.length === 0) return `no labs in ${paths.join(', ')}: a lab is a .md file whose front matter has a line like mode: raft`
+  return unknownTagMessage(tags, sources)
+}
+
+function unknownTagMessage(tags: readonly string[], sources: readonly LabSource[]): string {
   const known = [...new Set(sources.flatMap(({ lab }) => lab.tags))].sort()
   const close = nearestWord(tags[0] ?? '', known)
   return `no lab has the tag ${tags.join(' or ')}${close === undefined ? `; available tags: ${known.join(', ') || 'none'}` : `. Did you mean ${close}?`}`
@@ -110,15 +141,22 @@ interface LabFile extends TextFile {
   readonly file: string
 }
 
-function readLabFilesAt(named: string, { stdin, note }: LabSelection): readonly LabFile[] {
+function readLabFilesAt(named: string, { stdin }: LabSelection, warn: Warn): readonly LabFile[] {
   if (named === '-') return [{ file: '-', text: stdin ?? '', foreign: false }]
   // An empty path usually comes from an unset shell variable, and would otherwise select every bundled lab.
   if (named === '') throw new UsageError('a path is empty; name a lab file or folder')
   const path = resolveLabPath(named)
+  if (replacesMissingFile(named))
+    warn({
+      code: 'skipped-file',
+      message: `there is no file ${named}, so the bundled lab of that name is selected. Correct the path, or leave out ".md" for the bundled lab`,
+    })
   try {
     if (!statSync(path).isDirectory()) return labFileAt(path, 'refuse')
     accessSync(path, constants.R_OK)
-    return findMarkdownFiles(path).flatMap((file) => labInFolder(file, note))
+    for (const other of findMarkdownFiles(path, (file) => !isMarkdown(file)))
+      if (pathKindOf(other) === 'file') warnOfSkipped(other, findMisnamedLab(other), warn)
+    return findMarkdownFiles(path).flatMap((file) => labInFolder(file, warn))
   } catch (error) {
     if (error instanceof UsageError) throw error
     const { code } = error as NodeJS.ErrnoException
@@ -140,17 +178,22 @@ function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] 
   }
 }
 
-/** Reads a Markdown file found in a folder. Skips it if it is not a lab, with a note if it may have been meant as one. */
-function labInFolder(path: string, note: LabSelection['note']): readonly LabFile[] {
-  const file = displayPath(path)
+/** Reads a Markdown file found in a folder. Skips it if it is not a lab, with a warning if it may have been meant as one. */
+function labInFolder(path: string, warn: Warn): readonly LabFile[] {
   if (pathKindOf(path) !== 'file') {
-    note?.(`${file} is skipped: it is not a readable file or folder`)
+    warn({ code: 'skipped-file', message: `${displayPath(path)} is skipped: it is not a readable file or folder` })
     return []
   }
   const [read] = labFileAt(path, 'skip')
   if (read === undefined) return []
   if (isLabText(read.text)) return [read]
-  const block = readMarkdown(read.text).find(isLabFence)
-  if (block !== undefined) note?.(`${file}:${block.line}: this block does not run: the file has no front matter with a mode`)
+  const skipped = findLabWithoutMode(read.text)
+  // A strict lab must not drop out of a run that is not strict. The parser reports what is wrong with it.
+  if (skipped !== null && asksForStrict(read.text)) return [read]
+  warnOfSkipped(path, skipped, warn)
   return []
+}
+
+function warnOfSkipped(path: string, skipped: SkippedLab | null, warn: Warn): void {
+  if (skipped !== null) warn({ code: 'skipped-file', message: skipped.why, file: displayPath(path), line: skipped.line })
 }

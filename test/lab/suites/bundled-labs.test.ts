@@ -8,7 +8,12 @@ import { bundledLabName, labsFolder, resolveLabPath } from '../../../src/lab/sui
 import { loadLabs, readLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { groupSteps } from '../../../src/tui/lesson/block-rows.ts'
 
-const bundledLabs = await loadLabs({ paths: [labsFolder()], stdin: null, tags: [] })
+const warnings: unknown[] = []
+const bundledLabs = await loadLabs({ paths: [labsFolder()], stdin: null, tags: [], warn: (warning) => warnings.push(warning) })
+
+test('the bundled labs load without a warning', () => {
+  expect(warnings).toEqual([])
+})
 
 test('a bundled lab is found by name from any folder', () => {
   const smoke = join(labsFolder(), 'smoke.md')
@@ -128,7 +133,7 @@ describe("in a user's project", () => {
     expect(resolveLabPath('labs/smoke.md')).toBe('labs/smoke.md')
   })
 
-  test('anything that looks like a lab but will not run gets a note', () => {
+  test('anything that looks like a lab but will not run gets a note, if nothing collects warnings', () => {
     const folder = project({
       'labs/a.md': `---\n"mode": raft\n---\n${block}\n    \`\`\`lab\n    > put b 1\n    \`\`\`\n`,
       'labs/b.md': `---\nmdoe: raft\n---\n${block}`,

@@ -7,7 +7,7 @@ export interface SkippedBlock {
   /** The line number, from 1. */
   readonly line: number
   readonly why: string
-  /** Whether Markdown displays the block as a code example. The author may intend that, so it is reported as a note instead of an error. */
+  /** Whether Markdown displays the block as a code example. The author may intend that, so it is reported as a warning instead of an error. */
   readonly shown: boolean
 }
 
@@ -20,7 +20,15 @@ const COMMAND = /^\s*>\s*\S/
 /** Matches `lab` with a letter missing, added or swapped, or with punctuation as in `{.lab}` and `lab:`. */
 const MISSPELT_NAME = /^\W*(?:\w?lab\w?|la|lb|ab|lba|alb|laab)(?![\w-])/i
 
-export function findSkippedBlocks(text: string): readonly SkippedBlock[] {
+/** The names with which an author marks a fence as an example. */
+const EXAMPLE_NAME = /^(?:text|markdown|md)$/i
+const SHELL_NAME = /^(?:(?:ba|z|fi)?sh|shell|console|powershell|cmd)$/i
+/** Matches the lines that are commands of both a shell and the lab, where `kill 3` names the node n3. */
+const SHELL_COMMAND = /^(?:(?:kill|sleep)\s+[-%\d]|(?:exec|wait|help|set|let|history)\b)/
+const SHELL_PROMPT = /^\s*[$%] /
+
+/** With `isCommand`, also finds the fences that hold commands but are not named `lab`. */
+export function findSkippedBlocks(text: string, isCommand?: (line: string) => boolean): readonly SkippedBlock[] {
   const all = splitLines(text)
   const offset = findFrontMatter(all)?.end ?? 0
   const lines = all.slice(offset)
@@ -28,7 +36,8 @@ export function findSkippedBlocks(text: string): readonly SkippedBlock[] {
     blocks.flatMap((block) => {
       if (block.kind === 'quote') return findIn(block.blocks, true)
       if (block.kind === 'list') return block.items.flatMap((item) => findIn(item.blocks, true))
-      return skippedInLeaf(block, lines, nested, offset)
+      const skipped = skippedInLeaf(block, lines, nested, offset)
+      return skipped.length === 0 && block.kind === 'fence' && isCommand !== undefined ? commandsInOtherFence(block, isCommand) : skipped
     })
   return findIn(readBlocks(lines), false).map((skipped) => ({ ...skipped, line: skipped.line + offset }))
 }
@@ -103,6 +112,16 @@ type BlockOfKind<Kind> = Extract<MarkdownBlock, { kind: Kind }>
 function swallowedBy({ mark, body, closed }: BlockOfKind<'fence'>, openings: readonly number[]): readonly number[] {
   const reopened = body.some((text) => text.replace(/^ {0,3}/, '').startsWith(mark) && /^\s*(?:`+|~+)[^`~]+$/.test(text.trimEnd()))
   return closed && !reopened ? [] : openings
+}
+
+/** A fence with a shell prompt is a terminal session, and one with a fence inside quotes a lab file. Both are examples. */
+function commandsInOtherFence({ info, body, line }: BlockOfKind<'fence'>, isCommand: (line: string) => boolean): readonly SkippedBlock[] {
+  const [word = ''] = info.split(/\s/, 1)
+  if (word === 'lab' || word === 'predict' || EXAMPLE_NAME.test(word)) return []
+  if (body.some((text) => SHELL_PROMPT.test(text) || OPENING.test(text))) return []
+  const typed = body.filter((text) => COMMAND.test(text)).map((text) => text.replace(/^\s*>/, '').trim())
+  if (!typed.some((text) => !(SHELL_NAME.test(word) && SHELL_COMMAND.test(text)) && isCommand(text))) return []
+  return [{ line, shown: true, why: 'the commands in this block do not run. Begin it with ```lab, or with ```text if it is an example' }]
 }
 
 function wrongName({ info, body }: BlockOfKind<'fence'>): string | null {
