@@ -28,6 +28,29 @@ export interface OpenLabOptions {
   readonly attach?: boolean
   /** Closes the lab when aborted. */
   readonly signal?: StopSignal
+  /** Whether warnings are errors: a call with an unknown option throws, and `close` rejects if the lab has a warning. Default false. */
+  readonly strict?: boolean
+}
+
+/** Says that a lab tested less than it seems to. */
+export interface LabWarning {
+  /** Such as `unknown-option` or `fault-never-struck`. A later version may add codes, but renames none. */
+  readonly code: string
+  readonly message: string
+}
+
+/** What a lab has exercised. The counts leave out the health probe and the final reads of the checkers. */
+export interface Exercised {
+  /** The faults that struck, with their nodes resolved: `kill n2`. */
+  readonly faults: readonly { readonly command: string; readonly count: number }[]
+  /** The operations that succeeded before the first fault, while one was in force, and later while none was. */
+  readonly succeeded: { readonly before: number; readonly during: number; readonly after: number }
+}
+
+/** The error of `close` in a strict lab that has a warning, or an `always` rule that could not be judged. */
+export interface NoVerdict extends Error {
+  readonly code: 'unknown'
+  readonly warnings: readonly LabWarning[]
 }
 
 export interface AppOptions {
@@ -166,6 +189,8 @@ export interface CheckHistoryOptions {
   readonly consistency?: readonly string[]
   /** For `rw-register`: assumptions about the order of versions, such as `wfr-keys`. Default: those that the consistency models imply. */
   readonly assume?: readonly string[]
+  /** Whether an unknown option is an error instead of a process warning. Default false. */
+  readonly strict?: boolean
 }
 
 /**
@@ -257,7 +282,7 @@ export interface LabClient {
   resolve(key: string, value: string | number | null, options?: OperationOptions): Promise<Answer>
 }
 
-/** The error that `expect` throws when an expectation does not hold. */
+/** The error that `expect` throws when an expectation does not hold, and `close` when an `always` rule was violated. */
 export declare class LabFailure extends Error {
   constructor(expected: string, actual: string, events?: readonly LabEvent[], reportPath?: string)
   readonly code: 'expectation'
@@ -281,11 +306,15 @@ export interface LabEnvironment extends Readonly<Record<string, string>> {
 export interface LabHandle extends AsyncDisposable {
   /** The run folder: `events.jsonl`, `history.jsonl`, node logs and data. */
   readonly folder: string
+  /** The warnings so far, complete after `close`. Each is also emitted as a process warning, which Node prints. */
+  readonly warnings: readonly LabWarning[]
   /** Runs one command of the lab language. Throws only on a syntax error. */
   do(line: string): Promise<Answer>
   /** Throws LabFailure unless the expectation holds: `expect('degraded within 2s')`. */
   expect(expectation: string): Promise<void>
   check(name: string): Promise<Verdict>
+  /** What the lab has exercised so far. It also works after `close`. */
+  exercised(): Promise<Exercised>
   /** Returns the client with this id. `do` uses client `c0`. */
   client(id: string): LabClient
   /**
@@ -299,6 +328,10 @@ export interface LabHandle extends AsyncDisposable {
    * that unsubscribes. A listener keeps the process alive until then, or until the lab closes.
    */
   on(name: 'event' | 'health' | 'fault', listener: (event: LabEvent) => void): () => void
+  /**
+   * Stops the nodes. Then rejects with LabFailure if an `always` rule was violated, or with NoVerdict if the lab is strict and has a
+   * warning. Only the first call rejects for these reasons.
+   */
   close(): Promise<void>
 }
 

@@ -1,63 +1,90 @@
 /** The package's entry point: exposes the lab to TypeScript tests. */
+import { WarningLog } from './api/api-warnings.ts'
 import { checkText } from './api/argument-checks.ts'
 import { createLabClient } from './api/lab-client.ts'
+import { LabFailure } from './api/lab-failure.ts'
 import { LabThread } from './api/lab-thread.ts'
+import { LabVerdict } from './api/lab-verdict.ts'
 import type * as Api from './api-types.ts'
 
 export { assertProtocol } from './api/assert-protocol.ts'
 export { TransactionFailure } from './api/run-transaction.ts'
+export { LabFailure }
 
-export class LabFailure extends Error implements Api.LabFailure {
-  // Set the class name explicitly, because minification of the bundle renames the class.
-  static override readonly name = 'LabFailure'
-  override readonly name: string = 'LabFailure'
-  readonly code = 'expectation'
-  readonly expected: string
-  readonly actual: string
-  readonly events: readonly Api.LabEvent[]
-  readonly reportPath: string
+const OPEN_OPTIONS = [
+  'mode',
+  'nodes',
+  'resume',
+  'seed',
+  'settings',
+  'app',
+  'patience',
+  'baseDir',
+  'attach',
+  'signal',
+  'strict',
+] satisfies (keyof Api.OpenLabOptions)[]
+const HISTORY_OPTIONS = ['model', 'consistency', 'assume', 'strict'] satisfies (keyof Api.CheckHistoryOptions)[]
+const EVENT_NAMES = ['event', 'health', 'fault'] satisfies Parameters<Api.LabHandle['on']>[0][]
 
-  constructor(...[expected, actual, events = [], reportPath = '']: ConstructorParameters<typeof Api.LabFailure>) {
-    super(`expected ${expected}: ${actual}`)
-    this.expected = expected
-    this.actual = actual
-    this.events = events
-    this.reportPath = reportPath
-  }
-}
-
-export const openLab: typeof Api.openLab = async ({ mode, nodes, resume, seed, settings, app, patience, baseDir, attach, signal } = {}) => {
+export const openLab: typeof Api.openLab = async (options = {}, ...more: Api.OpenLabOptions[]) => {
+  const { mode, nodes, resume, seed, settings, app, patience, baseDir, attach, signal, strict } = options
+  // `openLab('dynamo', { strict: true })` is a mistake, but its author clearly wants to hear of mistakes.
+  const log = new WarningLog({ strict: Boolean(strict ?? more[0]?.strict) })
+  if (typeof options !== 'object' || Array.isArray(options) || typeof more[0] === 'object')
+    log.reportIgnored("openLab takes one object of options, as in openLab({ mode: 'dynamo', nodes: 3 })")
+  else log.checkOptions('openLab', options, OPEN_OPTIONS)
   const thread = LabThread.shared()
+  const verdict = new LabVerdict(log)
   // Only the known options are passed on, because another property of the caller's object may be impossible to copy to a thread.
-  const lab = await thread.open({ mode, nodes, resume, seed, settings, app, patience, baseDir, attach, signal } as Api.OpenLabOptions)
-  const close = (): Promise<void> => thread.close(lab.id)
+  const lab = await thread.open(
+    { mode, nodes, resume, seed, settings, app, patience, baseDir, attach, signal } as Api.OpenLabOptions,
+    verdict,
+  )
+  const close = async (): Promise<void> => {
+    await thread.close(lab.id)
+    verdict.throwIfFailed()
+  }
+  const checkArguments = (method: string, text: unknown, extra: readonly unknown[]): void => {
+    checkText(method, text)
+    log.checkNoMoreArguments(method, extra)
+  }
   return {
     folder: lab.folder,
-    async do(line) {
-      checkText('do', line)
+    warnings: log.warnings,
+    async do(line, ...extra) {
+      checkArguments('do', line, extra)
       return thread.call('do', lab.id, line)
     },
-    async expect(expectation) {
-      checkText('expect', expectation)
+    async expect(expectation, ...extra) {
+      checkArguments('expect', expectation, extra)
       const failure = await thread.call('expect', lab.id, expectation)
       if (failure !== null) throw new LabFailure(expectation, failure.actual, failure.events, failure.folder)
     },
-    async check(name) {
-      checkText('check', name)
+    async check(name, ...extra) {
+      checkArguments('check', name, extra)
       return thread.call('check', lab.id, name)
     },
-    client: (id) => createLabClient(thread, lab, id),
-    async env(id = 'c0') {
-      checkText('env', id)
+    exercised: () => thread.call('exercised', lab.id),
+    client(id, ...extra) {
+      log.checkNoMoreArguments('client', extra)
+      return createLabClient(thread, lab, id)
+    },
+    async env(id = 'c0', ...extra) {
+      checkArguments('env', id, extra)
       return (await thread.call('env', lab.id, id)) as Api.LabEnvironment
     },
-    on: (name, listener) => thread.subscribe(lab.id, name, listener),
+    on(name, listener) {
+      log.checkName('lab.on has no event', String(name), EVENT_NAMES)
+      return thread.subscribe(lab.id, name, listener)
+    },
     close,
     [Symbol.asyncDispose]: close,
   }
 }
 
-export const checkHistory: typeof Api.checkHistory = async (path, { model, ...options }) => {
+export const checkHistory: typeof Api.checkHistory = async (path, { model, strict, ...options }) => {
+  new WarningLog({ strict: Boolean(strict) }).checkOptions('checkHistory', options, HISTORY_OPTIONS)
   const [{ checkHistoryBytes }, { readHistoryBytes }, { findHistory }] = await Promise.all([
     import('./checkers/history-files/check-file.ts'),
     import('./history/history-loader.ts'),

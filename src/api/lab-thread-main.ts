@@ -4,13 +4,20 @@ import { bundledCourse } from '../course/bundled-course.ts'
 import type { Lab } from '../lab/lab.ts'
 import { openLabFor } from '../lab/open-lab.ts'
 import { assert } from '../protocol/assert.ts'
+import type { LabWarning } from '../report/warning.ts'
 import { inProcessEnvironment } from './in-process-environment.ts'
-import type { Call, FromLabThread, LabThreadMethods } from './lab-thread-messages.ts'
+import type { Call, FailureReport, FromLabThread, LabThreadMethods } from './lab-thread-messages.ts'
 
 const FAILURE_EVENTS = 20
 const IDLE_NOTE_MS = 20_000
 
-const labs = new Map<number, Lab>()
+interface OpenedLab {
+  readonly lab: Lab
+  readonly ending: { violated: FailureReport | null; readonly undecided: string[] }
+  readonly postedWarnings: Set<LabWarning>
+}
+
+const labs = new Map<number, OpenedLab>()
 const subscriptions = new Map<number, { readonly lab: Lab; unsubscribe(): void }>()
 const namedLabs = new WeakSet<Lab>()
 const transactionNumbers = new WeakMap<object, number>()
@@ -38,10 +45,29 @@ const idleTimer = setTimeout(() => {
   }
 }, IDLE_NOTE_MS)
 
+function openedLabOf(id: number): OpenedLab {
+  const opened = labs.get(id)
+  assert(opened !== undefined, 'the call refers to a lab that is not open')
+  return opened
+}
+
 function labOf(id: number): Lab {
-  const lab = labs.get(id)
-  assert(lab !== undefined, 'the call refers to a lab that is not open')
-  return lab
+  return openedLabOf(id).lab
+}
+
+function failureReport(lab: Lab, actual: string): FailureReport {
+  return { actual, events: lab.run.events.recent(FAILURE_EVENTS), folder: lab.folder }
+}
+
+/** Called before each reply, so that the caller has a command's warnings when it gets the answer. */
+function postNewWarnings(): void {
+  for (const [id, { lab, postedWarnings }] of labs) {
+    for (const warning of lab.session.warnings) {
+      if (postedWarnings.has(warning)) continue
+      postedWarnings.add(warning)
+      post({ type: 'warning', lab: id, warning })
+    }
+  }
 }
 
 /** Returns the number of the client's open transaction, or 0 if it has none. */
@@ -55,9 +81,19 @@ function transactionOf(lab: Lab, client: string): number {
 const methods: LabThreadMethods = {
   async open(id, options) {
     const lab = await openLabFor({ ...options, course: bundledCourse })
-    labs.set(id, lab)
+    const ending: OpenedLab['ending'] = { violated: null, undecided: [] }
+    labs.set(id, { lab, ending, postedWarnings: new Set() })
+    // The events tell of every rule, even one that a `reset` has since removed.
+    lab.on('event', ({ type, failed, undecided, text = type }) => {
+      if (type !== 'always' || failed !== true) return
+      if (undecided === true) ending.undecided.push(text)
+      else ending.violated ??= failureReport(lab, text)
+    })
     // A lab also closes itself, when a `reset` fails.
-    const onClosed = (): void => post({ type: 'closed', lab: id })
+    const onClosed = (): void => {
+      postNewWarnings()
+      post({ type: 'closed', lab: id, ending })
+    }
     lab.stopped.addEventListener('abort', () => void lab.close().then(onClosed, onClosed), { once: true })
   },
   async ready(id) {
@@ -68,9 +104,10 @@ const methods: LabThreadMethods = {
   async expect(id, expectation) {
     const lab = labOf(id)
     const { status, text } = await lab.expect(expectation)
-    return status === 'ok' ? null : { actual: text ?? status, events: lab.run.events.recent(FAILURE_EVENTS), folder: lab.folder }
+    return status === 'ok' ? null : failureReport(lab, text ?? status)
   },
   check: (id, name) => labOf(id).check(name),
+  exercised: (id) => labOf(id).exercised,
   env: (id, client) => inProcessEnvironment(labOf(id), client),
   async begin(id, client, line) {
     const lab = labOf(id)
@@ -91,7 +128,11 @@ const methods: LabThreadMethods = {
     subscriptions.get(subscription)?.unsubscribe()
     subscriptions.delete(subscription)
   },
-  close: (id) => labOf(id).close(),
+  async close(id) {
+    const { lab, ending } = openedLabOf(id)
+    await lab.close()
+    return ending
+  },
   forget: (id) => void labs.delete(id),
   exit(exited) {
     // Handlers run in the order of their registration, so this one is the last.
@@ -106,7 +147,9 @@ const methods: LabThreadMethods = {
 parentPort?.on('message', async ({ id, method, args }: Call) => {
   runningCalls++
   try {
-    post({ type: 'returned', id, value: await Reflect.apply(methods[method], methods, args) })
+    const value: unknown = await Reflect.apply(methods[method], methods, args)
+    postNewWarnings()
+    post({ type: 'returned', id, value })
   } catch (thrown) {
     const error = thrown instanceof Error ? thrown : new Error(String(thrown))
     const fields = Object.fromEntries(Object.entries(error).filter(([, value]) => typeof value === 'string' || typeof value === 'number'))

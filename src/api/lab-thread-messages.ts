@@ -1,5 +1,19 @@
 /** The messages between the TypeScript API, in the caller's thread, and the thread that runs its labs. */
-import type { Answer, LabEvent, OpenLabOptions, Verdict } from '../api-types.ts'
+import type { Answer, Exercised, LabEvent, LabWarning, OpenLabOptions, Verdict } from '../api-types.ts'
+
+export interface FailureReport {
+  readonly actual: string
+  readonly events: readonly LabEvent[]
+  readonly folder: string
+}
+
+/** What became of a lab's `always` rules. */
+export interface LabEnding {
+  /** The first violation, or null if there was none. */
+  readonly violated: FailureReport | null
+  /** A sentence for each rule that could not be judged. */
+  readonly undecided: readonly string[]
+}
 
 /** What the API can ask of the lab thread. `lab` is a number that the API chooses when it opens the lab. */
 export interface LabThreadMethods {
@@ -8,8 +22,9 @@ export interface LabThreadMethods {
   ready(lab: number): Promise<string>
   do(lab: number, line: string): Promise<Answer>
   /** Resolves to null if the expectation holds. */
-  expect(lab: number, expectation: string): Promise<{ actual: string; events: readonly LabEvent[]; folder: string } | null>
+  expect(lab: number, expectation: string): Promise<FailureReport | null>
   check(lab: number, name: string): Promise<Verdict>
+  exercised(lab: number): Exercised
   env(lab: number, client: string): Promise<Readonly<Record<string, string>>>
   /** Runs a `begin` command, and returns a number for the client's open transaction. */
   begin(lab: number, client: string, line: string): Promise<{ answer: Answer; transaction: number }>
@@ -19,7 +34,7 @@ export interface LabThreadMethods {
   pause(lab: number, ms: number): Promise<void>
   subscribe(lab: number, subscription: number, name: string): void
   unsubscribe(subscription: number): void
-  close(lab: number): Promise<void>
+  close(lab: number): Promise<LabEnding>
   /** Frees a lab to which the caller has no reference any more. */
   forget(lab: number): void
   /** Runs the thread's exit handlers, which kill all nodes, and then sets `exited[0]` to 1. */
@@ -37,4 +52,5 @@ export type FromLabThread =
   /** Structured cloning drops an error's own properties, such as `code`, so they travel in `fields`. */
   | { readonly type: 'threw'; readonly id: number; readonly error: Error; readonly fields: object }
   | { readonly type: 'event'; readonly subscription: number; readonly event: LabEvent }
-  | { readonly type: 'closed'; readonly lab: number }
+  | { readonly type: 'warning'; readonly lab: number; readonly warning: LabWarning }
+  | { readonly type: 'closed'; readonly lab: number; readonly ending: LabEnding }

@@ -7,6 +7,7 @@ import type { LabEvent, OpenLabOptions } from '../api-types.ts'
 import { bundlePath } from '../util/io/bundle-paths.ts'
 import { onProcessEnd } from '../util/io/process-end.ts'
 import type { Call, FromLabThread, LabThreadMethods } from './lab-thread-messages.ts'
+import type { LabVerdict } from './lab-verdict.ts'
 
 /** How long an exiting process waits for the thread to kill the nodes. After that the orphan watchdog kills them. */
 const EXIT_TIMEOUT_MS = 2_000
@@ -20,7 +21,7 @@ export class LabThread {
   readonly #calls = new Map<number, { resolve(value: never): void; reject(error: Error): void }>()
   readonly #subscriptions = new Map<number, { readonly lab: number; listener(event: LabEvent): void }>()
   /** The labs that are open, each with a function to call when it has closed. */
-  readonly #open = new Map<number, () => void>()
+  readonly #open = new Map<number, { readonly verdict: LabVerdict; onClosed(): void }>()
   readonly #unreferenced = new FinalizationRegistry<number>((lab) => this.#open.has(lab) || this.#notify('forget', lab))
   #lastId = 0
   #failure: Error | null = null
@@ -37,18 +38,18 @@ export class LabThread {
     this.#worker.on('exit', (code) => this.#fail(new Error(`its worker thread exited with code ${code}`)))
     // The program has nothing left to do, so its unclosed labs are closed in the ordinary way, which completes their run folders.
     process.on('beforeExit', () => {
-      for (const lab of this.#open.keys()) this.#notify('close', lab)
+      for (const lab of this.#open.keys()) this.close(lab).catch(() => {})
     })
     onProcessEnd(() => this.#exitNow())
   }
 
   /** Opens a lab. The thread keeps it, even after it has closed, for as long as the returned object is referenced. */
-  async open({ signal, ...options }: OpenLabOptions): Promise<{ readonly id: number; readonly folder: string }> {
+  async open({ signal, ...options }: OpenLabOptions, verdict: LabVerdict): Promise<{ readonly id: number; readonly folder: string }> {
     const id = ++this.#lastId
     const close = (): void => this.#notify('close', id)
     await this.call('open', id, options)
     // The signal may outlive many labs, so its listener is removed when this one closes.
-    this.#open.set(id, () => signal?.removeEventListener('abort', close))
+    this.#open.set(id, { verdict, onClosed: () => signal?.removeEventListener('abort', close) })
     signal?.addEventListener('abort', close, { once: true })
     if (signal?.aborted === true) close()
     const lab = { id, folder: await this.call('ready', id) }
@@ -57,8 +58,13 @@ export class LabThread {
   }
 
   /** Closes a lab. Its listeners are gone when this resolves, although the thread's own `closed` message comes a moment later. */
-  close(lab: number): Promise<void> {
-    return this.call('close', lab).finally(() => this.#onClosed(lab))
+  async close(lab: number): Promise<void> {
+    try {
+      const ending = await this.call('close', lab)
+      this.#open.get(lab)?.verdict.onEnd(ending)
+    } finally {
+      this.#onClosed(lab)
+    }
   }
 
   /** Calls a method of the thread. The process stays alive until it has returned. */
@@ -92,8 +98,11 @@ export class LabThread {
 
   #onMessage(message: FromLabThread): void {
     if (message.type === 'event') this.#subscriptions.get(message.subscription)?.listener(message.event)
-    else if (message.type === 'closed') this.#onClosed(message.lab)
-    else {
+    else if (message.type === 'warning') this.#open.get(message.lab)?.verdict.onWarning(message.warning)
+    else if (message.type === 'closed') {
+      this.#open.get(message.lab)?.verdict.onEnd(message.ending)
+      this.#onClosed(message.lab)
+    } else {
       const call = this.#calls.get(message.id)
       this.#calls.delete(message.id)
       this.#updateReference()
@@ -103,7 +112,7 @@ export class LabThread {
   }
 
   #onClosed(lab: number): void {
-    this.#open.get(lab)?.()
+    this.#open.get(lab)?.onClosed()
     this.#open.delete(lab)
     for (const [id, subscription] of this.#subscriptions) if (subscription.lab === lab) this.#unsubscribe(id)
   }

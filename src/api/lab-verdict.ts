@@ -1,0 +1,49 @@
+/** Decides whether a lab of the TypeScript API has failed when it closes, and makes sure that the caller learns of it. */
+import type * as Api from '../api-types.ts'
+import type { WarningLog } from './api-warnings.ts'
+import { LabFailure } from './lab-failure.ts'
+import type { LabEnding } from './lab-thread-messages.ts'
+
+/** The failures that no `close()` has thrown, because a signal or the end of the program closed the lab. */
+const unreported = new Set<Error>()
+
+function reportAtExit(): void {
+  for (const { message } of unreported) process.stderr.write(`splitbrain: close() was not called on a lab that failed: ${message}\n`)
+  if (unreported.size > 0) process.exitCode ||= 1
+}
+
+export class LabVerdict {
+  readonly #log: WarningLog
+  #hasEnded = false
+  #failure: Error | null = null
+
+  constructor(log: WarningLog) {
+    this.#log = log
+  }
+
+  onWarning(warning: Api.LabWarning): void {
+    this.#log.add(warning)
+  }
+
+  onEnd(ending: LabEnding): void {
+    if (this.#hasEnded) return
+    this.#hasEnded = true
+    this.#failure = failureOf(ending, this.#log)
+    if (this.#failure === null) return
+    unreported.add(this.#failure)
+    if (!process.listeners('exit').includes(reportAtExit)) process.on('exit', reportAtExit)
+  }
+
+  /** Throws only once, so that a test can expect the failure and still close the lab in its cleanup. */
+  throwIfFailed(): void {
+    if (this.#failure !== null && unreported.delete(this.#failure)) throw this.#failure
+  }
+}
+
+function failureOf({ violated, undecided }: LabEnding, { strict, warnings }: WarningLog): Error | null {
+  if (violated !== null) return new LabFailure('every "always" rule to hold', violated.actual, violated.events, violated.folder)
+  const reasons = [...undecided, ...warnings.map(({ message }) => message)]
+  if (!strict || reasons.length === 0) return null
+  const message = ['the strict lab has no verdict:', ...reasons].join('\n  ')
+  return Object.assign(new Error(message), { code: 'unknown' as const, warnings: [...warnings] }) satisfies Api.NoVerdict
+}
