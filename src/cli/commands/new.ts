@@ -22,6 +22,7 @@ const TEMPLATE = `---
 title: My first lab
 mode: raft
 nodes: 3
+strict: true
 ---
 # My first lab
 Three servers agree on one store. One of them may fail.

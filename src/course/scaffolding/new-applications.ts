@@ -8,6 +8,13 @@ import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 
+/** The lessons are the user's starting point for tests, so their copies are strict. */
+function copyOf(file: string): string | Buffer {
+  if (!file.endsWith('.md')) return readFileSync(file)
+  const text = readFileSync(file, 'utf8')
+  return /^strict:/m.test(text) ? text : text.replace(/^mode:.*$/m, '$&\nstrict: true')
+}
+
 /** Writes all files, or none if one of them exists. Returns the lines to print. */
 export function newApplications(target: string): string[] {
   if (pathKindOf(target) === 'file') throw new UsageError(`${target} is a file. Name a folder for the applications`)
@@ -16,7 +23,7 @@ export function newApplications(target: string): string[] {
   makeFolder(target)
   const taken = files.map((name) => join(target, name)).find((path) => lstatSync(path, { throwIfNoEntry: false }) !== undefined)
   if (taken !== undefined) throw new UsageError(`${taken} already exists`)
-  for (const name of files) writeNewFile(join(target, name), readFileSync(join(source, name)))
+  for (const name of files) writeNewFile(join(target, name), copyOf(join(source, name)))
   return [
     `wrote ${files.length} files to ${target}. The lessons: ${files.filter((name) => name.endsWith('.md')).join(', ')}`,
     'install the libraries there, and play a lesson:',
