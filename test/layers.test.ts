@@ -29,7 +29,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ['runtime'],
   ['user-protocol'],
   ['modes/*'],
-  ['models'],
+  ['models', 'earlier-wording'],
   ['protocol'],
   ['util'],
   ['package', 'api-types'],
@@ -41,7 +41,7 @@ const BUILT_ON_RAFT = ['sharded', 'shared']
 const SERVER_MODES = ['etcd', 'redis', 'postgres', 'service']
 const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|workload|runtime)\//
 const PURE =
-  /^(?:util\/(?!io\/)|protocol\/|models\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!loader\/|process-main\.ts)|runtime\/node\/|lab\/language\/)/
+  /^(?:util\/(?!io\/)|protocol\/|models\/|earlier-wording\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!loader\/|process-main\.ts)|runtime\/node\/|lab\/language\/)/
 const IMPURE = /\bMath\s*(?:\.|\?\.|\[\s*['"])\s*random\b|\{[^}]*\brandom\b[^}]*\}\s*=\s*Math\b|\b(?:Date|performance)\.now\(|'node:/
 
 const sources: Sources = Object.fromEntries(
@@ -153,7 +153,8 @@ function importsOutOfLanguage(all: Sources): string[] {
   return importsOf(all)
     .filter(
       ({ from, to }) =>
-        from.startsWith('lab/language/') && !/^(?:(?:lab\/language|modes|models|protocol|util)\/|lab\/answer-types\.ts$)/.test(to),
+        from.startsWith('lab/language/') &&
+        !/^(?:(?:lab\/language|earlier-wording|modes|models|protocol|util)\/|lab\/answer-types\.ts$)/.test(to),
     )
     .map(format)
 }

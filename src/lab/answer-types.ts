@@ -1,8 +1,13 @@
 /** The types that a lab exposes to its callers: command answers and events. */
 import type { ResultFacts } from '../protocol/machine.ts'
+import type { NamedVerdict } from '../report/result.ts'
 
 export type { LabEvent } from '../events/event-types.ts'
 
+/**
+ * An answer keeps facts apart from sentences. `status`, `code` and the user's data (`value`, `siblings`, `quotes`) are stable, and labs
+ * match them literally. `text`, `note` and a report are the lab's own sentences, which no code may read.
+ */
 export interface Answer {
   readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
   /** The error code of a `fail` or `unknown` answer, such as `no-leader`, `timeout` or `conflict`. */
@@ -11,6 +16,12 @@ export interface Answer {
   readonly text?: string
   /** The value of a `get` (null if absent), the new value after `add`, `mul` or `append`, or a command's output (`status`). */
   readonly value?: string | null
+  /** Set if `value` is not the user's data but a report in the lab's own words, such as that of `status` or `help`. */
+  readonly isReport?: true
+  /** The user's data inside `text`: the value that a `cas` found, a program's output, a reason that a user's protocol gave. */
+  readonly quotes?: readonly string[]
+  /** The verdicts of `check`, worst first. */
+  readonly verdicts?: readonly NamedVerdict[]
   /** Set if `value` is printed as it is, because the command is a protocol's own `add`, `mul` or `append`. */
   readonly verbatim?: boolean
   /** All concurrent values, sorted, if a `get` found more than one. */

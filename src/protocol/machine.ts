@@ -74,6 +74,8 @@ export interface OperationResult {
   readonly code?: string
   /** A one-sentence explanation for the user if the outcome is not `ok`. */
   readonly why?: string
+  /** What a request was waiting for when it timed out, such as a lock. */
+  readonly waitsFor?: string
   /** The result: for get, the value or null; for add, mul and append, the new value. Concurrent values are sorted and joined: `a | b`. */
   readonly value?: string | null
   /** A structured result. The history records it in place of `value`, whatever the outcome. */

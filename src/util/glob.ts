@@ -1,26 +1,22 @@
 /** Matches a text against a pattern in which `*` is any text, and `\*` a star. */
 
-/** Glob matching with a single backtrack point, so the cost is at most pattern length times text length. */
 export function globMatches(pattern: string, text: string): boolean {
-  const parts = [...pattern.matchAll(/\\\*|[\s\S]/g)].map(([part]) => (part === '*' ? null : part === '\\*' ? '*' : part))
-  let p = 0
-  let t = 0
-  let star = -1
-  let resume = 0
-  while (t < text.length) {
-    if (parts[p] === null) {
-      star = p
-      resume = t
-      p += 1
-    } else if (p < parts.length && parts[p] === text.charAt(t)) {
-      p += 1
-      t += 1
-    } else if (star >= 0) {
-      p = star + 1
-      resume += 1
-      t = resume
-    } else return false
+  return compileGlob(pattern)(text)
+}
+
+/** Each literal part takes its earliest place in the text, so the matcher never backtracks. */
+export function compileGlob(pattern: string): (text: string) => boolean {
+  const [first = '', ...middle] = pattern.split(/(?<!\\)\*/).map((part) => part.replaceAll('\\*', '*'))
+  const last = middle.pop()
+  if (last === undefined) return (text) => text === first
+  return (text) => {
+    if (!text.startsWith(first) || !text.endsWith(last)) return false
+    let end = first.length
+    for (const part of middle) {
+      const at = text.indexOf(part, end)
+      if (at < 0) return false
+      end = at + part.length
+    }
+    return end <= text.length - last.length
   }
-  while (parts[p] === null) p += 1
-  return p === parts.length
 }

@@ -14,6 +14,8 @@ const MAX_WORDINGS = 64
 export function rewritePhrases(line: string, changes: readonly PhraseChange[]): readonly string[] {
   let wordings = [line]
   for (const change of changes) {
+    const start = change[0].split(PLACEHOLDER).find((literal) => literal !== '') ?? ''
+    if (!wordings.some((text) => text.includes(start))) continue
     const sources = wordings.length < MAX_WORDINGS ? wordings : wordings.slice(-1)
     const older = sources.map((text) => replacePhrase(text, change))
     wordings = [...new Set([...wordings, ...older])]

@@ -15,6 +15,7 @@ import { labContext } from '../../src/lab/suites/lab-loader.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
 import { LinkedAbortSignal } from '../../src/util/io/linked-abort-signal.ts'
 import { columnsOf } from '../history/event-columns-builder.ts'
+import { stored } from './language/printed-answers.ts'
 import { freshFolder } from './real-lab.ts'
 import { block, labText } from './suites/run-labs-fixture.ts'
 
@@ -107,7 +108,16 @@ test('a failed block reports its longest stall, and a passed block reports none'
   const judged = (answer: string, heard = stalls): string | null => {
     const draft = new BlockState('a.md', part, 'compare')
     draft.begin(1)
-    for (const step of part.steps) draft.judge(step, { status: 'ok', value: answer, ms: 1 }, [answer], { ms: 1, lateMs: 0 }, false)
+    for (const step of part.steps)
+      draft.judge(
+        step,
+        {
+          ...stored(answer),
+          ...(answer === 'Oslo' ? { outcome: 'match', warning: null } : { outcome: 'mismatch', why: `expected Oslo, got ${answer}` }),
+        },
+        { ms: 1, lateMs: 0 },
+        false,
+      )
     draft.end(10, [], 0, null)
     return draft.result(heard).why
   }

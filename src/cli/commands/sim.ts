@@ -31,7 +31,8 @@ export async function simCommand(context: CliContext, sim: Command, settings?: S
     sim.error(
       `error: --for starts a search, which cannot be combined with ${sim.options.find((option) => option.attributeName() === conflict)?.long}`,
     )
-  if (transcript !== undefined) return runTranscriptCommand(transcript, (name) => loadSimulatedMode(name, dirname(transcript)), print)
+  const note = (text: string): void => printLine(context.stderr, `note: ${text}`)
+  if (transcript !== undefined) return runTranscriptCommand(transcript, (name) => loadSimulatedMode(name, dirname(transcript)), print, note)
   const saving = { print, save, out: out === undefined ? undefined : { folder: out, save: (run: RunDescription) => saveRun(out, run) } }
   const checkOutputs = (): void => {
     checkWritable([json, save].filter((file) => file !== undefined))

@@ -9,12 +9,15 @@ export type CommandOutcome = Omit<Answer, 'ms'>
 
 export const ok = (text?: string): CommandOutcome => ({ status: 'ok', ...(text === undefined ? {} : { text }) })
 
-/** A successful outcome that carries a value: the result of a `get`, a new number, the lines of `status`. */
+/** A successful outcome that carries the user's data: the result of a `get`, a new number, a program's output. */
 export const value = (content: string | null, node?: string): CommandOutcome => ({
   status: 'ok',
   value: content,
   ...(node === undefined ? {} : { node }),
 })
+
+/** A successful outcome that carries a report in the lab's own words, such as the lines of `status`. */
+export const report = (lines: readonly string[]): CommandOutcome => ({ status: 'ok', value: lines.join('\n'), isReport: true })
 
 export const fail = (code: string, why: string): CommandOutcome => ({ status: 'fail', code, text: why })
 

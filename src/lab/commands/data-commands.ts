@@ -8,7 +8,7 @@ import { findModeCommand, type StructuredCommand } from '../../protocol/mode-com
 import { type JsonObject, parseExact } from '../../util/exact-json.ts'
 import { formatDuration } from '../../util/units.ts'
 import { UPDATE_COMMANDS } from '../language/answers/answer-format.ts'
-import { displayedReason, displayedValue, type ReplySource } from '../language/answers/failure-reason-rewording.ts'
+import { displayedReason, displayedValue, quotesUserCode, type ReplySource } from '../language/answers/failure-reason-rewording.ts'
 import type { DataCommand, DataOptions } from '../language/command-ast.ts'
 import { mayStillHappenSuffix, typedNameOf } from '../language/command-classification.ts'
 import { toKeyAndValue } from '../language/commands/mode-command-syntax.ts'
@@ -162,27 +162,29 @@ function outcomeOf(
   const failure = failureOutcome(mode, result, timeoutMs, mayHappen(command, isReadOnly))
   if (failure !== null) return { ...failure, ...details }
   if (WITHOUT_VALUE.includes(command.name) || result.value === undefined) return { ...ok(), ...details }
-  return { ...value(displayedValue(mode, typedNameOf(command), result.value)), ...details, ...(siblings === undefined ? {} : { siblings }) }
+  const shown = displayedValue(mode, typedNameOf(command), result.value)
+  // Only a value in the lab's own words is ever reworded for display.
+  return { ...value(shown), ...details, ...(shown !== result.value && { isReport: true }), ...(siblings !== undefined && { siblings }) }
 }
 
 /**
  * Converts a failed operation to a command outcome; null on success. If a timeout left the outcome unknown, the warning `mayHappen` is
  * appended.
  */
-export function failureOutcome(
-  mode: ReplySource,
-  { outcome, was, code = 'timeout', why = code === 'not-a-number' ? 'the stored value is text, not a number' : 'refused' }: OperationResult,
-  timeoutMs: number,
-  mayHappen: string,
-): CommandOutcome | null {
+export function failureOutcome(mode: ReplySource, result: OperationResult, timeoutMs: number, mayHappen: string): CommandOutcome | null {
+  const { outcome, was, waitsFor, code = 'timeout' } = result
+  const { why = code === 'not-a-number' ? 'the stored value is text, not a number' : 'refused' } = result
   if (outcome === 'ok') return null
-  // A client may name what it waited for, such as a lock: `no answer in time: a is locked by …`.
-  const cause = /^no answer in time(: [^;]+)/.exec(why)?.[1] ?? ''
-  const timeoutText = `no answer in ${formatDuration(timeoutMs)}${cause}`
+  const unsuccessful = outcome === 'info' ? unknown : fail
+  if (code === 'timeout')
+    return unsuccessful(
+      code,
+      `no answer in ${formatDuration(timeoutMs)}${waitsFor ? `: ${waitsFor}` : ''}${outcome === 'info' ? mayHappen : ''}`,
+    )
   // The reason of a failed cas quotes the stored value, which must not be reworded.
-  const reason = was === undefined ? displayedReason(mode, why, code) : why
-  if (outcome === 'info') return unknown(code, code === 'timeout' ? `${timeoutText}${mayHappen}` : reason)
-  return fail(code, code === 'timeout' ? timeoutText : reason)
+  if (was !== undefined) return { ...unsuccessful(code, why), ...(was !== null && { quotes: [was] }) }
+  const reason = displayedReason(mode, why, code)
+  return { ...unsuccessful(code, reason), ...(reason === why && quotesUserCode(mode, code) && { quotes: [why] }) }
 }
 
 function mayHappen(command: DataCommand, isReadOnly: boolean): string {

@@ -36,13 +36,14 @@ export async function executeExec({ services }: LabPort, scope: CommandScope, co
     })
     const output = run.events.redact(exit.output).replaceAll('\r\n', '\n').trimEnd()
     if (exit.code === 0) return output === '' ? ok() : value(output)
-    const withOutput = (why: string): string => (output === '' ? why : `${why}\n${output}`)
+    const withOutput = (outcome: CommandOutcome): CommandOutcome =>
+      output === '' ? outcome : { ...outcome, text: `${outcome.text}\n${output}`, quotes: [output] }
     if (exit.code === null && timeout.aborted)
-      return unknown('timeout', withOutput(`the program was killed after ${formatDuration(timeoutMs)}`))
-    if (exit.code === null && stop.signal.aborted) return unknown('interrupted', withOutput('the program was killed'))
+      return withOutput(unknown('timeout', `the program was killed after ${formatDuration(timeoutMs)}`))
+    if (exit.code === null && stop.signal.aborted) return withOutput(unknown('interrupted', 'the program was killed'))
     const hint = START_FAILURES.get(exit.code)
     const ending = exit.code === null ? describeExit(exit) : `code ${exit.code}`
-    return fail('exit', withOutput(hint === undefined ? ending : `${ending}: ${hint}`))
+    return withOutput(fail('exit', hint === undefined ? ending : `${ending}: ${hint}`))
   } catch (error) {
     return refused(`the program did not start: ${messageOf(error)}`)
   } finally {

@@ -11,6 +11,7 @@ import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import { type DisplayLabels, leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { ClusterSummary } from '../../protocol/mode.ts'
 import { writePage } from '../../report/page/page-writer.ts'
+import { showValue } from '../../util/quoted-text.ts'
 import { isObject } from '../../util/schema.ts'
 import { type TextTableRow, tableLines } from '../../util/text-table.ts'
 import { wrapLine } from '../../util/text-width.ts'
@@ -23,11 +24,10 @@ import { allCounters, peekLocalCopy, whyNoAnswer } from '../expect/fact-reader.t
 import { orderOfEvents } from '../expect/happened-before-queries.ts'
 import { newestOperations } from '../expect/history-queries.ts'
 import { linkCounters } from '../expect/metric-counters.ts'
-import { oneLine } from '../language/answers/answer-format.ts'
 import type { InspectionCommand } from '../language/command-ast.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
+import { type CommandOutcome, fail, ok, Refusal, report, unknown, value } from './command-outcome.ts'
 import { readSubject } from './subject-reader.ts'
 
 const MAX_SHOWN_ROWS = 20
@@ -35,31 +35,31 @@ const MAX_SHOWN_ROWS = 20
 export async function executeInspection(scope: CommandScope, command: InspectionCommand): Promise<CommandOutcome> {
   switch (command.name) {
     case 'status':
-      return value((await status(scope)).join('\n'))
+      return report(await status(scope))
     case 'nodes':
-      return value((await nodes(scope)).join('\n'))
+      return report(await nodes(scope))
     case 'links':
-      return value((await links(scope)).join('\n'))
+      return report(await links(scope))
     case 'log':
-      return value((await logs(scope, command)).join('\n'))
+      return report(await logs(scope, command))
     case 'stderr':
       return value(await stderr(scope, command))
     case 'peek':
-      return value((await peekLines(scope, command)).join('\n'))
+      return report(await peekLines(scope, command))
     case 'ops':
-      return value(operations(scope).join('\n'))
+      return report(operations(scope))
     case 'events':
-      return value(events(scope).join('\n'))
+      return report(events(scope))
     case 'metrics':
-      return value((await metrics(scope)).join('\n'))
+      return report(await metrics(scope))
     case 'before':
-      return value((await orderOfEvents(scope, command.first, command.second)).text)
+      return report([(await orderOfEvents(scope, command.first, command.second)).text])
     case 'offset':
-      return value(formatClockOffset(await measureClockOffset(scope, command.first, command.second)))
+      return report([formatClockOffset(await measureClockOffset(scope, command.first, command.second))])
     case 'check':
       return check(scope, command.checker)
     case 'report':
-      return report(scope)
+      return writeReport(scope)
   }
 }
 
@@ -179,7 +179,7 @@ async function peekLines(scope: CommandScope, command: Extract<InspectionCommand
     ids.map(async (id) => {
       const copy = await peekLocalCopy(scope, id, command.key)
       if (copy.state === 'silent') return `${id} ${copy.why}`
-      return `${id} ${oneLine(copy.value ?? 'none')}${copy.hinted === null ? '' : `, and ${oneLine(copy.hinted)} for another`}`
+      return `${id} ${showValue(copy.value)}${copy.hinted === null ? '' : `, and ${showValue(copy.hinted)} for another`}`
     }),
   )
 }
@@ -247,11 +247,12 @@ async function check({ run }: CommandScope, name: string | null): Promise<Comman
     return [`${each}: ${verdict.verdict}`, ...wrapped]
   })
   const worst = worstFirst[0]?.verdict.verdict
-  if (worst === 'invalid') return fail('check', text.join('\n'))
-  return worst === 'unknown' ? unknown('check', text.join('\n')) : value(text.join('\n'))
+  const outcome =
+    worst === 'invalid' ? fail('check', text.join('\n')) : worst === 'unknown' ? unknown('check', text.join('\n')) : report(text)
+  return { ...outcome, verdicts: worstFirst.map(({ name: each, verdict }) => ({ name: each, verdict: verdict.verdict })) }
 }
 
-async function report({ run }: CommandScope): Promise<CommandOutcome> {
+async function writeReport({ run }: CommandScope): Promise<CommandOutcome> {
   run.history.settle()
   await run.events.settle()
   const file = join(run.folder.path, 'report.html')

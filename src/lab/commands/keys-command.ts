@@ -7,7 +7,7 @@ import { peekLocalCopy } from '../expect/fact-reader.ts'
 import { newestKeys } from '../expect/history-queries.ts'
 import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
 import type { CommandScope } from './command-context.ts'
-import { type CommandOutcome, refused, value } from './command-outcome.ts'
+import { type CommandOutcome, refused, report } from './command-outcome.ts'
 
 /** Each key costs one query to every node, and a load may write millions of keys. */
 const MAX_LISTED_KEYS = 50
@@ -35,7 +35,7 @@ export async function executeKeys(scope: CommandScope, prefix: string): Promise<
     lines.push(`clients used ${plural(candidates.length, 'key')}, but a restarted node may list none until it applies its log`)
   if (unchecked > 0) lines.push(`up to ${plural(unchecked, 'more key')} not shown; type "keys PREFIX" to narrow the list`)
   if (silent.size > 0) lines.push(`not checked: ${[...silent.values()].join(', ')}`)
-  return value(lines.join('\n'))
+  return report(lines)
 }
 
 /** Returns the nodes that store the key. A node that does not answer is added to `silent`, and is not asked again. */

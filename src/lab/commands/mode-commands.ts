@@ -3,6 +3,7 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import { type ActionResult, findModeCommand } from '../../protocol/mode-commands.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
+import { type ReplySource, runsUserCode } from '../language/answers/failure-reason-rewording.ts'
 import type { ModeCommand } from '../language/command-ast.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import { withoutStallReport } from '../run/host/stall-detector.ts'
@@ -23,12 +24,18 @@ export async function executeModeCommand(scope: CommandScope, command: ModeComma
   const cluster = clusterPortOf(scope.run)
   if (spec.kind === 'view') {
     const answer = await withoutStallReport(() => spec.run(cluster, args))
-    if (answer.ok) return value(answer.lines.length === 0 ? null : answer.lines.join('\n'))
-    return answer.code === null ? refused(answer.why) : fail(answer.code, answer.why)
+    if (answer.ok) return wordedBy(mode, value(answer.lines.length === 0 ? null : answer.lines.join('\n')))
+    return wordedBy(mode, answer.code === null ? refused(answer.why) : fail(answer.code, answer.why))
   }
   const problem = spec.validate(args, cluster)
   if (problem !== null || command.nodes === undefined) return refused(problem ?? `${spec.name} needs a process`)
   return runAction(scope, await resolveOneNode(scope, command.nodes, spec.name), spec.name, args)
+}
+
+/** Marks an outcome of a mode's own code: as the user's data if the user wrote that code, and otherwise as the lab's report. */
+function wordedBy(mode: ReplySource, outcome: CommandOutcome): CommandOutcome {
+  if (runsUserCode(mode)) return outcome.text === undefined ? outcome : { ...outcome, quotes: [outcome.text] }
+  return typeof outcome.value === 'string' ? { ...outcome, isReport: true } : outcome
 }
 
 /** Sends the action to the process, and polls for its result, because the process runs it in its next step. */
@@ -46,7 +53,8 @@ async function runAction(
   const endNs = run.clock.nowNs() + ACTION_TIMEOUT_MS * session.patience * 1e6
   while (run.cluster.stateTokenOf(node) === token && run.clock.nowNs() < endNs && !signal.aborted) {
     const result = (await run.inspect(node, { what: 'mode', about: 'action', args: { id: String(id) } })) as ActionResult | null
-    if (result !== null) return typeof result === 'string' ? value(result === '' ? null : result, node) : refused(result.error)
+    if (result !== null)
+      return wordedBy(run.mode, typeof result === 'string' ? value(result === '' ? null : result, node) : refused(result.error))
     await abortableDelay(ACTION_POLL_MS, signal)
   }
   return unknown('timeout', `${node} did not answer, so it is unknown whether it ran "${name}"`)

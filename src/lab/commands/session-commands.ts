@@ -21,14 +21,14 @@ import { mapPaths, optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
 import type { CommandScope } from './command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal, refused, unknown, value } from './command-outcome.ts'
+import { type CommandOutcome, fail, ok, Refusal, refused, report, unknown } from './command-outcome.ts'
 
 type ResetCommand = Extract<ParsedCommand, { name: 'reset' }>
 
 export function executeHelp(lab: LabPort, topic: string | null): CommandOutcome {
   const help = helpFor(topic, lab.language)
   const dashboardLines = topic === null && lab.dashboard !== null ? ['', ...dashboardHelpLines(lab.dashboard)] : []
-  if (help.ok) return value([...help.lines, ...dashboardLines].join('\n'))
+  if (help.ok) return report([...help.lines, ...dashboardLines])
   return refused(`${help.message}${help.nearest === undefined ? '' : `. Did you mean ${help.nearest}?`}`)
 }
 
@@ -40,7 +40,7 @@ function dashboardHelpLines({ command, words }: DashboardEndpoint): readonly str
 export async function executeLearn({ services: { course } }: LabPort, theme: string | null): Promise<CommandOutcome> {
   if (course === undefined) return refused('lessons are not available here. Run "splitbrain learn" in a shell')
   const overview = await course.learn(theme)
-  return 'why' in overview ? refused(overview.why) : value(overview.lines.join('\n'))
+  return 'why' in overview ? refused(overview.why) : report(overview.lines)
 }
 
 /** Executes `reset`. Settings that the command does not name keep their current values, unless the mode changes. */
@@ -125,8 +125,7 @@ function sessionToSave({ run, session, setup }: LabPort): SavedSession {
       text,
       startMs: startNs / 1e6,
       endMs: endNs === null ? nowMs : endNs / 1e6,
-      status: answer?.status ?? 'unknown',
-      answer: answer === null ? [] : formatAnswer(answer, commandNameOfLine(text)),
+      printed: answer === null ? null : { answer, lines: formatAnswer(answer, commandNameOfLine(text)) },
     })),
   }
 }

@@ -1,4 +1,4 @@
-/** Wraps the long lines of help pages, in a way that can be undone for lab files that quote the unwrapped lines. */
+/** Wraps the long lines of help pages. */
 import { wrapWords } from '../../util/text-width.ts'
 
 export const HELP_WIDTH = 140
@@ -13,17 +13,6 @@ export function wrapHelpLine(line: string): readonly string[] {
   const lead = leadOf(line)
   const indent = ' '.repeat(lead.length + CONTINUATION_INDENT)
   return wrapWords(line.slice(lead.length), HELP_WIDTH - indent.length).map((row, at) => (at === 0 ? lead : indent) + row)
-}
-
-export function unwrapHelpLines(rows: readonly string[]): readonly string[] {
-  const lines: string[] = []
-  for (const row of rows) {
-    const last = lines.at(-1)
-    if (last !== undefined && row.search(/\S/) === leadOf(last).length + CONTINUATION_INDENT)
-      lines[lines.length - 1] = `${last} ${row.trimStart()}`
-    else lines.push(row)
-  }
-  return lines
 }
 
 function leadOf(line: string): string {

@@ -4,11 +4,10 @@ import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import type { Lab } from '../lab.ts'
-import { formatAnswer } from '../language/answers/answer-format.ts'
-import { answerFormatOf, innermostCommand } from '../language/command-classification.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
 import { emitSample } from '../run/recording/event-emitters.ts'
 import type { CountBaseline } from '../session.ts'
+import { compareAnswer } from './answer-comparison.ts'
 import type { BlockState } from './block-state.ts'
 
 export interface BlockRunnerOptions {
@@ -99,8 +98,9 @@ export class BlockRunner {
       // In interactive play, the student can resume stopped time.
       const blocksInput = this.#options.before === undefined
       const answer = await lab.execute(step.command, { signal, blocksInput, scripted: true, commandId, line: step.line })
-      const lines = formatAnswer(answer, answerFormatOf(innermostCommand(step.command))).map((line) => lab.run.events.redact(line))
-      const result = block.judge(step, answer, lines, { ms: clock.nowMs() - startedMs, lateMs }, signal.aborted)
+      const timing = { ms: clock.nowMs() - startedMs, lateMs }
+      const isCut = signal.aborted
+      const result = block.judge(step, await compareAnswer(lab, step, answer), timing, isCut)
       this.#options.onJudged?.(block, result)
       if (lab.run.failure !== null)
         failBlockWithError(block, new EnvironmentFailure(`the lab stopped on an error: ${lab.run.failure.message}`))

@@ -1,13 +1,13 @@
-/** The state of a lab block while it runs: compares answers with the expected lines, and builds the block's result. */
+/** The state of a lab block while it runs: records its commands' answers, and builds the block's result. */
 import { abortedCommand, describeStall, failedCheck, significantStalls } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
-import type { Answer, LabEvent } from '../answer-types.ts'
-import { rephraseForDisplay } from '../language/answers/answer-format.ts'
-import type { AnswerMatch, RecordedAnswer } from '../language/answers/answer-matching.ts'
-import { matchWithLegacyForms } from '../language/answers/legacy-matching.ts'
+import type { LabEvent } from '../answer-types.ts'
+import { expectedLinesOf } from '../language/answers/answer-matching.ts'
+import type { RecordedAnswer } from '../language/answers/answer-update.ts'
 import { innermostCommand, VERDICT_COMMANDS } from '../language/command-classification.ts'
 import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
+import type { Comparison } from './answer-comparison.ts'
 
 const MAX_KEPT_EVENTS = 10
 /** A stall reported up to this long after a block's end is still attributed to the block, since a stall is reported only once it ends. */
@@ -20,7 +20,7 @@ export class BlockState {
   readonly file: string
   readonly block: LabBlock
   waiting = 0
-  /** The answers collected for `--update`, except those of `expect` and `check`. */
+  /** The answers collected for `--update`. An `expect` or `check` that fails is not among them. */
   readonly answers: RecordedAnswer[] = []
   readonly warnings: LabWarning[] = []
   readonly #rule: AnswerRule
@@ -78,28 +78,30 @@ export class BlockState {
     if (!this.wrong) this.#status = 'passed'
   }
 
-  /** Compares an answer with the expected lines. `cut` means that the run was being stopped, so the answer is not judged. */
-  judge(
-    step: LabStep,
-    answer: Answer,
-    lines: readonly string[],
-    timing: Pick<CommandResult, 'ms' | 'lateMs'>,
-    cut: boolean,
-  ): CommandResult {
-    const isVerdict = VERDICT_COMMANDS.includes(innermostCommand(step.command).name)
-    const isRewriting = this.#rule === 'rewrite' && !isVerdict
-    const match = hidesProgramFailure(step, answer) ? unexpected(step, lines) : matchWithLegacyForms(step.expected, lines)
-    const passed = !cut && (isRewriting || (step.expected.length > 0 ? match.ok : answer.status === 'ok'))
-    const expected = step.expected.length > 0 ? step.expected.join('\n') : null
-    if (isRewriting && !cut) this.answers.push({ line: step.line, answer: lines })
-    const result = { line: step.line, command: step.command.text, passed, expected, actual: lines.join('\n'), ...timing }
+  /** Records a command's result. `cut` means that the run was being stopped, so the answer is not judged. */
+  judge(step: LabStep, comparison: Comparison, timing: Pick<CommandResult, 'ms' | 'lateMs'>, cut: boolean): CommandResult {
+    const { line, command } = step
+    const { answer, lines, outcome } = comparison
+    const isVerdict = VERDICT_COMMANDS.includes(innermostCommand(command).name)
+    const isRewriting = this.#rule === 'rewrite' && outcome !== 'forgotten-prompt' && !(isVerdict && outcome === 'mismatch')
+    const passed = !cut && (isRewriting || 'warning' in comparison)
+    if (isRewriting && !cut) this.answers.push({ line, isExpected: outcome === 'match', patterns: expectedLinesOf(comparison) })
+    if (!cut && 'warning' in comparison && comparison.warning !== null) this.warnings.push({ ...comparison.warning, file: this.file, line })
+    const result: CommandResult = {
+      line,
+      command: command.text,
+      passed,
+      expected: step.expected.length > 0 ? step.expected.join('\n') : null,
+      actual: lines.join('\n'),
+      ...(outcome === 'earlier-wording' && !isRewriting && { earlierWording: true }),
+      ...timing,
+    }
     this.#commands.push(result)
-    if (passed || cut) return result
+    if (passed || cut || 'warning' in comparison) return result
     if (!this.wrong) this.#failedCommand = result
-    const why = match.ok ? rephraseForDisplay(lines[0] ?? '') : `expected ${match.expected}, got ${match.actual}`
     const note = answer.note === undefined || answer.status === 'ok' ? '' : `; note: ${answer.note}`
     // If `expect` or `check` answers `unknown`, the block's status is `unknown`, not `failed`.
-    this.fail(answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed', `${step.command.text}: ${why}${note}`)
+    this.fail(answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed', `${command.text}: ${comparison.why}${note}`)
     return result
   }
 
@@ -155,14 +157,4 @@ export class BlockState {
     if (result.status !== 'failed' || !hasLostTime || failedCheck(result) !== null) return result
     return { ...result, status: 'unknown', why: `${result.why}, which may be the cause; run the lab again` }
   }
-}
-
-/** Whether a program failed, and the expected lines do not say so. A `*` that stands for its output must not match the failure. */
-function hidesProgramFailure({ command, expected: [first] }: LabStep, { status }: Answer): boolean {
-  if (innermostCommand(command).name !== 'exec' || status === 'ok' || first === undefined) return false
-  return !first.split(' OR ').some((pattern) => pattern.trim().startsWith(status))
-}
-
-function unexpected({ expected }: LabStep, lines: readonly string[]): AnswerMatch {
-  return { ok: false, expected: expected[0] ?? '', actual: lines[0] ?? '' }
 }

@@ -9,7 +9,12 @@ import { type ModeLoader, playTranscript } from '../transcript/player.ts'
 const USAGE = 2
 
 /** Returns the exit code: 0 if the output matches, 1 if it differs, 2 if the file is not a valid transcript. */
-export async function runTranscriptCommand(file: string, loadMode: ModeLoader, print: (line: string) => void): Promise<number> {
+export async function runTranscriptCommand(
+  file: string,
+  loadMode: ModeLoader,
+  print: (line: string) => void,
+  note: (text: string) => void,
+): Promise<number> {
   let text: string
   try {
     text = readFileSync(file, 'utf8')
@@ -20,6 +25,7 @@ export async function runTranscriptCommand(file: string, loadMode: ModeLoader, p
     const played = await playTranscript(text, loadMode)
     print(played.text.trimEnd())
     const { difference } = played
+    if (played.hasEarlierWording) note(`${file} quotes the wording of an earlier version. To update it, save this output in its place`)
     if (difference === null) return 0
     const first = difference.actual.findIndex((row, at) => row !== difference.expected[at])
     const at = first === -1 ? difference.actual.length : first

@@ -53,7 +53,8 @@ export class TraceWriter {
 
   logResult(client: EndpointId, result: OperationResult): void {
     if (!this.#isOn) return
-    this.hashEvent('result', client, JSON.stringify(result))
+    // `waitsFor` repeats a part of `why`, and saved seeds were hashed without it.
+    this.hashEvent('result', client, JSON.stringify(result.waitsFor === undefined ? result : { ...result, waitsFor: undefined }))
     const answer = result.outcome === 'ok' ? (result.value ?? '').slice(-MAX_VALUE_CHARS) : (result.code ?? '')
     const text = `${client} hears ${result.outcome} ${answer}`.trimEnd()
     this.#hashAndLog(text, text.replaceAll('\n', '; '))

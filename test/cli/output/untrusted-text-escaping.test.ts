@@ -8,13 +8,15 @@ import { afterAll, describe, expect, it } from 'vitest'
 import type { CliModules } from '../../../src/cli/lazy-modules.ts'
 import { main } from '../../../src/cli/main.ts'
 import { sanitiseLine } from '../../../src/course/marking/mark-row.ts'
-import { asPattern, matchAnswer } from '../../../src/lab/language/answers/answer-matching.ts'
+import { matchAnswer } from '../../../src/lab/language/answers/answer-matching.ts'
+import { asPattern } from '../../../src/lab/language/answers/expected-line.ts'
 import { githubStepSummary } from '../../../src/report/formats/github-actions.ts'
 import { escapeXml } from '../../../src/report/formats/junit.ts'
 import { escapeHtml, jsonInScript } from '../../../src/report/page/html.ts'
 import { renderRow, span } from '../../../src/tui/style/styled-text.ts'
 import { escapeJsonControls } from '../../../src/util/control-characters.ts'
 import { printable } from '../../../src/util/text-width.ts'
+import { stored } from '../../lab/language/printed-answers.ts'
 import { block, run, suite } from '../../report/result-fixtures.ts'
 import { parseXml } from '../../report/xml-validator.ts'
 import { testContext } from '../fake-context.ts'
@@ -62,9 +64,9 @@ it("an escape shows the character's code, and escaped JSON parses to the same va
 })
 
 it('an expected answer matches in both escaped and raw form', () => {
-  expect(asPattern('a\u202eb')).toBe('a\\u202eb')
-  for (const expected of ['a\\u202eb', 'a\u202eb']) expect(matchAnswer([expected], ['a\u202eb']).ok).toBe(true)
-  expect(matchAnswer(['a\\u202eb'], ['ab']).ok).toBe(false)
+  expect(asPattern('a\u202eb')).toBe('exactly "a\\u202eb"')
+  for (const expected of ['a\\u202eb', 'a\u202eb']) expect(matchAnswer([expected], stored('a\u202eb')).ok).toBe(true)
+  expect(matchAnswer(['a\\u202eb'], stored('ab')).ok).toBe(false)
 })
 
 it('a title in the job summary is rendered as literal text', () => {

@@ -1,6 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { asPattern, matchAnswer, updateAnswers } from '../../../src/lab/language/answers/answer-matching.ts'
+import { expectedLinesOf, matchAnswer } from '../../../src/lab/language/answers/answer-matching.ts'
+import { eitherOf } from '../../../src/lab/language/answers/expected-line.ts'
+import { codePoint } from '../../code-point.ts'
+import { accepts, printed, prose, stored } from './printed-answers.ts'
 
 describe('an expected answer', () => {
   it.each([
@@ -8,43 +11,6 @@ describe('an expected answer', () => {
     [['Oslo'], ['oslo'], false],
     [['Oslo OR Bergen'], ['Bergen'], true],
     [['Oslo OR Bergen'], ['Oslo OR Bergen'], false],
-    // Lab files may hold the wording of earlier versions, recorded by `run --update`. It must still match.
-    [['refused: promote takes one node, and n1 n2 is n1 n2'], ['refused: promote takes one node, not 2: n1 n2'], true],
-    [
-      ['fail halted: * below the synced length 547'],
-      ['fail halted: x, below the synced length 547; to start it with an empty disk: wipe n4'],
-      true,
-    ],
-    [['unknown timeout: no answer in 2s; it may still happen'], ['unknown timeout: no answer in 2s; the write may still happen'], true],
-    [['predicted unhealthy: * partitions unreachable via n5'], ['predicted unhealthy: 64 of 64 partitions unreachable only via n5'], true],
-    [['* marked n3 n4 as up again: it answered'], ['n1 marked n3 n4 as up again: they answered'], true],
-    [
-      ['* leaves if it still hears; or: remove n5'],
-      ['x: it stays, unless the request still reaches it; ask again later, or: remove n5'],
-      true,
-    ],
-    [['fail no-leader: no answer in time'], ['fail no-leader: n3 leads, but this client does not reach it'], true],
-    [['fail no-leader: no answer in time'], ['fail no-leader: n2 does not lead; n3 does'], false],
-    [['fail no-leader: no answer in time'], ['fail no-leader: n2 knows no leader'], true],
-    [['fail no-leader: none of the servers that this client reaches knows a leader'], ['fail no-leader: n2 knows no leader'], true],
-    [['fail no-leader: n3 leads, but does not answer'], ['fail no-leader: n2 cannot answer yet; n3 leads'], true],
-    [['fail no-primary: n1 is the primary, but does not answer'], ['fail no-primary: n4 cannot answer yet; n1 is the primary'], true],
-    [
-      ['n2 does not say what it has to do; it need not be so while faults are in force: n2 dead'],
-      ['n2 does not answer, so its jobs cannot be counted; faults are in force: n2 dead; type recover, then check again'],
-      true,
-    ],
-    [
-      ['x was never read after the last acknowledged write'],
-      ['x was never read after the last acknowledged write; faults are in force: n2 dead; type recover, then check again'],
-      true,
-    ],
-    [['unknown timeout: no answer in 1s'], ['unknown timeout: no answer in 1s; the value is not known'], true],
-    [['ok'], ['ok g3 has its share'], true],
-    [['ok'], ['ok g3 has p7'], false],
-    [['fail file: cannot write a/b.md: ENOENT'], ['fail file: cannot write a/b.md: ENOENT (no such file or directory)'], true],
-    [['ok killed b0 n1 n2; undo: restart b0 n1 n2'], ['ok killed n1 n2 b0; undo: restart n1 n2 b0'], true],
-    [['ok killed b0 n2 n1; undo: *'], ['ok killed n1 n2 b0; undo: restart n1 n2 b0'], false],
     [['unknown timeout: *'], ['unknown timeout: no answer in 2s; it may still happen'], true],
     [['ok killed * (leader, term *); undo: *'], ['ok killed n3 (leader, term 4); undo: restart n3'], true],
     [['fail * OR none'], ['none'], true],
@@ -59,97 +25,156 @@ describe('an expected answer', () => {
     [[''], [''], true],
     [[], ['whatever'], true],
   ])('%j against %j: %s', (expected, actual, ok) => {
-    expect(matchAnswer(expected, actual).ok).toBe(ok)
+    expect(matchAnswer(expected, prose(actual)).ok).toBe(ok)
   })
 
   it('reports the first line that differs', () => {
-    expect(matchAnswer(['a', 'b'], ['a', 'c'])).toEqual({ ok: false, expected: 'b', actual: 'c' })
-    expect(matchAnswer(['a', 'b'], ['a'])).toEqual({ ok: false, expected: 'b', actual: '(no more lines)' })
-    expect(matchAnswer(['a'], ['a', 'b'])).toEqual({ ok: false, expected: '(no more lines)', actual: 'b' })
+    expect(matchAnswer(['a', 'b'], prose(['a', 'c']))).toEqual({ ok: false, expected: 'b', actual: 'c' })
+    expect(matchAnswer(['a', 'b'], prose(['a']))).toEqual({ ok: false, expected: 'b', actual: '(no more lines)' })
+    expect(matchAnswer(['a'], prose(['a', 'b']))).toEqual({ ok: false, expected: '(no more lines)', actual: 'b' })
   })
 
-  it('a line converted to a pattern matches itself', () => {
+  it('does not backtrack without bound, within a line or over lines', async () => {
+    expect(matchAnswer([`${'*a'.repeat(2000)}b`], stored('a'.repeat(20_000))).ok).toBe(false)
+    const lines = Array.from({ length: 1000 }, (_, at) => `line ${at}`)
+    expect(await accepts([...Array(200).fill('*'), 'no such line'], lines)).toBe(false)
+    expect(await accepts([...Array(200).fill('*'), 'line 999'], lines)).toBe(true)
+  })
+
+  it('matches lines as a regular expression does', () => {
+    const lines = (...words: string[]) => fc.array(fc.constantFrom(...words), { minLength: 1, maxLength: 7 })
     fc.assert(
-      fc.property(fc.string(), (line) => {
-        expect(matchAnswer([asPattern(line)], [line])).toEqual({ ok: true })
+      fc.property(lines('a', 'b', '*'), lines('a', 'b'), (expected, actual) => {
+        const reference = new RegExp(`^${expected.join('').replaceAll('*', '.+')}$`)
+        expect(matchAnswer(expected, prose(actual)).ok).toBe(reference.test(actual.join('')))
+        expect(matchAnswer([expected.join('')], stored(actual.join(''))).ok).toBe(
+          new RegExp(reference.source.replaceAll('+', '*')).test(actual.join('')),
+        )
       }),
+      { seed: 1, numRuns: 2000 },
     )
-  })
-
-  it('text that a lab block cannot contain becomes a wildcard', () => {
-    expect(['```', '> put x 1', '', 'a OR b', 'a * b'].map(asPattern)).toEqual(['*', '*', '*', 'a*OR*b', 'a \\* b'])
-    expect(matchAnswer([asPattern('a OR b')], ['a OR b']).ok).toBe(true)
-  })
-
-  it('a pattern with many wildcards does not cause exponential backtracking', () => {
-    expect(matchAnswer([`${'*a'.repeat(2000)}b`], ['a'.repeat(20_000)]).ok).toBe(false)
   })
 })
 
-describe('run --update', () => {
-  const text = [
-    '# A',
-    '```lab',
-    '> get a',
-    'Oslo',
-    '> put a 1',
-    '> get b',
-    '> get c',
+describe('a status and a code', () => {
+  const noLeader = printed('get', { status: 'fail', code: 'no-leader', text: 'any sentence' })
+  const program = printed('exec', { status: 'fail', code: 'exit', text: 'code 1\nboom', quotes: ['boom'] })
+  const verdicts = [
+    { name: 'linearizable', verdict: 'invalid' },
+    { name: 'nothing-lost', verdict: 'valid' },
+  ] as const
+  const check = printed('check', {
+    status: 'fail',
+    code: 'check',
+    text: 'linearizable: invalid\n  why\nnothing-lost: valid\n  why',
+    verdicts,
+  })
+
+  it.each([
+    [noLeader, ['fail no-leader']],
+    [printed('put', { status: 'unknown' }), ['unknown timeout']],
+    [printed('kill', { status: 'refused', text: 'n1 is dead' }), ['refused: *']],
+    [printed('kill', { status: 'ok', text: 'killed n1' }), ['ok *']],
+    [printed('put', { status: 'ok' }), ['ok']],
+    [program, ['fail exit', 'boom']],
+    [check, ['linearizable: invalid', 'nothing-lost: valid']],
+  ])('are written and matched: %#', (answer, lines) => {
+    expect(expectedLinesOf(answer)).toEqual(lines)
+    expect(matchAnswer(lines, answer).ok).toBe(true)
+  })
+
+  it.each([
+    [['Oslo OR fail no-leader'], noLeader, true],
+    [['fail no-primary'], noLeader, false],
+    [['unknown no-leader'], noLeader, false],
+    [['fail'], noLeader, false],
+    [['ok *'], noLeader, false],
+    [['ok *'], stored('Oslo'), false],
+    [['fail exit'], program, true],
+    [['fail exit', 'bang'], program, false],
+    [['fail check'], check, true],
+    [['nothing-lost: valid', 'linearizable: invalid'], check, true],
+    [['nothing-lost: valid'], check, false],
+    [['nothing-lost: valid', 'linearizable: valid'], check, false],
+    [['fail no-leader'], stored('fail no-leader'), false],
+    [['fail no-leader: *'], stored('fail no-leader: x'), false],
+    [['unknown *'], stored('unknown timeout: x'), false],
+    [['exactly "fail no-leader"'], stored('fail no-leader'), true],
+    [['exactly "fail no-leader: any sentence"'], noLeader, false],
+    [['unknown user'], stored('unknown user'), true],
+    [['refused'], stored('refused'), true],
+  ])('%j, case %#', async (expected, answer, ok) => {
+    expect(await accepts(expected, answer)).toBe(ok)
+  })
+})
+
+describe('a value', () => {
+  const PIECES = [
+    'a',
+    'n1',
+    'b0',
+    '3',
+    ' ',
+    ' ',
+    '"',
+    '\\',
     '*',
-    '> status',
-    'old',
-    'older',
+    'OR',
+    ' OR ',
+    '|',
+    ' | ',
+    'none',
+    '\n',
+    '\t',
+    '\\n',
+    '>',
     '```',
-    '> get a',
-    '```text',
-    '> get a',
-    'Oslo',
-    '```',
-    '',
-  ].join('\n')
+    'exactly ',
+    'ok',
+  ]
+  const LOOKALIKES = ['\u00a0', '\u200b', '\u00e9', 'e\u0301', 'shards', 'parts', 'fail no-leader', 'unknown timeout', 'refused: ']
+  const piece = fc.oneof({ weight: 9, arbitrary: fc.constantFrom(...PIECES, ...LOOKALIKES) }, { weight: 1, arbitrary: codePoint })
+  const pieces = fc.array(piece, { maxLength: 5 })
+  /** Two values that differ by one edit, or by their quotes, since independent ones would hardly ever be confused. */
+  const pair = fc.oneof(
+    fc
+      .tuple(pieces, fc.nat(5), fc.nat(1), pieces)
+      .map(([a, at, cut, put]) => [a.join(''), a.toSpliced(at, cut, ...put.slice(0, 1)).join('')]),
+    pieces.map((a) => [a.join(''), JSON.stringify(a.join(''))]),
+    pieces.map((a) => [a.join(''), a.toReversed().join('')]),
+  )
 
-  it('rewrites the answer lines that do not match, and nothing else', () => {
-    const updated = updateAnswers(text, [
-      { line: 3, answer: ['Ber*gen'] },
-      { line: 5, answer: ['ok'] },
-      { line: 6, answer: ['fail no-leader: nobody leads'] },
-      { line: 7, answer: ['anything'] },
-      { line: 9, answer: ['new', 'newer', 'newest'] },
-      { line: 15, answer: ['never'] },
-    ])
-    expect(updated.split('\n')).toEqual([
-      '# A',
-      '```lab',
-      '> get a',
-      'Ber\\*gen',
-      '> put a 1',
-      '> get b',
-      'fail no-leader: nobody leads',
-      '> get c',
-      '*',
-      '> status',
-      'new',
-      'newer',
-      'newest',
-      '```',
-      '> get a',
-      '```text',
-      '> get a',
-      'Oslo',
-      '```',
-      '',
-    ])
+  it.each([
+    ['get', (value: string) => stored(value)],
+    ['append', (value: string) => printed('append', { status: 'ok', value })],
+  ])('of %s matches its own expected line, and never that of another value', async (_, answerOf) => {
+    await fc.assert(
+      fc.asyncProperty(pair, async ([a, b]) => {
+        for (const [one, other] of [
+          [a, b],
+          [b, a],
+        ]) {
+          expect(await accepts(expectedLinesOf(answerOf(one)), answerOf(other))).toBe(a === b)
+          const either = eitherOf([expectedLinesOf(answerOf(one))[0], 'something else'])
+          expect(await accepts([either], answerOf(other))).toBe(a === b)
+          expect(await accepts([either], answerOf(one))).toBe(true)
+        }
+      }),
+      { seed: 1, numRuns: 4000 },
+    )
   })
 
-  it("keeps each mode's answer as an alternative", () => {
-    const given = [['Oslo'], ['Bergen'], ['Oslo']].map((answer) => ({ line: 3, answer }))
-    const updated = updateAnswers(text, [...given, { line: 9, answer: ['one'] }, { line: 9, answer: ['one', 'two'] }])
-    expect(updated).toBe(text.replace('Oslo', 'Oslo OR Bergen').replace('old\nolder', '*'))
+  it('differs from an absent value, and from siblings', async () => {
+    const inDynamo = (value: string, siblings?: string[]) => printed('get', { status: 'ok', value, context: 'x', siblings })
+    expect(await accepts(['none'], stored('none'))).toBe(false)
+    expect(await accepts(['a | b'], inDynamo('a | b', ['b', 'a']))).toBe(true)
+    expect(await accepts(['a | b'], inDynamo('a | b'))).toBe(false)
+    expect(await accepts(['a | b'], stored('a | b'))).toBe(true)
   })
 
-  it('changes nothing if all answers match, and preserves line endings', () => {
-    expect(updateAnswers(text, [{ line: 3, answer: ['Oslo'] }])).toBe(text)
-    const windows = text.replaceAll('\n', '\r\n')
-    expect(updateAnswers(windows, [{ line: 3, answer: ['Bergen'] }])).toBe(windows.replace('> get a\r\nOslo', '> get a\r\nBergen'))
+  it('with blanks at an end is shown in quotes', async () => {
+    expect(matchAnswer(['Oslo'], stored('Oslo  '))).toEqual({ ok: false, expected: 'Oslo', actual: '"Oslo  "' })
+    expect(await accepts(['Oslo*'], stored('Oslo  '))).toBe(true)
+    expect(await accepts(['Oslo'], printed('mode-data', { status: 'ok', value: 'Oslo ' }))).toBe(false)
   })
 })

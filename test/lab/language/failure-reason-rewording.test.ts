@@ -2,9 +2,9 @@ import { expect, it } from 'vitest'
 import { failureOutcome } from '../../../src/lab/commands/data-commands.ts'
 import { rephraseForScreen } from '../../../src/lab/language/answers/answer-format.ts'
 import { displayedReason, displayedValue } from '../../../src/lab/language/answers/failure-reason-rewording.ts'
-import { REPLY_PHRASES } from '../../../src/lab/language/answers/legacy-phrases/reply-phrases.ts'
 import { jobs } from '../../../src/modes/jobs/mode.ts'
 import { maelstrom } from '../../../src/modes/maelstrom/mode.ts'
+import { REPLY_PHRASES } from '../../../src/protocol/reply-reasons.ts'
 
 const BUILT_IN = { name: 'sharded' }
 
@@ -23,6 +23,15 @@ it('does not reword the stored value that a failed cas quotes', () => {
   expect(failureOutcome(BUILT_IN, { id: 1, attempts: 1, outcome: 'fail', code: 'mismatch', was, why }, 1000, '')).toMatchObject({
     text: why,
   })
+})
+
+it('does not reword a quoted cell in a reason', () => {
+  expect(displayedReason(BUILT_IN, 'g2 did not answer; what came: Ada "is no member"')).toContain('received: Ada "is no member"')
+})
+
+it('names what a request waited for, whatever its sentence says', () => {
+  const result = { id: 1, attempts: 1, outcome: 'fail', code: 'timeout', why: 'late', waitsFor: 'a is locked by c2' } as const
+  expect(failureOutcome(BUILT_IN, result, 1000, '')?.text).toContain('a is locked by c2')
 })
 
 it.each([{ name: 'chord', source: { path: '/chord.ts', compiled: '' } }, maelstrom])("keeps a user's text in $name", (mode) => {

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import type { SetExpr, SetItem } from '../../../src/lab/language/command-ast.ts'
 import { helpFor } from '../../../src/lab/language/help-text.ts'
 import { resolveGroups, resolveSet, type SetContext } from '../../../src/lab/language/node-set-resolver.ts'
-import { quote } from '../../../src/lab/language/parser/tokenizer.ts'
 import { complete } from '../../../src/lab/language/tab-completion.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
+import { quote } from '../../../src/util/quoted-text.ts'
 import { five, inDynamo, parsed, refused } from './mode-syntax-fixtures.ts'
 
 function setOf(text: string): SetExpr {

@@ -12,10 +12,10 @@ function entry(
   text: string,
   startMs: number,
   endMs: number,
-  status: TranscriptEntry['status'] = 'ok',
+  status: 'ok' | 'fail' | 'unknown' | 'refused' = 'ok',
   answer: string[] = ['ok'],
 ): TranscriptEntry {
-  return { text, startMs, endMs, status, answer }
+  return { text, startMs, endMs, printed: { answer: status === 'ok' ? { status, value: answer.join('\n') } : { status }, lines: answer } }
 }
 
 function saved(...transcript: TranscriptEntry[]): string[] {
@@ -67,13 +67,13 @@ describe('save', () => {
     ])
   })
 
-  it('writes a wildcard for an answer that was not ok', () => {
+  it('writes the status and the code of an answer that was not ok', () => {
     expect(
       saved(
         entry('put x 1 timeout=1s', 0, 1000, 'unknown', ['unknown timeout: no answer in 1s']),
         entry('wake n1', 1100, 1110, 'refused', ['refused: n1 is not asleep']),
       ),
-    ).toEqual(['> put x 1 timeout=1s', '*', '> wake n1', '*'])
+    ).toEqual(['> put x 1 timeout=1s', 'unknown timeout', '> wake n1', 'refused: *'])
   })
 
   it('writes an overlapping command with &, and measures the pause from its start', () => {

@@ -212,8 +212,7 @@ describe('a lab file', () => {
       text,
       startMs: i,
       endMs: i,
-      status: 'ok' as const,
-      answer: text.startsWith('get') ? ['eggs | milk'] : ['ok'],
+      printed: { answer: { status: 'ok', value: 'eggs | milk' }, lines: text.startsWith('get') ? ['eggs | milk'] : ['ok'] },
     }))
     const saved = saveLab({ title: 'T', mode: 'dynamo', nodes: 5, seed: '1', settings: [{ name: 'w', value: '1' }], transcript }, { modes })
     if (!saved.ok) throw new Error(saved.why)

@@ -1,12 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { matchAnswer } from '../../../src/lab/language/answers/answer-matching.ts'
-import { quote, quoteIfNeeded } from '../../../src/lab/language/parser/tokenizer.ts'
+import { quoteIfNeeded } from '../../../src/lab/language/parser/tokenizer.ts'
 import { normalizeLine } from '../../../src/lab/language/parser/unicode-normalizer.ts'
 import { compareValues } from '../../../src/lab/language/value-comparison.ts'
 import { normaliseInputLine } from '../../../src/tui/prompt/input-conventions.ts'
+import { quote } from '../../../src/util/quoted-text.ts'
 import { codePoint } from '../../code-point.ts'
 import { five, inDynamo, parsed, refused } from './mode-syntax-fixtures.ts'
+import { stored } from './printed-answers.ts'
 
 /** Parses a command and drops its source text and columns, so that different spellings compare equal. */
 function meaning(line: string, context = five): unknown {
@@ -135,12 +137,14 @@ describe('Unicode-equivalent text', () => {
   const composed = 'Malmö'
   const decomposed = 'Malmo\u0308'
 
-  it('matches as an answer', () => {
-    expect(matchAnswer([decomposed], [composed]).ok).toBe(true)
-    expect(matchAnswer([`x OR ${composed}`], [decomposed]).ok).toBe(true)
-    expect(matchAnswer(['Ma*o\u0308'], [composed]).ok).toBe(true)
-    expect(matchAnswer(['New York'], ['New\u00a0York']).ok).toBe(true)
-    expect(matchAnswer(['Malmo'], [composed]).ok).toBe(false)
+  it('is tolerated in an expected line, but not in the stored value', () => {
+    expect(matchAnswer([decomposed], stored(composed)).ok).toBe(true)
+    expect(matchAnswer([`x OR ${composed}`], stored(decomposed)).ok).toBe(false)
+    expect(matchAnswer(['Ma*o\u0308'], stored(composed)).ok).toBe(true)
+    expect(matchAnswer(['New York'], stored('New\u00a0York')).ok).toBe(false)
+    expect(matchAnswer(['New\u00a0York'], stored('New York')).ok).toBe(true)
+    expect(matchAnswer([composed], stored(decomposed))).toMatchObject({ expected: 'Malm\\u00f6', actual: 'Malmo\\u0308' })
+    expect(matchAnswer(['Malmo'], stored(composed)).ok).toBe(false)
   })
 
   it('is equal in a comparison, also with a quoted operand', () => {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { updateAnswers } from '../../../src/lab/language/answers/answer-matching.ts'
+import { updateAnswers } from '../../../src/lab/language/answers/answer-update.ts'
 import { editTextFile, readTextFile } from '../../../src/lab/suites/encoding-aware-file.ts'
 import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
 
@@ -33,7 +33,7 @@ describe('a lab is rewritten in its own encoding', () => {
     const [source] = readLabs({ paths: [path], stdin: null, tags: [] })
     expect(source?.lab.title).toBe('Größe')
     const line = lab('2').split('\n').indexOf('> get a') + 1
-    editTextFile(path, readText(path), (text) => updateAnswers(text, [{ line, answer: ['1'] }]))
+    editTextFile(path, readText(path), (text) => updateAnswers(text, [{ line, isExpected: false, patterns: ['1'] }]))
     expect(readFileSync(path)).toEqual(encode(lab('1')))
   })
 
@@ -50,8 +50,8 @@ describe('a lab is rewritten in its own encoding', () => {
   it('an updated answer in a list or block quote keeps its line prefix', () => {
     const text = '- do\n  ```lab\n  > get a\n  old\n  ```\n\n> ```lab\n> > get a\n> ```\n'
     const updated = updateAnswers(text, [
-      { line: 3, answer: ['new', 'newer'] },
-      { line: 8, answer: ['fail x: y'] },
+      { line: 3, isExpected: false, patterns: ['new', 'newer'] },
+      { line: 8, isExpected: false, patterns: ['fail x: y'] },
     ])
     expect(updated).toBe('- do\n  ```lab\n  > get a\n  new\n  newer\n  ```\n\n> ```lab\n> > get a\n> fail x: y\n> ```\n')
   })

@@ -7,11 +7,11 @@ import { policyViolation } from '../../../src/course/marking/submissions/forbidd
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
 import type { ParsedCommand } from '../../../src/lab/language/command-ast.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
-import { quote } from '../../../src/lab/language/parser/tokenizer.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { maelstrom } from '../../../src/modes/maelstrom/mode.ts'
 import { WORKLOAD_NAMES } from '../../../src/modes/maelstrom/settings.ts'
 import { workloads } from '../../../src/modes/maelstrom/workloads/index.ts'
+import { quote } from '../../../src/util/quoted-text.ts'
 
 function optionsOf(settings: Readonly<Record<string, string>>, dir?: string) {
   const given = Object.entries({ bin: 'node.mjs', ...settings }).map(([name, value]) => ({ name, value }))

@@ -17,7 +17,12 @@ async function played(text: string): Promise<{ readonly code: number; readonly l
   const file = join(folder, 'one.txt')
   writeFileSync(file, text)
   const lines: string[] = []
-  const code = await runTranscriptCommand(file, loadSimulatedMode, (line) => lines.push(line))
+  const code = await runTranscriptCommand(
+    file,
+    loadSimulatedMode,
+    (line) => lines.push(line),
+    () => {},
+  )
   return { code, lines: lines.map((line) => line.replaceAll(file, 'one.txt')) }
 }
 

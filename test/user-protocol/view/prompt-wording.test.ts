@@ -1,8 +1,8 @@
 /** Tests the selectors, hints and answers that the bundled protocols give at the prompt, without starting processes. */
 import type { Definition } from 'splitbrain/protocol'
 import { expect, test } from 'vitest'
+import { legacyWordingsOf } from '../../../src/earlier-wording/line-rules.ts'
 import { formatAnswer } from '../../../src/lab/language/answers/answer-format.ts'
-import { legacyWordingsOf } from '../../../src/lab/language/answers/legacy-wordings.ts'
 import { commandsOf } from '../../../src/lab/language/commands/command-table.ts'
 import { resolveSet, type SetContext } from '../../../src/lab/language/node-set-resolver.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'

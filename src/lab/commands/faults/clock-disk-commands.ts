@@ -6,7 +6,7 @@ import { escapeControls } from '../../../util/control-characters.ts'
 import type { DisturbanceCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
 import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal, value } from '../command-outcome.ts'
+import { type CommandOutcome, ok, Refusal, report } from '../command-outcome.ts'
 import { faultRecord } from './fault-classification.ts'
 import { HALT_TIMEOUT_MS } from './recover-command.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
@@ -89,7 +89,7 @@ export async function executeDisk(scope: CommandScope, { nodes, change }: DiskCo
   const names = ids.join(' ')
   const diskless = ids.find((id) => !hasDisk(run, id))
   if (diskless !== undefined) throw new Refusal(`${diskless} has no disk: it stores nothing`)
-  if (change.kind === 'files') return value(escapeControls((await run.cluster.describeFiles(ids, change.file)).join('\n')))
+  if (change.kind === 'files') return report((await run.cluster.describeFiles(ids, change.file)).map(escapeControls))
   if (change.kind === 'snapshot') {
     await run.turns.runExclusive(ids, () => run.cluster.snapshot(ids))
     return ok(`copied the files of ${names}; to go back to them: disk ${names} restore`)

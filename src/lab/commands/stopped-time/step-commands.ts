@@ -10,7 +10,7 @@ import { builtInName } from '../../language/commands/command-table.ts'
 import type { Run } from '../../run/run.ts'
 import type { PendingMessage } from '../../sampling/pending-messages.ts'
 import type { CommandScope } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal, value } from '../command-outcome.ts'
+import { type CommandOutcome, ok, Refusal, report } from '../command-outcome.ts'
 import { faultRecord } from '../faults/fault-classification.ts'
 import { MAX_STEP_MS, type StepResult, settle, stepTime } from './time-stepper.ts'
 
@@ -32,7 +32,7 @@ export function executeStepCommand(scope: CommandScope, command: StepCommand): P
     if (command.name === 'drop') return executeDrop(run, command.numbers)
     const { which } = command
     const lines = typeof which === 'number' ? detailLines(run, findMessage(run, which)) : listLines(run, which === 'all')
-    return value(lines.map(escapeControls).join('\n'))
+    return report(lines.map(escapeControls))
   })
 }
 
@@ -47,7 +47,7 @@ async function executeStep(scope: CommandScope, count: number): Promise<CommandO
   }
   await run.refresh()
   run.sceneTracker.sampleNow()
-  return value(lines.join('\n'))
+  return report(lines)
 }
 
 function formatStep({ elapsedMs, timers, changes, hasEndedOperation, busy }: StepResult): string {

@@ -54,8 +54,10 @@ function successOutcome(f: TransactionCommand['word'], { facts, data, value: sum
       return ok()
     case 'total':
       return value(sum ?? null)
-    case 'txn':
-      return ok((data as readonly ListStep[]).map(formatStep).join(', '))
+    case 'txn': {
+      const steps = (data as readonly ListStep[]).map(formatStep).join(', ')
+      return { ...ok(steps), quotes: [steps] }
+    }
   }
 }
 

@@ -1,8 +1,8 @@
 /** Formats a command's answer as the lines that are printed and that lab files match against. */
 import { escapeControls } from '../../../util/control-characters.ts'
+import { showRead, showValue } from '../../../util/quoted-text.ts'
 import { formatDuration } from '../../../util/units.ts'
 import type { Answer } from '../../answer-types.ts'
-import { quote } from '../parser/tokenizer.ts'
 
 /**
  * Formats an answer as lines. `get` shows the bare value; `add`, `mul` and `append` show `ok NEWVALUE`; other commands show their output.
@@ -50,11 +50,12 @@ export function rephraseForScreen([first, ...more]: readonly string[]): readonly
 export const UPDATE_COMMANDS: readonly string[] = ['add', 'mul', 'append']
 
 function formatOk(answer: Answer, command: string): string[] {
-  const { value, siblings, text } = answer
-  if (command === 'get' && siblings !== undefined && siblings.length > 1) return [[...siblings].sort().map(displayValue).join(' | ')]
-  if (command === 'get') return [value === null || value === undefined ? 'none' : displayValue(value)]
-  if (value !== null && value !== undefined)
-    return UPDATE_COMMANDS.includes(command) && answer.verbatim !== true ? [`ok ${oneLine(value)}`] : value.split('\n')
+  const { value = null, text } = answer
+  if (command === 'get') return [showRead(answer)]
+  if (value !== null && UPDATE_COMMANDS.includes(command) && answer.verbatim !== true) return [`ok ${showValue(value)}`]
+  // A mode's own operation formats its result itself, except that blanks at its ends must be visible.
+  if (value !== null && answer.isReport !== true && !value.includes('\n') && value !== value.trim()) return [showValue(value)]
+  if (value !== null) return value.split('\n')
   return [text === undefined || text === '' ? 'ok' : `ok ${stripControls(text)}`]
 }
 
@@ -73,15 +74,6 @@ function formatProgramOutput({ status, code, text = '', value }: Answer): string
 
 function withCode(status: string, code: string | undefined, why: string): string {
   return `${status}${code === undefined ? '' : ` ${code}`}: ${stripControls(why)}`
-}
-
-/** Quotes the strings "none" and "", so that they cannot be mistaken for an absent value. */
-function displayValue(value: string): string {
-  return value === '' || value === 'none' ? quote(value) : oneLine(value)
-}
-
-export function oneLine(text: string): string {
-  return /[\u0000-\u001f\u007f]/.test(text) ? quote(text) : text
 }
 
 /** Replaces control characters with spaces, so that a message stays on one line. */

@@ -1,93 +1,119 @@
-/** Matches answers against the expected lines of a lab file, and rewrites those lines for `run --update`. */
-import { escapeControls } from '../../../util/control-characters.ts'
-import { globMatches } from '../../../util/glob.ts'
-import { type Fence, readMarkdown, readSteps } from '../lab-file/lab-file-splitter.ts'
+/** Matches an answer against the expected lines of a lab file, and writes the expected lines for an answer. */
+import { unicodeEscape } from '../../../util/control-characters.ts'
+import { showValue } from '../../../util/quoted-text.ts'
+import type { Answer } from '../../answer-types.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
-import { legacyWordingsOf } from './legacy-wordings.ts'
+import { type ActualLine, alternativesOf, asPattern, compileLine, type Head, isAnyLines, type LinePattern } from './expected-line.ts'
+
+/** An answer with the lines that `formatAnswer` prints for it. */
+export interface PrintedAnswer {
+  readonly answer: Omit<Answer, 'ms'>
+  readonly lines: readonly string[]
+}
 
 export type AnswerMatch = { readonly ok: true } | { readonly ok: false; readonly expected: string; readonly actual: string }
 
-/**
- * Matches an answer line by line, after Unicode normalization. In a pattern, `*` matches any text, `\*` is a literal star, and ` OR `
- * separates alternatives; a lone `*` matches one or more lines. With no expected lines everything matches, and the caller checks the
- * status.
- */
-export function matchAnswer(expected: readonly string[], actual: readonly string[]): AnswerMatch {
-  if (expected.length === 0 || matchFrom(expected, 0, actual, 0)) return { ok: true }
-  const at = expected.findIndex((pattern, i) => pattern === '*' || !lineMatches(pattern, actual[i] ?? ''))
-  const line = at < 0 || expected[at] === '*' ? Math.min(expected.length, actual.length) : at
-  return { ok: false, expected: expected[line] ?? '(no more lines)', actual: actual[line] ?? '(no more lines)' }
+const NO_MORE_LINES = '(no more lines)'
+
+/** With no expected lines everything matches, and the caller checks the status. */
+export function matchAnswer(expected: readonly string[], printed: PrintedAnswer): AnswerMatch {
+  const head = headOf(printed)
+  const actual = withHead(
+    printed.lines.map((line) => [line]),
+    head,
+  )
+  if (expected.length === 0 || linesMatch(expected, actual) || matchesSummary(expected, printed, head)) return { ok: true }
+  const at = expected.findIndex((pattern, i) => isAnyLines(pattern) || !compileLine(pattern)(actual[i] ?? { texts: [''] }))
+  const line = at < 0 || isAnyLines(expected[at] ?? '') ? Math.min(expected.length, actual.length) : at
+  return mismatch(expected[line] ?? NO_MORE_LINES, printed.lines[line] ?? NO_MORE_LINES)
 }
 
-function matchFrom(expected: readonly string[], e: number, actual: readonly string[], a: number): boolean {
-  const pattern = expected[e]
-  if (pattern === undefined) return a === actual.length
-  if (a >= actual.length) return false
-  if (pattern.trim() !== '*') return lineMatches(pattern, actual[a] ?? '') && matchFrom(expected, e + 1, actual, a + 1)
-  if (e === expected.length - 1) return true
-  for (let next = a + 1; next <= actual.length; next++) if (matchFrom(expected, e + 1, actual, next)) return true
+/** Whether the lines match what an earlier version printed. `data` is what the user has typed, which a report may repeat. */
+export async function matchesEarlierWording(
+  expected: readonly string[],
+  printed: PrintedAnswer,
+  data: readonly string[],
+): Promise<boolean> {
+  const { answer, lines } = printed
+  if (isData(answer)) return false
+  const { earlierForms } = await import('../../../earlier-wording/earlier-forms.ts')
+  const quotes = (answer.quotes ?? []).flatMap((text) => text.split('\n'))
+  const collapse = (text: string): string => text.replace(/ +/g, ' ')
+  for (const form of earlierForms({ kind: 'answer', lines, data: [...data, ...quotes] })) {
+    const spaced = form.ignoresSpacing ? (texts: readonly string[]) => texts.map(collapse) : (texts: readonly string[]) => texts
+    if (linesMatch(spaced(expected), withHead(form.lines.map(spaced), headOf(printed)))) return true
+  }
   return false
 }
 
-function lineMatches(pattern: string, actual: string): boolean {
-  const normalized = normalizeForComparison(actual).trim()
-  // Also try the line with its control characters escaped, since a lab's author may have pasted it as it was displayed.
-  const variants = [normalized, normalizeForComparison(escapeControls(actual)).trim()]
-  const alternatives = normalizeForComparison(pattern).split(' OR ')
-  const matches = (text: string): boolean => alternatives.some((item) => globMatches(item.trim(), text))
-  return variants.some(matches) || legacyWordingsOf(normalized).some(matches)
+/** Returns the expected lines that `save` and `run --update` write: a status and a code, or data. Only a report is quoted in words. */
+export function expectedLinesOf(printed: PrintedAnswer): string[] {
+  const { answer, lines } = printed
+  const { facts } = headOf(printed)
+  if (answer.verdicts !== undefined) return verdictLines(answer.verdicts)
+  if (facts === null) return lines.map(asPattern)
+  // The lines after the first are the output of a program that failed.
+  return [lines[0] === 'ok' ? 'ok' : facts, ...lines.slice(1).map(asPattern)]
+}
+
+function isData({ status, value, isReport, quotes, text }: PrintedAnswer['answer']): boolean {
+  return status === 'ok' && isReport !== true && (value !== undefined || (text !== undefined && quotes?.includes(text) === true))
+}
+
+function headOf({ answer, lines: [first = ''] }: PrintedAnswer): Head {
+  const { status, value = null, code = status === 'unknown' ? 'timeout' : undefined } = answer
+  if (status === 'refused') return { isFailure: true, facts: 'refused: *' }
+  if (status !== 'ok') return { isFailure: true, facts: code === undefined ? `${status}: *` : `${status} ${code}` }
+  if (answer.isReport === true) return { isFailure: false, facts: null }
+  if (!isData(answer)) return { isFailure: false, facts: 'ok *' }
+  const isPadded = value !== null && value !== value.trim() && !value.includes('\n')
+  return { isFailure: false, facts: null, ...(isPadded && { unquoted: first.replace(showValue(value), () => value).trim() }) }
+}
+
+function withHead(lines: readonly (readonly string[])[], head: Head): ActualLine[] {
+  return lines.map((texts, at) => (at === 0 ? { texts, head } : { texts }))
+}
+
+function verdictLines(verdicts: NonNullable<Answer['verdicts']>): string[] {
+  return verdicts.map(({ name, verdict }) => `${name}: ${verdict}`)
+}
+
+/** Whether the expected lines name the facts of an answer of several lines: its status and code, or the verdicts of `check` in any order. */
+function matchesSummary(expected: readonly string[], { answer }: PrintedAnswer, { facts }: Head): boolean {
+  if (expected.length === 1 && facts !== null && alternativesOf(expected[0] ?? '').includes(facts)) return true
+  const verdicts = verdictLines(answer.verdicts ?? [])
+  const named = expected.map((line) => verdicts.find((verdict) => alternativesOf(line).includes(verdict)))
+  return verdicts.length === expected.length && verdicts.every((verdict) => named.includes(verdict))
 }
 
 /**
- * Escapes an answer line for use as expected output in a lab file. Returns the wildcard `*` for a line that would be misread there, for
- * example as a command.
+ * A lone `*` matches one or more lines. Only the latest one is ever extended, as in the usual glob algorithm, so the cost is at most the
+ * product of the two lengths.
  */
-export function asPattern(line: string): string {
-  if (line.trim() === '' || /^\s*(?:>|`{3}|~{3})/.test(line)) return '*'
-  return escapeControls(line).replaceAll('*', '\\*').replaceAll(' OR ', '*OR*')
-}
-
-export interface RecordedAnswer {
-  readonly line: number
-  readonly answer: readonly string[]
-}
-
-/**
- * Returns the lab file's text with its expected output replaced by the recorded `answers`. Lines that already match are kept, and no output
- * is added to a successful command that had none. Differing answers from several modes or rounds are joined with `OR`.
- */
-export function updateAnswers(text: string, answers: readonly RecordedAnswer[]): string {
-  /** Each line keeps its own line ending. */
-  const lines = text.match(/[^\r\n]*(?:\r\n|\n|\r)|[^\r\n]+$/g) ?? []
-  const fences = readMarkdown(text).filter((piece): piece is Fence => piece.kind === 'fence' && /^lab(\s|$)/.test(piece.info))
-  const steps = fences.flatMap((fence) =>
-    readSteps(fence).steps.map((step) => ({ ...step, written: fence.body[step.line - fence.bodyLine] ?? '' })),
-  )
-  for (const step of steps.sort((a, b) => b.line - a.line)) {
-    const given = answers.filter(({ line }) => line === step.line).map(({ answer }) => answer)
-    const wanted = step.expected.map((item) => item.text)
-    if (given.every((answer) => (wanted.length === 0 ? !isNotOk(answer) : matchAnswer(wanted, answer).ok))) continue
-    const [, command = '', end = ''] = /^([^\r\n]*)([\r\n]*)$/.exec(lines[step.line - 1] ?? '') ?? []
-    // The Markdown prefix of each line, if the block is inside a blockquote or a list.
-    const margin = command.endsWith(step.written)
-      ? command.slice(0, command.length - step.written.length)
-      : (/^\s*/.exec(command)?.[0] ?? '')
-    for (const { line } of [...step.expected].reverse()) lines.splice(line - 1, 1)
-    lines.splice(step.line, 0, ...asPatterns(given).map((pattern) => `${margin}${pattern}${end}`))
+function linesMatch(expected: readonly string[], actual: readonly ActualLine[]): boolean {
+  const patterns = expected.map((line): LinePattern | null => (isAnyLines(line) ? null : compileLine(line)))
+  let afterStar: { readonly pattern: number; line: number } | null = null
+  let p = 0
+  let a = 0
+  for (let line = actual[a]; line !== undefined; line = actual[a]) {
+    const pattern = patterns[p]
+    if (pattern === null || pattern?.(line) === true) {
+      p += 1
+      a += 1
+      if (pattern === null) afterStar = { pattern: p, line: a }
+    } else if (afterStar === null) return false
+    else {
+      afterStar.line += 1
+      p = afterStar.pattern
+      a = afterStar.line
+    }
   }
-  return lines.join('')
+  return p === patterns.length
 }
 
-/** Merges several answers line by line into patterns joined with `OR`. If their line counts differ, the result is the wildcard `*`. */
-function asPatterns(answers: readonly (readonly string[])[]): string[] {
-  const [first = []] = answers
-  if (answers.some(({ length }) => length !== first.length)) return ['*']
-  return first.map((_, at) => {
-    const patterns = new Set(answers.map((answer) => asPattern(answer[at] ?? '')))
-    return patterns.has('*') ? '*' : [...patterns].join(' OR ')
-  })
-}
-
-function isNotOk(answer: readonly string[]): boolean {
-  return /^(?:fail|unknown|refused)\b/.test(answer[0] ?? '')
+/** Shows the code points of lines that differ only in what cannot be seen. */
+function mismatch(expected: string, actual: string): AnswerMatch {
+  const looksEqual = expected !== actual && normalizeForComparison(expected) === normalizeForComparison(actual)
+  const shown = (text: string): string => (looksEqual ? text.replace(/[^ -~]/g, unicodeEscape) : text)
+  return { ok: false, expected: shown(expected), actual: shown(actual) }
 }

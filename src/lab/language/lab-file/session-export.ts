@@ -1,6 +1,6 @@
 /** Converts an interactive session to a lab file, for `save`. The output is parsed again, so a saved lab is always valid. */
 import { formatDuration } from '../../../util/units.ts'
-import { asPattern } from '../answers/answer-matching.ts'
+import { expectedLinesOf, type PrintedAnswer } from '../answers/answer-matching.ts'
 import type { ParsedCommand, SettingChange } from '../command-ast.ts'
 import { innermostCommand } from '../command-classification.ts'
 import { parseLine } from '../parser/command-parser.ts'
@@ -16,8 +16,8 @@ export interface TranscriptEntry {
   readonly endMs: number
   /** The speed of lab time when the command started, and so during the pause before it. Default 1. */
   readonly speed?: number
-  readonly status: 'ok' | 'fail' | 'unknown' | 'refused'
-  readonly answer: readonly string[]
+  /** Null if the command was still pending. */
+  readonly printed: PrintedAnswer | null
 }
 
 export interface SessionToSave {
@@ -49,6 +49,7 @@ const TIME_LIMIT_MARGIN_MS = 60_000
 const NOT_SAVED = ['nothing', 'help', 'save', 'run', 'learn', 'play', 'quit', 'pending']
 /** Commands whose answer is saved as the expected output. Other answers are specific to one run. */
 const WITH_VALUE = ['get', 'add', 'mul', 'append']
+const ABANDONED: readonly (string | undefined)[] = ['interrupted', 'stopped']
 
 export function saveLab(session: SessionToSave, context: LabContext): SaveResult {
   const mode = context.modes.find(({ name }) => name === session.mode) ?? context.protocolAt?.(session.mode)
@@ -117,8 +118,8 @@ function savedPauseMs(pauseMs: number, speed: number): number {
   return Math.min(MAX_PAUSE_MS, Math.round(pauseMs / unitMs) * unitMs)
 }
 
-function waitedInStoppedTime({ speed, startMs, endMs, status }: TranscriptEntry): boolean {
-  return speed === 0 && (endMs > startMs || status === 'unknown')
+function waitedInStoppedTime({ speed, startMs, endMs, printed }: TranscriptEntry): boolean {
+  return speed === 0 && (endMs > startMs || printed === null || printed.answer.status === 'unknown')
 }
 
 /** Returns why a saved lab cannot repeat the command, or null if it can. */
@@ -131,7 +132,7 @@ function omissionOf({ entry, command }: SavedStep): string | null {
 function caveatOf(steps: readonly SavedStep[]): { readonly caveat?: string } {
   const omitted = new Map<string, string[]>()
   for (const step of steps) {
-    const reason = step.entry.status === 'refused' ? null : omissionOf(step)
+    const reason = step.entry.printed?.answer.status === 'refused' ? null : omissionOf(step)
     if (reason !== null) omitted.set(reason, [...(omitted.get(reason) ?? []), step.command.text])
   }
   const sentences = [...omitted].map(([reason, texts]) => `Not saved: ${texts.join(', ')} (${reason}).`)
@@ -165,10 +166,13 @@ function inlineMeasuredValues(command: ParsedCommand, measured: Map<string, numb
 
 function stepLines(entry: TranscriptEntry, command: ParsedCommand, text: string, overlapped: boolean): string[] {
   const line = `> ${text}${overlapped ? ' &' : ''}`
-  if (innermostCommand(command).name === 'exec' && entry.status !== 'ok')
-    return [line, `${entry.status}*`, ...(entry.answer.length > 1 ? ['*'] : [])]
-  if (entry.status !== 'ok') return [line, '*']
-  return WITH_VALUE.includes(command.name) && entry.answer.length > 0 ? [line, ...entry.answer.map(asPattern)] : [line]
+  const { printed } = entry
+  const inner = innermostCommand(command)
+  // A command that the user did not wait for has no answer that a new run would repeat.
+  if (printed === null || ABANDONED.includes(printed.answer.code)) return [line, inner.name === 'exec' ? 'unknown *' : '*']
+  if (printed.answer.status === 'ok') return WITH_VALUE.includes(inner.name) ? [line, ...expectedLinesOf(printed)] : [line]
+  // The output of a program that failed is specific to one run.
+  return [line, ...expectedLinesOf(printed).slice(0, inner.name === 'exec' ? 1 : undefined)]
 }
 
 function frontMatter(session: SessionToSave, limitMs: number): string {

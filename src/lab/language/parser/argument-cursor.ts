@@ -2,6 +2,7 @@
 
 import type { Mode } from '../../../protocol/mode.ts'
 import { normalizeDecimal } from '../../../util/decimal.ts'
+import { quote } from '../../../util/quoted-text.ts'
 import { parseCount, parseDuration, parseSkew } from '../../../util/units.ts'
 import type { ArgValue, LinkExpr, SetExpr } from '../command-ast.ts'
 import type { CommandSpec } from '../commands/command-spec.ts'
@@ -13,7 +14,7 @@ import { nearestWord } from '../spelling-suggestions.ts'
 import { parseSet, type SetRules, variableName } from './node-set-parser.ts'
 import { type OptionToken, readOption } from './option-values.ts'
 import { reject, rejectIfDurationTooLong, rejectIfUnavailable } from './parse-errors.ts'
-import { quote, type Token, type TokenizedLine } from './tokenizer.ts'
+import type { Token, TokenizedLine } from './tokenizer.ts'
 import { normalizeKey, toAsciiPunctuation } from './unicode-normalizer.ts'
 
 export const MAX_KEY_BYTES = 256

@@ -1,4 +1,5 @@
 /** Splits a command line into tokens, and quotes text so that it reads back unchanged. */
+import { quote } from '../../../util/quoted-text.ts'
 import { reject } from './parse-errors.ts'
 import { survivesNormalization } from './unicode-normalizer.ts'
 
@@ -176,15 +177,6 @@ export function isBlank(char: string): boolean {
 }
 
 /** Quotes and escapes text so that it fits on one line and parses back unchanged. */
-export function quote(text: string): string {
-  const escaped = text.replace(/["\\\u0000-\u001f\u007f]/g, (char) => {
-    if (char === '"' || char === '\\') return `\\${char}`
-    if (char === '\n') return '\\n'
-    return char === '\t' ? '\\t' : `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
-  })
-  return `"${escaped}"`
-}
-
 export function quoteIfNeeded(text: string): string {
   const bare = /^[^\s"|#=&$()\\\u0000-\u001f\u007f]+$/.test(text) && !text.includes('->') && text !== 'none' && survivesNormalization(text)
   return bare ? text : quote(text)

@@ -96,7 +96,7 @@ export class ClientContext {
 
   /** Waits for the next input, but at most `maxUs`. Throws if the operation has timed out. */
   *wait(maxUs: number): Steps<void> {
-    if (this.isOutOfTime) throw new TransactionError('timeout', this.whyLate)
+    if (this.isOutOfTime) throw new TransactionError('timeout', this.whyLate, this.requests.waitsFor)
     yield Math.min(this.deadlineUs, this.nowUs + maxUs)
   }
 

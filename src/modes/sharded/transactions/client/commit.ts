@@ -119,7 +119,7 @@ function* awaitCoordinator(
     if (typeof ask.reply.outcome === 'string') transaction.release()
     else transaction.lockingGroups.clear()
     const hasTimedOut = action === undefined && abortUs === Number.POSITIVE_INFINITY && ask.reply.outcome === 'aborted'
-    if (hasTimedOut) throw new TransactionError('timeout', `${context.whyLate}; the transaction was aborted`)
+    if (hasTimedOut) throw new TransactionError('timeout', `${context.whyLate}; the transaction was aborted`, context.requests.waitsFor)
   }
   return ask.reply
 }
@@ -127,9 +127,16 @@ function* awaitCoordinator(
 function resultOf(context: ClientContext, { transaction, plan }: Commit, reply: TransactionReply | null): Result {
   const version = transaction.buffer.writes.length > 0 ? { version: transaction.ref.id } : null
   if (reply?.type !== 'txn-outcome') {
-    const why = context.requests.waitsFor === '' ? `no outcome from the coordinator ${plan.coordinator} in time` : context.whyLate
-    if (context.client.bug === 'unknown-as-fail') return failure('timeout', why)
-    return { outcome: 'info', code: 'timeout', why: `${why}; the transaction may still commit`, ...(version && { facts: version }) }
+    const { waitsFor } = context.requests
+    const why = waitsFor === '' ? `no outcome from the coordinator ${plan.coordinator} in time` : context.whyLate
+    if (context.client.bug === 'unknown-as-fail') return { ...failure('timeout', why), ...(waitsFor !== '' && { waitsFor }) }
+    return {
+      outcome: 'info',
+      code: 'timeout',
+      why: `${why}; the transaction may still commit`,
+      ...(waitsFor !== '' && { waitsFor }),
+      ...(version && { facts: version }),
+    }
   }
   const { outcome } = reply
   if (typeof outcome === 'string') return failure(outcome === 'moved' ? 'conflict' : outcome, ABORT_EXPLANATIONS[outcome])

@@ -74,7 +74,7 @@ export class Session {
     if (!(result instanceof TransactionError)) return result
     this.#doomedBy = result.message
     transaction.release()
-    return failure(result.code, result.message)
+    return failureOf(result)
   }
 
   /** Sends the heartbeats that keep the transaction's locks and hold alive, if they are due. Returns when the next ones are due. */
@@ -216,5 +216,9 @@ export class Session {
 }
 
 function failureOr<T>(result: T | TransactionError): T | Result {
-  return result instanceof TransactionError ? failure(result.code, result.message) : result
+  return result instanceof TransactionError ? failureOf(result) : result
+}
+
+function failureOf({ code, message, waitsFor }: TransactionError): Result {
+  return { ...failure(code, message), ...(waitsFor !== '' && { waitsFor }) }
 }

@@ -13,9 +13,12 @@ export function failure(code: string, why: string): Result {
 /** An error after which the transaction cannot commit. It is thrown only while it is certain that none of its writes can take effect. */
 export class TransactionError extends Error {
   readonly code: string
+  /** For a timeout: what the servers last said that the request waits for. */
+  readonly waitsFor: string
 
-  constructor(code: string, why: string) {
+  constructor(code: string, why: string, waitsFor = '') {
     super(why)
+    this.waitsFor = waitsFor
     this.code = code
   }
 }

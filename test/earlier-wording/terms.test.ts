@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { displayedReason } from '../../../src/lab/language/answers/failure-reason-rewording.ts'
-import { matchWithLegacyForms } from '../../../src/lab/language/answers/legacy-matching.ts'
-import { parseViewDirective } from '../../../src/lab/language/lab-file/view-directive.ts'
-import { sharded } from '../../../src/modes/sharded/mode.ts'
+import { displayedReason } from '../../src/lab/language/answers/failure-reason-rewording.ts'
+import { parseViewDirective } from '../../src/lab/language/lab-file/view-directive.ts'
+import { sharded } from '../../src/modes/sharded/mode.ts'
+import { accepts } from '../lab/language/printed-answers.ts'
 
 test.each([
   ['map 1: 64 parts in 2 groups', 'map 1: 64 shards in 2 groups'],
@@ -20,19 +20,19 @@ test.each([
   ['refused: cart has 2 homes, so no home 3', 'refused: cart has 2 replicas, so no replica 3'],
   ['refused: no node stands in for a home of city now', 'refused: city has no fallback node now'],
   ['*within each life of each node', 'holds: within each incarnation of each node'],
-])('a lab that expects "%s" accepts the new term', (expected, actual) => {
-  expect(matchWithLegacyForms([expected], [actual]).ok).toBe(true)
+])('a lab that expects "%s" accepts the new term', async (expected, actual) => {
+  expect(await accepts([expected], [actual])).toBe(true)
 })
 
 test.each([
   ['home', 'replica'],
   ['part', 'shard'],
   ['homes n1 n2 n3', 'replicas n1 n2 n4'],
-])('"%s" does not match "%s"', (expected, actual) => {
-  expect(matchWithLegacyForms([expected], [actual]).ok).toBe(false)
+])('"%s" does not match "%s"', async (expected, actual) => {
+  expect(await accepts([expected], [actual])).toBe(false)
 })
 
-test('earlier line breaks and column widths still match, and other values do not', () => {
+test('earlier line breaks and column widths still match, and other values do not', async () => {
   const before = [
     'homes n1 n2 n3; next in line n4 n5; n4 stands in for n2; n5 stands in for n3',
     'node  is      copy  value',
@@ -46,8 +46,8 @@ test('earlier line breaks and column widths still match, and other values do not
     'n1    replica 1  ab12  Oslo',
     `n4    for n2     ab12  ${value}`,
   ]
-  expect(matchWithLegacyForms(before, now('Oslo')).ok).toBe(true)
-  expect(matchWithLegacyForms(before, now('Bergen')).ok).toBe(false)
+  expect(await accepts(before, now('Oslo'))).toBe(true)
+  expect(await accepts(before, now('Bergen'))).toBe(false)
 })
 
 test.each([
@@ -57,11 +57,11 @@ test.each([
     'cannot merge shards, because placement=round-robin keeps each key in its own shard. Merging works with placement=range',
   ],
   ['the part of this key is on its way to another group', 'the shard of this key is on its way to another group'],
-])('"%s" is shown with the term shard, and still matches', (sent, shown) => {
+])('"%s" is shown with the term shard, and still matches', async (sent, shown) => {
   expect(displayedReason({ name: 'sharded' }, sent)).toBe(shown)
-  expect(matchWithLegacyForms([`fail refused: ${sent}`], [`fail refused: ${shown}`]).ok).toBe(true)
+  expect(await accepts([`fail refused: ${sent}`], [`fail refused: ${shown}`])).toBe(true)
 })
 
-test('the view shards is still available under its legacy name parts', () => {
+test('the view shards is still available under its legacy name parts', async () => {
   expect(['view: shards', 'view: parts'].map((comment) => parseViewDirective(comment, [sharded]))).toEqual(['shards', 'shards'])
 })

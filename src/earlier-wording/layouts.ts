@@ -1,10 +1,4 @@
-/** Matches answers against the output formats of earlier versions, so that existing lab files still pass. */
-
-import { rewritePhrases } from '../../../util/phrase-rewriter.ts'
-import { type AnswerMatch, matchAnswer } from './answer-matching.ts'
-import { withLegacyHelpLayout, withoutAdditions } from './legacy-help-layout.ts'
-import { PHRASE_CHANGES } from './legacy-phrases/all-phrases.ts'
-import { withLegacyTerms } from './legacy-terms.ts'
+/** The earlier layouts of whole answers: their line breaks, and the order of their lines. */
 
 /** The largest number of checks that any mode runs at once. The limit is needed because matching tries every ordering of their verdicts. */
 const MAX_CHECKS = 4
@@ -15,43 +9,20 @@ const LEGACY_THEMES_WIDTH = 76
 const THEME_LIST = /^Type "learn 2" .*(?:\n {2}\S.*)*/m
 const STATUS = /^(?:(?:fail|unknown) check: )?/
 
-export function matchWithLegacyForms(expected: readonly string[], actual: readonly string[]): AnswerMatch {
-  const match = matchAnswer(expected, actual)
-  if (match.ok) return match
-  const forms = [
-    actual.map(toLegacyLine),
-    withoutAdditions(actual),
-    withLegacyHelpLayout(actual),
-    withLegacyThemeList(actual),
-    ...legacyCheckOutputs(actual),
-  ]
-  if (forms.some((lines) => matchAnswer(expected, lines).ok)) return { ok: true }
-  const rewrites = [withLegacyTerms, withLegacyPhrases, (text: string) => withLegacyTerms(withLegacyPhrases(text))]
-  return rewrites.some((rewrite) => matchesLegacyLayout(expected, actual, rewrite)) ? { ok: true } : match
-}
-
-function withLegacyPhrases(text: string): string {
-  return rewritePhrases(text, PHRASE_CHANGES).at(-1) ?? text
-}
-
 /**
- * Whether the answer matches once it is rewritten in the terms of earlier versions. Those terms differ in length, so lines are rewrapped
- * and column widths ignored.
+ * Rewrites each paragraph, and wraps it again, because the earlier terms differ in length. Returns null if `rewrite` changes nothing.
  */
-function matchesLegacyLayout(expected: readonly string[], actual: readonly string[], rewrite: (text: string) => string): boolean {
-  const paragraphs = actual.join('\n').split(/\n(?! {2}\S)/)
-  const unwrap = (paragraph: string): string => paragraph.replaceAll('\n  ', ' ')
-  if (paragraphs.map(unwrap).every((text) => rewrite(text) === text)) return false
-  const lines = paragraphs.flatMap((paragraph) => {
-    const text = unwrap(paragraph)
+export function rewrapped(lines: readonly string[], rewrite: (text: string) => string): readonly string[] | null {
+  const paragraphs = lines.join('\n').split(/\n(?! {2}\S)/)
+  const rewritten = paragraphs.map((paragraph) => {
+    const text = paragraph.replaceAll('\n  ', ' ')
     const before = rewrite(text)
-    return before === text ? paragraph.split('\n') : text.includes('  ') ? [before] : wrapAsBefore(before)
+    return before === text ? null : text.includes('  ') ? [before] : wrapAsBefore(before)
   })
-  const collapse = (line: string): string => line.replace(/ +/g, ' ')
-  return matchAnswer(expected.map(collapse), lines.map(collapse)).ok
+  return rewritten.every((rows) => rows === null) ? null : paragraphs.flatMap((paragraph, at) => rewritten[at] ?? paragraph.split('\n'))
 }
 
-function withLegacyThemeList(lines: readonly string[]): readonly string[] {
+export function withLegacyThemeList(lines: readonly string[]): readonly string[] {
   const withoutCommas = (list: string): string => list.replaceAll('\n  ', ' ').replace(/(?<=Themes:.*),/g, '')
   return lines
     .join('\n')
@@ -77,12 +48,12 @@ const REWORDED: readonly (readonly [today: RegExp, before: string])[] = [
   [/: it cannot reach a majority$/, ': no majority answers'],
 ]
 
-function toLegacyLine(line: string): string {
+export function toLegacyLine(line: string): string {
   return REWORDED.reduce((text, [today, before]) => text.replace(today, before), line)
 }
 
 /** Returns the outputs that earlier versions of `check` could have printed: verdicts in any order, and "closing reads" for final reads. */
-function legacyCheckOutputs(lines: readonly string[]): readonly (readonly string[])[] {
+export function legacyCheckOutputs(lines: readonly string[]): readonly (readonly string[])[] {
   const [first = '', ...more] = lines
   const status = STATUS.exec(first)?.[0] ?? ''
   const sections: string[][] = []

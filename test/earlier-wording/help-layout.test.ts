@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest'
-import { matchWithLegacyForms } from '../../../src/lab/language/answers/legacy-matching.ts'
-import { HELP_WIDTH } from '../../../src/lab/language/help-layout.ts'
-import { helpFor } from '../../../src/lab/language/help-text.ts'
-import { loadMode } from '../../../src/modes/load-mode.ts'
+import { HELP_WIDTH } from '../../src/lab/language/help-layout.ts'
+import { helpFor } from '../../src/lab/language/help-text.ts'
+import { loadMode } from '../../src/modes/load-mode.ts'
+import { accepts } from '../lab/language/printed-answers.ts'
 
 const mode = await loadMode('raft')
 
 it.each([
   ['put', ['put K V', '  stores a value', '  as=       the client *', '  via=      *', '  timeout=  how long *', '*', 'for example', '*']],
   ['reads', ['  reads=index  how * (index lease) · live', '*']],
-])('accepts the earlier layout of "help %s", but not for another page', (topic, earlier) => {
-  const matches = (word: string): boolean => {
+])('accepts the earlier layout of "help %s", but not for another page', async (topic, earlier) => {
+  const matches = async (word: string) => {
     const help = helpFor(word, { mode })
-    return help.ok && matchWithLegacyForms(earlier, help.lines).ok
+    return help.ok && accepts(earlier, help.lines)
   }
-  expect(matches(topic)).toBe(true)
-  expect(matches('get')).toBe(false)
+  expect(await matches(topic)).toBe(true)
+  expect(await matches('get')).toBe(false)
 })
 
 it.each([
@@ -25,5 +25,5 @@ it.each([
   const help = helpFor(topic, { mode: await loadMode(name) })
   const lines = help.ok ? help.lines : []
   expect(lines.filter((line) => line.length > HELP_WIDTH)).toEqual([])
-  expect(matchWithLegacyForms(earlier, lines).ok).toBe(true)
+  expect(await accepts(earlier, lines)).toBe(true)
 })

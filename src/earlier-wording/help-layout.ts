@@ -1,6 +1,9 @@
 /** Restores the earlier layout of help pages, for lab files that quote them. */
-import { OPTIONS_HEADING, unwrapHelpLines } from '../help-layout.ts'
 
+const OPTIONS_HEADING = 'options that you can add to the command'
+/** The margin of a line, with its first column if it is a row of a table. */
+const LEAD = /^ {2}\S.{0,27}? {2,}|^ */
+const CONTINUATION_INDENT = 4
 const TERM_PREFIX = '  - '
 const ADDED_LINE = /^ {2}(?:in this command, |the values of \S+= are: )/
 const OPTION_ROW = /^ {2}([\w-]+=)\S+ {2,}(?=\S)/
@@ -39,4 +42,15 @@ function withBareOptions(lines: readonly string[]): readonly string[] {
   return lines
     .filter((line) => !ADDED_LINE.test(line))
     .map((line) => line.replace(OPTION_ROW, (_, name: string) => `  ${name.padEnd(width)}  `))
+}
+
+function unwrapHelpLines(rows: readonly string[]): readonly string[] {
+  const lines: string[] = []
+  for (const row of rows) {
+    const last = lines.at(-1)
+    if (last !== undefined && row.search(/\S/) === (LEAD.exec(last)?.[0].length ?? 0) + CONTINUATION_INDENT)
+      lines[lines.length - 1] = `${last} ${row.trimStart()}`
+    else lines.push(row)
+  }
+  return lines
 }

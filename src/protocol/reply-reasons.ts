@@ -1,6 +1,6 @@
-/** The reasons in replies as the lab shows them, and as the protocols still send them. See `failure-reason-rewording.ts`. */
+/** The reasons in replies as the lab shows them, and as the protocols send them. The sent text is hashed into the simulator's traces. */
 
-import type { PhraseChange } from '../../../../util/phrase-rewriter.ts'
+import type { PhraseChange } from '../util/phrase-rewriter.ts'
 
 /** The refusals of the client queue, which also serves a user's protocol. */
 export const CLIENT_QUEUE_PHRASES: readonly PhraseChange[] = [

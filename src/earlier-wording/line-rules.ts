@@ -1,8 +1,18 @@
-/** Maps answer lines back to the wording of earlier versions, so that the expected answers in existing lab files keep matching. */
+/** The earlier wordings of one line of an answer. */
 
-import { rewritePhrases } from '../../../util/phrase-rewriter.ts'
-import { PHRASE_CHANGES } from './legacy-phrases/all-phrases.ts'
-import { withLegacyTerms } from './legacy-terms.ts'
+import { REPLY_PHRASES } from '../protocol/reply-reasons.ts'
+import { type PhraseChange, rewritePhrases } from '../util/phrase-rewriter.ts'
+import phrases from './phrases.json' with { type: 'json' }
+import { withLegacyTerms } from './terms.ts'
+
+const toChange = ([today = '', before = '']: readonly string[]): PhraseChange => [today, before]
+
+/** Each table also applies to the results of those before it. */
+export const ANSWER_PHRASES: readonly PhraseChange[] = [
+  ...[phrases.help, phrases.checkers, phrases.commands, phrases.drivers, phrases.modes].flat().map(toChange),
+  ...REPLY_PHRASES,
+]
+export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [...phrases.transcripts, ...phrases.modes].map(toChange)
 
 /** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */
 const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
@@ -52,7 +62,7 @@ const CHOICES = /(?<=[aA]vailable(?: \w+)?: |one of: |these options: |one or mor
 /** Returns every earlier wording of an answer line, newest first; empty if its wording never changed. */
 export function legacyWordingsOf(line: string): readonly string[] {
   const spaced = line.replace(CHOICES, (list) => list.replaceAll(', ', ' '))
-  const wordings = [...new Set([line, spaced])].flatMap((text) => rewritePhrases(text, PHRASE_CHANGES))
+  const wordings = [...new Set([line, spaced])].flatMap((text) => rewritePhrases(text, ANSWER_PHRASES))
   return [...wordings.slice(1), ...wordings.flatMap(applyRules)]
 }
 

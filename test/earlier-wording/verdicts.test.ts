@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { matchWithLegacyForms } from '../../../src/lab/language/answers/legacy-matching.ts'
+import { accepts } from '../lab/language/printed-answers.ts'
 
 const TODAY = [
   'fail check: linearizable: invalid',
@@ -45,14 +45,14 @@ test.each<[string, boolean, readonly string[], readonly string[]]>([
   ['another verdict', false, ['fail check: nothing-lost: invalid', '*'], TODAY],
   ['another count', false, ['nothing-lost: valid', '*(4 operations and 1 closing read)', '*'], VALID],
   ['an answer that is no check', false, ['ok'], ['fail conflict: it was Oslo']],
-])('a lab that compares %s: %s', (_, ok, expected, actual) => {
-  expect(matchWithLegacyForms(expected, actual).ok).toBe(ok)
+])('a lab that compares %s: %s', async (_, ok, expected, actual) => {
+  expect(await accepts(expected, actual)).toBe(ok)
 })
 
-test('a reworded answer matches a lab that expects the legacy wording', () => {
+test('a reworded answer matches a lab that expects the legacy wording', async () => {
   const expected = ['ok bent the clock of n1; undo: *']
-  expect(matchWithLegacyForms(expected, ['ok changed the clock of n1; undo: clock n1 ok']).ok).toBe(true)
-  expect(matchWithLegacyForms(expected, ['ok changed the clock of n2; undo: clock n2 ok']).ok).toBe(false)
+  expect(await accepts(expected, ['ok changed the clock of n1; undo: clock n1 ok'])).toBe(true)
+  expect(await accepts(expected, ['ok changed the clock of n2; undo: clock n2 ok'])).toBe(false)
 })
 
 test.each([
@@ -73,8 +73,8 @@ test.each([
     'some traffic may have bypassed the network faults, because n1 is connected to n2 at 127.42.1.2:7002, outside the network that the lab controls. ' +
       'The rest of the check passed: 4 operations on 1 key behaved as if there were only one server (3 client operations, and 1 last read by the checker)',
   ],
-])('a verdict with several reworded phrases matches "%s"', (before, today) => {
-  const matches = (line: string): boolean => matchWithLegacyForms(['check: unknown', before], ['check: unknown', `  ${line}`]).ok
-  expect(matches(today)).toBe(true)
-  expect(matches(today.replace('1', '7'))).toBe(false)
+])('a verdict with several reworded phrases matches "%s"', async (before, today) => {
+  const matches = async (line: string) => accepts(['check: unknown', before], ['check: unknown', `  ${line}`])
+  expect(await matches(today)).toBe(true)
+  expect(await matches(today.replace('1', '7'))).toBe(false)
 })

@@ -1,0 +1,86 @@
+/** Compares a command's answer with the lines below it in a lab file, and says what the comparison means for the lab. */
+import type { LabWarning } from '../../report/warning.ts'
+import { quotedStringsIn } from '../../util/quoted-text.ts'
+import type { Answer } from '../answer-types.ts'
+import type { LabPort } from '../lab-interface.ts'
+import { formatAnswer, rephraseForDisplay } from '../language/answers/answer-format.ts'
+import { expectedLinesOf, matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../language/answers/answer-matching.ts'
+import { alternativesOf } from '../language/answers/expected-line.ts'
+import { answerFormatOf, innermostCommand, isDataCommandLine, VERDICT_COMMANDS } from '../language/command-classification.ts'
+import { hasCommand } from '../language/commands/command-table.ts'
+import type { LabStep } from '../language/lab-file/lab-file-types.ts'
+import { parseLine } from '../language/parser/command-parser.ts'
+
+export type Comparison = PrintedAnswer &
+  (
+    | { readonly outcome: 'match' | 'earlier-wording'; readonly warning: Pick<LabWarning, 'code' | 'message'> | null }
+    /** `forgotten-prompt`: an expected line looks like a command, which `--update` must not replace. */
+    | { readonly outcome: 'mismatch' | 'forgotten-prompt'; readonly why: string }
+  )
+
+export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer): Promise<Comparison> {
+  const { expected } = step
+  const command = innermostCommand(step.command)
+  const lines = formatAnswer(answer, answerFormatOf(command)).map((line) => lab.run.events.redact(line))
+  const printed = { answer, lines }
+  const [first = ''] = lines
+  if (expected.length === 0)
+    return answer.status === 'ok'
+      ? { ...printed, outcome: 'match', warning: null }
+      : { ...printed, outcome: 'mismatch', why: rephraseForDisplay(first) }
+  // A `*` that stands for a program's output must not match its failure.
+  if (command.name === 'exec' && answer.status !== 'ok' && !namesStatus(step, answer))
+    return { ...printed, outcome: 'mismatch', why: `expected ${expected[0]}, got ${first}` }
+  const match = matchAnswer(expected, printed)
+  if (match.ok) return { ...printed, outcome: 'match', warning: warningOf(step, answer) }
+  if (await matchesEarlierWording(expected, printed, typedData(lab)))
+    return { ...printed, outcome: 'earlier-wording', warning: warningOf(step, answer) }
+  const why = `expected ${match.expected}, got ${match.actual}`
+  const forgotten = expected.find((line) => looksLikeCommand(lab, line, lines))
+  if (forgotten !== undefined)
+    return { ...printed, outcome: 'forgotten-prompt', why: `${why}; if "${forgotten.trim()}" is a command, write "> " before it` }
+  const [facts] = expectedLinesOf(printed)
+  const isBareStatus = expected.length === 1 && expected[0]?.trim() === answer.status && facts?.startsWith(answer.status) === true
+  return { ...printed, outcome: 'mismatch', why: isBareStatus ? `${why}; to accept any sentence after the status, write: ${facts}` : why }
+}
+
+function namesStatus({ expected: [first = ''] }: LabStep, { status }: Answer): boolean {
+  return alternativesOf(first).some((pattern) => pattern.startsWith(status))
+}
+
+/** Warns if the expected lines let an assertion fail, or a command be refused, although they do not ask for that. */
+function warningOf(step: LabStep, answer: Answer): Pick<LabWarning, 'code' | 'message'> | null {
+  const { name } = innermostCommand(step.command)
+  const { text } = step.command
+  const accepts = (other: PrintedAnswer['answer']): boolean =>
+    matchAnswer(step.expected, { answer: other, lines: formatAnswer({ ...other, ms: 0 }, name) }).ok
+  if (name === 'expect' && answer.status === 'ok' && accepts({ status: 'fail', code: 'expected' }))
+    return { code: 'hidden-failure', message: `"${text}" cannot fail, because the line below it accepts a failure. Remove that line` }
+  const isAssertion = VERDICT_COMMANDS.includes(name) || name === 'run'
+  if (answer.status === 'ok' || (!isAssertion && answer.status !== 'refused')) return null
+  const namesVerdict =
+    answer.verdicts?.some((each) => step.expected.some((line) => line.includes(`${each.name}: ${each.verdict}`))) === true
+  if (namesVerdict || (namesStatus(step, answer) && !(isAssertion && accepts({ status: 'ok' })))) return null
+  const [facts] = expectedLinesOf({ answer, lines: [] })
+  const what = answer.status === 'refused' ? `was refused (${answer.text})` : 'did not hold'
+  return {
+    code: 'hidden-failure',
+    message: `"${text}" ${what}, but the line below it accepts that. Remove that line, or write what you expect: ${facts}`,
+  }
+}
+
+/** The values that the session's commands hold. Reports such as `peek` and `check` repeat them. */
+function typedData({ session }: LabPort): string[] {
+  return session.transcript.flatMap(({ text }) => [
+    ...quotedStringsIn(text),
+    ...(isDataCommandLine(text) ? text.split(/\s+/).slice(2) : []),
+  ])
+}
+
+/** Whether an expected line parses as a command, or begins like one while no line of the answer does. */
+function looksLikeCommand({ language }: LabPort, line: string, actual: readonly string[]): boolean {
+  const firstWord = (text: string): string => text.trim().split(/\s+/)[0] ?? ''
+  if (actual.some((text) => text.trim() === line.trim())) return false
+  if (parseLine(line, language).ok) return true
+  return hasCommand(language.mode, firstWord(line)) && !actual.some((text) => firstWord(text) === firstWord(line))
+}
