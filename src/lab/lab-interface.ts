@@ -23,5 +23,5 @@ export interface LabPort {
   readonly setup: Pick<SessionToSave, 'mode' | 'nodes' | 'seed' | 'settings'>
   perform(command: ParsedCommand, signal: AbortSignal, origin: CommandOrigin): Promise<CommandOutcome>
   typeAs(author: CommandAuthor, line: string): Promise<{ readonly ok: boolean; readonly text: string }>
-  reset(options: () => RunOptions | Promise<RunOptions>): Promise<void>
+  reset(options: () => RunOptions | Promise<RunOptions>, names: 'kept', line?: number): Promise<void>
 }

@@ -40,13 +40,15 @@ import { resumeCommandLine } from './resume/resume-command-line.ts'
 import { Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
 import { accessedKeyOf, keysMentionedIn } from './sampling/keys-in-command.ts'
-import { Session } from './session.ts'
+import { Session, typeOfNodeEvent } from './session.ts'
 import { endSession, type SessionRecord } from './suites/result-files.ts'
 import { UsageError } from './usage-error.ts'
 
 /** How many run folders from before a `reset` the lab remembers. Older folders are pruned from disk anyway. */
 const MAX_EARLIER_FOLDERS = 20
 const COMPLETION_KEY_EVENTS = 500
+/** The events on which the `always` rules are evaluated, besides elections. */
+const RULE_EVENTS = ['fault', 'undone', 'exit', 'health', 'scheduled']
 
 export interface ExecuteOptions {
   readonly signal?: AbortSignal
@@ -83,6 +85,9 @@ export class Lab implements LabPort {
 
   /** During an exercise, returns the worksheet text with the student's solution filled in, for `save` to write. Otherwise null. */
   handout: (() => string) | null = null
+
+  /** Called before a `reset` replaces the cluster. The session no longer follows that cluster, and the `always` rules are paused. */
+  beforeReset: ((scope: CommandScope) => Promise<void>) | null = null
 
   #dashboard: DashboardEndpoint | null = null
 
@@ -210,6 +215,7 @@ export class Lab implements LabPort {
       this.#emitAnswer(run, { command: command.text, answer, ...by, sinceNs: line.startNs })
       if (author === 'person') run.sceneTracker.refreshView()
       guard?.signal.throwIfAborted()
+      if (!linkedSignal.signal.aborted) await this.always.afterCommand()
       return answer
     } finally {
       guard?.release()
@@ -232,7 +238,8 @@ export class Lab implements LabPort {
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
-    const done = await dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
+    const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
+    const done = await (classifyFaultChange(command) === null ? work : this.always.duringFault(work))
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
     const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {
@@ -322,13 +329,13 @@ export class Lab implements LabPort {
 
   /**
    * Replaces the cluster and its history. The callback `options` is called only once any earlier reset has finished. `names` says whether
-   * numeric variables and `always` rules are kept. If the new cluster fails to start, the lab closes.
+   * numeric variables and `always` rules are kept. `line` is that of the command. If the new cluster fails to start, the lab closes.
    */
-  reset(options: () => RunOptions | Promise<RunOptions>, names: 'kept' | 'forgotten' = 'kept'): Promise<void> {
-    return this.#resets.run(async () => this.#reset(await options(), names))
+  reset(options: () => RunOptions | Promise<RunOptions>, names: 'kept' | 'forgotten' = 'kept', line?: number): Promise<void> {
+    return this.#resets.run(async () => this.#reset(await options(), names, line))
   }
 
-  async #reset(options: RunOptions, names: 'kept' | 'forgotten'): Promise<void> {
+  async #reset(options: RunOptions, names: 'kept' | 'forgotten', line: number | undefined): Promise<void> {
     this.#refuseClosed()
     if (names === 'forgotten') this.always.disarm()
     await this.#run.endSlowMotion()
@@ -340,6 +347,8 @@ export class Lab implements LabPort {
       try {
         const { folder } = this
         const record = this.#sessionRecord(this.always.brokenIn(this.#run))
+        this.session.stopRepeating()
+        await this.beforeReset?.({ ...this.#scope(this.#stopping.signal, 'lab'), line })
         await endSession(this.#run, record)
         const next = await this.#openNext(options)
         this.#earlierLagMs = this.lagMs
@@ -432,6 +441,7 @@ export class Lab implements LabPort {
     this.#unsubscribe = run.events.listen((event) => {
       this.session.onEvent(event, elected)
       this.#tally.onEvent(run)
+      if (RULE_EVENTS.includes(event.type) || typeOfNodeEvent(event) === elected) void this.always.pollNow()
       for (const listener of this.#listeners) listener(event)
     })
   }

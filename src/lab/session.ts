@@ -18,6 +18,8 @@ export interface TranscriptLine {
 
 export interface CountBaseline {
   ns: number
+  /** If set, an operation counts only if it also ended at or after this time. */
+  readonly endedNs?: number
   /** Number of datagrams that had been delivered between nodes when this baseline was taken. */
   messages: number
   readonly elections: number

@@ -15,6 +15,8 @@ export interface SubjectSpec {
   readonly readsStatuses?: true
   /** Whether the value is one or more processes, so that commands accept it as a node set. */
   readonly selects?: boolean
+  /** All words that the value can be, so that a comparison with any other word gets a warning. */
+  readonly values?: readonly string[]
   /** Whether `expect NAME != X within T` waits for another value than X, and so does not accept `none`. */
   readonly awaitsSuccessor?: true
   /** Whether to leave this value of a node out of the table that the `nodes` command prints. */

@@ -46,7 +46,7 @@ test('outcome counts without pairing match counts of paired operations, for any 
       const wanted = pairs.filter(
         ({ invoke, outcome }) => invoke.time >= since && outcome === 'ok' && (client === null || invoke.client === client),
       )
-      expect(countOutcomes(kept, 'ok', since, client)).toBe(wanted.length)
+      expect(countOutcomes(kept, 'ok', { ns: since }, client)).toBe(wanted.length)
     }
   }
   expect(newestOperations(kept, 5).map(({ invoke }) => invoke.time)).toEqual(pairs.slice(-5).map(({ invoke }) => invoke.time))
@@ -67,7 +67,7 @@ test("the checks' own reads are not counted as client operations", () => {
     { ...event, type: 'ok', time: 1_001 },
   ]
   const [before, after] = [columnsOf(own), columnsOf([...own, ...closing])]
-  expect(countOutcomes(after, 'ok', 0, null)).toBe(countOutcomes(before, 'ok', 0, null))
+  expect(countOutcomes(after, 'ok', { ns: 0 }, null)).toBe(countOutcomes(before, 'ok', { ns: 0 }, null))
   expect(latenciesNs(after, 0)).toEqual(latenciesNs(before, 0))
 })
 

@@ -18,10 +18,10 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
       return outcome
     }
     case 'always':
-      await always.arm(command.expectation)
+      await always.arm(command.expectation, scope.line)
       return ok('this condition is checked until the lab ends')
     case 'mark':
-      session.setMark(run.clock.nowNs(), await run.passedMessages())
+      await always.acrossMark(async () => session.setMark(run.clock.nowNs(), await run.passedMessages()))
       return ok('the counters and the health timeline start again from now')
     case 'set':
       refuseInvalidSettings(scope, command.settings)

@@ -11,7 +11,7 @@ import { resolveGroups, resolveSet, type SetContext, type SetResolution } from '
 import { selectorsInsteadOfLeader } from '../language/parser/node-set-parser.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import type { Run } from '../run/run.ts'
-import type { Session } from '../session.ts'
+import type { CountBaseline, Session } from '../session.ts'
 import { Refusal } from './command-outcome.ts'
 import { findSubject, readSubject } from './subject-reader.ts'
 
@@ -29,6 +29,8 @@ export interface CommandScope {
   readonly commandId?: number | undefined
   /** The top-level command's line in its lab file, for warnings. */
   readonly line?: number | undefined
+  /** Set while an `always` rule is evaluated. Returns where its counters start, which a new block does not change. */
+  readonly ruleBaseline?: () => CountBaseline
   /** Aborted by ctrl-C, the time limit, or the end of the lab. */
   readonly signal: AbortSignal
 }

@@ -108,7 +108,7 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'set':
       return executeAssertion(scope, command, lab.always)
     case 'reset':
-      return executeReset(lab, command)
+      return executeReset(lab, command, scope.line)
     case 'save':
       return executeSave(lab, command)
     case 'run':

@@ -76,11 +76,11 @@ function neverStarted(command: ParsedCommand): CommandOutcome {
 /** Registers a scheduled command as background work, and returns a runner that reports each attempt to it. */
 function tracked(
   { session, line }: CommandScope,
-  { text, command }: { readonly text: string; readonly command: ParsedCommand },
+  { text, command, times = null }: { readonly text: string; readonly command: ParsedCommand; readonly times?: number | null },
   runInner: NestedCommandRunner,
 ): NestedCommandRunner {
   const kind = makesFaults(command) || command.name === 'restart' ? 'fault' : isClientCommand(command) ? 'operation' : 'command'
-  const progress = session.background.begin({ kind, text, line })
+  const progress = session.background.begin({ kind, text, line, needsEveryAttempt: kind === 'fault' && times !== null })
   return async (inner, signal) => {
     progress.attempted()
     try {

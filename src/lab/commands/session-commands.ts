@@ -44,8 +44,8 @@ export async function executeLearn({ services: { course } }: LabPort, theme: str
 }
 
 /** Executes `reset`. Settings that the command does not name keep their current values, unless the mode changes. */
-export async function executeReset(lab: LabPort, command: ResetCommand): Promise<CommandOutcome> {
-  await lab.reset(() => optionsAfterReset(lab, command))
+export async function executeReset(lab: LabPort, command: ResetCommand, line?: number): Promise<CommandOutcome> {
+  await lab.reset(() => optionsAfterReset(lab, command), 'kept', line)
   return ok(`${lab.run.cluster.ids.length} fresh nodes, seed ${lab.run.options.seed}`)
 }
 

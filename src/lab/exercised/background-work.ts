@@ -8,9 +8,11 @@ export interface BackgroundTask {
   /** The whole command, such as `after 3s kill leader`. */
   readonly text: string
   readonly line: number | undefined
+  /** Whether each attempt must succeed, as for a fault with `times=`. Otherwise one success is enough. */
+  readonly needsEveryAttempt?: boolean
 }
 
-/** Receives the progress of one task. A task that succeeds once gets no warning, since later attempts may fail by design. */
+/** Receives the progress of one task. */
 export interface TaskProgress {
   /** An attempt has started. Until it ends, nothing is known about it. */
   attempted(): void
@@ -34,6 +36,10 @@ export class BackgroundWork {
         if (state.latest === 'waiting') state.latest = 'running'
       },
       ended: (outcome) => {
+        if (task.needsEveryAttempt === true) {
+          if (outcome.status !== 'ok') state.latest = outcome
+          return
+        }
         state.latest = outcome
         if (outcome.status === 'ok') this.#unsuccessful.delete(state)
       },
@@ -64,7 +70,7 @@ export class BackgroundWork {
 
 const EXPECT_FAILURE = 'If you intend that, say so with "expect acked = 0" or "expect failed-ops > 0"'
 
-function warningOf({ kind, text, latest, isFailureExpected }: TaskState): LabWarning | null {
+function warningOf({ kind, text, latest, isFailureExpected, needsEveryAttempt }: TaskState): LabWarning | null {
   if (kind === 'load')
     return isFailureExpected ? null : { code: 'load-without-success', message: `no request of "${text}" succeeded. ${EXPECT_FAILURE}` }
   if (latest === 'running') return null
@@ -79,5 +85,8 @@ function warningOf({ kind, text, latest, isFailureExpected }: TaskState): LabWar
   if (isFailedOperation && isFailureExpected) return null
   const why = latest.text ?? latest.code ?? latest.status
   const advice = isFailedOperation ? `. ${EXPECT_FAILURE}` : ''
-  return { code: 'scheduled-command-failed', message: `"${text}" never succeeded: ${why}${advice}` }
+  return {
+    code: 'scheduled-command-failed',
+    message: `"${text}" ${needsEveryAttempt === true ? 'did not always succeed' : 'never succeeded'}: ${why}${advice}`,
+  }
 }

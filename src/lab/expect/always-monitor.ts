@@ -1,5 +1,6 @@
 /**
- * Monitors the invariants declared with `always` by polling them. An invariant that needs a history checker is evaluated only at the end.
+ * Monitors the invariants declared with `always`: periodically, after each command, and on the events that may change them. An invariant
+ * that needs a history checker is evaluated only at the end of its cluster.
  */
 import type { Verdict } from '../../checkers/checker.ts'
 import type { CheckResult } from '../../report/result.ts'
@@ -7,9 +8,16 @@ import { messageOf } from '../../util/error-message.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
+import type { CountBaseline } from '../session.ts'
 import { type ClaimEvaluation, type ClaimEvaluator, createEvaluator, FAULT_SETTLE_MS } from './expectation-evaluator.ts'
 
 const POLL_MS = 100
+/** The interval while a fault command runs. The `restart` of a running node may be over in less than `POLL_MS`. */
+const FAULT_POLL_MS = 10
+/** The longest that a command waits for the rules, in the host's time. A node that does not answer must not hold up the lab. */
+const COMMAND_WAIT_MS = 1_000
+/** The longest wait for the load's thread to report its operations, in the host's time. */
+const LOAD_REPORT_WAIT_MS = 2_000
 
 export interface AlwaysResult {
   readonly text: string
@@ -21,6 +29,11 @@ export interface AlwaysResult {
 
 interface ArmedRule {
   readonly expectation: Expectation
+  readonly line: number | undefined
+  baseline: CountBaseline
+  /** The evaluation in progress, and the one that waits for it. */
+  polling: Promise<void> | null
+  queued: Promise<void> | null
   /** The rule's evaluator. It is null after a reset, until the node sets are resolved again. */
   evaluate: ClaimEvaluator | null
   brokenSinceNs: number | null
@@ -38,22 +51,68 @@ export class AlwaysMonitor {
   readonly #scope: () => CommandScope
   readonly #timer: NodeJS.Timeout
   #rules: ArmedRule[] = []
-  #polling: Promise<void> | null = null
   #paused = false
 
   constructor(scope: () => CommandScope) {
     this.#scope = scope
-    this.#timer = setInterval(() => this.#tick(), POLL_MS)
+    this.#timer = setInterval(() => void this.pollNow(), POLL_MS)
   }
 
   /** Starts monitoring a rule. The nodes that it refers to (such as `leader`) are fixed now. Throws Refusal. */
-  async arm(expectation: Expectation): Promise<void> {
-    const scope = this.#scope()
-    const look = await createEvaluator(scope, expectation)
-    const rule: ArmedRule = { expectation, evaluate: look, brokenSinceNs: null, lastEvaluation: null, wasDecidable: false, judgement: null }
+  async arm(expectation: Expectation, line?: number): Promise<void> {
+    const rule: ArmedRule = {
+      expectation,
+      line,
+      baseline: { ...this.#scope().session.mark },
+      polling: null,
+      queued: null,
+      evaluate: null,
+      brokenSinceNs: null,
+      lastEvaluation: null,
+      wasDecidable: false,
+      judgement: null,
+    }
+    rule.evaluate = await createEvaluator(this.#scopeOf(rule), expectation)
     // Evaluate once right away: the next command may kill the only node that can answer.
-    if (!isCheckerVerdict(rule)) rule.wasDecidable = (await this.#evaluate(rule, scope)).holds
+    if (!isCheckerVerdict(rule)) await this.#poll(rule)
     this.#rules.push(rule)
+  }
+
+  /** Evaluates the rules about the cluster's state. Resolves when each has had an evaluation that began after this call. */
+  async pollNow(): Promise<void> {
+    if (!this.#paused) await Promise.all(this.#stateRules.map((rule) => this.#poll(rule)))
+  }
+
+  /** Evaluates the rules on the state that a command has left, before the next command can change it. */
+  async afterCommand(): Promise<void> {
+    if (this.#stateRules.length === 0) return
+    const done = new AbortController()
+    await Promise.race([this.pollNow(), abortableDelay(COMMAND_WAIT_MS, done.signal)])
+    done.abort()
+  }
+
+  /** Polls more often until a command that injects or undoes a fault has ended. */
+  async duringFault<T>(work: Promise<T>): Promise<T> {
+    const timer = setInterval(() => void this.pollNow(), FAULT_POLL_MS)
+    return work.finally(() => clearInterval(timer))
+  }
+
+  /** Evaluates the rules on all that has happened so far, which includes waiting for the effect of a recent fault. */
+  async catchUp(): Promise<void> {
+    if (this.#stateRules.length === 0) return
+    await this.#awaitLoadReports()
+    await Promise.all(this.#stateRules.map((rule) => this.#pollUntilSettled(rule, { patient: false })))
+  }
+
+  /** Runs `setMark` and restarts the rules' counters. An operation that is still open then counts after the mark. */
+  async acrossMark(setMark: () => Promise<void>): Promise<void> {
+    const { run, session } = this.#scope()
+    if (this.#stateRules.length === 0) return setMark()
+    run.history.events()
+    const endedNs = run.history.recorder.completeUpToNs
+    await this.afterCommand()
+    await setMark()
+    for (const rule of this.#rules) rule.baseline = { ...session.mark, ns: rule.baseline.ns, endedNs }
   }
 
   /**
@@ -62,7 +121,7 @@ export class AlwaysMonitor {
    */
   async finish({ patient }: { readonly patient: boolean }): Promise<readonly AlwaysResult[]> {
     clearInterval(this.#timer)
-    await this.#polling
+    if (this.#stateRules.length > 0) await this.#awaitLoadReports()
     const judgements: AlwaysResult[] = []
     for (const rule of this.#rules) judgements.push(await this.#finalResult(rule, patient))
     this.#rules = []
@@ -75,14 +134,17 @@ export class AlwaysMonitor {
 
   /** Runs `reset` and keeps monitoring the rules afterwards. Rules about the history are first checked on the old history. */
   async acrossReset(reset: () => Promise<void>): Promise<void> {
+    await this.catchUp()
     for (const rule of this.#rules) if (isCheckerVerdict(rule)) await this.#poll(rule)
     this.#paused = true
-    await this.#polling
+    await Promise.all(this.#rules.map(({ queued, polling }) => queued ?? polling))
     try {
       await reset()
     } finally {
       for (const rule of this.#rules) {
         rule.evaluate = null
+        // The new cluster has a new history and network. Elections and faults are counted by the session, and continue.
+        rule.baseline = { ...rule.baseline, ns: 0, endedNs: 0, messages: 0 }
         rule.brokenSinceNs = null
         rule.wasDecidable = false
       }
@@ -99,18 +161,27 @@ export class AlwaysMonitor {
     this.#rules = []
   }
 
-  #tick(): void {
-    if (this.#polling !== null || this.#paused) return
-    this.#polling = this.#pollAll().finally(() => {
-      this.#polling = null
-    })
+  /** The rules that are polled and have no result yet. */
+  get #stateRules(): readonly ArmedRule[] {
+    return this.#rules.filter((rule) => rule.judgement === null && !isCheckerVerdict(rule))
   }
 
-  async #pollAll(): Promise<void> {
-    for (const rule of this.#rules) if (!isCheckerVerdict(rule)) await this.#poll(rule)
+  #scopeOf(rule: ArmedRule): CommandScope {
+    return { ...this.#scope(), line: rule.line, ruleBaseline: () => rule.baseline }
   }
 
-  async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
+  /** While a load runs, the history lags behind by the interval of its reports. */
+  async #awaitLoadReports(): Promise<void> {
+    const { run, signal } = this.#scope()
+    const nowNs = run.clock.nowNs()
+    const endMs = performance.now() + LOAD_REPORT_WAIT_MS
+    while (run.load.running && run.history.recorder.completeUpToNs < nowNs && performance.now() < endMs && !signal.aborted) {
+      await abortableDelay(FAULT_POLL_MS, signal)
+      run.history.events()
+    }
+  }
+
+  async #pollUntilSettled(rule: ArmedRule, { patient }: { readonly patient: boolean }): Promise<void> {
     const { signal, run } = this.#scope()
     const endNs = run.clock.nowNs() + FAULT_SETTLE_MS * 1e6
     await this.#poll(rule)
@@ -120,6 +191,11 @@ export class AlwaysMonitor {
       await abortableDelay(POLL_MS, signal)
       await this.#poll(rule)
     }
+  }
+
+  async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
+    const { run } = this.#scope()
+    await this.#pollUntilSettled(rule, { patient })
     if (rule.judgement === null && rule.lastEvaluation !== null && !rule.wasDecidable) this.#recordFailure(rule, rule.lastEvaluation, run)
     const { judgement, brokenSinceNs, expectation } = rule
     if (judgement !== null) return judgement
@@ -134,9 +210,24 @@ export class AlwaysMonitor {
     }
   }
 
-  async #poll(rule: ArmedRule): Promise<void> {
+  /** Evaluates a rule after its evaluation in progress, which may have read an older state. Callers that wait share one evaluation. */
+  #poll(rule: ArmedRule): Promise<void> {
+    if (rule.queued !== null) return rule.queued
+    const start = (): Promise<void> => {
+      rule.queued = null
+      rule.polling = this.#judge(rule).finally(() => {
+        rule.polling = null
+      })
+      return rule.polling
+    }
+    if (rule.polling === null) return start()
+    rule.queued = rule.polling.then(start)
+    return rule.queued
+  }
+
+  async #judge(rule: ArmedRule): Promise<void> {
     if (rule.judgement !== null) return
-    const scope = this.#scope()
+    const scope = this.#scopeOf(rule)
     const evaluation = await this.#evaluate(rule, scope)
     rule.lastEvaluation = evaluation
     // Ignore an inconclusive poll, as when a node does not answer. A history check is the exception: it runs only once, so its result is
@@ -166,7 +257,9 @@ export class AlwaysMonitor {
   async #evaluate(rule: ArmedRule, scope: CommandScope): Promise<ClaimEvaluation> {
     try {
       rule.evaluate ??= await createEvaluator(scope, rule.expectation)
-      return await rule.evaluate()
+      const evaluation = await rule.evaluate()
+      // A node that is down must not hide a violation on the others.
+      return evaluation.counterexample === undefined ? evaluation : { holds: false, undecided: false, actual: evaluation.counterexample }
     } catch (error) {
       return { holds: false, undecided: true, actual: messageOf(error) }
     }

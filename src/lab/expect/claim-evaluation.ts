@@ -8,6 +8,8 @@ export interface ClaimEvaluation {
   /** The claim holds, but `within` uses its remaining time to wait for the health probe's confirmation. */
   readonly provisional?: boolean
   readonly actual: string
+  /** Set if the claim is undecided for some nodes of its set, but false for another one. Describes that node's state. */
+  readonly counterexample?: string
   /** The violation that a check found. It is shown to the user when `expect not …` asked for a violation. */
   readonly wanted?: string
 }

@@ -8,10 +8,11 @@ import { namesOneOf } from '../../models/anomaly-names.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../commands/command-outcome.ts'
-import { findSubject, variableValue } from '../commands/subject-reader.ts'
+import { type FactObservation, findSubject, variableValue } from '../commands/subject-reader.ts'
+import { warnIfConstant } from '../exercised/comparison-warning.ts'
 import type { Claim, Expectation, Operand, Statement } from '../language/command-ast.ts'
 import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
-import { compareValues } from '../language/value-comparison.ts'
+import { type ComparisonRules, compareValues } from '../language/value-comparison.ts'
 import { readAnomalies } from './anomaly-subject.ts'
 import { runCheck } from './checks/check-runner.ts'
 import { findModeCheck, judgeLiveCheck, LIVE_POLL_MS } from './checks/mode-checks.ts'
@@ -133,24 +134,36 @@ export async function createEvaluator(scope: CommandScope, expectation: Expectat
 }
 
 /** With `not`, the comparison must fail on every node of the set, not just on one. */
-async function comparisonEvaluator(
-  scope: CommandScope,
-  { fact, op, operand }: Comparison,
-  { not, awaitsChange }: Expectation,
-): Promise<ClaimEvaluator> {
+async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, expectation: Expectation): Promise<ClaimEvaluator> {
+  const { fact, op, operand } = comparison
+  const { not, awaitsChange } = expectation
   const reading = await createFactReader(scope, fact)
   const wanted = operandValue(scope, operand)
+  const rules = comparisonRulesOf(scope, comparison)
   const needsValue = awaitsChange && fact.kind === 'mode' && findSubject(scope.run.mode, fact.name, fact.nodes !== null).awaitsSuccessor
+  const named = operand.kind === 'variable' ? ` ($${operand.name} = ${wanted ?? 'none'})` : ''
+  const describe = (shown: FactObservation | undefined): string => `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${named}`
   return async () => {
     const observations = await reading()
+    const wrong = observations.find(
+      ({ value, silent }) => silent === undefined && ((needsValue && value === null) || compareValues(value, op, wanted, rules) === not),
+    )
     const silent = observations.find((each) => each.silent !== undefined)
-    if (silent !== undefined) return { holds: false, undecided: true, actual: `${silent.of} cannot be determined: ${silent.silent}` }
-    const exact = operand.kind === 'text' && operand.exact
-    const wrong = observations.find(({ value }) => (needsValue && value === null) || compareValues(value, op, wanted, exact) === not)
-    const shown = wrong ?? observations[0]
-    const named = operand.kind === 'variable' ? ` ($${operand.name} = ${wanted ?? 'none'})` : ''
-    return { holds: wrong === undefined, undecided: false, actual: `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${named}` }
+    if (silent !== undefined) {
+      const actual = `${silent.of} cannot be determined: ${silent.silent}`
+      return { holds: false, undecided: true, actual, ...(wrong !== undefined && { counterexample: describe(wrong) }) }
+    }
+    if (wrong === undefined) warnIfConstant(scope, expectation, comparison, { wanted, observed: observations.map(({ value }) => value) })
+    return { holds: wrong === undefined, undecided: false, actual: describe(wrong ?? observations[0]) }
   }
+}
+
+/** A stored value compares literally. So does a quoted operand. A protocol's subject with arguments may return a stored value, unless it `selects`. */
+function comparisonRulesOf({ run }: CommandScope, { fact, operand }: Comparison): ComparisonRules {
+  if (fact.kind === 'local' || (operand.kind === 'text' && operand.exact)) return { isLiteral: true }
+  if (fact.kind !== 'mode' || operand.kind !== 'text') return {}
+  const { selects, args } = findSubject(run.mode, fact.name, fact.nodes !== null)
+  return { mayNameNode: selects !== false || args.length === 0 }
 }
 
 /** A history may have several anomalies, so `= NAME` holds if NAME is one of them, and `!= NAME` if it is not. */

@@ -7,6 +7,7 @@ import { Refusal } from '../commands/command-outcome.ts'
 import { type FactObservation, findSubject, readSubject } from '../commands/subject-reader.ts'
 import type { CountName, Fact, LatencyName } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
+import type { CountBaseline } from '../session.ts'
 import { readAnomalies } from './anomaly-subject.ts'
 import { measureClockOffset } from './clock-offset.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
@@ -119,23 +120,27 @@ function healthStatesSinceMark({ run, session }: CommandScope): readonly string[
     .filter((state, i, all) => state !== all[i - 1])
 }
 
-function outcomes({ run, session }: CommandScope, outcome: 'ok' | 'fail' | 'info', client: string | null): number {
-  return countOutcomes(run.history.events(), outcome, session.mark.ns, client)
+function baselineOf({ session, ruleBaseline }: CommandScope): CountBaseline {
+  return ruleBaseline?.() ?? session.mark
+}
+
+function outcomes(scope: CommandScope, outcome: 'ok' | 'fail' | 'info', client: string | null): number {
+  return countOutcomes(scope.run.history.events(), outcome, baselineOf(scope), client)
 }
 
 async function count(scope: CommandScope, name: CountName): Promise<number> {
   const { run, session } = scope
   switch (name) {
     case 'elections':
-      return session.elections - session.mark.elections
+      return session.elections - baselineOf(scope).elections
     case 'faults':
-      return session.faults - session.mark.faults
+      return session.faults - baselineOf(scope).faults
     case 'failed-ops':
       return outcomes(scope, 'fail', null)
     case 'ended-ops':
       return outcomes(scope, 'ok', null) + outcomes(scope, 'fail', null) + outcomes(scope, 'info', null)
     case 'messages':
-      return (await run.passedMessages()) - session.mark.messages
+      return (await run.passedMessages()) - baselineOf(scope).messages
   }
 }
 

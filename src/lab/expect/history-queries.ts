@@ -6,15 +6,21 @@ import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
+import type { CountBaseline } from '../session.ts'
 
-/** Counts operations invoked at or after `sinceNs` that ended with `outcome`. A null `client` means all clients. */
-export function countOutcomes(history: EventColumns, outcome: 'ok' | 'fail' | 'info', sinceNs: number, client: string | null): number {
+/** Counts operations invoked at or after `ns` that ended with `outcome`, at or after `endedNs`. A null `client` means all clients. */
+export function countOutcomes(
+  history: EventColumns,
+  outcome: 'ok' | 'fail' | 'info',
+  { ns, endedNs = 0 }: Pick<CountBaseline, 'ns' | 'endedNs'>,
+  client: string | null,
+): number {
   const pending = new Set<number>()
   let count = 0
-  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
+  for (let at = firstIndexSince(history, ns); at < history.length; at++) {
     if (client !== null && history.clientAt(at) !== client) continue
     const [type, process] = [history.typeAt(at), history.processAt(at)]
-    if (type !== 'invoke') count += pending.delete(process) && type === outcome ? 1 : 0
+    if (type !== 'invoke') count += pending.delete(process) && type === outcome && history.timeAt(at) >= endedNs ? 1 : 0
     else if (!isSyntheticAt(history, at)) pending.add(process)
   }
   return count

@@ -1,21 +1,31 @@
 /** The comparison operators of `expect`. */
 import { compareDecimals } from '../../util/decimal.ts'
 import type { ComparisonOp } from './command-ast.ts'
-import { normalizeForComparison } from './parser/unicode-normalizer.ts'
+
+export interface ComparisonRules {
+  /** Whether `=` and `!=` compare the text even of decimals, so that `007` differs from `7`. */
+  readonly isLiteral?: boolean
+  /** Whether a bare number may stand for a node, as `3` for `n3`. */
+  readonly mayNameNode?: boolean
+}
 
 /**
- * Applies a comparison; null stands for `none`. Two decimals compare as exact numbers, unless the operand was quoted (`exact`). Anything
- * else compares as Unicode-normalized text, for which `< <= > >=` are always false. The node id `n3` equals `3`.
+ * Applies a comparison; null stands for `none`. Two decimals compare as exact numbers. Anything else compares as text, character by
+ * character, and `< <= > >=` are always false for it.
  */
-export function compareValues(actual: string | number | null, op: ComparisonOp, expected: string | number | null, exact = false): boolean {
+export function compareValues(
+  actual: string | number | null,
+  op: ComparisonOp,
+  expected: string | number | null,
+  { isLiteral = false, mayNameNode = false }: ComparisonRules = {},
+): boolean {
   if (actual === null || expected === null) {
     if (op === '=') return actual === expected
     return op === '!=' && actual !== expected
   }
-  const left = normalizeForComparison(String(actual))
-  const wanted = normalizeForComparison(String(expected))
-  const right = exact ? wanted : expandNodeNumber(left, wanted)
-  const order = exact ? null : compareDecimals(left, right)
+  const left = String(actual)
+  const right = mayNameNode ? expandNodeNumber(left, String(expected)) : String(expected)
+  const order = isLiteral && (op === '=' || op === '!=') ? null : compareDecimals(left, right)
   switch (op) {
     case '=':
       return order === null ? left === right : order === 0

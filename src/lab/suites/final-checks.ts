@@ -1,5 +1,6 @@
 /** The checks at the end of a lab: recovery from all faults, checks of node state, history checkers, and the `always` rules. */
 
+import { hasAcknowledgedOperation } from '../../history/final-reads.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { CheckResult } from '../../report/result.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
@@ -13,7 +14,9 @@ import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
 
 /** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
-const CHECK_TIMEOUT_MS = 180_000
+export const CHECK_TIMEOUT_MS = 180_000
+
+const NO_DATA_HINT = 'If the lab is not about data, add "checks: none" to its front matter'
 
 /**
  * Runs the final checks. If `modeChecks` is false (`checks: none` in the lab), only the `always` rules are checked. On abort, returns the
@@ -34,6 +37,8 @@ export async function runFinalChecks(
     if (!signal.aborted) results.push(...((await withTimeout(run.clock, timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]))
   }
   if (modeChecks) {
+    // The recovery would hide what the lab's last fault does to a rule.
+    if (!signal.aborted) await lab.always.catchUp()
     if (run.load.running) await lab.typeAs('lab', 'load stop')
     // A deliberate bug may never become healthy, so skip the recovery check unless there are faults to undo.
     const hasFaults = run.chaos !== null || run.faults().length > 0
@@ -57,6 +62,8 @@ export async function runFinalChecks(
         // timing.
         const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && run.options.bug !== 'none'
         if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
+        const isEmpty = verdict.verdict === 'unknown' && !isExcused && !hasAcknowledgedOperation(run.history.events())
+        if (isEmpty) return [{ name, ...verdict, why: `${verdict.why}. ${NO_DATA_HINT}`, passed: false }]
         return [{ name, ...verdict, passed: isExcused || verdict.verdict === wanted }]
       })
     }
@@ -68,7 +75,7 @@ export async function runFinalChecks(
   return results
 }
 
-async function withTimeout<T>(clock: RunClock, ms: number, signal: AbortSignal, work: Promise<T>): Promise<T | null> {
+export async function withTimeout<T>(clock: RunClock, ms: number, signal: AbortSignal, work: Promise<T>): Promise<T | null> {
   const done = new AbortController()
   try {
     return await Promise.race([work, clock.delay(ms, AbortSignal.any([signal, done.signal])).then(() => null)])

@@ -5,6 +5,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, ProgramNotInstalled } from '../../util/io/environment-errors.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { waitUntilReady } from '../cluster-readiness.ts'
+import type { CommandScope } from '../commands/command-context.ts'
 import { outOfScopeOf } from '../expect/checks/check-runner.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
@@ -16,6 +17,7 @@ import { type AnswerRule, BlockState } from './block-state.ts'
 import { runFinalChecks } from './final-checks.ts'
 import { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
+import { judgeBeforeReset } from './reset-checks.ts'
 import { writeLabText } from './result-files.ts'
 import { buildSuiteResult, healthTimelineOf, operationCountsOf, outageOf } from './suite-result.ts'
 
@@ -72,7 +74,10 @@ class SuiteRunner {
   /** The run folder to which the lab's text was last written. */
   #folder = ''
   #outage: SuiteResult['outage']
-  #outOfScope: readonly string[] = []
+  readonly #outOfScope: string[] = []
+  /** The time that the checks before resets took, which the time limit leaves out. */
+  #resetCheckMs = 0
+  #resetCheckStartMs: number | null = null
   #verdicts: SuiteResult['verdicts'] = []
   #operations: SuiteResult['operations'] = { ok: 0, fail: 0, info: 0 }
   readonly #writeErrors: string[] = []
@@ -93,7 +98,10 @@ class SuiteRunner {
       // In slow motion, the rest of the suspension is already part of the lag.
       if (stopped) suspendedMs += ms * (lab?.run.clock.speed ?? 1)
     })
-    this.#startLimit(source.lab.limitMs * run.patience, () => performance.now() - startedMs - suspendedMs - (lab?.lagMs ?? 0))
+    this.#startLimit(
+      source.lab.limitMs * run.patience,
+      () => (this.#resetCheckStartMs ?? performance.now()) - this.#resetCheckMs - startedMs - suspendedMs - (lab?.lagMs ?? 0),
+    )
     const interrupt = (): void => this.#stop('interrupted')
     signal.addEventListener('abort', interrupt, { once: true })
     if (signal.aborted) interrupt()
@@ -133,6 +141,7 @@ class SuiteRunner {
     let checks: readonly CheckResult[] = []
     let healthTimeline: readonly HealthSpan[] = []
     this.#incidents.subscribe(lab)
+    if (this.#options.source.lab.checks) lab.beforeReset = (scope) => this.#judgeBeforeReset(scope)
     try {
       await waitUntilReady(lab, this.#stopping.signal)
       this.#readyNs = this.#clock.nowNs()
@@ -160,7 +169,7 @@ class SuiteRunner {
       if (!lab.resetting && !signal.aborted) {
         const finalChecks = await runFinalChecks(lab, source.lab.checks, labRun, signal)
         if (!signal.aborted) checks = finalChecks
-        if (source.lab.checks) this.#outOfScope = outOfScopeOf(lab.run)
+        if (source.lab.checks) this.#outOfScope.push(...outOfScopeOf(lab.run))
         await lab.run.pollHost()
       }
       if (!lab.resetting) this.#outage = outageOf(lab)
@@ -170,6 +179,18 @@ class SuiteRunner {
     }
     await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
     return { checks, healthTimeline }
+  }
+
+  async #judgeBeforeReset(scope: CommandScope): Promise<void> {
+    const strict = this.#options.strict === true || this.#options.source.lab.strict
+    const startMs = performance.now()
+    this.#resetCheckStartMs = startMs
+    try {
+      this.#outOfScope.push(...(await judgeBeforeReset({ ...scope, signal: this.#stopping.signal }, { strict })))
+    } finally {
+      this.#resetCheckMs += performance.now() - startMs
+      this.#resetCheckStartMs = null
+    }
   }
 
   /** Calls `write`. If writing to the run folder fails, the error is recorded but changes no verdict. */

@@ -70,11 +70,14 @@ export const subjects: readonly SubjectSpec[] = [
     'how many backups are in sync, according to the primary',
     (nodes) => primaryOf(nodes)?.status.map.backups.length ?? null,
   ),
-  processSubject(
-    'role',
-    'a server is primary, backup, joining (catching up), replica or waiting (no role yet); a monitor is monitor or standby',
-    ({ status }) => asPrimaryNodeStatus(status)?.role ?? asMonitorStatus(status)?.role ?? null,
-  ),
+  {
+    ...processSubject(
+      'role',
+      'a server is primary, backup, joining (catching up), replica or waiting (no role yet); a monitor is monitor or standby',
+      ({ status }) => asPrimaryNodeStatus(status)?.role ?? asMonitorStatus(status)?.role ?? null,
+    ),
+    values: ['primary', 'backup', 'joining', 'replica', 'waiting', 'monitor', 'standby'],
+  },
   hiddenInTable(nodeSubject('epoch-known', 'the newest epoch that the server knows', ({ epoch }) => epoch)),
   nodeSubject('last', 'the index of the last entry in the log', ({ last }) => last),
   nodeSubject('lag', 'how many entries of the primary the server lacks', (status, _id, nodes) => lagOf(status, nodes)),

@@ -122,7 +122,7 @@ describe('compare', () => {
     ['Oslo', '!=', 'Bergen', true],
     ['Oslo', '<', 'Bergen', false],
     ['Oslo', '>', 'Bergen', false],
-    ['n3', '=', '3', true],
+    ['n3', '=', '3', false],
     ['n3', '=', 'n3', true],
     [null, '=', null, true],
     [null, '!=', null, false],
@@ -136,9 +136,20 @@ describe('compare', () => {
 
   it('a quoted operand is text, even if it looks like a number', () => {
     expect(compareValues('007', '=', '7')).toBe(true)
-    expect(compareValues('007', '=', '7', true)).toBe(false)
-    expect(compareValues('n3', '=', '3')).toBe(true)
-    expect(compareValues('n3', '=', '3', true)).toBe(false)
+    expect(compareValues('007', '=', '7', { isLiteral: true })).toBe(false)
+  })
+
+  it('a number stands for a node only where one is meant', () => {
+    expect(compareValues('n3', '=', '3', { mayNameNode: true })).toBe(true)
+    expect(compareValues('n3', '=', '3')).toBe(false)
+  })
+
+  it('two different stored values are never equal', () => {
+    const value = fc.string({ unit: fc.constantFrom(...'n03.-+ \u00a0\u200bo\u0308\u00f6'), maxLength: 3 })
+    fc.assert(
+      fc.property(value, value, (a, b) => compareValues(a, '=', b, { isLiteral: true }) === (a === b)),
+      { seed: 1, numRuns: 5_000 },
+    )
   })
 
   it('exactly one of = and != holds, and for numbers exactly one of <, = and >', () => {

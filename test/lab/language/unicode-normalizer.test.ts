@@ -147,9 +147,9 @@ describe('Unicode-equivalent text', () => {
     expect(matchAnswer(['Malmo'], stored(composed)).ok).toBe(false)
   })
 
-  it('is equal in a comparison, also with a quoted operand', () => {
-    expect(compareValues(composed, '=', decomposed)).toBe(true)
-    expect(compareValues(composed, '!=', decomposed, true)).toBe(false)
+  it('differs in a comparison, as it does in the store', () => {
+    expect(compareValues(composed, '=', decomposed)).toBe(false)
+    expect(compareValues(composed, '!=', decomposed, { isLiteral: true })).toBe(true)
     expect(compareValues(composed, '=', 'Malmo')).toBe(false)
   })
 

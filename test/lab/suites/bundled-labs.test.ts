@@ -3,9 +3,12 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { initialSteps } from '../../../src/course/lessons/player/reducer.ts'
+import { whyConstant } from '../../../src/lab/exercised/constant-comparison.ts'
+import { withNestedCommands } from '../../../src/lab/language/command-ast-queries.ts'
 import type { LabStep } from '../../../src/lab/language/lab-file/lab-file-types.ts'
 import { bundledLabName, labsFolder, resolveLabPath } from '../../../src/lab/suites/bundled-labs.ts'
 import { loadLabs, readLabs } from '../../../src/lab/suites/lab-loader.ts'
+import { loadMode } from '../../../src/modes/load-mode.ts'
 import { groupSteps } from '../../../src/tui/lesson/block-rows.ts'
 
 const warnings: unknown[] = []
@@ -149,4 +152,29 @@ describe("in a user's project", () => {
       'labs/a.md:8: this block is indented by four spaces or a tab, so it is an example and does not run',
     ])
   })
+})
+
+test('no bundled lab compares with a literal in a way that cannot fail', async () => {
+  const found: string[] = []
+  let compared = 0
+  for (const { file, lab, protocols } of bundledLabs)
+    for (const { mode: name, parts } of lab.runs) {
+      const mode = protocols?.find((each) => each.name === name) ?? (await loadMode(name))
+      const commands = parts.flatMap((part) =>
+        part.kind === 'lab' ? part.steps.flatMap(({ command }) => withNestedCommands(command)) : [],
+      )
+      const variables = commands.flatMap((command) => (command.name === 'let' ? [command.variable] : []))
+      for (const command of commands) {
+        if (command.name !== 'expect' && command.name !== 'always') continue
+        const { claim, not } = command.expectation
+        if (claim.kind !== 'comparison' || claim.operand.kind === 'variable') continue
+        compared++
+        // An ordering holds only for a number, so a number stands in for the observed value.
+        const observed = claim.op === '=' || claim.op === '!=' ? [] : [1]
+        const wanted = claim.operand.kind === 'text' ? claim.operand.text : null
+        if (whyConstant(claim, { mode, not, variables, wanted, observed }) !== null) found.push(`${file}: ${command.text}`)
+      }
+    }
+  expect(compared).toBeGreaterThan(100)
+  expect(found).toEqual([])
 })

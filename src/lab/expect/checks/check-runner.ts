@@ -93,6 +93,11 @@ export async function judgeUnrecorded(run: Run, name: string): Promise<Verdict> 
   return (await judge(run, name)).verdict
 }
 
+/** Judges the operations that the history has, without the final reads. The verdict does not become a result of the run. */
+export async function judgeWithoutReads(run: Run, checker: CheckSpec): Promise<Verdict> {
+  return (await judgeHistory(run, checker)).verdict
+}
+
 async function judge(run: Run, name: string): Promise<TimedVerdict> {
   const http = name === NOTHING_LOST || name === NO_DUPLICATES ? run.mode.data?.http : undefined
   const why = http === undefined ? (run.mode.data?.whyUncheckable?.(name) ?? null) : null

@@ -89,7 +89,10 @@ export const raftSubjects: readonly SubjectSpec[] = [
     'how many members receive the log but do not vote',
     clusterSubjectReader(({ learners }) => learners.length),
   ),
-  nodeSubject('role', 'follower, pre-candidate, candidate, leader, learner, or outsider (not a member)', displayRoleOf),
+  {
+    ...nodeSubject('role', 'follower, pre-candidate, candidate, leader, learner, or outsider (not a member)', displayRoleOf),
+    values: ['follower', 'pre-candidate', 'candidate', 'leader', 'learner', 'outsider'],
+  },
   nodeSubject('first', 'the index of the first entry in the log; earlier entries are in a snapshot', (status) => status.first),
   nodeSubject('last', 'the index of the last entry', (status) => status.last),
   nodeSubject('commit', 'the commit index', (status) => status.commit),

@@ -1,0 +1,48 @@
+/** Judges the history of a cluster that `reset` is about to replace, since the final checks see only the last cluster. */
+import { checkCatalog } from '../../checkers/catalog.ts'
+import type { Verdict } from '../../checkers/checker.ts'
+import { hasAcknowledgedOperation } from '../../history/final-reads.ts'
+import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
+import type { CommandScope } from '../commands/command-context.ts'
+import { executeRecover } from '../commands/faults/recover-command.ts'
+import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
+import { checksInUse, judgeUnrecorded, judgeWithoutReads } from '../expect/checks/check-runner.ts'
+import type { Run } from '../run/run.ts'
+import { CHECK_TIMEOUT_MS, withTimeout } from './final-checks.ts'
+
+/**
+ * Warns about a violation that the lab has not asserted, and returns what was left unjudged, one clause each. A violation is no failure,
+ * because labs lose data on purpose and then reset. Only a strict lab pays for a recovery, which the final reads need after a fault.
+ */
+export async function judgeBeforeReset(scope: CommandScope, { strict }: { readonly strict: boolean }): Promise<readonly string[]> {
+  const { run, session, signal, line } = scope
+  if (run.load.running) await run.load.stop()
+  const names = checksInUse(run).filter((name) => name !== INVARIANTS_CHECK || run.options.bug === 'none')
+  const hasSeenViolation = names.some((name) => run.checked.get(name)?.verdict.verdict === 'invalid')
+  if (hasSeenViolation || !hasAcknowledgedOperation(run.history.settle())) return []
+  const hasFaults = (): boolean => run.chaos !== null || run.faults().length > 0
+  if (strict && hasFaults()) await executeRecover(scope)
+  const canRead = strict || !hasFaults()
+  if (canRead) await endOpenTransactions(run)
+  const where = `before the reset${line === undefined ? '' : ` in line ${line}`}`
+  const unjudged = canRead ? [] : [`the writes ${where}: a fault was still active, so they were not read again`]
+  for (const name of names) {
+    const work = canRead ? judgeUnrecorded(run, name) : judgeAsRecorded(run, name)
+    const verdict = await withTimeout(run.clock, CHECK_TIMEOUT_MS * session.patience, signal, work)
+    if (signal.aborted) break
+    if (verdict?.verdict === 'invalid') {
+      const message = `before this reset, ${name} is invalid: ${verdict.why}. If you intend that, put "expect not ${name}" before the reset`
+      session.warn({ code: 'violation-before-reset', message, ...(line !== undefined && { line }) })
+      break
+    }
+    if (canRead && verdict?.verdict !== 'valid') unjudged.push(`${name} ${where}: ${verdict?.why ?? 'no verdict in time'}`)
+  }
+  return unjudged
+}
+
+/** Returns null unless the recorded operations alone decide the check. A write that a read missed may be on a node that is down. */
+async function judgeAsRecorded(run: Run, name: string): Promise<Verdict | null> {
+  const checker = checkCatalog.get(name)
+  const verdict = checker === undefined ? null : await judgeWithoutReads(run, checker)
+  return verdict?.missed === true ? null : verdict
+}

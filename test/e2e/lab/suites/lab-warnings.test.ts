@@ -1,0 +1,116 @@
+/** Runs labs that pass without testing what they seem to, and labs whose `always` rule is broken only briefly. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import type { SuiteResult } from '../../../../src/report/result.ts'
+import { must, openSmall } from '../../../lab/real-lab.ts'
+import { block, labText, run } from '../../../lab/suites/run-labs-fixture.ts'
+
+const PUT = '> put a 1 timeout=20s'
+
+/** Runs a lab with these blocks. Each warning is given as its code and the command on its line. */
+async function runBlocks(blocks: readonly (readonly string[])[], ...front: readonly string[]) {
+  const text = labText(blocks.map((lines, at) => block(`Block ${at}`, lines)).join('\n'), ...front)
+  const suite = (await run({ 'a.md': text })).suite()
+  expect(suite.cases.map(({ why }) => why)).toEqual(blocks.map(() => null))
+  const warnings = (suite.warnings ?? []).map(({ code, line = 0 }) => [code, text.split('\n')[line - 1]])
+  return { suite, warnings }
+}
+
+function rulesOf({ checks }: SuiteResult): readonly string[] {
+  return checks.filter(({ name }) => name.startsWith('always')).map(({ verdict }) => verdict)
+}
+
+test('work that never ran or never succeeded is named with its line', async () => {
+  const { suite, warnings } = await runBlocks(
+    [
+      [PUT, '> after 10m kill n1', '> every 10m put b 1'],
+      ['> let old = leader', '> expect leader != old', '> expect leader = 1', '> after 1ms kill dead', '> chaos start every=10m keep=none'],
+      ['> kill n1', '> load start timeout=100ms', '> expect ended-ops > 0 within 20s', '> load stop'],
+    ],
+    'strict: true',
+  )
+  expect(warnings).toEqual([
+    ['fault-never-struck', '> after 10m kill n1'],
+    ['scheduled-command-never-ran', '> every 10m put b 1'],
+    ['constant-comparison', '> expect leader != old'],
+    ['scheduled-command-failed', '> after 1ms kill dead'],
+    ['fault-never-struck', '> chaos start every=10m keep=none'],
+    ['load-without-success', '> load start timeout=100ms'],
+  ])
+  expect(suite.strict).toBe(true)
+  expect(suite.warnings?.[0]?.file).toBe(suite.file)
+})
+
+test('a lab whose faults struck has no warning, and says what it exercised on all its clusters', async () => {
+  const { suite, warnings } = await runBlocks([
+    [PUT, '> after 1ms clock n1 +1s', '> expect faults = 1 within 20s', PUT, PUT, '> clock n1 ok', PUT],
+    ['> reset', PUT, '> restart n1', PUT, '> kill n1'],
+    ['> load start timeout=100ms', '> expect ended-ops > 0 within 20s', '> load stop', '> expect acked = 0'],
+  ])
+  expect(warnings).toEqual([])
+  expect(suite.strict).toBeUndefined()
+  expect(suite.exercised).toEqual({
+    faults: ['clock n1 +1s', 'restart n1', 'kill n1'].map((command) => ({ command, count: 1 })),
+    succeeded: { before: 2, during: 2, after: 2 },
+  })
+})
+
+test('a counted fault that is refused once gets a warning', { tags: 'deep' }, async () => {
+  const { warnings } = await runBlocks([[PUT, '> every 1ms kill n1 times=2', '> expect faults = 1 within 20s', '> wait 1s']])
+  expect(warnings).toEqual([['scheduled-command-failed', '> every 1ms kill n1 times=2']])
+})
+
+const LOSS = [PUT, '> wipe n1 as=amnesiac', '> restart n1', '> expect healthy within 20s']
+
+test('a write that was lost before a reset gets a warning, even if nothing read it', async () => {
+  const { suite, warnings } = await runBlocks([[...LOSS, '> reset', PUT]])
+  expect(warnings).toEqual([['violation-before-reset', '> reset']])
+  expect(suite.checks.filter(({ passed }) => !passed)).toEqual([])
+})
+
+test('a loss that the lab asserts before a reset gets no warning', { tags: 'deep' }, async () => {
+  expect((await runBlocks([[...LOSS, '> expect not nothing-lost', '> reset', PUT]])).warnings).toEqual([])
+})
+
+test('a fault hides a loss from a reset only if the lab is not strict, and the result says so', { tags: 'deep' }, async () => {
+  const blocks = [[...LOSS, '> kill n1', '> reset', PUT]]
+  const lenient = await runBlocks(blocks)
+  expect([lenient.warnings, lenient.suite.outOfScope?.length]).toEqual([[], 1])
+  expect((await runBlocks(blocks, 'strict: true')).warnings).toEqual([['violation-before-reset', '> reset']])
+})
+
+const FAILING = ['> cas a 5 6', 'fail *']
+
+test('a rule sees what the next block, mark or command would hide', async () => {
+  const { suite } = await runBlocks([
+    [PUT, '> always failed-ops = 0', '> always failed-ops <= 1', '> always failed-ops <= 2', '> always failed = 0'],
+    FAILING,
+    FAILING,
+    ['> mark', ...FAILING, '> always local(a, n1) = 1', '> put a 2', PUT, '> restart n1'],
+  ])
+  expect(rulesOf(suite)).toEqual(['invalid', 'invalid', 'valid', 'invalid', 'invalid'])
+})
+
+test('a dead node does not hide a violation on another one, and neither does a reset', { tags: 'deep' }, async () => {
+  const rules = ['> always local(a, all) != 2', '> always failed-ops = 0']
+  const { suite } = await runBlocks(
+    [[PUT, ...rules, '> kill follower', '> put a 2 timeout=20s', '> expect local(a, leader) = 2', ...FAILING, '> reset', PUT]],
+    'nodes: 3',
+  )
+  expect(rulesOf(suite)).toEqual(['invalid', 'invalid'])
+})
+
+test("a stored value compares literally, and a session's result has its warnings and scope", async () => {
+  const lab = await openSmall({ nodes: 1 })
+  try {
+    await must(lab, 'put a n1 timeout=20s', 'put b 007 timeout=20s', 'after 10m kill n1')
+    await must(lab, 'expect local(a, n1) = n1', 'expect local(a, n1) != 1', 'expect local(b, n1) != 7', 'expect local(b, n1) > 6')
+  } finally {
+    await lab.close()
+  }
+  expect(JSON.parse(readFileSync(join(lab.folder, 'result.json'), 'utf8'))).toMatchObject({
+    warnings: [{ code: 'fault-never-struck' }],
+    exercised: { faults: [], succeeded: { before: 2 } },
+  })
+})
