@@ -1,5 +1,4 @@
 /** Judges the history of a cluster that `reset` is about to replace, since the final checks see only the last cluster. */
-import { checkCatalog } from '../../checkers/catalog.ts'
 import type { Verdict } from '../../checkers/checker.ts'
 import { hasAcknowledgedOperation } from '../../history/final-reads.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
@@ -42,7 +41,6 @@ export async function judgeBeforeReset(scope: CommandScope, { strict }: { readon
 
 /** Returns null unless the recorded operations alone decide the check. A write that a read missed may be on a node that is down. */
 async function judgeAsRecorded(run: Run, name: string): Promise<Verdict | null> {
-  const checker = checkCatalog.get(name)
-  const verdict = checker === undefined ? null : await judgeWithoutReads(run, checker)
+  const verdict = await judgeWithoutReads(run, name)
   return verdict?.missed === true ? null : verdict
 }

@@ -93,8 +93,15 @@ export async function judgeUnrecorded(run: Run, name: string): Promise<Verdict> 
   return (await judge(run, name)).verdict
 }
 
-/** Judges the operations that the history has, without the final reads. The verdict does not become a result of the run. */
-export async function judgeWithoutReads(run: Run, checker: CheckSpec): Promise<Verdict> {
+/**
+ * Judges the operations that the history has, without the final reads. The verdict does not become a result of the run. Returns null for a
+ * check that has to ask the cluster.
+ */
+export async function judgeWithoutReads(run: Run, name: string): Promise<Verdict | null> {
+  const { data, checks } = run.mode
+  const checker = checkCatalog.get(name)
+  const asksCluster = data?.http !== undefined || checks.includes(WORKLOAD_CHECK) || findModeCheck(run, name) !== undefined
+  if (checker === undefined || asksCluster || (data?.whyUncheckable?.(name) ?? null) !== null) return null
   return (await judgeHistory(run, checker)).verdict
 }
 
