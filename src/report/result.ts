@@ -18,6 +18,8 @@ export interface CommandResult {
   /** The expected output, or null if the lab only expects `ok`. */
   readonly expected: string | null
   readonly actual: string
+  /** The verdicts of the checks that the command ran. Absent in the results of earlier versions. */
+  readonly verdicts?: readonly NamedVerdict[]
   /** Set if the answer matched only in the wording of an earlier version. `run --update` rewrites such a line. */
   readonly earlierWording?: true
   /** How many milliseconds later the command started than the lab scheduled with `at`. Zero if it was on time or had no `at`. */

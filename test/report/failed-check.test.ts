@@ -1,10 +1,10 @@
 /** A check that failed a step of the lab is explained in the terminal, and marked on the page. */
 import { expect, test } from 'vitest'
 import { formatCompletion, formatWitnessEvents } from '../../src/checkers/explain/verdict-format.ts'
-import { failureLines } from '../../src/report/formats/reporter-phrases.ts'
+import { failedCheck, failureLines } from '../../src/report/formats/reporter-phrases.ts'
 import { collectVerdicts } from '../../src/report/recording/check-verdicts.ts'
 import type { EventSummary, SavedResult } from '../../src/report/recording/model.ts'
-import type { CaseResult } from '../../src/report/result.ts'
+import type { CaseResult, NamedVerdict } from '../../src/report/result.ts'
 import { LabHistory } from '../checkers/transactions/lab-history.ts'
 import { checkEvents } from '../checkers/transactions/simulated-session.ts'
 
@@ -38,6 +38,15 @@ test.each([
   const summary = { checks: [{ name: 'serializable', atNs: 0, ...verdict }] } as unknown as EventSummary
   const [row] = collectVerdicts(summary, { cases: [step], checks: [] } as unknown as SavedResult, 100)
   expect(row?.failedStep === true).toBe(isBlamed)
+})
+
+test("a command's verdicts decide whether the check failed it, whatever its answer says", () => {
+  const blamed = (actual: string, verdicts: readonly NamedVerdict[]) => {
+    const step = stepThatAnswered(actual)
+    return failedCheck({ ...step, commands: step.commands.map((command) => ({ ...command, verdicts })) })?.name
+  }
+  expect(blamed('other words', [{ name: 'serializable', verdict: 'invalid' }])).toBe('serializable')
+  expect(blamed('serializable is invalid', [])).toBeUndefined()
 })
 
 test('a witness says that its transactions committed', () => {

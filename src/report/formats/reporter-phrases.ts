@@ -127,9 +127,14 @@ export function failedCommand({ commands, failedIndex }: CaseResult): CommandRes
 export function failedCheck(result: CaseResult): { readonly name: string; readonly verdict: Verdict } | null {
   const event = result.status === 'failed' ? result.events.findLast(({ type }) => type === 'check') : undefined
   const { name = '', verdict } = (event ?? {}) as { readonly name?: string; readonly verdict?: Verdict }
-  const actual = failedCommand(result)?.actual ?? ''
-  if (verdict?.verdict !== 'invalid') return null
-  return actual.includes(`${name} is invalid`) || actual.includes(`${name}: invalid`) ? { name, verdict } : null
+  const command = failedCommand(result)
+  return verdict?.verdict === 'invalid' && command !== null && foundViolation(command, name) ? { name, verdict } : null
+}
+
+function foundViolation({ verdicts, actual }: CommandResult, check: string): boolean {
+  // A result without `verdicts` has only the answer's text.
+  if (verdicts === undefined) return actual.includes(`${check} is invalid`) || actual.includes(`${check}: invalid`)
+  return verdicts.some(({ name, verdict }) => name === check && verdict === 'invalid')
 }
 
 /** Returns the file and line of the command that failed, or of the block itself if no command failed. */

@@ -9,6 +9,7 @@ import type { SavedResult } from './model.ts'
 import { parseHistoryEvent } from './operation-pairing.ts'
 
 const verdict = oneOf('valid', 'invalid', 'unknown')
+const namedVerdict = fields<NamedVerdict>({ name: text, verdict })
 const stall = fields<Stall>({ time: number, ms: number, where: text, stopped: optional(boolean), labMs: optional(number) })
 const command = fields<CommandResult>({
   line: number,
@@ -16,6 +17,7 @@ const command = fields<CommandResult>({
   passed: boolean,
   expected: nullable(text),
   actual: text,
+  verdicts: optional(list(namedVerdict)),
   earlierWording: optional(boolean),
   lateMs: number,
   ms: number,
@@ -80,7 +82,7 @@ export const isSavedResult = fields<SavedResult>({
   round: number,
   cases: list(block),
   checks: list(check),
-  verdicts: list(fields<NamedVerdict>({ name: text, verdict })),
+  verdicts: list(namedVerdict),
   operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number }),
   outage: optional(fields<UserOutage>({ ms: number, writes: number, failed: number, slow: number, hasEnded: boolean })),
   ribbon: list(fields<HealthSpan>({ state: oneOf('healthy', 'degraded', 'unhealthy'), ms: number })),
