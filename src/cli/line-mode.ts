@@ -2,6 +2,7 @@
  * Line mode: reads one command per line from standard input and waits for each unless it ends in `&`. Answers start in column 0, events
  * start with `#`, and errors go to standard error with the line number.
  */
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Scene } from '../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../lab/answer-types.ts'
 import { commandNameOfLine, mayStillHappenSuffix, VERDICT_COMMANDS } from '../lab/language/command-classification.ts'
@@ -18,6 +19,9 @@ import { type CliContext, fitToTerminal, printLine, printLines } from './context
 
 /** Maximum number of concurrent `&` commands. At the limit, the next line waits for one to finish. */
 const MAX_BACKGROUND = 1000
+
+/** How long to wait for the end of the input, once nobody reads the output. */
+const END_OF_INPUT_MS = 500
 
 /** Commands whose failure makes the whole script fail. */
 const ASSERTING_COMMANDS: readonly string[] = [...VERDICT_COMMANDS, 'always', 'run']
@@ -47,20 +51,39 @@ export async function runLineMode(options: LineModeOptions): Promise<number> {
   lab.on('event', (event) => session.handleEvent(event))
   try {
     const input = options.lines[Symbol.asyncIterator]()
+    let unread: Promise<IteratorResult<string>> | null = null
     while (!session.isOver) {
-      const next = await Promise.race([input.next(), session.stopped])
+      unread = input.next()
+      const next = await Promise.race([unread, session.stopped])
       if (next === 'left' || next.done === true) break
+      unread = null
       await Promise.race([session.handleLine(next.value), session.stopped])
     }
     await Promise.race([session.waitForBackground(), session.stopped])
+    if (options.stdoutClosed.aborted) await session.noteUnjudgedInput(() => hasMoreCommands(input, unread ?? input.next()))
   } catch (error) {
     session.handleError(error)
   }
   for (const unsubscribe of unsubscribers) unsubscribe()
   const { scene } = lab
   await lab.close().catch((error: unknown) => session.handleError(error))
+  for (const { message } of lab.session?.warnings ?? []) printLine(context.stderr, `warning: ${message}`)
   if (context.isInteractive === true) printLines(context.stderr, fitToTerminal(context, session.summary(scene)))
   return session.code
+}
+
+/** Input that is still open after a short wait counts as holding a command. */
+async function hasMoreCommands(input: AsyncIterator<string>, first: Promise<IteratorResult<string>>): Promise<boolean> {
+  const deadlineMs = performance.now() + END_OF_INPUT_MS
+  const timeout = delay(END_OF_INPUT_MS, 'open' as const)
+  for (let next = first; ; next = input.next()) {
+    const line = await Promise.race([next, timeout])
+    if (line === 'open') return true
+    if (line.done === true) return false
+    const text = normaliseInputLine(line.value)
+    if (text !== '' && !text.startsWith('#')) return !isQuitCommand(text)
+    if (performance.now() > deadlineMs) return true
+  }
 }
 
 class LineSession {
@@ -74,6 +97,9 @@ class LineSession {
   #running: AbortController | null = null
   #armedUntilMs = 0
   #hasReportedError = false
+  #hasQuit = false
+  /** Whether a command was still running when the reader of the output left. */
+  #wasCut = false
   isOver = false
 
   constructor(options: LineModeOptions) {
@@ -82,7 +108,14 @@ class LineSession {
       this.#resolveStopped = resolve
     })
     if (options.stdoutClosed.aborted) this.#stop()
-    options.stdoutClosed.addEventListener('abort', () => this.#stop(), { once: true })
+    options.stdoutClosed.addEventListener(
+      'abort',
+      () => {
+        this.#wasCut = this.#running !== null || this.#background.size > 0
+        this.#stop()
+      },
+      { once: true },
+    )
   }
 
   get code(): number {
@@ -94,6 +127,7 @@ class LineSession {
     const text = normaliseInputLine(typed)
     if (text === '' || text.startsWith('#')) return
     if (isQuitCommand(text)) {
+      this.#hasQuit = true
       this.isOver = true
       return
     }
@@ -114,6 +148,13 @@ class LineSession {
     const { lab } = this.#options
     if (this.#background.size > 0 && lab.scene.slowMotion?.speed === 0) await lab.do(`${lab.builtInName?.('speed') ?? 'speed'} 1`)
     await Promise.all(this.#background)
+  }
+
+  /** A script that stopped because nobody reads its output has no verdict, unless all its commands had ended. */
+  async noteUnjudgedInput(hasMore: () => Promise<boolean>): Promise<void> {
+    if (!this.#wasCut && (this.#hasQuit || !(await hasMore()))) return
+    this.#exitCodes.push(exit.unknown)
+    printLine(this.#options.context.stderr, 'splitbrain: the output was closed, so the rest of the input did not run')
   }
 
   interrupt(): void {

@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
+import { isSchedulePath } from '../events/saved-steps.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { modeWithSynonym, namesMode } from '../modes/mode-table.ts'
@@ -11,6 +12,7 @@ import { exit, exitOfError } from '../report/exit-codes.ts'
 import { messageOf } from '../util/error-message.ts'
 import { commandHint, shellQuote } from '../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
+import { guardOutputs } from '../util/io/output-guard.ts'
 import type { LabStart } from './commands/interactive-lab.ts'
 import { type CliContext, printLine, withWorkflowGuard } from './context.ts'
 import { normaliseDashes } from './flags/dash-normalisation.ts'
@@ -19,22 +21,32 @@ import { modeFromFlag } from './flags/mode-flag.ts'
 import { detectSwallowedFlags } from './flags/npm-swallowed-flags.ts'
 import { excludedSimFlags } from './flags/sim-flags.ts'
 import { lazyModules } from './lazy-modules.ts'
+import { COMMAND_FILES, filesNamedBy } from './output/command-files.ts'
 import { connectToContext } from './output/commander-output.ts'
 import { standardStreams, whenFlushed } from './output/non-blocking-streams.ts'
+import type { PendingResults } from './output/pending-results.ts'
 import { buildProgram } from './program.ts'
+import { checkResourceLimits } from './resource-limits.ts'
 import { unknownWordMessage } from './spelling-suggestions.ts'
 import { onStopSignal } from './stop-signals.ts'
 
 /** The subcommands that take a mode's settings as flags. */
 const SETTING_FLAG_COMMANDS = new Set(['sim', 'debug', 'explore'])
 
+/** The subcommands that start a cluster or several threads. */
+const THREADED_COMMANDS = new Set(['run', 'play', 'mark', 'sim'])
+
 /** Runs the CLI and returns the exit code. Never rejects: every error becomes one line on standard error. */
 export async function main(argv: readonly string[], baseContext: CliContext): Promise<number> {
   const context = withWorkflowGuard(baseContext)
+  let pending: PendingResults | null = null
   try {
     // Maelstrom passes a word with a typographic dash to the node, so its command gets the words as they were typed.
-    return await dispatch(argv[0] === 'maelstrom' ? argv : normaliseDashes(argv), context)
+    const words = argv[0] === 'maelstrom' ? argv : normaliseDashes(argv)
+    pending = await claimResults(words, context)
+    return await dispatch(words, context)
   } catch (error) {
+    pending?.fail(error)
     if (error instanceof CommanderError) return error.exitCode === 0 ? exit.passed : exit.usage
     const message = messageOf(error)
     // A multi-line message lists one problem per line, each with its own location, so it gets no prefix.
@@ -42,6 +54,18 @@ export async function main(argv: readonly string[], baseContext: CliContext): Pr
     if (context.env.SPLITBRAIN_DEBUG !== undefined && error instanceof Error) printLine(context.stderr, error.stack ?? '')
     return exitOfError(error)
   }
+}
+
+/** Runs before the flags are checked and the mode is loaded, because a mistake in either must not leave an earlier result in place. */
+async function claimResults(argv: readonly string[], context: CliContext): Promise<PendingResults | null> {
+  const at = argv[0]?.startsWith('-') ? argv.findIndex((word) => Object.hasOwn(COMMAND_FILES, word)) : 0
+  const name = argv[at] ?? ''
+  const outputFlags = Object.keys(COMMAND_FILES[name]?.outputs ?? {})
+  if (outputFlags.every((flag) => flagValue(flag, argv) === null)) return null
+  const command = buildProgram({ context, start: null, done: () => {} }).program.commands.find((one) => one.name() === name)
+  const files = command && filesNamedBy(command, argv.slice(at + 1))
+  if (files === undefined || files.results.length === 0) return null
+  return new (await import('./output/pending-results.ts')).PendingResults(files, context.env)
 }
 
 async function dispatch(argv: readonly string[], context: CliContext): Promise<number> {
@@ -64,18 +88,27 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
   if (!isSubcommand && flagValue('--app', argv) !== null && !program.options.some(({ long }) => long === '--app'))
     throw new UsageError(NEEDS_REAL_SERVERS)
   connectToContext(program, context)
-  program.hook('preAction', (_, command) => {
-    if (command !== program) rejectFlagsBeforeCommand(command, program)
-    checkWorkingDirectory()
-  })
   const excluded = first === 'sim' ? excludedSimFlags(argv) : []
   const resolved = settingFlags.get(isSubcommand ? first : program.name())?.resolveClashes(argv, excluded)
   for (const warning of resolved?.warnings ?? []) printLine(context.stderr, `splitbrain: ${warning}`)
-  await program.parseAsync(resolved?.argv ?? argv, { from: 'user' })
+  const words = resolved?.argv ?? argv
+  program.hook('preAction', (_, command) => {
+    if (command !== program) rejectFlagsBeforeCommand(command, program)
+    checkWorkingDirectory()
+    const { outputs, inputs } = filesNamedBy(command, words.slice(1))
+    guardOutputs(outputs, inputs)
+    if (command === program || THREADED_COMMANDS.has(command.name())) checkResourceLimits()
+  })
+  await program.parseAsync(words, { from: 'user' })
   return code
 }
 
 function unknownCommandMessage(word: string, subcommands: readonly string[]): string {
+  const hint = (command: string): string => commandHint(`splitbrain ${command} ${shellQuote(word)}`)
+  if (/\.md$/i.test(word))
+    return `unknown command "${word}". To run that lab, write ${hint('run')}. To follow it step by step, write ${hint('play')}`
+  if (isSchedulePath(word))
+    return `unknown command "${word}". To run that schedule, write ${hint('run')}. To step through it, write ${hint('debug')}`
   const mode = namesMode(word) ? word : modeWithSynonym(word)
   return mode === undefined
     ? `${unknownWordMessage('command', word, subcommands)}; ${commandHint('splitbrain --help')} lists them`

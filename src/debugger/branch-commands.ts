@@ -4,6 +4,8 @@ import { saveSchedule } from '../sim/schedule/saved-schedule.ts'
 import type { Schedule } from '../sim/schedule/schedule.ts'
 import { shrinkSchedule } from '../sim/shrinking/schedule-shrinker.ts'
 import { commandHint, shellQuote } from '../util/io/command-hint.ts'
+import { refusalOf } from '../util/io/output-guard.ts'
+import { outputKinds } from '../util/io/output-kinds.ts'
 import { plural } from '../util/plural.ts'
 import { Branch } from './branch.ts'
 import { type Answer, type CommandScope, type DebugCommand, numberOf, takesNothing } from './command-types.ts'
@@ -47,11 +49,18 @@ export const BRANCH_COMMANDS: readonly DebugCommand[] = [
   },
   {
     names: ['save'],
-    help: [['save FILE', 'saves this whole branch, for splitbrain debug and splitbrain run']],
-    run({ session: { branch, start } }, rest) {
-      const name = rest.replace(/^(["'])(.*)\1$/, '$2')
+    help: [['save FILE [force]', 'saves this whole branch, for splitbrain debug and splitbrain run']],
+    run({ session }, rest) {
+      const { branch, start } = session
+      const typed = rest.replace(/\s+force$/, '')
+      const name = typed.replace(/^(["'])(.*)\1$/, '$2')
       if (name === '') throw new UsageError(`a file name is missing. Example: save bug${EXTENSION}`)
       const file = name.endsWith(EXTENSION) ? name : `${name}${EXTENSION}`
+      const isForced = typed !== rest
+      const output = { option: 'save', path: file, kind: isForced ? outputKinds.forced : outputKinds.schedule }
+      const opened = { paths: isForced || session.file === undefined ? [] : [session.file], role: 'the schedule that is open' }
+      const refusal = refusalOf(output, [], opened)
+      if (refusal !== null) throw new UsageError(`${refusal}. To overwrite it, type: save ${typed} force`)
       saveSchedule(file, { mode: start.mode, bug: start.bug, schedule: scheduleOf(branch) })
 
       return { lines: [`saved ${plural(branch.length, 'step')}: ${commandHint(`splitbrain run ${shellQuote(file)}`)}`] }

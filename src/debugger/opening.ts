@@ -40,7 +40,7 @@ export async function openSession(target: DebugTarget, signal: AbortSignal): Pro
   const { schedule, origin, expected } = scheduleOf(target)
   const { choices, ...start } = schedule
   const branch = await Branch.load({ mode, bug, ...start }, choices, signal)
-  const session = new DebugSession(branch, origin)
+  const session = new DebugSession(branch, origin, target.kind === 'saved' ? target.file : undefined)
   if (branch.violation !== null) session.goTo(branch.length)
   const [firstSkipped] = branch.skipped
   const source = target.kind === 'seed' ? `sim finds that ${origin} violates` : 'the saved run violated'

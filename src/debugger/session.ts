@@ -19,13 +19,16 @@ export interface ListedBranch {
 
 export class DebugSession {
   readonly branches: ListedBranch[] = []
+  /** The schedule file that was opened. */
+  readonly file: string | undefined
   watches: readonly Expression[] = []
   /** The processes and paths that the state is narrowed to, such as `n1`, `log` or `n1.log`. Empty shows all. */
   shown: readonly string[] = []
   #current: ListedBranch
   #cached: { readonly branch: Branch; readonly builder: MomentBuilder; readonly moment: Moment } | null = null
 
-  constructor(branch: Branch, origin: string) {
+  constructor(branch: Branch, origin: string, file?: string) {
+    this.file = file
     this.#current = { branch, origin, position: 0 }
     this.branches.push(this.#current)
   }

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
 import { runLineMode } from '../../src/cli/line-mode.ts'
+import type { LabWarning } from '../../src/report/warning.ts'
 import { FakeLab, ok } from '../tui/fake-lab.ts'
 import { testContext } from './fake-context.ts'
 
@@ -213,14 +214,32 @@ describe('ctrl-c and a closed pipe', () => {
     expect(test.stdout).toBe('ok\n')
   })
 
-  it('a closed pipe ends the script silently, even while a command runs', async () => {
+  it('a closed pipe ends the script without a verdict, even while a command runs', async () => {
     const lab = new FakeLab()
     const deaf = new AbortController()
     const { test, ended } = start(['put a 1', 'put b 1'], lab, deaf.signal)
     await vi.waitFor(() => expect(lab.asked).toHaveLength(1))
     deaf.abort()
-    expect(await ended).toBe(0)
-    expect(test.stderr).toBe('')
+    expect(await ended).toBe(4)
+    expect(test.stderr).not.toBe('')
     expect(lab.closed).toBe(1)
+  })
+
+  it.each([
+    [['# a comment', 'expect healthy'], 4],
+    [['# a comment', ''], 0],
+    [['quit', 'expect healthy'], 0],
+  ])('a closed pipe with the lines %j left gives exit code %i', async (lines, code) => {
+    const { lab, ended } = start(lines, new FakeLab(), AbortSignal.abort())
+    expect(await ended).toBe(code)
+    expect(lab.asked).toEqual([])
+  })
+
+  it('warnings that arise while the lab closes go to standard error, and keep the exit code', async () => {
+    const warnings: LabWarning[] = []
+    const close = async (): Promise<void> => void warnings.push({ code: 'fault-never-struck', message: 'never struck' })
+    const { test, ended } = start([], Object.assign(new FakeLab(), { session: { warnings }, close }))
+    expect(await ended).toBe(0)
+    expect(test.stderr).toContain('never struck')
   })
 })

@@ -57,7 +57,6 @@ export async function checkCommand(
   return EXIT_CODES[verdict.verdict]
 }
 
-/** Requiring the extension keeps a slip of the hand from replacing the history with its report. */
 function validateReportPath(report: string): void {
   if (statSync(report, { throwIfNoEntry: false })?.isDirectory() === true)
     throw new UsageError(`--report ${report} is a folder; name a file`)

@@ -12,8 +12,8 @@ import { parseEventName } from '../../protocol/logical-timestamps.ts'
 import { needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import { exit } from '../../report/exit-codes.ts'
 import { SHIVIZ_REGEX, shivizLog } from '../../report/formats/shiviz.ts'
+import { writePageFile } from '../../report/page/atomic-write.ts'
 import { messageOf } from '../../util/error-message.ts'
-import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { readJsonLines } from '../../util/io/json-lines.ts'
@@ -44,7 +44,7 @@ export async function clocksCommand(
   if (all.length === 0)
     throw new UsageError(`${folder} has no event ids, because an older version of Splitbrain recorded it. Record the run again`)
   try {
-    writeFileAtomically(shiviz, shivizLog(all))
+    writePageFile(shiviz, shivizLog(all))
   } catch (error) {
     throw new EnvironmentFailure(`${shiviz} cannot be written: ${messageOf(error)}`, error)
   }

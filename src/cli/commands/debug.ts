@@ -113,8 +113,10 @@ async function runLines(context: CliContext, { session, title, warnings }: Opene
   for await (const text of readLines(context.stdin)) {
     const line = normaliseInputLine(text)
     number++
-    if (isQuitCommand(line) || context.stdoutClosed.aborted) break
+    if (isQuitCommand(line)) break
     if (line === '' || line.startsWith('#')) continue
+    // The commands that are left out might have found a violation.
+    if (context.stdoutClosed.aborted) return session.branch.violation === null ? exit.unknown : exit.failed
     if (!isInteractive) printLine(stdout, `> ${line}`)
     try {
       print(await runCommand(scope, line))

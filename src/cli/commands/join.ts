@@ -19,9 +19,11 @@ import { escapeControls } from '../../util/control-characters.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { parseJsonObject } from '../../util/io/json-lines.ts'
+import { guardOutputs } from '../../util/io/output-guard.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { plural } from '../../util/plural.ts'
 import { type CliContext, printLine, printLines } from '../context.ts'
+import { pageIn } from '../output/command-files.ts'
 import { readTableText } from '../output/marks-csv-writer.ts'
 import { checkWritable, uniqueFileName, writeOutput } from '../output/output-files.ts'
 
@@ -57,7 +59,11 @@ export async function joinCommand(context: CliContext, paths: readonly string[],
       'the labs',
       runs.map((one) => ({ file: one.file, shards: one.run.shards ?? [] })),
     )
-    const run = joinRuns([first.run, ...others.map((one) => one.run)], missing)
+    const withoutResult = runs.filter(({ run }) => run.suites.length === 0 && run.unwritten !== undefined)
+    const run = joinRuns(
+      [first.run, ...others.map((one) => one.run)],
+      [...missing, ...withoutResult.map(({ file }) => `${file} holds an error instead of a result. Run its command again`)],
+    )
     const folders = new Map(runs.flatMap((one) => one.run.suites.map((suite) => [suite, one.folder] as const)))
     if (report !== undefined) writePages(context, run, folders, report)
     printLines(humanOutput, formatVerdictTable(run))
@@ -94,7 +100,7 @@ function reportGaps({ stderr }: CliContext, { missing, notes }: SliceGaps): numb
   return missing.length === 0 ? exit.passed : exit.unknown
 }
 
-/** Reads the existing `--csv` output file; null unless it is a regular file. Whether it is writable is checked by `checkOutputs`. */
+/** Reads the existing `--csv` output file; null unless it is a regular file. Whether it is writable is checked by `checkWritable`. */
 function readExistingTable(csv: string | undefined): InputFile | null {
   if (csv === undefined || csv === '-' || !existsSync(csv) || !statSync(csv).isFile()) return null
   return { file: csv, text: readTableText(csv) }
@@ -127,19 +133,26 @@ function writePages(context: CliContext, run: RunResult, folders: ReadonlyMap<Su
     return { suite: { ...suite, page: file }, file, from: folder, was: suite.page }
   })
   const joined = { ...run, suites: pages.map(({ suite }) => suite) }
+  const copies = pages.flatMap(({ file, from, was }) => (file === null || from === undefined ? [] : pageCopies(from, was, file)))
+  const names = ['index.html', ...copies.map(({ name }) => name)]
+  guardOutputs(
+    names.map((name) => pageIn(report, name)),
+    { paths: copies.map(({ source }) => source) },
+  )
   try {
     writeOutput(join(report, 'result.json'), toJson(joined))
     writeOutput(join(report, 'junit.xml'), toJunit(withRepositoryPaths(joined, repositoryRoot(context.env))))
     writeOutput(join(report, 'index.html'), indexPage(joined, pages))
-    for (const { file, from, was } of pages) if (file !== null && from !== undefined) copyPages(from, was, report, file)
+    for (const { source, name } of copies) copyFileSync(source, join(report, name))
   } catch (cause) {
     throw new EnvironmentFailure(`${report} cannot be written: ${messageOf(cause)}`, cause)
   }
 }
 
-function copyPages(from: string, was: string, to: string, file: string): void {
+/** Returns the page `was` and the pages of its clusters before a `reset`, each with its name in the merged report. */
+function pageCopies(from: string, was: string, file: string): { readonly source: string; readonly name: string }[] {
   const [old, now] = [parse(was).name, parse(file).name]
-  for (const name of readdirSync(from)) {
-    if (name === was || name.startsWith(`${old}-before-reset-`)) copyFileSync(join(from, name), join(to, name.replace(old, now)))
-  }
+  return readdirSync(from)
+    .filter((name) => name === was || name.startsWith(`${old}-before-reset-`))
+    .map((name) => ({ source: join(from, name), name: name.replace(old, now) }))
 }

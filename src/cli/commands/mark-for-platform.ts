@@ -1,8 +1,8 @@
 /** `splitbrain mark --gradescope` and `--classroom50`: marks one student's upload, and writes the platform's result. */
-import { dirname, join, resolve, sep } from 'node:path'
+import { dirname, resolve, sep } from 'node:path'
 import type { MarkRequest } from '../../course/marking/marking-types.ts'
 import { classroom50Result, releaseBody } from '../../course/marking/platforms/classroom50.ts'
-import { type Feedback, feedbackOf, unfinishedFeedback, visibleText } from '../../course/marking/platforms/feedback.ts'
+import { type Feedback, feedbackOf, visibleText } from '../../course/marking/platforms/feedback.ts'
 import { gradescopeResult } from '../../course/marking/platforms/gradescope.ts'
 import { GRADESCOPE_MEMORY_MB, TIME_LIMIT_SECONDS } from '../../course/marking/platforms/platform-limits.ts'
 import { pathKindOf } from '../../lab/suites/markdown-files.ts'
@@ -12,6 +12,8 @@ import { displayPath } from '../../util/io/user-script-files.ts'
 import { type CliContext, printLines, withStopSignal } from '../context.ts'
 import type { MarkFlags } from '../flags/mark-flags.ts'
 import { baseDirOption } from '../flags/shared-flags.ts'
+import { releaseBodyBeside } from '../output/command-files.ts'
+import { NO_MARKS } from '../output/error-reports.ts'
 import { checkWritable, writeOutput } from '../output/output-files.ts'
 
 export async function markForPlatform(context: CliContext, solutions: readonly string[], key: string, flags: MarkFlags): Promise<number> {
@@ -32,10 +34,10 @@ export async function markForPlatform(context: CliContext, solutions: readonly s
     const seconds = (performance.now() - startedMs) / 1000
     const result = gradescope === undefined ? classroom50Result(feedback, context.env) : gradescopeResult(feedback, seconds)
     writeOutput(file, `${JSON.stringify(result, null, 2)}\n`)
-    if (gradescope === undefined) writeOutput(join(dirname(file), 'release-body.md'), releaseBody(feedback))
+    if (gradescope === undefined) writeOutput(releaseBodyBeside(file), releaseBody(feedback))
   }
   // This result stays if the key is wrong or this process is killed. The error goes to standard error, since it may quote the key.
-  write(unfinishedFeedback('the autograder stopped before it had a result.'))
+  write(NO_MARKS)
 
   const memoryMb = flags.memory ?? (gradescope === undefined ? undefined : GRADESCOPE_MEMORY_MB)
   const request: MarkRequest = {

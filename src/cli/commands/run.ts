@@ -35,6 +35,7 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
   if (flags.check === true || flags.list === true) return listOnly(context, request, humanOutput, flags.list === true)
   const pages = flags.report === undefined ? null : new ReportPageWriter(flags.report, context.modules.writePage)
   const outputs = requestedReports(flags, context, pages)
+  await pages?.prepare(request, context.modules.listLabs)
   checkWritable(outputs.keys())
   const run = await withStopSignal(context, (signal) =>
     context.modules.runLabs(

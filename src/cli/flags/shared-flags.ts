@@ -34,7 +34,7 @@ export function addThemeFlag(command: Command): void {
   )
 }
 
-/** `splitbrain run` knows a schedule by its extension. Requiring it also keeps a slip from overwriting the protocol's own file. */
+/** `splitbrain run` knows a schedule by its extension. */
 export function parseSchedulePath(path: string): string {
   if (!isSchedulePath(path))
     throw new InvalidArgumentError(`expected a name that ends in ${SCHEDULE_EXTENSION}, such as bug${SCHEDULE_EXTENSION}.`)

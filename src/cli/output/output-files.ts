@@ -7,6 +7,10 @@ import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import type { CliContext } from '../context.ts'
 
+export class OutputUnwritable extends EnvironmentFailure {
+  static override readonly name = 'OutputUnwritable'
+}
+
 export function writeOutput(file: string, text: string): void {
   makeFolder(dirname(file))
   writeFileSync(file, text)
@@ -19,7 +23,7 @@ export function writeOutputOrPrint({ stdout }: CliContext, file: string, text: s
 }
 
 /**
- * Throws EnvironmentFailure for the first file that cannot be written. Folders that this check creates are not removed, because a
+ * Throws OutputUnwritable for the first file that cannot be written. Folders that this check creates are not removed, because a
  * concurrent run may be using them.
  */
 export function checkWritable(files: Iterable<string>): void {
@@ -27,7 +31,7 @@ export function checkWritable(files: Iterable<string>): void {
     try {
       if (file !== '-') probeOutput(file)
     } catch (cause) {
-      throw new EnvironmentFailure(`${file} cannot be written: ${messageOf(cause)}`, cause)
+      throw new OutputUnwritable(`${file} cannot be written: ${messageOf(cause)}`, cause)
     }
   }
 }

@@ -2,12 +2,21 @@
  * Writes the HTML pages of `splitbrain run --report DIR`: one per suite, and one more for each cluster that a `reset` command replaced. A
  * page is rendered as soon as its suite ends, and the run folder is protected from cleanup until then.
  */
-import { basename, dirname, join } from 'node:path'
+import { lstatSync, readdirSync, rmSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
 import { releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
+import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
+import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { isFolder } from '../../util/io/make-folder.ts'
+import { guardOutputs, isStoredFile, refusalOf } from '../../util/io/output-guard.ts'
 import type { CliModules } from '../lazy-modules.ts'
+import { pageIn } from './command-files.ts'
 import { uniqueFileName, writeOutput } from './output-files.ts'
+
+/** What follows the lab and the mode in the name of a page. */
+const PAGE_ENDING = /(?:-round-\d+)?(?:-before-reset-\d+)?\.html$/
 
 export class ReportPageWriter {
   readonly #directory: string
@@ -21,6 +30,21 @@ export class ReportPageWriter {
   constructor(directory: string, write: CliModules['writePage']) {
     this.#directory = directory
     this.#write = write
+  }
+
+  /**
+   * Throws OutputRefused if a page of this run would replace a file of the user's. Then deletes the earlier pages of the labs that will
+   * run, so that none outlives a run that is stopped.
+   */
+  async prepare(request: RunLabsRequest, listLabs: CliModules['listLabs']): Promise<void> {
+    const existing = isFolder(this.#directory) ? readdirSync(this.#directory).filter((name) => name.endsWith('.html')) : []
+    if (existing.length === 0) return
+    const labs = ciSliceOf(await listLabs({ ...request, note: () => {} }), request.shard)
+    const stems = new Set(labs.flatMap(({ file, modes }) => modes.flatMap((mode) => Object.values(pageStems(file, mode)))))
+    const pages = existing.filter((name) => stems.has(name.replace(PAGE_ENDING, ''))).map((name) => pageIn(this.#directory, name))
+    const hasIndex = labs.flatMap(({ modes }) => modes).length * request.repeat > 1 || request.untilFail
+    guardOutputs([...pages, ...(hasIndex ? [pageIn(this.#directory, 'index.html')] : [])])
+    for (const { path } of pages) if (lstatSync(path).isFile()) rmSync(path)
   }
 
   add(suite: SuiteResult): void {
@@ -43,7 +67,9 @@ export class ReportPageWriter {
   #enqueue(folder: string, name: string, onFailure: () => void = () => {}): void {
     this.#queue = this.#queue.then(async () => {
       try {
-        await this.#write(folder, join(this.#directory, name))
+        const page = pageIn(this.#directory, name)
+        guardOutputs([page])
+        await this.#write(folder, page.path)
       } catch (error) {
         onFailure()
         this.#problems.push(messageOf(error))
@@ -52,13 +78,16 @@ export class ReportPageWriter {
     })
   }
 
-  /** Waits for all pages, writes an index if there are several, and returns the error messages. */
+  /** Waits for all pages, writes an index if there are several or it replaces an earlier one, and returns the error messages. */
   async finish(run: RunResult): Promise<readonly string[]> {
     await this.#queue
     const pages = run.suites.map((suite) => ({ suite, file: this.#names.get(suite) ?? null }))
-    if (pages.length < 2) return this.#problems
-    const file = join(this.#directory, 'index.html')
+    const index = pageIn(this.#directory, 'index.html')
+    const file = index.path
+    const hasEarlierIndex = isStoredFile(file) && refusalOf(index, [], { paths: [] }) === null
+    if (pages.length < 2 && !hasEarlierIndex) return this.#problems
     try {
+      guardOutputs([index])
       writeOutput(file, (await import('../../report/page/index-page.ts')).indexPage(run, pages))
     } catch (error) {
       this.#problems.push(`${file} cannot be written: ${messageOf(error)}`)
@@ -68,14 +97,16 @@ export class ReportPageWriter {
 
   /** Picks a unique file name such as `five-crash-three-raft-round-2.html`. The lab's folder is prefixed if two labs share a name. */
   #nameFor({ file, mode, round }: SuiteResult): string {
-    const lab = file === '-' ? 'standard-input' : basename(file).replace(/\.md$/, '')
-    const suffix = `${mode}${round > 1 ? `-round-${round}` : ''}`
-    const pageName = (name: string): string => `${name.replace(/[^\w.-]+/g, '-')}.html`
-    const short = pageName(`${lab}-${suffix}`)
-    const name = this.#usedNames.has(short)
-      ? uniqueFileName(pageName(`${basename(dirname(file))}-${lab}-${suffix}`), this.#usedNames)
-      : short
+    const { short, long } = pageStems(file, mode)
+    const ending = `${round > 1 ? `-round-${round}` : ''}.html`
+    const name = this.#usedNames.has(short + ending) ? uniqueFileName(long + ending, this.#usedNames) : short + ending
     this.#usedNames.add(name)
     return name
   }
+}
+
+function pageStems(file: string, mode: string): { readonly short: string; readonly long: string } {
+  const lab = file === '-' ? 'standard-input' : basename(file).replace(/\.md$/, '')
+  const safe = (name: string): string => name.replace(/[^\w.-]+/g, '-')
+  return { short: safe(`${lab}-${mode}`), long: safe(`${basename(dirname(file))}-${lab}-${mode}`) }
 }

@@ -1,8 +1,8 @@
 /** The steps of `splitbrain mark` that all kinds of key share: guard the table, take the slice, skip what is marked, run, and total. */
-import { UsageError } from '../../lab/usage-error.ts'
 import { combineExitCodes, exit } from '../../report/exit-codes.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
-import { realPathOf } from '../../util/io/raw-paths.ts'
+import { guardOutputs } from '../../util/io/output-guard.ts'
+import { outputKinds } from '../../util/io/output-kinds.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from './marking-types.ts'
 import { type FoundWork, warningsAbout } from './submissions/unmarked-entries.ts'
 
@@ -31,7 +31,9 @@ export async function markClass<Submission extends { readonly work: string }>(
   const startedMs = performance.now()
   const { found, inputs } = marker
   const { csv, single } = request
-  if (csv !== null) rejectOverwrite(csv, [...inputs, ...found.submissions])
+  // The command line names only the folders of some inputs, so the guard is asked again about the files that were found.
+  const read = { paths: [...inputs, ...found.submissions], role: 'a submission or the answer key' }
+  if (csv !== null) guardOutputs([{ option: '--csv', path: csv, kind: outputKinds.marks }], read)
   const warnings = single === undefined ? warningsAbout(found, csv === null ? inputs : [...inputs, csv]) : []
   const inSlice = marker.submissionsIn(request.shard)
   const submissions = inSlice.filter(({ work }) => request.marked?.has(work) !== true)
@@ -56,19 +58,4 @@ export async function markClass<Submission extends { readonly work: string }>(
 
 function exitCodeOf({ rows, hasUnsavedRun }: StudentMarked): number {
   return hasUnsavedRun || rows.some(({ result }) => result === 'not marked') ? exit.environment : exit.passed
-}
-
-/** Prevents a mistyped `--csv` from overwriting a submission or the key. */
-function rejectOverwrite(csv: string, inputs: readonly string[]): void {
-  const target = realPathOrNull(csv)
-  if (target !== null && inputs.some((input) => realPathOrNull(input) === target))
-    throw new UsageError(`--csv would overwrite ${csv}, which is a submission or the answer key. Choose another file name`)
-}
-
-function realPathOrNull(path: string): string | null {
-  try {
-    return realPathOf(path)
-  } catch {
-    return null
-  }
 }

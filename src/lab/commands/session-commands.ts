@@ -9,6 +9,8 @@ import { failureSummary, incidentLine } from '../../report/formats/reporter-phra
 import type { SuiteResult } from '../../report/result.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { guardOutputs, OutputRefused } from '../../util/io/output-guard.ts'
+import { outputKinds } from '../../util/io/output-kinds.ts'
 import type { DashboardEndpoint } from '../attach/dashboard-socket.ts'
 import type { LabPort } from '../lab-interface.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
@@ -77,7 +79,7 @@ function refuseOnUsageError<T>(make: () => T): T {
   try {
     return make()
   } catch (error) {
-    throw error instanceof UsageError ? new Refusal(error.message) : error
+    throw error instanceof UsageError || error instanceof OutputRefused ? new Refusal(error.message) : error
   }
 }
 
@@ -85,6 +87,8 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
   const file = resolve(command.file)
   if (existsSync(file) && !command.force)
     throw new Refusal(`${command.file} already exists. To overwrite it, type: save ${command.file} force`)
+  const protocol = { paths: [lab.run.options.mode.source?.path ?? []].flat(), role: 'the protocol of this lab' }
+  refuseOnUsageError(() => guardOutputs([{ option: 'save', path: file, kind: outputKinds.forced }], protocol))
   const written: SaveResult = lab.handout === null ? await labTextOf(lab, file) : { ok: true as const, text: lab.handout() }
   if (!written.ok) throw new Refusal(written.why)
   try {

@@ -2,6 +2,7 @@
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
+import type { LabWarning } from '../../report/warning.ts'
 
 /** Completion candidates, each a replacement for `line.slice(from, cursor)`. */
 export interface Completion {
@@ -47,6 +48,8 @@ export interface LabPort {
   readonly setup?: LabSetup | null
   /** The latest verdict of each checker for this cluster. */
   readonly judged?: readonly VerdictCoverage[]
+  /** The warnings are complete once the lab has closed. */
+  readonly session?: { readonly warnings: readonly LabWarning[] }
   /** The command line that repeats this session. Absent if reopening the same cluster is enough. */
   readonly again?: string
 }

@@ -52,6 +52,9 @@ from pathlib import Path
 SECONDS = ${TIME_LIMIT_SECONDS}
 
 checkout = Path.cwd()
+# These names belong to Classroom 50, and the marker refuses to replace a file of the student's.
+for name in ("result.json", "release-body.md"):
+    (checkout / name).unlink(missing_ok=True)
 with tempfile.TemporaryDirectory() as folder:
     root = Path(folder)
     with zipfile.ZipFile(Path(__file__).parent / "marker.zip") as archive:

@@ -1,5 +1,5 @@
 /** Creates a run's folder in Maelstrom's layout, `store/WORKLOAD/TIME`, and the links to it. */
-import { appendFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { appendFileSync, lstatSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { makeFolder } from '../../../util/io/make-folder.ts'
@@ -35,10 +35,10 @@ function newFolder(parent: string, nowMs: number): string {
 
 function replaceLink(link: string, target: string): void {
   try {
-    rmSync(link, { force: true })
+    if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink() === true) rmSync(link, { force: true })
     symlinkSync(relative(dirname(link), target), link)
   } catch {
-    // The file system has no links, another run is setting the same link, or the user has a real folder of that name, which is kept.
+    // The file system has no links, another run is setting the same link, or the user has a real file or folder of that name, which is kept.
   }
 }
 

@@ -1,0 +1,77 @@
+/**
+ * Keeps the verdict of an earlier command out of this command's result files. At the start each of them gets a placeholder that reports no
+ * result, and that stays if the process is killed. If the command fails without replacing the placeholder, the error does.
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { CommanderError } from 'commander'
+import { exit, exitOfError } from '../../report/exit-codes.ts'
+import { parseRunResult } from '../../report/result-merge.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { isInput, isStoredFile, type Output, OutputRefused, refusalOf } from '../../util/io/output-guard.ts'
+import { type OutputKind, outputKinds } from '../../util/io/output-kinds.ts'
+import type { CliContext } from '../context.ts'
+import { type NamedFiles, pageIn } from './command-files.ts'
+import { type CommandError, errorReport } from './error-reports.ts'
+import { OutputUnwritable, writeOutput } from './output-files.ts'
+
+const UNFINISHED: CommandError = { exitCode: exit.environment, message: 'there is no result: the command was stopped, or is still running' }
+
+/** CI systems and `join` look for these files, so an error creates them. */
+const CREATED_KINDS: readonly OutputKind[] = [outputKinds.json, outputKinds.junit]
+
+export class PendingResults {
+  readonly #env: CliContext['env']
+  readonly #files: NamedFiles
+  /** The text of each result file before the command's work; null if there was no file. */
+  readonly #before = new Map<Output, string | null>()
+
+  /** Writes the placeholders. */
+  constructor(files: NamedFiles, env: CliContext['env']) {
+    this.#env = env
+    this.#files = files
+    // A report folder that is also an input stays whole.
+    const refused = files.results.filter(({ path }) => isInput(path, files.inputs)).map(({ option }) => option)
+    const named = files.results.filter(({ option }) => !refused.includes(option))
+    const folders = named.filter(({ option, kind }) => option === '--report' && kind === outputKinds.json).map(({ path }) => dirname(path))
+    // The earlier labs' pages get no placeholder, because a run of other labs keeps them.
+    const pages = folders.flatMap(earlierPagesIn)
+    const results = [...named, ...folders.map((folder) => pageIn(folder, 'index.html'))]
+    for (const output of results) if (isStoredFile(output.path)) this.#write(output, UNFINISHED)
+    for (const output of [...results, ...pages]) this.#before.set(output, storedText(output.path))
+  }
+
+  /** Writes the error into the result files that the command has not written. */
+  fail(cause: unknown): void {
+    const error = { exitCode: cause instanceof CommanderError ? exit.usage : exitOfError(cause), message: messageOf(cause) }
+    // If one output is wrongly named, the others may be too, so no file is created.
+    const created = cause instanceof OutputRefused || cause instanceof OutputUnwritable ? [] : CREATED_KINDS
+    const unwritten = [...this.#before].filter(([{ path, kind }, before]) =>
+      before === null ? !existsSync(path) && created.includes(kind) : storedText(path) === before,
+    )
+    for (const [output] of unwritten) this.#write(output, error)
+  }
+
+  #write(output: Output, error: CommandError): void {
+    const text = errorReport(output.kind, error, this.#env)
+    if (text === null || refusalOf(output, this.#files.outputs, this.#files.inputs) !== null) return
+    try {
+      writeOutput(output.path, text)
+    } catch {
+      // The command reports a file that cannot be written, unless it fails earlier for another reason.
+    }
+  }
+}
+
+function earlierPagesIn(folder: string): Output[] {
+  const suites = parseRunResult(storedText(join(folder, 'result.json')) ?? '')?.suites ?? []
+  return suites.flatMap(({ page }) => (page === undefined ? [] : [pageIn(folder, basename(page))]))
+}
+
+function storedText(path: string): string | null {
+  try {
+    return isStoredFile(path) ? readFileSync(path, 'utf8') : null
+  } catch {
+    return null
+  }
+}
