@@ -32,6 +32,7 @@ const fileOrStdout =
 
 /** The names of the pages depend on the labs, so the command puts those to the guard itself. */
 const reportFolder: OutputsOf = (folder) => [
+  { path: folder, kind: outputKinds.folder },
   { path: join(folder, 'result.json'), kind: outputKinds.json },
   { path: join(folder, 'junit.xml'), kind: outputKinds.junit },
 ]

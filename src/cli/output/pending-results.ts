@@ -31,7 +31,7 @@ export class PendingResults {
     this.#env = env
     this.#files = files
     // A report folder that is also an input stays whole.
-    const refused = files.results.filter(({ path }) => isInput(path, files.inputs)).map(({ option }) => option)
+    const refused = files.results.filter(({ path }) => isStoredFile(path) && isInput(path, files.inputs)).map(({ option }) => option)
     const named = files.results.filter(({ option }) => !refused.includes(option))
     const folders = named.filter(({ option, kind }) => option === '--report' && kind === outputKinds.json).map(({ path }) => dirname(path))
     // The earlier labs' pages get no placeholder, because a run of other labs keeps them.

@@ -42,6 +42,7 @@ export const outputKinds = {
   },
   classroom50: { name: 'a result for Classroom 50', recognises: (text) => /"schema":\s*"classroom50\/result\//.test(text) },
   releaseBody: { name: 'a release text for Classroom 50', recognises: (text) => /^ {4}marked by Splitbrain /m.test(text) },
+  folder: { name: 'a folder', recognises: () => false },
   /** The marker file of its folder tells that a simulation wrote it. */
   savedRun: { name: 'a file of a saved run', recognises: () => true },
   /** For a file that the user has asked to replace, with the word `force`. */

@@ -200,6 +200,7 @@ describe('run', () => {
         paths: ['labs', 'a.md'],
         note: expect.any(Function),
         stdin: null,
+        strict: false,
         tags: ['ci', 'fast'],
         jobs: 2,
         repeat: 3,
