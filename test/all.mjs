@@ -1,44 +1,86 @@
-// Runs the steps of `npm test`, or with `--full [PART…]` those of the deep round, one after the other. `--ci` adds the part `macos`.
+// Runs the steps of `npm test`, or with `--full [PART…]` those of the deep round, one after the other. See test/README.md.
 // Every step runs even if an earlier one failed; the last line counts them all.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
+import { parseArgs } from 'node:util'
 import { execa } from 'execa'
+import { deepFiles, parseSlice, rotatingSlice, sliceOf } from './slices.mjs'
 
-const isDeep = process.argv.includes('--full')
+const LABS = [process.execPath, 'bin/splitbrain.js', 'run', 'labs']
+const UNIT_PROJECTS = ['--project=unit', '--project=mocked']
+const DEEP = { SPLITBRAIN_DEEP: '1' }
 const steps = []
 
+function refuse(message) {
+  console.error(message)
+  process.exit(2)
+}
+
+function readArguments() {
+  const options = { full: { type: 'boolean' }, ci: { type: 'boolean' }, slice: { type: 'string' }, list: { type: 'boolean' } }
+  try {
+    return parseArgs({ options, allowPositionals: true })
+  } catch (error) {
+    return refuse(`${error.message}\nThe options are --full, --ci, --slice and --list. For one file, use: npx vitest run FILE`)
+  }
+}
+
 /**
- * Runs a command and records its result. With `count`, the command's last flag takes the path of a JSON report, from which `count`
- * returns the passed and failed tests. Without it, the command is one check.
+ * Runs a command and records its result. With `read`, the command's last flag takes the path of a JSON report, from which `read`
+ * returns the number of passed tests and the names of the failed ones. Without it, the command is one check.
  */
-async function step(name, [program, ...args], count) {
+async function step(name, [program, ...args], { read, env } = {}) {
   console.log(`\n── ${name}`)
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-step-'))
   const report = join(folder, 'report.json')
-  const options = { reject: false, preferLocal: true, stdio: 'inherit' }
-  const { exitCode, cause, durationMs } = await execa(program, count ? [...args, report] : args, options)
+  const options = { reject: false, preferLocal: true, stdio: 'inherit', env }
+  const { exitCode, cause, durationMs } = await execa(program, read ? [...args, report] : args, options)
   if (cause !== undefined) console.log(`cannot run ${program}: ${cause.message}`)
-  const counted = existsSync(report)
-    ? count(JSON.parse(readFileSync(report, 'utf8')))
-    : { passed: exitCode === 0 && !count ? 1 : 0, failed: 0 }
+  const { passed, failures } = existsSync(report)
+    ? read(JSON.parse(readFileSync(report, 'utf8')))
+    : { passed: exitCode === 0 && !read ? 1 : 0, failures: [] }
   rmSync(folder, { recursive: true })
-  // An error outside any test (an unhandled rejection, a file that does not load) fails the command without failing a test.
-  const failed = counted.failed === 0 && (exitCode !== 0 || counted.passed === 0) ? 1 : counted.failed
-  steps.push({ name, durationMs, passed: counted.passed, failed })
+  // An error outside any test, such as an unhandled rejection, fails the command without failing a test.
+  if (failures.length === 0 && (exitCode !== 0 || passed === 0))
+    failures.push(exitCode === 0 ? 'no test ran' : `exit code ${exitCode}; see the output above`)
+  steps.push({ name, durationMs, passed, failures })
 }
 
-function vitest(name, ...args) {
-  const tags = isDeep ? [] : ['--tags-filter=!deep', '--hideSkippedTests']
-  const command = ['vitest', 'run', ...args, ...tags, '--reporter=default', '--reporter=json', '--outputFile']
-  return step(name, command, (report) => ({ passed: report.numPassedTests, failed: report.numFailedTests }))
+function readTests({ numPassedTests, testResults }) {
+  const failures = testResults.flatMap(({ name, status, assertionResults }) => {
+    const file = relative('.', name)
+    const failed = assertionResults.filter((test) => test.status === 'failed').map(({ fullName }) => `${file} > ${fullName}`)
+    // A file that does not load, or whose hook throws, fails without a failed test.
+    return status === 'failed' && failed.length === 0 ? [file] : failed
+  })
+  return { passed: numPassedTests, failures }
 }
 
-function countLabs({ suites }) {
-  // A lab is skipped as a whole if its server is not installed. SPLITBRAIN_REQUIRE_SERVERS=1 makes that a failure instead.
-  const cases = suites.flatMap((suite) => (suite.status === 'skipped' ? [] : suite.cases))
-  const passed = cases.filter(({ status }) => status === 'passed').length
-  return { passed, failed: cases.length - passed }
+function vitest(name, args, env) {
+  const tags = env.SPLITBRAIN_DEEP === '1' ? [] : ['--tags-filter=!deep', '--hideSkippedTests']
+  return step(name, ['vitest', 'run', ...args, ...tags, '--reporter=default', '--reporter=json', '--outputFile'], { read: readTests, env })
+}
+
+/** A lab is skipped as a whole if its server is not installed. */
+function isSkipAllowed(file) {
+  const { SPLITBRAIN_REQUIRE_SERVERS, SPLITBRAIN_WITHOUT_MONGODB } = process.env
+  return SPLITBRAIN_REQUIRE_SERVERS !== '1' || (SPLITBRAIN_WITHOUT_MONGODB === '1' && file.startsWith('labs/mongodb/'))
+}
+
+function readLabs({ suites }) {
+  const failures = suites.flatMap(({ file, status, cases }) => {
+    if (status === 'skipped') return isSkipAllowed(file) ? [] : [`${file} was skipped, which SPLITBRAIN_REQUIRE_SERVERS=1 forbids`]
+    const failed = cases.filter((each) => each.status !== 'passed').map(({ line, heading }) => `${file}:${line} ${heading}`)
+    // A final check can fail a lab whose blocks all passed.
+    return status !== 'passed' && failed.length === 0 ? [file] : failed
+  })
+  return { passed: suites.flatMap(({ cases }) => cases).filter(({ status }) => status === 'passed').length, failures }
+}
+
+/** The command may skip any lab, because `readLabs` decides which skips are failures. */
+function labs(name, ...args) {
+  return step(name, [...LABS, ...args, '--jobs', '2', '--json'], { read: readLabs, env: { SPLITBRAIN_REQUIRE_SERVERS: '0' } })
 }
 
 /** Whether `dist/` is newer than all that it is built from, as it is after `npm ci`. */
@@ -48,42 +90,79 @@ function isBuilt() {
   return ['package.json', 'package-lock.json', ...sources].every((path) => statSync(path).mtimeMs < builtMs)
 }
 
-/** Runs the smoke tests as on macOS: on Linux, `test/scratch.ts` loads the imitation into each process. */
-async function macos() {
-  if (process.platform === 'linux') process.env.SPLITBRAIN_IMITATE_MACOS = '1'
-  await vitest('macos', '--project=e2e', 'test/e2e/smoke/')
-  delete process.env.SPLITBRAIN_IMITATE_MACOS
+function quickParts(env = {}) {
+  // On Linux, `test/scratch.ts` loads the imitation of macOS into each process.
+  const imitation = process.platform === 'linux' ? { SPLITBRAIN_IMITATE_MACOS: '1' } : {}
+  return {
+    unit: () => vitest('unit', UNIT_PROJECTS, env),
+    e2e: () => vitest('e2e', ['--project=e2e'], env),
+    macos: () => vitest('macos', ['--project=e2e', 'test/e2e/smoke/'], { ...env, ...imitation }),
+  }
 }
 
-const PARTS = {
-  unit: () => vitest('unit', '--project=unit', '--project=mocked'),
-  e2e: () => vitest('e2e', '--project=e2e'),
-  macos,
-  labs: () => step('labs', [process.execPath, 'bin/splitbrain.js', 'run', 'labs', '--jobs', '2', '--json'], countLabs),
-  ...Object.fromEntries(readdirSync('test/soak').map((name) => [name, () => vitest(name, '--project=soak', `test/soak/${name}/`)])),
+function deepParts() {
+  const soak = readdirSync('test/soak').map((name) => [name, () => vitest(name, ['--project=soak', `test/soak/${name}/`], DEEP)])
+  return { ...quickParts(DEEP), labs: () => labs('labs'), ...Object.fromEntries(soak) }
 }
 
-const known = isDeep ? Object.keys(PARTS) : ['unit', 'e2e', 'macos']
-const byDefault = known.filter((name) => name !== 'macos' || isDeep || process.argv.includes('--ci'))
-const named = process.argv.slice(2).filter((word) => word !== '--full' && word !== '--ci')
+const formatSlice = ({ index, count }) => `${index}/${count}`
+
+function sliceParts(slice) {
+  const shard = formatSlice(slice)
+  const files = sliceOf(deepFiles('.'), slice)
+  const isE2e = (path) => path.startsWith('test/e2e/') && !path.endsWith('.mocked.test.ts')
+  const runFiles = async (name, projects, paths) => {
+    if (flags.list) for (const path of paths) console.log(path)
+    // Vitest would run every file if it got none.
+    else if (paths.length > 0) await vitest(`${name} ${shard}`, [...projects, ...paths], DEEP)
+  }
+  const listLabs = () => execa(LABS[0], [...LABS.slice(1), '--shard', shard, '--list'], { stdio: 'inherit' })
+  const unitFiles = files.filter((path) => !isE2e(path))
+  return {
+    unit: () => runFiles('unit', UNIT_PROJECTS, unitFiles),
+    e2e: () => runFiles('e2e', ['--project=e2e'], files.filter(isE2e)),
+    labs: () => (flags.list ? listLabs() : labs(`labs ${shard}`, '--shard', shard)),
+  }
+}
+
+function chooseSlice() {
+  if (flags.slice !== undefined) return parseSlice(flags.slice) ?? refuse(`"${flags.slice}" is not a slice. Write it as in --slice 3/10`)
+  return flags.ci && !flags.full && named.length === 0 ? rotatingSlice('.') : null
+}
+
+function printSummary() {
+  const sum = (valueOf) => steps.reduce((total, each) => total + valueOf(each), 0)
+  const seconds = (ms) => `${(ms / 1000).toFixed(0).padStart(6)} s`
+  console.log()
+  for (const { name, failures } of steps) for (const failure of failures) console.log(`FAILED ${name}: ${failure}`)
+  for (const { name, durationMs, failures } of steps)
+    console.log(`${seconds(durationMs)}  ${name}: ${failures.length === 0 ? 'passed' : 'FAILED'}`)
+  console.log(`${seconds(sum(({ durationMs }) => durationMs))}  in total`)
+  if (slice !== null) console.log(`to repeat this slice of the deep round: npm run test:full -- --slice ${formatSlice(slice)}`)
+  const failed = sum(({ failures }) => failures.length)
+  console.log(`${sum(({ passed }) => passed)} passed, ${failed} failed`)
+  process.exitCode = failed === 0 ? 0 : 1
+}
+
+const { values: flags, positionals: named } = readArguments()
+const slice = chooseSlice()
+const isSliceOnly = flags.slice !== undefined && !flags.ci
+if (flags.list && !isSliceOnly) refuse('--list shows what a slice runs. Use it as in: npm run test:full -- --slice 3/10 --list')
+
+const parts = isSliceOnly ? sliceParts(slice) : flags.full ? deepParts() : quickParts()
+const known = Object.keys(parts)
 const unknown = named.find((name) => !known.includes(name))
-if (unknown !== undefined) {
-  console.error(`unknown part "${unknown}". The parts are ${known.join(', ')}. For one file, use: npx vitest run FILE`)
-  process.exit(2)
-}
+if (unknown !== undefined) refuse(`unknown part "${unknown}". The parts are ${known.join(', ')}. For one file, use: npx vitest run FILE`)
+const byDefault = known.filter((name) => name !== 'macos' || flags.full || flags.ci)
 
-if (isDeep) process.env.SPLITBRAIN_DEEP = '1'
-if (named.length === 0) {
+if (named.length === 0 && !isSliceOnly) {
   await step('types', ['npm', 'run', '--silent', 'types'])
   await step('lint', ['biome', 'check', '.'])
 }
 if (!isBuilt()) await step('build', [process.execPath, 'src/build/build.mjs'])
-for (const name of named.length === 0 ? byDefault : named) await PARTS[name]()
-
-const total = (field) => steps.reduce((sum, each) => sum + each[field], 0)
-const seconds = (ms) => `${(ms / 1000).toFixed(0).padStart(6)} s`
-console.log()
-for (const { name, durationMs, failed } of steps) console.log(`${seconds(durationMs)}  ${name}: ${failed === 0 ? 'passed' : 'FAILED'}`)
-console.log(`${seconds(total('durationMs'))}  in total`)
-console.log(`${total('passed')} passed, ${total('failed')} failed`)
-process.exitCode = total('failed') === 0 ? 0 : 1
+for (const name of named.length === 0 ? byDefault : named) await parts[name]()
+if (flags.ci && slice !== null) {
+  await vitest('tutorials', ['--project=e2e', 'test/e2e/course/tutorials.test.ts'], DEEP)
+  for (const run of Object.values(sliceParts(slice))) await run()
+}
+if (!flags.list || steps.some(({ failures }) => failures.length > 0)) printSummary()

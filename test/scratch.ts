@@ -22,5 +22,6 @@ export default function setup(): () => void {
   const parent = realpathSync(tmpdir().length > MAX_PARENT_LENGTH ? '/tmp' : tmpdir())
   const folder = mkdtempSync(join(parent, PREFIX))
   process.env.TMPDIR = folder
+  if (process.env.SPLITBRAIN_KEEP_SCRATCH === '1') return () => console.log(`the files of these tests are in ${folder}`)
   return () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
 }

@@ -14,8 +14,9 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     strategy:
+      fail-fast: false
       matrix:
         node: [20, 22, 24]
     steps:
@@ -23,6 +24,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
+      - uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run
   macos:
     runs-on: macos-latest
@@ -44,6 +46,8 @@ jobs:
         part: [unit, e2e, labs, bench, course, growth, load, seeds]
     env:
       SPLITBRAIN_REQUIRE_SERVERS: 1
+      SPLITBRAIN_KEEP_SCRATCH: 1
+      # SPLITBRAIN_CORPORA is not set: the published histories are not in this repository, so their tests are skipped.
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -54,9 +58,11 @@ jobs:
       - run: bash .ci/install-servers --full && npm ci
       - run: PATH="$PATH:$(cat "$RUNNER_TEMP/mongodb-folder")" npm run test:full -- ${{ matrix.part }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: runs-${{ matrix.part }}
-          path: .splitbrain/runs
+          path: |
+            .splitbrain/runs
+            /tmp/sb-tests-*/**/.splitbrain/runs/*/*.jsonl
           include-hidden-files: true
           if-no-files-found: ignore

@@ -19,8 +19,9 @@ const PLACES = [
 ]
 const program = [process.env.CHROMIUM, ...PLACES].find((path) => path !== undefined && existsSync(path))
 
-// Without Chromium these tests are skipped locally, but they fail when CI is set.
-const opened = program === undefined && process.env.CI === undefined ? describe.skip : describe
+// Without Chromium these tests are skipped locally, but they fail in CI and in `.ci/run`.
+const isRequired = process.env.CI !== undefined || process.env.SPLITBRAIN_REQUIRE_SERVERS === '1'
+const opened = program === undefined && !isRequired ? describe.skip : describe
 const name =
   program === undefined ? 'the page in a browser (skipped where there is no Chromium; CHROMIUM names one)' : 'the page in a browser'
 

@@ -1,0 +1,63 @@
+/** Tests how `.ci/run` divides the deep round into slices, and chooses one. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { execaSync } from 'execa'
+import { expect, test } from 'vitest'
+import { DEEP_MARK, deepFiles, filesIn, parseSlice, rotatingSlice, SLICE_COUNT, sliceOf } from '../../slices.mjs'
+import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+
+const SLICES = Array.from({ length: SLICE_COUNT }, (_, at) => ({ index: at + 1, count: SLICE_COUNT }))
+
+function project(source: string): string {
+  const root = freshFolder()
+  for (const folder of ['src', 'test']) mkdirSync(join(root, folder))
+  writeFileSync(join(root, 'src', 'main.ts'), source)
+  return root
+}
+
+test('the slices are even, and hold each deep file once', () => {
+  const files = deepFiles(ROOT)
+  const slices = SLICES.map((slice) => sliceOf(files, slice))
+  expect(files).toEqual(expect.arrayContaining(['test/e2e/course/tutorials.test.ts', 'test/lab/language/tokenizer.test.ts']))
+  expect(files).not.toContain('test/util/crc32.test.ts')
+  expect(slices.flat().sort()).toEqual(files)
+  for (const { length } of slices) expect(Math.abs(length - files.length / SLICE_COUNT)).toBeLessThan(1)
+})
+
+test('the slices hold each lab once', { tags: 'deep' }, async () => {
+  const list = async (...args: string[]): Promise<string[]> =>
+    (await runBuilt(['run', 'labs', '--list', ...args], '', ROOT)).out.match(/^labs\/\S+/gm) ?? []
+  const listed: string[] = []
+  for (const { index, count } of SLICES) listed.push(...(await list('--shard', `${index}/${count}`)))
+  expect(listed.length).toBeGreaterThan(SLICE_COUNT)
+  expect(listed.sort()).toEqual((await list()).sort())
+})
+
+test('no helper makes a test deep, since the slices would miss its file', () => {
+  const helpers = filesIn(ROOT, 'test').filter((path) => /(?<!\.test)\.tsx?$/.test(path) && !path.startsWith('test/soak/'))
+  expect(helpers.filter((path) => DEEP_MARK.test(readFileSync(join(ROOT, path), 'utf8')))).toEqual([])
+})
+
+test('a slice is a number from 1 to the count', () => {
+  expect(parseSlice('3/10')).toEqual({ index: 3, count: 10 })
+  for (const text of ['0/10', '11/10', '3', '3/', '-1/10', '']) expect(parseSlice(text), text).toBeNull()
+})
+
+test('the slice of a commit depends on its tree alone', ({ skip }) => {
+  skip(execaSync('git', ['--version'], { reject: false }).failed, 'needs Git')
+  const root = project('one')
+  const git = (...args: string[]) =>
+    execaSync('git', ['-c', 'user.name=A', '-c', 'user.email=a@example.com', '-c', 'commit.gpgsign=false', ...args], { cwd: root }).stdout
+  git('init')
+  git('add', '.')
+  for (const message of ['first', 'second']) {
+    git('commit', '--allow-empty', '--message', message)
+    expect(rotatingSlice(root).index).toBe((Number.parseInt(git('write-tree').slice(0, 8), 16) % SLICE_COUNT) + 1)
+  }
+})
+
+test('without Git, the sources choose the slice', () => {
+  const indexes = ['a', 'a', 'b', 'c', 'd'].map((source) => rotatingSlice(project(source)).index)
+  expect(indexes[1]).toBe(indexes[0])
+  expect(new Set(indexes).size).toBeGreaterThan(1)
+})

@@ -1,0 +1,47 @@
+// Divides what the deep round adds to `npm test` into slices, so that each change can afford to run one.
+import { createHash } from 'node:crypto'
+import { readdirSync, readFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { execaSync } from 'execa'
+
+/** The number of slices through which `.ci/run` rotates. */
+export const SLICE_COUNT = 10
+
+/** Matches the two ways to tag a test as deep, and the import of `repetitions`. */
+export const DEEP_MARK = /@module-tag deep|tags: *(\[[^\]]*)?'deep'|\/depth\.ts'/
+
+/** Returns the files under `folder`, relative to `root`, in an order that is the same on every machine. */
+export function filesIn(root, folder) {
+  const files = readdirSync(join(root, folder), { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
+  return files.map(({ parentPath, name }) => relative(root, join(parentPath, name))).sort()
+}
+
+/** Returns the test files outside `soak` in which the deep round runs more than `npm test`. */
+export function deepFiles(root) {
+  const tests = filesIn(root, 'test').filter((path) => /\.test\.tsx?$/.test(path) && !path.startsWith('test/soak/'))
+  return tests.filter((path) => DEEP_MARK.test(readFileSync(join(root, path), 'utf8')))
+}
+
+/** Returns every n-th item, as `run --shard` does for labs. Neighbouring files take similar time, so the slices do too. */
+export function sliceOf(items, { index, count }) {
+  return items.filter((_, at) => at % count === index - 1)
+}
+
+/** Parses a slice such as `3/10`. Returns null for any other text. */
+export function parseSlice(text) {
+  const [index, count] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? []
+  return index >= 1 && index <= count ? { index, count } : null
+}
+
+/** Chooses a slice by the commit's tree, so that the same content gets the same slice. Without Git, it hashes the sources and tests. */
+export function rotatingSlice(root) {
+  const tree = execaSync('git', ['rev-parse', '--verify', '--quiet', 'HEAD:./'], { cwd: root, reject: false })
+  const hash = tree.failed ? hashOfSources(root) : tree.stdout
+  return { index: (Number.parseInt(hash.slice(0, 8), 16) % SLICE_COUNT) + 1, count: SLICE_COUNT }
+}
+
+function hashOfSources(root) {
+  const hash = createHash('sha1')
+  for (const path of [...filesIn(root, 'src'), ...filesIn(root, 'test')]) hash.update(readFileSync(join(root, path)))
+  return hash.digest('hex')
+}
