@@ -65,6 +65,9 @@ export function fakeRelay(): FakeRelay {
     report: async () => ({ links: {}, strangers: 0, socketErrors: 0, kernelDrops: null, stallMs: 0, receiveBufferBytes: 0 }),
     delays: async () => ({}),
     trace: async () => ({ records: [], lost: 0 }),
+    setTransitTime: async () => {},
+    transitReport: async () => ({ departures: [], ended: [], nextMs: Number.POSITIVE_INFINITY, packets: 0 }),
+    dropInFlight: async () => false,
     onFailure: () => {},
     close: async () => {},
   }

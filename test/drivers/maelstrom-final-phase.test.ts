@@ -14,7 +14,13 @@ test.each([
     sent.push(body.type)
     return { type: 'list_committed_offsets_ok', in_reply_to: 1, offsets: {} }
   }
-  const context = { workload: workloads.get('kafka'), clients: { open: () => ({ call, close() {} }) }, nameOf: (id) => id }
+  const context = {
+    workload: workloads.get('kafka'),
+    clients: { open: () => ({ call, close() {} }) },
+    nameOf: (id) => id,
+    isLive: () => true,
+    onTimeout() {},
+  }
   const request = { ...requestOf({ f: 'assign', value: ['9'], ...phase }, 'n0'), timeoutMs: 5_000 }
   const result = await new Promise((onResult, onFailure) =>
     new WorkloadConnection(context, { id: 'c1', nodes: ['n0'], settings: {}, onResult, onFailure }).invoke(operationOf(1, request)),

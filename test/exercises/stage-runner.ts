@@ -2,7 +2,8 @@
 
 import { withSimulation } from '../../src/modes/load-simulation.ts'
 import type { Definition, Stage } from '../../src/protocol/public/types.ts'
-import { type SimViolation, simulate } from '../../src/sim/simulate.ts'
+import type { SimViolation } from '../../src/sim/runner/run-violation.ts'
+import { simulate } from '../../src/sim/simulate.ts'
 import { toMode } from '../../src/user-protocol/mode.ts'
 import { toProgram } from '../../src/user-protocol/resolved-definition.ts'
 

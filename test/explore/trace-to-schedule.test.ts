@@ -102,7 +102,7 @@ test('me.lostDisk stays true after a later crash', async () => {
 })
 
 test('a request keeps its via', async () => {
-  const node = p.role({}, { request: (me, op) => me.assert(op.via === undefined) })
+  const node = p.role({}, { request: (me, op) => me.assert(op.via === undefined, 'no request has a via') })
   const definition = { operations: ['get'], roles: { n: node }, workload: () => ({ f: 'get', key: 'x', via: 'n2' }) }
   expect(await kindsOfChoices(definition)).toEqual(['invoke', 'deliver'])
 })

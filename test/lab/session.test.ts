@@ -47,7 +47,7 @@ test('a new cluster resets the clock, timeline, transcript and node variables; n
   session.variables.set('old', ['n1'])
   session.variables.set('vote', 'n1')
   session.variables.set('before', 3.5)
-  session.transcript.push({ text: 'kill n1', startNs: 1, endNs: 2, answer: null })
+  session.transcript.push({ text: 'kill n1', startNs: 1, endNs: 2, speed: 1, answer: null })
   session.onEvent({ time: 0, type: 'fault' })
   const repeating = session.schedule('every')
   session.setMark(7, 70)

@@ -291,7 +291,7 @@ describe('run', () => {
     })
   })
 
-  it('one ctrl-c aborts the run and still reports; two exit immediately', async () => {
+  it('one ctrl-c aborts the run and still reports', async () => {
     const result = run(suite({ cut: 'interrupted' }))
     const runLabs: CliModules['runLabs'] = (_, __, signal) =>
       new Promise((resolve) => signal.addEventListener('abort', () => resolve(result)))
@@ -302,6 +302,18 @@ describe('run', () => {
       expect(test.stderr).toBe('stopping; press ctrl-c again to quit immediately\n')
     })
     expect(await ended).toBe(130)
+    expect(test.exits).toEqual([])
+  })
+
+  it('a second ctrl-c exits without waiting for the run', async () => {
+    const runLabs = vi.fn<CliModules['runLabs']>(() => new Promise(() => {}))
+    const test = testContext({ runLabs })
+    void main(['run', 'labs'], test.context)
+    await vi.waitFor(() => expect(runLabs).toHaveBeenCalled(), { timeout: 30_000 })
+    test.interrupt()
+    expect(test.exits).toEqual([])
+    test.interrupt()
+    expect(test.exits).toEqual([130])
   })
 })
 

@@ -86,12 +86,13 @@ test("replaying a run's event file gives the same scene as the live run", async 
 test('the no-agreement bug fails the "linearizable so far" row during the run', async () => {
   const lab = await openSmall({ settings: { bug: 'no-agreement' } })
   try {
-    await must(lab, 'expect healthy within 20s', 'cut n1 | n2 n3', 'put x 1 via=n1', 'get x as=c1 via=n2')
+    await must(lab, 'expect healthy within 20s', 'cut n1 | n2 n3', 'put k7 v42 via=n1', 'get k7 as=c1 via=n2')
     await until(lab, ({ invariants }) => invariants.some(({ name, holds }) => name === 'linearizable so far' && holds === false))
-    expect(lab.scene.invariants.find(({ name }) => name === 'linearizable so far')?.why).toMatch(/x/)
+    const why = lab.scene.invariants.find(({ name }) => name === 'linearizable so far')?.why
+    for (const evidence of ['k7', 'v42', 'c1']) expect(why).toContain(evidence)
     await until(lab, ({ events }) => events.some(({ type }) => type === 'broken'))
     expect(lab.scene.events.filter(({ type }) => type === 'broken').map(({ text }) => text)).toEqual([
-      expect.stringMatching(/^BROKEN linearizable so far: Stale read of key x: /),
+      expect.stringMatching(/linearizable so far.*\bk7\b/),
     ])
   } finally {
     await lab.close()

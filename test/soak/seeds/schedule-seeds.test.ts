@@ -36,7 +36,7 @@ describe.each(modes)('%s', (name, seeds) => {
     // A replay begins an operation in the client's turn, which is up to 60 µs later than in the seed's run.
     const byClient = (events: readonly HistoryEvent[]): unknown =>
       groupBy(
-        events.map(({ time: _, index: __, process: ___, ...event }) => event),
+        events.map(({ time: _, process: __, ...event }) => event),
         ({ client }) => String(client),
       )
     expect(run.violation).toBeNull()

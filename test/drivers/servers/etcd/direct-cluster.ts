@@ -70,10 +70,14 @@ export async function startDirectCluster(nodes: readonly string[]) {
 
   /** Performs one operation on a new connection to a member. */
   async function perform(id: string, f: string, key: string, value: Operation['value'] = null, reads?: string): Promise<Outcome> {
-    const client = { signal: AbortSignal.timeout(30_000), addressOf: async (node: string, port: string) => addressOf(node, port) }
-    const session = await system.connect(client as ClientContext, id)
+    const client = {
+      id: 'c1',
+      signal: AbortSignal.timeout(30_000),
+      addressOf: async (node: string, port: string) => addressOf(node, port),
+    } as ClientContext
+    const session = await system.connect(client, id)
     const operation = { id: 1, f, key, value, timeoutUs: 30e6, ...(reads !== undefined && { options: { reads } }) }
-    return session.perform(operation).finally(() => session.close())
+    return session.perform(operation, client).finally(() => session.close())
   }
 
   /** Waits until every member serves reads, and returns the leader first. */

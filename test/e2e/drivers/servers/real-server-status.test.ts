@@ -15,7 +15,7 @@ import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 describeWith('redis', 'status with real servers', () => {
   test('an outside program can log in at the printed address, and a fault of c0 applies to it', async () => {
     const options = optionsFromSettings(await loadMode('redis'), [{ name: 'preset', value: 'fast' }])
-    const lab = await Lab.open({ ...options, baseDir: freshFolder(), attach: false })
+    const lab = await Lab.open({ ...options, baseDir: freshFolder(), attach: false, patience: 1 })
     onTestFinished(() => lab.close())
     const text = String((await lab.do('status')).value)
     const [, host = '', port] = /^n1 +(\S+):(\d+) {2}\w+-cli -h \1 -p \2 /m.exec(text) ?? []

@@ -25,6 +25,14 @@ operations: [get, put, fence, lock, renew, unlock, holder, push, take, done, que
   return out + err
 }
 
+/** Returns each failed check in the output, with the client and the first two words of each operation in its witness. */
+function violationsIn(out: string): { check: string; witness: string[] }[] {
+  return [...out.matchAll(/^fail\b.*?([\w-]+): invalid.*\n((?: .*\n)*)/gm)].map(([, check = '', details = '']) => ({
+    check,
+    witness: [...details.matchAll(/^ +([cl]\d+) {2,}(\w+ \w+)/gm)].map(([, client, operation]) => `${client} ${operation}`),
+  }))
+}
+
 const LOAD_TIME = ['wait 1500ms', 'load stop']
 const LATE_WRITE = ['lock door for=1ms as=c1', 'wait 5ms', 'lock door as=c2', 'put a late fence=door:1 as=c1']
 const TWO_TAKES = ['push jobs mail', 'take jobs', 'take jobs']
@@ -43,11 +51,16 @@ describe.runIf(process.platform === 'linux')('the client of a service file', () 
     const locks = ['lock door for=60s as=c1', 'lock door as=c2', 'check locks', 'put a late fence=door:1 as=c1', 'check locks']
     const transactions = ['load start mix=txn keys=1 rate=max timeout=20s', ...LOAD_TIME, 'check serializable']
     const out = await run('two-holders no-fence two-workers no-isolation', ...locks, ...TWO_TAKES, 'check queue', ...transactions)
-    expect(out).toMatch(/locks: invalid.*before the lease of c1 was over.*locks: invalid.*was accepted with token 1 of door/s)
-    expect(out).toMatch(/queue: invalid.*too early.*serializable: invalid/s)
+    expect(violationsIn(out)).toEqual([
+      { check: 'locks', witness: ['c1 lock door', 'c2 lock door'] },
+      { check: 'locks', witness: ['c2 lock door', 'c1 put a'] },
+      { check: 'queue', witness: ['c0 take jobs', 'c0 take jobs'] },
+      { check: 'serializable', witness: expect.arrayContaining([expect.stringMatching(/^l\d/)]) },
+    ])
   })
 
   it('finds a lost job with the final read', async () => {
-    expect(await run('lost-job', ...TWO_TAKES, 'check queue')).toMatch(/queue: invalid.*saw 0 left/s)
+    const out = await run('lost-job', ...TWO_TAKES, 'check queue')
+    expect(violationsIn(out)).toEqual([{ check: 'queue', witness: ['c90 queue jobs'] }])
   })
 })

@@ -21,7 +21,7 @@ async function run(channel: string, commands: string[], keys = CLIENT) {
   const start = `[node, ./server.mjs, ${channel}, "{index}", "{real}", "{port.client}", "{peers}"]`
   const file = `nodes: 2\nports: { client: 17401 }\npeers: "{front}"\nstart: ${start}\noperations: [get, put]\n${keys}\n`
   writeFileSync(join(dir, 'mine.yaml'), file)
-  return { dir, ...(await runBuilt(['--mode', './mine.yaml'], commands.join('\n'), dir)) }
+  return runBuilt(['--mode', './mine.yaml'], commands.join('\n'), dir)
 }
 
 /** Each key is read only where it was written, so the history is linearizable however late the copy is. */

@@ -20,7 +20,11 @@ async function lastAnswer(mode: string, commands: string): Promise<string> {
 
 test.each([
   ['nfs', 'create f; check close-to-open', /unknown.*no read was answered/s],
-  ['nfs', 'create f; unlink f; create f; write f 0 a; close f; wipe n1; restart n1; check close-to-open', /invalid.*block 0 of f/s],
+  [
+    'nfs',
+    'create f7; unlink f7; create f7; write f7 0 a; close f7; wipe n1; restart n1; check close-to-open',
+    /: invalid.*\bf7\b.*\bn1\b/s,
+  ],
   ['memcache', 'put a 1; check fresh', /unknown.*no read followed/s],
   ['bayou', 'check calendar', /unknown.*no write was acknowledged/s],
   ['gfs', 'check records', /unknown.*no append was acknowledged/s],

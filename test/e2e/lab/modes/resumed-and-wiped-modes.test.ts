@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import { type LabRequest, openLabFor } from '../../../../src/lab/open-lab.ts'
-import { freshFolder, must, say } from '../../../lab/real-lab.ts'
+import { freshFolder, must } from '../../../lab/real-lab.ts'
 
 /** Runs commands, separated by semicolons, in a new lab, and then calls `inspect` before the lab closes. */
 async function session(request: LabRequest, commands: string, inspect?: (lab: Lab) => Promise<void>): Promise<void> {
@@ -39,12 +39,17 @@ test.concurrent.each([
 test.concurrent.each([
   [
     'nfs',
-    'create a; write a 0 hi; close a; wipe n1; restart n1; create b; write b 0 x; close b',
+    'create f7; write f7 0 hi; close f7; wipe n1; restart n1; create b; write b 0 x; close b',
     'close-to-open',
-    /block 0 of a.*disk of n1/s,
+    'invalid',
+    ['f7', 'n1'],
   ],
-  ['borg', 'submit web tasks=3; wipe v0; restart v0; submit web tasks=2', 'cell', /submit web, but then lost that change.*disk of v0/s],
-  ['memcache', 'put a 1; put a 2; wipe d0; restart d0; put a 3; get a', 'fresh', /reads after a write: 1/],
-])('the verdict of %s is true after a lost disk', async (mode, commands, guarantee, verdict) => {
-  await session({ baseDir: freshFolder(), mode }, commands, async (lab) => expect(await say(lab, `check ${guarantee}`)).toMatch(verdict))
+  ['borg', 'submit web tasks=3; wipe v0; restart v0; submit web tasks=2', 'cell', 'invalid', ['submit web', 'v0']],
+  ['memcache', 'put a 1; put a 2; wipe d0; restart d0; put a 3; get a', 'fresh', 'valid', []],
+])('the verdict of %s is true after a lost disk', async (mode, commands, guarantee, verdict, named) => {
+  await session({ baseDir: freshFolder(), mode }, commands, async (lab) => {
+    const checked = await lab.check(guarantee)
+    expect(checked).toMatchObject({ verdict })
+    for (const name of named) expect(checked.why).toContain(name)
+  })
 })

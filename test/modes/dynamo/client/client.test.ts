@@ -323,9 +323,10 @@ describe('contexts', () => {
 
   test("an indeterminate write does not update the session's context", () => {
     const client = new Scripted(nodes((_, { type }) => (type === 'get' ? found([], events()) : null)))
-    client.call('put', 'cart', 'milk')
-    client.call('put', 'cart', 'eggs')
-    expect(client.requests.map(({ context }) => context)).toEqual(client.requests.map(() => null))
+    expect(client.call('put', 'cart', 'milk')).toMatchObject({ outcome: 'info' })
+    const sentBefore = client.requests.length
+    expect(client.call('put', 'cart', 'eggs')).toMatchObject({ outcome: 'info', lineage: { over: [] } })
+    expect(client.requests[sentBefore]).toMatchObject({ type: 'put', context: null })
   })
 
   test('a context can be passed to another client, whose put then replaces those versions', () => {

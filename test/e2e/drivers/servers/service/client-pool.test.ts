@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { parseAnswer } from '../../../../../src/drivers/servers/service/client-answer.ts'
 import { ClientPool, type ClientPoolOptions } from '../../../../../src/drivers/servers/service/client-pool.ts'
-import type { Outcome } from '../../../../../src/drivers/servers/types.ts'
+import type { ClientContext, Outcome } from '../../../../../src/drivers/servers/types.ts'
 
 const SCRIPT = `while read -r line; do case $line in
   *crash*) echo "Error: $(printf %0200d 0) boom" >&2; exit 3;;
@@ -21,11 +21,12 @@ const options: ClientPoolOptions = {
   onProblem: () => {},
 }
 const pool = new ClientPool(options)
+const client = { id: 'c1', signal: new AbortController().signal } as ClientContext
 const operation = (f: string, key: string) => ({ id: 1, f, key, value: null, timeoutUs: 1e6 })
 
 async function perform(f: string, key: string, node = 'n1'): Promise<Outcome> {
   const session = await pool.connect('c1', node, 'unused:1')
-  return session.perform(operation(f, key)).finally(() => session.close())
+  return session.perform(operation(f, key), client).finally(() => session.close())
 }
 
 const programPid = async (node?: string): Promise<number> => Number((await perform('get', 'pid', node)).value)
@@ -53,7 +54,7 @@ describe('the client program', () => {
   it('is replaced when the session closes before it has answered', async () => {
     const before = await programPid()
     const session = await pool.connect('c1', 'n1', 'unused:1')
-    const answer = session.perform(operation('put', 'silent'))
+    const answer = session.perform(operation('put', 'silent'), client)
     session.close()
     expect((await answer).outcome).toBe('info')
     expect(await programPid()).not.toBe(before)
@@ -64,7 +65,7 @@ describe('the client program', () => {
     const fresh = new ClientPool({ ...options, onProblem: (_node, why) => problems.push(why) })
     const first = await fresh.connect('c1', 'n1', 'unused:1')
     const firstAllowanceMs = first.startupMs
-    const answer = first.perform({ ...operation('put', 'silent'), timeoutUs: 1 })
+    const answer = first.perform({ ...operation('put', 'silent'), timeoutUs: 1 }, client)
     first.close()
     await answer
     const { startupMs } = await fresh.connect('c1', 'n1', 'unused:1')
