@@ -131,7 +131,7 @@ function chooseSlice() {
 }
 
 function printSummary() {
-  const sum = (valueOf) => steps.reduce((total, each) => total + valueOf(each), 0)
+  const sum = (amountOf) => steps.reduce((total, each) => total + amountOf(each), 0)
   const seconds = (ms) => `${(ms / 1000).toFixed(0).padStart(6)} s`
   console.log()
   for (const { name, failures } of steps) for (const failure of failures) console.log(`FAILED ${name}: ${failure}`)

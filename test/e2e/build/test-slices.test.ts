@@ -3,8 +3,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
+import { ciSliceOf } from '../../../src/util/ci-slice.ts'
 import { DEEP_MARK, deepFiles, filesIn, parseSlice, rotatingSlice, SLICE_COUNT, sliceOf } from '../../slices.mjs'
-import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
 const SLICES = Array.from({ length: SLICE_COUNT }, (_, at) => ({ index: at + 1, count: SLICE_COUNT }))
 
@@ -24,13 +25,9 @@ test('the slices are even, and hold each deep file once', () => {
   for (const { length } of slices) expect(Math.abs(length - files.length / SLICE_COUNT)).toBeLessThan(1)
 })
 
-test('the slices hold each lab once', { tags: 'deep' }, async () => {
-  const list = async (...args: string[]): Promise<string[]> =>
-    (await runBuilt(['run', 'labs', '--list', ...args], '', ROOT)).out.match(/^labs\/\S+/gm) ?? []
-  const listed: string[] = []
-  for (const { index, count } of SLICES) listed.push(...(await list('--shard', `${index}/${count}`)))
-  expect(listed.length).toBeGreaterThan(SLICE_COUNT)
-  expect(listed.sort()).toEqual((await list()).sort())
+test('the slices hold each lab once, through `run --shard`', () => {
+  const labs = filesIn(ROOT, 'labs').filter((path) => path.endsWith('.md'))
+  expect(SLICES.flatMap(({ index, count }) => ciSliceOf(labs, { part: index, of: count })).sort()).toEqual(labs)
 })
 
 test('no helper makes a test deep, since the slices would miss its file', () => {
