@@ -30,8 +30,8 @@ export async function executeKeys(scope: CommandScope, prefix: string): Promise<
     unchecked--
   }
   const lines = rows.length === 0 ? ['no keys found'] : [...tableLines(rows, ['key', 'stored on'])]
-
-  if (rows.length === 0 && candidates.length > 0)
+  const hasRestarted = run.options.resumeFrom !== undefined || run.cluster.ids.some((id) => (run.cluster.incarnationOf(id) ?? 1) > 1)
+  if (rows.length === 0 && candidates.length > 0 && hasRestarted)
     lines.push(`clients used ${plural(candidates.length, 'key')}, but a restarted node may list none until it applies its log`)
   if (unchecked > 0) lines.push(`up to ${plural(unchecked, 'more key')} not shown; type "keys PREFIX" to narrow the list`)
   if (silent.size > 0) lines.push(`not checked: ${[...silent.values()].join(', ')}`)

@@ -16,12 +16,17 @@ export const MAX_TRANSCRIPT_ITEMS = 2000
 /** Event-loop stalls shorter than this are left out of the transcript: they are normal on a busy machine and explain nothing. */
 const MIN_STALL_MS = 1000
 
+/** An answer is repeated at the bottom if this many entries follow its command, which may then have left a small screen. */
+const MIN_ENTRIES_TO_REPEAT = 3
+
 export class TranscriptLog {
   readonly #limiter = new EventRateLimiter()
   #items: readonly TranscriptItem[] = []
   readonly #pending = new Map<PendingCommand, CommandItem>()
   /** Pending commands that a lesson ran on the user's behalf. */
   #scripted: readonly CommandItem[] = []
+  /** The entries that repeat a late answer. */
+  readonly #repeated = new WeakSet<TranscriptItem>()
   readonly #onScriptedAnswer: (answer: Answer) => void
 
   constructor(onScriptedAnswer: (answer: Answer) => void = () => {}) {
@@ -44,8 +49,10 @@ export class TranscriptLog {
     const item = this.#pending.get(command)
     this.#pending.delete(command)
     if (item === undefined) return null
-    const isNewest = item === this.#items.findLast(({ type }) => type === 'command')
+    const isNewest = item === this.#items.findLast((other) => other.type === 'command' && !this.#repeated.has(other))
+    const isLate = outcome.type !== 'stopped' && this.#isOvertaken(item)
     const done = this.#replace(item, { outcome })
+    if (isLate) this.#repeat(done)
     return isNewest ? done : null
   }
 
@@ -99,6 +106,20 @@ export class TranscriptLog {
     this.#replace(item, { outcome: { type: 'answer', answer: event.answer } })
     this.#onScriptedAnswer(event.answer)
     return true
+  }
+
+  /** Commands that wait in a queue do not count, or the lines of a pasted script would all be repeated. */
+  #isOvertaken(item: CommandItem): boolean {
+    const later = this.#items.slice(this.#items.indexOf(item) + 1)
+    const hasAnswer = (other: TranscriptItem): boolean => other.type === 'command' && other.outcome !== null && !this.#repeated.has(other)
+    return later.length >= MIN_ENTRIES_TO_REPEAT && later.some(hasAnswer)
+  }
+
+  #repeat(item: CommandItem): void {
+    const copy = { ...item }
+    this.#repeated.add(copy)
+    this.note('an earlier command has ended:')
+    this.#add(copy)
   }
 
   /** Starts the progress bar of the oldest pending command that has this text and is not running yet. */

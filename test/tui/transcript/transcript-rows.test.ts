@@ -168,6 +168,19 @@ describe('the transcript log', () => {
     expect(rows(log.items)).toEqual(['❯ put a 1  …', '❯ put a 1  → ok  n2 4 ms', '    0.0s · n1 campaigns'])
   })
 
+  it('repeats a late answer at the bottom, but no answer of a script that runs in order', () => {
+    const commandsAfter = (order: readonly number[]): string[] => {
+      const log = new TranscriptLog()
+      const commands = ['a', 'b', 'c', 'd'].map((line) => operation(line))
+      for (const each of commands) log.started(each)
+      for (const at of order) log.ended(commands[at], answer())
+      return log.items.flatMap((item) => (item.type === 'command' && item.outcome !== null ? [item.line] : []))
+    }
+    expect(commandsAfter([1, 2, 3, 0])).toEqual(['a', 'b', 'c', 'd', 'a'])
+    expect(commandsAfter([0, 1, 2, 3])).toEqual(['a', 'b', 'c', 'd'])
+    expect(commandsAfter([0, 1, 3, 2])).toEqual(['a', 'b', 'c', 'd'])
+  })
+
   it("a typed command is shown once; a guide's scripted command is shown with its answer", () => {
     const log = new TranscriptLog()
     log.started(operation('get x'))

@@ -11,6 +11,7 @@ import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outc
 import {
   errorCodeOf,
   errorReasonOf,
+  joined,
   refuseExistingNode,
   resolveJoiningNode,
   retireUnderLock,
@@ -52,7 +53,9 @@ async function join(
   })
   const result = await requestChange(scope, 'join', node, timeoutMs, standby)
   if (result.outcome === 'ok')
-    return ok(
+    return joined(
+      scope,
+      node,
       `${node} ${standby ? 'gets the log and does not vote; to make it a voter: promote' : 'joined and votes; undo: leave'} ${node}`,
     )
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.

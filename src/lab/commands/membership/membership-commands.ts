@@ -3,12 +3,13 @@ import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { MembershipCommand } from '../../language/command-ast.ts'
 import { addNode } from '../../run/membership/node-lifecycle.ts'
 import { type CommandScope, resolveOneNode } from '../command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal } from '../command-outcome.ts'
+import { type CommandOutcome, fail, Refusal } from '../command-outcome.ts'
 import { executeLogBasedMembership } from './log-based-membership.ts'
 import {
   errorCodeOf,
   errorReasonOf,
   findLiveNodeExcept,
+  joined,
   refuseExistingNode,
   refuseInvalidClusterSize,
   resolveJoiningNode,
@@ -54,7 +55,7 @@ async function join(
     return seedId
   })
   const { result, through } = await joinThrough(scope, node, first, seed === null ? MAX_SEEDS : 1, timeoutMs)
-  if (result.outcome === 'ok') return ok(`${node} joined through ${through}; undo: leave ${node}`)
+  if (result.outcome === 'ok') return joined(scope, node, `${node} joined through ${through}; undo: leave ${node}`)
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.
   if (result.outcome === 'info') return unconfirmedChange(scope, 'join', node, result)
   if (!isDraining) await retireUnderLock(run, node)

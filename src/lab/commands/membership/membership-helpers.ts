@@ -6,7 +6,7 @@ import { displayedReason } from '../../language/answers/failure-reason-rewording
 import { retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
 import type { CommandScope } from '../command-context.ts'
-import { type CommandOutcome, Refusal, unknown } from '../command-outcome.ts'
+import { type CommandOutcome, ok, Refusal, unknown } from '../command-outcome.ts'
 
 /**
  * Stops a node's process while holding the node's lock. The data handoff before it is not locked, so that `kill` still works during the
@@ -16,6 +16,16 @@ export function retireUnderLock(run: Run, node: EndpointId): Promise<void> {
   return run.turns.runExclusive([node], async () => {
     if (run.cluster.ids.includes(node)) await retireNode(run, node)
   })
+}
+
+/** The outcome of a `join` that succeeded. A new node is on no side of a partition or cut, so the note says if it connects two sides. */
+export function joined({ run: { plan, cluster } }: CommandScope, node: EndpointId, text: string): CommandOutcome {
+  const reached = cluster.ids.filter((id) => id !== node && plan.isLinked(node, id))
+  for (const one of reached) {
+    const other = reached.find((id) => id !== one && !plan.isLinked(one, id))
+    if (other !== undefined) return { ...ok(text), note: `${node} reaches both ${one} and ${other}, so data can cross the network fault` }
+  }
+  return ok(text)
 }
 
 /** Returns the id of the node to join. A variable is not resolved as a node set, because that would reject a node that has left. */

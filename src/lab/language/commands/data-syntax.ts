@@ -1,10 +1,12 @@
 /** Syntax and help of the data commands (`put`, `get`, `cas` and others), and of the options that modes add to them. */
 
+import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { DataOptionSpec, Mode } from '../../../protocol/mode.ts'
 import { MAX_SETTING_VALUE } from '../../../protocol/setting-parsers.ts'
 import { formatDuration } from '../../../util/units.ts'
 import type { DataOptions } from '../command-ast.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { reject } from '../parser/parse-errors.ts'
 import { type CommandDefinition, inGroup } from './command-definition.ts'
 import type { ArgSpec, OptionSpec } from './command-spec.ts'
 
@@ -121,7 +123,12 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
     help: 'adds a number and returns the sum; a missing value counts as 0',
     examples: ['add balance 10', 'add balance -2.5'],
     args: [KEY, NUMBER],
-    parse: (cursor) => ({ name: 'add', key: cursor.key(), amount: cursor.decimal(), options: parseDataOptions(cursor) }),
+    parse: (cursor) => {
+      const key = cursor.key()
+      if (cursor.atEnd && isNode(key) && cursor.context.mode.membership !== undefined)
+        reject('a number is missing. Usage: add K N', cursor.column, `join ${key}`)
+      return { name: 'add', key, amount: cursor.decimal(), options: parseDataOptions(cursor) }
+    },
   },
   {
     name: 'mul',

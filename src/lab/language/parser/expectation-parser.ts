@@ -220,7 +220,9 @@ function unknownSubject(token: ExprToken, context: LanguageContext): never {
   )
   const common = commonSubjectsOf(context.mode).map(([written]) => written.replace(/[( ].*/, ''))
   const all = [...common, ...modeSubjectNames(context.mode), ...checkNames(context)]
-  reject(`unknown subject ${token.text}; type "help expect" to list what you can test`, token.column, nearestWord(token.text, all))
+  const near =
+    ['get', 'read', 'value'].includes(token.text) && all.includes('local') ? 'local(KEY, all) = VALUE' : nearestWord(token.text, all)
+  reject(`unknown subject ${token.text}; type "help expect" to list what you can test`, token.column, near)
 }
 
 function modeSubjectNames(mode: Mode): string[] {

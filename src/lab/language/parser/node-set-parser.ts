@@ -296,8 +296,15 @@ function unknownWord(text: string, column: number, rules: SetRules): never {
   rejectDefinitely(
     `unknown node or set "${text}"`,
     column,
-    nearestWord(text, [...words, ...(context.mode.topology?.roleWords ?? []), ...(rules.after ?? [])]),
+    nodeMeantBy(text, context) ?? nearestWord(text, [...words, ...(context.mode.topology?.roleWords ?? []), ...(rules.after ?? [])]),
   )
+}
+
+/** Returns `n1` for other spellings of it, such as `N1`, `node1` and `server-1`, unless the cluster has no such node. */
+function nodeMeantBy(text: string, { nodes }: LanguageContext): string | undefined {
+  const number = /^(?:n|node|server)[-_]?(\d{1,4})$/i.exec(text)?.[1]
+  const id = `n${Number(number)}`
+  return number !== undefined && nodes?.includes(id) !== false ? id : undefined
 }
 
 /** `isolate` is the command that takes services but no clients. Its user wants to cut a client off, which `partition` can do. */

@@ -20,6 +20,7 @@ test('keys lists stored keys, but not deleted or merely read ones', async () => 
   await say('get k4')
   expect(await say('keys k*')).toMatch(/^key +stored on\nk2 +n1 n2 n3\nk10 +n1 n2 n3$/)
   expect(await say('keys z')).toBe('no keys found')
+  expect(await say('keys k3')).toBe(await say('keys z'))
 })
 
 test('undo reverses one fault at a time, newest first', async () => {

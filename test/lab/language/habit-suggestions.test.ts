@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest'
+import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { loadMode } from '../../../src/modes/load-mode.ts'
+
+test.each([
+  ['q', 'quit'],
+  ['next', 'step'],
+  ['continue', 'speed 1'],
+  ['clear', expect.stringMatching(/recover.*ctrl-l/)],
+  ['kill N1', 'n1'],
+  ['isolate node2', 'n2'],
+  ['kill node9', undefined],
+  ['add n6', 'join n6'],
+  ['add balance', undefined],
+  ['expect get a', expect.stringMatching(/^local\(/)],
+])('%s is refused with the suggestion %s', async (line, nearest) => {
+  const result = parseLine(line, { mode: await loadMode('raft'), nodes: ['n1', 'n2', 'n3'] })
+  expect(result.ok ? 'accepted' : result.error.nearest).toEqual(nearest)
+})
