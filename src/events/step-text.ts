@@ -1,4 +1,6 @@
 /** Formats steps as numbered text, for `sim`, `explore`, the debugger and failing regression tests. */
+
+import { SYNC_CAUSE } from '../protocol/step-phrases.ts'
 import { formatNamedMessage, formatValue } from '../user-protocol/step-text.ts'
 import { groupBy } from '../util/group-by.ts'
 import { chopToWidth, printable, wrapWords } from '../util/text-width.ts'
@@ -6,8 +8,6 @@ import type { MessageName, StateChange, Step } from './step-types.ts'
 
 export const TEXT_WIDTH = 80
 export const BRACKETS_LEGEND = 'A message to a receiver in (brackets) does not arrive in this trace.'
-/** Nearly every step that writes also completes its write, so that is not listed. */
-const SYNC_CAUSE = 'has synced its disk'
 const MAX_CHANGES = 8
 const DETAIL_INDENT = 7
 const CONTINUATION_INDENT = 9
@@ -42,6 +42,7 @@ export function stepDetails(
 ): string[] {
   // The sentence may have more words than its handler's cause, such as the message's body.
   const named = handlers.findIndex(({ cause }) => cause.split(' ').every((word) => text.includes(word)))
+  // Nearly every step that writes also completes its write, so that is not listed.
   const others = kind === 'start' ? [] : handlers.filter(({ cause }, at) => at !== named && cause !== SYNC_CAUSE)
   // A sync runs no handler that a held message could be mistaken to come from.
   const sends = [...groupBy(sent, ({ heldSince }) => (kind === 'sync' ? undefined : heldSince))].flatMap(([heldSince, messages]) =>

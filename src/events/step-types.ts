@@ -40,6 +40,12 @@ export interface HandlerCall {
   readonly name?: string
 }
 
+/** A call as the observer of a run gets it, with data that a saved step does not keep. */
+export interface ObservedCall extends HandlerCall {
+  /** The name of the timer, if a timer is the cause. */
+  readonly timer?: string
+}
+
 export interface PendingTimer {
   readonly name: string
   /** When it is due, on the same clock as `Step.atUs`. */

@@ -1,6 +1,6 @@
 /** Defines `ModeCheck`, by which a mode judges a running cluster by its own rules. */
 import type { ClusterInspector, Settings } from './cluster-view.ts'
-import type { EndpointId, Operation } from './machine.ts'
+import type { EndpointId, Operation, ResultFacts } from './machine.ts'
 
 /** The name of the check that runs a protocol's `history` rules. */
 export const HISTORY_CHECK = 'history'
@@ -22,6 +22,7 @@ export interface ModeOperation {
   /** The note of a successful operation, or the code of a failed one. */
   readonly note?: string | undefined
   readonly code?: string | undefined
+  readonly facts?: ResultFacts | undefined
   readonly begin: number
   readonly end: number
 }

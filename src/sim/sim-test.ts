@@ -1,6 +1,6 @@
 /** The interfaces of a mode's simulator test: scenario, invariant checker, workload and recovery checks. */
 
-import type { HandlerCall, RuleStatus } from '../events/step-types.ts'
+import type { ObservedCall, RuleStatus } from '../events/step-types.ts'
 import type { HistoryEvent } from '../history/event-types.ts'
 import type { EndpointId, MachineTimer, OperationResult, Send } from '../protocol/machine.ts'
 import type { MachineMode } from '../protocol/machine-mode.ts'
@@ -79,7 +79,7 @@ export interface RunAccess {
   /** Adds a line to the run's trace. Null if the trace will not be shown. */
   readonly addRow: ((text: string) => void) | null
   /** Reports a call of a user's handler, and then each of its log lines and events. Undefined if no steps are described. */
-  readonly onHandler: ((call: HandlerCall, id: EndpointId) => (note: string) => void) | undefined
+  readonly onHandler: ((call: ObservedCall, id: EndpointId) => (note: string) => void) | undefined
   readonly onFiltered?: WorldObserver['onFiltered']
   /** The records that a node or helper would recover from its disk now. */
   readLog(id: EndpointId): readonly Uint8Array[]

@@ -131,7 +131,8 @@ export class StepMe implements Me {
     return (name) => this.#step.cancel(name)
   }
   get ok(): Me['ok'] {
-    return (op, value = null, note) => this.#step.reply(op, note === undefined ? { ok: true, value } : { ok: true, value, note })
+    return (op, value = null, note, facts) =>
+      this.#step.reply(op, { ok: true, value, ...(note !== undefined && { note }), ...(facts !== undefined && { facts }) })
   }
   get fail(): Me['fail'] {
     return (op, code, why) => this.#step.reply(op, { ok: false, code, ...(why !== undefined && { why }) })

@@ -1,5 +1,7 @@
 /** Validates the actions of one handler call, such as sends, timers and replies, and collects their effects. */
+
 import type { Data, Handlers, Id, Message, Op, Result, Role, State } from '../protocol/public/types.ts'
+import { isObject } from '../util/schema.ts'
 import type { RuntimeMessage } from './default-client.ts'
 import { RESERVED_HANDLERS } from './definition-check.ts'
 import { type StepActions, StepMe } from './handler-context.ts'
@@ -197,13 +199,22 @@ function checkResult(given: Result, f: string | undefined): Result {
   }
   if (result?.ok !== true)
     throw new ProtocolMistake('me.reply needs a result like the one applyOp returns. To reply with a value, write me.ok(op, value)')
-  const { value = null, note } = result
+  const { value = null, note, facts } = result
   if (note !== undefined && (typeof note !== 'string' || note.length > MAX_NOTE_CHARS))
     throw new ProtocolMistake(`a note must be a string of at most ${MAX_NOTE_CHARS} characters: me.ok(op, value, 'hit n2')`)
-  const success = (answer: Data): Result => (note ? { ok: true, note, value: answer } : { ok: true, value: answer })
+  if (facts !== undefined && !areFacts(facts))
+    throw new ProtocolMistake(
+      `facts must be an object of strings and numbers, with at most ${MAX_NOTE_CHARS} characters as JSON: me.ok(op, value, 'hit', { cache: 'n2' })`,
+    )
+  const success = (answer: Data): Result => ({ ok: true, ...(facts && { facts }), ...(note ? { note } : {}), value: answer })
   if ((f !== 'get' && f !== 'add' && f !== 'append') || value === null || typeof value === 'string') return success(value)
   if (typeof value === 'number') return success(String(value))
   throw new ProtocolMistake(
     `${f} is answered with ${JSON.stringify(value).slice(0, 60)}, which is not a string. Answer with the value of the key as a string, or null if the key has no value`,
   )
+}
+
+function areFacts(facts: unknown): boolean {
+  const isPlain = (fact: unknown): boolean => typeof fact === 'string' || typeof fact === 'number'
+  return isObject(facts) && Object.values(facts).every(isPlain) && JSON.stringify(facts).length <= MAX_NOTE_CHARS
 }

@@ -1,6 +1,8 @@
 /** Converts between the lab's operations and those of `splitbrain/protocol`. */
+
 import type { Operation, OperationResult } from '../protocol/machine.ts'
 import type { Data, HistoryEntry, Id, Op, Result } from '../protocol/public/types.ts'
+import { toRecordedFacts } from './recorded-facts.ts'
 import { isKeyValue, type Program } from './resolved-definition.ts'
 import { withOptionDefaults } from './settings.ts'
 
@@ -26,9 +28,11 @@ export function toOperationResult({ id, f }: Operation, result: Result, program:
     const { ok: _, ...failure } = result
     return { id, outcome: 'fail', attempts: 1, ...failure }
   }
-  const { value, note } = result
+  const { value, note, facts } = result
   // The history records `facts`, and the prompt prints `note`.
-  const success = { id, outcome: 'ok', attempts: 1, ...(note !== undefined && { note, facts: { note } }) } as const
+  const noted = note === undefined ? null : { note }
+  const recorded = facts === undefined ? noted : { ...noted, ...toRecordedFacts(facts) }
+  const success = { id, outcome: 'ok', attempts: 1, ...noted, ...(recorded && { facts: recorded }) } as const
   if (!isKeyValue(program, f)) return { ...success, value: value === null ? null : JSON.stringify(value) }
   if (f === 'put' || f === 'del' || f === 'cas') return success
   return { ...success, value: value === null || typeof value === 'string' ? value : JSON.stringify(value) }
@@ -39,7 +43,8 @@ export function toHistoryEntry(op: Op, result: Result | null, start: number, end
   const { id: _id, seq: _seq, via: _via, ...request } = op
   if (result === null) return { ...request, outcome: 'unknown', result: null, start, end: Number.POSITIVE_INFINITY }
   if (!result.ok) return { ...request, outcome: 'fail', result: null, code: result.code, start, end }
-  return { ...request, outcome: 'ok', result: result.value, ...(result.note !== undefined && { note: result.note }), start, end }
+  const { value, note, facts } = result
+  return { ...request, outcome: 'ok', result: value, ...(note !== undefined && { note }), ...(facts && { facts }), start, end }
 }
 
 /** Converts a recorded result back to the protocol's value: null for `put`, `del` and `cas`, and parsed JSON for an operation of its own. */

@@ -1,5 +1,7 @@
 /** Formats the parts of a step, for the traces of `sim` and `explore`: its cause, its output, and values. */
+
 import type { EmittedEvent, Id, Message, Op, Result } from '../protocol/public/types.ts'
+import { INVOKE_VERB, timerCause } from '../protocol/step-phrases.ts'
 import type { Json } from '../util/exact-json.ts'
 import { groupBy } from '../util/group-by.ts'
 import { formatBytes, isBytes } from '../util/io/bytes.ts'
@@ -24,11 +26,11 @@ export function formatCause(event: ProcessEvent): string {
     case 'message':
       return `receives ${formatMessage(event.message)} from ${event.from}`
     case 'timer':
-      return `fires the timer ${timerName(event.name)}`
+      return timerCause(timerName(event.name))
     case 'action':
       return `runs ${event.name} ${formatValue(event.args)}`
     case 'invoke':
-      return `begins ${formatOp(event.op)}`
+      return `${INVOKE_VERB} ${formatOp(event.op)}`
   }
 }
 

@@ -74,8 +74,8 @@ async function targetOf(
     if (schedule === null) throw new UsageError(noScheduleMessage(bug))
     return { kind: 'saved', mode, bug, schedule, file: `scenario ${bug}`, violates: null }
   }
-  const problem = overrideProblem(mode, overrides)
-  if (problem !== null) throw new UsageError(problem.replace(/^--nodes/, settings === undefined ? '--nodes' : 'with --seed, a setting'))
+  const problem = overrideProblem(mode, overrides, settings === undefined ? '--nodes' : 'with --seed, a setting')
+  if (problem !== null) throw new UsageError(problem)
   return { kind: 'seed', mode, bug, seed: Number(flags.seed ?? FRESH_SEED) }
 }
 

@@ -1,6 +1,6 @@
 /** A web server that uses memcache as a demand-filled look-aside cache (§2, Figure 1). It alone talks to both cache and database. */
 import type { Id, Me, Op } from 'splitbrain/protocol'
-import { cacheOf, DATABASE, GUTTER, type Message, PROBE, p, type Row } from './messages.ts'
+import { cacheOf, DATABASE, GUTTER, type Message, PROBE, p, type Row, type Served } from './messages.ts'
 
 /** How long a client that was told to wait for a lease holder pauses before it asks again. */
 const LEASE_RETRY_MS = 25
@@ -49,9 +49,9 @@ function enter(me: Client, progress: Progress, step: Step): void {
   transmit(me)
 }
 
-/** Ends the operation. Its note ends with the version that it read or wrote, and the guarantee `fresh` reads that note. */
-function finish(me: Client, { id }: Progress, { value, version }: Row, how: string): void {
-  me.ok(id, me.op?.f === 'get' ? value : null, `${how}, v${version}`)
+/** Ends the operation. The user reads `note`, and the guarantees read the facts. */
+function finish(me: Client, { id, cache }: Progress, { value, version }: Row, served: Served, note: string): void {
+  me.ok(id, me.op?.f === 'get' ? value : null, `${note}, v${version}`, { served, version, ...(cache !== null && { cache }) })
   me.memory.progress = null
   me.cancel('cacheTimeout')
 }
@@ -79,9 +79,10 @@ function afterCacheWrite(me: Client, progress: Progress, outcome: 'accepted' | '
   if (row === null) {
     if (outcome === 'silent') progress.cache = null
     enter(me, progress, 'update')
-  } else if (me.op?.f !== 'get') finish(me, progress, row, outcome === 'silent' ? 'not invalidated' : 'invalidated')
+  } else if (me.op?.f !== 'get' && outcome === 'silent') finish(me, progress, row, 'database', 'not invalidated')
+  else if (me.op?.f !== 'get') finish(me, progress, row, 'invalidated', 'invalidated')
   // A reader whose set is refused still returns what it read: the write was concurrent with the read.
-  else finish(me, progress, row, `miss ${cache}${outcome === 'refused' ? ', set refused' : ''}`)
+  else finish(me, progress, row, 'miss', `miss ${cache}${outcome === 'refused' ? ', set refused' : ''}`)
 }
 
 function cacheTimeout(me: Client, id: string): void {
@@ -100,7 +101,7 @@ export const client = p.role(state, {
   },
   hit(me, { id, row }, from) {
     const progress = progressAt(me, id, 'get')
-    if (progress?.cache === from) finish(me, progress, row, `hit ${from}${progress.hasWaited ? ', waited' : ''}`)
+    if (progress?.cache === from) finish(me, progress, row, 'hit', `hit ${from}${progress.hasWaited ? ', waited' : ''}`)
   },
   miss(me, { id, token }, from) {
     const progress = progressAt(me, id, 'get')
@@ -120,7 +121,7 @@ export const client = p.role(state, {
     if (progress === null) return
     progress.row = row
     if (progress.step === 'select') {
-      if (progress.cache === null) finish(me, progress, row, 'no cache')
+      if (progress.cache === null) finish(me, progress, row, 'database', 'no cache')
       else enter(me, progress, 'set')
     } else if (me.bug('delete-first')) afterCacheWrite(me, progress, progress.cache === null ? 'silent' : 'accepted')
     // §2: a writer deletes the entry and does not set it, because deletes are idempotent and their order does not matter.

@@ -2,7 +2,7 @@
 import type { Guarantee, HistoryEntry, Id, Run, Verdict, World } from 'splitbrain/protocol'
 import { cache } from './cache.ts'
 import { database, rowOf } from './database.ts'
-import { GUTTER, type Row } from './messages.ts'
+import { GUTTER, type Row, type Served } from './messages.ts'
 
 /** Returns the cached entries whose value differs from the database's, or null while the database is down. */
 export function staleEntries(world: World): { id: Id; entry: Row; current: Row }[] | null {
@@ -15,6 +15,9 @@ export function staleEntries(world: World): { id: Id; entry: Row; current: Row }
     }),
   )
 }
+
+const wasServed = ({ facts }: HistoryEntry, served: Served): boolean => facts?.served === served
+const versionOf = ({ facts }: HistoryEntry): number => Number(facts?.version ?? 0)
 
 const SETTLES_WITHIN_MS = 5000
 /** The longest `gutter-ttl` and `lease-time` that surely end while the lab waits. */
@@ -41,13 +44,11 @@ function checkSettled({ world, history }: Run): Verdict {
     return { unknown: `${GUTTER} has a stale entry, but the check cannot wait until the entry expires: lower the setting gutter-ttl` }
   const entries = caches.reduce((sum, { memory }) => sum + Object.keys(memory.entries).length, 0)
   if (entries > 0) return { valid: `cached entries: ${entries}, all equal to the values in the database` }
-  const wasUsed = history.some(({ f, outcome, note = '' }) => f === 'get' && outcome === 'ok' && /^(hit|miss) /.test(note))
+  const wasUsed = history.some((entry) => wasServed(entry, 'hit') || wasServed(entry, 'miss'))
   return wasUsed
     ? { valid: 'the caches hold no entries and no leases' }
     : { unknown: 'no read went through a cache, so no entry was compared with the database' }
 }
-
-const versionOf = ({ note }: HistoryEntry): number => Number(/v(\d+)$/.exec(note ?? '')?.[1] ?? 0)
 
 function checkFresh({ history, initial }: Run): Verdict {
   const done = history.filter(({ outcome }) => outcome === 'ok')
@@ -58,7 +59,7 @@ function checkFresh({ history, initial }: Run): Verdict {
   const unconfirmed = new Set(
     history.flatMap(({ f, key, value, outcome }) => (f === 'put' && outcome === 'unknown' ? [`${key} ${value}`] : [])),
   )
-  const invalidated = writes.filter(({ note }) => note?.startsWith('invalidated')).sort((a, b) => b.end - a.end)
+  const invalidated = writes.filter((write) => wasServed(write, 'invalidated')).sort((a, b) => b.end - a.end)
   /** By key: the newest write whose delete was confirmed before the current read began. */
   const newest = new Map<string | undefined, HistoryEntry>()
   let [checked, staleFromGutter] = [0, 0]
@@ -78,7 +79,7 @@ function checkFresh({ history, initial }: Run): Verdict {
     if (write === undefined) continue
     checked++
     if (versionOf(read) >= versionOf(write)) continue
-    if (!read.note?.startsWith(`hit ${GUTTER}`))
+    if (!wasServed(read, 'hit') || read.facts?.cache !== GUTTER)
       return `${found} after ${write.client} had written ${write.value ?? 'none'} (v${versionOf(write)}) and invalidated the key`
     staleFromGutter++
   }

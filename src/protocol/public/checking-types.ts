@@ -1,5 +1,5 @@
 /** The public types for checking a protocol: rules, guarantees, faults and directed scenarios. */
-import type { Data, Id, Message, Process, Random, Request, Role, Settings, State } from './process-types.ts'
+import type { Data, Facts, Id, Message, Process, Random, Request, Role, Settings, State } from './process-types.ts'
 
 /** A process as an invariant sees it. A crashed process shows its disk and its initial memory. */
 export interface Observed<S extends State = State> extends Process<S> {
@@ -138,6 +138,8 @@ export interface HistoryEntry extends Request {
   /** The note of a successful operation, or the code of a failed one. */
   readonly note?: string
   readonly code?: string
+  /** The facts that a successful operation gave to `me.ok`. */
+  readonly facts?: Facts
   readonly start: number
   /** When the operation ended, comparable with `start`; Infinity if its outcome is unknown. */
   readonly end: number

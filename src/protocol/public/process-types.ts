@@ -42,9 +42,12 @@ export interface Op extends Request {
   readonly via?: Id
 }
 
+/** How an operation was served, as data for the protocol's rules: `{ cache: 'n2', version: 3 }`. */
+export type Facts = { readonly [name: string]: string | number }
+
 /** A definite outcome. A failed operation must have had no effect. `was` is the value that a failed `cas` found. */
 export type Result =
-  | { readonly ok: true; readonly value: Data; readonly note?: string }
+  | { readonly ok: true; readonly value: Data; readonly note?: string; readonly facts?: Facts }
   | { readonly ok: false; readonly code: string; readonly why?: string; readonly was?: string | null }
 
 /** Seeded randomness: the same seed gives the same run. */
@@ -127,9 +130,9 @@ export interface Me<M extends Message = Message, S extends State = State> extend
 
   /**
    * Completes an operation as successful. Any process may call this. If a server does, the reply goes to the client like a `send`. The
-   * `note`, such as `hit n2`, is printed beside the result and recorded in the history.
+   * `note`, such as `hit n2`, is printed beside the result and recorded in the history. The `facts` are only recorded.
    */
-  ok(op: Op | string, value?: Data, note?: string): void
+  ok(op: Op | string, value?: Data, note?: string, facts?: Facts): void
   /** Ends an operation as failed: it had no effect, and never will. */
   fail(op: Op | string, code: string, why?: string): void
   /** Ends an operation with a result, such as that of `applyOp`. */

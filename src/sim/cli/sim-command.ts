@@ -139,7 +139,7 @@ export function parseSeeds(text: string): readonly [number, number] | null {
   return range !== null && range[1] - range[0] < MAX_SEEDS ? range : null
 }
 
-export function overrideProblem(mode: SimulatedMode, { nodes, settings, scenario }: SimOverrides): string | null {
+export function overrideProblem(mode: SimulatedMode, { nodes, settings, scenario }: SimOverrides, overrideName = '--nodes'): string | null {
   const { scenarios = [] } = mode.simulation
   if (scenario !== undefined && hasDirectedScenario(mode, scenario))
     return `the scenario ${scenario} demonstrates a deliberate bug, and runs only with these options: --bug ${scenario} --scenario ${scenario} --minimise`
@@ -147,7 +147,7 @@ export function overrideProblem(mode: SimulatedMode, { nodes, settings, scenario
     return `${mode.name} has no scenario "${scenario}"; available: ${scenarios.map((name) => `"${name}"`).join(', ') || 'none'}`
   if (nodes === undefined && settings === undefined) return null
   if (!usesProtocolApi(mode))
-    return `--nodes works only with a protocol file, because in ${mode.name} mode the seed determines the number of nodes`
+    return `${overrideName} works only with a protocol file, because in ${mode.name} mode the seed determines the number of nodes`
   return mode.validateSettings?.({ ...defaultSettings(mode), ...settings }, nodes ?? mode.topology?.defaultNodeCount ?? 1) ?? null
 }
 

@@ -38,8 +38,7 @@ export function describeRepetitions({ mode, bug, schedule }: ScheduleInMode, end
     new Map(of.run.world.processes.map(({ id, state }) => [id, { state: of.readState(id), runs: state }]))
   described = new DescribedRun({
     ...{ mode, bug, ...schedule },
-    onHandler({ cause }, id) {
-      const [, timer] = /^(?:fires|has) the timer (.+?)(?: due)?$/.exec(cause) ?? []
+    onHandler({ timer }, id) {
       if (timer !== undefined) note(id, 'fires', timer, null)
     },
     observer: {

@@ -1,5 +1,7 @@
 /** Describes a choice in one sentence. */
+
 import type { HandlerCall, Step, StepMessage } from '../../events/step-types.ts'
+import { INVOKE_VERB, SYNC_CAUSE, timerCause } from '../../protocol/step-phrases.ts'
 import { formatCause, formatNamedMessage, formatValue } from '../../user-protocol/step-text.ts'
 import { describeLastingFaults, lastingFaultsOf } from '../liveness/lasting-faults.ts'
 import { describeFaultActions } from '../nemesis/fault-actions.ts'
@@ -30,17 +32,17 @@ export function describeChoice(choice: Choice, { message, isDuplicate = false, h
     case 'duplicate':
       return `the network ${choice.does}s ${choice.type} from ${choice.from} to ${choice.to}`
     case 'timer': {
-      const named = choice.name === undefined ? null : `fires the timer ${choice.name}`
+      const named = choice.name === undefined ? null : timerCause(choice.name)
       const handler = handlers.find(({ cause }) => cause === named) ?? handlers[0]
       return `${choice.node} ${handler?.cause ?? 'fires its timer'}`
     }
     case 'sync':
-      return `${choice.node} has synced its disk`
+      return `${choice.node} ${SYNC_CAUSE}`
     case 'invoke': {
       const { f, key, value, data, via } = choice.request
       const argument = value ?? data ?? null
-      const handler = handlers.find(({ cause }) => cause.startsWith('begins '))
-      const words = handler === undefined ? ['begins', f, key, argument === null ? '' : formatValue(argument)] : [handler.cause]
+      const handler = handlers.find(({ cause }) => cause.startsWith(`${INVOKE_VERB} `))
+      const words = handler === undefined ? [INVOKE_VERB, f, key, argument === null ? '' : formatValue(argument)] : [handler.cause]
       return [choice.client, ...words, via && `via ${via}`].filter(Boolean).join(' ')
     }
     case 'act':

@@ -1,7 +1,7 @@
 /** Replays a schedule and describes each step: its handlers, the changes of state, and the messages that it sent. */
 
 import { stateChanges } from '../../events/state-changes.ts'
-import type { HandlerCall, PendingTimer, RuleStatus, StateChange, Step, StepMessage } from '../../events/step-types.ts'
+import type { HandlerCall, ObservedCall, PendingTimer, RuleStatus, StateChange, Step, StepMessage } from '../../events/step-types.ts'
 import { type EndpointId, STREAMS } from '../../protocol/machine.ts'
 import { isRoutineMessage, readableBody } from '../../protocol/message-display.ts'
 import type { Mode } from '../../protocol/mode.ts'
@@ -25,7 +25,7 @@ const MAX_HANDLERS = 100
 
 export interface DescribedRunOptions extends Omit<ScheduleRunOptions, 'onRow' | 'onHandler'> {
   /** Called for every handler, also in the recovery phase. */
-  readonly onHandler?: (call: HandlerCall, id: EndpointId) => void
+  readonly onHandler?: (call: ObservedCall, id: EndpointId) => void
 }
 
 export class DescribedRun {
@@ -47,8 +47,9 @@ export class DescribedRun {
   constructor({ onHandler: onCall, ...options }: DescribedRunOptions) {
     this.#mode = options.mode
     const onNote = (note: string, id: EndpointId): void => void this.#notes.push({ id, note })
-    const onHandler = (call: HandlerCall, id: EndpointId): ((note: string) => void) => {
-      this.#handlers.push({ id, call })
+    const onHandler = (call: ObservedCall, id: EndpointId): ((note: string) => void) => {
+      const { timer: _, ...saved } = call
+      this.#handlers.push({ id, call: saved })
       onCall?.(call, id)
       return (note) => onNote(note, id)
     }

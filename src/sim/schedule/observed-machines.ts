@@ -1,7 +1,9 @@
 /** Describes the steps of a built-in mode's machines: which handlers ran, what they reported, and the state that they left. */
-import type { HandlerCall } from '../../events/step-types.ts'
+
+import type { HandlerCall, ObservedCall } from '../../events/step-types.ts'
 import type { EndpointId, Input, Machine, MachineTimer, Message, Operation, OperationResult, Output } from '../../protocol/machine.ts'
 import { seededRandom } from '../../protocol/random.ts'
+import { INVOKE_VERB, SYNC_CAUSE, timerCause } from '../../protocol/step-phrases.ts'
 import { recoverStream } from '../../runtime/node/wal/recovery.ts'
 import { formatValue } from '../../user-protocol/step-text.ts'
 import { crc32 } from '../../util/io/native-crc32.ts'
@@ -13,7 +15,7 @@ import { toShownData } from './shown-data.ts'
 import { SourceIndex } from './source-index.ts'
 
 export interface MachineListener {
-  onHandler(call: HandlerCall, id: EndpointId): void
+  onHandler(call: ObservedCall, id: EndpointId): void
   onNote(note: string, id: EndpointId): void
 }
 
@@ -96,9 +98,10 @@ export class ObservedMachines implements ProcessViews {
   }
 
   #reportInput(id: EndpointId, observed: Observed, input: Input, nowUs: number, isAlone: boolean): void {
-    const report = (cause: string, key: string): void => this.#listener.onHandler({ cause, ...this.#placeOf(id, key) }, id)
+    const report = (cause: string, key: string, details: Pick<ObservedCall, 'timer'> = {}): void =>
+      this.#listener.onHandler({ cause, ...details, ...this.#placeOf(id, key) }, id)
     if (input.kind === 'start') report('starts', 'start')
-    else if (input.kind === 'stored') report('has synced its disk', 'sync')
+    else if (input.kind === 'stored') report(SYNC_CAUSE, 'sync')
     else if (input.kind === 'message') {
       const message = input.message as Message & { readonly re?: unknown }
       report(`receives ${message.type} from ${input.from}`, message.re === undefined ? message.type : `reply ${message.type}`)
@@ -106,10 +109,10 @@ export class ObservedMachines implements ProcessViews {
       const due = new Set(observed.timers.filter(({ atUs }) => atUs <= nowUs).map(({ name }) => name))
       // An earlier input of the step may cancel a timer that is due, as a heartbeat does with the election timer.
       for (const name of due.size > 0 ? due : [UNNAMED_TIMER])
-        report(isAlone ? `fires the timer ${name}` : `has the timer ${name} due`, `timer ${name}`)
+        report(isAlone ? timerCause(name) : `has the timer ${name} due`, `timer ${name}`, { timer: name })
     } else if (input.control.type === 'invoke') {
       observed.operation = input.control.operation
-      report(`begins ${formatOperation(observed.operation)}`, 'invoke')
+      report(`${INVOKE_VERB} ${formatOperation(observed.operation)}`, 'invoke')
     } else if (input.control.type === 'set') report(`sets ${input.control.name}=${input.control.value}`, 'set')
   }
 

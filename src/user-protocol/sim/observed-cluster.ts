@@ -5,6 +5,7 @@ import type { Machine, MachineTimer } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { EmittedEvent, HistoryEntry, Id, Op, Result, Role, Run, TraceEvent, World } from '../../protocol/public/types.ts'
 import { reached, type Situation } from '../../protocol/situations.ts'
+import { PRINT_VERB } from '../../protocol/step-phrases.ts'
 import { createNoopChecker, type InvariantChecker, Violation } from '../../sim/invariants/invariant-checker.ts'
 import { hashData, type StepDigest } from '../../sim/invariants/replay-check.ts'
 import type { Scenario } from '../../sim/runner/scenario.ts'
@@ -18,7 +19,7 @@ import { hasObjectRole, isClientId, type Program, roleOf } from '../resolved-def
 import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../rules-and-workload.ts'
 import { type Effects, initialState, type ProcessEvent, type ProcessState } from '../run-handler.ts'
 import { typedSettings } from '../settings.ts'
-import { formatCause, formatOutput } from '../step-text.ts'
+import { formatCause, formatOutput, timerName } from '../step-text.ts'
 import { sourceOfHandler } from './handler-source.ts'
 import { StepRows } from './handler-trace-rows.ts'
 import { MessageFilters } from './message-filters.ts'
@@ -226,10 +227,17 @@ export class ObservedCluster {
         if (op !== null && handler === '$reply' && 'message' in event && (event.message as { id?: unknown }).id === op.id)
           this.#replied.set(id, op.id)
         this.#rows?.begin(id, event, machine.state)
-        note = onHandler?.({ cause: formatCause(event), ...sourceOfHandler(this.#program, id, event) }, id)
+        note = onHandler?.(
+          {
+            cause: formatCause(event),
+            ...(event.kind === 'timer' && { timer: timerName(event.name) }),
+            ...sourceOfHandler(this.#program, id, event),
+          },
+          id,
+        )
       },
       ...(this.#rows !== null && { printed: (line) => this.#rows?.print(line) }),
-      ...(onHandler !== undefined && { printed: (line) => note?.(`prints ${line}`) }),
+      ...(onHandler !== undefined && { printed: (line) => note?.(`${PRINT_VERB} ${line}`) }),
       after: (effects, upTo, output) => {
         const { state } = machine
         this.stepDigests?.push({

@@ -1,7 +1,9 @@
 /** Judges a live run's history by a protocol's `history` rules. */
+
 import { HISTORY_CHECK, type Judge, type ModeCheck, type ModeOperation } from '../../protocol/mode-checks.ts'
 import type { HistoryEntry } from '../../protocol/public/types.ts'
 import { toHistoryEntry, toOp, toResultValue } from '../operations.ts'
+import { fromRecordedFacts } from '../recorded-facts.ts'
 import type { Program } from '../resolved-definition.ts'
 import { evaluateRule } from '../rules-and-workload.ts'
 import { judge } from './live-view-and-rules.ts'
@@ -20,10 +22,15 @@ export function historyChecksOf(program: Program): ModeCheck[] {
   return rules.length === 0 ? [] : [{ name: HISTORY_CHECK, help: "the history obeys the protocol's own rules", reads: 'history', safety }]
 }
 
-export function toEntry({ request, client, outcome, result, note, code, begin, end }: ModeOperation, program: Program): HistoryEntry {
+export function toEntry(
+  { request, client, outcome, result, note, code, facts, begin, end }: ModeOperation,
+  program: Program,
+): HistoryEntry {
   const op = toOp(request, client, 0, program)
   if (outcome === 'info') return toHistoryEntry(op, null, begin, end)
   if (outcome === 'fail')
     return toHistoryEntry(op, { ok: false, code: code === 'differs' && op.f === 'cas' ? 'conflict' : (code ?? 'refused') }, begin, end)
-  return toHistoryEntry(op, { ok: true, value: toResultValue(op.f, result, program), ...(note !== undefined && { note }) }, begin, end)
+  const own = fromRecordedFacts(facts)
+  const details = { ...(note !== undefined && { note }), ...(own && { facts: own }) }
+  return toHistoryEntry(op, { ok: true, value: toResultValue(op.f, result, program), ...details }, begin, end)
 }

@@ -4,18 +4,18 @@ import { guarantees } from '../../../src/modes/memcache/guarantees.ts'
 import type { Run, Verdict } from '../../../src/protocol/public/types.ts'
 
 /** Judges two writes of one key, the second of which ends at time 5, and one read. */
-function judge(read: { result: string; note: string; start?: number }, secondWrite = 'invalidated'): Verdict | undefined {
+function judge(read: { result: string; facts: object; start?: number }, secondWrite = 'invalidated'): Verdict | undefined {
   const base = { client: 'c1', key: 'x', outcome: 'ok', result: null }
   const history = [
-    { ...base, f: 'put', value: 'old', note: 'invalidated, v1', start: 0, end: 1 },
-    { ...base, f: 'put', value: 'new', note: `${secondWrite}, v2`, start: 2, end: 5 },
+    { ...base, f: 'put', value: 'old', facts: { served: 'invalidated', version: 1 }, start: 0, end: 1 },
+    { ...base, f: 'put', value: 'new', facts: { served: secondWrite, version: 2 }, start: 2, end: 5 },
     { ...base, client: 'c2', f: 'get', start: 6, end: 7, ...read },
   ]
   return guarantees.fresh?.safety?.({ history } as unknown as Run)
 }
 
 describe('the guarantee fresh', () => {
-  const stale = { result: 'old', note: 'hit n1, v1' }
+  const stale = { result: 'old', facts: { served: 'hit', cache: 'n1', version: 1 } }
 
   it('rejects an old value after a confirmed delete', () => {
     expect(judge(stale)).toContain('c2 read x = old')
@@ -23,21 +23,34 @@ describe('the guarantee fresh', () => {
 
   it('accepts an old value during the write, or if the delete was not confirmed', () => {
     expect(judge({ ...stale, start: 4 })).toEqual({ valid: 'reads after a write: 1' })
-    expect(judge(stale, 'not invalidated')).toEqual({ valid: 'reads after a write: 1' })
+    expect(judge(stale, 'database')).toEqual({ valid: 'reads after a write: 1' })
   })
 
   it('counts a stale hit in the gutter, but rejects a stale miss there', () => {
-    expect(judge({ ...stale, note: 'hit g0, v1' })).toEqual({ valid: expect.stringContaining('which are allowed: 1') })
-    expect(judge({ ...stale, note: 'miss g0, v1' })).toContain('c2 read x = old')
+    expect(judge({ ...stale, facts: { served: 'hit', cache: 'g0', version: 1 } })).toEqual({
+      valid: expect.stringContaining('which are allowed: 1'),
+    })
+    expect(judge({ ...stale, facts: { served: 'miss', cache: 'g0', version: 1 } })).toContain('c2 read x = old')
   })
 
   it('rejects an old value that carries a new version', () => {
-    expect(judge({ ...stale, note: 'hit n1, v2' })).toContain('that version was written with a different value')
+    expect(judge({ ...stale, facts: { served: 'hit', cache: 'n1', version: 2 } })).toContain(
+      'that version was written with a different value',
+    )
   })
 })
 
 describe('the verdicts of memcache mode', () => {
-  const read = { client: 'c1', f: 'get', key: 'x', outcome: 'ok', result: null, note: 'miss n1, v0', start: 0, end: 1 }
+  const read = {
+    client: 'c1',
+    f: 'get',
+    key: 'x',
+    outcome: 'ok',
+    result: null,
+    facts: { served: 'miss', cache: 'n1', version: 0 },
+    start: 0,
+    end: 1,
+  }
 
   /** The database is empty, so every cached value is stale. */
   function settles(history: object[], staleAt: string | null, gutterTtl = 1000): Verdict | undefined {
@@ -56,7 +69,7 @@ describe('the verdicts of memcache mode', () => {
   })
 
   it('reject a value that nobody wrote', () => {
-    expect(judge({ result: 'other', note: 'hit n1, v9' })).toContain('no client wrote that value')
+    expect(judge({ result: 'other', facts: { served: 'hit', cache: 'n1', version: 9 } })).toContain('no client wrote that value')
   })
 
   it('do not blame the gutter for an entry that is not due to expire yet', () => {

@@ -19,5 +19,5 @@ export function modeOperationsOf(history: EventColumns, outcomesBefore = history
 function toModeOperation({ f, key, invoke, completion, outcome, begin, end }: HistoryOperation): ModeOperation {
   const request = { f, key: key ?? '', value: invoke.value as ModeRequest['value'] }
   const details = { result: completion?.value, note: completion?.facts?.note?.toString(), code: completion?.error }
-  return { request, client: invoke.client ?? '', outcome, ...details, begin, end }
+  return { request, client: invoke.client ?? '', outcome, ...details, facts: completion?.facts, begin, end }
 }

@@ -20,6 +20,7 @@ import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase, type SimTest, typ
 import { plural } from '../../../util/plural.ts'
 import { DEFAULT_WORK } from '../client.ts'
 import { coordinatorIds } from '../mapreduce/coordinator/coordinator-ids.ts'
+import { LOST_DISKS } from '../mapreduce/job-submission.ts'
 import { findBuiltInJob, runSequentially } from '../mapreduce/map-reduce-functions.ts'
 import { runInOneProcess } from '../spark/programs.ts'
 import { quickRestart, shufflePartition, taskTableLosses } from './mapreduce-faults.ts'
@@ -138,7 +139,7 @@ class MapReduceSimTest implements SimTest, Workload {
     // If a scripted fault wipes the coordinators' disks, a job may fail while they form a new Raft group, so that failure is tolerated. If
     // they never form one, the run's last job still fails the test.
     const mayBeWiped = taskTableLosses.some((fault) => this.scriptedFaults.includes(fault))
-    if (outcome === 'fail' && mayBeWiped && why?.includes('lost their disks') === true) return
+    if (outcome === 'fail' && mayBeWiped && facts?.cause === LOST_DISKS) return
     if (outcome === 'fail') throw new Violation('a job can be done', `the job "${request.key}" failed: ${why}`)
     this.checker.checkJobResult(value ?? '', expectedResultOf(request), facts ?? {})
   }
