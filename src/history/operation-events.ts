@@ -1,5 +1,7 @@
 /** Builds the history events for a client's request and its result. */
+
 import type { EndpointId, OperationResult } from '../protocol/machine.ts'
+import { detailsAsFacts } from '../protocol/result-details.ts'
 import type { HistoryEvent, OperationRequest } from './event-types.ts'
 import { isTransactionControl } from './transaction-numbering.ts'
 
@@ -46,7 +48,8 @@ function keyOf(request: OperationRequest): string | null {
 }
 
 /** Adds the options that change what a checker may expect to the result's facts: an isolation level, and the timestamp of a `get at=`. */
-function factsOf({ f, options }: OperationRequest, { facts }: OperationResult): Pick<HistoryEvent, 'facts'> {
+function factsOf({ f, options }: OperationRequest, result: OperationResult): Pick<HistoryEvent, 'facts'> {
+  const facts = result.details === undefined ? result.facts : { ...result.facts, ...detailsAsFacts(result.details) }
   if (f === 'get' && options?.at !== undefined) return { facts: { ...facts, at: options.at } }
   if (options?.isolation !== undefined) return { facts: { isolation: options.isolation, ...facts } }
   return facts === undefined ? {} : { facts }

@@ -84,6 +84,8 @@ export interface OperationResult {
   readonly siblings?: readonly string[]
   readonly lineage?: VersionLineage
   readonly facts?: ResultFacts
+  /** What `note` or `why` says, as data for the mode's own checks. It is recorded in the history, and left out of the trace hash. */
+  readonly details?: ResultFacts
   /** The client's opaque causal context for the key, which can be passed on as the option `context`. */
   readonly context?: string
   /** Details to display next to the result, such as which replicas answered. In `2 of 3, n4 for n2`, n4 was a fallback for n2. */

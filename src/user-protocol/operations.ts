@@ -2,7 +2,6 @@
 
 import type { Operation, OperationResult } from '../protocol/machine.ts'
 import type { Data, HistoryEntry, Id, Op, Result } from '../protocol/public/types.ts'
-import { toRecordedFacts } from './recorded-facts.ts'
 import { isKeyValue, type Program } from './resolved-definition.ts'
 import { withOptionDefaults } from './settings.ts'
 
@@ -30,9 +29,13 @@ export function toOperationResult({ id, f }: Operation, result: Result, program:
   }
   const { value, note, facts } = result
   // The history records `facts`, and the prompt prints `note`.
-  const noted = note === undefined ? null : { note }
-  const recorded = facts === undefined ? noted : { ...noted, ...toRecordedFacts(facts) }
-  const success = { id, outcome: 'ok', attempts: 1, ...noted, ...(recorded && { facts: recorded }) } as const
+  const success = {
+    id,
+    outcome: 'ok',
+    attempts: 1,
+    ...(note !== undefined && { note, facts: { note } }),
+    ...(facts && { details: facts }),
+  } as const
   if (!isKeyValue(program, f)) return { ...success, value: value === null ? null : JSON.stringify(value) }
   if (f === 'put' || f === 'del' || f === 'cas') return success
   return { ...success, value: value === null || typeof value === 'string' ? value : JSON.stringify(value) }

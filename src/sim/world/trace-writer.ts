@@ -53,8 +53,9 @@ export class TraceWriter {
 
   logResult(client: EndpointId, result: OperationResult): void {
     if (!this.#isOn) return
-    // `waitsFor` repeats a part of `why`, and saved seeds were hashed without it.
-    this.hashEvent('result', client, JSON.stringify(result.waitsFor === undefined ? result : { ...result, waitsFor: undefined }))
+    // `waitsFor` and `details` repeat parts of `why` and `note`, and saved seeds were hashed without them.
+    const isPlain = result.waitsFor === undefined && result.details === undefined
+    this.hashEvent('result', client, JSON.stringify(isPlain ? result : { ...result, waitsFor: undefined, details: undefined }))
     const answer = result.outcome === 'ok' ? (result.value ?? '').slice(-MAX_VALUE_CHARS) : (result.code ?? '')
     const text = `${client} hears ${result.outcome} ${answer}`.trimEnd()
     this.#hashAndLog(text, text.replaceAll('\n', '; '))

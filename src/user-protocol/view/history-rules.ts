@@ -2,8 +2,8 @@
 
 import { HISTORY_CHECK, type Judge, type ModeCheck, type ModeOperation } from '../../protocol/mode-checks.ts'
 import type { HistoryEntry } from '../../protocol/public/types.ts'
+import { detailsInFacts } from '../../protocol/result-details.ts'
 import { toHistoryEntry, toOp, toResultValue } from '../operations.ts'
-import { fromRecordedFacts } from '../recorded-facts.ts'
 import type { Program } from '../resolved-definition.ts'
 import { evaluateRule } from '../rules-and-workload.ts'
 import { judge } from './live-view-and-rules.ts'
@@ -30,7 +30,7 @@ export function toEntry(
   if (outcome === 'info') return toHistoryEntry(op, null, begin, end)
   if (outcome === 'fail')
     return toHistoryEntry(op, { ok: false, code: code === 'differs' && op.f === 'cas' ? 'conflict' : (code ?? 'refused') }, begin, end)
-  const own = fromRecordedFacts(facts)
+  const own = detailsInFacts(facts)
   const details = { ...(note !== undefined && { note }), ...(own && { facts: own }) }
   return toHistoryEntry(op, { ok: true, value: toResultValue(op.f, result, program), ...details }, begin, end)
 }

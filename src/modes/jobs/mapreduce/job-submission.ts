@@ -18,7 +18,7 @@ const DEFAULT_REDUCERS = 2
 /** How long the client waits for coordinators that have all lost their disks to form a new Raft group. */
 const REBOOTSTRAP_GRACE_US = 3 * SECOND
 
-/** The fact `cause` of a job that failed because most coordinators lost their disks. Labs expect its code to be `failed`. */
+/** The detail `cause` of a job that failed because most coordinators lost their disks. Labs expect its code to be `failed`. */
 export const LOST_DISKS = 'lost-disks'
 
 export interface JobSubmissionOptions {
@@ -121,7 +121,7 @@ export class JobSubmission {
     const lost = coordinators.filter((id) => timers.nowUs - (this.#diskLostSinceUs.get(id) ?? timers.nowUs) >= REBOOTSTRAP_GRACE_US)
     if (!hasLostDisk || 2 * lost.length <= coordinators.length) return
     const why = `${lost.join(' and ')} lost their disks, so no coordinator can be elected: wipe and restart all of ${coordinators.join(' ')}`
-    end({ outcome: 'fail', code: 'failed', why, facts: { cause: LOST_DISKS } })
+    end({ outcome: 'fail', code: 'failed', why, details: { cause: LOST_DISKS } })
   }
 
   receive(from: EndpointId, raw: unknown): void {

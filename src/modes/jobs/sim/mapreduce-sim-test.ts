@@ -134,12 +134,12 @@ class MapReduceSimTest implements SimTest, Workload {
       : 'this run can check only MapReduce jobs (lines=) and Spark jobs (rounds=). To debug load balancing, use an odd seed or omit --seed'
   }
 
-  onResult(_client: EndpointId, { outcome, value, why, facts }: OperationResult, request: ClientRequest): void {
+  onResult(_client: EndpointId, { outcome, value, why, facts, details }: OperationResult, request: ClientRequest): void {
     if (outcome === 'info') return
     // If a scripted fault wipes the coordinators' disks, a job may fail while they form a new Raft group, so that failure is tolerated. If
     // they never form one, the run's last job still fails the test.
     const mayBeWiped = taskTableLosses.some((fault) => this.scriptedFaults.includes(fault))
-    if (outcome === 'fail' && mayBeWiped && facts?.cause === LOST_DISKS) return
+    if (outcome === 'fail' && mayBeWiped && details?.cause === LOST_DISKS) return
     if (outcome === 'fail') throw new Violation('a job can be done', `the job "${request.key}" failed: ${why}`)
     this.checker.checkJobResult(value ?? '', expectedResultOf(request), facts ?? {})
   }

@@ -48,7 +48,7 @@ test.each(['q0', 'q1', 'q2'])('a replicated coordinator survives the loss of the
 
 test('a job fails with recovery advice if two of three coordinators lost their disks', () => {
   const why = 'q0 and q2 lost their disks, so no coordinator can be elected: wipe and restart all of q0 q1 q2'
-  expect(wipedDuringJob('raft', ['q0', 'q2'], 1)).toMatchObject({ outcome: 'fail', why })
+  expect(wipedDuringJob('raft', ['q0', 'q2'], 1)).toMatchObject({ outcome: 'fail', why, details: { cause: 'lost-disks' } })
 })
 
 test('the failure of a restarted job mentions the restart', () => {
