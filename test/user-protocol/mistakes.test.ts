@@ -43,6 +43,7 @@ describe('an error in a handler', () => {
     ['a handler may produce at most 10000 messages', (me) => me.send(Array(10_001).fill('n2'), { type: 'ping' })],
     ['get is answered with {"a":1}', (me, op) => me.ok(op, { a: 1 })],
     ['me.fail needs an error code', (me, op) => me.fail(op)],
+    ['facts must be an object', (me, op) => me.ok(op, null, 'hit', { cache: ['n1'] })],
     ['Write JSON.parse(JSON.stringify(value))', (me) => structuredClone(me.disk)],
     ['one leader', (me) => me.assert(false, 'one leader')],
   ])('reports its line: %s', (text, handler) => {
