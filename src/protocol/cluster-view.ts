@@ -35,6 +35,19 @@ export interface PredictedHealth {
   readonly spare: number
   /** The reason for the predicted health, in at most ten words. */
   readonly why: string
+  /** Set where the state does not tell: `some` writes succeed and others fail, or `none` succeeds although reads may. */
+  readonly writes?: 'some' | 'none'
+}
+
+/** A timeout of the protocol that a delay between two nodes can exceed. */
+export interface ProtocolTimeout {
+  readonly setting: string
+  readonly ms: number
+  /** What must finish in this time, such as `a round trip`. */
+  readonly awaits: string
+  readonly roundTrips: number
+  /** Set if a node treats a peer that is this slow as unreachable. */
+  readonly breaksLink?: boolean
 }
 
 /** A cluster state that needs the user's help to recover from. `why` is a message that names the command to use. */

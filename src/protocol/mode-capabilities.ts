@@ -8,6 +8,7 @@ import type {
   LeaveProgress,
   NodeView,
   PredictedHealth,
+  ProtocolTimeout,
   RunObserver,
   Settings,
 } from './cluster-view.ts'
@@ -236,6 +237,10 @@ export interface ModeHealth {
   settleTimeMs?(settings: Settings): number
   /** Returns how long the host machine must stall, in milliseconds, to trigger a leader change. Omitted in a mode without elections. */
   failureTimeoutMs?(settings: Settings): number
+  /** Returns the timeouts that a delay can exceed, the one with the worst effect first. */
+  timeouts?(settings: Settings): readonly ProtocolTimeout[]
+  /** Returns whose disk syncs a write waits for. Omitted if the lab cannot know. */
+  awaitedSyncs?(settings: Settings): 'all' | 'leader' | 'quorum' | 'none'
   /**
    * The request with which the health probe tests the cluster as a whole. It is sent as an ordinary client would send it, and any process
    * may answer. `none` turns probing off. If omitted, the probe sends a read through each node.

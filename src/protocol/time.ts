@@ -1,3 +1,6 @@
 /** Time units for the state machines, which count in integer microseconds: `MS` is a millisecond and `SECOND` a second. */
 export const MS = 1_000
 export const SECOND = 1_000_000
+
+/** How long a client waits for an operation without `timeout=`. */
+export const DEFAULT_OPERATION_TIMEOUT_MS = 3_000

@@ -102,6 +102,8 @@ export async function watch(real: Real, events: HealthEvent[], changes: Partial<
     clock,
     cluster,
     network: plan,
+    sync: 'always',
+    clients: () => [],
     connect: (options) => real.driver.connectProbe(options),
     onEvent: (event) => events.push(event),
     ...changes,

@@ -1,15 +1,20 @@
-/** Tracks the cluster's predicted health (what the active faults allow) and its observed health (what probe requests show). */
+/**
+ * Tracks the cluster's predicted health (what the active faults allow) and its observed health. That is the worst of what probe requests
+ * show, what the clients' own operations show, and what the faults certainly deny to clients.
+ */
 
+import { PROBE_GRACE_MS } from '../../events/scene/probe-grace-period.ts'
 import { isHelper } from '../../protocol/endpoint-ids.ts'
 import { describeLiars } from '../../protocol/lying-nodes.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
+import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
+import { type ClientOutlook, clientOutlookOf, worseOf } from './client-outlook.ts'
 import { HealthProbe, type ProbeOptions, SERVICE, SMALL_CLUSTER_NODES } from './health-probe.ts'
 import {
   answerWindowMs,
   classifyHealth,
   classifyService,
-  faultView,
   hasCutLink,
   type NetworkFaults,
   type ObservedHealth,
@@ -17,6 +22,7 @@ import {
   UnexpectedOutageDetector,
 } from './health-rules.ts'
 import { HealthTimeline } from './health-timeline.ts'
+import { type FinishedOperation, OperationEvidence } from './operation-evidence.ts'
 
 /** An event that the health monitor emits. `time` is in nanoseconds since the run began. */
 export type HealthEvent =
@@ -36,11 +42,15 @@ export type HealthEvent =
 
 export interface HealthOptions extends ProbeOptions {
   readonly network: NetworkFaults
+  readonly sync: SyncMode
+  /** Returns the open clients, those of a running load included. */
+  clients(): readonly EndpointId[]
   /** How long an outage may last before it is reported as unexpected, if the active faults cannot explain it. Defaults to 5 s. */
   readonly findingAfterMs?: number
   onEvent(event: HealthEvent): void
 }
 
+const HEALTH_STATES: readonly HealthState[] = ['healthy', 'degraded', 'unhealthy']
 const FINDING_AFTER_MS = 5_000
 /**
  * Predicting the health of a large cluster takes tens of milliseconds, so a prediction is reused for this many times as long as it took to
@@ -58,14 +68,19 @@ export class HealthMonitor {
   readonly #options: HealthOptions
   readonly #outageDetector: UnexpectedOutageDetector
   readonly #probe: HealthProbe
+  readonly #operations = new OperationEvidence()
   readonly #openedMs: number
   #down = { ids: '', sinceMs: Number.NEGATIVE_INFINITY }
   #hasFirstRound = false
   #hasReported = false
   #evaluatedMs: number
   #observed: ObservedHealth & { readonly since: number }
-  #predicted: PredictedHealth
-  #cachedPrediction: { readonly predicted: PredictedHealth; readonly untilMs: number } | null = null
+  /** The state that the probe alone showed at the last evaluation. */
+  #probedState: HealthState = 'unhealthy'
+  /** The best health that the faults and the clients' operations allowed at the last evaluation. */
+  #limit: ObservedHealth | null = null
+  #outlook: ClientOutlook
+  #cachedOutlook: { readonly outlook: ClientOutlook; readonly untilMs: number } | null = null
 
   static async open(options: HealthOptions): Promise<HealthMonitor> {
     const monitor = new HealthMonitor(options)
@@ -83,7 +98,7 @@ export class HealthMonitor {
     })
     this.#outageDetector = new UnexpectedOutageDetector(options.findingAfterMs ?? FINDING_AFTER_MS)
     this.#observed = { state: 'unhealthy', why: 'no answer yet', since: options.clock.nowNs() }
-    this.#predicted = this.#predict()
+    this.#outlook = this.#predict()
     this.timeline.push('unhealthy', this.#observed.since)
   }
 
@@ -94,12 +109,17 @@ export class HealthMonitor {
 
   /** The health that the active faults allow. May be briefly cached for a large cluster. */
   get predicted(): PredictedHealth {
-    return this.#predict()
+    return this.#predict().predicted
   }
 
   /** The prediction from the last evaluation, at most 250 ms old. Meant for display. */
   get lastPredicted(): PredictedHealth {
-    return this.#predicted
+    return this.#outlook.predicted
+  }
+
+  /** Names the timeout that a delay exceeds; null if none does. */
+  get exceededTimeout(): string | null {
+    return this.#outlook.exceededTimeout
   }
 
   /** Whether the cluster is healthy according to probes sent after the latest fault or repair. */
@@ -107,15 +127,38 @@ export class HealthMonitor {
     return this.#observed.state === 'healthy' && this.#probe.unproven().length === 0
   }
 
-  /** Whether the nodes are probed one by one, and none has answered a probe sent after the latest fault or repair. */
-  get awaitsFirstReply(): boolean {
-    return this.#options.mode.health.serviceProbe === undefined && this.#probe.unproven().length === this.#probe.watched.length
+  /** The observed state, and those that it may still turn out to be because it rests on probes from before the latest fault or repair. */
+  get possibleStates(): readonly HealthState[] {
+    const { cluster, clock } = this.#options
+    const { state } = this.#observed
+    const { watched, sinceChangeMs } = this.#probe
+    const { predicted } = this.#outlook
+    if (watched.length === 0 || this.#limit?.state === 'unhealthy') return [state]
+    const expectsOutage = predicted.state === 'unhealthy' && !predicted.uncertain
+    // No probe ends while time stands still, so the prediction is all that there is to check the state against.
+    if (clock.speed === 0) return expectsOutage ? [state, 'unhealthy'] : [state]
+    const isRecent = sinceChangeMs < answerWindowMs(cluster.ids.length)
+    const unproven = this.#probe.unproven()
+    // A proxy replies even if no node does.
+    const hasReply = watched.some((id) => !isHelper(id) && !unproven.includes(id))
+    // A backup or a follower can still answer just after the fault that ends all service.
+    const mayStop = !hasReply || (expectsOutage && sinceChangeMs < answerWindowMs(cluster.ids.length) + PROBE_GRACE_MS)
+    const isDown = cluster.views().every((node) => node.state !== 'live')
+    const mayImprove = isRecent && unproven.length > 0 && !expectsOutage && !isDown
+    const mayBeWhole = this.#down.ids === '' && this.#limit === null && (predicted.state === 'healthy' || predicted.uncertain)
+    const others: Readonly<Record<HealthState, boolean>> = {
+      healthy: mayImprove && mayBeWhole,
+      degraded: mayImprove,
+      unhealthy: mayStop,
+    }
+    return HEALTH_STATES.filter((candidate) => candidate === state || others[candidate])
   }
 
   /** The endpoints that currently serve clients: the proxies if there are any, and the nodes otherwise. Null if the probe cannot tell. */
   get answering(): readonly EndpointId[] | null {
     const { mode, cluster, network } = this.#options
     if (mode.health.serviceProbe === 'none') return null
+    if (this.#outlook.areClientsCutOff) return []
     if (mode.health.serviceProbe !== undefined) {
       if (!this.#probe.isResponsive(SERVICE, answerWindowMs(1))) return []
       // During a partition the answer is unknown: probes bypass partitions, so a reply does not show which side can serve clients.
@@ -136,9 +179,15 @@ export class HealthMonitor {
 
   /** Call after a fault or repair, to probe all nodes again at once. */
   onFaultsChanged(): void {
-    this.#cachedPrediction = null
+    this.#cachedOutlook = null
+    this.#operations.reset(this.#options.clock.nowMs())
     this.#probe.reprobeAll()
     this.evaluate()
+  }
+
+  /** Call with each operation whose outcome depends only on the cluster. The next evaluation uses it. */
+  onOperation(operation: FinishedOperation): void {
+    this.#operations.add(operation)
   }
 
   /** Call when a server that was not paused has stalled for `ms`. */
@@ -151,10 +200,16 @@ export class HealthMonitor {
     const nowMs = clock.nowMs()
     this.#discountOwnStall(nowMs)
     this.#probe.syncTargets()
-    const observed = mode.health.serviceProbe === undefined ? this.#observeNodes(nowMs) : this.#observeService(nowMs)
-    if (observed === null) return
-    const predicted = this.#predict()
-    const before = { observed: this.#observed, predicted: this.#predicted }
+    const probed = mode.health.serviceProbe === undefined ? this.#observeNodes(nowMs) : this.#observeService(nowMs)
+    if (probed === null) return
+    const before = { observed: this.#observed, predicted: this.#outlook.predicted }
+    this.#probedState = probed.state
+    this.#outlook = this.#predict()
+    this.#limit = this.#limitAt(nowMs)
+    const { predicted, exceededTimeout } = this.#outlook
+    const worst = worseOf(probed, this.#limit)
+    const namesTimeout = worst.state !== 'healthy' && exceededTimeout !== null && worst.why !== this.#outlook.limit?.why
+    const observed = namesTimeout ? { ...worst, why: `${worst.why}; ${exceededTimeout}` } : worst
     const time = clock.nowNs()
     // A cluster starts out `unhealthy`, which normally just means that it is starting. Report that initial state only if the active faults
     // predict an outage.
@@ -162,9 +217,8 @@ export class HealthMonitor {
     const changed = observed.state !== before.observed.state || firstOutage
     this.#hasReported ||= changed
     this.#observed = { ...observed, since: changed ? time : before.observed.since }
-    this.#predicted = predicted
     if (changed) {
-      const fromNs = observed.state === 'unhealthy' ? this.#silentSinceNs(nowMs, time) : time
+      const fromNs = probed.state === 'unhealthy' ? this.#silentSinceNs(nowMs, time) : time
       this.timeline.push(observed.state, fromNs)
       onEvent({ type: 'health', time, which: 'observed', ...observed, fromNs })
     }
@@ -172,11 +226,21 @@ export class HealthMonitor {
       onEvent({ type: 'health', time, which: 'predicted', state: predicted.state, why: predicted.why, fromNs: time })
     }
     const isRecovering =
-      observed.state === 'unhealthy' &&
+      probed.state === 'unhealthy' &&
       mode.health.serviceProbe === undefined &&
       this.#options.cluster.views().some(({ state, status }) => state === 'live' && status === null)
-    const text = this.#outageDetector.check(nowMs, observed, predicted, isRecovering)
+    const text = this.#outageDetector.check(nowMs, probed, predicted, isRecovering)
     if (text !== null) onEvent({ type: 'finding', time, text })
+  }
+
+  #limitAt(nowMs: number): ObservedHealth | null {
+    const { cluster, network } = this.#options
+    const { limit } = this.#outlook
+    // A write that succeeds all the same, as with a long `timeout=`, shows that some service is left.
+    if (limit !== null) return this.#operations.writesSucceed ? { ...limit, state: 'degraded' } : limit
+    const hasFaults = cluster.isImpaired || this.#down.ids !== '' || network.describe().length > 0
+    const why = this.#operations.describeFailures({ nowMs, hasFaults })
+    return why === null ? null : { state: 'degraded', why }
   }
 
   #observeNodes(nowMs: number): ObservedHealth | null {
@@ -191,7 +255,7 @@ export class HealthMonitor {
     this.#hasFirstRound ||= probed.length === watched.length
     if (!this.#hasFirstRound) return null
     const { concern } = mode.health.summarize(cluster.views(), this.#options.settings)
-    const previous = this.#observed.state
+    const previous = this.#probedState
     const members = probed.filter((id) => !isHelper(id))
     const helpers = proxyHelpers(mode, cluster).flatMap(({ id, state }) => {
       if (state !== 'live') return [{ id, up: false }]
@@ -225,7 +289,7 @@ export class HealthMonitor {
       nodes: cluster.ids,
       down,
       isCut: hasCutLink(cluster, network),
-      previous: this.#observed.state,
+      previous: this.#probedState,
       ...probe,
     })
     if (health.state !== 'healthy' || this.#options.mode.driver !== undefined) return health
@@ -254,14 +318,14 @@ export class HealthMonitor {
     return this.#probe.close()
   }
 
-  #predict(): PredictedHealth {
+  #predict(): ClientOutlook {
     const fromMs = performance.now()
-    if (this.#cachedPrediction !== null && fromMs < this.#cachedPrediction.untilMs) return this.#cachedPrediction.predicted
-    const { mode, cluster, network, settings } = this.#options
-    const predicted = mode.health.predict(faultView(cluster, network, settings))
+    if (this.#cachedOutlook !== null && fromMs < this.#cachedOutlook.untilMs) return this.#cachedOutlook.outlook
+    const { mode, cluster, network, settings, sync } = this.#options
+    const outlook = clientOutlookOf({ mode, cluster, network, settings, sync, clients: this.#options.clients() })
     const nowMs = performance.now()
     if (cluster.ids.length > SMALL_CLUSTER_NODES)
-      this.#cachedPrediction = { predicted, untilMs: nowMs + (nowMs - fromMs) * PREDICTION_CACHE_FACTOR }
-    return predicted
+      this.#cachedOutlook = { outlook, untilMs: nowMs + (nowMs - fromMs) * PREDICTION_CACHE_FACTOR }
+    return outlook
   }
 }

@@ -116,6 +116,11 @@ export class HealthProbe {
     return this.watched.filter((id) => this.answeredMs.has(id) || this.#failing.has(id))
   }
 
+  /** The time since the latest fault or repair. */
+  get sinceChangeMs(): number {
+    return this.#options.clock.nowMs() - this.#changedMs
+  }
+
   /** Returns the endpoints that have not answered a probe sent after the latest fault or repair. */
   unproven(): readonly EndpointId[] {
     return this.watched.filter((id) => (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) < this.#changedMs)

@@ -1,8 +1,10 @@
 /** Pure rules that derive the cluster's health from probe results and active faults. */
+import type { LinkRules } from '../../network/types.ts'
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, HealthConcern, HealthState, Mode, NodeView, PredictedHealth, Settings } from '../../protocol/mode.ts'
+import type { DiskFault } from '../../runtime/process/ipc-messages.ts'
 
 /** How long a probe reply counts as recent. It is longer than an election, so that a leader change is not an outage. */
 const ANSWER_WINDOW_MS = 2_000
@@ -122,6 +124,7 @@ export interface MonitoredCluster {
   views(): NodeView[]
   helperViews(): NodeView[]
   lostDisk(id: EndpointId): boolean
+  diskOf(id: EndpointId): DiskFault
   /** Whether any node has a clock or disk fault. */
   readonly isImpaired: boolean
 }
@@ -129,6 +132,9 @@ export interface MonitoredCluster {
 export interface NetworkFaults {
   isOpen(from: EndpointId, to: EndpointId): boolean
   isLinked(a: EndpointId, b: EndpointId): boolean
+  rules(from: EndpointId, to: EndpointId): LinkRules
+  /** Returns one line for each active fault. */
+  describe(): readonly string[]
   readonly isImpaired: boolean
 }
 

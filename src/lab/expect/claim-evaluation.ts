@@ -5,8 +5,6 @@ export interface ClaimEvaluation {
   readonly undecided: boolean
   /** Set if it is too early to decide the condition, because the observations predate the last fault or repair. */
   readonly early?: boolean
-  /** The claim holds, but `within` uses its remaining time to wait for the health probe's confirmation. */
-  readonly provisional?: boolean
   readonly actual: string
   /** Set if the claim is undecided for some nodes of its set, but false for another one. Describes that node's state. */
   readonly counterexample?: string

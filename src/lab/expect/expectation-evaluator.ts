@@ -49,7 +49,7 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   for (;;) {
     const { seen: evaluation, elapsedMs } = await evaluateTimed()
     // `for` stops at the first evaluation that fails, `within` at the first that holds; both stop at the deadline.
-    const isDecided = time?.kind === 'for' ? !evaluation.holds && evaluation.early !== true : evaluation.holds && !evaluation.provisional
+    const isDecided = time?.kind === 'for' ? !evaluation.holds && evaluation.early !== true : evaluation.holds
     // Extend the deadline of `for` until the effect of a recent fault is known.
     const endMs = time?.kind === 'for' && evaluation.early === true ? ms + FAULT_SETTLE_MS : ms
     if (isDecided || elapsedMs >= endMs) return outcomeOf(text, evaluation, ms > 0 ? elapsedMs : null)
@@ -126,7 +126,7 @@ export async function createEvaluator(scope: CommandScope, expectation: Expectat
   const { claim, not } = expectation
   if (claim.kind === 'comparison')
     return claim.fact.kind === 'anomaly' ? anomalyEvaluator(scope, claim, not) : comparisonEvaluator(scope, claim, expectation)
-  const plain = statementEvaluator(scope, claim.statement)
+  const plain = statementEvaluator(scope, claim.statement, expectation)
   return async () => {
     const evaluation = await plain()
     return { ...evaluation, holds: !evaluation.undecided && evaluation.holds !== not }
@@ -192,11 +192,11 @@ function operandValue({ session }: CommandScope, operand: Operand): string | num
   }
 }
 
-function statementEvaluator(scope: CommandScope, wanted: Statement): ClaimEvaluator {
+function statementEvaluator(scope: CommandScope, wanted: Statement, expectation: Expectation): ClaimEvaluator {
   const { run, session } = scope
   switch (wanted.kind) {
     case 'health':
-      return async () => evaluateHealth(run, wanted.state)
+      return async () => evaluateHealth(run, wanted.state, expectation)
     case 'live':
       return async () => {
         const judgement = await judgeLiveCheck(run, wanted.check)

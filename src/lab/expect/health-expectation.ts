@@ -5,21 +5,24 @@ import type { CommandScope } from '../commands/command-context.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { ClaimEvaluation } from './claim-evaluation.ts'
 
-export function evaluateHealth(run: CommandScope['run'], wanted: HealthState): ClaimEvaluation {
-  const { state, why } = run.health.observed
-  if (state === 'healthy' && !run.health.healthy)
-    return {
-      holds: false,
-      undecided: true,
-      early: true,
-      actual: 'the health is not known yet, because some nodes have not answered since the last fault',
-    }
+const NOT_KNOWN_YET: ClaimEvaluation = {
+  holds: false,
+  undecided: true,
+  early: true,
+  actual: 'the health is not known yet, because some nodes have not answered since the last fault',
+}
+
+/** The result is that of the claim without its `not`. A claim holds only if it is true of every state that the cluster may be in. */
+export function evaluateHealth(run: CommandScope['run'], wanted: HealthState, { not }: Pick<Expectation, 'not'>): ClaimEvaluation {
+  const { health } = run
+  const { state, why } = health.observed
+  if (state === 'healthy' && !health.healthy) return NOT_KNOWN_YET
+  const satisfies = (candidate: HealthState): boolean => (candidate === wanted) !== not
+  if (satisfies(state) && !health.possibleStates.every(satisfies)) return NOT_KNOWN_YET
   const holds = state === wanted
   // An outage that a lab has waited for belongs in its timeline, even if the next command ends it at once.
-  if (holds && state === 'unhealthy' && run.health.predicted.state === state) run.health.timeline.keepCurrent()
-  // A dead node shows at once, but only a reply shows that the others still serve.
-  const provisional = state === 'degraded' && run.health.awaitsFirstReply && run.clock.speed > 0
-  return { holds, undecided: false, provisional: holds && provisional, actual: `it is ${state}: ${why}` }
+  if (holds && state === 'unhealthy' && health.predicted.state === state) health.timeline.keepCurrent()
+  return { holds, undecided: false, actual: `it is ${state}: ${why}` }
 }
 
 /** A health state that lasts less than this is ignored, as it is in the health timeline. */

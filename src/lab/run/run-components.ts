@@ -103,14 +103,15 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
   const clients = new ClientPool(clientOptions, plan, network, () => incarnations.next('clients'))
   closers.push(() => clients.close())
   await clients.get(FIRST_CLIENT)
-  const health = await openHealth(context, driver, cluster)
-  closers.push(() => health.close())
   const onFailure = (error: Error): void => context.onFailure(error)
   const load = new LoadRunner(
     (loadPlan, loadOptions) => startLoad(driver, clock, loadPlan, { ...loadOptions, ...current(), onFailure, onEvent: onClientEvent }),
     history.recorder,
     () => incarnations.next('loads'),
+    (operation) => health.onOperation(operation),
   )
+  const health: HealthMonitor = await openHealth(context, driver, cluster, () => [...clients.ids, ...load.clientIds])
+  closers.push(() => health.close())
   closers.push(() => (load.running ? load.stop() : undefined))
   return { driver, watch, cluster, clients, health, load }
 }
@@ -122,8 +123,8 @@ async function startLoad(driver: Driver, clock: RunClock, plan: LoadPlan, option
   return RunningLoad.start({ ...options, plan, clock, sources, connect: (connection) => driver.connect(connection) })
 }
 
-function openHealth(context: RunContext, driver: Driver, cluster: Cluster): Promise<HealthMonitor> {
-  const { mode, settings, patience, probe = true } = context.options
+function openHealth(context: RunContext, driver: Driver, cluster: Cluster, clients: () => readonly EndpointId[]): Promise<HealthMonitor> {
+  const { mode, settings, patience, sync, probe = true } = context.options
   return HealthMonitor.open({
     clock: context.clock,
     connect: (connection) => driver.connectProbe(connection),
@@ -134,6 +135,8 @@ function openHealth(context: RunContext, driver: Driver, cluster: Cluster): Prom
     mode: probe ? mode : { ...mode, health: { ...mode.health, serviceProbe: 'none' } },
     cluster: healthSubjectOf(cluster, mode, (id) => isExcludedByDiskLoss(context.options, cluster, id)),
     network: context.plan,
+    sync,
+    clients,
     findingAfterMs: Math.max(MIN_FINDING_DELAY_MS, mode.health.settleTimeMs?.(settings) ?? 0) * patience,
     onEvent: (event) => context.onHealth(event),
   })
@@ -165,6 +168,7 @@ function healthSubjectOf(cluster: Cluster, mode: Mode, lostForGood: (id: Endpoin
     views: () => cluster.views(),
     helperViews: () => cluster.helperViews(),
     lostDisk: lostForGood,
+    diskOf: (id) => cluster.diskOf(id),
     get isImpaired() {
       return cluster.isImpaired
     },

@@ -5,6 +5,7 @@ import { rmSync } from 'node:fs'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterEvent } from '../../cluster/cluster-types.ts'
 import type { HealthEvent, HealthMonitor } from '../../cluster/health/health-monitor.ts'
+import { isOutageCode } from '../../cluster/health/operation-evidence.ts'
 import { INSPECT_TIMEOUT_MS } from '../../cluster/read-only-cluster.ts'
 import type { Driver } from '../../drivers/driver.ts'
 import { checkServersInstalled } from '../../drivers/registry.ts'
@@ -31,6 +32,7 @@ import { reportInitialLogs } from '../resume/initial-logs.ts'
 import { resumeRun } from '../resume/resume-run.ts'
 import { describeActiveFaults } from './active-faults.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
+import { isPlainRequest } from './clients/operation-reports.ts'
 import { type ThreadStall, watchStalls } from './host/stall-detector.ts'
 import { ElectionExplainer } from './host/stall-election-explainer.ts'
 import { StallReporter } from './host/stall-reporter.ts'
@@ -232,7 +234,15 @@ export class Run implements RunPort {
     const client = await this.client(id)
     const result = await client.invoke(about === undefined ? request : { ...request, about }, until === undefined ? {} : { until })
     if (request.options !== undefined) this.timeline.noteOptions(id, beginNs, this.clock.nowNs(), request.options)
-    return result
+    // While a transaction is open, an operation may be waiting for its locks.
+    if (about === undefined && isPlainRequest(request) && this.history.recorder.openTransactions.size === 0) {
+      const error = result.outcome === 'ok' ? null : (result.code ?? 'timeout')
+      this.health.onOperation({ ...request, error, startMs: result.startNs / 1e6, endMs: result.endNs / 1e6 })
+      if (error !== null || this.health.observed.state !== 'healthy') this.health.evaluate()
+    }
+    const { exceededTimeout } = this.health
+    if (exceededTimeout === null || !isOutageCode(result.code)) return result
+    return { ...result, note: result.note === undefined ? exceededTimeout : `${result.note}; ${exceededTimeout}` }
   }
 
   /** Applies the fault plan to the relay atomically, records the fault, and updates which nodes each client may contact. */
@@ -252,6 +262,8 @@ export class Run implements RunPort {
     this.events.emit('setting', undefined, { name, value })
     await this.#openComponents.clients.set(name, value)
     await this.load.set(name, value)
+    // A setting can stop or restore service as a fault does. While time stands still, no probe could confirm the health again.
+    if (this.clock.speed > 0) this.health.onFaultsChanged()
     if (this.clock.speed < 1) await this.#updateTransitTime()
   }
 

@@ -81,6 +81,17 @@ export const dynamo: MachineMode = {
     probeKey: (turn) => `${PROBE_KEY}${turn % PROBE_KEYS}`,
     predict: predictDynamoHealth,
     settleTimeMs: (given: Settings) => (4 * parseDynamoOptions(given).detectorUs) / 1_000,
+    timeouts: (given) => [
+      {
+        setting: 'detector-timeout',
+        ms: parseDynamoOptions(given).detectorUs / 1_000,
+        awaits: 'a round trip',
+        roundTrips: 1,
+        breaksLink: true,
+      },
+    ],
+    // With `durability=one`, W replicas can acknowledge a write before the one that syncs it.
+    awaitedSyncs: (given) => (parseDynamoOptions(given).durability === 'all' ? 'quorum' : 'none'),
     summarize: summarizeDynamoCluster,
   },
   data: { unsupported: UNSUPPORTED_OPERATIONS, recentKeys: fetchAllKeys, options: dataOptions, readSource: () => 'several' },

@@ -33,6 +33,9 @@ export const etcd: Mode = serverMode({
   health: {
     // A follower waits for up to two election timeouts. This leaves time for that and a few split votes.
     settleTimeMs: (given) => 8 * parseEtcdOptions(given).electionTimeoutMs,
+    timeouts: (given) => [
+      { setting: 'election-timeout', ms: parseEtcdOptions(given).electionTimeoutMs, awaits: 'a round trip', roundTrips: 1 },
+    ],
     failureTimeoutMs: (given) => parseEtcdOptions(given).electionTimeoutMs - parseEtcdOptions(given).heartbeatMs,
   },
   data: {

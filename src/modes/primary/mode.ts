@@ -88,6 +88,8 @@ export const primary: MachineMode = {
       return (2 * silenceUs + (Number.isFinite(leaseUs) ? leaseUs : 0)) / 1_000
     },
     failureTimeoutMs: (given) => parsePrimaryOptions(given).silenceUs / 1_000,
+    timeouts: (given) => [{ setting: 'lease', ms: parsePrimaryOptions(given).leaseUs / 1_000, awaits: 'a round trip', roundTrips: 1 }],
+    awaitedSyncs: (given) => (parsePrimaryOptions(given).replication === 'sync' ? 'all' : 'leader'),
     summarize,
   },
   data: {

@@ -23,12 +23,21 @@ import { recentlyWrittenKeys } from './view/recently-written-keys.ts'
 import { readableRaftMessage } from './view/shown-state.ts'
 import { raftStatusRow } from './view/status-row.ts'
 
-export const raftTimings: Pick<ModeHealth, 'settleTimeMs' | 'failureTimeoutMs'> = {
+export const raftTimings: Pick<ModeHealth, 'settleTimeMs' | 'failureTimeoutMs' | 'timeouts' | 'awaitedSyncs'> = {
   // Time for the cluster to recover from a fault: enough for one election timeout and several split votes.
   settleTimeMs: (given) => (10 * parseRaftOptions(given).electionMaxUs) / 1_000,
   // The shortest leader outage that can trigger an election. It is the election timeout minus one heartbeat interval, since the last
   // heartbeat may already be that old.
   failureTimeoutMs: (given) => (parseRaftOptions(given).electionMinUs - parseRaftOptions(given).heartbeatUs) / 1_000,
+  timeouts: (given) => {
+    const election = { setting: 'election', ms: parseRaftOptions(given).electionMaxUs / 1_000 }
+    return [
+      { ...election, awaits: 'a round trip', roundTrips: 1 },
+      // The follower asks the leader, which asks a majority before it replies.
+      { ...election, awaits: "a follower's read", roundTrips: 2 },
+    ]
+  },
+  awaitedSyncs: () => 'quorum',
 }
 
 export const raft: MachineMode = {

@@ -36,6 +36,7 @@ export const redis: Mode = serverMode({
       const { downAfterMs, failoverTimeoutMs, sentinelPeriods } = parseRedisOptions(given)
       return downAfterMs + 2 * failoverTimeoutMs + (sentinelPeriods === 'fast' ? 2_000 : 12_000)
     },
+    timeouts: (given) => [{ setting: 'down-after', ms: parseRedisOptions(given).downAfterMs, awaits: 'a round trip', roundTrips: 1 }],
     failureTimeoutMs: (given) => parseRedisOptions(given).downAfterMs,
   },
   data: { finalReads: { nodes: 'leader' } },

@@ -91,7 +91,7 @@ export function predictShardedHealth(view: FaultView): PredictedHealth {
   const spare = Math.min(...predictions.map(([, predicted]) => predicted.spare))
   if (unavailable.length === predictions.length) return { state: 'unhealthy', uncertain, spare: 0, why: 'no group has a majority' }
   const [first] = unavailable
-  if (first !== undefined) return { state: 'degraded', uncertain, spare: 0, why: `${first[0]}: ${first[1].why}` }
+  if (first !== undefined) return { state: 'degraded', uncertain, spare: 0, why: `${first[0]}: ${first[1].why}`, writes: 'some' }
   const degraded = predictions.find(([, { state }]) => state === 'degraded')
   if (degraded !== undefined) return { state: 'degraded', uncertain, spare, why: `${degraded[0]}: ${degraded[1].why}` }
   // Health is about plain operations, which need t0 only for keys that its prepared transactions have locked.

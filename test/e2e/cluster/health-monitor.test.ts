@@ -3,10 +3,12 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { type HealthEvent, HealthMonitor } from '../../../src/cluster/health/health-monitor.ts'
 import { connectProbe } from '../../../src/drivers/machine/connections.ts'
+import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import { nodeIds, PROBE_KEY } from '../../../src/protocol/endpoint-ids.ts'
 import { emptyOutput, type Machine } from '../../../src/protocol/machine.ts'
 import type { MachineMode } from '../../../src/protocol/machine-mode.ts'
 import type { HealthConcern, NodeView, Settings } from '../../../src/protocol/mode.ts'
+import { type DiskFault, NO_DISK_FAULT } from '../../../src/runtime/process/ipc-messages.ts'
 import { RunClock } from '../../../src/util/io/run-clock.ts'
 import { TOY_MODE } from '../../cluster/stub-cluster.ts'
 import { until } from '../../cluster/wait-until.ts'
@@ -30,6 +32,10 @@ class FakeCluster {
 
   helperViews(): NodeView[] {
     return []
+  }
+
+  diskOf(): DiskFault {
+    return NO_DISK_FAULT
   }
 
   lostDisk(): boolean {
@@ -77,7 +83,9 @@ async function watched(
     },
     clock: new RunClock(),
     cluster,
-    network: { isOpen: () => true, isLinked: () => true, isImpaired: false },
+    network: new NetworkPlan(),
+    sync: 'always',
+    clients: () => [],
     connect: (probe) => connectProbe({ mode, seed: '1', runId: 1, connect: async () => ({}) }, probe),
     findingAfterMs: 200,
     onEvent: (event) => events.push(event),

@@ -1,8 +1,11 @@
 /** Starts and stops the load generator of a run, one load at a time. Its operations go into the run's history. */
+
+import type { FinishedOperation } from '../../../cluster/health/operation-evidence.ts'
 import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
 import { Refusal } from '../../commands/command-outcome.ts'
+import { pairLoadEvents } from './operation-reports.ts'
 
 export type StartLoad = (plan: LoadPlan, options: Pick<LoadOptions, 'epoch' | 'onReport'>) => Promise<LoadGenerator>
 
@@ -16,12 +19,21 @@ export class LoadRunner {
   readonly #startLoad: StartLoad
   readonly #recorder: HistoryRecorder
   readonly #nextEpoch: () => number
+  readonly #onOperation: (operation: FinishedOperation) => void
+  /** The clients of the running load, once it has started. */
+  #clientIds: readonly EndpointId[] = []
   #active: Promise<ActiveLoad> | null = null
   #ending: Promise<LoadReport> | null = null
   #starts = 0
 
   /** `nextEpoch` must return a number that no earlier load on this cluster has used. */
-  constructor(startLoad: StartLoad, recorder: HistoryRecorder, nextEpoch: () => number) {
+  constructor(
+    startLoad: StartLoad,
+    recorder: HistoryRecorder,
+    nextEpoch: () => number,
+    onOperation: (operation: FinishedOperation) => void = () => {},
+  ) {
+    this.#onOperation = onOperation
     this.#startLoad = startLoad
     this.#recorder = recorder
     this.#nextEpoch = nextEpoch
@@ -37,6 +49,10 @@ export class LoadRunner {
     return this.#starts
   }
 
+  get clientIds(): readonly EndpointId[] {
+    return this.#clientIds
+  }
+
   /** Starts a load, after waiting for a previous one that is still stopping. Resolves once the new load's clients are running. */
   async start(plan: LoadPlan): Promise<void> {
     await this.#ending?.catch(() => {})
@@ -45,6 +61,7 @@ export class LoadRunner {
     this.#active = this.#start(plan)
     try {
       await this.#active
+      this.#clientIds = plan.clients
     } catch (error) {
       this.#active = null
       throw error
@@ -81,13 +98,18 @@ export class LoadRunner {
     } finally {
       this.#active = null
       this.#ending = null
+      this.#clientIds = []
     }
   }
 
   async #start(plan: LoadPlan): Promise<ActiveLoad> {
     const epoch = this.#nextEpoch()
     const source = this.#recorder.source(`load${epoch}`)
-    const onReport = (report: LoadReport): void => source.push(report.events, report.upToNs)
+    const onEvent = pairLoadEvents(plan.timeoutMs, this.#onOperation)
+    const onReport = (report: LoadReport): void => {
+      source.push(report.events, report.upToNs)
+      for (const event of report.events) onEvent(event)
+    }
     try {
       return { load: await this.#startLoad(plan, { epoch, onReport }), clients: plan.clients, source }
     } catch (error) {

@@ -15,6 +15,7 @@ import { clusterSubject, keySubject } from '../../../protocol/mode-subjects.ts'
 import { MAX_STATUS_AGE_MS, nodeSubjectBuilder } from '../../shared/node-status-readers.ts'
 import { repairCausesOf } from '../commands/repairs-command.ts'
 import { ringMembersOf } from '../ring/membership-history.ts'
+import { parseDynamoOptions } from '../settings.ts'
 import type { KeyPeek } from './inspect-node.ts'
 import { affectedQuorumLabel, asDynamoStatus, type DynamoStatus, mergedHistoryOf } from './inspect-reply-types.ts'
 import { cachedRingViewOf } from './per-node-ring-views.ts'
@@ -98,7 +99,7 @@ export function summarizeDynamoCluster(nodes: readonly NodeView[], settings?: Se
   return {
     leader: null,
     term: null,
-    concern: concernOf(statuses, suspectedMembersOf(statuses), affectedQuorumLabel(settings ?? {})),
+    concern: concernOf(statuses, suspectedMembersOf(statuses), settings),
     facts: [
       ...(settings === undefined || statuses.length === 0 ? [] : [worstPartitionFact(nodes, statuses, settings)]),
       { name: 'hints', value: String(waiting), ...(waiting > 0 ? { warn: true } : {}) },
@@ -157,12 +158,18 @@ function describeDownNodes(statuses: readonly DynamoStatus[], unavailable: reado
 }
 
 /** Returns the most serious health problem that the nodes report, described in at most ten words. */
-function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[], counting: string): HealthConcern {
+function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly EndpointId[], settings: Settings | undefined): HealthConcern {
   if (statuses.length === 0) return { kind: 'unclear', why: 'no node reports its state' }
   const uncounted = refillingNodesOf(statuses)
+  const counting = affectedQuorumLabel(settings ?? {})
   if (unavailable.length > 0) {
     const also = uncounted.length > 0 ? `; ${counting} do not count ${abbreviateIds(uncounted)}` : ''
-    return { kind: 'degraded', why: `fallback nodes for ${describeDownNodes(statuses, unavailable)}${also}` }
+    // A ring of at most N nodes has none left that could be a fallback.
+    const hasFallback = settings === undefined || statuses.some(({ members }) => members.length > parseDynamoOptions(settings).n)
+    return {
+      kind: 'degraded',
+      why: `${hasFallback ? 'fallback nodes' : 'no fallback node'} for ${describeDownNodes(statuses, unavailable)}${also}`,
+    }
   }
   if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${abbreviateIds(uncounted)} yet: still syncing` }
   const waiting = new Map<EndpointId, number>()

@@ -58,6 +58,7 @@ export function predictDynamoHealth(view: FaultView): PredictedHealth {
   if (worst === 'uncounted')
     return {
       state: 'unhealthy',
+      writes: writesThrough(entryNodes, options),
       uncertain,
       spare: 0,
       why: whyUncounted(
@@ -72,7 +73,12 @@ export function predictDynamoHealth(view: FaultView): PredictedHealth {
       ? describeHealth(worst, partitions, formatVia(by, othersServe && worst === 'unreachable'), spare, options.n)
       : `${LOAD_BALANCER_ID} reaches ${entryNodes.length} of ${coordinators.length} nodes; ${formatFaultTolerance(spare, 'broken')}`
   const why = isDiverging(coordinators, links, options) ? `${text}; diverging` : text
-  return { state: STATES[worst], uncertain, spare, why }
+  const state = STATES[worst]
+  return { state, uncertain, spare, why, ...(state === 'unhealthy' && { writes: writesThrough(entryNodes, options) }) }
+}
+
+function writesThrough(coordinators: readonly Coordinator[], options: DynamoOptions): 'some' | 'none' {
+  return coordinators.some((coordinator) => writableBy(coordinator, options).size > 0) ? 'some' : 'none'
 }
 
 /** Returns, for each live node, the nodes with which it has a link in both directions, including itself. */

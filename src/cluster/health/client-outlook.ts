@@ -1,0 +1,155 @@
+/**
+ * Derives what clients get from the faults that probe reads cannot show: disks that take no write, the clients' own links, unreachable write
+ * quorums, and delays that exceed a timeout.
+ */
+import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { FaultView, HealthState, Mode, PredictedHealth, ProtocolTimeout, Settings } from '../../protocol/mode.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
+import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
+import { formatDuration } from '../../util/units.ts'
+import { faultView, type MonitoredCluster, type NetworkFaults, type ObservedHealth, proxyHelpers } from './health-rules.ts'
+
+export interface OutlookInput {
+  readonly mode: Mode
+  readonly settings: Settings
+  readonly cluster: MonitoredCluster
+  readonly network: NetworkFaults
+  /** The clients that are open, those of a running load included. */
+  readonly clients: readonly EndpointId[]
+  readonly sync: SyncMode
+}
+
+export interface ClientOutlook {
+  readonly predicted: PredictedHealth
+  /** The best health that clients can get, whatever the probe shows; null if the faults set no such limit. */
+  readonly limit: ObservedHealth | null
+  /** Names the timeout that a delay exceeds; null if none does. */
+  readonly exceededTimeout: string | null
+  readonly areClientsCutOff: boolean
+}
+
+/** The effect of a fault on clients. One that is not certain enters only the prediction. */
+interface Obstacle extends ObservedHealth {
+  readonly isCertain: boolean
+}
+
+const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 1, unhealthy: 2 }
+
+/** Returns `other` if its state is worse than that of `health`, and `health` otherwise. */
+export function worseOf(health: ObservedHealth, other: ObservedHealth | null): ObservedHealth {
+  return other !== null && SEVERITY[other.state] > SEVERITY[health.state] ? { state: other.state, why: other.why } : health
+}
+
+export function clientOutlookOf(input: OutlookInput): ClientOutlook {
+  const { mode, cluster, network, settings } = input
+  const view = faultView(cluster, network, settings)
+  const base = mode.health.predict(view)
+  const links = clientLinkObstacle(input)
+  const delay = delayObstacle(input, view)
+  const quorum = base.writes === 'none' ? certain('unhealthy', `writes fail: ${base.why}`) : null
+  const obstacles = [links, diskObstacle(input, view), delay, quorum].filter((obstacle) => obstacle !== null)
+  const worst = obstacles.reduce(worseOf, base)
+  const limit = obstacles.filter(({ isCertain }) => isCertain).reduce(worseOf, { state: 'healthy', why: '' })
+  const spare = worst.state === 'unhealthy' ? Math.min(0, base.spare) : base.spare
+  return {
+    predicted: worst === base ? base : { ...worst, spare, uncertain: base.uncertain || limit.state !== worst.state },
+    limit: limit.state === 'healthy' ? null : limit,
+    exceededTimeout: delay?.why ?? null,
+    areClientsCutOff: links?.state === 'unhealthy',
+  }
+}
+
+function certain(state: HealthState, why: string): Obstacle {
+  return { state, why, isCertain: true }
+}
+
+function possible(state: HealthState, why: string): Obstacle {
+  return { state, why, isCertain: false }
+}
+
+/** Returns the mean time of a request and its reply; infinite if either cannot arrive. */
+function roundTripMs(network: NetworkFaults, a: EndpointId, b: EndpointId): number {
+  if (!network.isLinked(a, b)) return Number.POSITIVE_INFINITY
+  if (!network.isImpaired) return 0
+  const [there, back] = [network.rules(a, b), network.rules(b, a)]
+  const losesAll = [there, back].some(({ loss, corrupt }) => loss >= 1 || corrupt >= 1)
+  return losesAll ? Number.POSITIVE_INFINITY : there.delayMs + back.delayMs
+}
+
+function clientLinkObstacle({ mode, cluster, network, clients, settings }: OutlookInput): Obstacle | null {
+  const entries = entryPointsOf(mode, cluster)
+  const reaches = (client: EndpointId, id: EndpointId): boolean => roundTripMs(network, client, id) < DEFAULT_OPERATION_TIMEOUT_MS
+  const hindered = clients.filter((client) => !entries.every((id) => reaches(client, id)))
+  const [first] = hindered
+  if (first === undefined) return null
+  const describe = (ids: readonly EndpointId[], client: EndpointId, targets: readonly EndpointId[]): string => {
+    const delayMs = Math.min(...targets.map((id) => roundTripMs(network, client, id)))
+    return Number.isFinite(delayMs)
+      ? `a round trip of ${abbreviateIds(ids)} takes ${formatDuration(delayMs)}, too long for timeout=${formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)}`
+      : `${abbreviateIds(ids)} cannot reach ${abbreviateIds(targets)}`
+  }
+  const cutOff = hindered.filter((client) => !entries.some((id) => reaches(client, id)))
+  if (cutOff[0] !== undefined)
+    return certain(cutOff.length === clients.length ? 'unhealthy' : 'degraded', describe(cutOff, cutOff[0], entries))
+  const { leader } = mode.health.summarize(cluster.views(), settings, cluster.helperViews())
+  if (leader !== null && entries.includes(leader)) {
+    const leaderless = hindered.filter((client) => !reaches(client, leader))
+    if (leaderless[0] !== undefined) return certain('degraded', describe(leaderless, leaderless[0], [leader]))
+  }
+  const missed = entries.filter((id) => !reaches(first, id))
+  return possible('degraded', describe([first], first, missed))
+}
+
+/** Returns the processes to which clients may send their requests. In a user's protocol, that can be any process. */
+function entryPointsOf(mode: Mode, cluster: MonitoredCluster): readonly EndpointId[] {
+  if (mode.health.serviceProbe !== undefined) return [...cluster.ids, ...cluster.helperViews().map(({ id }) => id)]
+  const proxies = proxyHelpers(mode, cluster).map(({ id }) => id)
+  return proxies.length > 0 ? proxies : cluster.ids
+}
+
+/** Predicts writes as if the nodes whose disks take no write in time were down. */
+function diskObstacle({ mode, cluster, settings, sync }: OutlookInput, view: FaultView): Obstacle | null {
+  if (!cluster.isImpaired) return null
+  const awaited = mode.health.awaitedSyncs?.(settings)
+  const ignoresSlowDisks = sync === 'never' || awaited === 'none'
+  const faultOf = (id: EndpointId): string | null => {
+    const { full, fail, slowMs } = cluster.diskOf(id)
+    if (full || fail) return full ? 'full' : 'failing'
+    return !ignoresSlowDisks && slowMs >= DEFAULT_OPERATION_TIMEOUT_MS
+      ? `slower than timeout=${formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)}`
+      : null
+  }
+  const blocked = view.members.filter((id) => view.isUp(id) && faultOf(id) !== null)
+  if (blocked.length === 0) return null
+  const faults = [...new Set(blocked.map(faultOf))].join(' or ')
+  const why = blocked.length === 1 ? `the disk of ${blocked[0]} is ${faults}` : `the disks of ${abbreviateIds(blocked)} are ${faults}`
+  if (awaited === undefined) return possible('degraded', why)
+  const { state, writes } = mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !blocked.includes(id) })
+  if (state === 'unhealthy' && writes !== 'some') return certain('unhealthy', `writes fail: ${why}`)
+  const { leader } = mode.health.summarize(view.nodes, settings, view.helpers)
+  const stopsWrites = writes === 'some' || awaited === 'all' || (awaited === 'leader' && blocked.some((id) => id === leader))
+  return stopsWrites ? certain('degraded', why) : possible('degraded', why)
+}
+
+/** Finds the first of the mode's timeouts that the delay between two nodes exceeds. */
+function delayObstacle({ mode, network, settings }: OutlookInput, view: FaultView): Obstacle | null {
+  if (!network.isImpaired) return null
+  const up = view.members.filter(view.isUp)
+  for (const timeout of mode.health.timeouts?.(settings) ?? []) {
+    const waitMs = (a: EndpointId, b: EndpointId): number => timeout.roundTrips * roundTripMs(network, a, b)
+    const waitsMs = up.flatMap((a) => up.map((b) => (a === b ? 0 : waitMs(a, b)))).filter(Number.isFinite)
+    const longestMs = waitsMs.reduce((longest, ms) => Math.max(longest, ms), 0)
+    if (longestMs < timeout.ms) continue
+    const why = describeExceeded(timeout, longestMs, settings)
+    if (timeout.breaksLink !== true) return possible('degraded', why)
+    const isLinked = (a: EndpointId, b: EndpointId): boolean =>
+      view.isLinked(a, b) && (a === b || !up.includes(a) || waitMs(a, b) < timeout.ms)
+    return possible(mode.health.predict({ ...view, isLinked }).state === 'unhealthy' ? 'unhealthy' : 'degraded', why)
+  }
+  return null
+}
+
+function describeExceeded({ awaits, setting }: ProtocolTimeout, waitMs: number, settings: Settings): string {
+  return `${setting}=${settings[setting]} is too short: ${awaits} takes ${formatDuration(waitMs)}`
+}
