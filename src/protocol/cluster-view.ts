@@ -35,7 +35,7 @@ export interface PredictedHealth {
   readonly spare: number
   /** The reason for the predicted health, in at most ten words. */
   readonly why: string
-  /** Set where the state does not tell: `some` writes succeed and others fail, or `none` succeeds although reads may. */
+  /** Set where the state does not tell: `some` if an outage may spare some writes, and `none` if it spares none, though reads may work. */
   readonly writes?: 'some' | 'none'
 }
 

@@ -3,7 +3,6 @@
  * show, what the clients' own operations show, and what the faults certainly deny to clients.
  */
 
-import { PROBE_GRACE_MS } from '../../events/scene/probe-grace-period.ts'
 import { isHelper } from '../../protocol/endpoint-ids.ts'
 import { describeLiars } from '../../protocol/lying-nodes.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -23,6 +22,7 @@ import {
 } from './health-rules.ts'
 import { HealthTimeline } from './health-timeline.ts'
 import { type FinishedOperation, OperationEvidence } from './operation-evidence.ts'
+import { possibleStatesOf } from './possible-states.ts'
 
 /** An event that the health monitor emits. `time` is in nanoseconds since the run began. */
 export type HealthEvent =
@@ -50,7 +50,6 @@ export interface HealthOptions extends ProbeOptions {
   onEvent(event: HealthEvent): void
 }
 
-const HEALTH_STATES: readonly HealthState[] = ['healthy', 'degraded', 'unhealthy']
 const FINDING_AFTER_MS = 5_000
 /**
  * Predicting the health of a large cluster takes tens of milliseconds, so a prediction is reused for this many times as long as it took to
@@ -130,28 +129,18 @@ export class HealthMonitor {
   /** The observed state, and those that it may still turn out to be because it rests on probes from before the latest fault or repair. */
   get possibleStates(): readonly HealthState[] {
     const { cluster, clock } = this.#options
-    const { state } = this.#observed
-    const { watched, sinceChangeMs } = this.#probe
-    const { predicted } = this.#outlook
-    if (watched.length === 0 || this.#limit?.state === 'unhealthy') return [state]
-    const expectsOutage = predicted.state === 'unhealthy' && !predicted.uncertain
-    // No probe ends while time stands still, so the prediction is all that there is to check the state against.
-    if (clock.speed === 0) return expectsOutage ? [state, 'unhealthy'] : [state]
-    const isRecent = sinceChangeMs < answerWindowMs(cluster.ids.length)
-    const unproven = this.#probe.unproven()
-    // A proxy replies even if no node does.
-    const hasReply = watched.some((id) => !isHelper(id) && !unproven.includes(id))
-    // A backup or a follower can still answer just after the fault that ends all service.
-    const mayStop = !hasReply || (expectsOutage && sinceChangeMs < answerWindowMs(cluster.ids.length) + PROBE_GRACE_MS)
-    const isDown = cluster.views().every((node) => node.state !== 'live')
-    const mayImprove = isRecent && unproven.length > 0 && !expectsOutage && !isDown
-    const mayBeWhole = this.#down.ids === '' && this.#limit === null && (predicted.state === 'healthy' || predicted.uncertain)
-    const others: Readonly<Record<HealthState, boolean>> = {
-      healthy: mayImprove && mayBeWhole,
-      degraded: mayImprove,
-      unhealthy: mayStop,
-    }
-    return HEALTH_STATES.filter((candidate) => candidate === state || others[candidate])
+    const isAllDown = cluster.views().every(({ state }) => state !== 'live')
+    const withoutProbe = isAllDown ? 'unhealthy' : this.#down.ids === '' ? 'healthy' : 'degraded'
+    return possibleStatesOf({
+      observed: this.#observed.state,
+      predicted: this.#outlook.predicted,
+      atBest: worseOf({ state: withoutProbe, why: '' }, this.#limit).state,
+      watched: this.#probe.watched,
+      unproven: this.#probe.unproven(),
+      sinceChangeMs: this.#probe.sinceChangeMs,
+      windowMs: answerWindowMs(cluster.ids.length),
+      isTimeStopped: clock.speed === 0,
+    })
   }
 
   /** The endpoints that currently serve clients: the proxies if there are any, and the nodes otherwise. Null if the probe cannot tell. */
@@ -235,11 +224,11 @@ export class HealthMonitor {
 
   #limitAt(nowMs: number): ObservedHealth | null {
     const { cluster, network } = this.#options
-    const { limit } = this.#outlook
+    const { limit, predicted } = this.#outlook
     // A write that succeeds all the same, as with a long `timeout=`, shows that some service is left.
     if (limit !== null) return this.#operations.writesSucceed ? { ...limit, state: 'degraded' } : limit
     const hasFaults = cluster.isImpaired || this.#down.ids !== '' || network.describe().length > 0
-    const why = this.#operations.describeFailures({ nowMs, hasFaults })
+    const why = this.#operations.describeFailures({ nowMs, hasFaults, areExpected: predicted.state !== 'healthy' })
     return why === null ? null : { state: 'degraded', why }
   }
 

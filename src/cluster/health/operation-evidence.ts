@@ -31,6 +31,13 @@ interface FailureRun {
   readonly error: string
 }
 
+interface FailureContext {
+  readonly nowMs: number
+  readonly hasFaults: boolean
+  /** Whether the prediction is worse than healthy, so that one failure is enough to confirm it. */
+  readonly areExpected: boolean
+}
+
 export class OperationEvidence {
   #sinceMs = Number.NEGATIVE_INFINITY
   /** The failures since the last success of each kind. */
@@ -61,9 +68,9 @@ export class OperationEvidence {
   }
 
   /** Describes the operations that keep failing; null if there are none. */
-  describeFailures({ nowMs, hasFaults }: { readonly nowMs: number; readonly hasFaults: boolean }): string | null {
+  describeFailures({ nowMs, hasFaults, areExpected }: FailureContext): string | null {
     const lasting = [...this.#failures].filter(
-      ([, { startMs, endMs }]) => endMs - startMs >= MIN_FAILING_MS && (hasFaults || nowMs - endMs < EXPIRY_MS),
+      ([, { startMs, endMs }]) => (areExpected || endMs - startMs >= MIN_FAILING_MS) && (hasFaults || nowMs - endMs < EXPIRY_MS),
     )
     const [first] = lasting
     return first === undefined ? null : `the latest ${lasting.map(([kind]) => kind).join(' and ')} failed (${first[1].error})`

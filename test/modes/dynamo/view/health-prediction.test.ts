@@ -117,7 +117,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
     const dead = ['n2']
     const predict = (nodes: number, settings: Settings) =>
       predictDynamoHealth(refilling(view({ nodes, dead, histories: histories(nodes), settings }), 'n3'))
-    const waits = { state: 'unhealthy', uncertain: true, spare: 0, why: 'quorums do not count n3 without n2' }
+    const waits = { state: 'unhealthy', uncertain: true, spare: 0, why: 'quorums do not count n3 without n2', writes: 'some' }
     for (const nodes of [3, 5]) {
       expect(predict(nodes, { quorum: 'strict' })).toEqual(waits)
       // A strict write does not count n3 either: n2 may know of membership changes that n3 has forgotten.
