@@ -22,6 +22,7 @@ async function ask(line: string, seen: readonly (readonly [number, State])[], pr
       return { state, why: 'seen', since: since * 1e6 }
     },
     healthy: true,
+    possibleStates: [],
     timeline: new HealthTimeline(),
     predicted: { state: predicted, uncertain, why: '' },
   }
