@@ -22,7 +22,9 @@ function readArguments() {
   try {
     return parseArgs({ options, allowPositionals: true })
   } catch (error) {
-    return refuse(`${error.message.split('. ')[0]}. The options are --full, --ci, --slice and --list. For one file, use: npx vitest run FILE`)
+    return refuse(
+      `${error.message.split('. ')[0]}. The options are --full, --ci, --slice and --list. For one file, use: npx vitest run FILE`,
+    )
   }
 }
 
