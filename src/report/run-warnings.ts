@@ -17,10 +17,9 @@ export function distinctWarnings<Warning extends LabWarning>(warnings: readonly 
   return [...distinct.values()]
 }
 
-/** Returns the warnings that arose while the labs were selected. One about the file of a strict lab is strict in any run. */
-export function selectionWarningsOf({ warnings = [], strict, suites }: RunResult): readonly RunWarning[] {
-  const strictFiles = new Set<string | undefined>(suites.filter((suite) => suite.strict).map(({ file }) => file))
-  return warnings.map((one) => ({ ...one, strict: strict === true || strictFiles.has(one.file) }))
+/** Returns the warnings that belong to no lab. */
+export function selectionWarningsOf({ warnings = [], strict }: RunResult): readonly RunWarning[] {
+  return warnings.map((one) => ({ ...one, strict: strict === true }))
 }
 
 /** Returns the distinct warnings of the run and of its labs, the strict ones first. */

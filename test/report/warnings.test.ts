@@ -30,7 +30,7 @@ describe.each<[string, RunResult, number]>([
   ['of a run', { ...run(suite()), warnings: [ofRun] }, 0],
   ['of a strict run', { ...run(suite({ strict: true })), warnings: [ofRun], strict: true }, 4],
   ['of a strict shard without labs', { ...run(), warnings: [ofRun], strict: true, shards: ['2/2'] }, 4],
-  ['of a run, about the file of a strict lab', { ...run(suite({ strict: true })), warnings: [inLab] }, 4],
+
   ['of a run, about another file', { ...run(suite({ strict: true, file: 'other.md' })), warnings: [inLab] }, 0],
 ])('a warning %s', (_, result, code) => {
   test(`gives exit code ${code}, also after join, and JUnit and GitHub agree`, () => {

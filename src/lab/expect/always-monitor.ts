@@ -202,12 +202,8 @@ export class AlwaysMonitor {
     const { text } = expectation
     if (brokenSinceNs === null) return { text, verdict: 'valid', why: 'the condition was true at every check', brokenIn: null }
     const seconds = ((run.clock.nowNs() - brokenSinceNs) / 1e9).toFixed(1)
-    return {
-      text,
-      verdict: 'unknown',
-      why: `at the end the condition had been false for ${seconds} s, which is within the allowed time`,
-      brokenIn: null,
-    }
+    const actual = `at the end the condition had been false for ${seconds} s, which is within the allowed time`
+    return this.#recordFailure(rule, { holds: false, undecided: true, actual }, run)
   }
 
   /** Evaluates a rule after its evaluation in progress, which may have read an older state. Callers that wait share one evaluation. */
@@ -247,10 +243,11 @@ export class AlwaysMonitor {
   }
 
   /** Records the rule as violated or unknown. The result is final. */
-  #recordFailure(rule: ArmedRule, { undecided, actual }: ClaimEvaluation, run: Run): void {
+  #recordFailure(rule: ArmedRule, { undecided, actual }: ClaimEvaluation, run: Run): AlwaysResult {
     const { text } = rule.expectation
     rule.judgement = { text, verdict: undecided ? 'unknown' : 'invalid', why: actual, brokenIn: run }
     run.events.emit('always', `${undecided ? 'UNKNOWN' : 'BROKEN'} always ${text}: ${actual}`, { failed: true, undecided })
+    return rule.judgement
   }
 
   /** Evaluates a rule once. If that throws, because the rule's nodes are gone or the lab is closing, the result is undecided. */

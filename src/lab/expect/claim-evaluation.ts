@@ -10,4 +10,6 @@ export interface ClaimEvaluation {
   readonly counterexample?: string
   /** The violation that a check found. It is shown to the user when `expect not …` asked for a violation. */
   readonly wanted?: string
+  /** The check that found it. */
+  readonly violated?: string
 }

@@ -118,7 +118,8 @@ function queriesEveryNode({ run }: CommandScope, { claim }: Expectation): boolea
 function outcomeOf(text: string, evaluation: ClaimEvaluation, elapsedMs: number | null): CommandOutcome {
   if (evaluation.holds) return evaluation.wanted === undefined ? ok() : { ...ok(), note: `as expected: ${evaluation.wanted}` }
   const why = `${text}, but ${evaluation.actual}${elapsedMs === null ? '' : ` after ${formatSeconds(elapsedMs)}`}`
-  return evaluation.undecided && evaluation.early !== true ? unknown('expected', why) : fail('expected', why)
+  const outcome = evaluation.undecided && evaluation.early !== true ? unknown('expected', why) : fail('expected', why)
+  return evaluation.violated === undefined ? outcome : { ...outcome, verdicts: [{ name: evaluation.violated, verdict: 'invalid' }] }
 }
 
 /** Resolves the expectation's node sets once, and returns a function that evaluates it repeatedly. */
@@ -158,9 +159,9 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
   }
 }
 
-/** A stored value compares literally. So does a quoted operand. A protocol's subject with arguments may return a stored value, unless it `selects`. */
+/** A quoted operand compares literally. A protocol's subject with arguments may return a stored value, and so no node, unless it `selects`. */
 function comparisonRulesOf({ run }: CommandScope, { fact, operand }: Comparison): ComparisonRules {
-  if (fact.kind === 'local' || (operand.kind === 'text' && operand.exact)) return { isLiteral: true }
+  if (operand.kind === 'text' && operand.exact) return { isLiteral: true }
   if (fact.kind !== 'mode' || operand.kind !== 'text') return {}
   const { selects, args } = findSubject(run.mode, fact.name, fact.nodes !== null)
   return { mayNameNode: selects !== false || args.length === 0 }
@@ -217,7 +218,7 @@ function statementEvaluator(scope: CommandScope, wanted: Statement, expectation:
           holds: verdict.verdict === 'valid',
           undecided: isUndecided(scope, wanted.checker, verdict),
           actual: `${wanted.checker} is ${verdict.verdict}: ${verdict.why}`,
-          ...(verdict.verdict === 'invalid' ? { wanted: verdict.why } : {}),
+          ...(verdict.verdict === 'invalid' ? { wanted: verdict.why, violated: wanted.checker } : {}),
         }
       }
   }

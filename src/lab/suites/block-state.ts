@@ -94,6 +94,7 @@ export class BlockState {
       expected: step.expected.length > 0 ? step.expected.join('\n') : null,
       actual: lines.join('\n'),
       ...(outcome === 'earlier-wording' && !isRewriting && { earlierWording: true }),
+      ...(!passed && { verdicts: answer.verdicts ?? [] }),
       ...timing,
     }
     this.#commands.push(result)

@@ -29,6 +29,8 @@ export interface LabSource {
   readonly lab: LabText
   /** The user-written protocols that the lab names, as they were loaded when the lab was read. */
   readonly protocols?: readonly Mode[]
+  /** The blocks of this file that look like commands, but do not run. */
+  readonly warnings?: readonly LabWarning[]
 }
 
 export interface LabSelection extends Pick<LabContext, 'appSettings'> {
@@ -107,8 +109,10 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFil
     throw new UsageError(problems.join('\n'))
   }
   const { warn = noteOf } = selection
-  for (const warning of [...ofFiles, ...unknownTags(selection.tags, sources), ...chosen.flatMap(skippedBlocks)]) warn(warning)
-  return chosen
+  for (const warning of [...ofFiles, ...unknownTags(selection.tags, sources)]) warn(warning)
+  const labs = chosen.map((source) => ({ ...source, warnings: skippedBlocks(source) }))
+  if (selection.warn === undefined) for (const warning of labs.flatMap(({ warnings }) => warnings)) noteOf(warning)
+  return labs
 }
 
 function unknownTags(tags: readonly string[], sources: readonly LabSource[]): readonly LabWarning[] {

@@ -43,7 +43,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   const { outOfScope = [], outage, exercised } = input
   const { file, lab } = source
   const { patience } = run
-  const warnings = warningsOfFile(file, [...input.warnings, ...blocks.flatMap((block) => block.warnings)])
+  const warnings = warningsOfFile(file, [...(source.warnings ?? []), ...input.warnings, ...blocks.flatMap((block) => block.warnings)])
   return {
     file,
     title: lab.title,
@@ -66,7 +66,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     incidents: witness.incidents,
     hostLoss: witness.hostLoss,
     cut,
-    reproduce: reproductionCommand(file, String(run.seed), patience),
+    reproduce: reproductionCommand(file, String(run.seed), patience) + (input.strict === true && warnings.length > 0 ? ' --strict' : ''),
     folder,
     ...(earlier.length === 0 ? {} : { earlier }),
     ms,

@@ -132,7 +132,7 @@ export function failedCheck(result: CaseResult): { readonly name: string; readon
 }
 
 function foundViolation({ verdicts, actual }: CommandResult, check: string): boolean {
-  // A result without `verdicts` has only the answer's text.
+  // The result of an earlier version has only the answer's text.
   if (verdicts === undefined) return actual.includes(`${check} is invalid`) || actual.includes(`${check}: invalid`)
   return verdicts.some(({ name, verdict }) => name === check && verdict === 'invalid')
 }

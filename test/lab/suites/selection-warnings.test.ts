@@ -14,8 +14,8 @@ function warningsOf(files: Readonly<Record<string, string>>, selection: Partial<
   const folder = freshFolder()
   for (const [name, text] of Object.entries({ 'ok.md': LAB, ...files })) writeFileSync(join(folder, name), text)
   const warnings: LabWarning[] = []
-  readLabs({ paths: [folder], stdin: null, tags: [], ...selection, warn: (warning) => warnings.push(warning) })
-  return warnings.map(({ code, file, line }) => (file === undefined ? [code] : [code, basename(file), line]))
+  const labs = readLabs({ paths: [folder], stdin: null, tags: [], ...selection, warn: (warning) => warnings.push(warning) })
+  return [...warnings, ...labs.flatMap((lab) => lab.warnings)].map(({ code, file, line }) => (file === undefined ? [code] : [code, basename(file), line]))
 }
 
 test.each([

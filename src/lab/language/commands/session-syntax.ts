@@ -39,7 +39,7 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
     name: 'run',
     usage: ['run FILE'],
     help: 'runs the commands of a lab file in this session',
-    examples: ['run labs/smoke.md'],
+    examples: ['run smoke'],
     args: [{ kind: 'file' }],
     parse: (cursor) => ({ name: 'run', file: cursor.word('a file') }),
   },

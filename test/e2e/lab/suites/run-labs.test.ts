@@ -226,7 +226,7 @@ test('update rewrites all mismatched answers in one run, and leaves assertions u
   const ran = await run({ 'a.md': text }, { update: true })
   expect(ran.suite().cases).toMatchObject([{ status: 'passed' }])
   const updated = readFileSync(join(ran.folder, 'a.md'), 'utf8')
-  expect(updated).toContain(`${PUT}\nok\n> get city\nOslo\n> get none\nnone\n> wake n1\nrefused: n1 is live\n> expect failed = 0\n`)
+  expect(updated).toContain(`${PUT}\nok\n> get city\nOslo\n> get none\nnone\n> wake n1\nrefused: *\n> expect failed = 0\n`)
   writeFileSync(join(ran.folder, 'b.md'), text.replace('failed = 0', 'failed = 1 within 10ms'))
   const wrong = await run({ 'b.md': readFileSync(join(ran.folder, 'b.md'), 'utf8') }, { update: true })
   expect(exitOfRun(wrong.run)).toBe(1)
