@@ -112,11 +112,16 @@ function appSettingsOf({ app, appCopies, appEnv, appWrite, appRead }: RunFlags):
 }
 
 async function listOnly(context: CliContext, request: RunLabsRequest, humanOutput: TextOutput, names: boolean): Promise<number> {
-  const all = await context.modules.listLabs(request)
+  let hasWarning = false
+  const note = (text: string): void => {
+    hasWarning = true
+    request.note?.(text)
+  }
+  const all = await context.modules.listLabs({ ...request, note })
   const labs = ciSliceOf(all, request.shard)
   if (all.length === 0) throw new UsageError(noLabsMessage(request))
   printLines(humanOutput, names ? formatLabList(labs) : [`${plural(labs.length, 'lab')} parsed, no errors`])
-  return 0
+  return hasWarning && request.strict === true ? exit.unknown : exit.passed
 }
 
 /** Returns the error message for paths and tags that select no lab, so that an empty run does not look like a pass. */

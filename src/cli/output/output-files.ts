@@ -5,6 +5,7 @@ import { dirname, parse, resolve } from 'node:path'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
+import { OPEN_DESCRIPTOR } from '../../util/io/output-guard.ts'
 import type { CliContext } from '../context.ts'
 
 export class OutputUnwritable extends EnvironmentFailure {
@@ -13,7 +14,8 @@ export class OutputUnwritable extends EnvironmentFailure {
 
 export function writeOutput(file: string, text: string): void {
   makeFolder(dirname(file))
-  writeFileSync(file, text)
+  // Opening /dev/stdout afresh would truncate the file that the shell appends to.
+  writeFileSync(file, text, { flag: OPEN_DESCRIPTOR.test(file) ? 'a' : 'w' })
 }
 
 /** Like `writeOutput`, but the file `-` is standard output. */

@@ -1,7 +1,7 @@
 /** Runs the blocks of a lab file command by command, and records the answers in each block's state. Both `run` and `play` use it. */
 import type { CaseResult, CommandResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
-import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
+import { EnvironmentFailure, isEnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import type { Lab } from '../lab.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
@@ -139,5 +139,5 @@ export function emitBlockStatus(
 }
 
 export function failBlockWithError(block: BlockState | undefined, error: unknown): void {
-  block?.fail(error instanceof EnvironmentFailure ? 'environment' : 'failed', messageOf(error))
+  block?.fail(isEnvironmentFailure(error) ? 'environment' : 'failed', messageOf(error))
 }

@@ -38,6 +38,13 @@ export class NodeDidNotStart extends Error {
   }
 }
 
+/** The host has run out of file descriptors, processes, memory or disk space. */
+const EXHAUSTION_CODES: readonly unknown[] = ['EMFILE', 'ENFILE', 'EAGAIN', 'ENOMEM', 'ENOSPC', 'EDQUOT']
+
+export function isEnvironmentFailure(error: unknown): boolean {
+  return error instanceof EnvironmentFailure || (error instanceof Error && 'code' in error && EXHAUSTION_CODES.includes(error.code))
+}
+
 /** Formats a system error as its code and description: `EACCES (permission denied)`. */
 export function systemReasonOf(error: unknown): string {
   if (!(error instanceof Error) || !('code' in error)) return messageOf(error)

@@ -32,7 +32,7 @@ const BEGINNING_BYTES = 512 * 1024
 /** Linux gives up after this many symbolic links (path_resolution(7)). */
 const MAX_LINKS = 40
 /** The shell has opened these for writing, so they are streams even if they lead to a regular file. */
-const OPEN_DESCRIPTOR = /^\/dev\/std(?:out|err)$|^\/(?:dev|proc\/self)\/fd\/[1-9]\d*$/
+export const OPEN_DESCRIPTOR = /^\/dev\/std(?:out|err)$|^\/(?:dev|proc\/self)\/fd\/[1-9]\d*$/
 
 /** Throws OutputRefused for the first output that must not be written. Changes no file. */
 export function guardOutputs(outputs: readonly Output[], inputs: Inputs = { paths: [] }): void {

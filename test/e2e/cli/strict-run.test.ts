@@ -44,3 +44,8 @@ test('the labs that "new" writes are strict', { tags: 'deep' }, async () => {
   expect(read('apps/pg-pool.md')).toMatch(/^strict: true$/m)
   expect((await splitbrain('run apps --check')).code).toBe(0)
 })
+
+test('a strict --check names a skipped lab in its exit code', async () => {
+  const { splitbrain } = project({ 'ok.md': labText('mode: raft'), 'typo.md': labText('mdoe: raft') })
+  expect([(await splitbrain('run . --check')).code, (await splitbrain('run . --check --strict')).code]).toEqual([0, 4])
+})

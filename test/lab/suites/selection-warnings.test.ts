@@ -15,7 +15,9 @@ function warningsOf(files: Readonly<Record<string, string>>, selection: Partial<
   for (const [name, text] of Object.entries({ 'ok.md': LAB, ...files })) writeFileSync(join(folder, name), text)
   const warnings: LabWarning[] = []
   const labs = readLabs({ paths: [folder], stdin: null, tags: [], ...selection, warn: (warning) => warnings.push(warning) })
-  return [...warnings, ...labs.flatMap((lab) => lab.warnings)].map(({ code, file, line }) => (file === undefined ? [code] : [code, basename(file), line]))
+  return [...warnings, ...labs.flatMap((lab) => lab.warnings)].map(({ code, file, line }) =>
+    file === undefined ? [code] : [code, basename(file), line],
+  )
 }
 
 test.each([
