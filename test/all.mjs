@@ -74,7 +74,9 @@ function readLabs({ suites }) {
   const failures = suites.flatMap(({ file, status, cases }) => {
     if (status === 'skipped') return isSkipAllowed(file) ? [] : [`${file} was skipped, which SPLITBRAIN_REQUIRE_SERVERS=1 forbids`]
     const failed = cases.filter((each) => each.status !== 'passed').map(({ line, heading }) => `${file}:${line} ${heading}`)
-    // A final check can fail a lab whose blocks all passed.
+    const outdated = cases.flatMap(({ commands }) => commands).filter(({ earlierWording }) => earlierWording)
+    failed.push(...outdated.map(({ line }) => `${file}:${line} quotes earlier wording`))
+    // A final check or a warning can fail a lab whose blocks all passed.
     return status !== 'passed' && failed.length === 0 ? [file] : failed
   })
   return { passed: suites.flatMap(({ cases }) => cases).filter(({ status }) => status === 'passed').length, failures }
@@ -82,7 +84,7 @@ function readLabs({ suites }) {
 
 /** The command may skip any lab, because `readLabs` decides which skips are failures. */
 function labs(name, ...args) {
-  return step(name, [...LABS, ...args, '--jobs', '2', '--json'], { read: readLabs, env: { SPLITBRAIN_REQUIRE_SERVERS: '0' } })
+  return step(name, [...LABS, ...args, '--strict', '--jobs', '2', '--json'], { read: readLabs, env: { SPLITBRAIN_REQUIRE_SERVERS: '0' } })
 }
 
 /** Whether `dist/` is newer than all that it is built from, as it is after `npm ci`. */
