@@ -128,8 +128,10 @@ function diskObstacle({ mode, cluster, settings, sync }: OutlookInput, view: Fau
   const { state, writes } = mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !blocked.includes(id) })
   if (state === 'unhealthy' && writes !== 'some') return certain('unhealthy', `writes fail: ${why}`)
   const { leader } = mode.health.summarize(view.nodes, settings, view.helpers)
-  const stopsWrites = writes === 'some' || awaited === 'all' || (awaited === 'leader' && blocked.some((id) => id === leader))
-  return stopsWrites ? certain('degraded', why) : possible('degraded', why)
+  const isLeaderBlocked = leader !== null && awaited !== 'quorum' && blocked.includes(leader)
+  // A leader with a full or failing disk halts and is replaced. A slow one stays the leader.
+  if (isLeaderBlocked && !cluster.diskOf(leader).full && !cluster.diskOf(leader).fail) return certain('unhealthy', `writes fail: ${why}`)
+  return writes === 'some' || awaited === 'all' || isLeaderBlocked ? certain('degraded', why) : possible('degraded', why)
 }
 
 /** Finds the first of the mode's timeouts that the delay between two nodes exceeds. */

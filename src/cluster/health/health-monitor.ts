@@ -193,7 +193,10 @@ export class HealthMonitor {
     if (probed === null) return
     const before = { observed: this.#observed, predicted: this.#outlook.predicted }
     this.#probedState = probed.state
-    this.#outlook = this.#predict()
+    const outlook = this.#predict()
+    // The fault plan changes before `onFaultsChanged` is called, and earlier successes say nothing about the new obstacle.
+    if (outlook.limit !== null && outlook.limit.why !== this.#outlook.limit?.why) this.#operations.reset(nowMs)
+    this.#outlook = outlook
     this.#limit = this.#limitAt(nowMs)
     const { predicted, exceededTimeout } = this.#outlook
     const worst = worseOf(probed, this.#limit)

@@ -57,6 +57,8 @@ const CASES: readonly Case[] = [
   { mode: 'dynamo', faults: 'isolate n1', state: 'unhealthy', settings: { r: '1', w: '3' }, isQuick: true },
   { mode: 'dynamo', faults: 'link all | all delay=200ms', state: 'unhealthy', names: 'detector-timeout' },
   { mode: 'primary', faults: 'disk backup slow=20s', state: 'degraded' },
+  { mode: 'primary', faults: 'disk primary slow=20s', state: 'unhealthy' },
+  { mode: 'primary', faults: 'disk primary slow=20s', state: 'unhealthy', settings: { replication: 'async' } },
   { mode: 'sharded', faults: 'disk n1 n2 n3 slow=20s', state: 'degraded' },
   ...['primary', 'sharded'].flatMap((mode): Case[] => [
     { mode, faults: 'disk all slow=20s', state: 'unhealthy' },
