@@ -54,7 +54,9 @@ export const openLab: typeof Api.openLab = async (options = {}, ...more: Api.Ope
     warnings: log.warnings,
     async do(line, ...extra) {
       checkArguments('do', line, extra)
-      return thread.call('do', lab.id, line)
+      const answer = await thread.call('do', lab.id, line)
+      log.checkAnswer(line, answer)
+      return answer
     },
     async expect(expectation, ...extra) {
       checkArguments('expect', expectation, extra)

@@ -2,6 +2,9 @@
 import type * as Api from '../api-types.ts'
 import { nearestWord } from '../util/nearest-word.ts'
 
+/** The error codes of `expect`, `check` and `run`. */
+const ASSERTION_CODES = ['expected', 'check', 'lab']
+
 export class WarningLog {
   readonly warnings: Api.LabWarning[] = []
   readonly strict: boolean
@@ -29,6 +32,13 @@ export class WarningLog {
   /** Reports a second argument of a method that takes one. A number is left alone, because `map` and `forEach` pass an index. */
   checkNoMoreArguments(method: string, [extra]: readonly unknown[]): void {
     if (extra !== undefined && typeof extra !== 'number') this.reportIgnored(`${method} takes one string, and has no options`)
+  }
+
+  /** `do` only returns its answer, which a caller can overlook. Callers that are not strict may well test for these answers. */
+  checkAnswer(line: string, { status, code = '', text }: Api.Answer): void {
+    if (!this.strict || (status !== 'refused' && !ASSERTION_CODES.includes(code))) return
+    const advice = status === 'refused' ? 'Correct the command' : 'Assert with lab.expect(), with "not" if the claim should be false'
+    this.add({ code: 'hidden-failure', message: `"${line}" answered ${status}: ${text?.split('\n')[0]}. ${advice}` })
   }
 
   /** Warns of an argument that has no effect. Throws instead if the caller is strict. */

@@ -88,7 +88,7 @@ export const availableChecker: Checker = {
   check: (history, _limits, _faults, scene) => checkAvailable(history, scene?.atNs ?? Number.POSITIVE_INFINITY),
 }
 
-const RESPONSE_DEADLINE_NS = 1e9
+export const RESPONSE_DEADLINE_NS = 1e9
 
 function report(history: readonly HistoryEvent[], faults: readonly FaultEvent[]): Verdict {
   const { operations, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))

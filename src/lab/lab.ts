@@ -234,12 +234,13 @@ export class Lab implements LabPort {
   async perform(command: ParsedCommand, signal: AbortSignal, { author, commandId, line }: CommandOrigin): Promise<CommandOutcome> {
     const { run } = this
     if (run.failure !== null) return refused(`the lab stopped on an error: ${run.failure.message}`)
-    if (author === 'person') this.session.noteUsed(typedNameOf(command))
+    const takeUseBack = author === 'person' ? this.session.noteUsed(typedNameOf(command)) : null
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
     const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
     const done = await (classifyFaultChange(command) === null ? work : this.always.duringFault(work))
+    if (done.status === 'refused') takeUseBack?.()
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
     const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {
@@ -410,7 +411,7 @@ export class Lab implements LabPort {
 
   /** Ends the cluster's background work, and returns what the session adds to the cluster's result. */
   #sessionRecord(alwaysResults: readonly AlwaysResult[]): SessionRecord {
-    this.session.endBackgroundWork()
+    this.session.warnOfUntested(this.#run.history.events())
     return { alwaysResults, warnings: this.session.warnings, exercised: this.exercised }
   }
 

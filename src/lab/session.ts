@@ -1,9 +1,11 @@
 /** The state of a user's or lab file's session: variables, marks, pending commands and the transcript. It outlives a `reset`. */
+import type { EventColumns } from '../history/event-columns.ts'
 import { DEFAULT_LEADER_LABELS } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { LabWarning } from '../report/warning.ts'
 import type { Answer, LabEvent } from './answer-types.ts'
 import { BackgroundWork } from './exercised/background-work.ts'
+import { UnusedNames } from './exercised/unused-names.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
 
@@ -50,6 +52,7 @@ export class Session {
   /** Where the session tested less than it seems to. The list outlives a `reset`. */
   readonly warnings: LabWarning[] = []
   readonly background = new BackgroundWork()
+  readonly unusedNames = new UnusedNames()
   readonly pending = new Set<PendingCommand>()
   /** The start of the current block, from which `at 3s` counts. */
   blockNs = 0
@@ -97,13 +100,17 @@ export class Session {
     if (!this.warnings.some(isRepeated)) this.warnings.push(warning)
   }
 
-  /** Warns about the background work that has not succeeded. Call it when that work can no longer run. */
-  endBackgroundWork(): void {
-    for (const warning of this.background.takeWarnings()) this.warn(warning)
+  /** Warns about the background work that has not succeeded, and the names that were never used. Call it when the cluster's history ends. */
+  warnOfUntested(history: EventColumns): void {
+    for (const warning of [...this.background.takeWarnings(), ...this.unusedNames.takeWarnings(history)]) this.warn(warning)
   }
 
-  noteUsed(command: string): void {
-    this.#used.add(command)
+  /** Returns a function that takes the use back, for a command that is then refused. */
+  noteUsed(command: string): () => void {
+    const used = this.#used
+    const wasUsed = used.has(command)
+    used.add(command)
+    return () => void (wasUsed || used.delete(command))
   }
 
   /** Implements `mark`: restarts the counts and the health timeline, but keeps the set of used commands. */

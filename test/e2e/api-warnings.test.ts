@@ -73,3 +73,15 @@ test('a mode in place of the options is a warning', { tags: 'deep' }, async () =
   )
   expect(printed).toEqual([['unknown-option']])
 })
+
+test('a strict lab has no verdict after an overlooked answer, and the start of a cluster breaks no rule', { tags: 'deep' }, async () => {
+  const { printed } = await runProgram(`
+    const lab = await openLab({ ...options, nodes: 3, settings: {}, strict: true })
+    await lab.do('always not unhealthy')
+    await lab.do('expect failed = 2')
+    await lab.do('wake n1')
+    lab.do('at 600s kill n1')
+    await lab.do('status')
+    print([await outcomeOf(lab.close), lab.warnings.map(({ code }) => code)])`)
+  expect(printed).toEqual([['unknown', ['hidden-failure', 'hidden-failure', 'fault-never-struck']]])
+})

@@ -48,7 +48,7 @@ export function clientOutlookOf(input: OutlookInput): ClientOutlook {
   const links = clientLinkObstacle(input)
   const delay = delayObstacle(input, view)
   const quorum = base.writes === 'none' ? certain('unhealthy', `writes fail: ${base.why}`) : null
-  const obstacles = [links, diskObstacle(input, view), delay, quorum].filter((obstacle) => obstacle !== null)
+  const obstacles = [links, clientLossObstacle(input), diskObstacle(input, view), delay, quorum].filter((obstacle) => obstacle !== null)
   const worst = obstacles.reduce(worseOf, base)
   const limit = obstacles.filter(({ isCertain }) => isCertain).reduce(worseOf, { state: 'healthy', why: '' })
   const spare = worst.state === 'unhealthy' ? Math.min(0, base.spare) : base.spare
@@ -73,8 +73,23 @@ function roundTripMs(network: NetworkFaults, a: EndpointId, b: EndpointId): numb
   if (!network.isLinked(a, b)) return Number.POSITIVE_INFINITY
   if (!network.isImpaired) return 0
   const [there, back] = [network.rules(a, b), network.rules(b, a)]
-  const losesAll = [there, back].some(({ loss, corrupt }) => loss >= 1 || corrupt >= 1)
-  return losesAll ? Number.POSITIVE_INFINITY : there.delayMs + back.delayMs
+  return arrivalRate(network, a, b) === 0 ? Number.POSITIVE_INFINITY : there.delayMs + back.delayMs
+}
+
+/** Returns the probability that a request and its reply both arrive intact. */
+function arrivalRate(network: NetworkFaults, a: EndpointId, b: EndpointId): number {
+  return [network.rules(a, b), network.rules(b, a)].reduce((rate, { loss, corrupt }) => rate * (1 - loss) * (1 - corrupt), 1)
+}
+
+/** At this rate, ten attempts in a row all fail with a probability of 0.35. */
+const MIN_ARRIVAL_RATE = 0.1
+
+/** Finds the clients that lose most of their requests on every link. */
+function clientLossObstacle({ mode, cluster, network, clients }: OutlookInput): Obstacle | null {
+  if (!network.isImpaired) return null
+  const entries = entryPointsOf(mode, cluster)
+  const lossy = clients.filter((client) => entries.every((id) => arrivalRate(network, client, id) <= MIN_ARRIVAL_RATE))
+  return lossy.length === 0 ? null : certain('degraded', `most requests of ${abbreviateIds(lossy)} are lost`)
 }
 
 function clientLinkObstacle({ mode, cluster, network, clients, settings }: OutlookInput): Obstacle | null {

@@ -1,4 +1,5 @@
 /** Executes `let`, `expect`, `always`, `mark` and `set`. */
+import { waitUntilReady } from '../cluster-readiness.ts'
 import { assertsFailedOperations } from '../exercised/asserted-failure.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { executeExpect } from '../expect/expectation-evaluator.ts'
@@ -18,6 +19,8 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
       return outcome
     }
     case 'always':
+      // A program or a pipe may arm a rule before the first election. The start of a cluster is no violation.
+      if (run.history.recorder.faults().length === 0 && run.clock.speed === 1) await waitUntilReady(scope, scope.signal, 0)
       await always.arm(command.expectation, scope.line)
       return ok('this condition is checked until the lab ends')
     case 'mark':

@@ -5,6 +5,7 @@ import { READ, WRITE } from '../../models/id-workload.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { findModeCommand, type StructuredCommand } from '../../protocol/mode-commands.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { type JsonObject, parseExact } from '../../util/exact-json.ts'
 import { formatDuration } from '../../util/units.ts'
 import { UPDATE_COMMANDS } from '../language/answers/answer-format.ts'
@@ -20,7 +21,6 @@ import { FIRST_CLIENT } from '../run/run-options.ts'
 import { type CommandScope, resolveArguments, resolveOneNode } from './command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
 
-const DEFAULT_TIMEOUT_MS = 3_000
 /** The operations whose `facts.timestamp` is the time of a read, not of a commit. */
 const READS_AND_BEGIN: readonly string[] = ['get', 'total', 'begin']
 
@@ -93,7 +93,7 @@ export async function invokeOperation(
   }
   // Let Ctrl-C cancel an operation only if it has a long timeout and could block the client for minutes. Other operations run to
   // completion.
-  const until = Math.max(defaultMs, options.timeoutMs ?? 0) > DEFAULT_TIMEOUT_MS ? scope.signal : undefined
+  const until = Math.max(defaultMs, options.timeoutMs ?? 0) > DEFAULT_OPERATION_TIMEOUT_MS ? scope.signal : undefined
   const client = options.as ?? FIRST_CLIENT
   const result = await run.operate(client, request, until)
   const timestamp = result.outcome === 'ok' && !READS_AND_BEGIN.includes(operation.f) ? result.facts?.timestamp : undefined
@@ -117,7 +117,7 @@ function refuseControlNode({ mode }: Run, via: EndpointId): void {
 
 function defaultTimeoutMs({ mode }: Run, modeOptions: Readonly<Record<string, string>>): number {
   const slow = (mode.data?.options ?? []).filter(({ name }) => Object.hasOwn(modeOptions, name)).map(({ timeoutMs = 0 }) => timeoutMs)
-  return Math.max(DEFAULT_TIMEOUT_MS, ...slow)
+  return Math.max(DEFAULT_OPERATION_TIMEOUT_MS, ...slow)
 }
 
 /** Validates options that override a setting (such as `r=4`) by the rules for that setting. Returns the problem, or null. */

@@ -69,7 +69,7 @@ async function status({ run }: CommandScope): Promise<string[]> {
   const faults = run.faults()
   const failed = run.views().filter((view) => view.state !== 'live').length
   return [
-    `observed  ${observed.state}: ${observed.why}`,
+    `observed  ${observed.state}: ${observed.why}${observed.state === 'healthy' && !run.health.healthy ? ' (not confirmed since the last fault)' : ''}`,
     `predicted ${predicted.state}${predicted.uncertain ? ' (uncertain)' : ''}: ${predicted.why} (what the lab expects with the current faults)`,
     ...summaryLines(run.summary(), leaderLabelsOf(run.mode)),
     `failed    ${failed} of ${run.cluster.ids.length}`,

@@ -3,6 +3,7 @@
 import { messageOf } from '../../util/error-message.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { formatSpeed } from '../../util/lab-time.ts'
+import type { BackgroundTask } from '../exercised/background-work.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
 import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
@@ -30,11 +31,15 @@ export async function executeTime(
       const lateMs = (run.clock.nowNs() - session.blockNs) / 1e6 - command.ms
       if (lateMs > LATE_TOLERANCE_MS)
         run.events.emit('late', undefined, { command: command.command.text, commandId: scope.commandId, lateMs })
+      const progress = session.background.begin({ kind: kindOf(command.command), text: command.text, line: scope.line })
       // A `reset` cancels the wait, so the command never runs on the new cluster.
       const linkedSignal = new LinkedAbortSignal(signal, run.ending)
       await run.clock.delay(Math.max(0, -lateMs), linkedSignal.signal)
       linkedSignal.release()
-      return linkedSignal.signal.aborted ? neverStarted(command.command) : runInner(command.command, signal)
+      if (linkedSignal.signal.aborted) return neverStarted(command.command)
+      // From here on, the caller gets the command's answer.
+      progress.attempted()
+      return runInner(command.command, signal)
     }
     case 'after':
       void after(scope, command.ms, command.command, tracked(scope, command, runInner))
@@ -73,14 +78,18 @@ function neverStarted(command: ParsedCommand): CommandOutcome {
   return refused(`${command.text} never began`)
 }
 
+function kindOf(command: ParsedCommand): BackgroundTask['kind'] {
+  return makesFaults(command) || command.name === 'restart' ? 'fault' : isClientCommand(command) ? 'operation' : 'command'
+}
+
 /** Registers a scheduled command as background work, and returns a runner that reports each attempt to it. */
 function tracked(
   { session, line }: CommandScope,
   { text, command, times = null }: { readonly text: string; readonly command: ParsedCommand; readonly times?: number | null },
   runInner: NestedCommandRunner,
 ): NestedCommandRunner {
-  const kind = makesFaults(command) || command.name === 'restart' ? 'fault' : isClientCommand(command) ? 'operation' : 'command'
-  const progress = session.background.begin({ kind, text, line, needsEveryAttempt: kind === 'fault' && times !== null })
+  const kind = kindOf(command)
+  const progress = session.background.begin({ kind, text, line, ...(kind === 'fault' && times !== null && { times }) })
   return async (inner, signal) => {
     progress.attempted()
     try {

@@ -8,8 +8,8 @@ export interface BackgroundTask {
   /** The whole command, such as `after 3s kill leader`. */
   readonly text: string
   readonly line: number | undefined
-  /** Whether each attempt must succeed, as for a fault with `times=`. Otherwise one success is enough. */
-  readonly needsEveryAttempt?: boolean
+  /** How many attempts must succeed: the `times=` of a fault. By default one success is enough. */
+  readonly times?: number
 }
 
 /** Receives the progress of one task. */
@@ -21,6 +21,7 @@ export interface TaskProgress {
 
 interface TaskState extends BackgroundTask {
   latest: CommandOutcome | 'waiting' | 'running'
+  attempts: number
   /** Whether the lab has asserted that operations do not succeed. */
   isFailureExpected: boolean
 }
@@ -29,14 +30,15 @@ export class BackgroundWork {
   readonly #unsuccessful = new Set<TaskState>()
 
   begin(task: BackgroundTask): TaskProgress {
-    const state: TaskState = { ...task, latest: 'waiting', isFailureExpected: false }
+    const state: TaskState = { ...task, latest: 'waiting', attempts: 0, isFailureExpected: false }
     this.#unsuccessful.add(state)
     return {
       attempted() {
+        state.attempts += 1
         if (state.latest === 'waiting') state.latest = 'running'
       },
       ended: (outcome) => {
-        if (task.needsEveryAttempt === true) {
+        if (task.times !== undefined) {
           if (outcome.status !== 'ok') state.latest = outcome
           return
         }
@@ -70,10 +72,16 @@ export class BackgroundWork {
 
 const EXPECT_FAILURE = 'If you intend that, say so with "expect acked = 0" or "expect failed-ops > 0"'
 
-function warningOf({ kind, text, latest, isFailureExpected, needsEveryAttempt }: TaskState): LabWarning | null {
+function warningOf({ kind, text, latest, isFailureExpected, times, attempts }: TaskState): LabWarning | null {
   if (kind === 'load')
     return isFailureExpected ? null : { code: 'load-without-success', message: `no request of "${text}" succeeded. ${EXPECT_FAILURE}` }
-  if (latest === 'running') return null
+  if (latest === 'running')
+    return attempts < (times ?? 1)
+      ? {
+          code: 'fault-never-struck',
+          message: `"${text}" ended after ${attempts} of ${times} faults. Add a "wait" after it, in the same block`,
+        }
+      : null
   if (latest === 'waiting') {
     if (kind === 'chaos') return { code: 'fault-never-struck', message: `"${text}" injected no fault. Let it run longer, with "wait"` }
     const advice = 'Add a "wait" after it, in the same block'
@@ -87,6 +95,6 @@ function warningOf({ kind, text, latest, isFailureExpected, needsEveryAttempt }:
   const advice = isFailedOperation ? `. ${EXPECT_FAILURE}` : ''
   return {
     code: 'scheduled-command-failed',
-    message: `"${text}" ${needsEveryAttempt === true ? 'did not always succeed' : 'never succeeded'}: ${why}${advice}`,
+    message: `"${text}" ${times !== undefined ? 'did not always succeed' : 'never succeeded'}: ${why}${advice}`,
   }
 }

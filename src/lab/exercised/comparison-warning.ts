@@ -1,21 +1,71 @@
 /** Warns about a comparison of the running lab that has held, but could not have failed. */
 import { initialNodeIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { CommandScope } from '../commands/command-context.ts'
-import type { Claim, Expectation } from '../language/command-ast.ts'
+import { findSubject } from '../commands/subject-reader.ts'
+import { oldestOpenNs } from '../expect/history-queries.ts'
+import type { Claim, Expectation, Fact } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
+import { assertsFailedOperations } from './asserted-failure.ts'
 import { type ComparisonContext, whyConstant } from './constant-comparison.ts'
 
 export function warnIfConstant(
-  { run, session, line, ruleBaseline }: CommandScope,
-  { not, text, time }: Expectation,
+  scope: CommandScope,
+  expectation: Expectation,
   comparison: Extract<Claim, { kind: 'comparison' }>,
   values: Pick<ComparisonContext, 'wanted' | 'observed'>,
 ): void {
+  const { run, session, line, ruleBaseline } = scope
+  const { not, text, time } = expectation
   const isWatched = ruleBaseline !== undefined || time?.kind === 'for' || time?.steadyMs !== undefined
   const context = { ...values, mode: run.mode, not, variables: [...session.variables.keys()] }
   const why = whyConstant(comparison, isWatched ? context : { ...context, cluster: endpointsOf(run) })
-  if (why !== null)
-    session.warn({ code: 'constant-comparison', message: `"${text}" cannot fail: ${why}`, ...(line !== undefined && { line }) })
+  const place = line === undefined ? {} : { line }
+  if (why !== null) session.warn({ code: 'constant-comparison', message: `"${text}" cannot fail: ${why}`, ...place })
+  if (
+    expectation.awaitsChange &&
+    values.observed.includes(null) &&
+    run.health.predicted.state === 'unhealthy' &&
+    !run.health.predicted.uncertain
+  )
+    session.warn({
+      code: 'constant-comparison',
+      message: `"${text}" holds only because the value is none, and with these faults it stays none. If you intend that, compare with none`,
+      ...place,
+    })
+  const key = keyOf(run, comparison.fact)
+  if (key !== null)
+    session.unusedNames.await(
+      { key },
+      { code: 'constant-comparison', message: `"${text}" cannot fail: no operation has used ${key}`, ...place },
+    )
+  if (!isWatched && ignoresWaitingRequests(scope, expectation))
+    session.warn({
+      code: 'pending-operations',
+      message: `"${text}" does not count the requests that still wait for an answer. Put "await all" or "load stop" before it`,
+      ...place,
+    })
+}
+
+/** Returns the key, lock or queue whose stored state the fact reads. A subject that selects nodes is defined for any key. */
+function keyOf({ mode }: Run, fact: Fact): string | null {
+  if (fact.kind === 'local') return fact.key
+  if (fact.kind !== 'mode' || fact.nodes !== null) return null
+  const { args, selects } = findSubject(mode, fact.name, false)
+  const [key] = fact.args
+  return args === 'key' && selects !== true && typeof key === 'string' ? key : null
+}
+
+/** A request that has waited for this long is not just on its way. */
+const STUCK_NS = 1e9
+
+/** Whether the expectation limits the number of unsuccessful operations, while some are stuck or run in the background. */
+function ignoresWaitingRequests({ run, session }: CommandScope, expectation: Expectation): boolean {
+  const { claim } = expectation
+  if (claim.kind !== 'comparison' || assertsFailedOperations(session, expectation)) return false
+  if (claim.fact.kind !== 'unknown' && !(claim.fact.kind === 'count' && claim.fact.name === 'failed-ops')) return false
+  const client = claim.fact.kind === 'unknown' ? claim.fact.client : null
+  if ([...session.pending].some((command) => command.client !== null && (client ?? command.client) === command.client)) return true
+  return client === null && oldestOpenNs(run.history.events(), session.mark.ns) < run.clock.nowNs() - STUCK_NS
 }
 
 /** The nodes include those that have left, which a lab may well compare with. */

@@ -68,10 +68,11 @@ export function whyConstant(comparison: Comparison, context: ComparisonContext):
 function whyNeverEqual({ fact, operand }: Comparison, domain: Domain, { wanted, variables, cluster }: ComparisonContext): string | null {
   if (wanted === null) return domain.kind === 'number' && isNeverNone(fact) ? 'the value is always a number' : null
   const text = String(wanted)
-  if (domain.kind === 'words' && domain.words.includes(text)) return null
+  if (domain.kind === 'words' && text.split(/[ ,]+/).every((word) => domain.words.includes(word))) return null
   const isBareWord = operand.kind === 'text' && !operand.exact
   if (isBareWord && variables.includes(text) && !isProcess(text))
     return `${text} is a word here, not the variable. Did you mean $${text}? For the word, write "${text}" in quotes`
+  if (isBareWord && text.includes('*')) return `* is no wildcard here. For a value with a star, write "${text}" in quotes`
   switch (domain.kind) {
     case 'number':
       return isNumber(text) ? null : `the value is a number, and ${text} is not`

@@ -97,11 +97,11 @@ export class AlwaysMonitor {
     return work.finally(() => clearInterval(timer))
   }
 
-  /** Evaluates the rules on all that has happened so far, which includes waiting for the effect of a recent fault. */
-  async catchUp(): Promise<void> {
+  /** Evaluates the rules on all that has happened so far, which includes waiting for the effect of a recent fault. `patient` is as in `finish`. */
+  async catchUp({ patient } = { patient: false }): Promise<void> {
     if (this.#stateRules.length === 0) return
     await this.#awaitLoadReports()
-    await Promise.all(this.#stateRules.map((rule) => this.#pollUntilSettled(rule, { patient: false })))
+    await Promise.all(this.#stateRules.map((rule) => this.#pollUntilSettled(rule, { patient })))
   }
 
   /** Runs `setMark` and restarts the rules' counters. An operation that is still open then counts after the mark. */

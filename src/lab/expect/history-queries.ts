@@ -26,6 +26,16 @@ export function countOutcomes(
   return count
 }
 
+/** Returns when the oldest operation began that was invoked at or after `sinceNs` and has not ended; infinity if there is none. */
+export function oldestOpenNs(history: EventColumns, sinceNs: number): number {
+  const open = new Map<number, number>()
+  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
+    if (history.typeAt(at) !== 'invoke') open.delete(history.processAt(at))
+    else if (!isSyntheticAt(history, at)) open.set(history.processAt(at), history.timeAt(at))
+  }
+  return Math.min(...open.values())
+}
+
 export function latenciesNs(history: EventColumns, sinceNs: number): number[] {
   const pending = new Map<number, number>()
   const latencies: number[] = []

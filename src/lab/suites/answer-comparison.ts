@@ -5,7 +5,7 @@ import type { Answer } from '../answer-types.ts'
 import type { LabPort } from '../lab-interface.ts'
 import { formatAnswer, rephraseForDisplay } from '../language/answers/answer-format.ts'
 import { expectedLinesOf, matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../language/answers/answer-matching.ts'
-import { alternativesOf } from '../language/answers/expected-line.ts'
+import { alternativesOf, isAnyLines } from '../language/answers/expected-line.ts'
 import { answerFormatOf, innermostCommand, isDataCommandLine, VERDICT_COMMANDS } from '../language/command-classification.ts'
 import { hasCommand } from '../language/commands/command-table.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
@@ -36,7 +36,7 @@ export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer)
   if (await matchesEarlierWording(expected, printed, typedData(lab)))
     return { ...printed, outcome: 'earlier-wording', warning: warningOf(step, answer) }
   const why = `expected ${match.expected}, got ${match.actual}`
-  const forgotten = expected.find((line) => looksLikeCommand(lab, line, lines))
+  const forgotten = expected.find((line) => looksLikeCommand(lab, line, printed))
   if (forgotten !== undefined)
     return { ...printed, outcome: 'forgotten-prompt', why: `${why}; if "${forgotten.trim()}" is a command, write "> " before it` }
   const [facts] = expectedLinesOf(printed)
@@ -56,6 +56,8 @@ function warningOf(step: LabStep, answer: Answer): Pick<LabWarning, 'code' | 'me
     matchAnswer(step.expected, { answer: other, lines: formatAnswer({ ...other, ms: 0 }, name) }).ok
   if (name === 'expect' && answer.status === 'ok' && accepts({ status: 'fail', code: 'expected' }))
     return { code: 'hidden-failure', message: `"${text}" cannot fail, because the line below it accepts a failure. Remove that line` }
+  if (step.expected.some((line) => !isAnyLines(line) && alternativesOf(line).includes('*')))
+    return { code: 'constant-comparison', message: `the answer of "${text}" is not tested, because the alternative * matches anything` }
   const isAssertion = VERDICT_COMMANDS.includes(name) || name === 'run'
   if (answer.status === 'ok' || (!isAssertion && answer.status !== 'refused')) return null
   const namesVerdict =
@@ -78,9 +80,15 @@ function typedData({ session }: LabPort): string[] {
 }
 
 /** Whether an expected line parses as a command, or begins like one while no line of the answer does. */
-function looksLikeCommand({ language }: LabPort, line: string, actual: readonly string[]): boolean {
+function looksLikeCommand({ language }: LabPort, line: string, { answer, lines }: PrintedAnswer): boolean {
   const firstWord = (text: string): string => text.trim().split(/\s+/)[0] ?? ''
-  if (actual.some((text) => text.trim() === line.trim())) return false
-  if (parseLine(line, language).ok) return true
-  return hasCommand(language.mode, firstWord(line)) && !actual.some((text) => firstWord(text) === firstWord(line))
+  if (lines.some((text) => text.trim() === line.trim())) return false
+  const parsed = parseLine(line, language)
+  if (parsed.ok) return true
+  const word = firstWord(line)
+  if (STATUS_WORD.test(word) || lines.some((text) => firstWord(text) === word)) return false
+  // Below a command that returns no value, a word that is near a command's name is no outdated value either.
+  return hasCommand(language.mode, word) || (answer.value === undefined && parsed.error.nearest !== undefined && word !== line.trim())
 }
+
+const STATUS_WORD = /^(?:ok|fail|unknown|refused)\b/

@@ -87,6 +87,10 @@ export class BlockState {
     const passed = !cut && (isRewriting || 'warning' in comparison)
     if (isRewriting && !cut) this.answers.push({ line, isExpected: outcome === 'match', patterns: expectedLinesOf(comparison) })
     if (!cut && 'warning' in comparison && comparison.warning !== null) this.warnings.push({ ...comparison.warning, file: this.file, line })
+    if (isRewriting && !cut && outcome === 'mismatch' && answer.status === 'refused') {
+      const message = `"${command.text}" was refused (${answer.text}), and --update now expects that. Correct the command if it should run`
+      this.warnings.push({ code: 'hidden-failure', message, file: this.file, line })
+    }
     const result: CommandResult = {
       line,
       command: command.text,

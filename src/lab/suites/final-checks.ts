@@ -69,7 +69,7 @@ export async function runFinalChecks(
     }
   }
   await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
-  lab.session.endBackgroundWork()
+  lab.session.warnOfUntested(run.history.events())
   // The report needs the messages of the lab's last operations, which no periodic sample has yet.
   if (!signal.aborted) await run.sceneTracker.catchUp()
   return results

@@ -157,7 +157,7 @@ class SuiteRunner {
       }
       await runner.settle()
       // In a lab that ended early, background work had no chance to succeed.
-      if (!this.#shouldContinue) lab.session.background.clear()
+      if (!this.#shouldContinue) for (const awaited of [lab.session.background, lab.session.unusedNames]) awaited.clear()
       // The time limit covers only the blocks; the final checks have their own timeouts.
       clearTimeout(this.#limit)
       await this.#storeLabText(lab)
@@ -166,6 +166,8 @@ class SuiteRunner {
       this.#verdicts = this.#incidents.verdicts
       this.#operations = operationCountsOf(lab)
       const { signal, source, labRun } = this.#options
+      // The recovery of the final checks would end a violation that `always … within` is still timing.
+      if (this.#isStrict && this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })
       if (!lab.resetting && !signal.aborted) {
         const finalChecks = await runFinalChecks(lab, source.lab.checks, labRun, signal)
         if (!signal.aborted) checks = finalChecks
@@ -182,11 +184,10 @@ class SuiteRunner {
   }
 
   async #judgeBeforeReset(scope: CommandScope): Promise<void> {
-    const strict = this.#options.strict === true || this.#options.source.lab.strict
     const startMs = performance.now()
     this.#resetCheckStartMs = startMs
     try {
-      this.#outOfScope.push(...(await judgeBeforeReset({ ...scope, signal: this.#stopping.signal }, { strict })))
+      this.#outOfScope.push(...(await judgeBeforeReset({ ...scope, signal: this.#stopping.signal }, { strict: this.#isStrict })))
     } finally {
       this.#resetCheckMs += performance.now() - startMs
       this.#resetCheckStartMs = null
@@ -217,6 +218,10 @@ class SuiteRunner {
       cut: () => (this.#cut === 'none' ? null : INTERRUPTION_LABELS[this.#cut]),
       onOver: (block) => this.#report(block),
     })
+  }
+
+  get #isStrict(): boolean {
+    return this.#options.strict === true || this.#options.source.lab.strict
   }
 
   get #shouldContinue(): boolean {

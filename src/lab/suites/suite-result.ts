@@ -7,6 +7,7 @@ import { OutageTracker } from '../../report/outage.ts'
 import type { CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
 import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
+import { scriptWarnings } from '../exercised/script-warnings.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
 import type { RunOptions } from '../run/run-options.ts'
@@ -43,7 +44,12 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   const { outOfScope = [], outage, exercised } = input
   const { file, lab } = source
   const { patience } = run
-  const warnings = warningsOfFile(file, [...(source.warnings ?? []), ...input.warnings, ...blocks.flatMap((block) => block.warnings)])
+  const warnings = warningsOfFile(file, [
+    ...(source.warnings ?? []),
+    ...scriptWarnings(labRun),
+    ...input.warnings,
+    ...blocks.flatMap((block) => block.warnings),
+  ])
   return {
     file,
     title: lab.title,

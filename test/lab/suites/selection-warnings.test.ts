@@ -65,7 +65,7 @@ test.each([
   '```sh\n$ splitbrain\n> kill leader\n```',
   '```text\n> kill leader\n```',
   '```\nkill leader\n```',
-  '> kill leader',
+  'Text\n\n> kill leader',
   `\`\`\`\`\n${BLOCK}\`\`\`\``,
   '<!--\n```\n> kill leader\n```\n-->',
 ])('the example %j gets no warning', (prose) => {
@@ -86,4 +86,8 @@ test('a selection that fails still tells of its skipped files', () => {
   const notes: string[] = []
   expect(() => warningsOf({ 'ok.md': BLOCK }, { note: (text) => notes.push(text) })).toThrow(expect.objectContaining({ code: 'usage' }))
   expect(notes).toEqual([expect.stringContaining('ok.md:1: ')])
+})
+
+test('a command after the closing fence gets a warning', () => {
+  expect(warningsOf({ 'a.md': `${LAB}> kill leader\n` })).toEqual([['skipped-file', 'a.md', 8]])
 })

@@ -1,6 +1,8 @@
 /** Executes network fault commands such as `partition`: updates the set of link faults, then applies it to the relay at once. */
+
 import type { Fault } from '../../../history/event-types.ts'
 import type { NetworkPlan } from '../../../network/fault-plan.ts'
+import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
@@ -24,18 +26,18 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
     }
     case 'cut': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      await inject(scope, faultRecord('cut', [...as, ...bs], text), () => run.plan.cut(as, bs, command.link.oneWay, scope.author))
+      await inject(scope, faultRecord('cut', [...as, ...bs], text), () => run.plan.cut(as, bs, command.link.oneWay, scope.author), [as, bs])
       const stallsBoth = command.link.oneWay && run.mode.faults?.transport === 'tcp'
       return ok(`cut ${text}${stallsBoth ? '; both directions stall, because TCP needs acknowledgements' : ''}; undo: heal`)
     }
     case 'disconnect': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      await inject(scope, faultRecord('disconnect', [...as, ...bs], text), () => run.plan.disconnect(as, bs, scope.author))
+      await inject(scope, faultRecord('disconnect', [...as, ...bs], text), () => run.plan.disconnect(as, bs, scope.author), [as, bs])
       return ok(`disconnected ${text}; undo: heal`)
     }
     case 'hold': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      await inject(scope, faultRecord('hold', [...as, ...bs], text), () => run.plan.hold(as, bs, command.link.oneWay))
+      await inject(scope, faultRecord('hold', [...as, ...bs], text), () => run.plan.hold(as, bs, command.link.oneWay), [as, bs])
       return ok(`holding ${text}; undo: release`)
     }
     case 'release': {
@@ -55,7 +57,25 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
 
 const REPAIR_COMMANDS: Readonly<Record<string, string>> = { hold: 'release', link: 'link' }
 
-async function inject(scope: CommandScope, fault: Fault, changePlan: () => void): Promise<void> {
+/** Warns later if a side of a fault holds only clients, and they send nothing. The history lacks the requests of `exec` and of an application. */
+function awaitClientTraffic({ run, session, line }: CommandScope, { text }: Fault, sides: readonly (readonly string[])[]): void {
+  const clients = sides.find((ids) => ids.every(isClient))
+  if (clients === undefined || run.mode.faults?.transport === 'tcp') return
+  const message = `"${text}" affects only ${clients.join(' ')}, which sent no request after it. Name the client that does, or start the load first`
+  session.unusedNames.await(
+    { clients, sinceNs: run.clock.nowNs() },
+    { code: 'fault-never-struck', message, ...(line !== undefined && { line }) },
+  )
+}
+
+/** `sides` are the groups of endpoints between which the fault lies. */
+async function inject(
+  scope: CommandScope,
+  fault: Fault,
+  changePlan: () => void,
+  sides: readonly (readonly string[])[] = [],
+): Promise<void> {
+  awaitClientTraffic(scope, fault, sides)
   const before = scope.run.plan.copyUserFaults()
   changePlan()
   recordNetworkFault(scope, fault.text, before, REPAIR_COMMANDS[fault.kind] ?? 'heal')
@@ -92,7 +112,7 @@ async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { n
   const groups = await resolveNodeGroups(scope, shape.groups, true)
   for (const id of groups.flat()) await ensureClient(scope, id)
   const fault = faultRecord('partition', groups.flat(), groups.map((group) => group.join(' ')).join(' | '))
-  await inject(scope, fault, () => run.plan.partition(groups))
+  await inject(scope, fault, () => run.plan.partition(groups), groups.length === 2 ? groups : [])
   rememberLastTargets(scope, groups[0] ?? [])
   return fault
 }
@@ -107,12 +127,13 @@ async function link(scope: CommandScope, change: Extract<NetworkCommand, { name:
   const { as, bs, text } = await resolveLinkEnds(scope, change.link)
   const fault = faultRecord('link', [...as, ...bs], text)
   const setRules = (plan: NetworkPlan): void => plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
-  if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, () => setRules(run.plan))
+  if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, () => setRules(run.plan), [as, bs])
   else {
     repair(scope, setRules)
     await run.applyNetwork(fault)
   }
-  return ok(`link fault on ${text}; undo: link clear`)
+  const { exceededTimeout } = run.health
+  return { ...ok(`link fault on ${text}; undo: link clear`), ...(exceededTimeout !== null && { note: exceededTimeout }) }
 }
 
 async function resolveLinkEnds(

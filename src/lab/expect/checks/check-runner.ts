@@ -1,5 +1,6 @@
 /** Runs a history checker or a live cluster check, and adds what the run itself left out, such as the end of a truncated history. */
 
+import { availableChecker, RESPONSE_DEADLINE_NS } from '../../../checkers/availability.ts'
 import { checkCatalog } from '../../../checkers/catalog.ts'
 import type { CheckContext, CheckSpec, Verdict } from '../../../checkers/checker.ts'
 import { nothingJudged, withLeftOut } from '../../../checkers/scope.ts'
@@ -19,6 +20,7 @@ import { isOwnOperation } from '../../../protocol/mode-commands.ts'
 import type { ModeStore } from '../../../protocol/mode-specific-store.ts'
 import type { Run } from '../../run/run.ts'
 import { UsageError } from '../../usage-error.ts'
+import { oldestOpenNs } from '../history-queries.ts'
 import { CHECK_LIMITS, checkInThread } from './checker-thread.ts'
 import { judgeAfterFinalReads } from './final-reads.ts'
 import { findModeCheck, runModeCheck } from './mode-checks.ts'
@@ -71,12 +73,25 @@ export function outOfScopeOf({ mode, history, sceneTracker }: Run): readonly str
 
 /** Runs the named check. Rejects with UsageError if it does not exist. */
 export async function runCheck(run: Run, name: string): Promise<Verdict> {
+  if (name === availableChecker.name) await awaitOpenOperations(run)
   const checked = await judge(run, name)
   const judged = withCaveat(checked.verdict, (await run.driver.verdictCaveat?.()) ?? null)
   const verdict = judged.verdict === 'invalid' ? await explain(run, name, { ...checked, verdict: judged }) : judged
   run.checked.set(name, { ...checked, verdict })
   run.events.emit('check', undefined, { name, verdict })
   return verdict
+}
+
+const OPEN_OPERATIONS_POLL_MS = 50
+
+/** Waits until each operation that is open now has ended or is late, since `available` cannot judge it before. */
+async function awaitOpenOperations({ clock, history, ending }: Run): Promise<void> {
+  const askedNs = clock.nowNs()
+  const isUndecided = (): boolean => {
+    const oldestNs = oldestOpenNs(history.events(), askedNs - RESPONSE_DEADLINE_NS)
+    return (oldestNs <= askedNs || history.recorder.completeUpToNs < askedNs) && clock.nowNs() <= askedNs + RESPONSE_DEADLINE_NS
+  }
+  while (clock.speed > 0 && !ending.aborted && isUndecided()) await clock.delay(OPEN_OPERATIONS_POLL_MS, ending)
 }
 
 async function explain({ options, timeline, history, sceneTracker }: Run, name: string, { verdict, atNs }: TimedVerdict): Promise<Verdict> {

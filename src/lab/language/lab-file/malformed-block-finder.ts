@@ -33,7 +33,15 @@ export function findSkippedBlocks(text: string, isCommand?: (line: string) => bo
   const offset = findFrontMatter(all)?.end ?? 0
   const lines = all.slice(offset)
   const findIn = (blocks: readonly MarkdownBlock[], nested: boolean): readonly SkippedBlock[] =>
-    blocks.flatMap((block) => {
+    blocks.flatMap((block, at) => {
+      if (block.kind === 'quote' && isCommand !== undefined && continuesLabBlock(blocks[at - 1], lines[block.line - 1] ?? '', isCommand))
+        return [
+          {
+            line: block.line,
+            shown: true,
+            why: 'this command stands after the end of the block, so it does not run. Move the closing ``` below it',
+          },
+        ]
       if (block.kind === 'quote') return findIn(block.blocks, true)
       if (block.kind === 'list') return block.items.flatMap((item) => findIn(item.blocks, true))
       const skipped = skippedInLeaf(block, lines, nested, offset)
@@ -112,6 +120,11 @@ type BlockOfKind<Kind> = Extract<MarkdownBlock, { kind: Kind }>
 function swallowedBy({ mark, body, closed }: BlockOfKind<'fence'>, openings: readonly number[]): readonly number[] {
   const reopened = body.some((text) => text.replace(/^ {0,3}/, '').startsWith(mark) && /^\s*(?:`+|~+)[^`~]+$/.test(text.trimEnd()))
   return closed && !reopened ? [] : openings
+}
+
+/** Markdown reads a command as a quote if its block was closed too early. */
+function continuesLabBlock(previous: MarkdownBlock | undefined, line: string, isCommand: (line: string) => boolean): boolean {
+  return previous?.kind === 'fence' && /^lab(?:\s|$)/.test(previous.info) && isCommand(line.replace(/^\s*>/, '').trim())
 }
 
 /** A fence with a shell prompt is a terminal session, and one with a fence inside quotes a lab file. Both are examples. */

@@ -62,8 +62,10 @@ export const dynamoSubjects: readonly SubjectSpec[] = [
   nodeSubject('map', 'a short hash of the membership map that the node has', ({ mapDigest }) => shortDigest(mapDigest)),
 ]
 
+const REPAIRS = ['hint', 'read-repair', 'merkle', 'transfer']
+
 export const dynamoKeySubjects: readonly SubjectSpec[] = [
-  keySubject('healed', 'the mechanisms that repaired the key: hint, read-repair, merkle, transfer', repairCausesOf),
+  { ...keySubject('healed', `the mechanisms that repaired the key: ${REPAIRS.join(', ')}`, repairCausesOf), values: REPAIRS },
   keySubject('siblings', 'the highest number of siblings of the key on any node, including tombstones', async (port, key) =>
     maxSiblingsOf(await peekAllNodes(port, key)),
   ),

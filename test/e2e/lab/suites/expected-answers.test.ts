@@ -27,11 +27,12 @@ test.concurrent('earlier wording passes with a note, and --update writes facts i
   const lines = ['> put a 1 timeout=20s', '> clock n1 +1s', 'ok bent the clock of n1*', '> cas a 5 6 timeout=20s', 'fail conflict']
   const { code, commands } = await runLab(lines, '--strict')
   expect([code, commands.map(({ earlierWording }) => earlierWording)]).toEqual([0, [undefined, true, undefined]])
-  const { after } = await runLab([...lines, '> cas a 5 6 timeout=20s', '> wake n1'], '--update')
+  const { after, suite } = await runLab([...lines, '> cas a 5 6 timeout=20s', '> wake n1'], '--update')
+  expect(suite.warnings).toMatchObject([{ code: 'hidden-failure' }])
   expect(after).toEqual([...lines.with(2, 'ok *'), '> cas a 5 6 timeout=20s', 'fail conflict', '> wake n1', 'refused: *'])
 })
 
-test.concurrent.each(['kill leader', 'kill leadr'])('--update keeps "%s", which lacks its prompt', async (line) => {
+test.concurrent.each(['kill leader', 'kill leadr', 'kil leader'])('--update keeps "%s", which lacks its prompt', async (line) => {
   const lines = ['> put a 1 timeout=20s', line]
   expect(await runLab(lines, '--update')).toMatchObject({ code: 1, after: lines })
 })

@@ -105,7 +105,7 @@ test("a stored value compares literally, and a session's result has its warnings
   const lab = await openSmall({ nodes: 1 })
   try {
     await must(lab, 'put a n1 timeout=20s', 'put b 007 timeout=20s', 'after 10m kill n1')
-    await must(lab, 'expect local(a, n1) = n1', 'expect local(a, n1) != 1', 'expect local(b, n1) != 7', 'expect local(b, n1) > 6')
+    await must(lab, 'expect local(a, n1) = n1', 'expect local(a, n1) != 1', 'expect local(b, n1) != "7"', 'expect local(b, n1) > 6')
   } finally {
     await lab.close()
   }
@@ -113,4 +113,48 @@ test("a stored value compares literally, and a session's result has its warnings
     warnings: [{ code: 'fault-never-struck' }],
     exercised: { faults: [], succeeded: { before: 2 } },
   })
+})
+
+test('assertions and faults that miss their target are named', { tags: 'deep' }, async () => {
+  const { warnings } = await runBlocks([
+    [PUT, '> always local(later, n1) != 2', '> expect local(b, n1) != 2', '> expect local(a, n1) != 2*', '> get a timeout=20s', '2 OR *'],
+    ['> wait 20ms', '> at 10ms put later 1 timeout=20s', '> partition c7 | rest', '> cut c0 | n1', '> heal', PUT],
+    ['> every 1ms clock n1 +1ms times=10000', '> expect faults > 0 within 20s'],
+    ['> sleep n1', '> put a 2 timeout=20s &', '> expect failed-ops = 0', '> wake n1', '> await all', '> expect unknown = 0'],
+  ])
+  expect(warnings).toEqual([
+    ['constant-comparison', '> expect local(b, n1) != 2'],
+    ['constant-comparison', '> expect local(a, n1) != 2*'],
+    ['constant-comparison', '> get a timeout=20s'],
+    ['late-command', '> at 10ms put later 1 timeout=20s'],
+    ['fault-never-struck', '> partition c7 | rest'],
+    ['fault-never-struck', '> every 1ms clock n1 +1ms times=10000'],
+    ['pending-operations', '> expect failed-ops = 0'],
+  ])
+  const leaderless = await runBlocks([[PUT, '> let old = leader', '> kill all', '> expect leader != $old within 5s']])
+  expect(leaderless.warnings.map(([code]) => code)).toEqual(['constant-comparison'])
+  expect((await runBlocks([['> # nothing']], 'checks: none')).warnings).toEqual([['empty-lab', undefined]])
+})
+
+test("a strict lab's final recovery does not satisfy a rule that its last fault breaks", { tags: 'deep' }, async () => {
+  const { suite } = await runBlocks([[PUT, '> always healthy within 3s', '> kill n1']], 'strict: true')
+  expect(rulesOf(suite)).toEqual(['invalid'])
+})
+
+test.each([
+  [
+    'available',
+    ['> load start', '> expect acked > 5 within 20s', '> sleep n1', '> put b 1 timeout=5s &', '*', '> expect available'],
+    'failed',
+  ],
+  ['healthy', ['> link c0 | n1 loss=90%', '> expect healthy for 1s'], 'failed'],
+])('"expect %s" does not hold for lack of evidence', { tags: 'deep' }, async (_, lines, status) => {
+  const suite = (await run({ 'a.md': labText(block('One', [PUT, ...lines])) })).suite()
+  expect(suite.cases).toMatchObject([
+    { status, commands: expect.arrayContaining([expect.objectContaining({ command: lines.at(-1).slice(2), passed: false })]) },
+  ])
+})
+
+test('a refused command does not count as used', { tags: 'deep' }, async () => {
+  await runBlocks([[PUT, '> wake n1', 'refused: *', '> expect not used wake', '> expect used put']])
 })

@@ -1,0 +1,36 @@
+/** Follows the keys and clients that assertions and faults name, and warns about those that no operation has used. They are often typos. */
+import type { EventColumns } from '../../history/event-columns.ts'
+import type { LabWarning } from '../../report/warning.ts'
+
+type Use = { readonly key: string } | { readonly clients: readonly string[]; readonly sinceNs: number }
+
+export class UnusedNames {
+  /** By the text of the use, since a rule that is polled names its key many times. */
+  readonly #awaited = new Map<string, { readonly use: Use; readonly warning: LabWarning }>()
+
+  /** Keeps `warning` until an operation has the key, or one of the clients sends or completes an operation from `sinceNs` on. */
+  await(use: Use, warning: LabWarning): void {
+    this.#awaited.set(JSON.stringify([use, warning.line]), { use, warning })
+  }
+
+  clear(): void {
+    this.#awaited.clear()
+  }
+
+  /** Returns the warnings whose use is not in the history, and forgets all. */
+  takeWarnings(history: EventColumns): readonly LabWarning[] {
+    const awaited = [...this.#awaited.values()]
+    this.clear()
+    if (awaited.length === 0) return []
+    const keys = new Set<string | null>()
+    const lastActiveNs = new Map<string | undefined, number>()
+    for (let at = 0; at < history.length; at++) {
+      // A transaction's keys are not in this column, so after one any key may have been used.
+      if (!history.isAdministrationAt(at)) keys.add(history.keyAt(at) || null)
+      lastActiveNs.set(history.clientAt(at), history.timeAt(at))
+    }
+    const isUsed = (use: Use): boolean =>
+      'key' in use ? keys.has(use.key) || keys.has(null) : use.clients.some((id) => (lastActiveNs.get(id) ?? -1) >= use.sinceNs)
+    return awaited.filter(({ use }) => !isUsed(use)).map(({ warning }) => warning)
+  }
+}
