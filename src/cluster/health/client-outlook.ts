@@ -136,7 +136,16 @@ function diskObstacle({ mode, cluster, settings, sync }: OutlookInput, view: Fau
       : null
   }
   const blocked = view.members.filter((id) => view.isUp(id) && faultOf(id) !== null)
-  if (blocked.length === 0) return null
+  if (blocked.length === 0) {
+    // A write may wait for a sync that has just begun, and then for its own.
+    const slow = view.members.filter(
+      (id) => view.isUp(id) && !ignoresSlowDisks && 2 * cluster.diskOf(id).slowMs >= DEFAULT_OPERATION_TIMEOUT_MS,
+    )
+    if (slow.length === 0) return null
+    const why = `writes may time out: a sync of ${abbreviateIds(slow)} takes over half of timeout=${formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)}`
+    const { state } = mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !slow.includes(id) })
+    return state === 'unhealthy' && awaited !== undefined ? certain('degraded', why) : null
+  }
   const faults = [...new Set(blocked.map(faultOf))].join(' or ')
   const why = blocked.length === 1 ? `the disk of ${blocked[0]} is ${faults}` : `the disks of ${abbreviateIds(blocked)} are ${faults}`
   if (awaited === undefined) return possible('degraded', why)

@@ -9,11 +9,21 @@ export interface FinishedOperation {
   readonly endMs: number
 }
 
-type OperationKind = 'reads' | 'writes'
+type OperationKind = 'reads' | 'writes' | 'requests'
 
 const WRITES: readonly string[] = ['put', 'del', 'cas', 'add', 'mul', 'append']
 /** The codes with which a cluster fails to serve. Other errors, such as a `cas` that finds another value, are answers. */
-const OUTAGE_CODES: readonly string[] = ['timeout', 'no-leader', 'no-primary', 'no-quorum', 'not-here', 'unreachable', 'connection-lost']
+const OUTAGE_CODES: readonly string[] = [
+  'timeout',
+  'no-leader',
+  'no-primary',
+  'no-quorum',
+  'not-here',
+  'unreachable',
+  'connection-lost',
+  'no-map',
+  'no-place',
+]
 /** With a shorter timeout, an operation can fail in a working cluster. */
 const MIN_TIMEOUT_MS = 1_000
 /** Failures count once they have gone on for this long. It is longer than an election, so that a leader change is not an outage. */
@@ -52,8 +62,8 @@ export class OperationEvidence {
   }
 
   add({ f, error, timeoutMs, startMs, endMs }: FinishedOperation): void {
-    const kind = f === 'get' ? 'reads' : WRITES.includes(f) ? 'writes' : null
-    if (kind === null || startMs < this.#sinceMs) return
+    const kind = f === 'get' ? 'reads' : WRITES.includes(f) ? 'writes' : 'requests'
+    if (startMs < this.#sinceMs) return
     if (error === null) {
       this.#failures.delete(kind)
       this.#succeeded.add(kind)
@@ -70,7 +80,9 @@ export class OperationEvidence {
   /** Describes the operations that keep failing; null if there are none. */
   describeFailures({ nowMs, hasFaults, areExpected }: FailureContext): string | null {
     const lasting = [...this.#failures].filter(
-      ([, { startMs, endMs }]) => (areExpected || endMs - startMs >= MIN_FAILING_MS) && (hasFaults || nowMs - endMs < EXPIRY_MS),
+      // A mode's own request may wait by design, as for a lock, so its failure counts only if a fault explains it.
+      ([kind, { startMs, endMs }]) =>
+        (areExpected || (kind !== 'requests' && endMs - startMs >= MIN_FAILING_MS)) && (hasFaults || nowMs - endMs < EXPIRY_MS),
     )
     const [first] = lasting
     return first === undefined ? null : `the latest ${lasting.map(([kind]) => kind).join(' and ')} failed (${first[1].error})`

@@ -46,11 +46,13 @@ export async function markClass<Submission extends { readonly work: string }>(
     },
   })
   const results = submissions.flatMap((submission) => marked.get(submission) ?? [])
+  // A platform shows its output to the student, who must not see a hidden check.
+  const keyWarnings = single === undefined ? [...new Set(results.flatMap((result) => result.keyWarnings ?? []))] : []
   return {
     rows: results.flatMap(({ rows }) => rows),
     students: submissions.length,
     alreadyMarked: inSlice.length - submissions.length,
-    warnings,
+    warnings: [...warnings, ...keyWarnings.map((text) => `in the answer key, ${text}`)],
     code: signal.aborted ? exit.interrupted : combineExitCodes(results.map(exitCodeOf)),
     ms: performance.now() - startedMs,
   }

@@ -35,7 +35,7 @@ export interface MarkResult {
   readonly rows: readonly MarkRow[]
   readonly students: number
   readonly alreadyMarked?: number
-  /** About entries of the class folder that have no row. */
+  /** About entries of the class folder that have no row, and checks of the key that cannot fail. */
   readonly warnings?: readonly string[]
   /** The exit code: 0 whatever the marks are, 3 if the marking machine had a failure, 130 if interrupted. */
   readonly code: number
@@ -49,6 +49,8 @@ export interface StudentMarked {
   readonly rows: readonly MarkRow[]
   /** Problems of the host machine that occurred during marking. They cost the student no points. */
   readonly incidents: readonly string[]
+  /** The checks of the answer key that could not fail for this submission. */
+  readonly keyWarnings?: readonly string[]
   /** Whether the machine failed to store a run for the teacher. */
   readonly hasUnsavedRun?: boolean
   readonly reproduceCommands: readonly string[]

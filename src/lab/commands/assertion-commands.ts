@@ -1,6 +1,8 @@
 /** Executes `let`, `expect`, `always`, `mark` and `set`. */
+
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { assertsFailedOperations } from '../exercised/asserted-failure.ts'
+import { warnIfUncounted } from '../exercised/failure-limit-warning.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { executeExpect } from '../expect/expectation-evaluator.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
@@ -16,6 +18,7 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
     case 'expect': {
       const outcome = await executeExpect(scope, command.expectation)
       if (outcome.status === 'ok' && assertsFailedOperations(session, command.expectation)) session.background.expectFailedOperations()
+      if (outcome.status === 'ok') warnIfUncounted(scope, command.expectation)
       return outcome
     }
     case 'always':

@@ -2,10 +2,8 @@
 import { initialNodeIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { findSubject } from '../commands/subject-reader.ts'
-import { oldestOpenNs } from '../expect/history-queries.ts'
 import type { Claim, Expectation, Fact } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
-import { assertsFailedOperations } from './asserted-failure.ts'
 import { type ComparisonContext, whyConstant } from './constant-comparison.ts'
 
 export function warnIfConstant(
@@ -38,12 +36,6 @@ export function warnIfConstant(
       { key },
       { code: 'constant-comparison', message: `"${text}" cannot fail: no operation has used ${key}`, ...place },
     )
-  if (!isWatched && ignoresWaitingRequests(scope, expectation))
-    session.warn({
-      code: 'pending-operations',
-      message: `"${text}" does not count the requests that still wait for an answer. Put "await all" or "load stop" before it`,
-      ...place,
-    })
 }
 
 /** Returns the key, lock or queue whose stored state the fact reads. A subject that selects nodes is defined for any key. */
@@ -53,19 +45,6 @@ function keyOf({ mode }: Run, fact: Fact): string | null {
   const { args, selects } = findSubject(mode, fact.name, false)
   const [key] = fact.args
   return args === 'key' && selects !== true && typeof key === 'string' ? key : null
-}
-
-/** A request that has waited for this long is not just on its way. */
-const STUCK_NS = 1e9
-
-/** Whether the expectation limits the number of unsuccessful operations, while some are stuck or run in the background. */
-function ignoresWaitingRequests({ run, session }: CommandScope, expectation: Expectation): boolean {
-  const { claim } = expectation
-  if (claim.kind !== 'comparison' || assertsFailedOperations(session, expectation)) return false
-  if (claim.fact.kind !== 'unknown' && !(claim.fact.kind === 'count' && claim.fact.name === 'failed-ops')) return false
-  const client = claim.fact.kind === 'unknown' ? claim.fact.client : null
-  if ([...session.pending].some((command) => command.client !== null && (client ?? command.client) === command.client)) return true
-  return client === null && oldestOpenNs(run.history.events(), session.mark.ns) < run.clock.nowNs() - STUCK_NS
 }
 
 /** The nodes include those that have left, which a lab may well compare with. */

@@ -36,6 +36,8 @@ interface ArmedRule {
   queued: Promise<void> | null
   /** The rule's evaluator. It is null after a reset, until the node sets are resolved again. */
   evaluate: ClaimEvaluator | null
+  /** The cluster's nodes when `evaluate` was made. */
+  members: string
   brokenSinceNs: number | null
   lastEvaluation: ClaimEvaluation | null
   /** Whether the rule has had at least one conclusive evaluation on the current cluster. */
@@ -67,6 +69,7 @@ export class AlwaysMonitor {
       polling: null,
       queued: null,
       evaluate: null,
+      members: this.#scope().run.cluster.ids.join(),
       brokenSinceNs: null,
       lastEvaluation: null,
       wasDecidable: false,
@@ -253,6 +256,9 @@ export class AlwaysMonitor {
   /** Evaluates a rule once. If that throws, because the rule's nodes are gone or the lab is closing, the result is undecided. */
   async #evaluate(rule: ArmedRule, scope: CommandScope): Promise<ClaimEvaluation> {
     try {
+      const members = scope.run.cluster.ids.join()
+      if (members !== rule.members && isAboutAllNodes(rule)) rule.evaluate = null
+      rule.members = members
       rule.evaluate ??= await createEvaluator(scope, rule.expectation)
       const evaluation = await rule.evaluate()
       // A node that is down must not hide a violation on the others.
@@ -265,4 +271,9 @@ export class AlwaysMonitor {
 
 function isCheckerVerdict({ expectation: { claim } }: ArmedRule): boolean {
   return claim.kind === 'statement' ? claim.statement.kind === 'verdict' : claim.fact.kind === 'anomaly'
+}
+
+/** `all` follows the membership. Every other node set stays as it was when the rule was armed. */
+function isAboutAllNodes({ expectation: { claim } }: ArmedRule): boolean {
+  return claim.kind === 'comparison' && 'nodes' in claim.fact && claim.fact.nodes?.text === 'all'
 }

@@ -62,7 +62,7 @@ function warningOf(step: LabStep, answer: Answer): Pick<LabWarning, 'code' | 'me
   if (answer.status === 'ok' || (!isAssertion && answer.status !== 'refused')) return null
   const namesVerdict =
     answer.verdicts?.some((each) => step.expected.some((line) => line.includes(`${each.name}: ${each.verdict}`))) === true
-  if (namesVerdict || (namesStatus(step, answer) && !(isAssertion && accepts({ status: 'ok' })))) return null
+  if (namesVerdict || (namesStatus(step, answer) && !accepts({ status: 'ok' }))) return null
   const [facts] = expectedLinesOf({ answer, lines: [] })
   const what = answer.status === 'refused' ? `was refused (${answer.text})` : 'did not hold'
   return {

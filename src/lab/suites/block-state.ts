@@ -82,8 +82,10 @@ export class BlockState {
   judge(step: LabStep, comparison: Comparison, timing: Pick<CommandResult, 'ms' | 'lateMs'>, cut: boolean): CommandResult {
     const { line, command } = step
     const { answer, lines, outcome } = comparison
-    const isVerdict = VERDICT_COMMANDS.includes(innermostCommand(command).name)
-    const isRewriting = this.#rule === 'rewrite' && outcome !== 'forgotten-prompt' && !(isVerdict && outcome === 'mismatch')
+    const { name } = innermostCommand(command)
+    const isVerdict = VERDICT_COMMANDS.includes(name)
+    const isRewriting =
+      this.#rule === 'rewrite' && outcome !== 'forgotten-prompt' && !((isVerdict || name === 'run') && outcome === 'mismatch')
     const passed = !cut && (isRewriting || 'warning' in comparison)
     if (isRewriting && !cut) this.answers.push({ line, isExpected: outcome === 'match', patterns: expectedLinesOf(comparison) })
     if (!cut && 'warning' in comparison && comparison.warning !== null) this.warnings.push({ ...comparison.warning, file: this.file, line })

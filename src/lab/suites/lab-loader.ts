@@ -1,6 +1,6 @@
 /** Finds, reads and parses lab files, and reports all their problems before any cluster starts. */
 
-import { accessSync, constants, statSync } from 'node:fs'
+import { accessSync, constants, readdirSync, statSync } from 'node:fs'
 import { checkCatalog } from '../../checkers/catalog.ts'
 import { modes } from '../../modes/core-modes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
@@ -117,7 +117,18 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFil
 
 function unknownTags(tags: readonly string[], sources: readonly LabSource[]): readonly LabWarning[] {
   const unknown = [...new Set(tags)].filter((tag) => !sources.some(({ lab }) => lab.tags.includes(tag)))
-  return unknown.map((tag) => ({ code: 'unknown-tag', message: unknownTagMessage([tag], sources) }))
+  const wanted = tags.map((tag) => tag.toLowerCase())
+  const misspelt = sources.flatMap(({ file, lab }): LabWarning[] => {
+    const near = lab.tags.find((tag) =>
+      tag
+        .toLowerCase()
+        .split(/\s+/)
+        .some((word) => wanted.includes(word)),
+    )
+    if (near === undefined || lab.tags.some((tag) => tags.includes(tag))) return []
+    return [{ code: 'unknown-tag', file, message: `this lab is not selected: its tag "${near}" differs in case, or lacks a comma` }]
+  })
+  return [...unknown.map((tag): LabWarning => ({ code: 'unknown-tag', message: unknownTagMessage([tag], sources) })), ...misspelt]
 }
 
 function skippedBlocks({ file, text, lab, protocols = [] }: LabSource): readonly LabWarning[] {
@@ -160,6 +171,7 @@ function readLabFilesAt(named: string, { stdin }: LabSelection, warn: Warn): rea
     accessSync(path, constants.R_OK)
     for (const other of findMarkdownFiles(path, (file) => !isMarkdown(file)))
       if (pathKindOf(other) === 'file') warnOfSkipped(other, findMisnamedLab(other), warn)
+    if (readdirSync(path).length === 0) warn({ code: 'skipped-file', message: `the folder ${displayPath(path)} is empty` })
     return findMarkdownFiles(path).flatMap((file) => labInFolder(file, warn))
   } catch (error) {
     if (error instanceof UsageError) throw error

@@ -166,6 +166,7 @@ class SuiteRunner {
       this.#verdicts = this.#incidents.verdicts
       this.#operations = operationCountsOf(lab)
       const { signal, source, labRun } = this.#options
+      if (this.#shouldContinue) warnOfOpenTransactions(lab)
       // The recovery of the final checks would end a violation that `always … within` is still timing.
       if (this.#isStrict && this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })
       if (!lab.resetting && !signal.aborted) {
@@ -269,4 +270,14 @@ class SuiteRunner {
     })
     return this.#skipped === null ? result : { ...result, skipped: this.#skipped }
   }
+}
+
+/** The final checks abort such a transaction, so its writes are never judged. A commit that `stop=` holds is left open on purpose. */
+function warnOfOpenTransactions({ run, session }: Lab): void {
+  const clients = [...run.history.recorder.openTransactions].flatMap(([client, { heldAt }]) => (heldAt === null ? [client] : []))
+  if (clients.length > 0)
+    session.warn({
+      code: 'pending-operations',
+      message: `the lab ends inside a transaction of ${clients.join(' ')}. End it with "commit" or "abort"`,
+    })
 }

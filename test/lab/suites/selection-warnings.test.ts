@@ -91,3 +91,14 @@ test('a selection that fails still tells of its skipped files', () => {
 test('a command after the closing fence gets a warning', () => {
   expect(warningsOf({ 'a.md': `${LAB}> kill leader\n` })).toEqual([['skipped-file', 'a.md', 8]])
 })
+
+test.each(['```console\n❯ kill leader\n```', '```check one\nexpect failed = 1\n```', '    > kill leader', '---\nmode: dynamo\n---'])(
+  'the stray lines %j get a warning',
+  (lines) => {
+    expect(warningsOf({ 'a.md': `${LAB}\n${lines}\n` })).toEqual([['skipped-file', 'a.md', expect.any(Number)]])
+  },
+)
+
+test.each(['SMOKE', 'smoke slow'])('a lab with the tag "%s" is not left out of -t smoke silently', (tag) => {
+  expect(warningsOf({ 'a.md': LAB.replace('smoke', tag) }, { tags: ['smoke'] })).toEqual([['unknown-tag', 'a.md', undefined]])
+})

@@ -45,7 +45,8 @@ export function findSkippedBlocks(text: string, isCommand?: (line: string) => bo
       if (block.kind === 'quote') return findIn(block.blocks, true)
       if (block.kind === 'list') return block.items.flatMap((item) => findIn(item.blocks, true))
       const skipped = skippedInLeaf(block, lines, nested, offset)
-      return skipped.length === 0 && block.kind === 'fence' && isCommand !== undefined ? commandsInOtherFence(block, isCommand) : skipped
+      if (skipped.length > 0 || isCommand === undefined) return skipped
+      return block.kind === 'fence' ? commandsInOtherFence(block, isCommand) : strayLines(block, lines, isCommand)
     })
   return findIn(readBlocks(lines), false).map((skipped) => ({ ...skipped, line: skipped.line + offset }))
 }
@@ -122,6 +123,22 @@ function swallowedBy({ mark, body, closed }: BlockOfKind<'fence'>, openings: rea
   return closed && !reopened ? [] : openings
 }
 
+/** Returns what follows the prompt of a lab file or of the screen, in each line that has one. */
+function typedIn(lines: readonly string[]): string[] {
+  return lines.flatMap((text) => /^\s*[>❯]\s*(\S.*)/.exec(text)?.[1]?.trim() ?? [])
+}
+
+/** Finds commands that are indented as code, and the front matter of a second lab. */
+function strayLines(block: MarkdownBlock, lines: readonly string[], isCommand: (line: string) => boolean): readonly SkippedBlock[] {
+  const own = lines.slice(block.line - 1, block.end - 1)
+  const note = (why: string): SkippedBlock[] => [{ line: block.line, shown: true, why }]
+  if (block.kind === 'code' && typedIn(own).some(isCommand)) return note('these indented commands do not run. Put them in a ```lab block')
+  const isFrontMatter = block.kind === 'heading' && lines[block.line - 2]?.trim() === '---' && own.some((text) => /^mode:/i.test(text))
+  return isFrontMatter
+    ? note('this front matter has no effect, because a file holds one lab. Move the second lab to a file of its own')
+    : []
+}
+
 /** Markdown reads a command as a quote if its block was closed too early. */
 function continuesLabBlock(previous: MarkdownBlock | undefined, line: string, isCommand: (line: string) => boolean): boolean {
   return previous?.kind === 'fence' && /^lab(?:\s|$)/.test(previous.info) && isCommand(line.replace(/^\s*>/, '').trim())
@@ -132,7 +149,8 @@ function commandsInOtherFence({ info, body, line }: BlockOfKind<'fence'>, isComm
   const [word = ''] = info.split(/\s/, 1)
   if (word === 'lab' || word === 'predict' || EXAMPLE_NAME.test(word)) return []
   if (body.some((text) => SHELL_PROMPT.test(text) || OPENING.test(text))) return []
-  const typed = body.filter((text) => COMMAND.test(text)).map((text) => text.replace(/^\s*>/, '').trim())
+  if (word === 'check' || word === 'todo') return [{ line, shown: true, why: `this block does not run. Begin it with \`\`\`lab ${info}` }]
+  const typed = typedIn(body)
   if (!typed.some((text) => !(SHELL_NAME.test(word) && SHELL_COMMAND.test(text)) && isCommand(text))) return []
   return [{ line, shown: true, why: 'the commands in this block do not run. Begin it with ```lab, or with ```text if it is an example' }]
 }

@@ -1,6 +1,7 @@
 /** Expected answers through the built command: data is literal, sentences can be left out, and earlier wording is migrated. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { csvParse } from 'd3-dsv'
 import { expect, test } from 'vitest'
 import { block, labText } from '../../../lab/suites/run-labs-fixture.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
@@ -50,4 +51,19 @@ test.concurrent('save writes a status and a code, and the saved lab passes', asy
   const { dir } = await runBuilt(['--nodes', '1'], input)
   expect(readFileSync(join(dir, 'a.md'), 'utf8').split('\n')).toEqual(expect.arrayContaining(['exactly "x OR y"', 'fail conflict']))
   expect((await runBuilt(['run', 'a.md', '--strict'], '', dir)).code).toBe(0)
+})
+
+test('mark gives no points for a reworded value, and names a check that cannot fail', { tags: 'deep' }, async () => {
+  const dir = freshFolder()
+  const todo = (...lines) => block('Store', lines, 'lab todo store')
+  const check = block('Check', ['> expect acked >= 0', '> get order timeout=20s', 'b2 c1'], 'lab check store points=3')
+  writeFileSync(join(dir, 'key.md'), labText(todo() + check))
+  writeFileSync(join(dir, 'right.md'), todo('> put order "b2 c1" timeout=20s'))
+  writeFileSync(join(dir, 'wrong.md'), todo('> put order "c1 b2" timeout=20s'))
+  const { out, err } = await runBuilt(['mark', 'right.md', 'wrong.md', '--key', 'key.md', '--csv', '-'], '', dir)
+  expect(csvParse(out).map(({ student, points }) => [student, points])).toEqual([
+    ['right', '3'],
+    ['wrong', '0'],
+  ])
+  expect(err).toMatch(/^warning: .*acked >= 0/m)
 })

@@ -121,6 +121,7 @@ test('assertions and faults that miss their target are named', { tags: 'deep' },
     ['> wait 20ms', '> at 10ms put later 1 timeout=20s', '> partition c7 | rest', '> cut c0 | n1', '> heal', PUT],
     ['> every 1ms clock n1 +1ms times=10000', '> expect faults > 0 within 20s'],
     ['> sleep n1', '> put a 2 timeout=20s &', '> expect failed-ops = 0', '> wake n1', '> await all', '> expect unknown = 0'],
+    ['> expect unknown < 1'],
   ])
   expect(warnings).toEqual([
     ['constant-comparison', '> expect local(b, n1) != 2'],
@@ -130,6 +131,7 @@ test('assertions and faults that miss their target are named', { tags: 'deep' },
     ['fault-never-struck', '> partition c7 | rest'],
     ['fault-never-struck', '> every 1ms clock n1 +1ms times=10000'],
     ['pending-operations', '> expect failed-ops = 0'],
+    ['constant-comparison', '> expect unknown < 1'],
   ])
   const leaderless = await runBlocks([[PUT, '> let old = leader', '> kill all', '> expect leader != $old within 5s']])
   expect(leaderless.warnings.map(([code]) => code)).toEqual(['constant-comparison'])
@@ -147,6 +149,7 @@ test.each([
     ['> load start', '> expect acked > 5 within 20s', '> sleep n1', '> put b 1 timeout=5s &', '*', '> expect available'],
     'failed',
   ],
+  ['healthy on a slow disk', ['> disk n1 slow=2s', '> expect healthy for 1s'], 'failed'],
   ['healthy', ['> link c0 | n1 loss=90%', '> expect healthy for 1s'], 'failed'],
 ])('"expect %s" does not hold for lack of evidence', { tags: 'deep' }, async (_, lines, status) => {
   const suite = (await run({ 'a.md': labText(block('One', [PUT, ...lines])) })).suite()
@@ -157,4 +160,16 @@ test.each([
 
 test('a refused command does not count as used', { tags: 'deep' }, async () => {
   await runBlocks([[PUT, '> wake n1', 'refused: *', '> expect not used wake', '> expect used put']])
+})
+
+test('a rule about all nodes sees one that joins', { tags: 'deep' }, async () => {
+  const { suite } = await runBlocks([
+    [PUT, '> always role(all) != learner', '> join n2 as=learner', '> expect role(n2) = learner within 20s'],
+  ])
+  expect(rulesOf(suite)).toEqual(['invalid'])
+})
+
+test('a lab that ends inside a transaction gets a warning', { tags: 'deep' }, async () => {
+  const { warnings } = await runBlocks([[PUT, '> begin timeout=20s', PUT]], 'mode: sharded', 'nodes: 6')
+  expect(warnings).toEqual([['pending-operations', undefined]])
 })
