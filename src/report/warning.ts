@@ -9,6 +9,7 @@ export type WarningCode =
   | 'constant-comparison'
   | 'hidden-failure'
   | 'pending-operations'
+  | 'outdated-role'
   | 'late-command'
   | 'empty-lab'
   | 'violation-before-reset'

@@ -23,6 +23,7 @@ const OUTAGE_CODES: readonly string[] = [
   'connection-lost',
   'no-map',
   'no-place',
+  'no-server',
 ]
 /** With a shorter timeout, an operation can fail in a working cluster. */
 const MIN_TIMEOUT_MS = 1_000
@@ -80,9 +81,10 @@ export class OperationEvidence {
   /** Describes the operations that keep failing; null if there are none. */
   describeFailures({ nowMs, hasFaults, areExpected }: FailureContext): string | null {
     const lasting = [...this.#failures].filter(
-      // A mode's own request may wait by design, as for a lock, so its failure counts only if a fault explains it.
+      // A mode's own request may wait by design, as for a lock, so its failure counts only under a fault.
       ([kind, { startMs, endMs }]) =>
-        (areExpected || (kind !== 'requests' && endMs - startMs >= MIN_FAILING_MS)) && (hasFaults || nowMs - endMs < EXPIRY_MS),
+        (areExpected || ((hasFaults || kind !== 'requests') && endMs - startMs >= MIN_FAILING_MS)) &&
+        (hasFaults || nowMs - endMs < EXPIRY_MS),
     )
     const [first] = lasting
     return first === undefined ? null : `the latest ${lasting.map(([kind]) => kind).join(' and ')} failed (${first[1].error})`

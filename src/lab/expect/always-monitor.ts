@@ -3,6 +3,7 @@
  * that needs a history checker is evaluated only at the end of its cluster.
  */
 import type { Verdict } from '../../checkers/checker.ts'
+import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
@@ -36,6 +37,8 @@ interface ArmedRule {
   queued: Promise<void> | null
   /** The rule's evaluator. It is null after a reset, until the node sets are resolved again. */
   evaluate: ClaimEvaluator | null
+  /** The leader when `evaluate` was made, if the rule names it by its role. */
+  leader: string | null
   /** The cluster's nodes when `evaluate` was made. */
   members: string
   brokenSinceNs: number | null
@@ -69,13 +72,14 @@ export class AlwaysMonitor {
       polling: null,
       queued: null,
       evaluate: null,
+      leader: null,
       members: this.#scope().run.cluster.ids.join(),
       brokenSinceNs: null,
       lastEvaluation: null,
       wasDecidable: false,
       judgement: null,
     }
-    rule.evaluate = await createEvaluator(this.#scopeOf(rule), expectation)
+    rule.evaluate = await this.#createEvaluator(rule)
     // Evaluate once right away: the next command may kill the only node that can answer.
     if (!isCheckerVerdict(rule)) await this.#poll(rule)
     this.#rules.push(rule)
@@ -169,6 +173,13 @@ export class AlwaysMonitor {
     return this.#rules.filter((rule) => rule.judgement === null && !isCheckerVerdict(rule))
   }
 
+  async #createEvaluator(rule: ArmedRule): Promise<ClaimEvaluator> {
+    const scope = this.#scopeOf(rule)
+    const evaluate = await createEvaluator(scope, rule.expectation)
+    rule.leader = nodeSetOf(rule) === leaderLabelsOf(scope.run.mode).lead ? scope.run.summary().leader : null
+    return evaluate
+  }
+
   #scopeOf(rule: ArmedRule): CommandScope {
     return { ...this.#scope(), line: rule.line, ruleBaseline: () => rule.baseline }
   }
@@ -257,9 +268,11 @@ export class AlwaysMonitor {
   async #evaluate(rule: ArmedRule, scope: CommandScope): Promise<ClaimEvaluation> {
     try {
       const members = scope.run.cluster.ids.join()
-      if (members !== rule.members && isAboutAllNodes(rule)) rule.evaluate = null
+      // Only `all` follows the membership. Every other node set stays as it was when the rule was armed.
+      if (members !== rule.members && nodeSetOf(rule) === 'all') rule.evaluate = null
       rule.members = members
-      rule.evaluate ??= await createEvaluator(scope, rule.expectation)
+      rule.evaluate ??= await this.#createEvaluator(rule)
+      warnIfLeaderChanged(scope, rule)
       const evaluation = await rule.evaluate()
       // A node that is down must not hide a violation on the others.
       return evaluation.counterexample === undefined ? evaluation : { holds: false, undecided: false, actual: evaluation.counterexample }
@@ -273,7 +286,13 @@ function isCheckerVerdict({ expectation: { claim } }: ArmedRule): boolean {
   return claim.kind === 'statement' ? claim.statement.kind === 'verdict' : claim.fact.kind === 'anomaly'
 }
 
-/** `all` follows the membership. Every other node set stays as it was when the rule was armed. */
-function isAboutAllNodes({ expectation: { claim } }: ArmedRule): boolean {
-  return claim.kind === 'comparison' && 'nodes' in claim.fact && claim.fact.nodes?.text === 'all'
+function nodeSetOf({ expectation: { claim } }: ArmedRule): string | undefined {
+  return claim.kind === 'comparison' && 'nodes' in claim.fact ? claim.fact.nodes?.text : undefined
+}
+
+function warnIfLeaderChanged({ run, session }: CommandScope, { leader, expectation, line }: ArmedRule): void {
+  const current = leader === null ? null : run.summary().leader
+  if (current === null || current === leader) return
+  const message = `"always ${expectation.text}" watches ${leader}, and not its successor ${current}. Name the nodes with "all" or "let"`
+  session.warn({ code: 'outdated-role', message, ...(line !== undefined && { line }) })
 }

@@ -235,7 +235,7 @@ export class Run implements RunPort {
     const result = await client.invoke(about === undefined ? request : { ...request, about }, until === undefined ? {} : { until })
     if (request.options !== undefined) this.timeline.noteOptions(id, beginNs, this.clock.nowNs(), request.options)
     // While a transaction is open, an operation may be waiting for its locks.
-    if (about === undefined && isPlainRequest(request) && this.history.recorder.openTransactions.size === 0) {
+    if (!isInternal && isPlainRequest(request) && this.history.recorder.openTransactions.size === 0) {
       const error = result.outcome === 'ok' ? null : (result.code ?? 'timeout')
       this.health.onOperation({ ...request, error, startMs: result.startNs / 1e6, endMs: result.endNs / 1e6 })
       if (error !== null || this.health.observed.state !== 'healthy') this.health.evaluate()

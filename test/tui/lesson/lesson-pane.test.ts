@@ -45,7 +45,18 @@ const SECOND = 7
 const colour: Style = { colour: true, ascii: false }
 const failed = resultOf(SECOND, (draft, [, expects]) => {
   const timing = { ms: 3, lateMs: 0 }
-  if (expects !== undefined) draft.judge(expects, { status: 'fail', ms: 3 }, ['fail expected: it is invalid'], timing, false)
+  if (expects !== undefined)
+    draft.judge(
+      expects,
+      {
+        answer: { status: 'fail', verdicts: [{ name: 'linearizable', verdict: 'invalid' }] },
+        lines: ['fail expected: it is invalid'],
+        outcome: 'mismatch',
+        why: 'fail: expected it is invalid',
+      },
+      timing,
+      false,
+    )
   const check = (time: number, key: string) => ({
     time,
     type: 'check',

@@ -173,3 +173,22 @@ test('a lab that ends inside a transaction gets a warning', { tags: 'deep' }, as
   const { warnings } = await runBlocks([[PUT, '> begin timeout=20s', PUT]], 'mode: sharded', 'nodes: 6')
   expect(warnings).toEqual([['pending-operations', undefined]])
 })
+
+test('a rule that still watches the old leader gets a warning', { tags: 'deep' }, async () => {
+  const change = ['> let old = leader', '> kill leader', '> put a 2 timeout=20s', '> expect leader != $old within 20s']
+  const { warnings } = await runBlocks([[PUT, '> always local(a, leader) != 3', ...change]], 'nodes: 3')
+  expect(warnings).toEqual([['outdated-role', '> always local(a, leader) != 3']])
+})
+
+test("health counts a mode's own requests that keep failing under a fault", { tags: 'deep' }, async () => {
+  const lines = [
+    '> append f x timeout=20s',
+    '> expect healthy within 20s',
+    '> cut c0 | all',
+    '> read f',
+    'unknown timeout',
+    '> expect not healthy',
+  ]
+  const ran = await run({ 'a.md': `---\nmode: gfs\n---\n${block('One', lines)}` })
+  expect(ran.suite().cases).toMatchObject([{ status: 'passed' }])
+})
