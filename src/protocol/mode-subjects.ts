@@ -67,6 +67,9 @@ export function keySubject(
   return { name, help, args: 'key', read }
 }
 
+/** A subject whose one argument is not a key of the store, but the name of a task or a number. */
+export const textSubject: typeof keySubject = (name, help, read) => ({ name, help, args: ['K'], read })
+
 export function hiddenInTable(subject: SubjectSpec): SubjectSpec {
   return { ...subject, hiddenInTable: true }
 }

@@ -72,8 +72,9 @@ export function formatNamedMessage({ type, body }: { readonly type: string; read
 
 function formatMessage(message: Message): string {
   const runtime = message as RuntimeMessage
-  if (runtime.type === '$request') return `request ${formatValue(runtime.op)}`
-  if (runtime.type === '$reply') return `reply <${runtime.id} ${formatResult(runtime.result)}>`
+  // A run folder records most messages without their bodies.
+  if (runtime.type === '$request' && 'op' in message) return `request ${formatValue(runtime.op)}`
+  if (runtime.type === '$reply' && 'result' in message) return `reply <${runtime.id} ${formatResult(runtime.result)}>`
   const { type, ...fields } = message
   return `${type.replace('$', '')}${Object.keys(fields).length === 0 ? '' : ` ${formatValue(fields)}`}`
 }

@@ -30,8 +30,8 @@ test.each([
 ])('a lab with %j that loses a block and a fault exits with %i', { tags: 'deep' }, async (front, code) => {
   const { splitbrain, read } = project({ 'a.md': labText(front, '```\n> get a\n2\n```\n```lab\n> after 600s kill n1\n```\n') })
   expect((await splitbrain('run a.md --patience 5 --report out')).code).toBe(code)
-  const { warnings, suites } = JSON.parse(read('out/result.json'))
-  expect([...warnings, ...suites[0].warnings]).toMatchObject([{ code: 'skipped-file' }, { code: 'fault-never-struck' }])
+  const { suites } = JSON.parse(read('out/result.json'))
+  expect(suites[0].warnings).toMatchObject([{ code: 'skipped-file' }, { code: 'fault-never-struck' }])
   expect(read(`out/${suites[0].page}`)).toMatch(/id="warnings".*fault-never-struck/s)
 })
 

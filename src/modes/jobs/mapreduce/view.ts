@@ -4,7 +4,7 @@ import type { NodeStatusRow, TaskProgress } from '../../../protocol/display-type
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterInspector, ModeCommandSpec, NodeView, StatusFact, SubjectSpec } from '../../../protocol/mode.ts'
 import { plainView } from '../../../protocol/mode-commands.ts'
-import { clusterSubject, keySubject } from '../../../protocol/mode-subjects.ts'
+import { clusterSubject, textSubject } from '../../../protocol/mode-subjects.ts'
 import { plural } from '../../../util/plural.ts'
 import { parseJobsOptions } from '../settings.ts'
 import { coordinatorIds } from './coordinator/coordinator-ids.ts'
@@ -38,7 +38,7 @@ export const subjects: readonly SubjectSpec[] = [
   jobSubject('maps-done', 'how many map tasks of the last job are done', (status) => countDone(status, 'map')),
   jobSubject('reduces-done', 'how many reduce tasks of the last job are done', (status) => countDone(status, 'reduce')),
   jobSubject('pairs', 'how many key-value pairs went from map to reduce tasks in the last job', ({ pairs }) => pairs),
-  keySubject('worker', 'the worker that runs or ran this task of the last job: worker(map1), worker(reduce2)', async (port, key) => {
+  textSubject('worker', 'the worker that runs or ran this task of the last job: worker(map1), worker(reduce2)', async (port, key) => {
     const status = await fetchCoordinatorStatus(port)
     const task = status?.tasks.find(({ kind, number }) => `${kind}${number}` === key)
     const [, worker] = task?.attempts.findLast(([, , , state]) => state !== 'lost') ?? []

@@ -1,7 +1,7 @@
 /** What Spark adds to the lab: values that `expect` can test, the `lineage` command, live checks and the requests of `load`. */
 
 import type { ClusterInspector, LoadContext, ModeCheck, ModeCommandSpec, ModeRequest, SubjectSpec } from '../../../protocol/mode.ts'
-import { clusterSubject, hiddenInTable, keySubject, processSubject } from '../../../protocol/mode-subjects.ts'
+import { clusterSubject, hiddenInTable, processSubject, textSubject } from '../../../protocol/mode-subjects.ts'
 import { DEFAULT_WORK } from '../client.ts'
 import { isSparkJob, type SparkJobStatus } from '../mapreduce/coordinator/coordinator-status.ts'
 import { bestCoordinatorStatus, fetchCoordinatorStatus } from '../mapreduce/view.ts'
@@ -40,7 +40,7 @@ export const subjects: readonly SubjectSpec[] = [
 ]
 
 function numberedSubject(name: string, help: string, list: (status: SparkJobStatus) => readonly (string | number | null)[]): SubjectSpec {
-  return keySubject(name, help, async (cluster, key) => {
+  return textSubject(name, help, async (cluster, key) => {
     const status = await fetchSparkJob(cluster)
     return typeof status === 'string' ? null : (list(status)[Number(key) - 1] ?? null)
   })
