@@ -4,7 +4,49 @@ import { nearestWord } from '../util/nearest-word.ts'
 
 /** A wrong use of `splitbrain/protocol`. The message says what to write instead. */
 export class ProtocolMistake extends Error {
-  override readonly name = 'ProtocolMistake'
+  override readonly name: string = 'ProtocolMistake'
+}
+
+/** A library may be many calls deep, and the stack must still reach the user's line. */
+const REFUSAL_STACK_FRAMES = 200
+/** The refusals of the innermost call of `collectRefusals`; null outside one. */
+let collected: Refusal[] | null = null
+
+/**
+ * A limit of the realm, such as the real network or native code. In an object role it leaves the run without a verdict. Creating one
+ * records it, since the code may catch it, so create one only to throw it.
+ */
+export class Refusal extends ProtocolMistake {
+  override readonly name = 'Refusal'
+  /** Whether a package caught it and then finished loading, as feature detection does. */
+  isFeatureDetection = false
+
+  constructor(message: string) {
+    const limit = Error.stackTraceLimit
+    Error.stackTraceLimit = REFUSAL_STACK_FRAMES
+    super(message)
+    Error.stackTraceLimit = limit
+    collected?.push(this)
+  }
+}
+
+/** Calls `work`, and adds the refusals that it meets to `refusals`, whether or not it catches them. */
+export function collectRefusals<T>(refusals: Refusal[], work: () => T): T {
+  const outer = collected
+  collected = refusals
+  try {
+    return work()
+  } finally {
+    collected = outer
+  }
+}
+
+/** Runs the top level of a package's file. If that ends normally, the refusals that it caught do not affect the verdict. */
+export function whilePackageLoads<T>(load: () => T): T {
+  const before = collected?.length
+  const result = load()
+  for (const refusal of collected?.slice(before) ?? []) refusal.isFeatureDetection = true
+  return result
 }
 
 export const KEEP_STATE_INSIDE = 'Keep state in me.memory or me.disk, not in a variable outside the node'

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { ProtocolMistake } from '../protocol-errors.ts'
+import { ProtocolMistake, whilePackageLoads } from '../protocol-errors.ts'
 import { type CodeHost, OWN_CONTEXT } from './code-host.ts'
 import type { CompiledProtocol, PackageModule } from './compiled-protocol.ts'
 
@@ -37,7 +37,7 @@ export class PackageRunner {
     const known = this.#started.get(key)
     if (known !== undefined) return known.exports
     const compiled = this.#modules[key] as PackageModule
-    if (!compiled.isAsync) return this.#start(key, compiled).module.exports
+    if (!compiled.isAsync) return whilePackageLoads(() => this.#start(key, compiled)).module.exports
     throw (
       this.#failures.get(key) ??
       new ProtocolMistake(

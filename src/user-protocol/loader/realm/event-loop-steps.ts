@@ -1,6 +1,6 @@
 /** Runs one step in a vm context: a callback, and then its ticks, microtasks and immediates in Node's order. */
 import type { Context } from 'node:vm'
-import { ProtocolMistake } from '../../protocol-errors.ts'
+import { ProtocolMistake, Refusal } from '../../protocol-errors.ts'
 import { CHECK_EVERY, Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
 import { type ContextPromises, listenToPromises, type PromiseListener, trackPromises } from './event-loop-promises.ts'
 import type { Immediate, Timeout, Timers } from './event-loop-timers.ts'
@@ -78,7 +78,7 @@ export class StepRunner implements PromiseListener {
   created(promise: Promise<unknown>): void {
     this.#jobs++
     if (promise instanceof this.#promises.Promise || isNodeLoadingItself()) return
-    this.#failure ??= { error: new ProtocolMistake(HOST_PROMISE) }
+    this.#failure ??= { error: new Refusal(HOST_PROMISE) }
     this.#hostPromises.push(promise)
   }
 

@@ -1,5 +1,5 @@
 /** Makes the instances of a protocol that has an object role. Each runs in a realm of its own. */
-import { ProtocolMistake } from '../../protocol-errors.ts'
+import { ProtocolMistake, whilePackageLoads } from '../../protocol-errors.ts'
 import type { Sources } from '../../sources.ts'
 import { API_SPECIFIER, type CompiledProtocol, type ModuleImport } from '../compiled-protocol.ts'
 import type { Printer } from '../console-capture.ts'
@@ -54,7 +54,7 @@ export class RealmInstances implements InstanceFactory {
 
   #load(entry: string, sources: Sources, guard: Guard): Loaded {
     const host = new RealmHost(this.#compiled.packages, sources, this.#printer.consoleAt('a package'))
-    for (const key of this.#asyncFiles) host.packages.preload(key, host.loop.run)
+    for (const key of this.#asyncFiles) whilePackageLoads(() => host.packages.preload(key, host.loop.run))
     const packages: unknown[] = []
     const load = (imported: ModuleImport, parent: string): unknown => {
       packages.push(importPackage(host, imported, parent))

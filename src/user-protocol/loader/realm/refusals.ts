@@ -1,5 +1,5 @@
 /** Stand-ins for the parts of Node that reach outside a node. They throw when called, because libraries import more than they use. */
-import { ProtocolMistake } from '../../protocol-errors.ts'
+import { Refusal } from '../../protocol-errors.ts'
 
 export const NETWORK = 'uses the real network. Give the library a transport that calls me.send'
 export const FILES = 'uses real files. Give the library a storage that keeps its data in me.disk'
@@ -11,7 +11,7 @@ export const EXIT = "would end the lab. To halt this node, write me.assert(false
 /** Returns a function that throws. It is no arrow function, so that `new` throws the same error and a class can extend it. */
 export function refusal(name: string, why: string): () => never {
   return function refused(): never {
-    throw new ProtocolMistake(`${name}() ${why}`)
+    throw new Refusal(`${name}() ${why}`)
   }
 }
 
