@@ -5,6 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFi
 import { basename, join, resolve } from 'node:path'
 import { build } from 'esbuild'
 import { convertChunks } from './commonjs-chunks.mjs'
+import { embeddedFiles, embedScripts } from './embedded-scripts.mjs'
 import { mendInk } from './ink-patches.mjs'
 import { draftFolder, publish } from './install-build.mjs'
 import { licenceNotices } from './licence-notices.mjs'
@@ -57,7 +58,7 @@ const common = {
   metafile: true,
   legalComments: 'none',
   jsx: 'automatic',
-  plugins: [mendInk, withoutEntities],
+  plugins: [embedScripts, mendInk, withoutEntities],
   define: { 'process.env.NODE_ENV': '"production"' },
   logLevel: 'warning',
 }
@@ -165,7 +166,7 @@ const results = await Promise.all([
     outdir: `${draft}/top`,
     format: 'cjs',
     outExtension: { '.js': '.cjs' },
-    plugins: [mendBlessed, withoutOtherModes],
+    plugins: [embedScripts, mendBlessed, withoutOtherModes],
     external: ['term.js', 'pty.js'],
   }),
   build({
@@ -187,7 +188,7 @@ for (const name of ['xterm', 'xterm-256color']) copyFileSync(`node_modules/bless
 // The type declarations of each entry point are a single file without imports.
 copyFileSync('src/api-types.ts', `${draft}/api.d.ts`)
 writeFileSync(`${draft}/protocol.d.ts`, joinDeclarations('src/protocol/public'))
-const inputs = new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))
+const inputs = new Set([...results.flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...embeddedFiles])
 const thirdPartyFiles = [...inputs].filter((file) => file.includes('node_modules/')).sort()
 writeFileSync(`${draft}/THIRD-PARTY.txt`, licenceNotices(thirdPartyFiles))
 // An audit needs this list to tell whether an advisory concerns a file in the bundles.

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { build, transform } from 'esbuild'
+import { embedScripts } from '../../src/build/embedded-scripts.mjs'
 
 const PROJECT = join(import.meta.dirname, '../..')
 const COPIED = ['src', 'test', 'package.json', 'tsconfig.json', 'vitest.config.ts']
@@ -57,7 +58,7 @@ export async function bundle(root, { sources, tests, thread }) {
     target: 'node20',
     packages: 'external',
     alias: { 'splitbrain/protocol': './src/protocol/public/index.ts' },
-    plugins: [testEnvironment(root)],
+    plugins: [embedScripts, testEnvironment(root)],
     logLevel: 'error',
   }
   await build({ ...common, entryPoints: ['checks.mjs'], outdir: 'bundle', format: 'esm', splitting: true })

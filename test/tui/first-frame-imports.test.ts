@@ -1,5 +1,6 @@
 import { build } from 'esbuild'
 import { expect, it } from 'vitest'
+import { embedScripts } from '../../src/build/embedded-scripts.mjs'
 
 /** The modules that are loaded, in this order, before the screen draws its first frame. */
 const LOADED = ['src/cli/main.ts', 'src/modes/core-modes.ts', 'src/tui/session/interactive-session.ts']
@@ -9,6 +10,7 @@ async function loadedWith(entries: readonly string[]): Promise<readonly string[]
   const { metafile } = await build({
     entryPoints: [...entries],
     bundle: true,
+    plugins: [embedScripts],
     splitting: true,
     format: 'esm',
     platform: 'node',

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
+import { embedScripts } from '../../../src/build/embedded-scripts.mjs'
 import { processesOf } from '../../platform.ts'
 import { type Started, start } from '../../start.ts'
 import { scratchDir } from '../stub-cluster.ts'
@@ -15,7 +16,16 @@ export async function bundleLab(): Promise<string> {
   const entry = fileURLToPath(new URL('../fixtures/lab-program.ts', import.meta.url))
   // Define `require`, as the product's bundles do, because execa's dependencies are CommonJS.
   const banner = { js: "import{createRequire as makeRequire}from'node:module';const require=makeRequire(import.meta.url);" }
-  await build({ entryPoints: [entry], outfile: file, bundle: true, platform: 'node', format: 'esm', banner, logLevel: 'error' })
+  await build({
+    entryPoints: [entry],
+    outfile: file,
+    bundle: true,
+    plugins: [embedScripts],
+    platform: 'node',
+    format: 'esm',
+    banner,
+    logLevel: 'error',
+  })
   return file
 }
 

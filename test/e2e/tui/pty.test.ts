@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import pty, { type IPty } from '@lydell/node-pty'
 import { build } from 'esbuild'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { embedScripts } from '../../../src/build/embedded-scripts.mjs'
 import { mendInk } from '../../../src/build/ink-patches.mjs'
 import { Cells } from '../../tui/emulated-terminal.ts'
 
@@ -23,7 +24,7 @@ beforeAll(async () => {
     jsx: 'automatic',
     define: { 'process.env.NODE_ENV': '"production"' },
     banner: { js: "import{createRequire as __cr}from'node:module';const require=__cr(import.meta.url);" },
-    plugins: [mendInk],
+    plugins: [embedScripts, mendInk],
   })
 })
 

@@ -1,4 +1,5 @@
 import { build } from 'esbuild'
+import { embedScripts } from '../../../src/build/embedded-scripts.mjs'
 
 /** Bundles each node program into `outdir` as `NAME.mjs`. */
 export async function bundlePrograms(entryPoints: readonly string[], outdir: string): Promise<void> {
@@ -7,6 +8,7 @@ export async function bundlePrograms(entryPoints: readonly string[], outdir: str
     outdir,
     outExtension: { '.js': '.mjs' },
     bundle: true,
+    plugins: [embedScripts],
     platform: 'node',
     format: 'esm',
     // Define `require`, as the product's bundles do, because some dependencies of execa are CommonJS.

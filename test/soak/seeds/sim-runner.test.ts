@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { embedScripts } from '../../../src/build/embedded-scripts.mjs'
 import { parseSeeds, runSimCommand, simExitCode } from '../../../src/sim/cli/sim-command.ts'
 import { runSeeds } from '../../../src/sim/runner/seed-worker-pool.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
@@ -15,7 +16,16 @@ const workerFile = join(folder, 'sim.mjs')
 beforeAll(async () => {
   const banner = { js: "import{createRequire as __cr}from'node:module';const require=__cr(import.meta.url);" }
   const entryPoints = ['src/cli/seed-worker.ts']
-  await build({ entryPoints, outfile: workerFile, bundle: true, platform: 'node', format: 'esm', banner, logLevel: 'error' })
+  await build({
+    entryPoints,
+    outfile: workerFile,
+    bundle: true,
+    plugins: [embedScripts],
+    platform: 'node',
+    format: 'esm',
+    banner,
+    logLevel: 'error',
+  })
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 

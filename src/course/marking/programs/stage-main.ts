@@ -14,34 +14,15 @@ import type { CompiledProtocol } from '../../../user-protocol/loader/compiled-pr
 import { messageOf } from '../../../util/error-message.ts'
 import { exitWithParent } from '../../../util/io/exit-with-parent.ts'
 import { REPORT_FD, type StageJob, type StageOptions, type StageReport } from './stage-messages-and-limits.ts'
-
-/**
- * Source code of a worker thread that enforces the resource limits, even if the student's code loops forever. `current[0]` holds the seed
- * being simulated.
- */
-const WATCHDOG = `
-const { limits, current } = require('node:worker_threads').workerData
-const cpuMs = () => (process.cpuUsage().user + process.cpuUsage().system) / 1000
-let seed = -1, cpuAtSeed = 0, wallAtSeed = 0
-setInterval(() => {
-  if (current[0] !== seed) [seed, cpuAtSeed, wallAtSeed] = [current[0], cpuMs(), performance.now()]
-  const used = {
-    memoryMb: process.memoryUsage.rss() / 2 ** 20,
-    seedCpuMs: cpuMs() - cpuAtSeed,
-    stageCpuMs: cpuMs(),
-    seedWallMs: performance.now() - wallAtSeed,
-  }
-  const limit = Object.keys(used).find((name) => used[name] > limits[name])
-  if (limit === undefined) return
-  require('node:fs').writeSync(${REPORT_FD}, JSON.stringify({ kind: 'limit', limit }) + '\\n')
-  process.kill(process.pid, 'SIGKILL')
-}, 50)`
+import type { WatchdogData } from './stage-watchdog.ts'
+import watchdogScript from './stage-watchdog.ts?script'
 
 const job: StageJob = JSON.parse(process.argv[2] ?? '')
 const current = new Int32Array(new SharedArrayBuffer(4))
 const exit = process.exit.bind(process)
 exitWithParent(job.parentPid)
-new Worker(WATCHDOG, { eval: true, execArgv: [], workerData: { limits: job.limits, current } }).unref()
+const workerData: WatchdogData = { limits: job.limits, current }
+new Worker(`${watchdogScript}()`, { eval: true, execArgv: [], workerData }).unref()
 report({ kind: 'ready' })
 report(await run().catch((error): StageReport => ({ kind: 'failed', why: messageOf(error), seed: current[0] || null })))
 // A timer that the submission left behind must not keep this process alive.

@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { embedScripts } from '../../../../src/build/embedded-scripts.mjs'
 import { MAX_LOG_BYTES } from '../../../../src/drivers/servers/process/program-runner.ts'
 import type { ServerHost, ServerSystem } from '../../../../src/drivers/servers/types.ts'
 import { OPEN_LINK } from '../../../../src/network/types.ts'
@@ -175,7 +176,16 @@ describe.runIf(process.platform === 'linux')('the server driver', () => {
       const entry = fileURLToPath(new URL('../../../drivers/servers/toy-lab-program.ts', import.meta.url))
       // Define `require`, as the product's bundles do, because execa's dependencies are CommonJS.
       const banner = { js: "import{createRequire as makeRequire}from'node:module';const require=makeRequire(import.meta.url);" }
-      await build({ entryPoints: [entry], outfile, bundle: true, platform: 'node', format: 'esm', banner, logLevel: 'error' })
+      await build({
+        entryPoints: [entry],
+        outfile,
+        bundle: true,
+        plugins: [embedScripts],
+        platform: 'node',
+        format: 'esm',
+        banner,
+        logLevel: 'error',
+      })
       const lab = start(process.execPath, [outfile, runDir], { stdio: ['ignore', 'pipe', 'inherit'] })
       onTestFinished(() => void lab.kill('SIGKILL'))
       const [line] = await once(createInterface({ input: lab.stdout }), 'line')
