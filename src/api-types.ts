@@ -352,6 +352,8 @@ export interface AssertProtocolOptions {
   readonly settings?: Readonly<Record<string, string | number | boolean>>
   /** The number of threads. Default: all cores. */
   readonly jobs?: number
+  /** Runs every seed of an object role twice, to check that it is deterministic. Default: the first seeds, failing ones and a sample. */
+  readonly repeatAll?: boolean
 }
 
 /** The error of `assertProtocol`. For a violation, its message has the shrunk trace and the command that opens the debugger. */

@@ -64,12 +64,17 @@ function pathOf(file: string | { readonly href: string }): string {
 }
 
 function flagsOf(options: Api.AssertProtocolOptions): string[] {
-  checkOptionNames('assertProtocol', options, ['seeds', 'for', 'bug', 'nodes', 'settings', 'jobs'])
-  const { bug, nodes, jobs, settings = {} } = options
+  checkOptionNames('assertProtocol', options, ['seeds', 'for', 'bug', 'nodes', 'settings', 'jobs', 'repeatAll'])
+  const { bug, nodes, jobs, settings = {}, repeatAll = false } = options
+  if (typeof repeatAll !== 'boolean') throw new TypeError(`the option "repeatAll" must be true or false, not ${JSON.stringify(repeatAll)}`)
   checkOptionValues('settings', settings)
   const assignments = (values: object): string[] =>
     Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`]))
-  return [...assignments({ bug, nodes, jobs }).map((text) => `--${text}`), ...assignments(settings).flatMap((text) => ['--set', text])]
+  return [
+    ...assignments({ bug, nodes, jobs }).map((text) => `--${text}`),
+    ...assignments(settings).flatMap((text) => ['--set', text]),
+    ...(repeatAll ? ['--repeat-all'] : []),
+  ]
 }
 
 function seedRange(seeds: number | string): string {

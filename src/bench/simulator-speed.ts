@@ -1,7 +1,9 @@
 /** Measures the simulator's processor time per datagram, against a bare event loop that delivers the same number of messages. */
+
 import { loadSimulatedMode } from '../modes/load-simulation.ts'
 import { packagePath } from '../package.ts'
 import { seededRandom } from '../protocol/random.ts'
+import { FIRST_REPEATED_SEEDS, isSampledSeed } from '../sim/invariants/replay-check.ts'
 import { tuneV8ForSeeds } from '../sim/runner/v8-settings.ts'
 import { simulate } from '../sim/simulate.ts'
 import type { SimulatedMode } from '../sim/simulation.ts'
@@ -52,7 +54,9 @@ async function runSeeds(mode: SimulatedMode, first: number, count: number): Prom
   let datagrams = 0
   let steps = 0
   for (let seed = first; seed < first + count; seed++) {
-    const { violation, stats } = simulate({ mode, seed, rowsOnDemand: true })
+    // The same seeds run twice as in `sim --seeds 1..N`.
+    const repeatsOnlyFailure = seed > FIRST_REPEATED_SEEDS && !isSampledSeed(seed)
+    const { violation, stats } = simulate({ mode, seed, rowsOnDemand: true, repeatsOnlyFailure })
     if (violation !== undefined) throw new Error(`seed ${seed} of ${mode.name} mode breaks "${violation.invariant}": ${violation.why}`)
     datagrams += stats.messages
     steps += stats.steps

@@ -1,8 +1,10 @@
 /** A worker thread of the simulator: runs batches of seeds or slices of a search, and posts their results. */
+
 import { parentPort } from 'node:worker_threads'
 import { loadMode } from '../modes/load-mode.ts'
 import { withSimulation } from '../modes/load-simulation.ts'
 import { assert } from '../protocol/assert.ts'
+import { isSampledSeed } from '../sim/invariants/replay-check.ts'
 import type { SeedJob } from '../sim/runner/seed-worker-pool.ts'
 import { limitHeapGrowth, tuneV8ForSeeds } from '../sim/runner/v8-settings.ts'
 import { Search } from '../sim/search/search.ts'
@@ -25,7 +27,7 @@ port.on('message', async (job: SeedJob | SearchJob) => {
   const mode = await loaded
   if ('searchSeed' in job) {
     if (search === undefined) limitHeapGrowth()
-    search ??= new Search(mode, bug, job.searchSeed)
+    search ??= new Search(mode, bug, job.searchSeed, { repeatAll: job.repeatAll })
     const endMs = performance.now() + job.forMs
     let finding: Finding | null
     do finding = search.next()
@@ -33,7 +35,8 @@ port.on('message', async (job: SeedJob | SearchJob) => {
     return port.postMessage({ counts: search.counts, finding } satisfies SearchReply)
   }
   const results = job.seeds.map((seed) => {
-    const result = simulate({ mode, seed, bug, rowsOnDemand: !hasLastSeedFailed })
+    const repeatsOnlyFailure = seed >= job.repeatsBelow && !isSampledSeed(seed)
+    const result = simulate({ mode, seed, bug, rowsOnDemand: !hasLastSeedFailed, repeatsOnlyFailure })
     hasLastSeedFailed = result.verdict === 'invalid'
     return result
   })

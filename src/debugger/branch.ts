@@ -1,7 +1,9 @@
 /** One path through a simulated run. It keeps every described step, so that moving along it needs no replay. */
+
 import { setImmediate as nextTask } from 'node:timers/promises'
 import type { PendingTimer, RuleStatus, Step } from '../events/step-types.ts'
 import { type EndpointId, STREAMS, type Stream } from '../protocol/machine.ts'
+import type { RunRefusal } from '../sim/runner/refusal-log.ts'
 import type { SimViolation } from '../sim/runner/run-violation.ts'
 import { DescribedRun } from '../sim/schedule/described-run.ts'
 import type { Choice, Schedule } from '../sim/schedule/schedule.ts'
@@ -48,6 +50,8 @@ export class Branch {
   readonly frames: Frame[]
   /** The violation at the last step. */
   violation: SimViolation | null = null
+  /** The refusal at the last step, which leaves the branch without a verdict. */
+  refusal: RunRefusal | null = null
   /** Why a choice of the loaded schedule could not be made, for each one that was left out. */
   readonly skipped: string[] = []
   /** The simulator at the last step; null until a step is added, and after `release`. */
@@ -66,6 +70,7 @@ export class Branch {
     const branch = new Branch(start, [{ choice: null, steps: live.starts, processes: viewsOf(live, null), rules: live.rules() }])
     branch.#live = live
     branch.violation = live.run.violation
+    branch.refusal = live.run.refusal
     for (const [at, choice] of choices.entries()) {
       if (branch.isOver) break
       const whyNot = branch.#append(live, choice)
@@ -84,7 +89,7 @@ export class Branch {
 
   /** Whether no step can follow the last one. */
   get isOver(): boolean {
-    return this.violation !== null || this.#last.choice?.does === 'recover'
+    return this.violation !== null || this.refusal !== null || this.#last.choice?.does === 'recover'
   }
 
   get #last(): Frame {
@@ -117,6 +122,7 @@ export class Branch {
   truncate(length: number): void {
     if (length === this.length) return
     this.frames.length = length + 1
+    this.refusal = null
     this.release()
   }
 
@@ -144,6 +150,7 @@ export class Branch {
     if (typeof step === 'string') return step
     this.frames.push({ choice, steps: [step], processes: viewsOf(live, step.process) })
     this.violation = live.run.violation
+    this.refusal = live.run.refusal
     return null
   }
 

@@ -1,4 +1,5 @@
 /** Opens a session on a seed, a saved schedule or a fresh cluster. */
+import { describeRefusal } from '../sim/runner/refusal-log.ts'
 import { replaySaved, type SavedRun } from '../sim/schedule/regression-test.ts'
 import { MAX_OUTCOMES } from '../sim/schedule/saved-schedule.ts'
 import type { Schedule } from '../sim/schedule/schedule.ts'
@@ -41,12 +42,13 @@ export async function openSession(target: DebugTarget, signal: AbortSignal): Pro
   const { choices, ...start } = schedule
   const branch = await Branch.load({ mode, bug, ...start }, choices, signal)
   const session = new DebugSession(branch, origin, target.kind === 'saved' ? target.file : undefined)
-  if (branch.violation !== null) session.goTo(branch.length)
+  if (branch.violation !== null || branch.refusal !== null) session.goTo(branch.length)
   const [firstSkipped] = branch.skipped
   const source = target.kind === 'seed' ? `sim finds that ${origin} violates` : 'the saved run violated'
   const warnings = [
     ...(firstSkipped === undefined ? [] : [`${plural(branch.skipped.length, 'saved step')} can no longer be replayed: ${firstSkipped}`]),
-    ...(expected == null || expected === branch.violation?.invariant
+    ...(branch.refusal === null ? [] : [`this run has no verdict, because ${describeRefusal(branch.refusal)}`]),
+    ...(expected == null || branch.refusal !== null || expected === branch.violation?.invariant
       ? []
       : [`${source} ${expected}, but the replay here does not violate that rule`]),
   ]
@@ -70,6 +72,7 @@ function scheduleOf(target: DebugTarget): { schedule: Schedule; origin: string; 
 
 /** Says what to do first. */
 export function firstAdvice({ branch, start, branches }: DebugSession): string {
+  if (branch.refusal !== null) return 'the run ends at code that the simulator cannot run. Type "back" or "help"'
   if (branch.length === 0) {
     const [operation] = operationNames(start.mode)
     const example = start.mode.operations.includes('put') ? 'put city Oslo' : operation

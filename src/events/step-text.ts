@@ -1,5 +1,6 @@
 /** Formats steps as numbered text, for `sim`, `explore`, the debugger and failing regression tests. */
 
+import { isClient } from '../protocol/endpoint-ids.ts'
 import { SYNC_CAUSE } from '../protocol/step-phrases.ts'
 import { formatNamedMessage, formatValue } from '../user-protocol/step-text.ts'
 import { groupBy } from '../util/group-by.ts'
@@ -18,12 +19,54 @@ export interface StepTextOptions {
   arrives?(message: MessageName): boolean
 }
 
+interface RunTextOptions extends Pick<StepTextOptions, 'width'> {
+  /** Whether consecutive steps that only repeat a client's earlier retries share one line. */
+  readonly foldsRetries?: boolean
+}
+
 /** Formats a whole run. A start that changes and sends nothing is left out. */
-export function formatSteps(steps: readonly Step[], { width = TEXT_WIDTH }: Pick<StepTextOptions, 'width'> = {}): string[] {
+export function formatSteps(steps: readonly Step[], { width = TEXT_WIDTH, foldsRetries = false }: RunTextOptions = {}): string[] {
   const delivered = new Set(steps.flatMap(({ kind, message }) => (kind === 'deliver' && message !== undefined ? [keyOf(message)] : [])))
   const arrives = (message: MessageName): boolean => delivered.has(keyOf(message))
   const isQuiet = (step: Step): boolean => step.kind === 'start' && step !== steps.at(-1) && stepDetails(step).length === 0
-  return steps.flatMap((step) => (isQuiet(step) ? [] : formatStep(step, { width, arrives })))
+  const shown = steps.filter((step) => !isQuiet(step))
+  const originals = foldsRetries ? findRepeatedRetries(shown, { arrives }) : new Map<Step, number>()
+  const groups: Step[][] = []
+  for (const [at, step] of shown.entries()) {
+    if (originals.has(step) && originals.has(shown[at - 1] as Step)) groups.at(-1)?.push(step)
+    else groups.push([step])
+  }
+  return groups.flatMap((group) =>
+    group.length > 1 ? formatRetries(group, originals, width) : group.flatMap((step) => formatStep(step, { width, arrives })),
+  )
+}
+
+/**
+ * Maps each step that repeats a retry to the number of the first step with the same text and details. The last step is never a repeat,
+ * since the run's result comes from it.
+ */
+function findRepeatedRetries(steps: readonly Step[], options: StepTextOptions): Map<Step, number> {
+  const retries = steps.slice(0, -1).filter((step) => retryingClient(step) !== undefined)
+  const alike = groupBy(retries, (step) =>
+    JSON.stringify([step.text, step.message?.body, step.sent.map(({ body }) => body), stepDetails(step, options)]),
+  )
+  return new Map([...alike.values()].flatMap(([first, ...later]) => later.map((step) => [step, first?.number ?? 0] as const)))
+}
+
+/** Returns the client whose timer sends a message in this step, or whose message arrives, if the step shows no other effect. */
+function retryingClient({ kind, process, message, changes, notes, sent }: Step): string | undefined {
+  if (changes.length > 0 || notes.length > 0) return undefined
+  const parties = kind === 'timer' && sent.length > 0 ? [process] : kind === 'deliver' ? [message?.from, message?.to] : []
+  return parties.find((id): id is string => typeof id === 'string' && isClient(id))
+}
+
+function formatRetries(group: readonly Step[], originals: ReadonlyMap<Step, number>, width: number): string[] {
+  const range = `${String(group[0]?.number).padStart(3)}-${group.at(-1)?.number}. `
+  const clients = [...new Set(group.map(retryingClient))].join(', ')
+  const repeats = [...groupBy(group, (step) => originals.get(step))].map(
+    ([number, { length }]) => `step ${number} (${length === 1 ? 'once' : `${length} times`})`,
+  )
+  return hang(range, `retries of ${clients} repeat ${repeats.join(', ')}`, CONTINUATION_INDENT, width)
 }
 
 /** Formats one step: its number and sentence, and its details below them. Control characters are escaped. */

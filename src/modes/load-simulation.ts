@@ -21,8 +21,8 @@ export async function withSimulation(given: Mode, overrides: SimOverrides = {}):
   return { ...mode, simulation, ...(simulation.situations !== undefined && { situations: simulation.situations }) }
 }
 
-export async function loadSimulatedMode(nameOrPath = DEFAULT_MODE, baseDir?: string): Promise<SimulatedMode> {
-  return withSimulation(await loadMode(nameOrPath, baseDir))
+export async function loadSimulatedMode(nameOrPath = DEFAULT_MODE, baseDir?: string, overrides?: SimOverrides): Promise<SimulatedMode> {
+  return withSimulation(await loadMode(nameOrPath, baseDir), overrides)
 }
 
 async function loadSimulation(mode: MachineMode, overrides: SimOverrides): Promise<Simulation> {

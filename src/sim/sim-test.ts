@@ -13,6 +13,7 @@ import type { StepDigest } from './invariants/replay-check.ts'
 import type { LastingFaultLimits, LastingFaults } from './liveness/lasting-faults.ts'
 import type { WorldView } from './nemesis/fault-injector.ts'
 import type { ClientRequest, ScriptedFault, SendRequest } from './nemesis/scripted-fault.ts'
+import type { RefusalLog } from './runner/refusal-log.ts'
 import type { Scenario, ScenarioChanges } from './runner/scenario.ts'
 import type { SimEndpoint } from './world/endpoint.ts'
 import type { World, WorldObserver } from './world/world.ts'
@@ -132,8 +133,10 @@ export interface SimTest extends Partial<ProcessViews> {
   onFaultsEnd?(): void
   /** Why a run without a violation proves nothing. Null if it does. */
   readonly whyUndecided?: string | null
-  /** The steps so far, if the code may be nondeterministic. Each seed then runs twice, and the steps must be equal. */
+  /** The steps so far, if the code may be nondeterministic. A seed may then run twice, and the steps must be equal. */
   readonly stepDigests?: readonly StepDigest[] | undefined
+  /** The limits of the simulator that the code has met. A refusal replaces whatever else ended the run. */
+  readonly refusals?: RefusalLog
   /** Runs the final checks, and throws Violation if one fails. */
   checkRecovery(phase: RecoveryPhase): void
   /** Runs the history checkers. Returns null if all verdicts are valid. */

@@ -1,10 +1,13 @@
 /** The simulator's entry point: runs one seed through its fault phase and recovery phase, and returns the verdict. */
+
 import type { HistoryEvent } from '../history/event-types.ts'
 import { withPureGlobals } from './invariants/determinism-guard.ts'
-import { compareRuns } from './invariants/replay-check.ts'
+import { compareRuns, type StepDigest } from './invariants/replay-check.ts'
 import type { RecordedAction } from './nemesis/fault-actions.ts'
+import { describeRefusal } from './runner/refusal-log.ts'
 import { type SimViolation, toViolation } from './runner/run-violation.ts'
 import type { ScenarioChanges } from './runner/scenario.ts'
+import type { RemarkedSeed } from './runner/seed-remarks.ts'
 import { SimRun, type SimStats } from './runner/sim-run.ts'
 import type { SimTest } from './sim-test.ts'
 import type { SimulatedMode } from './simulation.ts'
@@ -26,15 +29,16 @@ export interface SimOptions {
   readonly observer?: WorldObserver
   /** Records no trace unless the seed fails, and then runs it again to get the trace's rows and hash. This is faster if most seeds pass. */
   readonly rowsOnDemand?: boolean
+  /** Skips the second run, which checks that an object role is deterministic, unless the seed fails. */
+  readonly repeatsOnlyFailure?: boolean
 }
 
-export interface SimResult {
-  readonly seed: number
+export interface SimResult extends RemarkedSeed {
   /** The run's outcome. `thin`: too few operations succeeded, or a check lacked evidence. `unknown`: it is undecided. */
   readonly verdict: 'valid' | 'invalid' | 'thin' | 'unknown'
   readonly scenario: string
   readonly violation?: SimViolation
-  /** Why the verdict is `unknown`, if a directed scenario did not reach its end. */
+  /** Why the verdict is `unknown`, if the code was refused or a directed scenario did not reach its end. */
   readonly whyUndecided?: string
   /** A hash of all events, equal for identical runs. Null if no trace was recorded. */
   readonly traceHash: string | null
@@ -45,13 +49,18 @@ const STEP_TAIL_ROWS = 60
 
 /** Runs one seed. The same mode, seed and bug give the same result, byte for byte. */
 export function simulate(options: SimOptions): SimResult {
-  const isTraced = options.rowsOnDemand !== true
   const test = drawTest(options)
-  const first = runSeed(options, isTraced, test)
-  const difference = findDifference(options, test, first)
-  if (difference !== null) return { ...first, verdict: 'invalid', violation: difference }
+  const first = runSeed(options, options.rowsOnDemand !== true, test)
+  if (test.stepDigests === undefined) return withTrace(options, first)
+  const isTrusted = options.repeatsOnlyFailure === true && first.violation === undefined
+  if (isTrusted || first.refusal !== undefined) return { ...first, isRepeated: false }
+  return { ...(repeatSeed(options, test.stepDigests, first) ?? withTrace(options, first)), isRepeated: true }
+}
+
+/** Adds the last rows of the trace to a violation. */
+function withTrace(options: SimOptions, first: SimResult): SimResult {
   if (first.violation === undefined) return first
-  const result = isTraced ? first : runSeed(options, true)
+  const result = options.rowsOnDemand === true ? runSeed(options, true) : first
   const { violation } = result
   // A second run passes only if the code is nondeterministic. The failure still counts.
   if (violation === undefined) return first
@@ -74,17 +83,19 @@ export function rowsUpTo(options: SimOptions, untilUs: number, maxRows: number):
   return { rows: rows.slice(-maxRows), omitted: Math.max(0, count - maxRows) }
 }
 
-/** If the test records its steps, runs the seed again, unobserved, and returns how the runs differ. */
-function findDifference(options: SimOptions, { stepDigests }: SimTest, first: SimResult): SimViolation | null {
-  if (stepDigests === undefined) return null
+/** Runs the seed again, unobserved. Returns the result that replaces the first one, or null if the runs are equal. */
+function repeatSeed(options: SimOptions, stepDigests: readonly StepDigest[], first: SimResult): SimResult | null {
   const { mode, seed, bug = 'none', skipsFaultPhase = false } = options
   const test = drawTest(options)
   const second = runSeed({ mode, seed, bug, skipsFaultPhase }, false, test)
+  if (second.refusal !== undefined) return second
   const difference = compareRuns(
     { steps: stepDigests, brokenRule: first.violation?.invariant },
     { steps: test.stepDigests ?? [], brokenRule: second.violation?.invariant },
   )
-  return difference && toViolation({ error: difference }, stepDigests.at(-1)?.atUs ?? 0, new SimTrace(null, false))
+  if (difference === null) return null
+  const violation = toViolation({ error: difference }, stepDigests.at(-1)?.atUs ?? 0, new SimTrace(null, false))
+  return { ...first, verdict: 'invalid', violation }
 }
 
 function drawTest({ mode, seed, changes }: SimOptions): SimTest {
@@ -112,7 +123,9 @@ function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTes
   } catch (error) {
     violation = toViolation({ error: test.explainError?.(error) ?? error }, run.nowUs, trace)
   }
-  const whyUndecided = violation === undefined ? (test.whyUndecided ?? null) : null
+  const { first: refusal = null, notes = [] } = test.refusals ?? {}
+  if (refusal !== null) violation = undefined
+  const whyUndecided = refusal !== null ? describeRefusal(refusal) : violation === undefined ? (test.whyUndecided ?? null) : null
   const verdict = violation !== undefined ? 'invalid' : whyUndecided !== null ? 'unknown' : passVerdict
   options.onFaults?.(run.faultActions)
   options.onHistory?.(run.history, violation?.witness ?? [])
@@ -122,6 +135,8 @@ function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTes
     scenario: test.description,
     ...(violation && { violation }),
     ...(whyUndecided !== null && { whyUndecided }),
+    ...(refusal !== null && { refusal }),
+    ...(notes.length > 0 && { notes }),
     traceHash: trace.hash(),
     stats: run.stats(),
   }

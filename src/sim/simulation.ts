@@ -17,6 +17,8 @@ export interface SimOverrides {
   readonly settings?: Settings | undefined
   /** The name of the directed scenario that every seed runs. */
   readonly scenario?: string | undefined
+  /** For marking, where every submission needs a result: a refusal is an ordinary error, which the code may catch. */
+  readonly refusalsAreMistakes?: boolean | undefined
 }
 
 /** The names that the violations of a mode's rules have. */

@@ -23,7 +23,7 @@ import { DurableState } from './durable-state.ts'
 import type { Lie } from './lies.ts'
 import { LiveObject } from './live-object.ts'
 import { copyPlain } from './plain-data.ts'
-import { ProtocolMistake } from './protocol-errors.ts'
+import { ProtocolMistake, type StepRefusal } from './protocol-errors.ts'
 import { ownInstance, type Program, roleOf } from './resolved-definition.ts'
 import { abandonOperation, type Effects, initialState, type ProcessEvent, type ProcessState } from './run-handler.ts'
 import { timerName } from './step-text.ts'
@@ -60,6 +60,7 @@ export interface HandlerObserver {
   before(event: ProcessEvent): void
   /** Gets each line that the handler prints. Omitted if nobody reads them. */
   printed?(line: string): void
+  readonly onRefusal?: ((refusal: StepRefusal) => void) | undefined
   /** Called after each handler. The handler's changes are durable once the log is synced to position `upTo`; null if they already are. */
   after(effects: Effects, upTo: number | null, output: Output): void
 }
@@ -197,8 +198,10 @@ export class RoleMachine implements Machine {
     const { id, nodes, settings, bug, random, lie, signatures } = this.#options
     const { nowUs, wallMs, output } = turn
     const { incarnation, lostDisk } = this.#start
-    const [nowMs, reachable] = [nowUs / 1000, this.#reachable]
-    const environment = { id, nodes, settings, bug, random, lie, signatures, incarnation, lostDisk, nowMs, wallMs, reachable }
+    const nowMs = nowUs / 1000
+    const reachable = this.#reachable
+    const onRefusal = this.observer?.onRefusal
+    const environment = { id, nodes, settings, bug, random, lie, signatures, incarnation, lostDisk, nowMs, wallMs, reachable, onRefusal }
     this.observer?.before(event)
     const effects = this.#process.handle(event, environment, (changes) => {
       if (isFlood)

@@ -6,6 +6,7 @@ import type { Signatures } from '../protocol/signatures.ts'
 import type { RuntimeMessage } from './default-client.ts'
 import type { Lie } from './lies.ts'
 import { copyPlain } from './plain-data.ts'
+import type { StepRefusal } from './protocol-errors.ts'
 
 /** The name of the timer that calls a client's `request` handler again, to resend the operation. */
 export const RESEND_TIMER = '$resend'
@@ -43,6 +44,8 @@ export type ProcessEvent =
   | { readonly kind: 'action'; readonly name: string; readonly args: Arguments }
 
 export interface Environment {
+  /** Gets each refusal that the step of an object role met, also if the step then throws. */
+  readonly onRefusal?: ((refusal: StepRefusal) => void) | undefined
   readonly id: Id
   readonly nodes: readonly Id[]
   readonly incarnation: number

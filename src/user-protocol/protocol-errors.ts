@@ -30,6 +30,14 @@ export class Refusal extends ProtocolMistake {
   }
 }
 
+/** A refusal that a step of an object role met. */
+export interface StepRefusal {
+  /** One line with the user's file and line, the node, and the reason. */
+  readonly why: string
+  /** `caught` includes code that throws another error in its place. */
+  readonly handling: 'uncaught' | 'caught' | 'feature-detection'
+}
+
 /** Calls `work`, and adds the refusals that it meets to `refusals`, whether or not it catches them. */
 export function collectRefusals<T>(refusals: Refusal[], work: () => T): T {
   const outer = collected

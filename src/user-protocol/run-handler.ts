@@ -6,7 +6,16 @@ import { RESERVED_HANDLERS } from './definition-check.ts'
 import { Step } from './handler-effects.ts'
 import type { LiveObject } from './live-object.ts'
 import { type Effects, type Environment, type ProcessEvent, type ProcessState, RESEND_TIMER } from './process-state.ts'
-import { explainError, ProtocolMistake, reservedType, suggest } from './protocol-errors.ts'
+import {
+  collectRefusals,
+  explainError,
+  ProtocolMistake,
+  packagePlaceOf,
+  Refusal,
+  reservedType,
+  type StepRefusal,
+  suggest,
+} from './protocol-errors.ts'
 import { hasObjectRole, type Program } from './resolved-definition.ts'
 import { withOptionDefaults } from './settings.ts'
 import { setRunningEnvironment } from './sources.ts'
@@ -32,7 +41,8 @@ export function handle(
   const step = new Step(program, state, environment, object)
   const outer = setRunningEnvironment(environment)
   try {
-    dispatch(step, event)
+    if (object === null) dispatch(step, event)
+    else dispatchWithRefusals(step, event)
     afterwards?.()
     return step.effects
   } catch (error) {
@@ -50,6 +60,31 @@ function explainStep({ locate, name, file }: Program, id: Id, { running, object 
   if (literal !== undefined && object === null && !explained.message.includes(reservedType(literal.type)))
     explained.message += `. See also ${literal.place}: ${reservedType(literal.type)}`
   return explained
+}
+
+function dispatchWithRefusals(step: Step, event: ProcessEvent): void {
+  const { program, environment } = step
+  const report = (refusal: Refusal, handling: StepRefusal['handling']): void => {
+    // Every node loads the same packages, so the text for feature detection names no node.
+    const isGeneral = handling === 'feature-detection'
+    const why = (): string =>
+      isGeneral ? refusal.message + packagePlaceOf(refusal) : explainStep(program, environment.id, step, refusal).message
+    environment.onRefusal?.({ why: why(), handling })
+  }
+  const refusals: Refusal[] = []
+  let uncaught: Refusal | undefined
+  try {
+    collectRefusals(refusals, () => dispatch(step, event))
+  } catch (error) {
+    // A package may keep the refusal that it caught while it loaded, and throw it at its first use.
+    const cause = (error as Partial<Error> | null | undefined)?.cause
+    if (error instanceof Refusal) uncaught = error
+    else if (cause instanceof Refusal) report(cause, 'caught')
+    throw error
+  } finally {
+    if (uncaught !== undefined) report(uncaught, 'uncaught')
+    for (const refusal of refusals) if (refusal !== uncaught) report(refusal, refusal.isFeatureDetection ? 'feature-detection' : 'caught')
+  }
 }
 
 function dispatch(step: Step, event: ProcessEvent): void {

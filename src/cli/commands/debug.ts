@@ -125,5 +125,6 @@ async function runLines(context: CliContext, { session, title, warnings }: Opene
       if (!isInteractive) return exitOfError(error)
     }
   }
+  if (session.branch.refusal !== null) return exit.unknown
   return session.branch.violation === null ? exit.passed : exit.failed
 }

@@ -82,7 +82,7 @@ export async function joinCommand(context: CliContext, paths: readonly string[],
       const uncounted = simFiles.filter(({ report: part }) => part.mode === mode && part.coverage === undefined)
       const missing = uncounted.map(({ file }) => `${file} was made without --coverage, so its seeds are missing from the coverage table`)
       if (missing.length > 0) codes.push(reportGaps(context, { missing, notes: [] }))
-      else if (isComplete) codes.push(exit.failed)
+      else if (isComplete && !sims.some((part) => part.mode === mode && part.refusals !== undefined)) codes.push(exit.failed)
     }
   }
   if (marks !== null && csv !== undefined) {

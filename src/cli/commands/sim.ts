@@ -81,6 +81,7 @@ export async function simCommand(context: CliContext, sim: Command, settings?: S
     return context.modules.simulate({
       ...overrides,
       ...{ seeds, jobs, shard, trace, minimise, allBugs, coverage, ...saving },
+      repeatAll: flags.repeatAll,
       print: (text) => {
         progress.end()
         print(text)

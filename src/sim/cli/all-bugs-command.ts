@@ -3,6 +3,7 @@
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { plural } from '../../util/plural.ts'
 import { type BugResult, runBugs } from '../runner/bug-runner.ts'
+import { describeRefusal } from '../runner/refusal-log.ts'
 import type { SimOverrides, SimulatedMode } from '../simulation.ts'
 
 interface AllBugsArgs extends SimOverrides {
@@ -10,13 +11,14 @@ interface AllBugsArgs extends SimOverrides {
   readonly from: number
   readonly to: number
   readonly jobs?: number | undefined
+  readonly repeatAll?: boolean | undefined
   readonly workerFile?: string | undefined
   readonly shard?: CiSlice | undefined
 }
 
-/** Resolves to the exit code: 0 if all bugs were caught, 2 if there are none, otherwise 1. */
+/** Resolves to the exit code: 0 if all bugs were caught, 2 if there are none, 4 if only refused ones escaped, otherwise 1. */
 export async function runAllBugsCommand(
-  { mode, from, to, nodes, settings, scenario, jobs, workerFile, shard }: AllBugsArgs,
+  { mode, from, to, nodes, settings, scenario, jobs, repeatAll, workerFile, shard }: AllBugsArgs,
   print: (line: string) => void,
 ): Promise<number> {
   if (mode.bugs.length === 0) {
@@ -25,7 +27,7 @@ export async function runAllBugsCommand(
   }
   const width = Math.max(...mode.bugs.map(({ name }) => name.length))
   const results = await runBugs({
-    ...{ mode, from, to, nodes, settings, scenario },
+    ...{ mode, from, to, nodes, settings, scenario, repeatAll },
     ...(jobs !== undefined && { jobs }),
     ...(workerFile !== undefined && { workerFile }),
     ...(shard !== undefined && { shard }),
@@ -34,10 +36,12 @@ export async function runAllBugsCommand(
   const escaped = results.filter(({ caughtBy }) => caughtBy === null).map(({ name }) => name)
   const caught = `sim: ${results.length - escaped.length} of ${results.length} deliberate bugs of ${mode.name} were caught`
   print(escaped.length === 0 ? caught : `${caught}; not caught: ${escaped.join(', ')}`)
-  return escaped.length === 0 ? 0 : 1
+  if (escaped.length === 0) return 0
+  return results.every(({ caughtBy, refusal }) => caughtBy !== null || refusal !== undefined) ? 4 : 1
 }
 
-function formatOutcome({ caughtBy, seed, seeds, scenario, otherRules }: BugResult, expectedRule: string | undefined): string {
+function formatOutcome({ caughtBy, seed, seeds, scenario, otherRules, refusal }: BugResult, expectedRule: string | undefined): string {
+  if (refusal !== undefined) return `no verdict in seed ${refusal.seed}, because ${describeRefusal(refusal)}`
   if (otherRules !== undefined)
     return `NOT caught by "${expectedRule}" in ${plural(seeds, 'seed')}. The bug broke only other rules: "${otherRules.join('", "')}"`
   if (scenario !== undefined) return `caught by "${caughtBy}", in the scenario "${scenario}"`

@@ -1,13 +1,15 @@
 /** The report that `sim --json` writes for a range of seeds, and the table that combines the reports of a split CI run. */
+
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { plural } from '../../util/plural.ts'
-import { fields, list, number, oneOf, optional, text } from '../../util/schema.ts'
+import { boolean, fields, list, number, oneOf, optional, text } from '../../util/schema.ts'
+import { formatRefusals, type SeedRefusal, type SeedRemarks } from '../runner/seed-remarks.ts'
 import type { SeedRangeSummary } from '../runner/seed-worker-pool.ts'
 import type { SearchCounts } from '../search/search-types.ts'
 import type { SituationCount } from './situation-coverage.ts'
 
-export interface SimReport {
+export interface SimReport extends SeedRemarks {
   readonly kind: 'sim'
   readonly mode: string
   readonly bug: string
@@ -19,7 +21,7 @@ export interface SimReport {
   readonly done: number
   readonly valid: number
   /**
-   * The seeds that failed. Below, `thin` lists seeds with too few successful operations, and `unknown` those a checker could not decide.
+   * The seeds that failed. Below, `thin` lists seeds with too few successful operations, and `unknown` those without a verdict.
    */
   readonly invalid: readonly number[]
   readonly thin: readonly number[]
@@ -34,7 +36,7 @@ export interface SimReport {
 /** The counts that reports of earlier versions lack. */
 type NewerCount = 'refused' | 'skipped' | 'replayed' | 'diverged' | 'operations' | 'succeeded'
 
-interface SearchReport extends Omit<SearchCounts, 'undecided' | NewerCount>, Partial<Pick<SearchCounts, NewerCount>> {
+interface SearchReport extends Omit<SearchCounts, 'undecided' | 'remarks' | NewerCount>, Partial<Pick<SearchCounts, NewerCount>> {
   /** The rule that the finding breaks. */
   readonly rule?: string
 }
@@ -47,8 +49,8 @@ export function emptySimReport(header: Omit<ReportHeader, 'seeds'>): SimReport {
 }
 
 export function simReportOf(header: ReportHeader, summary: SeedRangeSummary): SimReport {
-  const { done, valid, invalid, thin, unknown, seconds } = summary
-  return { kind: 'sim', ...header, done, valid, invalid: invalid.map(({ seed }) => seed), thin, unknown, seconds }
+  const { done, valid, invalid, thin, unknown, seconds, remarks } = summary
+  return { kind: 'sim', ...header, done, valid, invalid: invalid.map(({ seed }) => seed), thin, unknown, seconds, ...remarks }
 }
 
 export const isSimReport = fields<SimReport>({
@@ -64,6 +66,9 @@ export const isSimReport = fields<SimReport>({
   thin: list(number),
   unknown: list(number),
   seconds: number,
+  repeated: optional(number),
+  refusals: optional(list(fields<SeedRefusal>({ seed: number, why: text, caught: boolean }))),
+  notes: optional(list(text)),
   coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
   search: optional(
     fields<SearchReport>({
@@ -85,8 +90,9 @@ export const isSimReport = fields<SimReport>({
 })
 
 /** Returns why a search without a finding has no verdict, or null if it has one. */
-export function whyNoVerdict({ search }: Pick<SimReport, 'search'>): string | null {
+export function whyNoVerdict({ search, refusals }: Pick<SimReport, 'search' | 'refusals'>): string | null {
   if (search === undefined || search.rule !== undefined) return null
+  if (refusals !== undefined) return 'the simulator could not run the code in some seeds'
   const { mistake, succeeded, operations = 0 } = search
   if (mistake !== undefined) return `guided runs stopped at a mistake in the protocol. Correct it and search again:\n${mistake}`
   if (succeeded !== 0 || operations === 0) return null
@@ -130,6 +136,7 @@ export function simTable(reports: readonly SimReport[]): readonly string[] {
   return [
     ...alignColumns([['mode', 'seeds', 'run', 'valid', 'invalid', 'undecided', 'thin'], ...rows, ['all', '', ...counts]]),
     ...findings,
+    ...reports.flatMap(formatRefusals),
     ...reports.flatMap((report) => {
       const why = whyNoVerdict(report)
       return why === null ? [] : [`the search of ${report.mode} has no verdict, because ${why}`]

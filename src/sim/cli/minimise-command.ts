@@ -1,10 +1,12 @@
 /** `splitbrain sim --minimise`: shrinks a failing seed and prints the steps of the result. */
+
 import { NOT_FULLY_SHRUNK } from '../../events/saved-steps.ts'
 import { formatStall } from '../../events/stall-text.ts'
 import { BRACKETS_LEGEND, formatSteps } from '../../events/step-text.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
+import { formatRefusals } from '../runner/seed-remarks.ts'
 import { noScheduleMessage, scheduleOfDirectedScenario } from '../schedule/directed-schedule.ts'
 import { describeSchedule, MAX_OUTCOMES } from '../schedule/saved-schedule.ts'
 import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
@@ -25,9 +27,10 @@ const MAX_PRINTED_STEPS = 300
 /** Shrinks the seed's failure, prints the trace, and saves it if asked to. Returns the exit code. */
 export async function runMinimiseCommand(args: SaveArgs, seed: number, limits: MinimiseLimits = {}): Promise<number> {
   const { mode, bug = 'none', print } = args
-  const { schedule, violation, repeats } = scheduleOfSeed({ mode, seed, bug })
+  const { schedule, violation, refusal, repeats } = scheduleOfSeed({ mode, seed, bug })
   const shrunk = violation !== null && repeats ? await shrinkSchedule({ mode, bug, schedule, ...limits }) : null
   if (shrunk !== null) printShrunk(args, shrunk, limits.limitMs)
+  else if (refusal !== null) for (const line of formatRefusals({ refusals: [{ seed, ...refusal }] })) print(line)
   else if (violation === null) print(`seed ${seed} breaks no rule: there is nothing to minimise`)
   else {
     for (const row of violation.tail) print(row)
@@ -36,6 +39,7 @@ export async function runMinimiseCommand(args: SaveArgs, seed: number, limits: M
     print(`the whole run: ${commandHint(`${replayCommandLine(args, seed)} --trace`)}`)
   }
   await saveSeed(args, seed, shrunk)
+  if (refusal !== null) return UNKNOWN
   return shrunk?.ended === 'aborted' ? INTERRUPTED : violation === null ? PASSED : VIOLATION_FOUND
 }
 
@@ -64,7 +68,7 @@ export function printShrunk(args: SaveArgs, shrunk: ShrunkSchedule, limitMs = DE
     const omitted = steps - MAX_PRINTED_STEPS
     const shown = omitted > 0 ? described.steps.slice(omitted) : [...described.starts, ...described.steps]
     for (const line of [BRACKETS_LEGEND, '', ...(omitted > 0 ? [`(${plural(omitted, 'earlier step')} left out)`] : [])]) print(line)
-    for (const line of formatSteps(shown)) print(line)
+    for (const line of formatSteps(shown, { foldsRetries: true })) print(line)
   }
   print('')
   print(`${violation.invariant}: ${violation.why}`)

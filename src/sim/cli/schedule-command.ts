@@ -19,8 +19,15 @@ export function runScheduleCommand(args: SavedRun & SaveArgs & { readonly file: 
   const warning = args.shrinkingStopped === true ? [NOT_FULLY_SHRUNK] : []
   const lines = [
     ...warning,
-    ...[BRACKETS_LEGEND, '', ...formatSteps(result.steps), ...(hidden > 0 ? [`(up to ${hidden} later steps are not shown)`] : []), ''],
+    ...[
+      BRACKETS_LEGEND,
+      '',
+      ...formatSteps(result.steps, { foldsRetries: true }),
+      ...(hidden > 0 ? [`(up to ${hidden} later steps are not shown)`] : []),
+      '',
+    ],
     ...(departure.length > 0 ? [...departure, ''] : []),
+    ...(result.run.test.refusals?.notes ?? []).flatMap((note) => hang('note: ', note, 6)),
     ...hang(result.status.padEnd(9), result.why, 9),
     ...formatStall(result.violation?.isStall ? explainStall({ ...args, schedule: made }) : null),
     ...warning,

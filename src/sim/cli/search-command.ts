@@ -1,10 +1,12 @@
 /** `splitbrain sim --for`: searches for a violation, and prints its shrunk run. */
+
 import { randomInt } from 'node:crypto'
 import { formatCiSlice } from '../../util/ci-slice.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { parseSeed } from '../../util/seed-range.ts'
 import { explainRule } from '../invariants/rule-meanings.ts'
+import { formatRefusals, formatRepeated } from '../runner/seed-remarks.ts'
 import type { SearchCounts } from '../search/search-types.ts'
 import { runSearch, type SearchOptions, type SearchSummary } from '../search/search-workers.ts'
 import { shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
@@ -20,7 +22,7 @@ export interface SearchLimits {
   showProgress?(text: string): boolean
 }
 
-export interface SearchCommandArgs extends SaveArgs, Pick<SearchOptions, 'shard' | 'workerFile'> {
+export interface SearchCommandArgs extends SaveArgs, Pick<SearchOptions, 'shard' | 'repeatAll' | 'workerFile'> {
   /** The seed of the search. By default it is random. */
   readonly seeds?: string | undefined
   readonly jobs?: number | undefined
@@ -37,7 +39,7 @@ const INTERRUPTED = 130
 const LINE_SECONDS = 10
 
 export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signal, showProgress }: SearchLimits): Promise<number> {
-  const { mode, bug = 'none', nodes, settings, jobs, shard, workerFile, print } = args
+  const { mode, bug = 'none', nodes, settings, jobs, shard, repeatAll, workerFile, print } = args
   const seed = args.seeds === undefined ? randomInt(1, 1_000_000_000) : parseSeed(args.seeds)
   if (seed === null) {
     print(`sim: with --for, --seeds must be a single seed, not ${args.seeds}`)
@@ -47,7 +49,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   if (!isGuided) print(`sim: running random seeds. Guided runs must copy the state of a node, which is not plain data in ${mode.name}`)
   let nextLineSeconds = LINE_SECONDS
   const summary = await runSearch({
-    ...{ mode, bug, nodes, settings, seed, limitMs, shard, signal },
+    ...{ mode, bug, nodes, settings, seed, limitMs, shard, repeatAll, signal },
     ...(jobs !== undefined && { jobs }),
     ...(workerFile !== undefined && { workerFile }),
     onProgress: (counts, seconds) => {
@@ -64,10 +66,13 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   print(`sim: searched ${seconds.toFixed(1)} s on ${plural(summary.jobs, 'thread')} from seed ${seed}`)
   print(`sim: ${formatCounts(counts, isGuided)}`)
   if (isGuided) for (const line of describeReplays(counts)) print(`sim: ${line}`)
+  for (const line of [...formatRepeated(counts.remarks, counts.seeds), ...formatRefusals(counts.remarks)]) print(line)
   if (found === null) {
-    const why = whyNoVerdict({ search: counts })
-    print(`sim: ${plural(counts.steps, 'step')}; ${counts.recoveries + counts.seeds} runs and seeds had a recovery phase`)
-    if (counts.undecided.length > 0) print(`sim: the checkers reached no verdict for the seeds ${counts.undecided.slice(0, 10).join(' ')}`)
+    const why = whyNoVerdict({ search: counts, ...counts.remarks })
+    const recovered = counts.recoveries + counts.seeds - (counts.remarks.refusals === undefined ? 0 : counts.undecided.length)
+    print(`sim: ${plural(counts.steps, 'step')}; ${recovered} runs and seeds had a recovery phase`)
+    if (counts.undecided.length > 0 && counts.remarks.refusals === undefined)
+      print(`sim: the checkers reached no verdict for the seeds ${counts.undecided.slice(0, 10).join(' ')}`)
     if (why !== null) print(`sim: no verdict, because ${why}`)
     else print(`sim: no violation found${isInterrupted ? ' so far' : ''}. This is not a proof: a longer search may find one`)
     if (args.out !== undefined || args.save !== undefined) print('sim: nothing was saved')
@@ -113,12 +118,13 @@ function describeReplays({ replayed, refused, skipped, diverged }: SearchCounts)
 }
 
 function reportOf({ mode, bug = 'none', shard }: SearchCommandArgs, seed: number, { counts, seconds, found }: SearchSummary): SimReport {
-  const { undecided, ...numbers } = counts
+  const { undecided, remarks, ...numbers } = counts
   const { runs, seeds } = counts
   const invalid = found === null ? [] : [found.searchSeed]
   return {
     ...{ kind: 'sim', mode: mode.name, bug, seeds: String(seed), ...(shard !== undefined && { shard: formatCiSlice(shard) }) },
     ...{ done: runs + seeds, valid: runs + seeds - invalid.length - undecided.length, invalid, thin: [], unknown: undecided, seconds },
+    ...remarks,
     search: { ...numbers, ...(found !== null && { rule: found.violation.invariant }) },
   }
 }

@@ -9,6 +9,7 @@ import { parseSeedRange } from '../../util/seed-range.ts'
 import { describeFailure, explainRule } from '../invariants/rule-meanings.ts'
 import { explainStuckSeed } from '../liveness/stall-explanation.ts'
 import { defaultSettings } from '../runner/scenario.ts'
+import { formatRefusals, formatRepeated } from '../runner/seed-remarks.ts'
 import { runSeeds, type SeedRangeSummary } from '../runner/seed-worker-pool.ts'
 import { namesOwnScenario } from '../schedule/directed-schedule.ts'
 import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
@@ -33,6 +34,7 @@ export interface SimCommandArgs extends SaveArgs {
   readonly minimise?: boolean
   readonly minimiseLimits?: MinimiseLimits
   readonly allBugs?: boolean
+  readonly repeatAll?: boolean | undefined
   /** Whether to count the rare situations that the mode declares, and to fail if one of them occurs in no seed. */
   readonly coverage?: boolean
   readonly shard?: CiSlice | undefined
@@ -50,7 +52,7 @@ const MAX_SEEDS = 10_000_000
 /** A seed with too few successful operations proves nothing. If more than this fraction of seeds are like that, the result is undecided. */
 const MAX_VACUOUS_SHARE = 0.05
 
-/** Runs the seeds. Exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a checker gave up, or too few operations succeeded). */
+/** Runs the seeds. Exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a refusal, a checker gave up, or too few successes). */
 export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const { mode, print } = args
   const { seeds = '1' } = args
@@ -105,6 +107,8 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     mode,
     from,
     to,
+    firstSeed: allSeeds[0],
+    repeatAll: args.repeatAll,
     ...overrides,
     ...(args.bug !== undefined && { bug: args.bug, maxInvalid: 1 }),
     ...(args.jobs !== undefined && { jobs: args.jobs }),
@@ -126,9 +130,12 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     )
   const { coverage } = simReport
   if (coverage !== undefined) for (const line of coverageTable(mode.name, coverage, summary.done)) print(line)
-  for (const line of formatSummary(summary)) print(line)
+  const { remarks, done } = summary
+  for (const line of [...formatRefusals(remarks), ...formatRepeated(remarks, done), ...formatSummary(summary)]) print(line)
   if (simExitCode(summary) === UNKNOWN) explainThinSeeds(args, summary)
   if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
+  // A refused seed stops early, so it cannot show that a situation never occurs.
+  if (remarks.refusals !== undefined) return simExitCode(summary)
   if (args.shard === undefined) return VIOLATION_FOUND
   print('sim: this shard ran only some of the seeds. To check the coverage of all shards together, run "splitbrain join"')
   return simExitCode(summary)
@@ -160,6 +167,7 @@ function traceSeed(options: SimOptions, print: (line: string) => void): number {
     const meaning = explainRule(options.mode, violation.invariant)
     if (meaning !== null) print(meaning)
   }
+  for (const note of result.notes ?? []) print(`note: ${note}`)
   if (result.whyUndecided !== undefined) print(result.whyUndecided)
   print(
     `seed ${seed} ${verdict}: ${scenario}; ${stats.opsOk} ok, ${stats.opsInfo} unknown, ${formatCounters(stats.marks)}; trace ${traceHash}`,

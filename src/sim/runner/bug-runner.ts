@@ -5,9 +5,10 @@ import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import { type SimResult, simulate } from '../simulate.ts'
 import type { SimOverrides, SimulatedMode } from '../simulation.ts'
 import { hasDirectedScenario, runDirectedScenario } from '../simulation.ts'
+import type { SeedRefusal } from './seed-remarks.ts'
 import { runSeeds, type SeedRange } from './seed-worker-pool.ts'
 
-export interface BugRunOptions extends Pick<SeedRange, 'from' | 'to' | keyof SimOverrides | 'jobs' | 'workerFile'> {
+export interface BugRunOptions extends Pick<SeedRange, 'from' | 'to' | keyof SimOverrides | 'jobs' | 'repeatAll' | 'workerFile'> {
   readonly mode: SimulatedMode
   readonly shard?: CiSlice
   onBug?(result: BugResult): void
@@ -23,6 +24,8 @@ export interface BugResult {
   readonly seeds: number
   /** The protocol's directed scenario that exposed the bug, if it ran by name. */
   readonly scenario?: string
+  /** The first seed that the simulator refused, if the bug was not caught. */
+  readonly refusal?: SeedRefusal
   /** The rules that the bug violated, if the rule that should catch it is not among them. */
   readonly otherRules?: readonly string[]
 }
@@ -48,7 +51,7 @@ export async function runBugs(options: BugRunOptions): Promise<readonly BugResul
 }
 
 async function runBug(options: BugRunOptions, name: string, idleWorkers: Worker[]): Promise<BugResult> {
-  const { mode, from, to, nodes, settings, scenario, jobs, workerFile } = options
+  const { mode, from, to, nodes, settings, scenario, jobs, repeatAll, workerFile } = options
   const directed = hasDirectedScenario(mode, name) ? tryDirectedScenario(mode, name) : null
   if (directed !== null) return directed
   const wantedRule = mode.simulation.expectedRules?.get(name)
@@ -65,8 +68,8 @@ async function runBug(options: BugRunOptions, name: string, idleWorkers: Worker[
     const result = simulate({ mode, seed: from, bug: name, changes: { directed: each } })
     if (isCatch(result)) return { name, caughtBy: result.violation?.invariant ?? null, seed: from, seeds: 1, scenario: each }
   }
-  const { invalid, done } = await runSeeds({
-    ...{ mode, from, to, nodes, settings, scenario, wantedRule, idleWorkers },
+  const { invalid, done, remarks } = await runSeeds({
+    ...{ mode, from, to, nodes, settings, scenario, wantedRule, repeatAll, idleWorkers },
     bug: name,
     maxInvalid: wantedRule === undefined ? 1 : MAX_OTHER_VIOLATIONS,
     ...(jobs !== undefined && { jobs }),
@@ -75,7 +78,15 @@ async function runBug(options: BugRunOptions, name: string, idleWorkers: Worker[
   // Take the lowest failing seed. Seeds start in order and always run to the end, so every lower seed has been tried.
   const first = invalid.find(isCatch)
   if (first?.violation !== undefined) return { name, caughtBy: first.violation.invariant, seed: first.seed, seeds: first.seed - from + 1 }
-  return { name, caughtBy: null, seed: null, seeds: done, ...(otherRules.size > 0 && { otherRules: [...otherRules] }) }
+  const [refusal] = remarks.refusals ?? []
+  return {
+    name,
+    caughtBy: null,
+    seed: null,
+    seeds: done,
+    ...(refusal && { refusal }),
+    ...(otherRules.size > 0 && { otherRules: [...otherRules] }),
+  }
 }
 
 /** Runs the hand-written scenario for this bug, if any. It is tried before random seeds, which would rarely expose such a bug. */

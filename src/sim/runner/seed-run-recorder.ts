@@ -1,4 +1,5 @@
 /** Runs a seed or a schedule, and collects what a saved run folder needs: server and link states, faults, messages, history and verdict. */
+
 import type { MessageRecord } from '../../events/event-types.ts'
 import type { RunDescription, RunMoment, RunVerdict } from '../../events/simulated-run-data.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -16,6 +17,7 @@ import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
 import { drawSimTest } from '../simulation.ts'
 import { messagesIn } from '../world/datagram-decoder.ts'
 import type { World, WorldObserver } from '../world/world.ts'
+import { describeRefusal } from './refusal-log.ts'
 
 /** Interval at which the servers' status is recorded. It is also recorded whenever a process or a link changes state. */
 const SAMPLE_US = 5 * MS
@@ -61,7 +63,9 @@ export function describeScheduleRun({ mode, bug = 'none', schedule }: ScheduleIn
       moments.push({ atUs: run.nowUs, kind: kind === 'restart' ? 'undone' : 'fault', text: describeChoice(choice) })
   }
   const violation = run.judge()
-  const verdict = verdictOf(violation === null ? { verdict: 'valid' } : { verdict: 'invalid', violation })
+  const verdict = verdictOf(
+    violation === null ? { verdict: 'valid', ...(run.refusal && { refusal: run.refusal }) } : { verdict: 'invalid', violation },
+  )
   return {
     title: `a schedule from seed ${seed} of ${mode.name}: ${run.test.description}`,
     ...{ mode: mode.name, seed, bug, reproduce, endUs: Math.ceil(run.nowUs), history: run.run.history },
@@ -74,7 +78,8 @@ function noteOf(row: string, atUs: number): RunMoment {
   return { atUs, kind: 'note', text: row.replace(/^\s*\S+ /, '') }
 }
 
-function verdictOf({ violation, verdict }: Pick<SimResult, 'violation' | 'verdict'>): RunVerdict {
+function verdictOf({ violation, verdict, refusal }: Pick<SimResult, 'violation' | 'verdict' | 'refusal'>): RunVerdict {
+  if (refusal !== undefined) return { name: 'simulation', verdict: 'unknown', why: describeRefusal(refusal) }
   if (violation !== undefined) return { name: violation.invariant, verdict: 'invalid', why: violation.why }
   if (verdict === 'valid') return { name: 'simulation', verdict, why: 'no rule was broken' }
   return { name: 'simulation', verdict: 'unknown', why: verdict === 'thin' ? 'too few operations succeeded' : 'a check could not decide' }

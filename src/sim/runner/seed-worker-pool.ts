@@ -6,8 +6,10 @@ import type { MachineMode } from '../../protocol/machine-mode.ts'
 import { handleOf, type ModeHandle } from '../../protocol/mode-handle.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { tellWorkersOfInspector } from '../../util/io/inspector-state.ts'
+import { FIRST_REPEATED_SEEDS } from '../invariants/replay-check.ts'
 import type { SimResult } from '../simulate.ts'
 import type { SimOverrides } from '../simulation.ts'
+import { mergeRemarks, remarksOf, type SeedRemarks } from './seed-remarks.ts'
 import { SEED_WORKER_HEAP } from './v8-settings.ts'
 
 export interface SeedRange extends SimOverrides {
@@ -22,6 +24,10 @@ export interface SeedRange extends SimOverrides {
   readonly maxInvalid?: number
   /** Stop as soon as a seed violates this rule. */
   readonly wantedRule?: string | undefined
+  /** Whether every seed of an object role runs twice. By default the first seeds, the failing ones and a sample do. */
+  readonly repeatAll?: boolean | undefined
+  /** The first seed of the whole range, if this is a shard of it. */
+  readonly firstSeed?: number
   readonly workerFile?: string
   /**
    * Workers that earlier ranges of the same mode and overrides have left. The range takes its workers from here and puts them back, and the
@@ -49,10 +55,11 @@ export interface SeedRangeSummary {
   readonly invalid: readonly SimResult[]
   /** The seeds in which too few operations succeeded for the run to prove anything. */
   readonly thin: readonly number[]
-  /** Seeds whose history a checker could not decide. */
+  /** Seeds that were refused, or whose history a checker could not decide. */
   readonly unknown: readonly number[]
   readonly seconds: number
   readonly totals: SimTotals
+  readonly remarks: SeedRemarks
 }
 
 export interface SeedJob {
@@ -60,6 +67,8 @@ export interface SeedJob {
   readonly bug: string
   readonly overrides: SimOverrides
   readonly seeds: readonly number[]
+  /** Every seed below this one runs twice, if the protocol has an object role. */
+  readonly repeatsBelow: number
 }
 
 const SEEDS_PER_JOB = 4
@@ -74,6 +83,7 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
   const invalid: number[] = []
   // A search for the first failure would waste the rest of a batch.
   const seedsPerJob = maxInvalid === 1 ? 1 : SEEDS_PER_JOB
+  const repeatsBelow = range.repeatAll === true ? Number.POSITIVE_INFINITY : (range.firstSeed ?? from) + FIRST_REPEATED_SEEDS
   let valid = 0
   let next = from
   let isFound = false
@@ -81,7 +91,7 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
     if (isFound || next > to || invalid.length >= maxInvalid) return null
     const seeds: number[] = []
     while (seeds.length < seedsPerJob && next <= to) seeds.push(next++)
-    return { mode: handleOf(mode), bug, overrides: { nodes, settings, scenario }, seeds }
+    return { mode: handleOf(mode), bug, overrides: { nodes, settings, scenario }, seeds, repeatsBelow }
   }
   const onResults = (batch: readonly SimResult[]): void => {
     for (const result of batch) {
@@ -151,5 +161,6 @@ function summarize(results: readonly SimResult[], seconds: number): SeedRangeSum
     unknown: withVerdict('unknown').map(({ seed }) => seed),
     seconds,
     totals,
+    remarks: ordered.map(remarksOf).reduce(mergeRemarks, {}),
   }
 }

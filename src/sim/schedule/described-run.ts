@@ -8,6 +8,7 @@ import type { Mode } from '../../protocol/mode.ts'
 import { formatNamedMessage } from '../../user-protocol/step-text.ts'
 import type { Json } from '../../util/exact-json.ts'
 import { isObject } from '../../util/schema.ts'
+import { describeRefusal } from '../runner/refusal-log.ts'
 import type { ProcessViews } from '../sim-test.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import { describeChoice, kindOf } from './choice-text.ts'
@@ -93,7 +94,7 @@ export class DescribedRun {
     const changes = process === null || kind === 'network' ? [] : this.#readChanges(process, kind)
     const handlers = process === null ? [] : this.#handlersOf(process)
     const sent = this.#describeSent(process, run.messages.all.slice(sentBefore))
-    const wasStopped = run.violation !== null && sent.length === 0
+    const wasStopped = run.wasStopped && sent.length === 0
     const hasUnsent = process !== null && handlers.length > 0 && (wasStopped || 'unsynced' in choice)
     const step: Step = {
       ...{ number: run.choices.length, atUs: run.nowUs, kind, process, handlers, changes, sent },
@@ -101,7 +102,7 @@ export class DescribedRun {
       ...(message !== undefined && { message }),
       ...(isDuplicate && { isDuplicate }),
       ...(kind === 'network' && { isDropped: choice.does === 'drop' }),
-      notes: [...this.#notesOf(process), ...(hasUnsent ? this.#unsentOf(process, wasStopped) : [])],
+      notes: [...this.#notesOf(process), ...(hasUnsent ? this.#unsentOf(process, wasStopped) : []), ...this.#refusalNotes()],
       state: process === null ? null : this.stateOf(process),
       ...(process !== null && { timers: this.timersOf(process) }),
     }
@@ -162,6 +163,10 @@ export class DescribedRun {
     // After a batched sync, the messages leave only in the process's next turn.
     if (process.state === 'down' || !(isWriting || process.hasInput)) this.#held.forget(process.id)
     return left.map((sent) => this.messageOf(sent))
+  }
+
+  #refusalNotes(): string[] {
+    return this.run.refusal === null ? [] : [describeRefusal(this.run.refusal)]
   }
 
   #isWriting(id: EndpointId): boolean {

@@ -3,6 +3,7 @@
 import type { Step } from '../../events/step-types.ts'
 import { plural } from '../../util/plural.ts'
 import { compareRuns, type DigestedRun } from '../invariants/replay-check.ts'
+import { describeRefusal } from '../runner/refusal-log.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import { type Adaptation, type Departure, SavedReplay, type SavedRun } from './saved-replay.ts'
 import { MAX_OUTCOMES } from './saved-schedule.ts'
@@ -34,8 +35,10 @@ export interface RegressionResult {
  */
 export function runRegressionTest(saved: SavedRun): RegressionResult {
   const result = judgeReplay(replaySaved(saved), saved)
-  if (result.status === 'failed' || result.run.test.stepDigests === undefined) return result
-  const violation = compareRuns(digestOf(result), digestOf(judgeReplay(replaySaved(saved), saved)))
+  if (result.status === 'failed' || result.run.refusal !== null || result.run.test.stepDigests === undefined) return result
+  const second = judgeReplay(replaySaved(saved), saved)
+  if (second.run.refusal !== null) return second
+  const violation = compareRuns(digestOf(result), digestOf(second))
   return violation === null ? result : { ...result, status: 'failed', why: violation.message }
 }
 
@@ -86,6 +89,7 @@ function judgeReplay(replay: SavedReplay, { schedule, violates }: SavedRun): Reg
     const other = violates === null || violates === violation.invariant ? '' : ` (the saved run broke "${violates}")`
     return { ...found, status: 'failed', why: `${when}"${violation.invariant}" is broken${other}: ${violation.why}` }
   }
+  if (run.refusal !== null) return { ...found, status: 'unknown', why: describeRefusal(run.refusal) }
   const doubt = staleReason(replay, made) ?? undecidedReason(run)
   if (doubt !== null) return { ...found, status: 'unknown', why: doubt }
   return { ...found, status: 'passed', why: `no rule is broken in ${plural(made, 'step')}, or in the recovery phase` }

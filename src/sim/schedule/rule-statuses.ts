@@ -7,6 +7,7 @@ import type { RuleNames } from '../simulation.ts'
 import type { ScheduleRun } from './schedule-run.ts'
 
 export const AFTER_RECOVERY = 'it is checked after the recovery phase'
+const REFUSED = 'the run stopped at code that the simulator cannot run'
 const STOPPED = 'a violation stopped the run before this rule was checked'
 
 /** `names` are the rules that the run itself checks. The test evaluates any others. */
@@ -15,7 +16,7 @@ export function ruleStatuses(run: ScheduleRun, { always, atEnd, history }: RuleN
   const verdicts = collectVerdicts(() => {
     judged.violation = run.judge()
   })
-  const wasStopped = run.violation !== null
+  const { wasStopped, refusal } = run
   const hasRecovered = run.isOver && !wasStopped
   const status = (name: string, kind: RuleStatus['kind'], whyOpen: string | null): RuleStatus =>
     whyOpen === null ? { name, kind, status: 'holds' } : { name, kind, status: 'open', why: whyOpen }
@@ -29,6 +30,7 @@ export function ruleStatuses(run: ScheduleRun, { always, atEnd, history }: RuleN
       .map((name) => status(name, 'atEnd', hasRecovered ? null : AFTER_RECOVERY)),
     ...[...checks].map((name) => status(name, 'history', whyUndecided(name, verdicts, judged.violation !== null))),
   ]
+  if (refusal !== null) return rules.map(({ name, kind }) => status(name, kind, REFUSED))
   if (judged.violation === null) return rules
   const { invariant: name, why } = judged.violation
   const violated = rules.find((rule) => rule.name === name && rule.status === 'violated') ?? rules.find((rule) => rule.name === name)

@@ -1,4 +1,5 @@
 /** Replays a schedule one choice at a time, on the same world, workload and checks as a seed. */
+
 import type { PendingTimer } from '../../events/step-types.ts'
 import { unreachable } from '../../protocol/assert.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
@@ -6,6 +7,7 @@ import { type EndpointId, STREAMS } from '../../protocol/machine.ts'
 import { withPureGlobals } from '../invariants/determinism-guard.ts'
 import { lastingFaultsOf, lastingFaultsProblem } from '../liveness/lasting-faults.ts'
 import { applyFaultAction, isApplicable } from '../nemesis/fault-actions.ts'
+import type { RunRefusal } from '../runner/refusal-log.ts'
 import { type SimViolation, toViolation } from '../runner/run-violation.ts'
 import type { Scenario } from '../runner/scenario.ts'
 import { SimRun, type SimRunOptions } from '../runner/sim-run.ts'
@@ -64,8 +66,18 @@ export class ScheduleRun implements SteppedRun {
     return this.run.nowUs
   }
 
+  /** The refusal that ended the run, which then has no verdict. */
+  get refusal(): RunRefusal | null {
+    return this.test.refusals?.first ?? null
+  }
+
+  /** Whether a violation or a refusal has ended the run. */
+  get wasStopped(): boolean {
+    return this.violation !== null || this.refusal !== null
+  }
+
   get isOver(): boolean {
-    return this.violation !== null || this.#hasRecovered
+    return this.wasStopped || this.#hasRecovered
   }
 
   get scenario(): Scenario {
@@ -166,9 +178,9 @@ export class ScheduleRun implements SteppedRun {
     })
   }
 
-  /** Returns the violation that ended the run, or else the one that the history so far shows. */
+  /** Returns the violation that ended the run, or else the one that the history so far shows. A refused run has none. */
   judge(): SimViolation | null {
-    if (this.violation !== null) return this.violation
+    if (this.wasStopped) return this.violation
     try {
       const result = this.test.checkHistory(this.run.history)
       if (result?.verdict.verdict === 'invalid') return toViolation(result, this.nowUs, this.#trace)
@@ -187,8 +199,9 @@ export class ScheduleRun implements SteppedRun {
     }
   }
 
-  #violationOf(error: unknown): SimViolation {
-    return toViolation({ error: this.test.explainError?.(error) ?? error }, this.nowUs, this.#trace)
+  #violationOf(error: unknown): SimViolation | null {
+    const violation = toViolation({ error: this.test.explainError?.(error) ?? error }, this.nowUs, this.#trace)
+    return this.refusal === null ? violation : null
   }
 
   #apply(choice: Choice): void {

@@ -1,5 +1,7 @@
 /** What `sim --for` expects of a mode's guided search, and what a search reports. */
+
 import type { SimViolation } from '../runner/run-violation.ts'
+import type { SeedRemarks } from '../runner/seed-remarks.ts'
 import type { Schedule } from '../schedule/schedule.ts'
 
 /** A failing run: a plain seed, or else a schedule. */
@@ -13,9 +15,10 @@ export interface SearchCounts {
   /** The guided runs, and those of them that ended with a recovery phase. */
   runs: number
   recoveries: number
-  /** The plain seeds, and those of them whose history a checker could not decide. */
+  /** The plain seeds, and those of them without a verdict. */
   seeds: number
   undecided: number[]
+  remarks: SeedRemarks
   /** The steps of nodes, in the simulator and in the fast engine. */
   steps: number
   /** The features reached, summed over the epochs. */
@@ -35,7 +38,18 @@ export interface SearchCounts {
 
 export function emptyCounts(): SearchCounts {
   const confirmations = { refused: 0, skipped: 0, replayed: 0, diverged: 0 }
-  return { runs: 0, recoveries: 0, seeds: 0, undecided: [], steps: 0, features: 0, ...confirmations, operations: 0, succeeded: 0 }
+  return {
+    runs: 0,
+    recoveries: 0,
+    seeds: 0,
+    undecided: [],
+    remarks: {},
+    steps: 0,
+    features: 0,
+    ...confirmations,
+    operations: 0,
+    succeeded: 0,
+  }
 }
 
 /**

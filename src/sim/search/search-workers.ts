@@ -1,15 +1,18 @@
 /** Runs one search on each worker thread, until one finds a violation or the time is over. */
+
 import { setMaxListeners } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { handleOf } from '../../protocol/mode-handle.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { seedAfter } from '../../util/seed-range.ts'
+import { mergeRemarks } from '../runner/seed-remarks.ts'
 import { runWorker, type SeedJob, type SeedRange } from '../runner/seed-worker-pool.ts'
 import type { SimOverrides } from '../simulation.ts'
 import { emptyCounts, type Finding, type SearchCounts } from './search-types.ts'
 
 /** Asks a worker to go on with the search of this seed. It answers after the first run that ends later than `forMs`. */
-export interface SearchJob extends Omit<SeedJob, 'seeds'> {
+export interface SearchJob extends Omit<SeedJob, 'seeds' | 'repeatsBelow'> {
+  readonly repeatAll: boolean
   readonly searchSeed: number
   readonly forMs: number
 }
@@ -20,7 +23,7 @@ export interface SearchReply {
   readonly finding: Finding | null
 }
 
-export interface SearchOptions extends Pick<SeedRange, 'mode' | 'bug' | 'jobs' | 'workerFile' | keyof SimOverrides> {
+export interface SearchOptions extends Pick<SeedRange, 'mode' | 'bug' | 'jobs' | 'repeatAll' | 'workerFile' | keyof SimOverrides> {
   /** The seed of the first search. The other workers and shards take the following ones. */
   readonly seed: number
   readonly limitMs: number
@@ -40,7 +43,7 @@ export interface SearchSummary {
 const SLICE_MS = 250
 
 export async function runSearch(options: SearchOptions): Promise<SearchSummary> {
-  const { mode, bug = 'none', nodes, settings, seed, limitMs, signal, jobs = availableParallelism() } = options
+  const { mode, bug = 'none', nodes, settings, seed, limitMs, signal, repeatAll = false, jobs = availableParallelism() } = options
   const { part, of } = options.shard ?? { part: 1, of: 1 }
   const startMs = performance.now()
   const elapsedMs = (): number => performance.now() - startMs
@@ -53,7 +56,14 @@ export async function runSearch(options: SearchOptions): Promise<SearchSummary> 
     const nextJob = (): SearchJob | null =>
       counts.has(searchSeed) && elapsedMs() >= limitMs
         ? null
-        : { mode: handleOf(mode), bug, overrides: { nodes, settings }, searchSeed, forMs: Math.min(SLICE_MS, limitMs - elapsedMs()) }
+        : {
+            mode: handleOf(mode),
+            bug,
+            overrides: { nodes, settings },
+            searchSeed,
+            repeatAll,
+            forMs: Math.min(SLICE_MS, limitMs - elapsedMs()),
+          }
     return runWorker({ ...options, signal: stop.signal }, nextJob, ({ counts: own, finding }: SearchReply) => {
       counts.set(searchSeed, own)
       if (finding === null) return options.onProgress?.(sumOf(counts.values()), elapsedMs() / 1000)
@@ -71,9 +81,10 @@ export async function runSearch(options: SearchOptions): Promise<SearchSummary> 
 
 function sumOf(parts: Iterable<SearchCounts>): SearchCounts {
   const sum = emptyCounts()
-  for (const { undecided, mistake, ...numbers } of parts) {
+  for (const { undecided, remarks, mistake, ...numbers } of parts) {
     for (const name of Object.keys(numbers) as (keyof typeof numbers)[]) sum[name] += numbers[name]
     sum.undecided = sum.undecided.concat(undecided)
+    sum.remarks = mergeRemarks(sum.remarks, remarks)
     if (mistake !== undefined) sum.mistake ??= mistake
   }
   return sum

@@ -1,6 +1,9 @@
 /** The search of one thread of `sim --for`: plain seeds, and guided runs if the mode has them. */
+
 import { type Random, seededRandom } from '../../protocol/random.ts'
+import { FIRST_REPEATED_SEEDS, isSampledSeed } from '../invariants/replay-check.ts'
 import type { Scenario } from '../runner/scenario.ts'
+import { mergeRemarks, remarksOf } from '../runner/seed-remarks.ts'
 import { simulate } from '../simulate.ts'
 import { drawSimTest, type SimulatedMode } from '../simulation.ts'
 import { emptyCounts, type Finding, type GuidedSearch, type SearchCounts, SIMULATOR_WORK } from './search-types.ts'
@@ -17,9 +20,11 @@ export class Search {
   readonly #bug: string
   readonly #random: Random
   readonly #guided: GuidedSearch | undefined
+  readonly #repeatAll: boolean
   #seedWork = 0
 
-  constructor(mode: SimulatedMode, bug: string, seed: number) {
+  constructor(mode: SimulatedMode, bug: string, seed: number, { repeatAll = false } = {}) {
+    this.#repeatAll = repeatAll
     this.#mode = mode
     this.#bug = bug
     this.#random = seededRandom(`${seed}/search`)
@@ -41,7 +46,10 @@ export class Search {
   #runSeed(): Finding | null {
     const { counts } = this
     const { seed } = drawRandomScenario(this.#mode, this.#random)
-    const { violation, verdict, stats } = simulate({ mode: this.#mode, seed, bug: this.#bug, rowsOnDemand: true })
+    const repeats = this.#repeatAll || counts.seeds < FIRST_REPEATED_SEEDS || isSampledSeed(seed)
+    const result = simulate({ mode: this.#mode, seed, bug: this.#bug, rowsOnDemand: true, repeatsOnlyFailure: !repeats })
+    const { violation, verdict, stats } = result
+    counts.remarks = mergeRemarks(counts.remarks, remarksOf(result))
     counts.seeds++
     counts.steps += stats.steps
     this.#seedWork += SIMULATOR_WORK.start + SIMULATOR_WORK.step * Math.max(stats.steps, stats.messages)

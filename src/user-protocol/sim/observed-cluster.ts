@@ -8,6 +8,7 @@ import { reached, type Situation } from '../../protocol/situations.ts'
 import { PRINT_VERB } from '../../protocol/step-phrases.ts'
 import { createNoopChecker, type InvariantChecker, Violation } from '../../sim/invariants/invariant-checker.ts'
 import { hashData, type StepDigest } from '../../sim/invariants/replay-check.ts'
+import { RefusalLog } from '../../sim/runner/refusal-log.ts'
 import type { Scenario } from '../../sim/runner/scenario.ts'
 import type { OutgoingMessage, RunAccess } from '../../sim/sim-test.ts'
 import { DurableState } from '../durable-state.ts'
@@ -69,6 +70,9 @@ export class ObservedCluster {
   readonly operations: { readonly op: Op; readonly result?: Result }[] = []
   /** A digest of each handler call. Kept only if the protocol has an object role. */
   readonly stepDigests: StepDigest[] | undefined
+  readonly refusals = new RefusalLog()
+  /** See `SimOverrides.refusalsAreMistakes`. Set it before the run. */
+  refusalsAreMistakes = false
   /** The value of the lie's setting for each node that lies or has lied. */
   readonly #lies = new Map<Id, string>()
   readonly #incarnations = new Map<Id, number>()
@@ -220,6 +224,7 @@ export class ObservedCluster {
     this.#interceptInputs(id, machine)
     let handler = ''
     machine.observer = {
+      onRefusal: this.refusalsAreMistakes ? undefined : this.refusals.add,
       before: (event) => {
         handler = handlerName(event)
         if (event.kind === 'invoke') this.operations.push({ op: event.op })
@@ -239,6 +244,7 @@ export class ObservedCluster {
       ...(this.#rows !== null && { printed: (line) => this.#rows?.print(line) }),
       ...(onHandler !== undefined && { printed: (line) => note?.(`${PRINT_VERB} ${line}`) }),
       after: (effects, upTo, output) => {
+        this.refusals.stopIfRefused()
         const { state } = machine
         this.stepDigests?.push({
           atUs: this.#run?.now() ?? 0,

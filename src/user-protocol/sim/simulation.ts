@@ -12,6 +12,7 @@ import type { FaultModel } from '../../sim/fault-model.ts'
 import type { HistoryCheckResult } from '../../sim/invariants/history-checks.ts'
 import { type InvariantChecker, Stall, Violation } from '../../sim/invariants/invariant-checker.ts'
 import type { ScriptedFault } from '../../sim/nemesis/scripted-fault.ts'
+import type { RefusalLog } from '../../sim/runner/refusal-log.ts'
 import { defaultSettings, type ScenarioChanges } from '../../sim/runner/scenario.ts'
 import type { DirectedPhase, OutgoingMessage, ProgressCheck, RecoveryPhase, RunAccess, SimTest } from '../../sim/sim-test.ts'
 import { simulate } from '../../sim/simulate.ts'
@@ -133,6 +134,7 @@ class CustomSimTest implements SimTest {
     }
     this.workload = new CustomWorkload(program, this.scenario, () => this.#run?.now() ?? 0)
     this.#cluster = new ObservedCluster(mode, program, this.scenario, (client, result) => this.workload.onEnded(client, result))
+    this.#cluster.refusalsAreMistakes = overrides.refusalsAreMistakes === true
     this.checker = this.#cluster.checker
     this.#finalOperations = new FinalOperations(program, this.workload, this.#cluster, seededRandom(`${seed}/recovery`))
   }
@@ -209,6 +211,10 @@ class CustomSimTest implements SimTest {
     return this.#isControl ? undefined : this.#cluster.stepDigests
   }
 
+  get refusals(): RefusalLog {
+    return this.#cluster.refusals
+  }
+
   get cluster(): ObservedCluster {
     return this.#cluster
   }
@@ -281,14 +287,18 @@ class CustomSimTest implements SimTest {
 
   #requireAnswersWithoutFaults(): void {
     const { seed, nodes, settings } = this.scenario
-    const drawTest: Simulation['drawTest'] = (mode, _, changes) => new CustomSimTest(mode, this.#program, seed, changes, {}, true)
-    const { violation } = simulate({
+    const { refusalsAreMistakes } = this.#cluster
+    const drawTest: Simulation['drawTest'] = (mode, _, changes) =>
+      new CustomSimTest(mode, this.#program, seed, changes, { refusalsAreMistakes }, true)
+    const { violation, refusal = null } = simulate({
       mode: { ...this.#mode, situations: [], simulation: { drawTest } },
       seed,
       bug: this.#run?.bug ?? 'none',
       skipsFaultPhase: true,
       changes: { nodes, settings, network: FAULT_FREE_NETWORK },
     })
+    this.refusals.first ??= refusal
+    this.refusals.stopIfRefused()
     if (violation !== undefined) throw new Violation(violation.invariant, violation.why)
   }
 

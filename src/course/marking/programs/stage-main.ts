@@ -9,6 +9,7 @@ import { describeSchedule, MAX_OUTCOMES } from '../../../sim/schedule/saved-sche
 import { scheduleOfSeed } from '../../../sim/schedule/seed-schedule.ts'
 import { shrinkSchedule } from '../../../sim/shrinking/schedule-shrinker.ts'
 import { simulate } from '../../../sim/simulate.ts'
+import type { SimulatedMode } from '../../../sim/simulation.ts'
 import { compileProtocol } from '../../../user-protocol/loader/compile-with-imports.ts'
 import type { CompiledProtocol } from '../../../user-protocol/loader/compiled-protocol.ts'
 import { messageOf } from '../../../util/error-message.ts'
@@ -40,8 +41,12 @@ function checkImports({ of, allowed }: NonNullable<StageOptions['imports']>): vo
   if (foreign !== undefined) throw new Error(`line ${foreign.line} imports a file that is not in the handout. Remove that import`)
 }
 
+function loadSubmission(): Promise<SimulatedMode> {
+  return loadSimulatedMode(job.file, undefined, { refusalsAreMistakes: true })
+}
+
 async function shrinkSeed({ seed, limitMs }: NonNullable<StageOptions['shrink']>): Promise<StageReport> {
-  const mode = await loadSimulatedMode(job.file)
+  const mode = await loadSubmission()
   Atomics.store(current, 0, seed)
   const { schedule, violation, repeats } = scheduleOfSeed({ mode, seed, bug: 'none' })
   if (violation === null) return { kind: 'passed' }
@@ -54,7 +59,7 @@ async function shrinkSeed({ seed, limitMs }: NonNullable<StageOptions['shrink']>
 
 /** Simulates the stage's seeds and returns the result. The stage passes exactly if `sim --stage` would exit with code 0. */
 async function runSeeds(): Promise<StageReport> {
-  const mode = await loadSimulatedMode(job.file)
+  const mode = await loadSubmission()
   const thin: number[] = []
   const unseen = new Set(mode.situations?.map(({ name }) => name))
   for (let seed = 1; seed <= job.seeds; seed++) {

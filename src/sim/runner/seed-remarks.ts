@@ -1,0 +1,62 @@
+/** What a range of seeds or a search reports beside its verdicts: refusals, notes, and how many seeds ran twice. */
+import { plural } from '../../util/plural.ts'
+import { describeRefusal, type RunRefusal } from './refusal-log.ts'
+
+/** The limit on each list. A refusal's text names its node and handler, so one cause may have many texts. */
+const MAX_LISTED = 10
+const MAX_PRINTED_REFUSALS = 3
+
+export interface SeedRefusal extends RunRefusal {
+  readonly seed: number
+}
+
+/** A member is absent if there is nothing to say. */
+export interface SeedRemarks {
+  /** The number of seeds that ran a second time, to check that they are deterministic. Only for a protocol with an object role. */
+  readonly repeated?: number
+  /** The first seed of each different refusal. These seeds have the verdict `unknown`. */
+  readonly refusals?: readonly SeedRefusal[]
+  readonly notes?: readonly string[]
+}
+
+/** The remarks on one seed, which are part of its result. */
+export interface RemarkedSeed {
+  readonly seed: number
+  readonly refusal?: RunRefusal
+  /** What does not affect the verdict, but the user should know. */
+  readonly notes?: readonly string[]
+  /** Whether the seed ran twice. Absent if guards make the code deterministic. */
+  readonly isRepeated?: boolean
+}
+
+export function remarksOf({ seed, isRepeated, refusal, notes }: RemarkedSeed): SeedRemarks {
+  return {
+    ...(isRepeated !== undefined && { repeated: Number(isRepeated) }),
+    ...(refusal !== undefined && { refusals: [{ seed, ...refusal }] }),
+    ...(notes !== undefined && { notes }),
+  }
+}
+
+export function mergeRemarks(first: SeedRemarks, second: SeedRemarks): SeedRemarks {
+  const all = [...(first.refusals ?? []), ...(second.refusals ?? [])]
+  const refusals = all.filter(({ why }, at) => all.findIndex((other) => other.why === why) === at).slice(0, MAX_LISTED)
+  const notes = [...new Set([...(first.notes ?? []), ...(second.notes ?? [])])].slice(0, MAX_LISTED)
+  return {
+    ...((first.repeated ?? second.repeated) !== undefined && { repeated: (first.repeated ?? 0) + (second.repeated ?? 0) }),
+    ...(refusals.length > 0 && { refusals }),
+    ...(notes.length > 0 && { notes }),
+  }
+}
+
+export function formatRefusals({ refusals = [], notes = [] }: SeedRemarks): string[] {
+  return [
+    ...notes.map((note) => `note: ${note}`),
+    ...refusals.slice(0, MAX_PRINTED_REFUSALS).map((refusal) => `seed ${refusal.seed} has no verdict, because ${describeRefusal(refusal)}`),
+  ]
+}
+
+export function formatRepeated({ repeated, refusals }: SeedRemarks, seeds: number): string[] {
+  if (repeated === undefined || (repeated === 0 && refusals !== undefined)) return []
+  const advice = repeated < seeds ? '; --repeat-all checks every seed' : ''
+  return [`sim: ${repeated} of ${plural(seeds, 'seed')} ran twice, to check that the code is deterministic${advice}`]
+}
