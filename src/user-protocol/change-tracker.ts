@@ -8,6 +8,7 @@
 import { isBytes } from '../util/io/bytes.ts'
 import { copyPlain, isScalar, type Path, setOwn } from './plain-data.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
+import type { Containers } from './realm.ts'
 import { WatchedBytes } from './watched-bytes.ts'
 
 type Key = string | number
@@ -21,6 +22,8 @@ export type Change =
   | readonly ['set', Path, key: Key, value: unknown]
   | readonly ['delete', Path, key: Key]
   | readonly ['splice', Path, start: number, removed: number, inserted: number]
+
+const OWN_CONTAINERS: Containers = { Object, Array }
 
 /** The most elements by which one assignment may extend an array. */
 const MAX_NEW_SLOTS = 1_000_000
@@ -65,6 +68,21 @@ interface Journal {
   changes: Change[]
   isOpen: boolean
   readonly notesTableKeys: boolean
+  readonly reader: Reader | null
+}
+
+/** Code that reads the state from another context. */
+interface Reader {
+  readonly global: Containers | undefined
+}
+
+interface TrackerOptions {
+  /** Unless the code calls `noteTableKey`, any key may be data, and objects hide their inherited members. */
+  readonly notesTableKeys?: boolean
+  /** See `WatchedBytes`. */
+  readonly keepsReferences?: boolean
+  /** The proxies have the prototypes of this reader's context, so that they equal its literals. */
+  readonly reader?: Reader | null
 }
 
 export class ChangeTracker<T extends object> {
@@ -72,10 +90,9 @@ export class ChangeTracker<T extends object> {
   readonly view: T
   readonly #journal: Journal
 
-  /** Unless the code calls `noteTableKey`, any key may be data, and objects hide their inherited members. */
-  constructor(root: T, notesTableKeys = false, keepsReferences = false) {
+  constructor(root: T, { notesTableKeys = false, keepsReferences = false, reader = null }: TrackerOptions = {}) {
     const bytes = new WatchedBytes(keepsReferences)
-    this.#journal = { branches: new WeakMap(), touched: new Set(), bytes, changes: [], isOpen: false, notesTableKeys }
+    this.#journal = { branches: new WeakMap(), touched: new Set(), bytes, changes: [], isOpen: false, notesTableKeys, reader }
     this.view = new Branch(this.#journal, root as Container, null, '').proxy as T
   }
 
@@ -123,12 +140,32 @@ class Branch implements ProxyHandler<Container> {
     this.has = (this.#array === null ? Object.hasOwn : undefined) as Branch['has']
     this.#parent = parent
     this.#key = key
+    if (journal.reader !== null) Object.assign(this, Branch.#FOREIGN_TRAPS)
     this.proxy = new Proxy<Container>(raw, this)
     journal.branches.set(raw, this)
   }
 
+  /** These traps would slow down plain roles, so a branch has them only for a reader in another context. */
+  static readonly #FOREIGN_TRAPS = {
+    getPrototypeOf(this: Branch): object {
+      return this.#prototype()
+    },
+    // Node's deep comparison reads the values in descriptors.
+    getOwnPropertyDescriptor(this: Branch, raw: Container, name: string | symbol): PropertyDescriptor | undefined {
+      const descriptor = Reflect.getOwnPropertyDescriptor(raw, name)
+      if (typeof descriptor?.value === 'object' && !isBytes(descriptor.value)) descriptor.value = this.get(raw, name)
+      return descriptor
+    },
+  }
+
+  #prototype(): object {
+    const global = this.#journal.reader?.global ?? OWN_CONTAINERS
+    return this.#array === null ? global.Object.prototype : global.Array.prototype
+  }
+
   get(raw: Container, name: Key | symbol): unknown {
-    const value = raw[name as Key]
+    const value =
+      this.#journal.reader === null || Object.hasOwn(raw, name) ? raw[name as Key] : Reflect.get(this.#prototype(), name, this.proxy)
     const noted = tableKey
     tableKey = undefined
     // The proxy may hide the inherited `toString`, so provide the conversion that a template string needs.
@@ -277,7 +314,7 @@ class Branch implements ProxyHandler<Container> {
   }
 
   #splice(array: unknown[], start: number, count: number, items: readonly unknown[]): unknown[] {
-    const removed = Array.from({ length: count }, (_, i) => this.get(this.#raw, start + i))
+    const removed = (this.#journal.reader?.global ?? OWN_CONTAINERS).Array.from({ length: count }, (_, i) => this.get(this.#raw, start + i))
     this.#resize(array, start, count, items.length)
     for (const [i, item] of items.entries()) this.set(this.#raw, start + i, item)
     return removed

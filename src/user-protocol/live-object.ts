@@ -1,12 +1,12 @@
 /** Runs the object of an object role for one incarnation of its process, in a realm of its own. */
 import { assert } from '../protocol/assert.ts'
 import type { Data, Id, Message, ObjectHandlers, Op, State } from '../protocol/public/types.ts'
-import { StepMe } from './handler-context.ts'
 import type { ObjectRunner, Step } from './handler-effects.ts'
+import { ObjectMe } from './object-me.ts'
 import { copyPlain, isPlainObject, setOwn } from './plain-data.ts'
 import type { ProcessState } from './process-state.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
-import type { Realm } from './realm.ts'
+import type { Containers, Realm } from './realm.ts'
 import { roleOf } from './resolved-definition.ts'
 import { handlerSources } from './sources.ts'
 
@@ -19,7 +19,7 @@ type Handlers = ObjectHandlers<Message, State, unknown, object>
 interface Started {
   readonly realm: Realm
   readonly handlers: Handlers
-  readonly me: StepMe
+  readonly me: ObjectMe
 }
 
 /** A message or a request, as a call of its handler. */
@@ -45,12 +45,17 @@ export class LiveObject implements ObjectRunner {
     this.#state = state
   }
 
+  /** The classes of the object's realm; undefined before the start. */
+  get global(): Containers | undefined {
+    return this.#started?.realm.global
+  }
+
   start(step: Step): void {
     const { program, environment } = step
     assert(program.file !== undefined, "an object role comes from a user's file")
     const realm = program.file.openRealm(handlerSources)
     const handlers = roleOf({ ...program, definition: realm.definition }, environment.id)?.handlers as Handlers
-    const me = new StepMe(step)
+    const me = new ObjectMe(step, realm)
     this.#started = { realm, handlers, me }
     this.#enter(step, 'create')
     realm.loop.run(() =>

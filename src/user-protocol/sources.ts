@@ -29,6 +29,11 @@ export function isInHandler(): boolean {
   return running !== null
 }
 
+/** Identifies the start of the process whose handler is running: each has a random generator of its own. */
+export function runningProcess(): object | null {
+  return running?.random ?? null
+}
+
 /** Whether a handler or a workload is running. */
 export function hasRandom(): boolean {
   return running !== null || workloadRandom !== null

@@ -16,8 +16,9 @@ export class TrackedProcess {
     this.#object = object
     this.#program = program
     this.#state = state
-    this.#disk = new ChangeTracker(state.durable, program.file !== undefined, hasObjectRole(program.definition))
-    this.#memory = new ChangeTracker({ memory: state.memory }, program.file !== undefined)
+    const options = { notesTableKeys: program.file !== undefined, reader: object }
+    this.#disk = new ChangeTracker(state.durable, { ...options, keepsReferences: hasObjectRole(program.definition) })
+    this.#memory = new ChangeTracker({ memory: state.memory }, options)
   }
 
   /** As `handle`. `afterwards` gets the changes to the durable state. */

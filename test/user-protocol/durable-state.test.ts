@@ -150,7 +150,7 @@ describe('stored bytes', () => {
   })
 
   it('records a write through a reference from an earlier step', () => {
-    const tracker = new ChangeTracker({ page: Uint8Array.of(1) }, false, true)
+    const tracker = new ChangeTracker({ page: Uint8Array.of(1) }, { keepsReferences: true })
     tracker.open()
     const { page } = tracker.view
     expect(tracker.settle()).toEqual([])

@@ -83,6 +83,7 @@ function standInsFor(seeded: SeededGlobals) {
     Math: Object.freeze({ ...Object.fromEntries(mathMembers), random: seeded.random }),
     structuredClone: Object.freeze(cloneState),
     performance: seeded.performance,
+    ...seeded.classes,
     crypto: seeded.crypto,
     process: overlay('process', () => process, processMembers),
   }

@@ -52,7 +52,7 @@ export function evaluateMode(source: ModeSource, write?: (line: string) => void)
             'this role was made by p.objectRole, but through an alias or inside a package, where Splitbrain cannot detect it. Write p.objectRole(…) in one of your own files',
           )
         const { host, exported } = instances.open(source.path, sources)
-        return { definition: protocolOf(exported), loop: host.loop, adopt: (value) => host.adopt(value) }
+        return { definition: protocolOf(exported), loop: host.loop, global: host.global, adopt: (value) => host.adopt(value) }
       },
       watchBuiltIns() {
         const snapshot = BuiltInSnapshot.take()

@@ -1,8 +1,11 @@
 /** Builds JavaScript's and Node's functions for time and randomness on the given sources, so that a seed repeats their results. */
 import { ProtocolMistake } from '../protocol-errors.ts'
-import type { Sources } from '../sources.ts'
+import { handlerSources, runningProcess, type Sources } from '../sources.ts'
 import { overlay } from './overlay.ts'
+import { observerClass } from './performance-observer.ts'
 import { type Defer, seededCrypto } from './seeded-crypto.ts'
+import { setClockOf, standInDate, standInIntl } from './seeded-dates.ts'
+import { seededPerformance, Timeline } from './seeded-performance.ts'
 
 const NS_PER_MS = 1e6
 const NS_PER_SECOND = 1_000_000_000n
@@ -12,6 +15,8 @@ export interface SeededGlobals {
   readonly random: () => number
   readonly Date: DateConstructor
   readonly performance: object
+  /** Further globals: those of the performance timeline, and `Intl` in a shared context. */
+  readonly classes: Readonly<Record<string, unknown>>
   readonly crypto: object
   /** The members to replace in `process`. */
   readonly process: Pick<NodeJS.Process, 'hrtime' | 'uptime'>
@@ -19,43 +24,53 @@ export interface SeededGlobals {
   readonly modules: Readonly<Record<'crypto' | 'perf_hooks', Readonly<Record<string, unknown>>>>
 }
 
-/** `BaseDate` is the `Date` of the context that gets these globals. `defer` runs callbacks such as that of `randomBytes`. */
-export function seededGlobals(sources: Sources, BaseDate: DateConstructor = Date, defer: Defer = refuseCallback): SeededGlobals {
+/**
+ * `global` is the context that gets these globals. A realm's own `Date` and `Intl` are changed; this context's get stand-ins. `defer` runs
+ * callbacks such as that of `randomBytes`.
+ */
+export function seededGlobals(sources: Sources, global: typeof globalThis = globalThis, defer: Defer = refuseCallback): SeededGlobals {
   const random = (): number => sources.random()
-  const now = (): number => sources.nowMs()
+  const now = (): number => Math.floor(sources.wallMs())
   const uptime = (): number => sources.nowMs() / 1000
   const nodeCrypto = seededCrypto(random, defer)
   // Several processes may share these functions. They are frozen, so that none can carry a value.
   for (const shared of [random, now, uptime, ...Object.values(nodeCrypto)]) Object.freeze(shared)
   const webcrypto = overlay('crypto', () => crypto, { getRandomValues: nodeCrypto.getRandomValues, randomUUID: nodeCrypto.randomUUID })
-  const seededPerformance = overlay('performance', () => performance, {
-    now,
-    get timeOrigin() {
-      return sources.wallMs() - sources.nowMs()
-    },
-  })
+  const isShared = global === globalThis
+  const timeline = isShared ? null : new Timeline(() => sources.nowMs())
+  const timing = seededPerformance(sources, timeline === null ? runningTimeline : () => timeline, global)
+  const timingClasses = { ...timing.classes, ...(timeline && { PerformanceObserver: observerClass(timeline, defer, global.Array) }) }
+  const { timerify, eventLoopUtilization } = timing.members
+  const ownPerformance = overlay('performance', () => performance, timing.members, !isShared)
   return {
     random,
-    Date: seededDate(sources, BaseDate),
-    performance: seededPerformance,
+    Date: isShared ? standInDate(now) : setClockOf(global, now),
+    performance: ownPerformance,
+    classes: { ...timingClasses, ...(isShared && 'Intl' in global && { Intl: standInIntl(now) }) },
     crypto: webcrypto,
     process: { hrtime: seededHrtime(sources), uptime },
-    modules: { crypto: { ...nodeCrypto, webcrypto }, perf_hooks: { performance: seededPerformance } },
+    modules: {
+      crypto: { ...nodeCrypto, webcrypto },
+      perf_hooks: { ...timingClasses, performance: ownPerformance, timerify, eventLoopUtilization },
+    },
   }
+}
+
+/** The timelines of processes with plain roles. */
+const timelines = new WeakMap<object, Timeline>()
+/** The marks that were set outside a handler, as while a file loads. Their time is 0, and every process starts with them. */
+const loadMarks = new Map<string, number>()
+
+function runningTimeline(): Timeline {
+  const key = runningProcess()
+  if (key === null) return new Timeline(() => 0, loadMarks)
+  const timeline = timelines.get(key) ?? new Timeline(handlerSources.nowMs, new Map(loadMarks))
+  timelines.set(key, timeline)
+  return timeline
 }
 
 function refuseCallback(): never {
   throw new ProtocolMistake('this callback would run after the handler has returned. Use the form of the function that has no callback')
-}
-
-function seededDate(sources: Sources, BaseDate: DateConstructor): DateConstructor {
-  const now = (): number => Math.floor(sources.wallMs())
-  Object.freeze(now)
-  return new Proxy(BaseDate, {
-    apply: () => new BaseDate(now()).toString(),
-    construct: (target, args, subclass) => Reflect.construct(target, args.length === 0 ? [now()] : args, subclass),
-    get: (target, key) => (key === 'now' ? now : Reflect.get(target, key)),
-  })
 }
 
 function seededHrtime(sources: Sources): NodeJS.HRTime {

@@ -28,11 +28,20 @@ export function trackPromises(context: Context, countIteration: () => void): Con
 
 export interface PromiseListener {
   created(promise: Promise<unknown>): void
+  /** Called before the reaction that will settle this promise, once `watchReactions` has been called. */
+  reacting(promise: Promise<unknown>): void
   settled(promise: Promise<unknown>): void
 }
 
 let listener: PromiseListener | null = null
 let isHooked = false
+let watchesReactions = false
+
+/** This hook slows down all promises of the thread, so it is installed only for code that uses `node:async_hooks`. */
+export function watchReactions(): void {
+  if (!watchesReactions) process.getBuiltinModule('node:v8').promiseHooks.onBefore((promise) => listener?.reacting(promise))
+  watchesReactions = true
+}
 
 /** Sets who is told about this thread's promises, and returns the previous listener. */
 export function listenToPromises(next: PromiseListener | null): PromiseListener | null {

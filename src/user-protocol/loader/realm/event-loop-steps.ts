@@ -2,6 +2,8 @@
 import type { Context } from 'node:vm'
 import { ProtocolMistake, Refusal } from '../../protocol-errors.ts'
 import { CHECK_EVERY, Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
+import { checkCallback } from './check-callback.ts'
+import type { AsyncContext } from './event-loop-async-context.ts'
 import { type ContextPromises, listenToPromises, type PromiseListener, trackPromises } from './event-loop-promises.ts'
 import type { Immediate, Timeout, Timers } from './event-loop-timers.ts'
 
@@ -16,12 +18,6 @@ const ENDLESS_JOBS =
 const HOST_PROMISE =
   'this code calls an asynchronous function of Node that would finish outside the simulation. Use a synchronous function or events instead'
 
-function checkCallback(callback: unknown): CallableFunction {
-  if (typeof callback === 'function') return callback
-  const error = new TypeError(`The "callback" argument must be of type function. Received ${typeof callback}`)
-  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' })
-}
-
 /** Node loads parts of itself at their first use, such as `Headers`, and some make promises then. Only the stack reveals this. */
 function isNodeLoadingItself(): boolean {
   const limit = Error.stackTraceLimit
@@ -35,6 +31,7 @@ export class StepRunner implements PromiseListener {
   readonly immediates = new Map<Immediate, () => void>()
   readonly #promises: ContextPromises
   readonly #timers: Timers
+  readonly #asyncContext: AsyncContext
   readonly #guard = new Guard()
   readonly #ticks: (() => void)[] = []
   readonly #hostPromises: Promise<unknown>[] = []
@@ -43,7 +40,8 @@ export class StepRunner implements PromiseListener {
   #jobs = 0
   #isRunning = false
 
-  constructor(context: Context, timers: Timers) {
+  constructor(context: Context, timers: Timers, asyncContext: AsyncContext) {
+    this.#asyncContext = asyncContext
     this.#timers = timers
     this.#promises = trackPromises(context, this.countIteration)
   }
@@ -67,7 +65,7 @@ export class StepRunner implements PromiseListener {
 
   readonly nextTick = (callback: unknown, ...args: readonly unknown[]): void => {
     const target = this.admit(callback)
-    this.#ticks.push(() => target(...args))
+    this.#ticks.push(this.#asyncContext.bind(() => target(...args)))
   }
 
   readonly queueMicrotask = (callback: unknown): void => {
@@ -77,9 +75,14 @@ export class StepRunner implements PromiseListener {
 
   created(promise: Promise<unknown>): void {
     this.#jobs++
+    this.#asyncContext.notePromise(promise)
     if (promise instanceof this.#promises.Promise || isNodeLoadingItself()) return
     this.#failure ??= { error: new Refusal(HOST_PROMISE) }
     this.#hostPromises.push(promise)
+  }
+
+  reacting(promise: Promise<unknown>): void {
+    this.#asyncContext.enterReaction(promise)
   }
 
   settled(promise: Promise<unknown>): void {
@@ -99,6 +102,7 @@ export class StepRunner implements PromiseListener {
     } finally {
       this.#isRunning = false
       this.#failure = null
+      this.#asyncContext.clear()
       process.nextTick = hostNextTick
       listenToPromises(outerListener)
       // The step has already failed for these promises. A later rejection of one must not end the process.
@@ -133,6 +137,7 @@ export class StepRunner implements PromiseListener {
   #runTask(task: () => void): void {
     this.#ticks.push(task)
     while (this.#ticks.length > 0) {
+      this.#asyncContext.clear()
       this.#promises.enqueue(this.#runTicks)
       this.#promises.drain()
     }

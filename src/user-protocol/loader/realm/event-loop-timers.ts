@@ -1,4 +1,5 @@
 /** Node's `Timeout` and `Immediate` objects in virtual time. The engine decides when a timer fires. */
+import type { AsyncContext } from './event-loop-async-context.ts'
 
 export interface PendingTimer {
   /** The callback's name, numbered if it is in use. It has no delay or running counter, which would change when a run is shrunk. */
@@ -30,7 +31,18 @@ class Handle {
   }
 }
 
-export class Immediate extends Handle {}
+export class Immediate extends Handle {
+  readonly #queue: Map<Immediate, unknown>
+
+  constructor(queue: Map<Immediate, unknown>) {
+    super()
+    this.#queue = queue
+  }
+
+  [Symbol.dispose](): void {
+    this.#queue.delete(this)
+  }
+}
 
 interface TimerState {
   readonly id: number
@@ -74,6 +86,7 @@ export class Timeout extends Handle {
 
 export class Timers {
   readonly #nowMs: () => number
+  readonly #asyncContext: AsyncContext
   /** The timers by name, in the order in which they were armed. */
   readonly #armed = new Map<string, { readonly state: TimerState; readonly pending: PendingTimer }>()
   /** For each label, a number below which all names are in use. It keeps setting many timers linear. */
@@ -81,7 +94,8 @@ export class Timers {
   #sorted: readonly PendingTimer[] | null = null
   #lastId = 0
 
-  constructor(nowMs: () => number) {
+  constructor(nowMs: () => number, asyncContext: AsyncContext) {
+    this.#asyncContext = asyncContext
     this.#nowMs = nowMs
   }
 
@@ -93,7 +107,7 @@ export class Timers {
       label: name ?? (repeats ? 'interval' : 'timeout'),
       ms: wantedMs >= 1 && wantedMs <= MAX_DELAY_MS ? Math.trunc(wantedMs) : 1,
       repeats,
-      callback: () => Reflect.apply(target, timeout, args),
+      callback: this.#asyncContext.bind(() => Reflect.apply(target, timeout, args)),
       isCleared: false,
       name: null,
     }

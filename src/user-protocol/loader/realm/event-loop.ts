@@ -1,6 +1,7 @@
 /** Node's event loop for one vm context, in virtual time. docs/internals/object-roles.md explains the design. */
 import { promisify } from 'node:util'
 import { type Context, Script } from 'node:vm'
+import { AsyncContext } from './event-loop-async-context.ts'
 import { createModules } from './event-loop-modules.ts'
 import { StepRunner } from './event-loop-steps.ts'
 import { Immediate, type PendingTimer, Timers } from './event-loop-timers.ts'
@@ -28,23 +29,27 @@ const DECLARE_COUNTER = new Script(`let ${COUNT_ITERATION}; (count) => { ${COUNT
 
 /** The context must be new, and made with `microtaskMode: 'afterEvaluate'`. */
 export function createEventLoop(context: Context, clock: { nowMs(): number }): EventLoop {
-  const timers = new Timers(() => clock.nowMs())
-  const steps = new StepRunner(context, timers)
+  const asyncContext = new AsyncContext()
+  const timers = new Timers(() => clock.nowMs(), asyncContext)
+  const steps = new StepRunner(context, timers, asyncContext)
   DECLARE_COUNTER.runInContext(context)(steps.countIteration)
   const functions = {
     setTimeout: (callback: unknown, ms?: unknown, ...args: unknown[]) => timers.set(steps.admit(callback), ms, args, false),
     setInterval: (callback: unknown, ms?: unknown, ...args: unknown[]) => timers.set(steps.admit(callback), ms, args, true),
     setImmediate(callback: unknown, ...args: unknown[]): Immediate {
       const target = steps.admit(callback)
-      const handle = new Immediate()
-      steps.immediates.set(handle, () => Reflect.apply(target, handle, args))
+      const handle = new Immediate(steps.immediates)
+      steps.immediates.set(
+        handle,
+        asyncContext.bind(() => Reflect.apply(target, handle, args)),
+      )
       return handle
     },
     clearTimeout: (timer: unknown) => timers.clear(timer),
     clearInterval: (timer: unknown) => timers.clear(timer),
     clearImmediate: (handle: Immediate) => void steps.immediates.delete(handle),
   }
-  const modules = createModules(context, functions)
+  const modules = createModules(context, functions, asyncContext)
   for (const name of ['setTimeout', 'setImmediate'] as const) {
     Object.defineProperty(functions[name], promisify.custom, { get: () => modules['timers/promises']?.[name] })
   }

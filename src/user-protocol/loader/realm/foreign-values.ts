@@ -25,17 +25,29 @@ export function acceptForeignInstances(global: Global): void {
   }
 }
 
-/** `structuredClone` with a result that belongs to the realm. It also copies `me.disk`, whose proxies the real one refuses. */
-export function cloneInto<T>(global: Global, original: T): T {
+interface CopyRules {
+  /** Whether an object is copied, or stays as it is. Default: all are copied. */
+  copies?(value: object): boolean
+  /** Copies a function, a symbol, or an object of another built-in class, such as a Date. */
+  other(value: unknown): unknown
+}
+
+/** Returns a deep copy of plain data that is made of the realm's objects and arrays. A Buffer stays a Buffer. */
+export function cloneInto<T>(global: Global, data: T): T {
+  return copyInto(global, data, { other: (value) => (types.isUint8Array(value) ? Uint8Array.prototype.slice.call(value) : value) })
+}
+
+/** Copies objects, arrays, Maps and Sets into the realm, also through proxies. */
+export function copyInto<T>(global: Global, original: T, rules: CopyRules): T {
   const copies = new Map<unknown, unknown>()
   const remember = <C>(value: unknown, copy: C): C => {
     copies.set(value, copy)
     return copy
   }
   const clone = (value: unknown): unknown => {
-    if (Object(value) !== value) return value
+    if (typeof value === 'symbol') return rules.other(value)
+    if (Object(value) !== value || rules.copies?.(value as object) === false) return value
     if (copies.has(value)) return copies.get(value)
-    if (types.isUint8Array(value)) return remember(value, Uint8Array.prototype.slice.call(value))
     const kind = Object.prototype.toString.call(value).slice('[object '.length, -1)
     if (kind === 'Object' || kind === 'Array') {
       const copy = remember(value, Array.isArray(value) ? new global.Array(value.length) : new global.Object())
@@ -52,8 +64,7 @@ export function cloneInto<T>(global: Global, original: T): T {
       for (const member of value) copy.add(clone(member))
       return copy
     }
-    const copy = remember(value, structuredClone(value as object))
-    return Object.setPrototypeOf(copy, (Reflect.get(global, copy.constructor.name) ?? copy.constructor).prototype)
+    return remember(value, rules.other(value))
   }
   return clone(original) as T
 }

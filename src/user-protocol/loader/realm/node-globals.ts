@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events'
 import type { SeededGlobals } from '../seeded-globals.ts'
 import type { EventLoop } from './event-loop.ts'
-import { acceptForeignInstances, cloneInto, type Global } from './foreign-values.ts'
+import { acceptForeignInstances, type Global } from './foreign-values.ts'
 import { EXIT, FILES, NETWORK, refusal, THREADS } from './refusals.ts'
 import { installWebAssembly } from './web-assembly.ts'
 
@@ -58,7 +58,6 @@ export function installGlobals(parts: RealmParts): void {
     Date: seeded.Date,
     performance: seeded.performance,
     crypto: seeded.crypto,
-    structuredClone: (value: unknown) => cloneInto(global, value),
     WeakRef: StrongRef,
     FinalizationRegistry: IdleRegistry,
   })

@@ -1,6 +1,7 @@
 /** Node's own modules as a realm sees them. */
 import { createRequire } from 'node:module'
 import { totalmem } from 'node:os'
+import { withLocalResults } from './local-values.ts'
 import { forward, type RealmParts } from './node-globals.ts'
 import { fileFunctions, pathOf } from './package-files.ts'
 import { NETWORK, refusalsOf, THREAD_POOL, THREADS } from './refusals.ts'
@@ -30,7 +31,7 @@ export function createNodeModule(name: string, parts: RealmParts): unknown {
   if (name in loop.modules) return loop.modules[name]
   if (name === 'process' || name === 'console') return global[name]
   if (name === 'fs/promises') return Reflect.get(require('', 'fs') as object, 'promises')
-  const real = process.getBuiltinModule(`node:${name}`) as object
+  const real = withLocalResults(global, name, process.getBuiltinModule(`node:${name}`) as object)
   if (typeof real === 'function' && name !== 'module') return real
   // The realm gets a copy, so that a library that patches a module affects no other node.
   const copy = {}

@@ -13,6 +13,7 @@ import { seededGlobals } from '../seeded-globals.ts'
 import { countIterations } from './count-iterations.ts'
 import { createEventLoop, type EventLoop } from './event-loop.ts'
 import { cloneInto, type Global } from './foreign-values.ts'
+import { installLanguageGlobals } from './language-globals.ts'
 import { installGlobals, type RealmParts } from './node-globals.ts'
 import { createNodeModule } from './node-modules.ts'
 import { withSubtle } from './web-crypto.ts'
@@ -39,9 +40,10 @@ export class RealmHost implements CodeHost {
       fire: (name) => this.tags.during(() => loop.fire(name)),
     }
     interceptTagsIn(global)
-    const seeded = seededGlobals(sources, global.Date, (callback) => global.setImmediate(callback))
+    const seeded = seededGlobals(sources, global, (callback) => global.setImmediate(callback))
     this.#parts = { global, loop: this.loop, seeded: withSubtle(seeded, global), console, require: this.require.bind(this) }
     installGlobals(this.#parts)
+    installLanguageGlobals(global, seeded)
     this.#compiler = new PackageCompiler(packages)
     this.packages = new PackageRunner(packages, console, this)
   }
