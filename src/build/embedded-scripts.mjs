@@ -9,13 +9,21 @@ const ROOT = join(import.meta.dirname, '../..')
 /** The files in all scripts so far, relative to the project root. The licence notices need them. */
 export const embeddedFiles = new Set()
 
+const keepRequireCalls = {
+  name: 'keep-require-calls',
+  setup({ onResolve }) {
+    onResolve({ filter: /^node:/ }, ({ kind }) => (kind === 'require-call' ? { external: true } : null))
+  },
+}
+
 /** Returns a module whose default export is the script of a file, and the paths of the files in that script. */
 export async function scriptModule(path) {
   const { outputFiles, metafile } = await build({
     stdin: { contents: `import main from ${JSON.stringify(path)}; $exported = main`, resolveDir: ROOT },
     absWorkingDir: ROOT,
     bundle: true,
-    // A context has no `require`, so an import of one of Node's modules must fail the build.
+    // An import of one of Node's modules must fail the build. A call of `require` is left to whoever runs the script.
+    plugins: [keepRequireCalls],
     platform: 'neutral',
     mainFields: ['module', 'main'],
     target: 'node20',

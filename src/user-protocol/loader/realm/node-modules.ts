@@ -1,58 +1,79 @@
 /** Node's own modules as a realm sees them. */
+import { EventEmitter } from 'node:events'
 import { createRequire } from 'node:module'
-import { totalmem } from 'node:os'
+import { cpus, totalmem } from 'node:os'
 import { withLocalResults } from './local-values.ts'
-import { forward, type RealmParts } from './node-globals.ts'
+import { forward, lazyMembers, mixIn } from './members.ts'
+import { diagnosticsFunctions } from './node-diagnostics.ts'
+import type { RealmParts } from './node-globals.ts'
+import { networkMembers } from './node-network.ts'
+import { zlibFunctions } from './node-zlib.ts'
 import { fileFunctions, pathOf } from './package-files.ts'
-import { NETWORK, refusalsOf, THREAD_POOL, THREADS } from './refusals.ts'
+import { FILES, refusalsOf, TERMINAL, THREADS, WHOLE_PROCESS } from './refusals.ts'
+import { webApis, withWebStreams } from './web-apis.ts'
+import { isCryptoKey } from './web-crypto/crypto-key.ts'
+import { cryptoFunctions } from './web-crypto.ts'
 
-const HTTP_CALLS = /^(?:create|get$|request|connect|Server$|ClientRequest)/
-/** For each module, why functions are refused, and which. Without a pattern, all are. */
+/** For each module, why functions are refused, and which. Without a pattern, all are. The network modules have a file of their own. */
 const REFUSED: Readonly<Record<string, readonly [why: string, names?: RegExp]>> = {
-  net: [NETWORK, /^(?:create|connect|Server|Socket$|Stream)/],
-  tls: [NETWORK],
-  dgram: [NETWORK],
-  dns: [NETWORK],
-  'dns/promises': [NETWORK],
-  http: [NETWORK, HTTP_CALLS],
-  https: [NETWORK, HTTP_CALLS],
-  http2: [NETWORK, HTTP_CALLS],
-  inspector: [NETWORK],
   child_process: [THREADS],
   cluster: [THREADS],
-  worker_threads: [THREADS],
-  zlib: [THREAD_POOL, /^(?!crc32|.*Sync$)/],
-  crypto: [THREAD_POOL, /^(?:pbkdf2|scrypt|hkdf|checkPrime)$/],
+  worker_threads: [THREADS, /^(?!(?:mark|isMarked)As)/],
+  tty: [TERMINAL],
+  repl: [TERMINAL],
+  os: [WHOLE_PROCESS, /^setPriority$/],
+  module: [WHOLE_PROCESS, /^(?:register|runMain$|_load$)/],
+  v8: [FILES, /^(?:writeHeapSnapshot|setHeapSnapshotNearHeapLimit|takeCoverage)$/],
 }
 
 /** Makes the realm's version of a module. `name` has no `node:`. */
 export function createNodeModule(name: string, parts: RealmParts): unknown {
   const { global, loop, require } = parts
+  if (name === 'stream') return withWebStreams(loop.modules[name] as never, parts)
+  if (name === 'stream/promises') return Reflect.get(require('', 'stream') as object, 'promises')
+  if (name === 'util') return Object.assign(loop.modules[name] as object, { types: require('', 'util/types') })
   if (name in loop.modules) return loop.modules[name]
   if (name === 'process' || name === 'console') return global[name]
   if (name === 'fs/promises') return Reflect.get(require('', 'fs') as object, 'promises')
-  const real = withLocalResults(global, name, process.getBuiltinModule(`node:${name}`) as object)
+  const real = withLocalResults(global, name, process.getBuiltinModule(`node:${name}`) as Record<string, unknown>)
   if (typeof real === 'function' && name !== 'module') return real
   // The realm gets a copy, so that a library that patches a module affects no other node.
-  const copy = {}
-  for (const key of Object.keys(real)) forward(copy, real, key)
+  const copy = name === 'cluster' ? new EventEmitter() : {}
+  for (const key of Object.keys(real)) if (!Object.hasOwn(copy, key)) forward(copy, real, key)
   const refused = REFUSED[name]
-  return Object.assign(copy, refused && refusalsOf(name, real, ...refused), replacedMembers(name, parts))
+  return mixIn(copy, refused && refusalsOf(name, real, ...refused), networkMembers(name, real, parts), replacedMembers(name, real, parts))
 }
 
-function replacedMembers(name: string, parts: RealmParts): object | undefined {
+function replacedMembers(name: string, real: object, parts: RealmParts): object | undefined {
   const { seeded, require } = parts
+  const web = webApis(parts)
   switch (name) {
     case 'fs':
       return fileFunctions(parts)
+    case 'crypto':
+      return cryptoFunctions(parts, web.crypto())
+    case 'zlib':
+      return zlibFunctions(real, parts)
+    case 'buffer':
+      return lazyMembers(['Blob', 'File'], web.blob)
+    case 'stream/web':
+      return lazyMembers(Object.keys(real), () => web.streams().classes)
+    case 'stream/consumers':
+      return lazyMembers(Object.keys(real), () => web.streams().consumers)
+    case 'util/types':
+      return { isCryptoKey }
+    case 'diagnostics_channel':
+      return diagnosticsFunctions()
+    case 'readline':
+    case 'readline/promises':
+      return lineReaders(real, parts)
+    case 'tty':
+      return { isatty: () => false }
     case 'os':
       // A seed cannot repeat the machine's load.
-      return { uptime: seeded.process.uptime, loadavg: () => [0, 0, 0], freemem: totalmem }
-    case 'dns':
-      return { promises: require('', 'dns/promises') }
+      return { uptime: seeded.process.uptime, loadavg: () => [0, 0, 0], freemem: totalmem, cpus: idleProcessors }
     case 'worker_threads':
-      // A seed must give the same result on each of the simulator's threads.
-      return { isMainThread: true, threadId: 0, parentPort: null, workerData: null }
+      return mixIn(mainThread(), lazyMembers(['MessageChannel', 'MessagePort', 'BroadcastChannel', 'receiveMessageOnPort'], web.messaging))
     case 'module':
       return {
         createRequire: (file: string | URL) =>
@@ -61,4 +82,32 @@ function replacedMembers(name: string, parts: RealmParts): object | undefined {
     default:
       return Reflect.get(seeded.modules, name)
   }
+}
+
+const idleProcessors = (): object[] =>
+  cpus().map(({ model }) => ({ model, speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }))
+
+/** A seed must give the same result on each of the simulator's threads. */
+function mainThread(): object {
+  const data = new Map<unknown, unknown>()
+  return {
+    isMainThread: true,
+    threadId: 0,
+    parentPort: null,
+    workerData: null,
+    getEnvironmentData: (key: unknown) => data.get(key),
+    setEnvironmentData: (key: unknown, value: unknown) => void data.set(key, value),
+  }
+}
+
+/** `for await` over the lines needs the realm's `events.on`, since Node's makes promises of the host. */
+function lineReaders(real: object, { require }: RealmParts): object {
+  function lines(this: EventEmitter): object {
+    const { on } = require('', 'events') as typeof EventEmitter
+    const events = on(this, 'line', { close: ['close'] } as object)
+    const next = (): unknown => events.next().then(({ value, done }) => ({ value: value?.[0], done }))
+    return { ...events, next, [Symbol.asyncIterator]: () => ({ ...events, next }) }
+  }
+  const create: CallableFunction = Reflect.get(real, 'createInterface')
+  return { createInterface: (...args: unknown[]) => Object.assign(create(...args), { [Symbol.asyncIterator]: lines }) }
 }

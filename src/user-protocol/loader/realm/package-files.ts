@@ -1,11 +1,11 @@
 /** `node:fs` in a realm. It can only read the files of packages, such as a `.wasm` file, because those do not change during a run. */
 import fs from 'node:fs'
+import { tmpdir } from 'node:os'
 import { resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { withCallback } from './members.ts'
 import type { RealmParts } from './node-globals.ts'
 import { FILES, refusal, refusalsOf } from './refusals.ts'
-
-const READERS = ['existsSync', 'statSync', 'lstatSync', 'readdirSync', 'realpathSync'] as const
 
 export function pathOf(file: unknown): string {
   const text = String(file)
@@ -28,12 +28,38 @@ function readWhole(path: string, options: ReadOptions): unknown {
   return fs.readFileSync(path, typeof options === 'string' ? options : options?.encoding)
 }
 
+/** Packages probe for files such as `/.dockerenv` as they load. The answer is the same on every machine: only packages' files exist. */
+function probe(syscall: 'access' | 'stat' | 'lstat'): (file: unknown, options?: fs.StatSyncOptions) => unknown {
+  return (file, options) => {
+    const path = pathOf(file)
+    if (isPackageFile(path)) return Reflect.apply(fs[`${syscall}Sync`], fs, [path, options])
+    if (options?.throwIfNoEntry === false) return undefined
+    throw Object.assign(new Error(`ENOENT: no such file or directory, ${syscall} '${file}'`), { errno: -2, code: 'ENOENT', syscall, path })
+  }
+}
+
+/** Packages resolve the temporary folder as they load, long before they use it. */
+function realpathSync(file: unknown, options: never): unknown {
+  return file === tmpdir() ? file : restricted<never>('realpathSync', fs.realpathSync)(file, options)
+}
+
 /** Returns the members that replace those of `node:fs`. */
-export function fileFunctions({ global, loop }: RealmParts): object {
+export function fileFunctions(parts: RealmParts): object {
+  const { global, loop } = parts
   const readFile = restricted('readFile', readWhole)
+  const promising =
+    (work: CallableFunction) =>
+    (...args: unknown[]) =>
+      new global.Promise((done) => done(work(...args)))
+  const probes = (['access', 'stat', 'lstat'] as const).map((name) => [name, probe(name)] as const)
   return {
-    ...refusalsOf('fs', fs, FILES),
-    ...Object.fromEntries(READERS.map((name) => [name, restricted<never>(name, fs[name])])),
+    ...refusalsOf('fs', fs, FILES, /^(?!Stats$|Dirent$)/),
+    ...Object.fromEntries(probes.map(([name, work]) => [`${name}Sync`, work])),
+    ...Object.fromEntries(probes.map(([name, work]) => [name, withCallback(parts, work)])),
+    existsSync: (file: unknown) => isPackageFile(pathOf(file)) && fs.existsSync(pathOf(file)),
+    readdirSync: restricted<never>('readdirSync', fs.readdirSync),
+    realpathSync: Object.assign(realpathSync.bind(null), { native: realpathSync }),
+    realpath: Object.assign(refusal('fs.realpath', FILES), { native: refusal('fs.realpath.native', FILES) }),
     readFileSync: restricted('readFileSync', readWhole),
     readFile(file: unknown, ...rest: unknown[]): void {
       const callback = rest.pop() as () => void
@@ -41,8 +67,9 @@ export function fileFunctions({ global, loop }: RealmParts): object {
     },
     promises: {
       ...refusalsOf('fs.promises', fs.promises, FILES),
+      ...Object.fromEntries(probes.map(([name, work]) => [name, promising(work)])),
       constants: fs.constants,
-      readFile: (file: unknown, options: ReadOptions) => new global.Promise((done) => done(readFile(file, options))),
+      readFile: promising(readFile),
     },
   }
 }

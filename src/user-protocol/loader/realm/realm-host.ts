@@ -16,7 +16,7 @@ import { cloneInto, type Global } from './foreign-values.ts'
 import { installLanguageGlobals } from './language-globals.ts'
 import { installGlobals, type RealmParts } from './node-globals.ts'
 import { createNodeModule } from './node-modules.ts'
-import { withSubtle } from './web-crypto.ts'
+import { cloneWebValuesIn } from './web-clone.ts'
 
 /** A script belongs to no context, so all realms share its compiled code. */
 const scripts = new WeakMap<object, Script>()
@@ -41,9 +41,10 @@ export class RealmHost implements CodeHost {
     }
     interceptTagsIn(global)
     const seeded = seededGlobals(sources, global, (callback) => global.setImmediate(callback))
-    this.#parts = { global, loop: this.loop, seeded: withSubtle(seeded, global), console, require: this.require.bind(this) }
+    this.#parts = { global, loop: this.loop, seeded, console, require: this.require.bind(this) }
     installGlobals(this.#parts)
     installLanguageGlobals(global, seeded)
+    cloneWebValuesIn(global)
     this.#compiler = new PackageCompiler(packages)
     this.packages = new PackageRunner(packages, console, this)
   }

@@ -6,6 +6,11 @@ export const FILES = 'uses real files. Give the library a storage that keeps its
 export const THREADS = 'needs another thread or process, which would make the simulation nondeterministic. Run the work in the node itself'
 export const THREAD_POOL =
   "finishes on one of Node's threads, which would make the simulation nondeterministic. Use a synchronous function instead"
+export const OWN_RANDOMNESS =
+  "uses OpenSSL's random numbers, which a seed cannot repeat. Use crypto.subtle.generateKey, or import a fixed key"
+export const INTERNALS = "uses Node's internals, which reach outside the simulation. Use a version of the library that does not need them"
+export const TERMINAL = 'uses the real terminal. Give the node its input with a message'
+export const WHOLE_PROCESS = 'would change the process that all nodes share. Leave this call out in the simulation'
 export const EXIT = "would end the lab. To halt this node, write me.assert(false, 'why')"
 
 /** Returns a function that throws. It is no arrow function, so that `new` throws the same error and a class can extend it. */

@@ -72,11 +72,11 @@ describe('a realm', () => {
   })
 
   it.each([
-    ["require('net').createServer()", 'net.createServer() uses the real network'],
+    ["require('net').createServer().listen(0, '127.0.0.1')", 'net.Server.listen() uses the real network'],
     ["require('fs').writeFileSync(__dirname + '/x', '')", 'fs.writeFileSync() uses real files'],
     ["require('fs').readFileSync(__dirname + '/../../main.js')", 'fs.readFileSync() uses real files'],
     ["new (require('worker_threads').Worker)(__filename)", 'worker_threads.Worker() needs another thread'],
-    ["require('zlib').gzip('a', () => {})", "zlib.gzip() finishes on one of Node's threads"],
+    ["require('zlib').createGzip().params(1, 0)", "zlib.Gzip.params() finishes on one of Node's threads"],
     ["require('./addon.node')", 'is native code'],
     ["require('./waits.mjs')", 'has a top-level await'],
     ["require('absent')", "Cannot find module 'absent'"],

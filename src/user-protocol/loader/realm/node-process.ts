@@ -1,0 +1,62 @@
+/** `process` in a realm. The environment and the arguments are empty and the figures constant, so that no shell changes a run. */
+import { EventEmitter } from 'node:events'
+import { lazily } from './members.ts'
+import type { RealmParts } from './node-globals.ts'
+import { EXIT, FILES, INTERNALS, refusal, TERMINAL } from './refusals.ts'
+
+/** Older packages read the constants from here, or take functions that they call much later. */
+function binding(name: string): object {
+  const builtIn = process.getBuiltinModule
+  if (name === 'natives') return Object.fromEntries(builtIn('node:module').builtinModules.map((module) => [module, '']))
+  if (name === 'constants') return Object.fromEntries(['os', 'fs', 'crypto', 'zlib'].map((id) => [id, Object(builtIn(id)).constants]))
+  return new Proxy({}, { get: (_, key) => refusal(`process.binding('${name}').${String(key)}`, INTERNALS) })
+}
+
+export function createProcess({ global, loop, seeded, require }: RealmParts): object {
+  const { version, versions, platform, arch, release, features, config, execPath, cwd } = process
+  const write = (text: unknown): boolean => {
+    global.console.log(String(text).trimEnd())
+    return true
+  }
+  const memoryUsage = () => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0, arrayBuffers: 0 })
+  const members = Object.assign(new EventEmitter(), seeded.process, {
+    [Symbol.toStringTag]: 'process',
+    version,
+    versions,
+    platform,
+    arch,
+    release,
+    features,
+    config,
+    execPath,
+    cwd,
+    binding,
+    title: 'node',
+    argv0: 'node',
+    pid: 1,
+    ppid: 0,
+    env: {},
+    argv: [],
+    execArgv: [],
+    stdout: Object.assign(new EventEmitter(), { fd: 1, write }),
+    stderr: Object.assign(new EventEmitter(), { fd: 2, write }),
+    emitWarning: write,
+    nextTick: loop.nextTick,
+    umask: () => 0o022,
+    memoryUsage: Object.assign(memoryUsage, { rss: () => 0 }),
+    cpuUsage: () => ({ user: 0, system: 0 }),
+    resourceUsage: () => Object.fromEntries(Object.keys(process.resourceUsage()).map((key) => [key, 0])),
+    getActiveResourcesInfo: () => [],
+    setSourceMapsEnabled: () => undefined,
+    getBuiltinModule: (name: string) => process.getBuiltinModule(name) && require(execPath, name),
+    exit: refusal('process.exit', EXIT),
+    abort: refusal('process.abort', EXIT),
+    kill: refusal('process.kill', EXIT),
+    chdir: refusal('process.chdir', FILES),
+  })
+  lazily(members, 'stdin', () => {
+    const { Readable } = require('', 'stream') as typeof import('node:stream')
+    return Object.assign(new Readable({ read: refusal('process.stdin.read', TERMINAL) }), { fd: 0 })
+  })
+  return members
+}
