@@ -158,6 +158,16 @@ const results = await Promise.all([
     Object.keys(programs),
   ),
   build({ ...common, entryPoints: ['src/build/chunk-loader.cjs'], outfile: `${draft}/chunk-loader.cjs`, format: 'cjs' }),
+  // The last TypeScript compiler that is written in JavaScript. It is a file of its own, which only a cache miss loads.
+  build({
+    ...common,
+    entryPoints: { typescript: '@typescript/typescript6' },
+    outdir: draft,
+    format: 'cjs',
+    outExtension: { '.js': '.cjs' },
+    sourcemap: false,
+    external: ['source-map-support'],
+  }),
   // The relay is on the critical path of a lab's start, so it is one CommonJS file.
   buildInChunks({ entryPoints: { relay: 'src/network/udp/relay-worker.ts' }, outdir: draft, plugins: [usedBuiltins] }, []),
   build({
@@ -201,6 +211,7 @@ const folder = publish({
     ...Object.keys(nodePrograms).map((name) => `${name}.cjs`),
     'cli.cjs',
     'relay.cjs',
+    'typescript.cjs',
     'top/top.cjs',
   ],
   copies: ['api.d.ts', 'protocol.d.ts', 'THIRD-PARTY.txt', 'bundled-files.json', 'page-script.mjs'],

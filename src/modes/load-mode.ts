@@ -24,8 +24,9 @@ export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<M
   }
   if (isServicePath(nameOrPath)) return loadMode(await compileService(nameOrPath, baseDir))
   if (isModePath(nameOrPath)) {
-    const { compileProtocol } = await import('../user-protocol/loader/compile-with-imports.ts')
-    return loadMode(compileProtocol(nameOrPath, baseDir, RESERVED_NAMES))
+    const { compileProtocol, warnOnce } = await import('../user-protocol/loader/compile-with-imports.ts')
+    const { evaluateMode } = await import('../user-protocol/loader/evaluate-mode.ts')
+    return evaluateMode(compileProtocol(nameOrPath, baseDir, RESERVED_NAMES), { note: warnOnce })
   }
   const entry = findModeEntry(nameOrPath)
   if (entry?.kind === 'bundled')

@@ -10,5 +10,5 @@ const entry = sourceFile === undefined ? findModeEntry(mode) : undefined
 const loading =
   entry?.kind === 'bundled'
     ? entry.load().then((exports) => loadBundled(mode, exports))
-    : evaluateMode(JSON.parse(readFileSync(sourceFile ?? '', 'utf8')), (line) => process.stderr.write(`${line}\n`))
+    : evaluateMode(JSON.parse(readFileSync(sourceFile ?? '', 'utf8')), { write: (line) => process.stderr.write(`${line}\n`) })
 void loading.then(runNode)

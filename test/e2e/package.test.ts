@@ -10,7 +10,7 @@ import { freshFolder, ROOT } from './built-cli-runner.ts'
 const state = freshFolder()
 /** Runs a command. If it fails, the promise rejects with the command's output. */
 const run = execa({ stripFinalNewline: false, env: { XDG_STATE_HOME: state, NODE_OPTIONS: '' } })
-const TSC = join(ROOT, 'node_modules', '.bin', 'tsc')
+const TSC = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc')
 let project = ''
 
 beforeAll(async () => {

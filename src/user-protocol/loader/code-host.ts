@@ -1,7 +1,8 @@
 /** Where compiled files run: in Splitbrain's own context, or in a realm. */
 import { createRequire, isBuiltin } from 'node:module'
 import { compileFunction } from 'node:vm'
-import type { CompiledModule, PackageModule } from './compiled-protocol.ts'
+import { ProtocolMistake } from '../protocol-errors.ts'
+import type { CompiledModule, ModuleImport } from './compiled-protocol.ts'
 import { globalsWith, packageGlobalsWith, restrictPackage } from './deterministic-globals.ts'
 
 export type ModuleFunction = (...values: unknown[]) => unknown
@@ -18,29 +19,42 @@ export interface CodeHost {
   /** The variables that hide globals in a package. */
   packageGlobals(console: object): Readonly<Record<string, unknown>>
   /** Returns the function that runs a file. V8 compiles each file once, however many instances run it. */
-  compile(file: CompiledModule | PackageModule, source: () => FunctionSource): ModuleFunction
-  /** Loads what has no compiled form, such as one of Node's modules, for the file `parent`. */
-  require(parent: string, specifier: string): unknown
+  compile(file: CompiledModule, source: () => FunctionSource): ModuleFunction
+  /** Compiles an import that the compiler could not follow, and returns its key. Returns undefined if the host cannot. */
+  compileImport(parent: string, imported: ModuleImport): string | undefined
+  /** Loads what has no compiled form, such as one of Node's modules, or throws. */
+  loadUncompiled(parent: string, imported: ModuleImport): unknown
+  readonly Promise: PromiseConstructor
   /** Returns the empty object that a module's exports start as. */
   createExports(): object
 }
 
 const functions = new WeakMap<object, ModuleFunction>()
 
-export const OWN_CONTEXT: CodeHost = {
-  fileGlobals: globalsWith,
-  packageGlobals: packageGlobalsWith,
-  compile(file, source) {
-    const known = functions.get(file)
-    if (known !== undefined) return known
-    const { path, parameters, body } = source()
-    const compiled = compileFunction(body, parameters, { filename: path }) as ModuleFunction
-    functions.set(file, compiled)
-    return compiled
-  },
-  require(parent, specifier) {
-    const loaded = createRequire(parent)(specifier)
-    return isBuiltin(specifier) ? restrictPackage(specifier, loaded) : loaded
-  },
-  createExports: () => ({}),
+/** `onShared` is told of each file that Node loads, and that all instances in this thread therefore share. */
+export function ownContext(userFiles: object, onShared: (specifier: string) => void): CodeHost {
+  return {
+    fileGlobals: globalsWith,
+    packageGlobals: packageGlobalsWith,
+    compile(file, source) {
+      const known = functions.get(file)
+      if (known !== undefined) return known
+      const { path, parameters, body } = source()
+      const compiled = compileFunction(body, parameters, { filename: path }) as ModuleFunction
+      functions.set(file, compiled)
+      return compiled
+    },
+    // The compiler would slow down the start of every node process.
+    compileImport: () => undefined,
+    loadUncompiled(parent, { specifier, line }) {
+      if (line === 0 && Object.hasOwn(userFiles, parent))
+        throw new ProtocolMistake(`require() cannot load a computed module name. Write the name in quotes: require('${specifier}')`)
+      const loaded = createRequire(parent)(specifier)
+      if (isBuiltin(specifier)) return restrictPackage(specifier, loaded)
+      onShared(specifier)
+      return loaded
+    },
+    Promise,
+    createExports: () => ({}),
+  }
 }

@@ -1,30 +1,49 @@
-/** A protocol's files after compilation. As JSON text, this is `ModeSource.compiled`. */
+/** A protocol's files after compilation. As JSON text, this is `ModeSource.compiled`. It goes to workers and node processes, and is not stored. */
 export interface CompiledProtocol {
   /** The mode's default name, used if the protocol's definition gives none. */
   readonly name: string
   /** The names of the built-in modes, which a user's mode must not take. */
   readonly reservedNames: readonly string[]
-  /** The compiled files, keyed by absolute path. */
-  readonly modules: Readonly<Record<string, CompiledModule>>
-  /** The compiled files of the installed packages that they import. */
-  readonly packages: Readonly<Record<string, PackageModule>>
-}
-
-export interface PackageModule {
-  readonly path: string
-  /** CommonJS code, also if the file is an ES module. */
-  readonly code: string
-  readonly isEsm: boolean
-  /** Whether the file has a top-level `await`. Its code is then the body of an async function. */
-  readonly isAsync?: boolean
-  /** The key in `packages` of each specifier that the code requires. Node loads any other. */
-  readonly requires: Readonly<Record<string, string>>
+  /** The user's own files, keyed by absolute path. */
+  readonly modules: Readonly<Record<string, UserModule>>
+  /** The files of the packages that they import. The key of a pruned index also lists the exports that it keeps. */
+  readonly packages: Readonly<Record<string, CompiledModule>>
+  /** What the compiler had to leave out, one sentence each. */
+  readonly notes: readonly string[]
 }
 
 export interface CompiledModule {
-  /** The compiled CommonJS code. Every line has the same number as in the source. */
+  readonly path: string
+  /**
+   * A function expression in parentheses, in which every line has the same number as in the source. For CommonJS it is Node's module
+   * wrapper. For an ES module it is a generator function, which takes a `Link` and pauses once, between linking and evaluation.
+   */
   readonly code: string
+  /** The static imports come first, in the order of the source. */
   readonly imports: readonly ModuleImport[]
+  /** Absent for CommonJS and JSON. */
+  readonly es?: EsModuleInfo
+}
+
+/** Takes a getter for each of the module's own exports, and returns an object with the bindings of each static import. */
+export type Link = (getters: Readonly<Record<string, () => unknown>>) => readonly object[]
+
+export interface EsModuleInfo {
+  /** Whether the module has a top-level `await`. */
+  readonly isAsync: boolean
+  /** The own exports that are never assigned after their declaration. */
+  readonly constants: readonly string[]
+  /** `from` is an index into `imports`. An `imported` of null is the whole namespace. */
+  readonly reexports: readonly { readonly exported: string; readonly from: number; readonly imported: string | null }[]
+  /** The indexes into `imports` of each `export *`. */
+  readonly stars: readonly number[]
+  /** Set if the default import of a CommonJS file with `__esModule` is its `default`, as in TypeScript's CommonJS output. */
+  readonly honoursEsModuleMark?: true
+  /** Set for a user's file that has `import` statements, but exports through `module.exports`. */
+  readonly exportsAsCommonJs?: true
+}
+
+export interface UserModule extends CompiledModule {
   /** The line of each key in an object literal, for error messages. `path` includes the enclosing keys: `['roles', 'n1']`. */
   readonly keys: readonly { readonly path: readonly string[]; readonly line: number }[]
   /** Which of the API's functions `role` and `objectRole` the file calls. */
@@ -35,19 +54,23 @@ export interface CompiledModule {
   readonly reservedTypes?: readonly { readonly type: string; readonly line: number; readonly isSent: boolean }[]
 }
 
+export type ImportKind = 'static' | 'require' | 'dynamic'
+
 export interface ModuleImport {
   readonly specifier: string
+  readonly kind: ImportKind
+  /** 0 if the specifier was computed at run time. */
   readonly line: number
-  /** Whether the import is a call of `require` instead of an `import` statement. */
-  readonly isRequire: boolean
-  /** The imported names: `a` and `b` in `import { a, b }`. */
-  readonly names: readonly string[]
-  /** Whether `names` is all that the statement imports. */
-  readonly hasOnlyNames: boolean
-  /** The package's key in `CompiledProtocol.packages`. Omitted for a user's file, and for a package that only Node can load. */
-  readonly packageKey?: string | undefined
-  /** The path of the imported file, if it is one of the user's. Omitted for a package. */
-  readonly path?: string
+  /** The names that a static import takes, or null if it takes the whole namespace. */
+  readonly names: readonly string[] | null
+  /** The names whose absence is an error. A name that is only exported again may be a type. */
+  readonly usedNames?: readonly string[]
+  /** The key in `modules` or `packages`. Absent for the API, Node's modules, native code, and a file that is missing. */
+  readonly key?: string | undefined
 }
 
 export const API_SPECIFIER = 'splitbrain/protocol'
+
+export function hasObjectRole({ modules }: CompiledProtocol): boolean {
+  return Object.values(modules).some(({ roleKinds }) => roleKinds?.includes('objectRole'))
+}

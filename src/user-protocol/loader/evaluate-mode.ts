@@ -11,7 +11,7 @@ import { toMode } from '../mode.ts'
 import { type Locate, ProtocolMistake, packagePlaceOf } from '../protocol-errors.ts'
 import { type Program, type ProtocolFile, toProgram } from '../resolved-definition.ts'
 import { BuiltInSnapshot } from './built-in-snapshot.ts'
-import type { CompiledProtocol } from './compiled-protocol.ts'
+import { type CompiledProtocol, hasObjectRole } from './compiled-protocol.ts'
 import { Printer } from './console-capture.ts'
 import { type Instance, Instances } from './instances.ts'
 import { freezeShared, guardFunctions } from './limit-loops-and-freeze-shared-values.ts'
@@ -23,11 +23,19 @@ const STATELESS_FUNCTIONS: ReadonlySet<string> = new Set(
   [...Object.values(protocol()), ...Object.getOwnPropertyNames(Math).map((name) => Reflect.get(Math, name))].map(String),
 )
 
-/** Runs a compiled protocol and returns its mode; `write` gets the lines that it prints. Rejects with ModeLoadError. */
-export function evaluateMode(source: ModeSource, write?: (line: string) => void): Promise<MachineMode> {
+export interface Listeners {
+  /** Gets the lines that the protocol prints. */
+  readonly write?: ((line: string) => void) | undefined
+  /** Gets a sentence for each part of the project that is not loaded as usual. */
+  readonly note?: ((text: string) => void) | undefined
+}
+
+/** Runs a compiled protocol and returns its mode. Rejects with ModeLoadError. */
+export function evaluateMode(source: ModeSource, { write, note = () => {} }: Listeners = {}): Promise<MachineMode> {
   const compiled: CompiledProtocol = JSON.parse(source.compiled)
   const printer = new Printer(write)
-  return evaluate(source, compiled, printer, (instances, lines) => {
+  for (const text of compiled.notes) note(text)
+  return evaluate(source, compiled, { printer, note }, (instances, lines) => {
     const builtIns = BuiltInSnapshot.take()
     const instance = instances.run(source.path, '')
     // A file may add to the built-in objects while it loads, as a polyfill does. The first instance's additions stay, and are frozen.
@@ -65,17 +73,27 @@ export function evaluateMode(source: ModeSource, write?: (line: string) => void)
 
 /** Runs the compiled files, and returns the exports of the entry file. Rejects with ModeLoadError. */
 export function evaluateExports(source: ModeSource): Promise<unknown> {
-  return evaluate(source, JSON.parse(source.compiled), new Printer(), (instances) => instances.run(source.path, '').exported)
+  return evaluate(
+    source,
+    JSON.parse(source.compiled),
+    { printer: new Printer(), note: () => {} },
+    (instances) => instances.run(source.path, '').exported,
+  )
+}
+
+interface Output {
+  readonly printer: Printer
+  note(text: string): void
 }
 
 async function evaluate<T>(
   source: ModeSource,
   compiled: CompiledProtocol,
-  printer: Printer,
+  output: Output,
   use: (instances: Instances | RealmInstances, lines: SourceLines) => T,
 ): Promise<T> {
   const { modules } = compiled
-  const instances = await prepareInstances(compiled, printer)
+  const instances = await prepareInstances(source.path, compiled, output)
   const lines = new SourceLines(instances instanceof Instances ? modules : instances.modules)
   try {
     return use(instances, lines)
@@ -89,13 +107,14 @@ async function evaluate<T>(
   }
 }
 
-async function prepareInstances(compiled: CompiledProtocol, printer: Printer): Promise<Instances | RealmInstances> {
-  if (Object.values(compiled.modules).some(({ roleKinds }) => roleKinds?.includes('objectRole'))) {
+async function prepareInstances(entry: string, compiled: CompiledProtocol, { printer, note }: Output): Promise<Instances | RealmInstances> {
+  // Only a realm can run promise callbacks to their end within a synchronous call.
+  if (hasObjectRole(compiled) || Object.values({ ...compiled.modules, ...compiled.packages }).some(({ es }) => es?.isAsync)) {
     // Realms need the compiler, which would slow down the start of every other protocol's processes.
     const { RealmInstances } = await import('./realm/realm-instances.ts')
-    return new RealmInstances(compiled, printer)
+    return new RealmInstances(entry, compiled, printer)
   }
-  const instances = new Instances(compiled, printer)
+  const instances = new Instances(compiled, printer, note)
   await instances.prepare()
   return instances
 }

@@ -2,17 +2,18 @@
 import { isBuiltin } from 'node:module'
 import { basename } from 'node:path'
 import * as api from '../../protocol/public/index.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { watchBuiltIn } from './built-in-snapshot.ts'
 import { BuiltInTags, interceptTags } from './built-in-tags.ts'
+import { type CodeHost, ownContext } from './code-host.ts'
 import { API_SPECIFIER, type CompiledProtocol, type ModuleImport } from './compiled-protocol.ts'
 import type { Printer } from './console-capture.ts'
 import { packageGlobalsWith, restrictPackage, whileNodeLoads, withFixedRandom } from './deterministic-globals.ts'
 import { Guard, MAX_ITERATIONS } from './loop-and-sharing-guard.ts'
-import { ModuleRunner } from './module-runner.ts'
-import { PackageRunner } from './package-runner.ts'
+import { ModuleRunner } from './modules/module-runner.ts'
 import { loadPackage } from './packages.ts'
 
-const MENTIONS_PROMISES = /\b(?:async|Promise|then|subtle)\b|promises/
+const MENTIONS_PROMISES = /\b(?:async|Promise|then|subtle)\b|promises|\$import\(/
 /** The modules of Node whose functions keep nothing between calls. */
 const STATELESS_MODULES = /^(?:node:)?(?:assert|assert\/strict|buffer|crypto|path|url|util)$/
 /** The globals and modules that Node itself changes as it runs. A protocol gets stand-ins for them. */
@@ -48,13 +49,18 @@ export class Instances implements InstanceFactory {
   readonly #printer: Printer
   readonly #imports: readonly (readonly [file: string, imported: ModuleImport])[]
   readonly #watchesPromises: boolean
+  readonly #host: CodeHost
+  readonly #onShared: (specifier: string, why: string) => void
 
-  constructor(compiled: CompiledProtocol, printer: Printer) {
+  /** `note` gets a sentence for each package that Node loads in place of its compiled code. */
+  constructor(compiled: CompiledProtocol, printer: Printer, note: (text: string) => void) {
     const { modules, packages } = compiled
     this.#compiled = compiled
     this.#printer = printer
+    this.#onShared = (specifier, why) => note(`Node loads ${specifier}, so all nodes of a thread share its variables: ${why}`)
+    this.#host = ownContext(modules, (specifier) => this.#onShared(specifier, 'it is native code, or its name is computed'))
     this.#imports = Object.entries(modules).flatMap(([file, { imports }]) =>
-      imports.flatMap((one) => (one.path === undefined ? [[file, one] as const] : [])),
+      imports.flatMap((one) => (one.kind === 'dynamic' || Object.hasOwn(modules, one.key ?? '') ? [] : [[file, one] as const])),
     )
     this.#watchesPromises = Object.values({ ...modules, ...packages }).some(({ code }) => MENTIONS_PROMISES.test(code))
   }
@@ -63,13 +69,13 @@ export class Instances implements InstanceFactory {
   async prepare(): Promise<void> {
     if (this.#hasPackages) interceptTags(Object.values(packageGlobalsWith(console)))
     const trialTags = new BuiltInTags()
-    const trial = this.#packageRunner()
-    const runs = (key: string): boolean => {
+    const trial = this.#runner(new Guard())
+    const problemOf = (key: string): string | null => {
       try {
-        this.#printer.muted(() => inScope(trialTags, '', () => trial.run(key)))
-        return true
-      } catch {
-        return false
+        this.#printer.muted(() => inScope(trialTags, '', () => trial.require(key)))
+        return null
+      } catch (error) {
+        return messageOf(error)
       }
     }
     // Watching every built-in object would slow down each seed, so only those that the user's files name are added.
@@ -77,10 +83,15 @@ export class Instances implements InstanceFactory {
     for (const name of names)
       if (Object.hasOwn(globalThis, name) && !CHANGING.test(name)) watchBuiltIn(name, Reflect.get(globalThis, name), names)
     for (const [file, one] of this.#imports) {
-      const { specifier, packageKey } = one
+      const { specifier, kind, key } = one
+      const problem = key === undefined ? 'it is native code' : problemOf(key)
+      // The code may catch the error of a `require` whose file is missing.
+      const isOptional = key === undefined && kind === 'require' && !isBuiltin(specifier) && !specifier.startsWith('splitbrain')
       if (specifier === API_SPECIFIER) this.#native.set(one, API)
-      else if (packageKey === undefined || !runs(packageKey))
+      else if (problem !== null && !isOptional) {
         this.#native.set(one, restrictPackage(specifier, await whileNodeLoads(() => loadPackage(file, one)), 'user'))
+        if (!isBuiltin(specifier)) this.#onShared(specifier, problem)
+      }
       if (isBuiltin(specifier) && !CHANGING.test(specifier)) watchBuiltIn(specifier, process.getBuiltinModule(specifier), names)
     }
   }
@@ -95,30 +106,25 @@ export class Instances implements InstanceFactory {
 
   /** Runs the file `entry` and all that it imports. `owner` seeds the random numbers that packages draw as they load. */
   run(entry: string, owner: string): Instance {
-    const packages = new Map<ModuleImport, unknown>(this.#native)
-    const compiled = this.#imports.filter(([, one]) => !packages.has(one))
     const tags = new BuiltInTags()
-    if (compiled.length > 0) {
-      const runner = this.#packageRunner()
-      inScope(tags, owner, () => {
-        for (const [, one] of compiled) packages.set(one, runner.run(one.packageKey ?? ''))
-      })
-    }
     const guard = new Guard()
+    const runner = this.#runner(guard)
+    // The packages run first, with random numbers of their own and without the user's limit on loops.
+    const keys = this.#imports.flatMap(([, one]) => (this.#native.has(one) ? [] : (one.key ?? [])))
+    const packages = keys.length === 0 ? [] : inScope(tags, owner, () => keys.map((key) => runner.require(key)))
     if (this.#hasPackages) guard.packageScope = (call) => inScope(tags, `${owner}/call`, call)
     guard.watchesPromises = this.#watchesPromises
-    const runner = new ModuleRunner(this.#compiled.modules, (one) => packages.get(one), guard, this.#printer)
-    const exported = guard.call(() => runner.run(entry), null, [], MAX_ITERATIONS.rule)
+    const exported = guard.call(() => runner.require(entry), null, [], MAX_ITERATIONS.rule)
     guard.isLoading = false
-    return { exported, allExports: runner.exports(), packageValues: exportedValues([...packages.values()]), guard }
+    return { exported, allExports: runner.userExports(), packageValues: exportedValues([...packages, ...runner.packageExports]), guard }
   }
 
   get #hasPackages(): boolean {
     return this.#imports.some(([, { specifier }]) => specifier !== API_SPECIFIER && !isBuiltin(specifier))
   }
 
-  #packageRunner(): PackageRunner {
-    return new PackageRunner(this.#compiled.packages, this.#printer.consoleAt('a package'))
+  #runner(guard: Guard): ModuleRunner {
+    return new ModuleRunner({ compiled: this.#compiled, host: this.#host, guard, printer: this.#printer, replaced: this.#native })
   }
 }
 

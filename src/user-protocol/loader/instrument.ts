@@ -12,7 +12,7 @@ export interface Wrapping {
   readonly after: string
 }
 
-/** Returns the code with the checks inserted. It then needs the variables `$guard`, `$file` (its path), `$key`, `$meta` and `$console`. */
+/** Returns the code with the checks inserted. It then needs the variables `$guard`, `$file` (its path), `$key` and `$console`. */
 export function instrument(code: string, tree: AnyNode): string {
   const wrappings: Wrapping[] = []
   const wrap = ({ start, end }: Pick<AnyNode, 'start' | 'end'>, before: string, after: string): void =>
@@ -24,7 +24,6 @@ export function instrument(code: string, tree: AnyNode): string {
       wrap(labelled, '{const $fuel=$guard.fuel;try{', `}catch($error){throw $guard.blame($error,$fuel,$file,${lineOf(node)})}}`)
       wrap(node.body as AnyNode, '{if((--$guard.fuel&1023)===0)$guard.check();', '}')
     }
-    if (node.type === 'MetaProperty' && node.meta.name === 'import') wrap(node, ' $meta/*', '*/')
     if (node.type === 'MemberExpression' && node.object.type === 'Identifier' && node.object.name === 'console')
       wrap(node.object, '$console(', `,${lineOf(node)})`)
     const key = computedKeyOf(node, ancestors.at(-1))
@@ -52,7 +51,8 @@ export function instrument(code: string, tree: AnyNode): string {
     if (range === null || names.size === 0) continue
     const flag = `$early${flags.size}`
     flags.set(scope, flag)
-    const declaration = `const ${flag}=$guard.isLoading&&$guard.share(${[...names].map((name) => `()=>${name}`).join()});`
+    // In an import cycle, a hoisted function can run before the first statement of its file.
+    const declaration = `${scope.parent === null ? 'var' : 'const'} ${flag}=$guard.isLoading&&$guard.share(${[...names].map((name) => `()=>${name}`).join()});`
     if (range.form === 'statements') wrap({ start: range.start, end: range.start }, declaration, '')
     else if (range.form === 'statement') wrap(range, `{${declaration}`, '}')
     else wrap(range, `{${declaration}return(`, ')}')

@@ -1,4 +1,4 @@
-/** Loads with Node the packages that have no compiled form: Node's own modules, and a package with native code or a top-level `await`. */
+/** Loads with Node the packages that have no compiled form: Node's own modules, and a package that fails with the deterministic globals. */
 import { Module } from 'node:module'
 import { dirname } from 'node:path'
 import { ModeLoadError } from '../../protocol/mode-load-error.ts'
@@ -7,13 +7,13 @@ import { displayPath } from '../../util/io/user-script-files.ts'
 import { API_SPECIFIER, type ModuleImport } from './compiled-protocol.ts'
 
 /** Returns the package as `require` would give it to compiled code. Rejects with ModeLoadError. */
-export async function loadPackage(parent: string, { specifier, line, isRequire }: ModuleImport): Promise<object> {
+export async function loadPackage(parent: string, { specifier, line, kind }: ModuleImport): Promise<object> {
   const at = `${displayPath(parent)}:${line}`
   if (/^splitbrain(?:\/|$)/.test(specifier)) throw new ModeLoadError(`${at}: import from '${API_SPECIFIER}', not from '${specifier}'`)
   const required = async (): Promise<object> => Module.createRequire(parent)(specifier)
   const imported = async (): Promise<object> => toCommonJs(await importFrom(parent, specifier))
   // A package may support only `require` or only `import`, so try the other if the first fails.
-  const [first, second] = isRequire ? [required, imported] : [imported, required]
+  const [first, second] = kind === 'require' ? [required, imported] : [imported, required]
   return first().catch((error: NodeJS.ErrnoException) =>
     second().catch(() => {
       const [reason = ''] = messageOf(error).split('\n')

@@ -7,6 +7,7 @@ export type BundleName =
   | 'top/top.cjs'
   | `node-${string}.cjs`
   | 'relay.cjs'
+  | 'typescript.cjs'
   | 'labs.js'
   | 'load.js'
   | 'check.js'

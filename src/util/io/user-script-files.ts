@@ -30,9 +30,11 @@ export function readScript(path: string): string {
   return withPathInErrors(path, () => decodeText(readFileSync(path), 'windows-1252').text)
 }
 
-const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '/index.ts', '/index.js']
+const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '.tsx', '.jsx', '.cts', '.cjs', '.json']
 
 /** Returns the paths to try, in order, for a relative import: `./util` and `./util.js` may both mean `./util.ts`. */
 export function importCandidates(specifier: string): readonly string[] {
-  return [specifier, specifier.replace(/\.([cm]?)js$/, '.$1ts'), ...IMPLIED_EXTENSIONS.map((extension) => specifier + extension)]
+  const asTypeScript = [specifier.replace(/\.([cm]?)js$/, '.$1ts'), specifier.replace(/\.jsx?$/, '.tsx')]
+  const implied = [specifier, `${specifier}/index`].flatMap((stem) => IMPLIED_EXTENSIONS.map((extension) => stem + extension))
+  return [specifier, ...asTypeScript, ...implied]
 }

@@ -109,8 +109,3 @@ it('a file of constants and functions is proved to need no instances', async () 
   expect(program.file?.unproven).toBeNull()
   expect((await explore()).text).not.toContain('assumes')
 })
-
-it('a namespace loads only if it has no values', async () => {
-  await load('namespace T { export type A = 1; interface B {} }; declare namespace D { const a: 1 }; const s = "namespace S { a }"', '')
-  await expect(load('export namespace A.B { /* one */ export const c = 1 }', '')).rejects.toThrow(/a\.ts:2: namespaces with values/)
-})

@@ -37,7 +37,7 @@ async function run(): Promise<StageReport> {
 /** Refuses an import of a solution or of hidden stages, before any of the student's code runs. */
 function checkImports({ of, allowed }: NonNullable<StageOptions['imports']>): void {
   const { modules }: CompiledProtocol = JSON.parse(compileProtocol(of, '.', []).compiled)
-  const foreign = modules[of]?.imports.find(({ path }) => path !== undefined && !allowed.includes(path))
+  const foreign = modules[of]?.imports.find(({ key = '' }) => Object.hasOwn(modules, key) && !allowed.includes(key))
   if (foreign !== undefined) throw new Error(`line ${foreign.line} imports a file that is not in the handout. Remove that import`)
 }
 

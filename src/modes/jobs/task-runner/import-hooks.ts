@@ -7,7 +7,8 @@ import type { LoadHook, ResolveHook } from 'node:module'
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compileFunction } from 'node:vm'
-import { transform } from 'sucrase'
+import { parse } from 'acorn'
+import { transpile } from '../../../util/io/transpiler/transpile.ts'
 import { displayPath, importCandidates, readScript } from '../../../util/io/user-script-files.ts'
 
 function isUserFile(url: string): boolean {
@@ -56,7 +57,9 @@ function isCommonJs(source: string): boolean {
 
 function compile(path: string, source: string, isTypeScript: boolean): string {
   try {
-    return transform(source, { transforms: isTypeScript ? ['typescript'] : [], disableESTransforms: true }).code
+    if (isTypeScript) return transpile(path, source)
+    parse(source, { ecmaVersion: 'latest', sourceType: 'module' })
+    return source
   } catch (error) {
     const { message, loc } = error as Error & { readonly loc?: { readonly line: number } }
     throw new Error(

@@ -1,14 +1,14 @@
 /** A realm: a `node:vm` context with its own globals, event loop and instances of packages. */
 import { isBuiltin } from 'node:module'
 import { constants, createContext, Script } from 'node:vm'
-import { ProtocolMistake } from '../../protocol-errors.ts'
+import { ProtocolMistake, Refusal } from '../../protocol-errors.ts'
 import type { Sources } from '../../sources.ts'
 import { BuiltInTags, interceptTagsIn } from '../built-in-tags.ts'
 import type { CodeHost, FunctionSource, ModuleFunction } from '../code-host.ts'
-import { PackageCompiler } from '../compile-packages.ts'
-import type { CompiledProtocol } from '../compiled-protocol.ts'
-import { resolvePackageFile } from '../package-resolution.ts'
-import { PackageRunner } from '../package-runner.ts'
+import { API_SPECIFIER, type ModuleImport } from '../compiled-protocol.ts'
+import type { ModuleGraph } from '../compiler/module-graph.ts'
+import { API } from '../instances.ts'
+import { ModuleRunner, type RunnerOptions } from '../modules/module-runner.ts'
 import { seededGlobals } from '../seeded-globals.ts'
 import { countIterations } from './count-iterations.ts'
 import { createEventLoop, type EventLoop } from './event-loop.ts'
@@ -23,16 +23,18 @@ const scripts = new WeakMap<object, Script>()
 
 export class RealmHost implements CodeHost {
   readonly loop: EventLoop
-  readonly packages: PackageRunner
+  readonly modules: ModuleRunner
   /** Without DONT_CONTEXTIFY, each use of a global would call an interceptor in C++. */
   readonly global = createContext(constants.DONT_CONTEXTIFY, { microtaskMode: 'afterEvaluate' }) as Global
+  readonly Promise = this.global.Promise
   readonly tags = new BuiltInTags()
   readonly #parts: RealmParts
-  readonly #compiler: PackageCompiler
+  readonly #graph: ModuleGraph
   readonly #nodeModules = new Map<string, unknown>()
 
-  constructor(packages: CompiledProtocol['packages'], sources: Sources, console: object) {
+  constructor(graph: ModuleGraph, sources: Sources, options: Omit<RunnerOptions, 'host'>) {
     const { global } = this
+    const console = options.printer.consoleAt('a package')
     const loop = createEventLoop(global, sources)
     this.loop = {
       ...loop,
@@ -41,12 +43,12 @@ export class RealmHost implements CodeHost {
     }
     interceptTagsIn(global)
     const seeded = seededGlobals(sources, global, (callback) => global.setImmediate(callback))
-    this.#parts = { global, loop: this.loop, seeded, console, require: this.require.bind(this) }
+    this.#parts = { global, loop: this.loop, seeded, console, require: (parent, specifier) => this.modules.requireFrom(parent, specifier) }
     installGlobals(this.#parts)
     installLanguageGlobals(global, seeded)
     cloneWebValuesIn(global)
-    this.#compiler = new PackageCompiler(packages)
-    this.packages = new PackageRunner(packages, console, this)
+    this.#graph = graph
+    this.modules = new ModuleRunner({ ...options, host: this })
   }
 
   fileGlobals(console: object): Record<string, unknown> {
@@ -75,26 +77,28 @@ export class RealmHost implements CodeHost {
     return script.runInContext(this.global)
   }
 
-  require(parent: string, specifier: string): unknown {
+  compileImport(parent: string, imported: ModuleImport): string | undefined {
+    return isBuiltin(imported.specifier) || imported.specifier === API_SPECIFIER ? undefined : this.#graph.addImport(parent, imported)
+  }
+
+  loadUncompiled(parent: string, imported: ModuleImport): unknown {
+    const { specifier, kind } = imported
     if (isBuiltin(specifier)) {
       const name = specifier.replace(/^node:/, '')
       if (!this.#nodeModules.has(name)) this.#nodeModules.set(name, createNodeModule(name, this.#parts))
       return this.#nodeModules.get(name)
     }
-    // The name was computed at run time, so the file is compiled now.
-    const key = this.#compiler.addFile(parent, specifier, true, null) ?? this.#compiler.addFile(parent, specifier, false, null)
-    if (key === undefined) throw unloadable(parent, specifier)
-    return this.packages.run(key)
+    if (specifier === API_SPECIFIER) return API
+    if (/^splitbrain(?:\/|$)/.test(specifier)) throw new ProtocolMistake(`import from '${API_SPECIFIER}', not from '${specifier}'`)
+    if (this.#graph.resolve(parent, imported) !== null)
+      throw new Refusal(`${specifier} is native code, which an object role cannot load. Use the library's JavaScript or WebAssembly build`)
+    // Libraries test for Node's error code when a dependency is optional.
+    const code = kind === 'dynamic' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND'
+    const advice = /^(?:\.|\/|#|@\/|~)/.test(specifier)
+      ? 'Correct the path, or its alias in tsconfig.json or package.json'
+      : 'Install it with npm'
+    const error = Object.assign(new ProtocolMistake(`Cannot find module '${specifier}'. ${advice}`), { code })
+    // A static import has no frame of its own on the stack.
+    throw kind === 'static' ? Object.assign(error, { stack: `${error}\n    at ${parent}:${imported.line}:1` }) : error
   }
-}
-
-function unloadable(parent: string, specifier: string): Error {
-  const file = resolvePackageFile(parent, specifier, false)
-  // Libraries test for Node's error code when a dependency is optional.
-  if (file === null)
-    return Object.assign(new ProtocolMistake(`Cannot find module '${specifier}'. Install it with npm`), { code: 'MODULE_NOT_FOUND' })
-  const problem = file.path.endsWith('.node')
-    ? "is native code, which an object role cannot load. Use the library's JavaScript or WebAssembly build"
-    : 'cannot be compiled as JavaScript. Use a build of the library that Node can load'
-  return new ProtocolMistake(`${specifier} ${problem}`)
 }

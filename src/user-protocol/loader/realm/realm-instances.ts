@@ -1,14 +1,16 @@
-/** Makes the instances of a protocol that has an object role. Each runs in a realm of its own. */
-import { ProtocolMistake, whilePackageLoads } from '../../protocol-errors.ts'
+/** Makes the instances of a protocol that has an object role or a top-level `await`. Each runs in a realm of its own. */
+import { ProtocolMistake } from '../../protocol-errors.ts'
 import type { Sources } from '../../sources.ts'
-import { API_SPECIFIER, type CompiledProtocol, type ModuleImport } from '../compiled-protocol.ts'
+import { type CompiledProtocol, hasObjectRole } from '../compiled-protocol.ts'
+import { ModuleGraph } from '../compiler/module-graph.ts'
 import type { Printer } from '../console-capture.ts'
 import { globalsWith, PACKAGE_SOURCES, withFixedRandom } from '../deterministic-globals.ts'
-import { API, exportedValues, type Instance, type InstanceFactory } from '../instances.ts'
+import { exportedValues, type Instance, type InstanceFactory } from '../instances.ts'
 import { Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
-import { ModuleRunner } from '../module-runner.ts'
 import { countIterations } from './count-iterations.ts'
 import { RealmHost } from './realm-host.ts'
+
+const MAX_LOAD_TIMERS = 1000
 
 /** Checks nothing: the variables of an object role's modules belong to its node, and the event loop stops endless loops. */
 class IdleGuard extends Guard {
@@ -18,15 +20,16 @@ class IdleGuard extends Guard {
 }
 
 export class RealmInstances implements InstanceFactory {
-  readonly unproven = 'an object role'
+  readonly unproven: string
   readonly #compiled: CompiledProtocol
   readonly #printer: Printer
-  readonly #asyncFiles: readonly string[]
+  readonly #graph: ModuleGraph
 
-  constructor(compiled: CompiledProtocol, printer: Printer) {
+  constructor(entry: string, compiled: CompiledProtocol, printer: Printer) {
     this.#compiled = compiled
     this.#printer = printer
-    this.#asyncFiles = findAsyncFiles(compiled.packages)
+    this.#graph = new ModuleGraph(entry, compiled)
+    this.unproven = hasObjectRole(compiled) ? 'an object role' : 'a top-level await'
   }
 
   /** The user's files with the code that runs in a realm, in which the text of a function can be found. */
@@ -53,38 +56,33 @@ export class RealmInstances implements InstanceFactory {
   }
 
   #load(entry: string, sources: Sources, guard: Guard): Loaded {
-    const host = new RealmHost(this.#compiled.packages, sources, this.#printer.consoleAt('a package'))
-    for (const key of this.#asyncFiles) whilePackageLoads(() => host.packages.preload(key, host.loop.run))
-    const packages: unknown[] = []
-    const load = (imported: ModuleImport, parent: string): unknown => {
-      packages.push(importPackage(host, imported, parent))
-      return packages.at(-1)
+    const host = new RealmHost(this.#graph, sources, { compiled: this.#compiled, guard, printer: this.#printer })
+    const { loop, modules } = host
+    const outcomes: ({ exported: unknown } | { error: unknown })[] = []
+    const load = (): void => {
+      loop.run(() =>
+        modules.load(
+          entry,
+          (exported) => outcomes.push({ exported }),
+          (error) => outcomes.push({ error }),
+        ),
+      )
+      // Loading takes no time, so a timer that a top-level `await` waits for fires at once.
+      for (let fired = 0; outcomes.length === 0 && fired < MAX_LOAD_TIMERS; fired++) {
+        const [timer] = loop.pendingTimers()
+        if (timer !== undefined) loop.fire(timer.name)
+      }
     }
-    const runner = new ModuleRunner(this.#compiled.modules, load, guard, this.#printer, host)
-    const exported = guard.call(() => host.loop.run(() => runner.run(entry)), null, [], MAX_ITERATIONS.rule)
-    return { host, exported, allExports: runner.exports(), packages }
+    guard.call(load, null, [], MAX_ITERATIONS.rule)
+    const [outcome] = outcomes
+    if (outcome === undefined)
+      throw new ProtocolMistake('a top-level await does not finish. Move the wait for a message or for time into the function create')
+    if ('error' in outcome) throw outcome.error
+    return { host, exported: outcome.exported, allExports: modules.userExports(), packages: modules.packageExports }
   }
 }
 
 interface Loaded extends Pick<Instance, 'exported' | 'allExports'> {
   readonly host: RealmHost
   readonly packages: readonly unknown[]
-}
-
-/** Lists the files with a top-level `await`, each after those that it imports. */
-function findAsyncFiles(packages: CompiledProtocol['packages']): string[] {
-  const seen = new Set<string>()
-  const visit = (key: string): string[] => {
-    if (seen.has(key)) return []
-    seen.add(key)
-    const imported = Object.values(packages[key]?.requires ?? {}).flatMap(visit)
-    return packages[key]?.isAsync ? [...imported, key] : imported
-  }
-  return Object.keys(packages).flatMap(visit)
-}
-
-function importPackage(host: RealmHost, { specifier, packageKey }: ModuleImport, parent: string): unknown {
-  if (specifier === API_SPECIFIER) return API
-  if (/^splitbrain(?:\/|$)/.test(specifier)) throw new ProtocolMistake(`import from '${API_SPECIFIER}', not from '${specifier}'`)
-  return packageKey === undefined ? host.require(parent, specifier) : host.packages.run(packageKey)
 }

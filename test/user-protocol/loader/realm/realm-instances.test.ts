@@ -25,7 +25,7 @@ function library(code: string): () => unknown {
     'node_modules/lib/f.wasm': WASM,
   })
   const { path, compiled } = compileProtocol('main.js', folder, [])
-  const instances = new RealmInstances(JSON.parse(compiled), new Printer())
+  const instances = new RealmInstances(path, JSON.parse(compiled), new Printer())
   return () => {
     const { host, exported } = instances.open(path, SOURCES)
     const main = exported as { step(): void; result: unknown }
@@ -43,7 +43,7 @@ describe('a realm', () => {
 
   it.each([
     ['Math.random() + Date.now() + performance.now()', 1007.25],
-    ["require('./two.mjs').two", 2],
+    ["(await import('./two.mjs')).two", 2],
     ["require('./oth' + 'er').now", 1000],
     ["(await import('./other.js')).default.now", 1000],
     ["Buffer.from('a') instanceof Uint8Array && Buffer.from('a').buffer instanceof ArrayBuffer", true],

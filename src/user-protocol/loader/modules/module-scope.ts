@@ -1,0 +1,49 @@
+/** The variables that a compiled file finds around it: its globals, `import()` and `import.meta`, and for a user's file the guards. */
+import { createRequire } from 'node:module'
+import { basename, dirname } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { noteTableKey } from '../../change-tracker.ts'
+import type { CodeHost } from '../code-host.ts'
+import type { Printer } from '../console-capture.ts'
+import type { Guard } from '../loop-and-sharing-guard.ts'
+
+export type Variables = Readonly<Record<string, unknown>>
+
+export function userFileVariables(path: string, host: CodeHost, guard: Guard, printer: Printer): Variables {
+  const console = printer.consoleAt(basename(path))
+  const consoles: object[] = []
+  return {
+    ...host.fileGlobals(console),
+    $guard: guard,
+    $key: noteTableKey,
+    $file: path,
+    // Returns a console that tags its output with the source line. If the user's code defines its own `console`, returns that.
+    $console: (named: unknown, line: number) => {
+      if (named !== console) return named
+      consoles[line] ??= printer.consoleAt(`${basename(path)}:${line}`)
+      // A file may assign to `console.log` as it loads. It gets a copy then, since the console is frozen.
+      return guard.isLoading ? { ...consoles[line] } : consoles[line]
+    },
+  }
+}
+
+/** `import.meta`. Few files read its URL, so that is computed on demand. */
+export class ImportMeta {
+  readonly filename: string
+  readonly dirname: string
+
+  constructor(path: string) {
+    this.filename = path
+    this.dirname = dirname(path)
+  }
+
+  get url(): string {
+    return pathToFileURL(this.filename).href
+  }
+
+  resolve(specifier: string): string {
+    return specifier.startsWith('.')
+      ? new URL(specifier, this.url).href
+      : pathToFileURL(createRequire(this.filename).resolve(specifier)).href
+  }
+}

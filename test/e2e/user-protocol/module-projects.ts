@@ -1,0 +1,199 @@
+/** Small projects whose file `app` exports `result`. `plain: false` marks what only an object role allows. */
+
+const ESM = { 'package.json': '{ "type": "module" }' }
+const tsconfig = (compilerOptions, rest = {}) => ({ 'tsconfig.json': JSON.stringify({ compilerOptions, ...rest }) })
+const installed = (name, manifest, files) =>
+  Object.fromEntries(
+    Object.entries({ 'package.json': JSON.stringify({ name, ...manifest }), ...files }).map(([file, text]) => [
+      `node_modules/${name}/${file}`,
+      text,
+    ]),
+  )
+/** The same ES modules as the user's files and as a package. */
+const bothWays = (name, files) => [
+  { name, files: { ...ESM, ...files } },
+  {
+    name: `${name}, in a package`,
+    files: { ...ESM, 'app.js': "export { result } from 'lib'", ...installed('lib', { type: 'module', exports: './app.js' }, files) },
+  },
+]
+
+export const PROJECTS = [
+  ...bothWays('live bindings, hoisted imports and every form of export', {
+    'app.js': `const before = count
+      import anonymous, { count, bump, pair, self, 'a b' as spaced } from './a.js'
+      import * as all from './a.js'
+      import Anonymous, { inner } from './b.js'
+      bump()
+      const tagged = self\`x\`
+      const shadow = (count) => ({ count })
+      export const result = [before, { count }, shadow(9), pair, self(), tagged, spaced, anonymous.name, Anonymous.name, inner.count,
+        Object.keys(all), String(all[Symbol.toStringTag]), typeof this, 'import.meta', import.meta.url.endsWith('/app.js')]`,
+    'a.js': `export let count = 0, pair
+      export function bump() { count++; [pair] = [5] }
+      export function self() { return typeof this }
+      const exports = 3
+      export { exports as 'a b' }
+      export /* a ( comment */ default function () {}`,
+    'b.js': "export * as inner from './a.js'\nexport default class {}",
+  }),
+  ...bothWays('cycles, with hoisting and the temporal dead zone', {
+    'app.js': `import { early, error, viaStar } from './b.js'
+      import { later } from './c.js'
+      export * from './c.js'
+      export function base() { return later() }
+      export const late = 1
+      export const result = [early, error, viaStar]`,
+    'b.js': `import { base, late, later } from './app.js'
+      export const early = base(), viaStar = later()
+      export let error
+      try { late } catch (thrown) { error = thrown.name }`,
+    'c.js': 'export function later() { return 7 }',
+  }),
+  ...bothWays('an export that hides one of export *', {
+    'app.js': "import * as all from './a.js'\nexport const result = [all.x, all.y, 'default' in all, all.z]",
+    'a.js': "export * from './b.js'\nexport * from './c.cjs'\nexport const x = 1",
+    'b.js': "export * from './a.js'\nexport const x = 2, y = 3\nexport default 4",
+    'c.cjs': 'exports.z = 5',
+  }),
+  ...bothWays('top-level await and import()', {
+    'app.js': `import { one } from './a.js'
+      const { two } = await import('./b.js')
+      const computed = await import('./' + 'c.cjs')
+      const missing = await import('./gone.js').catch((error) => error.code)
+      const failures = [await import('./bad.js').catch((error) => error), await import('./bad.js').catch((error) => error)]
+      export const result = [one, two, computed.default, missing, failures[0].message, failures[0] === failures[1]]`,
+    'a.js': 'export const one = await new Promise((resolve) => setTimeout(resolve, 1, 1))',
+    'b.js': "import { one } from './a.js'\nexport const two = one + (await 1)",
+    'c.cjs': 'module.exports = { three: 3 }',
+    'bad.js': "throw new Error('bad')",
+  }),
+  {
+    name: 'the conditions of exports and imports',
+    files: {
+      'package.json': '{ "type": "module", "imports": { "#own/*": "./src/*.js" } }',
+      'app.ts':
+        "import a from 'dual'\nimport b from 'dual/deep/x'\nimport c from './c.cjs'\nimport { d } from '#own/d'\nexport const result = [a, b, c, d]",
+      'c.cjs': "module.exports = require('dual')",
+      'src/d.ts': 'export const d: number = 4',
+      ...installed(
+        'dual',
+        {
+          exports: { '.': { browser: './no.js', import: './i.mjs', require: './r.cjs' }, './deep/*': './lib/*.mjs' },
+          imports: { '#x': { import: './i.mjs', default: './r.cjs' } },
+        },
+        { 'i.mjs': "export default 'import'", 'r.cjs': "module.exports = 'require'", 'lib/x.mjs': "export { default } from '#x'" },
+      ),
+    },
+  },
+  ...[ESM, { 'package.json': '{}' }].map((manifest) => ({
+    name: `the default import of compiled CommonJS, with ${manifest['package.json']}`,
+    files: {
+      ...manifest,
+      'app.ts': "import value, { named } from 'old'\nexport const result = [typeof value, named]",
+      ...installed(
+        'old',
+        {},
+        { 'index.js': "Object.defineProperty(exports, '__esModule', { value: true })\nexports.default = () => 1\nexports.named = 2" },
+      ),
+    },
+  })),
+  {
+    name: 'a missing file that the code expects',
+    files: {
+      'app.cjs':
+        "let code\ntry { require('./gone') } catch (error) { code = error.code }\ntry { require('absent') } catch (error) { code += error.code }\nexports.result = [code, require('./d').n]",
+      'd.json': '{ "n": 1 }',
+    },
+  },
+  {
+    name: 'paths, baseUrl, extends and index files',
+    files: {
+      ...ESM,
+      'base.json': '{ /* comment */ "compilerOptions": { "baseUrl": ".", "paths": { "@/*": ["none/*", "src/*"] }, } }',
+      ...tsconfig({}, { extends: './base.json' }),
+      'app.ts':
+        "import { a, type T } from '@/lib'\nimport { b } from 'src/b.js'\nimport data from './d.json'\nexport const result: T = [a, b, data.n]",
+      'src/lib/index.ts': "export * from './a'\nexport type T = unknown",
+      'src/lib/a.ts': "import { b } from '@/b'\nexport const a = b + 1",
+      'src/b.ts': 'export const b = 1',
+      'd.json': '{ "n": 3 }',
+    },
+  },
+  {
+    name: "a workspace in TypeScript, and pnpm's links",
+    files: {
+      ...ESM,
+      'app.ts': "import { core } from '@shop/core'\nimport top from 'top'\nexport const result = [core(), top]",
+      'packages/core/package.json': '{ "name": "@shop/core", "type": "module", "exports": "./src/index.ts" }',
+      'packages/core/src/index.ts': "import { E } from './e.js'\nexport const core = (): number => E.Two",
+      'packages/core/src/e.ts': 'export enum E { Two = 2 }',
+      'node_modules/.pnpm/top@1/node_modules/top/index.js': "module.exports = require('dep')",
+      'node_modules/.pnpm/dep@1/node_modules/dep/index.js': 'module.exports = 5',
+    },
+    links: {
+      'node_modules/@shop/core': 'packages/core',
+      'node_modules/top': 'node_modules/.pnpm/top@1/node_modules/top',
+      'node_modules/.pnpm/top@1/node_modules/dep': 'node_modules/.pnpm/dep@1/node_modules/dep',
+    },
+  },
+  ...['es2020', 'es2022'].map((target) => ({
+    name: `class fields with the target ${target}`,
+    files: {
+      ...ESM,
+      ...tsconfig({ target }),
+      'app.ts':
+        'class A { bare?: number; twice = (this.n ?? 0) * 2; constructor(private n: number) {} }\nconst a = new A(2)\nexport const result = [a.twice, "bare" in a]',
+    },
+  })),
+  {
+    name: 'standard decorators',
+    files: {
+      ...ESM,
+      ...tsconfig({ target: 'es2022' }),
+      'app.ts': `const twice = (method, context) => function (this: unknown) { return context.name + 2 * method.call(this) }
+        const plus = () => ({ init: (value) => value + 1 })
+        class A { @plus accessor n = 1; @twice get_() { return this.n } }
+        export const result = [new A().get_(), A.name]`,
+    },
+  },
+  {
+    name: 'experimental decorators',
+    files: {
+      ...ESM,
+      ...tsconfig({ experimentalDecorators: true }),
+      'app.ts': `export const result: unknown[] = []
+        const mark = (target, key?, index?) => void result.push([key ?? target.name, typeof index])
+        @mark export class A { @mark field = 1; @mark method(@mark x) { return A } }`,
+    },
+  },
+  {
+    name: 'namespaces, enums, names of functions and JSX',
+    files: {
+      ...ESM,
+      ...tsconfig({ jsx: 'react', jsxFactory: 'h' }),
+      'app.ts': `import { view } from './view'
+        namespace N { export const one = 1 }
+        const enum E { A = 3 }
+        const beat = 1
+        const make = () => { function beat() {}; return beat }
+        export const result = [N.one, E.A, make().name, beat, view]`,
+      'view.tsx': 'const h = (tag, props) => [tag, props]\nexport const view = <b id="x" />',
+    },
+  },
+  {
+    name: 'using, createRequire and the assignment forms of CommonJS',
+    plain: false,
+    files: {
+      ...ESM,
+      ...tsconfig({ target: 'es2022' }),
+      'app.ts': `import { createRequire } from 'node:module'
+        import old from './old.cts'
+        const require = createRequire(import.meta.url)
+        export const result: unknown[] = [require('./c.cjs'), old]
+        { using lock = { [Symbol.dispose]() { result.push('released') } } }`,
+      'c.cjs': 'module.exports = 1',
+      'old.cts': "import c = require('./c.cjs')\nexport = c + 1",
+    },
+  },
+]
