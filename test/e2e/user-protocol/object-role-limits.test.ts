@@ -1,9 +1,12 @@
 /** Tests that a limit of the realm gives no verdict, and which seeds of an object role run twice. */
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
 import type { SimReport } from '../../../src/sim/cli/json-report.ts'
-import { freshFolder, type Ran, runBuilt } from '../built-cli-runner.ts'
+import { simulate } from '../../../src/sim/simulate.ts'
+import { freshFolder, type Ran, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const PACKAGE = `const fs = require('node:fs')
 try { fs.readFileSync('settings.txt') } catch {}
@@ -82,6 +85,21 @@ test('every way to run a seed or a schedule gives no verdict after a refusal', {
     expect(await run(`sim ${flags}`, dir), flags).toMatchObject(unknown)
   for (const command of ['sim --schedule', 'run', 'debug'])
     expect(await runBuilt([...command.split(' '), 'one.schedule'], '', dir), command).toMatchObject(unknown)
+})
+
+test('assertProtocol rejects a refusal as unknown', { tags: ['deep'] }, async () => {
+  const { assertProtocol }: typeof import('../../../src/api-types.ts') = await import(join(ROOT, 'dist', 'api.js'))
+  const file = join(folderWith(protocolWith(READ)), 'mine.js')
+  const unknown = { code: 'unknown', message: expect.stringContaining('mine.js:7') }
+  await expect(assertProtocol(file, { seeds: 1, repeatAll: true })).rejects.toMatchObject(unknown)
+})
+
+test('for marking, a refusal is an ordinary error', { tags: ['deep'] }, async () => {
+  const verdictOf = async (statement: string): Promise<string> => {
+    const mode = await loadSimulatedMode('./mine.js', folderWith(protocolWith(statement)), { refusalsAreMistakes: true })
+    return simulate({ mode, seed: 1 }).verdict
+  }
+  expect([await verdictOf(READ), await verdictOf(`try { ${READ} } catch {}`)]).toEqual(['invalid', 'valid'])
 })
 
 test('the same call in a plain role is still a mistake', { tags: ['deep'] }, async () => {
