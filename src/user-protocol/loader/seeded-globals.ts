@@ -5,7 +5,7 @@ import { overlay } from './overlay.ts'
 import { observerClass } from './performance-observer.ts'
 import { type Defer, seededCrypto } from './seeded-crypto.ts'
 import { setClockOf, standInDate, standInIntl } from './seeded-dates.ts'
-import { seededPerformance, Timeline } from './seeded-performance.ts'
+import { monitorEventLoopDelay, seededPerformance, Timeline } from './seeded-performance.ts'
 
 const NS_PER_MS = 1e6
 const NS_PER_SECOND = 1_000_000_000n
@@ -51,7 +51,7 @@ export function seededGlobals(sources: Sources, global: typeof globalThis = glob
     process: { hrtime: seededHrtime(sources), uptime },
     modules: {
       crypto: { ...nodeCrypto, webcrypto },
-      perf_hooks: { ...timingClasses, performance: ownPerformance, timerify, eventLoopUtilization },
+      perf_hooks: { ...timingClasses, performance: ownPerformance, timerify, eventLoopUtilization, monitorEventLoopDelay },
     },
   }
 }

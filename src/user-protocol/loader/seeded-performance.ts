@@ -70,6 +70,17 @@ function spanOf(timeline: Timeline, from: unknown, endMark: unknown): { startTim
   return { startTime, duration: endTime - startTime }
 }
 
+/** Returns a histogram that stays empty. Node's would sample the machine's event loop, which a seed cannot repeat. */
+export function monitorEventLoopDelay(): object {
+  let isEnabled = false
+  const switchTo = (wanted: boolean) => (): boolean => {
+    const changes = isEnabled !== wanted
+    isEnabled = wanted
+    return changes
+  }
+  return Object.assign(process.getBuiltinModule('node:perf_hooks').createHistogram(), { enable: switchTo(true), disable: switchTo(false) })
+}
+
 /** Returns the members to replace in `performance`, and the classes of its entries. `global` is the context that gets them. */
 export function seededPerformance(sources: Sources, timeline: () => Timeline, global: typeof globalThis) {
   const now = (): number => timeline().now()

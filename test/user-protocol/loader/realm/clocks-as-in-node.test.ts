@@ -61,6 +61,11 @@ describe('the timeline of an object role', () => {
       await sleep(5)
       return [seen, PerformanceObserver === require('perf_hooks').PerformanceObserver]`,
     ],
+    [
+      'monitorEventLoopDelay',
+      `const delay = require('perf_hooks').monitorEventLoopDelay()
+      return [delay.enable(), delay.enable(), delay.disable(), delay.max, delay.percentile(99)]`,
+    ],
     ['a replaced Date.now', 'const { now } = Date; Date.now = () => 5; const read = Date.now(); Date.now = now; return read'],
   ])
 
