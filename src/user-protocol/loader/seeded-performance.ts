@@ -78,7 +78,9 @@ export function monitorEventLoopDelay(): object {
     isEnabled = wanted
     return changes
   }
-  return Object.assign(process.getBuiltinModule('node:perf_hooks').createHistogram(), { enable: switchTo(true), disable: switchTo(false) })
+  // Node's histogram of delays starts at 1000 ns.
+  const histogram = process.getBuiltinModule('node:perf_hooks').createHistogram({ lowest: 1000 })
+  return Object.assign(histogram, { enable: switchTo(true), disable: switchTo(false) })
 }
 
 /** Returns the members to replace in `performance`, and the classes of its entries. `global` is the context that gets them. */
