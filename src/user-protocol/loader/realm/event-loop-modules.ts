@@ -3,6 +3,7 @@ import type { Context } from 'node:vm'
 import { type AsyncContext, createAsyncHooks } from './event-loop-async-context.ts'
 import type { Global } from './foreign-values.ts'
 import { comparingIn, withLocalResults } from './local-values.ts'
+import { once } from './members.ts'
 import { realmScript } from './realm-script.ts'
 import type makeModules from './scripts/modules.ts'
 import modulesScript from './scripts/modules.ts?script'
@@ -13,18 +14,10 @@ type Module = Readonly<Record<string, unknown>>
 const loadModules = realmScript<typeof makeModules>('modules', modulesScript)
 const NAMES = ['timers', 'timers/promises', 'events', 'util', 'stream', 'stream/promises', 'assert', 'assert/strict']
 
-function cached<T>(make: () => T): () => T {
-  let made: T | undefined
-  return () => {
-    made ??= make()
-    return made
-  }
-}
-
 /** Returns the modules by name. They are made at the first use, since a context is made for every start of a node. */
 export function createModules(context: Context, timers: TimerFunctions, asyncContext: AsyncContext): Readonly<Record<string, Module>> {
-  const asyncHooks = cached(() => createAsyncHooks(asyncContext))
-  const inContext = cached(() =>
+  const asyncHooks = once(() => createAsyncHooks(asyncContext))
+  const inContext = once(() =>
     loadModules(context)({
       timers,
       builtIn: process.getBuiltinModule,
