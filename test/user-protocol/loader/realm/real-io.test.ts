@@ -13,7 +13,7 @@ function refusedIn(code: string): string[] {
     'node_modules/lib/index.js': `exports.run = async () => { try { await ${code} } catch {} }`,
   })
   const { path, compiled } = compileProtocol('main.js', folder, [])
-  const { host, exported } = new RealmInstances(JSON.parse(compiled), new Printer()).open(path, {
+  const { host, exported } = new RealmInstances(path, JSON.parse(compiled), new Printer()).open(path, {
     random: () => 0.25,
     nowMs: () => 0,
     wallMs: () => 0,
