@@ -11,6 +11,7 @@ export class ProtocolMistake extends Error {
 const REFUSAL_STACK_FRAMES = 200
 /** The refusals of the innermost call of `collectRefusals`; null outside one. */
 let collected: Refusal[] | null = null
+let loadingPackages = 0
 
 /**
  * A limit of the realm, such as the real network or native code. In an object role it leaves the run without a verdict. Creating one
@@ -52,9 +53,18 @@ export function collectRefusals<T>(refusals: Refusal[], work: () => T): T {
 /** Runs the top level of a package's file. If that ends normally, the refusals that it caught do not affect the verdict. */
 export function whilePackageLoads<T>(load: () => T): T {
   const before = collected?.length
-  const result = load()
-  for (const refusal of collected?.slice(before) ?? []) refusal.isFeatureDetection = true
-  return result
+  loadingPackages++
+  try {
+    const result = load()
+    for (const refusal of collected?.slice(before) ?? []) refusal.isFeatureDetection = true
+    return result
+  } finally {
+    loadingPackages--
+  }
+}
+
+export function isPackageLoading(): boolean {
+  return loadingPackages > 0
 }
 
 export const KEEP_STATE_INSIDE = 'Keep state in me.memory or me.disk, not in a variable outside the node'

@@ -68,6 +68,16 @@ export const PROJECTS = [
     'c.cjs': 'module.exports = { three: 3 }',
     'bad.js': "throw new Error('bad')",
   }),
+  ...bothWays("named imports of Node's modules", {
+    'app.js': `import events, { EventEmitter, once } from 'node:events'
+      import * as stream from 'node:stream'
+      import { Readable } from 'stream'
+      import { promisify } from 'node:util'
+      const emitter = new EventEmitter()
+      process.nextTick(() => emitter.emit('x', 1))
+      export const result = [once === events.once, Readable === stream.default.Readable, await once(emitter, 'x'),
+        await stream.Readable.from([2]).toArray(), await promisify((done) => done(null, 3))()]`,
+  }),
   {
     name: 'the conditions of exports and imports',
     files: {

@@ -18,7 +18,8 @@ export function defineConstant(namespace: Namespace, name: string, value: unknow
 
 export function forwardBinding(namespace: Namespace, name: string, source: Namespace, sourceName: string): void {
   const found = Object.getOwnPropertyDescriptor(source, sourceName)
-  if (found !== undefined && 'value' in found) defineConstant(namespace, name, found.value)
+  // The source may be a proxy that replaces some members, so the descriptor's own value is not used.
+  if (found !== undefined && 'value' in found) defineConstant(namespace, name, source[sourceName])
   else defineBinding(namespace, name, () => source[sourceName])
 }
 

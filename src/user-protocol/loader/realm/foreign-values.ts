@@ -6,12 +6,14 @@ export type Global = typeof globalThis
 
 /** The classes whose instances Node's modules and `me` hand to a realm. Functions stay distinct, for the event loop. */
 const CROSSING_CLASSES = ['Object', 'Array', 'ArrayBuffer', 'DataView', 'Error', 'TypeError', 'RangeError'] as const
+const TYPED_ARRAYS = Object.getOwnPropertyNames(globalThis).filter((name) => /^(?:Big)?(?:Int|Uint|Float)\d+(?:Clamped)?Array$/.test(name))
 const isInstance = Function.prototype[Symbol.hasInstance]
 
 /** Makes `instanceof` in the realm accept the values of both contexts. */
 export function acceptForeignInstances(global: Global): void {
   // Buffer extends the outer Uint8Array and TextEncoder returns it. Libraries compare constructors, so there must be only one.
-  global.Uint8Array = Uint8Array
+  // The other typed arrays have the same base class.
+  for (const name of TYPED_ARRAYS) Reflect.set(global, name, Reflect.get(globalThis, name))
   for (const name of CROSSING_CLASSES) {
     const inner = global[name]
     const outer = globalThis[name]

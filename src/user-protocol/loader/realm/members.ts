@@ -1,5 +1,5 @@
 /** Helpers that build a realm's globals and modules from Node's. A realm is opened at each start of a node, so most members are lazy. */
-import type { RealmParts } from './node-globals.ts'
+import type { Global } from './foreign-values.ts'
 
 function accessor(target: object, key: string, get: () => unknown): void {
   Object.defineProperty(target, key, {
@@ -64,7 +64,7 @@ export function subclass(Base: Constructor, methods: object, checkArguments?: (.
 }
 
 /** Returns the callback form of a synchronous function. As in Node, a wrong argument throws at once. */
-export function withCallback({ global }: RealmParts, work: CallableFunction): (...args: unknown[]) => void {
+export function withCallback({ global }: { readonly global: Global }, work: CallableFunction): (...args: unknown[]) => void {
   return (...args) => {
     const callback = args.pop()
     if (typeof callback !== 'function')

@@ -1,21 +1,12 @@
 /** Gives a new context, which has only JavaScript's own globals, those of Node. */
-import type { SeededGlobals } from '../seeded-globals.ts'
-import type { EventLoop } from './event-loop.ts'
+
 import { acceptForeignInstances, type Global } from './foreign-values.ts'
 import { forward, lazily, mixIn } from './members.ts'
 import { createProcess } from './node-process.ts'
+import type { RealmParts } from './realm-parts.ts'
 import { NETWORK, refusal, THREADS } from './refusals.ts'
 import { webGlobals } from './web-apis.ts'
 import { installWebAssembly } from './web-assembly.ts'
-
-/** What a realm's globals and modules are made from. */
-export interface RealmParts {
-  readonly global: Global
-  readonly loop: EventLoop
-  readonly seeded: SeededGlobals
-  readonly console: object
-  require(parent: string, specifier: string): unknown
-}
 
 /** The globals that all realms share with Splitbrain, if this version of Node has them. */
 const SHARED: readonly string[] = `Buffer TextEncoder TextDecoder URL URLSearchParams atob btoa AbortController Event EventTarget

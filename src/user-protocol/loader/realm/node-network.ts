@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { type Constructor, lazily, subclass } from './members.ts'
-import type { RealmParts } from './node-globals.ts'
+import type { RealmParts } from './realm-parts.ts'
 import { NETWORK, refusal, refusalsOf } from './refusals.ts'
 
 type Module = Readonly<Record<string, unknown>>

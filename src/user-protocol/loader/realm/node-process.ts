@@ -1,7 +1,7 @@
 /** `process` in a realm. The environment and the arguments are empty and the figures constant, so that no shell changes a run. */
 import { EventEmitter } from 'node:events'
 import { lazily } from './members.ts'
-import type { RealmParts } from './node-globals.ts'
+import type { RealmParts } from './realm-parts.ts'
 import { EXIT, FILES, INTERNALS, refusal, TERMINAL } from './refusals.ts'
 
 /** Older packages read the constants from here, or take functions that they call much later. */

@@ -2,7 +2,7 @@
 import type { TransformCallback } from 'node:stream'
 import type { ZlibOptions } from 'node:zlib'
 import { lazily, subclass, withCallback } from './members.ts'
-import type { RealmParts } from './node-globals.ts'
+import type { RealmParts } from './realm-parts.ts'
 import { refusal, THREAD_POOL } from './refusals.ts'
 
 type Convert = (input: Buffer, options?: ZlibOptions) => Buffer

@@ -3,8 +3,9 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { resolve, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { isPackageLoading } from '../../protocol-errors.ts'
 import { withCallback } from './members.ts'
-import type { RealmParts } from './node-globals.ts'
+import type { RealmParts } from './realm-parts.ts'
 import { FILES, refusal, refusalsOf } from './refusals.ts'
 
 export function pathOf(file: unknown): string {
@@ -28,11 +29,19 @@ function readWhole(path: string, options: ReadOptions): unknown {
   return fs.readFileSync(path, typeof options === 'string' ? options : options?.encoding)
 }
 
-/** Packages probe for files such as `/.dockerenv` as they load. The answer is the same on every machine: only packages' files exist. */
+/**
+ * Packages probe for files such as `/.dockerenv` as they load, and find none, on any machine. For other code it would be a lie that an
+ * existing file is absent, so the call is refused.
+ */
+function refuseIfPresent(name: string, path: string): false {
+  return !isPackageLoading() && fs.existsSync(path) && refusal(`fs.${name}`, FILES)()
+}
+
 function probe(syscall: 'access' | 'stat' | 'lstat'): (file: unknown, options?: fs.StatSyncOptions) => unknown {
   return (file, options) => {
     const path = pathOf(file)
     if (isPackageFile(path)) return Reflect.apply(fs[`${syscall}Sync`], fs, [path, options])
+    refuseIfPresent(syscall, path)
     if (options?.throwIfNoEntry === false) return undefined
     throw Object.assign(new Error(`ENOENT: no such file or directory, ${syscall} '${file}'`), { errno: -2, code: 'ENOENT', syscall, path })
   }
@@ -56,7 +65,8 @@ export function fileFunctions(parts: RealmParts): object {
     ...refusalsOf('fs', fs, FILES, /^(?!Stats$|Dirent$)/),
     ...Object.fromEntries(probes.map(([name, work]) => [`${name}Sync`, work])),
     ...Object.fromEntries(probes.map(([name, work]) => [name, withCallback(parts, work)])),
-    existsSync: (file: unknown) => isPackageFile(pathOf(file)) && fs.existsSync(pathOf(file)),
+    existsSync: (file: unknown) =>
+      isPackageFile(pathOf(file)) ? fs.existsSync(pathOf(file)) : refuseIfPresent('existsSync', pathOf(file)),
     readdirSync: restricted<never>('readdirSync', fs.readdirSync),
     realpathSync: Object.assign(realpathSync.bind(null), { native: realpathSync }),
     realpath: Object.assign(refusal('fs.realpath', FILES), { native: refusal('fs.realpath.native', FILES) }),

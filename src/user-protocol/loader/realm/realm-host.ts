@@ -14,8 +14,9 @@ import { countIterations } from './count-iterations.ts'
 import { createEventLoop, type EventLoop } from './event-loop.ts'
 import { cloneInto, type Global } from './foreign-values.ts'
 import { installLanguageGlobals } from './language-globals.ts'
-import { installGlobals, type RealmParts } from './node-globals.ts'
+import { installGlobals } from './node-globals.ts'
 import { createNodeModule } from './node-modules.ts'
+import type { RealmParts } from './realm-parts.ts'
 import { cloneWebValuesIn } from './web-clone.ts'
 
 /** A script belongs to no context, so all realms share its compiled code. */

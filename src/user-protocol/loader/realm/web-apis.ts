@@ -1,7 +1,7 @@
 /** The web platform's classes in a realm. Node's own make promises of the host, so the realm loads others, each at its first use. */
 import { promisify } from 'node:util'
 import { lazyMembers, mixIn, once, subclass } from './members.ts'
-import type { RealmParts } from './node-globals.ts'
+import type { RealmParts } from './realm-parts.ts'
 import { realmScript } from './realm-script.ts'
 import type blobClasses from './scripts/blob.ts'
 import blobScript from './scripts/blob.ts?script'

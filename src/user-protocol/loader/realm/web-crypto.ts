@@ -2,7 +2,7 @@
 import crypto from 'node:crypto'
 import { overlay } from '../overlay.ts'
 import { lazily, withCallback } from './members.ts'
-import type { RealmParts } from './node-globals.ts'
+import type { RealmParts } from './realm-parts.ts'
 import { OWN_RANDOMNESS, refusalsOf } from './refusals.ts'
 import { type CryptoKey, isCryptoKey, materialOf, type RandomBytes } from './web-crypto/crypto-key.ts'
 import { createSubtle } from './web-crypto/subtle.ts'

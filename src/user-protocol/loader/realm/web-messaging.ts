@@ -1,5 +1,5 @@
 /** `MessageChannel` and `BroadcastChannel` within one node. Each message arrives in an immediate of the realm. */
-import type { RealmParts } from './node-globals.ts'
+import type { RealmParts } from './realm-parts.ts'
 
 type Listener = (event: Event) => void
 type Transfer = Iterable<unknown> | { readonly transfer?: Iterable<unknown> }

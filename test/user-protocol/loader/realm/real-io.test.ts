@@ -77,6 +77,7 @@ describe('real input and output in an object role', () => {
     ["require('http').globalAgent.createConnection()", 'http.Agent.createConnection'],
     ["require('dgram').createSocket('udp4').send()", 'dgram.Socket.send'],
     ["new (require('dns').promises.Resolver)().resolve4()", 'dns/promises.Resolver.resolve4'],
+    ["require('fs').existsSync(__dirname + '/../../main.js')", 'fs.existsSync'],
     ["process.binding('fs').open()", "process.binding('fs').open"],
     ["process.stdin.on('error', () => {}).read()", 'process.stdin.read'],
     ["require('crypto').generateKeyPair('ed25519', () => {})", 'crypto.generateKeyPair'],

@@ -22,6 +22,10 @@ describe('values in an object role', () => {
         same(structuredClone(a.b), literal.b), same(Object.getOwnPropertyDescriptor(a, 'b').value, literal.b), same(a.b.splice(0, 1), [1])]`,
     ],
     ['methods that a library adds to arrays', `${STORED} Array.prototype.first = function () { return this[0] }; return a.b.first()`],
+    [
+      'the base class of typed arrays',
+      'return [Float32Array, BigInt64Array].map((kind) => new kind(1) instanceof Object.getPrototypeOf(Uint8Array))',
+    ],
     ['the members of me', `${SAME} return [same(me.nodes, ['n1']), same(me.peers, []), same(me.settings, { ...me.settings })]`],
     ['JSON', `${SAME} return same(JSON.parse('{"a":[1]}'), { a: [1] })`],
     [

@@ -37,6 +37,11 @@ function localClass<Class extends new () => object>(Base: Class, finished: typeo
   Local.prototype[Symbol.asyncIterator] = function (this: Readable) {
     return chunksOf(this, finished)
   }
+  Local.prototype.toArray = async function (this: Readable) {
+    const chunks: unknown[] = []
+    for await (const chunk of chunksOf(this, finished)) chunks.push(chunk)
+    return chunks
+  }
   function hasInstance(this: CallableFunction, value: object): boolean {
     return Object.prototype.isPrototypeOf.call((this === Local ? Base : this).prototype, value)
   }
