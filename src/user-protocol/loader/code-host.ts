@@ -19,7 +19,7 @@ export interface CodeHost {
   /** The variables that hide globals in a package. */
   packageGlobals(console: object): Readonly<Record<string, unknown>>
   /** Returns the function that runs a file. V8 compiles each file once, however many instances run it. */
-  compile(file: CompiledModule, source: () => FunctionSource): ModuleFunction
+  compile(file: CompiledModule, source: (code: string) => FunctionSource): ModuleFunction
   /** Compiles an import that the compiler could not follow, and returns its key. Returns undefined if the host cannot. */
   compileImport(parent: string, imported: ModuleImport): string | undefined
   /** Loads what has no compiled form, such as one of Node's modules, or throws. */
@@ -39,7 +39,7 @@ export function ownContext(userFiles: object, onShared: (specifier: string) => v
     compile(file, source) {
       const known = functions.get(file)
       if (known !== undefined) return known
-      const { path, parameters, body } = source()
+      const { path, parameters, body } = source(file.code)
       const compiled = compileFunction(body, parameters, { filename: path }) as ModuleFunction
       functions.set(file, compiled)
       return compiled

@@ -131,7 +131,7 @@ async function runWithBreakpoints(args: readonly string[], breakpoints: readonly
 }
 
 const IN_BOTH_FILES: readonly Breakpoint[] = [
-  { file: 'mine.ts', line: 10, expression: 'me.id + " " + count + " " + typeof _mathts.sum' },
+  { file: 'mine.ts', line: 10, expression: 'me.id + " " + count + " " + typeof $import1.sum' },
   { file: 'math.ts', line: 4, condition: 'i === 4', expression: 'total' },
 ]
 

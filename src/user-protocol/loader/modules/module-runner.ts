@@ -211,7 +211,7 @@ export class ModuleRunner {
 
   #instantiate(key: string, compiled: CompiledModule): { instance: Instance; moduleFunction: CallableFunction; variables: Variables } {
     const { host, guard, printer } = this.#options
-    const { path, code } = compiled
+    const { path } = compiled
     const isOwn = this.#isOwn(key)
     const require = (specifier: string): unknown => this.requireFrom(path, specifier)
     require.resolve = (specifier: string): string => createRequire(path).resolve(specifier)
@@ -229,8 +229,8 @@ export class ModuleRunner {
     }
     // The proof that a user's file keeps no state outside the node does not follow these values.
     if (isOwn) for (const value of [require.resolve, require, scope.$meta]) Object.freeze(value)
-    const body = (): string => `return ${code}${isOwn ? sourceMapComment(path, code) : ''}`
-    const factory = host.compile(compiled, () => ({ path, parameters: Object.keys(scope), body: body() }))
+    const body = (code: string): string => `return ${code}${isOwn ? sourceMapComment(path, code) : ''}`
+    const factory = host.compile(compiled, (code) => ({ path, parameters: Object.keys(scope), body: body(code) }))
     return { instance, moduleFunction: factory(...Object.values(scope)) as CallableFunction, variables }
   }
 }

@@ -1,10 +1,20 @@
 /** Inserts the calls with which the event loop stops endless code. Line numbers do not change. */
 import { type AnyNode, parse } from 'acorn'
+import type { CompiledModule } from '../compiled-protocol.ts'
 import { applyWrappings, LOOP, type Wrapping } from '../instrument.ts'
 import { isFunction, walk } from '../syntax-tree.ts'
 import { COUNT_ITERATION } from './event-loop.ts'
 
 const CALL = `${COUNT_ITERATION}()`
+
+const counted = new WeakMap<CompiledModule, string>()
+
+/** Returns the module's code as it runs in a realm. */
+export function countedCode(module: CompiledModule): string {
+  const code = counted.get(module) ?? countIterations(module.code)
+  counted.set(module, code)
+  return code
+}
 
 /** Makes a script count each loop iteration, and each call of an async function, which can recurse without filling the stack. */
 export function countIterations(source: string): string {

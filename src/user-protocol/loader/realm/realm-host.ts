@@ -5,12 +5,12 @@ import { ProtocolMistake, Refusal } from '../../protocol-errors.ts'
 import type { Sources } from '../../sources.ts'
 import { BuiltInTags, interceptTagsIn } from '../built-in-tags.ts'
 import type { CodeHost, FunctionSource, ModuleFunction } from '../code-host.ts'
-import { API_SPECIFIER, type ModuleImport } from '../compiled-protocol.ts'
+import { API_SPECIFIER, type CompiledModule, type ModuleImport } from '../compiled-protocol.ts'
 import type { ModuleGraph } from '../compiler/module-graph.ts'
 import { API } from '../instances.ts'
 import { ModuleRunner, type RunnerOptions } from '../modules/module-runner.ts'
 import { seededGlobals } from '../seeded-globals.ts'
-import { countIterations } from './count-iterations.ts'
+import { countedCode } from './count-iterations.ts'
 import { createEventLoop, type EventLoop } from './event-loop.ts'
 import { cloneInto, type Global } from './foreign-values.ts'
 import { installLanguageGlobals } from './language-globals.ts'
@@ -68,11 +68,11 @@ export class RealmHost implements CodeHost {
     return cloneInto(this.global, value)
   }
 
-  compile(file: object, source: () => FunctionSource): ModuleFunction {
+  compile(file: CompiledModule, source: (code: string) => FunctionSource): ModuleFunction {
     let script = scripts.get(file)
     if (script === undefined) {
-      const { path, parameters, body } = source()
-      script = new Script(countIterations(`(function(${parameters}){${body}\n})`), { filename: path })
+      const { path, parameters, body } = source(countedCode(file))
+      script = new Script(`(function(${parameters}){${body}\n})`, { filename: path })
       scripts.set(file, script)
     }
     return script.runInContext(this.global)

@@ -7,7 +7,7 @@ import type { Printer } from '../console-capture.ts'
 import { globalsWith, PACKAGE_SOURCES, withFixedRandom } from '../deterministic-globals.ts'
 import { exportedValues, type Instance, type InstanceFactory } from '../instances.ts'
 import { Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
-import { countIterations } from './count-iterations.ts'
+import { countedCode } from './count-iterations.ts'
 import { RealmHost } from './realm-host.ts'
 
 const MAX_LOAD_TIMERS = 1000
@@ -35,7 +35,7 @@ export class RealmInstances implements InstanceFactory {
   /** The user's files with the code that runs in a realm, in which the text of a function can be found. */
   get modules(): CompiledProtocol['modules'] {
     const entries = Object.entries(this.#compiled.modules)
-    return Object.fromEntries(entries.map(([path, module]) => [path, { ...module, code: countIterations(module.code) }]))
+    return Object.fromEntries(entries.map(([path, module]) => [path, { ...module, code: countedCode(module) }]))
   }
 
   /** Makes an instance for rules, the workload and plain roles. Its event loop runs only while the files load. */
