@@ -5,6 +5,8 @@ import type { Address, ServerHost } from '../types.ts'
 import { ADMIN_ROLE, Connection, PORT_NAME, type Row } from './connection.ts'
 
 const DEFAULT_TIMEOUT_MS = 5_000
+/** An application may change these defaults with ALTER DATABASE. The values that a session gives at its login take precedence. */
+const PARAMETERS = ['statement_timeout=0', 'lock_timeout=0', 'idle_in_transaction_session_timeout=0']
 
 export class AdminConnections {
   readonly #host: ServerHost
@@ -34,7 +36,7 @@ export class AdminConnections {
   }
 
   connect(address: Address, timeoutMs: number): Promise<Connection> {
-    const login = { ...address, user: ADMIN_ROLE, password: this.#host.password, name: 'splitbrain' }
+    const login = { ...address, user: ADMIN_ROLE, password: this.#host.password, name: 'splitbrain', parameters: PARAMETERS }
     return Connection.open(login, AbortSignal.timeout(Math.ceil(timeoutMs)))
   }
 }

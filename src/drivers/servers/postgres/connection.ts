@@ -8,13 +8,15 @@ export const DATABASE = 'postgres'
 /** The role of the clients. It is no superuser, so clients that wait for a standby cannot use up the lab's own connection slots. */
 export const CLIENT_ROLE = 'lab'
 export const ADMIN_ROLE = 'postgres'
+/** An application may make SERIALIZABLE the database's default, and a standby refuses every statement at that level. */
+const COMMON_PARAMETERS = ['client_min_messages=warning', 'default_transaction_isolation=read committed']
 
 export interface Login extends Address {
   readonly user: string
   readonly password: string
   /** The name under which the connection appears in `pg_stat_activity`. */
   readonly name: string
-  /** The session's run-time parameters, as `name=value` without spaces. */
+  /** The session's run-time parameters, as `name=value`. */
   readonly parameters?: readonly string[]
 }
 
@@ -36,7 +38,7 @@ export class Connection {
       password,
       database: DATABASE,
       application_name: name,
-      options: ['client_min_messages=warning', ...parameters].map((one) => `-c ${one}`).join(' '),
+      options: [...COMMON_PARAMETERS, ...parameters].map((one) => `-c ${one.replaceAll(' ', '\\ ')}`).join(' '),
       client_encoding: 'utf8',
       replication: 'false',
       ssl: false,

@@ -96,7 +96,7 @@ export class DataFolders {
   }
 
   /** Writes the settings of one server. `upstream` is the server from which it is to stream, if any. They apply at a start or reload. */
-  async configure(id: EndpointId, upstream: EndpointId | null): Promise<void> {
+  async configure(id: EndpointId, upstream: EndpointId | null, { skipsDelay = false } = {}): Promise<void> {
     const host = this.#host
     const { syncStandbys, synchronousCommit, applyDelayMs } = parsePostgresOptions(host.settings)
     const address = host.real(id, PORT_NAME)
@@ -110,7 +110,7 @@ export class DataFolders {
       synchronous_standby_names: successor ?? (syncStandbys === 0 ? '' : `ANY ${syncStandbys} (${others.join(',')})`),
       default_transaction_read_only: successor === undefined ? 'off' : 'on',
       synchronous_commit: synchronousCommit,
-      recovery_min_apply_delay: applyDelayMs,
+      recovery_min_apply_delay: skipsDelay ? 0 : applyDelayMs,
     }
     const lines = Object.entries(config).map(([name, value]) => `${name} = '${value}'\n`)
     // The file is replaced in one step, since the server may read it at any moment.

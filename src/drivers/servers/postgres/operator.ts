@@ -7,7 +7,7 @@ import type { AdminConnections } from './admin-connections.ts'
 import { PORT_NAME } from './connection.ts'
 import type { DataFolders } from './data-folders.ts'
 import { drainWrites, endSessions } from './fence.ts'
-import { type ReplicationState, readState } from './replication-state.ts'
+import { hasReplayedLocalWal, type ReplicationState, readState } from './replication-state.ts'
 
 const PROMOTE_TIMEOUT_MS = 20_000
 const CHECKPOINT_TIMEOUT_MS = 20_000
@@ -30,6 +30,8 @@ export class Operator {
   readonly #unloaded = new Set<EndpointId>()
   /** Set during a promotion, when no standby may receive WAL. */
   #isStreamingStopped = false
+  /** The standbys that replay their WAL without `apply-delay` during a promotion, since only that reveals where it ends. */
+  readonly #undelayed = new Set<EndpointId>()
 
   constructor(host: ServerHost, admin: AdminConnections, folders: DataFolders) {
     this.#host = host
@@ -68,7 +70,7 @@ export class Operator {
   async reconfigure(): Promise<void> {
     await Promise.all(
       this.#host.nodes.map(async (id) => {
-        await this.#folders.configure(id, this.upstreamOf(id))
+        await this.#folders.configure(id, this.upstreamOf(id), { skipsDelay: this.#undelayed.has(id) })
         this.#unloaded.add(id)
         // A server that dies now reads the file at its next start.
         if (this.#host.isLive(id)) await this.reload(id).catch(() => {})
@@ -101,12 +103,12 @@ export class Operator {
     if (standbys.length === 0) return refuse('no standby is running')
     try {
       const states = await this.#stopStreaming()
-      const [best] = [...states].sort(([, a], [, b]) => b.timeline - a.timeline || b.position - a.position)
-      const chosen = wanted ?? best?.[0]
+      const chosen = wanted ?? this.#mostAdvanced(states)
       if (chosen === undefined) return refuse('no standby is running')
       await this.#promote(chosen, states)
     } finally {
       this.#isStreamingStopped = false
+      this.#undelayed.clear()
       await this.reconfigure()
     }
     const missed = this.#others().filter((id) => !standbys.includes(id) && !this.#diverged.has(id))
@@ -191,7 +193,23 @@ export class Operator {
     await this.#host.waitUntil('the standbys to stop streaming', async () =>
       [...(await this.#readStandbys()).values()].every(({ hasReceiver }) => !hasReceiver),
     )
+    for (const [id, { isPositionKnown }] of await this.#readStandbys()) if (!isPositionKnown) this.#undelayed.add(id)
+    if (this.#undelayed.size > 0) await this.reconfigure()
+    for (const id of this.#undelayed) {
+      const isDone = async (): Promise<boolean> => !this.#host.isLive(id) || (await hasReplayedLocalWal(this.#admin, id))
+      await this.#host.waitUntil(`${id} to replay the WAL on its disk`, isDone, PROMOTE_TIMEOUT_MS)
+    }
     return this.#readStandbys()
+  }
+
+  /**
+   * Ranks as Patroni does (`_is_healthiest_node`): by timeline, then by position. A standby that needs a base backup comes last, since
+   * its timeline numbers belong to another history.
+   */
+  #mostAdvanced(standbys: ReadonlyMap<EndpointId, ReplicationState>): EndpointId | undefined {
+    const needsCopy = (id: EndpointId): number => Number(this.#needsCopy.has(id))
+    const ranked = [...standbys].sort(([x, a], [y, b]) => needsCopy(x) - needsCopy(y) || b.timeline - a.timeline || b.position - a.position)
+    return ranked[0]?.[0]
   }
 
   async #promote(id: EndpointId, standbys: ReadonlyMap<EndpointId, ReplicationState>): Promise<void> {
