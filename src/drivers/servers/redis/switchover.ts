@@ -29,8 +29,13 @@ export interface RedisAccess {
 export async function handOverRedis(redis: RedisAccess, from: EndpointId, to: EndpointId): Promise<Outcome> {
   const { host, options } = redis
   const sentinels = host.helpers.filter((id) => host.isLive(id))
-  const leader = sentinels.find((id) => host.isLinked(id, to))
-  if (leader === undefined) return refuse(`cannot switch over, because no running Sentinel can reach ${to}`)
+  const linked = sentinels.filter((id) => host.isLinked(id, to))
+  if (linked.length === 0) return refuse(`cannot switch over, because no running Sentinel can reach ${to}`)
+  // A Sentinel in TILT mode accepts SENTINEL FAILOVER, but acts only when that mode ends (sentinelHandleRedisInstance in sentinel.c).
+  const statuses = await Promise.all(linked.map((id) => redis.status(id)))
+  const leader = linked.find((_, index) => statuses[index]?.role !== 'tilt')
+  if (leader === undefined)
+    return refuse(`cannot switch over, because each Sentinel that can reach ${to} is in TILT mode, which lasts 30 s; try again after that`)
   try {
     if (!(await prefer(redis, leader, to))) return refuse(`${leader} does not see ${to} as a replica of ${from} yet; try again`)
     await Promise.all(sentinels.map((id) => setTimeouts(redis, id, { downAfterMs: PAUSE_MS, failoverTimeoutMs: PAUSE_MS })))

@@ -73,6 +73,7 @@ export class RedisSystem implements ServerSystem {
     const host = this.#host
     const primary = this.#newestPrimary
     if (isEmpty) await host.writeFile(id, CONFIG_FILE, (isNode(id) ? serverConfig : sentinelConfig)(host, id, primary, this.#options))
+    if (isEmpty && !isNode(id)) this.#lowerEpochs(id)
     if (!isClusterStart || id === primary) return
     // A replica that finds no primary tries again only after a second, and a Sentinel asks the primary for its replicas every 10 s.
     await host.whenReady(primary)
@@ -210,6 +211,13 @@ export class RedisSystem implements ServerSystem {
     const isTilted = parseInfo(String(info)).get('sentinel_tilt') === '1'
     const problem = /o_down|failover_in_progress/.test(group.get('flags') ?? '') ? FAILING_OVER : null
     return { role: isTilted ? 'tilt' : 'sentinel', isLeader: false, term, problem, facts: { follows } }
+  }
+
+  /** A wiped Sentinel counts epochs from 0 again, so the next failover's epoch is only higher than those that the others remember. */
+  #lowerEpochs(wiped: EndpointId): void {
+    const others = this.#host.helpers.filter((id) => id !== wiped)
+    const remembered = Math.max(0, ...others.map((id) => this.#host.statusOf(id)?.term ?? 0))
+    for (const [id, epoch] of this.#epochs) this.#epochs.set(id, Math.min(epoch, remembered))
   }
 
   async #updateParameters(id: EndpointId): Promise<void> {
