@@ -85,12 +85,16 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   program
     .command('new')
     .description('create a lab, protocol or exercise from a template')
-    .argument('<file>', 'the file to write; for --exercise and --applications, the folder; for --autograder, the exercise to mark')
+    .argument(
+      '<file>',
+      'the file to write; for --exercise, --applications and --failovers, the folder; for --autograder, the exercise to mark',
+    )
     .option('--protocol', 'create a small protocol in TypeScript or JavaScript, with an optional deliberate bug')
     .option('--service', 'a YAML file that describes your own TCP server, with a toy server and client')
     .option('--exercise <name>', 'a programming exercise, without its solution')
     .option('--autograder', 'the files for Gradescope and Classroom 50 that mark an exercise, without its solution')
     .option('--applications', 'create four example applications (using pg, ioredis, BullMQ and psycopg2), each with a failover lesson')
+    .option('--failovers', 'copy the labs that test your application through failovers of PostgreSQL and Redis, for editing')
     .action(async (file: string, flags) => done(await (await import('./commands/new.ts')).newCommand(context, file, flags)))
   program
     .command('report')

@@ -6,7 +6,7 @@ import { formatReportDuration } from './formats/reporter-phrases.ts'
 import type { HealthSpan, UserOutage } from './result.ts'
 
 /** A write that takes longer counts as an outage even if it succeeds, as when a library holds it back until it has reconnected. */
-const SLOW_NS = 1e9
+export const SLOW_NS = 1e9
 /** Writes that lie closer together belong to one period. */
 const MAX_GAP_NS = 1e9
 
@@ -69,15 +69,19 @@ function merge(spans: readonly Span[]): readonly Span[] {
 }
 
 /** Returns one clause on the application's users, and one on the database. */
-export function describeOutage({ ms, writes, failed, slow, hasEnded }: UserOutage, database: readonly HealthSpan[]): [string, string] {
+export function describeOutage(
+  { ms, writes, failed, slow, hasEnded, unclear = 0 }: UserOutage,
+  database: readonly HealthSpan[],
+): [string, string] {
   const counts = `${failed} of ${plural(writes, 'write')} not acknowledged${slow === 0 ? '' : `, ${slow} slower than 1s`}`
   const outage = `an outage of ${formatReportDuration(ms)}${hasEnded ? '' : ' that had not ended by their last write'}: ${counts}`
+  const certain = `the application's users saw ${failed + slow === 0 ? `no outage in ${plural(writes, 'write')}` : outage}`
   const states = (['unhealthy', 'degraded'] as const).flatMap((state) => {
     const total = database.reduce((sum, span) => sum + (span.state === state ? span.ms : 0), 0)
     return total === 0 ? [] : [`${state} for ${formatReportDuration(total)}`]
   })
   return [
-    `the application's users saw ${failed + slow === 0 ? `no outage in ${plural(writes, 'write')}` : outage}`,
+    unclear === 0 ? certain : `the application's users may have seen ${outage}; ${unclear} got an unclear answer, which may mean success`,
     `the health probe found the database ${states.join(' and ') || 'healthy throughout'}`,
   ]
 }

@@ -100,6 +100,16 @@ export interface UserOutage {
   readonly slow: number
   /** Whether a write succeeded after the last outage. */
   readonly hasEnded: boolean
+  /** How many of the `failed` writes got an answer that may mean success. Absent if none did. */
+  readonly unclear?: number
+}
+
+/** Counts of the writes through the application. `lost` and `doubled` follow the last read, and need a check's verdict to be certain. */
+export interface WriteCounts {
+  readonly lost: number
+  readonly doubled: number
+  /** The writes that got no answer within their timeout. */
+  readonly hung: number
 }
 
 /** Why a suite ended before its last block, or `none` if it ran to the end. */
@@ -136,6 +146,12 @@ export interface SuiteResult {
   readonly ribbon: readonly HealthSpan[]
   /** Absent if no write went through an application. */
   readonly outage?: UserOutage
+  /** Present with `outage`, except in the results of earlier versions. */
+  readonly writeCounts?: WriteCounts
+  /** What usually corrects a failure of this lab, from its front matter. */
+  readonly cure?: string
+  /** Set if later labs run only after this one has passed. */
+  readonly prerequisite?: true
   readonly stalls: readonly Stall[]
   /** Unplanned failures, in time order. */
   readonly incidents: readonly Incident[]

@@ -48,11 +48,16 @@ function isCovered({ write, read }: ListedWrite): boolean {
   return read !== undefined && write.completion !== null && write.completion.time < read.invoke.time
 }
 
+/** Whether the write was acknowledged, and a later read lacks it. */
+export function isLost(listed: ListedWrite): boolean {
+  return listed.write.outcome === 'ok' && isCovered(listed) && listed.count === 0
+}
+
 export function checkWritesKept(writes: readonly ListedWrite[], evidence: Evidence): Verdict {
   const counts = countsOf(writes.map(({ write }) => write))
   const acknowledged = writes.filter(({ write }) => write.outcome === 'ok')
   if (acknowledged.length === 0) return { ...(findUnclear(writes) ?? undecided(describeNoAcknowledgement(writes))), ...counts }
-  const missing = acknowledged.filter((write) => isCovered(write) && write.count === 0)
+  const missing = acknowledged.filter(isLost)
   const [first] = missing
   const all = plural(acknowledged.length, 'acknowledged write')
   if (first?.read === undefined) {

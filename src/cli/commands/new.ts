@@ -1,7 +1,7 @@
 /** `splitbrain new`: creates a starter lab, a starter protocol or service file, or a copy of an exercise or of the example applications. */
 
 import { writeNewFile } from '../../course/scaffolding/create-without-overwrite.ts'
-import { newApplications } from '../../course/scaffolding/new-applications.ts'
+import { newApplications, newFailovers } from '../../course/scaffolding/new-applications.ts'
 import { newExercise } from '../../course/scaffolding/new-exercise.ts'
 import { newProtocol } from '../../course/scaffolding/new-protocol.ts'
 import { newService } from '../../course/scaffolding/new-service.ts'
@@ -15,6 +15,7 @@ export interface NewFlags {
   readonly service?: true
   readonly exercise?: string
   readonly applications?: true
+  readonly failovers?: true
   readonly autograder?: true
 }
 
@@ -37,7 +38,9 @@ Oslo
 `
 
 export async function newCommand(context: CliContext, file: string, flags: NewFlags): Promise<number> {
-  const { protocol, service, exercise, applications, autograder } = flags
+  const { protocol, service, exercise, applications, failovers, autograder } = flags
+  if (failovers && (autograder || applications || service || protocol || exercise !== undefined))
+    throw new UsageError('--failovers cannot be combined with another option')
   if (autograder) {
     if (applications || service || protocol || exercise !== undefined)
       throw new UsageError('--autograder cannot be combined with --applications, --service, --protocol or --exercise')
@@ -48,7 +51,7 @@ export async function newCommand(context: CliContext, file: string, flags: NewFl
     throw new UsageError('choose one of --applications, --service, --protocol and --exercise')
   if (protocol && exercise !== undefined) throw new UsageError('choose one of --protocol and --exercise')
   if (service && (protocol || exercise !== undefined)) throw new UsageError('choose one of --service, --protocol and --exercise')
-  const write = applications ? newApplications : service ? newService : protocol ? newProtocol : newLab
+  const write = failovers ? newFailovers : applications ? newApplications : service ? newService : protocol ? newProtocol : newLab
   printLines(context.stdout, exercise !== undefined ? newExercise(exercise, file) : write(file))
   return 0
 }

@@ -63,15 +63,14 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
 }
 
 /**
- * Appends `--mode`, `--bin`, `--app` and `--folder` to the command that reproduces a run. Only terminal output gets them, because the folder's path is
+ * Appends `--mode`, `--bin` and `--folder` to the command that reproduces a run. Only terminal output gets them, because the folder's path is
  * specific to this machine.
  */
-function withFolderFlag(event: RunEvent, { baseDir, mode, bin, appSettings = [] }: RunLabsRequest): RunEvent {
+function withFolderFlag(event: RunEvent, { baseDir, mode, bin }: RunLabsRequest): RunEvent {
   if (event.type !== 'suite-end') return event
   const modeFlag = mode === undefined ? '' : ` --mode ${shellQuote(mode)}`
   const binFlag = bin === undefined ? '' : ` --bin ${shellQuote(bin)}`
-  const appFlags = appSettings.flatMap(({ name, value }) => (name === 'app-dir' ? [] : [` --${name} ${shellQuote(value)}`]))
-  const reproduce = `${event.result.reproduce}${modeFlag}${binFlag}${appFlags.join('')}${folderFlagFor(baseDir ?? null)}`
+  const reproduce = `${event.result.reproduce}${modeFlag}${binFlag}${folderFlagFor(baseDir ?? null)}`
   return { ...event, result: { ...event.result, reproduce } }
 }
 
@@ -100,15 +99,24 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),
     ...(flags.mode === undefined ? {} : { mode: flags.mode }),
     ...(flags.bin === undefined ? {} : { bin: flags.bin }),
-    appSettings: appSettingsOf(flags),
+    ...(await applicationOf(flags)),
     ...baseDirOption(flags),
   }
 }
 
-function appSettingsOf({ app, appCopies, appEnv, appWrite, appRead }: RunFlags): SettingChange[] {
-  const dir = app === undefined ? undefined : process.cwd()
-  const given = { app, 'app-dir': dir, 'app-copies': appCopies, 'app-env': appEnv, 'app-write': appWrite, 'app-read': appRead }
-  return Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : [{ name, value }]))
+async function applicationOf(flags: RunFlags): Promise<Pick<RunLabsRequest, 'appSettings' | 'appFlags'>> {
+  const { app, appFile, appCopies, appEnv, appWrite, appRead } = flags
+  const given = settingsIn({ app, 'app-copies': appCopies, 'app-env': appEnv, 'app-write': appWrite, 'app-read': appRead })
+  const overrides = [...given, ...settingsIn({ 'app-dir': app === undefined ? undefined : process.cwd() })]
+  const described = appFile === undefined ? [] : (await import('../../lab/suites/app-file.ts')).readAppFile(appFile)
+  return {
+    appSettings: [...described.filter(({ name }) => !overrides.some((override) => override.name === name)), ...overrides],
+    appFlags: [...settingsIn({ 'app-file': appFile }), ...given].map(({ name, value }) => ` --${name} ${shellQuote(value)}`).join(''),
+  }
+}
+
+function settingsIn(values: Readonly<Record<string, string | undefined>>): SettingChange[] {
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [{ name, value }]))
 }
 
 async function listOnly(context: CliContext, request: RunLabsRequest, humanOutput: TextOutput, names: boolean): Promise<number> {

@@ -17,6 +17,7 @@ export interface RunFlags extends FolderFlag {
   readonly mode?: string
   readonly bin?: string
   readonly app?: string
+  readonly appFile?: string
   readonly appCopies?: string
   readonly appEnv?: string
   readonly appWrite?: string
@@ -52,6 +53,7 @@ export function addRunFlags(command: Command): void {
     .option('--mode <file>', 'your protocol file, instead of the one that each lab names')
     .option('--bin <path>', 'run the labs with the real server program in this file or folder')
     .option('--app <command>', 'the command that starts your application in the current folder; replaces the application of each lab')
+    .option('--app-file <file>', 'a YAML file that describes your application; the other --app options override it')
     .option('--app-copies <count>', 'how many copies of the application run')
     .option('--app-env <variables>', 'extra environment variables of the application: "POOL=5 MODE=test"')
     .option('--app-write <request>', 'the HTTP request that writes: "POST /orders/{id}"')

@@ -8,6 +8,11 @@ export function labsFolder(): string {
   return packagePath('labs/')
 }
 
+/** The labs that test a user's application. They are kept apart from the lessons, since they cannot run without one. */
+export function failoversFolder(): string {
+  return packagePath('failovers/')
+}
+
 export function bundledLabName(file: string): string | null {
   const name = relative(labsFolder(), file)
   return name.startsWith('../') ? null : name.replace(/\.md$/, '')
@@ -33,7 +38,7 @@ const EXPLICIT_PATH = /^\/|(?:^|\/)\.\.?(?:\/|$)|\/$/
 function findBundledLab(path: string): string | undefined {
   if (EXPLICIT_PATH.test(path)) return undefined
   const name = path.replace(/^labs(?:\/|$)/, '')
-  const bundled = join(labsFolder(), name)
+  const bundled = /^failovers(?:\/|$)/.test(name) ? packagePath(name) : join(labsFolder(), name)
   const found = [bundled, `${bundled}.md`].find((file) => existsSync(file)) ?? renamedLabPath(bundled)
   if (name === path) return found
   const hasOwnLabs = existsSync('labs') && realpathSync('labs') !== realpathSync(labsFolder())

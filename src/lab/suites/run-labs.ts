@@ -38,6 +38,8 @@ export interface RunLabsRequest extends LabSelection {
   readonly bin?: string
   /** The names of the modes that get `bin`, which `runLabs` fills in. Default: all that have the setting. */
   readonly binModes?: readonly string[]
+  /** The options from which `appSettings` came, each after a space, for the command that repeats a lab. */
+  readonly appFlags?: string
   readonly shard?: CiSlice
   readonly baseDir?: string
   /** Protects the run folders from pruning. The caller must release every folder of each lab, including those left by `reset`. */
@@ -116,18 +118,28 @@ async function runTasks(
   const answers = new Map<LabSource, RecordedAnswer[]>()
   let stop = false
   let hasRun = false
+  /** The prerequisite that is running. No other lab starts meanwhile. */
+  let prerequisite: Promise<unknown> | null = null
   const worker = async (): Promise<void> => {
     while (!stop) {
+      if (prerequisite !== null) {
+        await prerequisite
+        continue
+      }
       const task = tasks.next().value
       // Further rounds would only repeat the skips of the first.
       if (task === undefined || (task.round > 1 && !hasRun && !suites.includes(undefined))) return
       const index = suites.push(undefined) - 1
-      const outcome = await runTask(task, request, report, signal)
+      const isPrerequisite = 'source' in task && task.source.lab.prerequisite === true
+      const running = runTask(task, request, report, signal)
+      if (isPrerequisite) prerequisite = running
+      const outcome = await running
+      if (isPrerequisite) prerequisite = null
       unwritten.push(...outcome.unkept)
       suites[index] = outcome.result
       hasRun ||= outcome.result.skipped === undefined
       if ('source' in task) answers.set(task.source, [...(answers.get(task.source) ?? []), ...outcome.answers])
-      stop ||= signal.aborted || ((request.bail || request.untilFail) && exitOfSuite(outcome.result) !== 0)
+      stop ||= signal.aborted || ((request.bail || request.untilFail || isPrerequisite) && exitOfSuite(outcome.result) !== 0)
     }
   }
   await Promise.all(Array.from({ length: Math.max(1, request.jobs) }, worker))
@@ -165,6 +177,7 @@ async function runTask(
     round,
     answers: request.update ? 'rewrite' : 'compare',
     strict: request.strict,
+    appFlags: request.appFlags,
     afterFailure: 'stop',
     skipsMissingProgram: process.env.SPLITBRAIN_REQUIRE_SERVERS !== '1',
     signal,

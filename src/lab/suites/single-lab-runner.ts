@@ -19,7 +19,7 @@ import { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
 import { writeLabText } from './result-files.ts'
-import { buildSuiteResult, healthTimelineOf, operationCountsOf, outageOf } from './suite-result.ts'
+import { type ApplicationResult, applicationResultOf, buildSuiteResult, healthTimelineOf, operationCountsOf } from './suite-result.ts'
 
 export interface SuiteOptions {
   readonly source: LabSource
@@ -29,6 +29,8 @@ export interface SuiteOptions {
   readonly answers: AnswerRule
   /** Whether a warning leaves the lab without a verdict, even if its front matter does not say so. */
   readonly strict?: boolean | undefined
+  /** Text to append to the command that repeats the lab. */
+  readonly appFlags?: string | undefined
   /**
    * What happens after a block fails. `stop` ends the lab. `next` continues if the block is an exercise's `todo` or `check`, so that later
    * tasks are still scored.
@@ -73,7 +75,7 @@ class SuiteRunner {
   #readyNs: number | null = null
   /** The run folder to which the lab's text was last written. */
   #folder = ''
-  #outage: SuiteResult['outage']
+  #application: ApplicationResult = {}
   readonly #outOfScope: string[] = []
   /** The time that the checks before resets took, which the time limit leaves out. */
   #resetCheckMs = 0
@@ -175,7 +177,7 @@ class SuiteRunner {
         if (source.lab.checks) this.#outOfScope.push(...outOfScopeOf(lab.run))
         await lab.run.pollHost()
       }
-      if (!lab.resetting) this.#outage = outageOf(lab)
+      if (!lab.resetting) this.#application = applicationResultOf(lab)
       if (signal.aborted) lab.always.close()
     } catch (error) {
       failBlockWithError(this.#blocks.findLast((block) => block.begun) ?? this.#blocks[0], error)
@@ -259,7 +261,7 @@ class SuiteRunner {
       outOfScope: this.#outOfScope,
       warnings: lab?.session.warnings ?? [],
       exercised: lab?.exercised,
-      outage: this.#outage,
+      application: this.#application,
       verdicts: this.#verdicts,
       operations: this.#operations,
       healthTimeline,

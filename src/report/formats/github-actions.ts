@@ -2,6 +2,7 @@
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
 import { statusOfCheck, suiteLabel, unexplainedIncidents } from '../exit-codes.ts'
+import { adviceOf, FAILOVER_COLUMNS, failoverCells, isFailoverSuite } from '../failover-table.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { type RunWarning, warningsOfRun } from '../run-warnings.ts'
 import { verdictTableOf } from '../verdict-table.ts'
@@ -67,7 +68,7 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
     file,
     line,
     title: `${title} [${suite.mode}]`,
-    message: `${why}\n${suite.reproduce}`,
+    message: [why, ...adviceOf(suite), suite.reproduce].join('\n'),
   })
   const blocks = suite.cases.filter((one) => one.status !== 'passed' && one.status !== 'skipped')
   const checks = suite.checks.filter((check) => statusOfCheck(check) !== 'passed')
@@ -80,16 +81,34 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
   ]
 }
 
+interface TableLayout {
+  readonly head: readonly string[]
+  readonly cellsOf: (suite: SuiteResult) => readonly string[]
+}
+
+const FAILOVER_LAYOUT: TableLayout = {
+  head: ['fault', 'mode', 'result', ...FAILOVER_COLUMNS, 'advice'],
+  cellsOf: (suite) => [suite.title, suite.mode, suiteLabel(suite), ...failoverCells(suite), adviceOf(suite).join(' ')],
+}
+
+function labLayout({ suites }: RunResult): TableLayout {
+  const hasExercised = suites.some(({ exercised }) => exercised !== undefined)
+  return {
+    head: ['lab', 'mode', 'result', 'time', 'observed health', ...(hasExercised ? ['exercised'] : [])],
+    cellsOf: (suite) => [
+      ...[suite.title, suite.mode, suiteLabel(suite), formatReportDuration(suite.ms), formatHealthTimeline(suite.ribbon)],
+      ...(hasExercised ? [suite.exercised === undefined ? '–' : describeExercised(suite.exercised)] : []),
+    ],
+  }
+}
+
 export function githubStepSummary(run: RunResult): string {
-  const hasExercised = run.suites.some(({ exercised }) => exercised !== undefined)
-  const head = ['lab', 'mode', 'result', 'time', 'observed health', ...(hasExercised ? ['exercised'] : [])]
+  const { head, cellsOf } = isFailoverSuite(run) ? FAILOVER_LAYOUT : labLayout(run)
   const lines = [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`]
   const warnings = warningList(warningsOfRun(run))
   let length = warnings.join('\n').length
   for (const [at, suite] of run.suites.entries()) {
-    const cells = [suite.title, suite.mode, suiteLabel(suite), formatReportDuration(suite.ms), formatHealthTimeline(suite.ribbon)]
-    if (hasExercised) cells.push(suite.exercised === undefined ? '–' : describeExercised(suite.exercised))
-    const row = `| ${cells.map(escapeCell).join(' | ')} |`
+    const row = `| ${cellsOf(suite).map(escapeCell).join(' | ')} |`
     length += row.length
     if (length > MAX_SUMMARY_CHARS) {
       lines.push('', `and ${run.suites.length - at} more`)

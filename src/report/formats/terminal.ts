@@ -6,6 +6,7 @@ import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { countSuites, exit, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
+import { adviceOf, failoverTableOf, isFailoverSuite } from '../failover-table.ts'
 import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
 import { warningsOfRun } from '../run-warnings.ts'
@@ -95,6 +96,7 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
       `    again     ${reproduce}`,
     )
   }
+  lines.push(...adviceOf(suite).map((line) => `    ${line}`))
   if (suite.cut === 'interrupted') lines.push('', '  interrupted')
   if (suite.stalls.length > 0 && exitOfSuite(suite) !== exit.passed) lines.push(`  ${worstStall(suite)}`)
   return lines
@@ -114,7 +116,7 @@ function worstStall({ stalls }: SuiteResult): string {
 
 /** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. All warnings follow the table. */
 export function formatVerdictTable(run: RunResult): readonly string[] {
-  const lines = alignColumns(tableCells(verdictTableOf(run)))
+  const lines = alignColumns(isFailoverSuite(run) ? failoverTableOf(run) : tableCells(verdictTableOf(run)))
   const passed = countSuites(run, 'passed')
   const skipped = countSuites(run, 'skipped')
   const skipReasons = new Set(run.suites.flatMap((suite) => suite.skipped ?? []))

@@ -1,6 +1,7 @@
 /** Renders the index page of a multi-lab report, with one row and link per suite (one lab run in one mode). */
 import { plural } from '../../util/plural.ts'
 import { countSuites, exitCodeLabel, exitOfRun, suiteLabel } from '../exit-codes.ts'
+import { adviceOf, FAILOVER_COLUMNS, failoverCells, isFailoverSuite } from '../failover-table.ts'
 import { formatHealthTimeline, formatReportDuration } from '../formats/reporter-phrases.ts'
 import { describeExercised } from '../formats/scope-phrases.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
@@ -20,18 +21,24 @@ export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
   const passed = countSuites(run, 'passed')
   const outcome = exitCodeLabel(exitOfRun(run))
   const warnings = warningsOfRun(run)
+  const isFailovers = isFailoverSuite(run)
+  const head = isFailovers ? [...FAILOVER_COLUMNS, 'advice'] : ['observed health', 'exercised']
+  const cellsOf = (suite: SuiteResult): readonly string[] =>
+    isFailovers
+      ? [...failoverCells(suite), suite.skipped ?? adviceOf(suite).join(' ')]
+      : [suite.skipped ?? formatHealthTimeline(suite.ribbon), suite.exercised === undefined ? '' : describeExercised(suite.exercised)]
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
 <title>${`${passed} of ${plural(run.suites.length, 'lab')} passed`}</title><style>${PAGE_STYLES}</style></head>
 <body><header><p class="outcome">${statusBadge(badgeToneOf(outcome), outcome)}</p><h1>${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}</h1>
 <p class="note">${run.startedAt}, splitbrain ${run.version}, Node ${run.node}, ${run.platform}${run.patience === 1 ? '' : `, patience ${run.patience}`}</p>${(run.missing ?? []).map((why) => html`<p>${why}</p>`)}</header>
-<main>${warningsSection(warnings, { strict: warnings.some(({ strict }) => strict) })}<table><thead><tr><th scope="col">lab</th><th scope="col">mode</th><th scope="col">result</th><th scope="col" class="number">time</th><th scope="col">observed health</th><th scope="col">exercised</th></tr></thead>
+<main>${warningsSection(warnings, { strict: warnings.some(({ strict }) => strict) })}<table><thead><tr><th scope="col">lab</th><th scope="col">mode</th><th scope="col">result</th><th scope="col" class="number">time</th>${head.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
 <tbody>${pages.map(({ suite, file }) => {
     const result = suiteLabel(suite)
     const name = `${suite.title}${suite.round > 1 ? `, round ${suite.round}` : ''}`
     const link = file === null ? html`${name}` : html`<a href="${encodeURI(file)}">${name}</a>`
     const warned = suite.warnings?.length ? html`, <a href="#warnings">${plural(suite.warnings.length, 'warning')}</a>` : null
-    return html`<tr><th scope="row">${link}</th><td>${suite.mode}</td><td>${statusBadge(badgeToneOf(result), result)}${warned}</td><td class="number">${formatReportDuration(suite.ms)}</td><td>${suite.skipped ?? formatHealthTimeline(suite.ribbon)}</td><td>${suite.exercised === undefined ? '' : describeExercised(suite.exercised)}</td></tr>
+    return html`<tr><th scope="row">${link}</th><td>${suite.mode}</td><td>${statusBadge(badgeToneOf(result), result)}${warned}</td><td class="number">${formatReportDuration(suite.ms)}</td>${cellsOf(suite).map((cell) => html`<td>${cell}</td>`)}</tr>
 `
   })}</tbody></table></main></body></html>
 `.source

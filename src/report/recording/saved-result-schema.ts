@@ -3,7 +3,18 @@ import type { DependencyCycle, Verdict } from '../../checkers/checker.ts'
 import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
 import type { Exercised, StruckFault } from '../exercised.ts'
-import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, NamedVerdict, Stall, UserOutage } from '../result.ts'
+import type {
+  CaseResult,
+  CheckResult,
+  CommandResult,
+  HealthSpan,
+  HostLoss,
+  Incident,
+  NamedVerdict,
+  Stall,
+  UserOutage,
+  WriteCounts,
+} from '../result.ts'
 import type { LabWarning } from '../warning.ts'
 import type { SavedResult } from './model.ts'
 import { parseHistoryEvent } from './operation-pairing.ts'
@@ -84,7 +95,12 @@ export const isSavedResult = fields<SavedResult>({
   checks: list(check),
   verdicts: list(namedVerdict),
   operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number }),
-  outage: optional(fields<UserOutage>({ ms: number, writes: number, failed: number, slow: number, hasEnded: boolean })),
+  outage: optional(
+    fields<UserOutage>({ ms: number, writes: number, failed: number, slow: number, hasEnded: boolean, unclear: optional(number) }),
+  ),
+  writeCounts: optional(fields<WriteCounts>({ lost: number, doubled: number, hung: number })),
+  cure: optional(text),
+  prerequisite: optional(boolean),
   ribbon: list(fields<HealthSpan>({ state: oneOf('healthy', 'degraded', 'unhealthy'), ms: number })),
   stalls: list(stall),
   incidents: list(fields<Incident>({ time: number, kind: oneOf('death', 'finding'), text, explained: nullable(text) })),

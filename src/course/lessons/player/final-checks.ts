@@ -6,7 +6,7 @@ import type { BlockState } from '../../../lab/suites/block-state.ts'
 import { runFinalChecks } from '../../../lab/suites/final-checks.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
-import { buildSuiteResult, healthTimelineOf, operationCountsOf, outageOf } from '../../../lab/suites/suite-result.ts'
+import { applicationResultOf, buildSuiteResult, healthTimelineOf, operationCountsOf } from '../../../lab/suites/suite-result.ts'
 import type { SuiteResult } from '../../../report/result.ts'
 import type { LessonCluster } from './cluster-session.ts'
 
@@ -46,7 +46,7 @@ export async function runLessonChecks(
     verdicts,
     operations,
     healthTimeline,
-    outage: outageOf(lab),
+    application: applicationResultOf(lab),
   })
   writeLabText(folder, source.text)
   writeSuiteResult(suite)

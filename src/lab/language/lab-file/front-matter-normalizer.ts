@@ -1,7 +1,7 @@
 /** Repairs unambiguous mistakes in a lab file's front matter so that it parses as YAML, without changing line numbers. */
 import { normalizeForComparison, toAsciiPunctuation } from '../parser/unicode-normalizer.ts'
 
-const FREE_TEXT_KEYS = ['title']
+const FREE_TEXT_KEYS = ['title', 'cure']
 
 export function normalizeFrontMatter(text: string): string {
   /** Whether the last key had no value on its own line, so that the indented lines after it are its value. */

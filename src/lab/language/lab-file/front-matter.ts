@@ -21,6 +21,8 @@ export interface FrontMatter {
   readonly limitMs: number
   readonly checks: boolean
   readonly strict: boolean
+  readonly prerequisite: boolean
+  readonly cure: string | null
   readonly runs: readonly {
     readonly mode: Mode
     readonly given: readonly SettingChange[]
@@ -31,7 +33,11 @@ export interface FrontMatter {
 export type ProblemReporter = (line: number, message: string, nearest?: string) => void
 
 export const DEFAULT_LIMIT_MS = 120_000
-const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict']
+const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict', 'prerequisite', 'cure']
+/** The value of `app` in a lab that tests whichever application the command line describes. */
+const REQUIRED_APP = 'required'
+const DESCRIBE_THE_APP =
+  'this lab tests your application. Add --app "npm start" --app-write "POST /orders/{id}" --app-read "GET /orders", or --app-file app.yaml'
 
 interface Entry {
   readonly key: string
@@ -64,13 +70,22 @@ export function readFrontMatter(
   // The application's requests decide which commands and checks exist, so the blocks cannot be read if its description is wrong.
   const app = chosen.some(({ driver }) => driver !== undefined) ? entries.find(({ key }) => key === 'app') : undefined
   if (app !== undefined && appEntries(app, lineAt, report).length === 0) return null
+  const isDescribed = ['app', 'app-write', 'app-read'].every((needed) => appSettings.some(({ name }) => name === needed))
+  if (app !== undefined && scalarText(app.node) === REQUIRED_APP && !isDescribed) {
+    report(app.line, DESCRIBE_THE_APP)
+    return null
+  }
+  // A user's protocol may have a setting with the name of a key, which keeps its meaning.
+  const ownKeys = entries.filter(({ key }) => !chosen.some(({ settings }) => settings.some(({ name }) => name === key)))
   return {
     title: textAt(entries, 'title', report),
     tags: tagsAt(entries),
     language: textAt(entries, 'language', report) ?? 'en',
     limitMs: limitAt(entries, report),
     checks: checksAt(entries, report),
-    strict: strictAt(entries, chosen, report),
+    strict: flagAt(ownKeys, 'strict', report),
+    prerequisite: flagAt(ownKeys, 'prerequisite', report),
+    cure: textAt(ownKeys, 'cure', report),
     runs: chosen.map((mode) => runOf(mode, entries, lineAt, modes, firstLine, report, appSettings)),
   }
 }
@@ -170,12 +185,11 @@ function checksAt(entries: readonly Entry[], report: ProblemReporter): boolean {
   return false
 }
 
-function strictAt(entries: readonly Entry[], chosen: readonly Mode[], report: ProblemReporter): boolean {
-  const entry = entries.find(({ key }) => key === 'strict')
-  // A user's protocol may have a setting of this name, which keeps its meaning.
-  if (entry === undefined || chosen.some(({ settings }) => settings.some(({ name }) => name === entry.key))) return false
+function flagAt(entries: readonly Entry[], name: string, report: ProblemReporter): boolean {
+  const entry = entries.find(({ key }) => key === name)
+  if (entry === undefined) return false
   const text = scalarText(entry.node)
-  if (text !== 'true' && text !== 'false') report(entry.line, `the field "strict" takes true or false, not "${text ?? ''}"`)
+  if (text !== 'true' && text !== 'false') report(entry.line, `the field "${name}" takes true or false, not "${text ?? ''}"`)
   return text === 'true'
 }
 

@@ -86,8 +86,19 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
   const title = front.title ?? headingOf(pieces) ?? file
   const runs = front.runs.map((run) => readRun(run, front, title, pieces, context, report))
   if (!runs.some(({ parts }) => parts.some(({ kind }) => kind === 'lab'))) report(first.line, 'a lab needs a ```lab block with commands')
-  const { tags, language, limitMs, checks, strict } = front
-  return { file, title, tags, language, limitMs, checks, strict, runs }
+  const { tags, language, limitMs, checks, strict, prerequisite, cure } = front
+  return {
+    file,
+    title,
+    tags,
+    language,
+    limitMs,
+    checks,
+    strict,
+    ...(prerequisite && { prerequisite }),
+    ...(cure !== null && { cure }),
+    runs,
+  }
 }
 
 function headingOf(pieces: readonly MarkdownPiece[]): string | undefined {

@@ -14,6 +14,10 @@ export interface ParsedLab {
   readonly checks: boolean
   /** Whether a warning leaves the lab without a verdict. */
   readonly strict: boolean
+  /** Whether the labs after this one wait for it, and run only if it passes. */
+  readonly prerequisite?: true
+  /** What usually corrects a failure of this lab. */
+  readonly cure?: string
   readonly runs: readonly LabRun[]
 }
 

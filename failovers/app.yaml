@@ -1,0 +1,9 @@
+# Describes your application for all labs in the folders beside this file. The keys are those of `app` in a lab file.
+# The application must listen on the port in PORT, and find its database in DATABASE_URL or REDIS_URL.
+start: npm start
+# The working directory, from the folder of this file.
+dir: ..
+# The request that stores an id. With a body: { request: POST /orders, body: '{"id": {id}}' }
+write: POST /orders/{id}
+# The request that lists all stored ids.
+read: GET /orders

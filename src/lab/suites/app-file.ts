@@ -1,0 +1,30 @@
+/** Reads the file of `run --app-file`, which describes an application with the keys of a lab's `app`. */
+import { statSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { readApp } from '../../modes/service/app-reader.ts'
+import { TextDecodingError } from '../../util/io/text-decoding.ts'
+import { readYaml, YamlFileError } from '../../util/yaml-reader.ts'
+import type { SettingChange } from '../language/command-ast.ts'
+import { UsageError } from '../usage-error.ts'
+import { readTextFile } from './encoding-aware-file.ts'
+import { pathKindOf } from './markdown-files.ts'
+
+const MAX_BYTES = 100_000
+
+/** Returns the application's settings. Its working directory starts at the file's folder. Throws UsageError. */
+export function readAppFile(file: string): SettingChange[] {
+  if (pathKindOf(file) !== 'file') throw new UsageError(`--app-file: there is no file ${file}`)
+  if (statSync(file).size > MAX_BYTES) throw new UsageError(`${file} is too large for the description of an application: at most 100 kB`)
+  try {
+    const root = readYaml(readTextFile(file).text.replace(/^\uFEFF/, ''))
+    if (!root.hasKeys) root.fail('the file needs lines like "start: npm start" and "write: POST /orders/{id}"')
+    const settings = readApp(root)
+    const withDir = { ...settings, 'app-dir': resolve(dirname(file), settings['app-dir'] ?? '.') }
+    return Object.entries(withDir).map(([name, value]) => ({ name, value }))
+  } catch (error) {
+    if (error instanceof YamlFileError) throw new UsageError(`${file}:${error.line}: ${error.message}`)
+    if (error instanceof TextDecodingError) throw new UsageError(error.in(file))
+    const { code } = error as NodeJS.ErrnoException
+    throw code === undefined ? error : new UsageError(`cannot read ${file}: ${code}`)
+  }
+}
