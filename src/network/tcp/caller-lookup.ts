@@ -42,7 +42,8 @@ export class CallerLookup {
     while (this.#waiting.length > 0) {
       const questions = this.#waiting
       this.#waiting = []
-      const rows = await readSocketTable().catch(() => [])
+      // The caller's own timeout runs while its connection waits for the answer.
+      const rows = await readSocketTable('tcp', { isUrgent: true }).catch(() => [])
       const inodes = new Map(rows.map(({ local, remote, inode }) => [connectionKey(local, remote), inode]))
       const byInode = new Map([...this.#readOwnSockets(), ...readSocketOwners(this.#pids).byInode])
       // There may be dozens of client programs, so their descriptors are read only if needed.

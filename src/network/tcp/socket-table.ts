@@ -1,6 +1,8 @@
 /** Reads the kernel's tables of TCP and UDP sockets from /proc/net. The format is in Linux's Documentation/networking/proc_net_tcp.rst. */
+import { closeSync, openSync, readSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { endianness } from 'node:os'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { procPath } from '../../util/io/procfs.ts'
 
 export interface SocketAddress {
@@ -45,10 +47,12 @@ const TIMER_ROW = /^ *\d+: ([0-9A-F]+):([0-9A-F]{4}) ([0-9A-F]+):([0-9A-F]{4}) (
 /** Linux's TCP_TIMEWAIT_LEN. */
 const TIME_WAIT_MS = 60_000
 const IPV4_IN_IPV6 = '00000000000000000000ffff'
+/** How long an urgent read may block the event loop at a time. */
+const SLICE_MS = 10
 
 /** Rejects with the system's error if the table cannot be read. A UDP socket without a peer has the remote port 0. */
-export async function readSocketTable(protocol: 'tcp' | 'udp' = 'tcp'): Promise<SocketRow[]> {
-  return parseSocketTable(await readTableText(protocol))
+export async function readSocketTable(protocol: 'tcp' | 'udp' = 'tcp', { isUrgent = false } = {}): Promise<SocketRow[]> {
+  return parseSocketTable(await readTableText(protocol, isUrgent ? readInSlices : readInBackground))
 }
 
 /** Returns the open TCP sockets and the closed connections from one reading of the table. */
@@ -80,14 +84,39 @@ export async function readRetransmissions(): Promise<Retransmission[]> {
 }
 
 /** A system without IPv6 has no table for it, which is no error. */
-async function readTableText(protocol: 'tcp' | 'udp'): Promise<string> {
+async function readTableText(protocol: 'tcp' | 'udp', read = readInBackground): Promise<string> {
   const tables = await Promise.all([
-    readFile(procPath(`net/${protocol}`), 'latin1'),
-    readFile(procPath(`net/${protocol}6`), 'latin1').catch((error: NodeJS.ErrnoException) =>
-      error.code === 'ENOENT' ? '' : Promise.reject(error),
-    ),
+    read(procPath(`net/${protocol}`)),
+    read(procPath(`net/${protocol}6`)).catch((error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? '' : Promise.reject(error))),
   ])
   return tables.join('\n')
+}
+
+function readInBackground(path: string): Promise<string> {
+  return readFile(path, 'latin1')
+}
+
+/**
+ * The kernel returns one page of a table for each read. In the background each page waits for a thread and for a turn of the event loop,
+ * which adds up to seconds on a busy machine with thousands of closed connections.
+ */
+async function readInSlices(path: string): Promise<string> {
+  const descriptor = openSync(path, 'r')
+  const buffer = Buffer.allocUnsafe(65_536)
+  let text = ''
+  try {
+    for (;;) {
+      await nextTurn()
+      const endMs = performance.now() + SLICE_MS
+      do {
+        const length = readSync(descriptor, buffer)
+        if (length === 0) return text
+        text += buffer.toString('latin1', 0, length)
+      } while (performance.now() < endMs)
+    }
+  } finally {
+    closeSync(descriptor)
+  }
 }
 
 export function parseSocketTable(text: string): SocketRow[] {
