@@ -47,7 +47,7 @@ const savedRunFolder: OutputsOf = (folder) => [
 export const COMMAND_FILES: Readonly<Record<string, CommandFiles>> = {
   run: {
     outputs: { '--json': fileOrStdout(outputKinds.json), '--junit': fileOrStdout(outputKinds.junit), '--report': reportFolder },
-    inputs: ['--mode', '--bin'],
+    inputs: ['--mode', '--bin', '--app-file'],
     dryRuns: ['--list', '--check'],
   },
   join: {

@@ -1,7 +1,7 @@
 /** Reads the file of `run --app-file`, which describes an application with the keys of a lab's `app`. */
 import { statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { readApp } from '../../modes/service/app-reader.ts'
+import { readApp } from '../../protocol/application/app-yaml.ts'
 import { TextDecodingError } from '../../util/io/text-decoding.ts'
 import { readYaml, YamlFileError } from '../../util/yaml-reader.ts'
 import type { SettingChange } from '../language/command-ast.ts'

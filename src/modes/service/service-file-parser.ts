@@ -1,8 +1,9 @@
 /** Parses and validates a service file. docs/reference/service-file.md describes the format. */
 
+import { readApp } from '../../protocol/application/app-yaml.ts'
 import { excerpt, type Field, readYaml, spellingHint } from '../../util/yaml-reader.ts'
-import { readApp, readHttpWorkload } from './app-reader.ts'
 import { readClientOffer } from './client-operations.ts'
+import { readHttpWorkload } from './http-workload-reader.ts'
 import { NODE_KEYS, readNodes } from './role-reader.ts'
 import { hasOneLeader, type ServiceNodes, type ServiceSpec } from './service-spec.ts'
 import { readCommand } from './template-reader.ts'
