@@ -211,6 +211,7 @@ describe('run', () => {
         update: true,
         holdFolders: false,
         appSettings: [],
+        appFlags: '',
       },
     ])
   })
