@@ -7,3 +7,7 @@ dir: ..
 write: POST /orders/{id}
 # The request that lists all stored ids.
 read: GET /orders
+# If the write only adds a job to a queue, and the read lists the finished jobs:
+# worker: true
+# If a supervisor restarts the application after a crash:
+# restart: always

@@ -72,6 +72,12 @@ export interface AppOptions {
   readonly write?: string | AppRequest
   /** The request whose answer lists the ids that the application holds: `GET /orders`. */
   readonly read?: string | AppReadRequest | AppReadCommand
+  /** `always`: a copy that crashes is started again, as by a supervisor. Default `no`. */
+  readonly restart?: 'no' | 'always'
+  /** Whether the write only adds a job to a queue, and the read lists the finished jobs. */
+  readonly worker?: boolean
+  /** The recovery point objective, such as `1s`: a failover may lose the writes of this long before it. */
+  readonly rpo?: string
 }
 
 export interface AppRequest {

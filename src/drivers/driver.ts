@@ -2,10 +2,12 @@
  * Defines `Driver`, the interface between the lab and one kind of node: how such nodes are started, how their messages travel, and how
  * clients reach them. `Mode.driver` names a driver in `drivers/registry.ts`. Each run opens its own.
  */
+
 import type { LauncherContext, NodeLauncher } from '../cluster/node-handle.ts'
 import type { Network, TransitReport } from '../network/types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
+import type { Span } from '../report/outage.ts'
 import type { SyncMode } from '../runtime/process/ipc-messages.ts'
 import type { RunClock } from '../util/io/run-clock.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection, ProbeConnectionOptions } from '../workload/client-connection.ts'
@@ -49,6 +51,14 @@ export interface VerdictCaveat {
   /** Whether a `valid` verdict must become `unknown`. Otherwise the verdict only carries the text as a note. */
   readonly voidsValid: boolean
   readonly text: string
+}
+
+/** What a client that always knows the primary has seen of it. */
+export interface PrimaryRecord {
+  /** The periods in which the primary took no write from the application's side of the network. */
+  readonly outages: readonly Span[]
+  /** One span for each replaced primary: from its last write as the primary, until it could take no more. */
+  readonly failovers: readonly Span[]
 }
 
 /** A shell line that runs as a client. */
@@ -105,6 +115,8 @@ export interface Driver {
   addInProcessCaller?(caller: EndpointId): void
   /** Set if a cut drops the TCP packets of users' programs: see `PacketLoss`. */
   readonly packetLoss?: { readonly caveat: string | null; awaitRetransmissions(signal: AbortSignal): Promise<void> }
+  /** Set if an application writes to servers that have one primary. */
+  readonly primaryRecord?: PrimaryRecord | undefined
   /** Waits until the final reads may begin. Resolves to null, or to the reason if the nodes have not settled in time. */
   settle?(signal: AbortSignal): Promise<string | null>
   /** Called before each verdict. Resolves to null if the faults have reached all traffic, as far as the driver can tell. */

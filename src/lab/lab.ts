@@ -238,9 +238,16 @@ export class Lab implements LabPort {
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
+    const isSwitchover = run.mode.driver !== undefined && typedNameOf(command) === 'switchover'
+    const earlierFault = run.lastFault
+    if (isSwitchover || command.name === 'restart' || classifyFaultChange(command) === 'fault') run.lastFault = command.text
     const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
     const done = await (classifyFaultChange(command) === null ? work : this.always.duringFault(work))
-    if (done.status === 'refused') takeUseBack?.()
+    if (done.status === 'refused') {
+      takeUseBack?.()
+      if (run.lastFault === command.text) run.lastFault = earlierFault
+    }
+    if (isSwitchover && done.status === 'ok' && run === this.#subscribedRun) this.#tally.struck(run, command.text)
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
     const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {

@@ -1,13 +1,17 @@
 /** Builds the table of a failover suite: one row for each fault, with what the users of the application saw. */
+
 import { basename } from 'node:path'
+import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../models/id-workload.ts'
 import { suiteLabel, unexplainedIncidents } from './exit-codes.ts'
 import { formatReportDuration } from './formats/reporter-phrases.ts'
-import type { CommandResult, RunResult, SuiteResult } from './result.ts'
+import type { NamedVerdict, RunResult, SuiteResult } from './result.ts'
 
-export const FAILOVER_COLUMNS = ['recovered', 'outage', 'lost', 'doubled', 'hung', 'crashes']
+export const FAILOVER_COLUMNS = ['recovered', 'outage', 'db-down', 'lost', 'doubled', 'hung', 'crashes']
 
 const NOT_JUDGED = '–'
 const UNKNOWN = '?'
+const WORKER_CURE = 'A worker must fetch jobs again after a reconnect, and its blocking requests need a timeout too.'
+const CRASH_CURE = 'Handle the error that ended the process. If a supervisor restarts it in production, add --app-restart always.'
 
 /** Whether every lab tests an application, and names a cure for its failure. */
 export function isFailoverSuite({ suites }: Pick<RunResult, 'suites'>): boolean {
@@ -28,10 +32,12 @@ export function failoverCells(suite: SuiteResult): readonly string[] {
   return [
     recoveryCell(suite),
     `${formatReportDuration(outage.ms)}${outage.unclear === undefined ? '' : UNKNOWN}`,
-    countCell(suite, 'nothing-lost', writeCounts.lost),
-    countCell(suite, 'no-duplicates', writeCounts.doubled),
-    String(writeCounts.hung),
-    String(crashesOf(suite)),
+    outage.databaseMs === undefined ? NOT_JUDGED : formatReportDuration(outage.databaseMs),
+    countCell(suite, NOTHING_LOST, writeCounts.lost),
+    countCell(suite, NO_DUPLICATES, writeCounts.doubled),
+    // The writes that were waiting at ctrl-C might still have been answered.
+    suite.cut === 'none' ? String(writeCounts.hung) : UNKNOWN,
+    String(suite.crashes ?? unexplainedDeaths(suite)),
   ]
 }
 
@@ -40,33 +46,38 @@ export function adviceOf(suite: SuiteResult): readonly string[] {
   const label = suiteLabel(suite)
   const stopped = suite.prerequisite === true && !['passed', 'skipped', 'interrupted'].includes(label)
   const cure = suite.cure !== undefined && (stopped || (label === 'failed' && hasViolation(suite))) ? [`usual cure: ${suite.cure}`] : []
+  if (cure.length > 0 && hasStalled(suite)) cure.push(WORKER_CURE)
+  if (cure.length > 0 && suite.crashes && unexplainedDeaths(suite) > 0) cure.push(CRASH_CURE)
   return stopped ? [...cure, 'The labs after this one do not run until it passes.'] : cure
 }
 
 /** A lab can also fail at a step that only prepares the test, such as a fault that is refused. No cure applies then. */
 function hasViolation(suite: SuiteResult): boolean {
   const isInvalid = [...suite.verdicts, ...suite.checks].some(({ verdict }) => verdict === 'invalid')
-  return isInvalid || recoveryCell(suite) === 'no' || crashesOf(suite) > 0
+  return isInvalid || recoveryCell(suite) === 'no' || unexplainedDeaths(suite) > 0
 }
 
-/** Counts the processes that ended by themselves. */
-function crashesOf(suite: SuiteResult): number {
+function unexplainedDeaths(suite: SuiteResult): number {
   return unexplainedIncidents(suite).filter(({ kind }) => kind === 'death').length
 }
 
-/** A lab that ended at a fault may have left out a later `expect recovered`. One that ended at a check had stopped its load by then. */
-function recoveryCell({ cases }: SuiteResult): string {
-  const isRecovery = ({ command }: CommandResult): boolean => /^expect\s+recovered\b/.test(command)
-  const stopped = cases.find(({ status }) => status !== 'passed')
-  const failed = stopped?.commands[stopped.failedIndex ?? -1]
-  if (failed !== undefined && isRecovery(failed)) return stopped?.status === 'failed' ? 'no' : UNKNOWN
-  if (stopped !== undefined && !failed?.verdicts?.length) return UNKNOWN
-  return cases.some(({ commands }) => commands.some(isRecovery)) ? 'yes' : NOT_JUDGED
+function recoveryCell(suite: SuiteResult): string {
+  const { recovered = NOT_JUDGED } = suite
+  if (recovered !== 'no' && hasStalled(suite)) return 'stalled'
+  return recovered === 'unknown' ? UNKNOWN : recovered
+}
+
+function hasStalled(suite: SuiteResult): boolean {
+  return verdictOf(suite, WORK_COMPLETES) === 'invalid'
+}
+
+function verdictOf({ verdicts, checks }: SuiteResult, check: string): NamedVerdict['verdict'] | undefined {
+  return [...verdicts, ...checks].findLast(({ name }) => name === check)?.verdict
 }
 
 /** The count is that of the last read. If only another copy's read showed the violation, the cell has no number. */
-function countCell({ verdicts, checks }: SuiteResult, check: string, count: number): string {
-  const verdict = [...verdicts, ...checks].findLast(({ name }) => name === check)?.verdict
+function countCell(suite: SuiteResult, check: string, count: number): string {
+  const verdict = verdictOf(suite, check)
   if (verdict === 'invalid') return count > 0 ? String(count) : 'yes'
   return verdict === undefined ? NOT_JUDGED : verdict === 'valid' ? '0' : UNKNOWN
 }

@@ -10,7 +10,7 @@ export const SLOW_NS = 1e9
 /** Writes that lie closer together belong to one period. */
 const MAX_GAP_NS = 1e9
 
-interface Span {
+export interface Span {
   readonly fromNs: number
   readonly toNs: number
 }
@@ -42,6 +42,17 @@ export class OutageTracker {
     ]
   }
 
+  /** Returns how much of the database's own outages fell into the times in which the application had users. */
+  overlapMs(outages: readonly Span[]): number {
+    const used = merge([...this.#good, ...this.#bad])
+    const overlapNs = (a: Span, b: Span): number => Math.max(0, Math.min(a.toNs, b.toNs) - Math.max(a.fromNs, b.fromNs))
+    return (
+      merge(outages)
+        .flatMap((outage) => used.map((span) => overlapNs(outage, span)))
+        .reduce((sum, ns) => sum + ns, 0) / 1e6
+    )
+  }
+
   /** Returns undefined if there was no write. */
   summary(): UserOutage | undefined {
     const writes = this.#good.length + this.#bad.length
@@ -70,7 +81,7 @@ function merge(spans: readonly Span[]): readonly Span[] {
 
 /** Returns one clause on the application's users, and one on the database. */
 export function describeOutage(
-  { ms, writes, failed, slow, hasEnded, unclear = 0 }: UserOutage,
+  { ms, writes, failed, slow, hasEnded, unclear = 0, databaseMs }: UserOutage,
   database: readonly HealthSpan[],
 ): [string, string] {
   const counts = `${failed} of ${plural(writes, 'write')} not acknowledged${slow === 0 ? '' : `, ${slow} slower than 1s`}`
@@ -80,8 +91,9 @@ export function describeOutage(
     const total = database.reduce((sum, span) => sum + (span.state === state ? span.ms : 0), 0)
     return total === 0 ? [] : [`${state} for ${formatReportDuration(total)}`]
   })
+  const ofPrimary = databaseMs ? `; its primary took no writes for ${formatReportDuration(databaseMs)}` : ''
   return [
     unclear === 0 ? certain : `the application's users may have seen ${outage}; ${unclear} got an unclear answer, which may mean success`,
-    `the health probe found the database ${states.join(' and ') || 'healthy throughout'}`,
+    `the health probe found the database ${states.join(' and ') || 'healthy throughout'}${ofPrimary}`,
   ]
 }

@@ -47,6 +47,8 @@ export interface Incident {
   readonly text: string
   /** The lab action that explains the incident. Null if nothing explains it, which makes the suite fail. */
   readonly explained: string | null
+  /** For the crash of an application: the last fault before it, as a command. */
+  readonly lastFault?: string
 }
 
 /** Datagrams that the host's kernel dropped, as opposed to those dropped on purpose by an injected fault. */
@@ -102,6 +104,8 @@ export interface UserOutage {
   readonly hasEnded: boolean
   /** How many of the `failed` writes got an answer that may mean success. Absent if none did. */
   readonly unclear?: number
+  /** How long the primary itself took no writes meanwhile. Absent if the servers have no single primary. */
+  readonly databaseMs?: number
 }
 
 /** Counts of the writes through the application. `lost` and `doubled` follow the last read, and need a check's verdict to be certain. */
@@ -110,6 +114,8 @@ export interface WriteCounts {
   readonly doubled: number
   /** The writes that got no answer within their timeout. */
   readonly hung: number
+  /** The lost writes that `app-rpo` allows. They are not in `lost`. Absent if there are none. */
+  readonly withinRpo?: number
 }
 
 /** Why a suite ended before its last block, or `none` if it ran to the end. */
@@ -148,6 +154,10 @@ export interface SuiteResult {
   readonly outage?: UserOutage
   /** Present with `outage`, except in the results of earlier versions. */
   readonly writeCounts?: WriteCounts
+  /** How often a copy of the application ended by itself. Absent without an application. */
+  readonly crashes?: number
+  /** Whether every `expect recovered` held; `unknown` if one was undecided or did not run. Absent if the lab has none. */
+  readonly recovered?: 'yes' | 'no' | 'unknown'
   /** What usually corrects a failure of this lab, from its front matter. */
   readonly cure?: string
   /** Set if later labs run only after this one has passed. */

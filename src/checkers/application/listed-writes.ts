@@ -53,7 +53,47 @@ export function isLost(listed: ListedWrite): boolean {
   return listed.write.outcome === 'ok' && isCovered(listed) && listed.count === 0
 }
 
-export function checkWritesKept(writes: readonly ListedWrite[], evidence: Evidence): Verdict {
+const RAISE_WITHIN = 'If your queue retries a job later than the lab waits, raise "within" under "read:"'
+
+/** The read of an application with a worker lists only finished jobs, so it cannot show that a job is lost. */
+export function checkWritesKept(writes: readonly ListedWrite[], evidence: Evidence, { hasWorker = false } = {}): Verdict {
+  const verdict = checkListed(writes, evidence, (count) => (hasWorker ? 'did not complete' : `${count === 1 ? 'is' : 'are'} lost`))
+  return hasWorker ? withDoubt(verdict, 'The job may still be in the queue') : verdict
+}
+
+/** Without the statement that there is a worker, a missing write may be lost rather than unfinished. */
+export function checkWorkCompletes(writes: readonly ListedWrite[], evidence: Evidence, { hasWorker = false } = {}): Verdict {
+  const verdict = checkListed(writes, evidence, () => (hasWorker ? 'did not complete' : 'did not appear'))
+  if (!hasWorker) return withDoubt(verdict, 'It may be lost or unfinished. If a write adds a job, add "worker: true" to the application')
+  return verdict.verdict === 'invalid' ? { ...verdict, why: `${verdict.why}. ${RAISE_WITHIN}` } : verdict
+}
+
+/** The verdict on writes that the read lacked for `waitedMs`, and listed after a restart of the application. */
+export function stalledUntilRestart(stalled: readonly ListedWrite[], writes: readonly ListedWrite[], waitedMs: number): Verdict {
+  const all = plural(writes.filter(({ write }) => write.outcome === 'ok').length, 'acknowledged write')
+  const first = stalled.slice(0, 1)
+  const why = [
+    `the work stalled: ${stalled.length} of ${all} made no progress for ${waitedMs / 1000}s, and completed only after the lab restarted the application`,
+    ...first.map(({ id, write }) => `The first: ${describeWrite(id, write)}`),
+    RAISE_WITHIN,
+  ].join('. ')
+  return {
+    ...invalid(
+      why,
+      first.map(({ write }) => write),
+    ),
+    ...countsOf(writes.map(({ write }) => write)),
+  }
+}
+
+/** Turns a violation into `unknown`. */
+function withDoubt(verdict: Verdict, doubt: string): Verdict {
+  const { why, operations, open } = verdict
+  return verdict.verdict === 'invalid' ? { ...undecided(`${why}. ${doubt}`), operations, open } : verdict
+}
+
+/** `describeFate` says what became of this many missing writes. */
+function checkListed(writes: readonly ListedWrite[], evidence: Evidence, describeFate: (count: number) => string): Verdict {
   const counts = countsOf(writes.map(({ write }) => write))
   const acknowledged = writes.filter(({ write }) => write.outcome === 'ok')
   if (acknowledged.length === 0) return { ...(findUnclear(writes) ?? undecided(describeNoAcknowledgement(writes))), ...counts }
@@ -69,7 +109,7 @@ export function checkWritesKept(writes: readonly ListedWrite[], evidence: Eviden
   const { id, write, read } = first
   const answer = read.completion?.facts?.answer
   const why = [
-    `${missing.length} of ${all} ${missing.length === 1 ? 'is' : 'are'} lost`,
+    `${missing.length} of ${all} ${describeFate(missing.length)}`,
     `${describeWrite(id, write)}, but the read ${describeRead(read)} lacks it${answer === undefined ? '' : `, and lists no id at all: ${answer}`}`,
   ].join(': ')
   return { ...invalid(why, [write, abridged(read, [])]), missed: true, ...counts }

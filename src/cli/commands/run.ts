@@ -105,8 +105,15 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
 }
 
 async function applicationOf(flags: RunFlags): Promise<Pick<RunLabsRequest, 'appSettings' | 'appFlags'>> {
-  const { app, appFile, appCopies, appEnv, appWrite, appRead } = flags
-  const given = settingsIn({ app, 'app-copies': appCopies, 'app-env': appEnv, 'app-write': appWrite, 'app-read': appRead })
+  const { app, appFile, appCopies, appEnv, appWrite, appRead, appRestart } = flags
+  const given = settingsIn({
+    app,
+    'app-copies': appCopies,
+    'app-env': appEnv,
+    'app-write': appWrite,
+    'app-read': appRead,
+    'app-restart': appRestart,
+  })
   const overrides = [...given, ...settingsIn({ 'app-dir': app === undefined ? undefined : process.cwd() })]
   const described = appFile === undefined ? [] : (await import('../../lab/suites/app-file.ts')).readAppFile(appFile)
   return {

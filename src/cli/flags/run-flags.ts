@@ -22,6 +22,7 @@ export interface RunFlags extends FolderFlag {
   readonly appEnv?: string
   readonly appWrite?: string
   readonly appRead?: string
+  readonly appRestart?: string
   readonly json?: string
   readonly junit?: string
   readonly report?: string
@@ -58,6 +59,12 @@ export function addRunFlags(command: Command): void {
     .option('--app-env <variables>', 'extra environment variables of the application: "POOL=5 MODE=test"')
     .option('--app-write <request>', 'the HTTP request that writes: "POST /orders/{id}"')
     .option('--app-read <request>', 'the HTTP request that lists the written ids: "GET /orders"')
+    .addOption(
+      new Option('--app-restart <policy>', 'always: restart the application after a crash, as a supervisor would').choices([
+        'no',
+        'always',
+      ]),
+    )
     .option('--json <file>', 'write the result as JSON; use - for standard output')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <folder>', 'write an HTML page for each lab, result.json and junit.xml into a folder')

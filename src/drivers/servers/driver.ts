@@ -16,6 +16,7 @@ import type { LoadPlan, OperationSource } from '../../workload/types.ts'
 import type { AccessPoint, Driver, DriverOptions, ScriptExit, ScriptRequest, VerdictCaveat } from '../driver.ts'
 import { checkAppNeeds } from './app/app-needs.ts'
 import { Application, checkAppFolder } from './app/application.ts'
+import { PrimaryWatch } from './app/primary-watch.ts'
 import { BypassWatch } from './bypass-watch.ts'
 import { CallerEnvironments } from './caller-environment.ts'
 import { type ConnectionContext, connectProbe, ServerConnection } from './connections.ts'
@@ -63,6 +64,7 @@ export class ServerDriver implements Driver {
   readonly network: TcpRelay
   readonly application: Application
   readonly createOperationSources?: (plan: LoadPlan) => readonly OperationSource[]
+  primaryRecord: PrimaryWatch | undefined
   readonly #http: HttpClients | undefined
   readonly #options: DriverOptions
   readonly #host: Host
@@ -194,12 +196,17 @@ export class ServerDriver implements Driver {
         return process
       },
       release: (_node, process) => process.released(),
-      onAllStarted: () => this.#bootstrap().then(() => this.application.start(runner)),
+      onAllStarted: async () => {
+        await this.#bootstrap()
+        await this.application.start(runner)
+        this.#watchPrimary()
+      },
       dataFolderOf: (id) => ({ id, dir: folders.dirOf(id), logFiles: isNode(id) ? system.logFiles : undefined }),
       wipe: (id) => folders.wipe(id),
       set: (name, value) => this.#set(name, value),
       shutDown: async () => {
         host.end(new Error('the run has ended'))
+        this.primaryRecord?.stop()
         await this.application.stop()
         await Promise.all([...host.processes.values()].map((process) => process.shutDown()))
         await runner.close()
@@ -259,6 +266,18 @@ export class ServerDriver implements Driver {
     await Promise.race([bootstrap, ...exits])
     await Promise.all([this.#bypasses.look(), ...processes.map(([, process]) => process.refresh(FIRST_STATUS_TIMEOUT_MS))])
     this.#isClusterStart = false
+  }
+
+  #watchPrimary(): void {
+    const [host, system] = [this.#host, this.#system]
+    if (system.primary === undefined || this.#options.mode.data?.http?.isApplication !== true || host.ending.aborted) return
+    this.primaryRecord = new PrimaryWatch({
+      primary: () => this.#environments.writer,
+      isReachable: (id) => host.isLive(id) && this.application.ids.some((copy) => this.network.isLinked(copy, id)),
+      actsAsPrimary: (id) => host.statusOf(id)?.isLeader === true,
+      write: async (id, timeoutMs) => (await system.probe(id, timeoutMs)).outcome === 'ok',
+      nowNs: () => this.#options.clock.nowNs(),
+    })
   }
 
   #onLeadership(id: EndpointId, { term, deposed }: MemberStatus): void {

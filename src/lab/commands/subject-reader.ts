@@ -15,6 +15,8 @@ export interface FactObservation {
   readonly ids?: readonly EndpointId[]
   /** The reason why the value is unavailable. If set, neither the comparison nor its negation holds. */
   readonly silent?: string
+  /** The reason why the value is only a lower bound. A comparison that a higher value would change is undecided. */
+  readonly mayGrow?: string
   /** Explains a null value, and says what to type. */
   readonly whyNone?: string
 }

@@ -11,9 +11,9 @@ export function assertsFailedOperations(session: Session, { not, claim }: Expect
     return not && (statement.kind === 'recovered' || (statement.kind === 'verdict' && statement.checker === 'available'))
   }
   const { fact, op, operand } = claim
-  const name = fact.kind === 'count' ? fact.name : fact.kind
+  const name = fact.kind === 'count' || fact.kind === 'application' ? fact.name : fact.kind
   const countsSuccesses = name === 'acked' || name === 'ended-ops'
-  if (!countsSuccesses && name !== 'failed-ops' && name !== 'unknown') return false
+  if (!countsSuccesses && !['failed-ops', 'unknown', 'hung', 'outage'].includes(name)) return false
   const wanted = operand.kind === 'variable' ? variableValue(session, operand.name) : operand.kind === 'text' ? operand.text : null
   return compareValues(countsSuccesses ? Number.MAX_SAFE_INTEGER : 0, op, wanted) === not
 }

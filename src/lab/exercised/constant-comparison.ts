@@ -102,6 +102,7 @@ function domainOf(fact: Fact, context: ComparisonContext): Domain {
     case 'acked':
     case 'unknown':
     case 'count':
+    case 'application':
     case 'metric':
     case 'latency':
     case 'lamport':

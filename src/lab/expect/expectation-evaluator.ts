@@ -143,9 +143,16 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
   const rules = comparisonRulesOf(scope, comparison)
   const needsValue = awaitsChange && fact.kind === 'mode' && findSubject(scope.run.mode, fact.name, fact.nodes !== null).awaitsSuccessor
   const named = operand.kind === 'variable' ? ` ($${operand.name} = ${wanted ?? 'none'})` : ''
-  const describe = (shown: FactObservation | undefined): string => `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${named}`
+  const unit = fact.kind === 'application' && fact.name === 'outage' ? 'ms' : ''
+  const describe = (shown: FactObservation | undefined): string => `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${unit}${named}`
+  const decide = (observation: FactObservation): FactObservation => {
+    const { value, mayGrow } = observation
+    if (mayGrow === undefined) return observation
+    const isDecided = compareValues(value, op, wanted, rules) === compareValues(Number.MAX_SAFE_INTEGER, op, wanted, rules)
+    return isDecided ? observation : { ...observation, silent: mayGrow }
+  }
   return async () => {
-    const observations = await reading()
+    const observations = (await reading()).map(decide)
     const wrong = observations.find(
       ({ value, silent }) => silent === undefined && ((needsValue && value === null) || compareValues(value, op, wanted, rules) === not),
     )

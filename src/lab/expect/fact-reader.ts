@@ -9,6 +9,7 @@ import type { CountName, Fact, LatencyName } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
 import type { CountBaseline } from '../session.ts'
 import { readAnomalies } from './anomaly-subject.ts'
+import { observeApplication } from './application-facts.ts'
 import { measureClockOffset } from './clock-offset.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
 import { countOutcomes, latenciesNs } from './history-queries.ts'
@@ -19,13 +20,17 @@ export type FactReader = () => Promise<readonly FactObservation[]>
 /** Returns a reader of the fact's current value. Its node set is resolved only once, here. Throws Refusal. */
 export async function createFactReader(scope: CommandScope, fact: Fact): Promise<FactReader> {
   if (fact.kind === 'mode') return modeFact(scope, fact)
+  if (fact.kind === 'application') {
+    const askedNs = scope.run.clock.nowNs()
+    return async () => [observeApplication(scope.run, fact.name, { sinceNs: baselineOf(scope).ns, askedNs })]
+  }
   if (fact.kind !== 'local') return async () => [await observe(scope, fact)]
   const { ids } = await resolveNodes(scope, fact.nodes)
   return () => Promise.all(ids.map((id) => observeLocalCopy(scope, id, fact.key)))
 }
 
 /** Reads a fact that has a single value. */
-async function observe(scope: CommandScope, fact: Exclude<Fact, { kind: 'mode' | 'local' }>): Promise<FactObservation> {
+async function observe(scope: CommandScope, fact: Exclude<Fact, { kind: 'mode' | 'local' | 'application' }>): Promise<FactObservation> {
   const { run } = scope
   switch (fact.kind) {
     case 'predicted':

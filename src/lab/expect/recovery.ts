@@ -7,6 +7,7 @@ import { plural } from '../../util/plural.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../commands/command-outcome.ts'
 import type { Expectation } from '../language/command-ast.ts'
+import { hasCrashed } from '../run/app-supervisor.ts'
 import { httpServersOf } from '../run/http-servers.ts'
 import type { Run } from '../run/run.ts'
 import { firstIndexSince } from './history-queries.ts'
@@ -129,8 +130,5 @@ export async function expectRecovered({ run, session, signal }: CommandScope, { 
 function serversInService(run: Run): readonly EndpointId[] {
   const workload = run.mode.data?.http
   if (workload?.isApplication !== true) return []
-  const faults = run.history.recorder.faults()
-  const hasCrashed = (id: EndpointId): boolean =>
-    faults.findLast(({ kind, nodes }) => nodes.includes(id) && ['exit', 'kill', 'restart', 'wipe'].includes(kind))?.kind === 'exit'
-  return httpServersOf(run, workload).flatMap(({ id, state }) => (state === 'live' || hasCrashed(id) ? [id] : []))
+  return httpServersOf(run, workload).flatMap(({ id, state }) => (state === 'live' || hasCrashed(run, id) ? [id] : []))
 }

@@ -49,6 +49,7 @@ export type Fact =
   /** Number of acknowledged or indeterminate operations of `client` (null: all) since the block began or the last `mark`. */
   | { readonly kind: 'acked' | 'unknown'; readonly client: string | null }
   | { readonly kind: 'count'; readonly name: CountName }
+  | { readonly kind: 'application'; readonly name: ApplicationFactName }
   | { readonly kind: 'metric'; readonly name: string }
   /** The happened-before order of two events, each written as `n1:42` or `$a`. */
   | { readonly kind: 'order'; readonly first: string; readonly second: string }
@@ -65,6 +66,8 @@ export type Fact =
 
 export const LATENCIES = ['mean', 'p50', 'p90', 'p99', 'p99.9'] as const
 export type LatencyName = (typeof LATENCIES)[number]
+
+export type ApplicationFactName = 'outage' | 'hung' | 'crashes'
 
 export const COUNTS = ['elections', 'ended-ops', 'failed-ops', 'faults', 'messages'] as const
 export type CountName = (typeof COUNTS)[number]

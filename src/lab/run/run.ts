@@ -31,6 +31,7 @@ import { DataCopy, earlierHistoryPath } from '../resume/data-copy.ts'
 import { reportInitialLogs } from '../resume/initial-logs.ts'
 import { resumeRun } from '../resume/resume-run.ts'
 import { describeActiveFaults } from './active-faults.ts'
+import { AppSupervisor } from './app-supervisor.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
 import { type ThreadStall, watchStalls } from './host/stall-detector.ts'
@@ -70,6 +71,8 @@ export class Run implements RunPort {
   readonly random: Random
   /** The nodes of the user's last fault command, which the node set `last` refers to. */
   last: readonly EndpointId[] = []
+  /** The newest command that disturbs the cluster, from the moment at which it begins. */
+  lastFault: string | null = null
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
   readonly checked = new Map<string, TimedVerdict>()
@@ -92,6 +95,7 @@ export class Run implements RunPort {
   #components: RunComponents | null = null
   /** A random id carried in every datagram, so that datagrams from other processes on the host are rejected. */
   readonly runId = randomInt(1, 0xffffffff)
+  readonly #supervisor = new AppSupervisor(this)
   readonly #ending = new AbortController()
   readonly #stalls: StallReporter
   readonly #closers = new CleanupStack()
@@ -411,6 +415,7 @@ export class Run implements RunPort {
     if (this.#components === null && this.options.resumeFrom !== undefined)
       this.damaged.set(event.node, 'it started with the disk of an earlier run, which may be damaged')
     this.recordFault({ kind: 'exit', nodes: [event.node], text: `${event.node} ${event.reason}` })
+    void this.#supervisor.onExit(event.node)
   }
 
   #onHealthEvent(event: HealthEvent): void {

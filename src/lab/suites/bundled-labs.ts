@@ -1,5 +1,5 @@
 /** Resolves the names of the labs bundled with the package, from any working directory. */
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { packagePath } from '../../package.ts'
 import { movedLessons } from './lesson-index.ts'
@@ -11,6 +11,13 @@ export function labsFolder(): string {
 /** The labs that test a user's application. They are kept apart from the lessons, since they cannot run without one. */
 export function failoversFolder(): string {
   return packagePath('failovers/')
+}
+
+/** Names the bundled suites if a missing path looks like one. */
+export function suiteHint(path: string): string {
+  if (!/^failovers?\//.test(path)) return ''
+  const suites = readdirSync(failoversFolder(), { withFileTypes: true }).filter((entry) => entry.isDirectory())
+  return `. The bundled suites are ${suites.map(({ name }) => `failovers/${name}`).join(' and ')}`
 }
 
 export function bundledLabName(file: string): string | null {

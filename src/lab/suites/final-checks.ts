@@ -9,6 +9,7 @@ import { alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { checksInUse, runCheck } from '../expect/checks/check-runner.ts'
 import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
+import { withStallCheck } from '../expect/checks/stalled-work.ts'
 import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
@@ -53,8 +54,8 @@ export async function runFinalChecks(
     // A short lab may end before the first periodic snapshot, without which the invariants would not count as in use.
     if (run.mode.checks.includes(INVARIANTS_CHECK)) await run.sceneTracker.pollInvariants()
     const names = [...live.map((spec) => spec.name), ...checksInUse(run)]
-    for (const [at, name] of names.entries()) {
-      onCheck(name, 1 + at, 1 + names.length)
+    for (const name of withStallCheck(run, names)) {
+      onCheck(name, names.includes(name) ? 1 + names.indexOf(name) : names.length, 1 + names.length)
       await runWithTimeout(name, async () => {
         const verdict = await runCheck(run, name)
         const wanted = expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid'

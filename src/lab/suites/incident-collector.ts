@@ -1,8 +1,10 @@
 /** Collects what happened while a lab ran: stalls, node exits, unexpected outages, verdicts and datagrams dropped by the host. */
+import { appIds } from '../../protocol/application/app-spec.ts'
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { withNestedCommands } from '../language/command-ast-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
+import { isSupervised } from '../run/app-supervisor.ts'
 import type { Run } from '../run/run.ts'
 
 /** Limit on recorded incidents, applied separately to explained and to unexplained ones. */
@@ -55,18 +57,25 @@ export class IncidentCollector {
 
   #onEvent(run: Run, event: LabEvent): void {
     const { type, text = type } = event
-    if (type === 'exit') this.#addIncident('death', text, this.#explainExit(run, String(event.node), event.reason === 'halted'))
+    if (type === 'exit') this.#onExit(run, event)
     if (type === 'host-loss') this.#addHostLoss(String(event.where), Number(event.datagrams))
-    if (type === 'finding') this.#addIncident('finding', text, explainFinding(run))
+    if (type === 'finding') this.#addIncident({ kind: 'finding', text, explained: explainFinding(run) })
+  }
+
+  #onExit(run: Run, { type, text = type, node, reason }: LabEvent): void {
+    const id = String(node)
+    const lastFault = run.mode.driver !== undefined && appIds(run.settings).includes(id) ? run.lastFault : null
+    const explained = this.#explainExit(run, id, reason === 'halted')
+    this.#addIncident({ kind: 'death', text, explained, ...(lastFault !== null && { lastFault }) })
   }
 
   #addHostLoss(where: string, datagrams: number): void {
     this.#lost.set(where, (this.#lost.get(where) ?? 0) + datagrams)
   }
 
-  #addIncident(kind: Incident['kind'], text: string, explained: string | null): void {
-    const sameCategory = this.incidents.filter((incident) => (incident.explained === null) === (explained === null))
-    if (sameCategory.length < MAX_INCIDENTS) this.incidents.push({ time: this.#nowNs(), kind, text, explained })
+  #addIncident(incident: Omit<Incident, 'time'>): void {
+    const sameCategory = this.incidents.filter(({ explained }) => (incident.explained === null) === (explained === null))
+    if (sameCategory.length < MAX_INCIDENTS) this.incidents.push({ time: this.#nowNs(), ...incident })
   }
 
   /**
@@ -75,6 +84,7 @@ export class IncidentCollector {
    */
   #explainExit(run: Run, node: string, halted: boolean): string | null {
     if (run.options.bug !== 'none') return `the bug switched on for this run: ${run.options.bug}`
+    if (isSupervised(run, node)) return 'app-restart=always, which restarts the application'
     // A real server has no way to say that it halts on purpose, and an older copy breaks what our own protocols assume of a disk.
     const damage = run.damaged.get(node) ?? null
     if (!halted) return run.mode.driver !== undefined || damage === 'disk restore' ? damage : null

@@ -9,6 +9,7 @@ import { locatedMessage } from '../../report/formats/scope-phrases.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
+import { DESCRIBE_THE_APP } from '../language/lab-file/front-matter.ts'
 import { isLabText, type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { firstNonAsciiCommandLine } from '../language/lab-file/lab-file-splitter.ts'
 import { describeLabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
@@ -16,7 +17,7 @@ import { findSkippedBlocks } from '../language/lab-file/malformed-block-finder.t
 import { parseLine } from '../language/parser/command-parser.ts'
 import { nearestWord } from '../language/spelling-suggestions.ts'
 import { UsageError } from '../usage-error.ts'
-import { replacesMissingFile, resolveLabPath } from './bundled-labs.ts'
+import { replacesMissingFile, resolveLabPath, suiteHint } from './bundled-labs.ts'
 import { readTextFile, type TextFile } from './encoding-aware-file.ts'
 import { findMarkdownFiles, isMarkdown, pathKindOf } from './markdown-files.ts'
 import { LabProtocols } from './protocol-file-loader.ts'
@@ -106,13 +107,19 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFil
     problems.push(emptySelectionMessage(selection, sources))
   if (problems.length > 0) {
     for (const warning of ofFiles) noteOf(warning)
-    throw new UsageError(problems.join('\n'))
+    throw new UsageError(withOneRequestForApp(problems).join('\n'))
   }
   const { warn = noteOf } = selection
   for (const warning of [...ofFiles, ...unknownTags(selection.tags, sources)]) warn(warning)
   const labs = chosen.map((source) => ({ ...source, warnings: skippedBlocks(source) }))
   if (selection.warn === undefined) for (const warning of labs.flatMap(({ warnings }) => warnings)) noteOf(warning)
   return labs
+}
+
+/** Each lab of a suite lacks the same options, and one correction serves them all. */
+function withOneRequestForApp(problems: readonly string[]): readonly string[] {
+  const repeats = problems.filter((problem) => problem.endsWith(DESCRIBE_THE_APP)).slice(1)
+  return problems.filter((problem) => !repeats.includes(problem))
 }
 
 function unknownTags(tags: readonly string[], sources: readonly LabSource[]): readonly LabWarning[] {
@@ -176,7 +183,7 @@ function readLabFilesAt(named: string, { stdin }: LabSelection, warn: Warn): rea
   } catch (error) {
     if (error instanceof UsageError) throw error
     const { code } = error as NodeJS.ErrnoException
-    throw new UsageError(code === 'ENOENT' ? `there is no ${path}` : `cannot read ${path}: ${code ?? String(error)}`)
+    throw new UsageError(code === 'ENOENT' ? `there is no ${path}${suiteHint(path)}` : `cannot read ${path}: ${code ?? String(error)}`)
   }
 }
 

@@ -1,4 +1,5 @@
 /** Judges the history of a cluster that `reset` is about to replace, since the final checks see only the last cluster. */
+
 import type { Verdict } from '../../checkers/checker.ts'
 import { hasAcknowledgedOperation } from '../../history/final-reads.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
@@ -6,6 +7,7 @@ import type { CommandScope } from '../commands/command-context.ts'
 import { executeRecover } from '../commands/faults/recover-command.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
 import { checksInUse, judgeUnrecorded, judgeWithoutReads } from '../expect/checks/check-runner.ts'
+import { withStallCheck } from '../expect/checks/stalled-work.ts'
 import type { Run } from '../run/run.ts'
 import { CHECK_TIMEOUT_MS, withTimeout } from './final-checks.ts'
 
@@ -17,7 +19,7 @@ export async function judgeBeforeReset(scope: CommandScope, { strict }: { readon
   const { run, session, signal, line } = scope
   if (run.load.running) await run.load.stop()
   const names = checksInUse(run).filter((name) => name !== INVARIANTS_CHECK || run.options.bug === 'none')
-  const hasSeenViolation = names.some((name) => run.checked.get(name)?.verdict.verdict === 'invalid')
+  const hasSeenViolation = [...withStallCheck(run, names)].some((name) => run.checked.get(name)?.verdict.verdict === 'invalid')
   if (hasSeenViolation || !hasAcknowledgedOperation(run.history.settle())) return []
   const hasFaults = (): boolean => run.chaos !== null || run.faults().length > 0
   if (strict && hasFaults()) await executeRecover(scope)
@@ -25,7 +27,7 @@ export async function judgeBeforeReset(scope: CommandScope, { strict }: { readon
   if (canRead) await endOpenTransactions(run)
   const where = `before the reset${line === undefined ? '' : ` in line ${line}`}`
   const unjudged = canRead ? [] : [`the writes ${where}: a fault was still active, so they were not read again`]
-  for (const name of names) {
+  for (const name of withStallCheck(run, names)) {
     const work = canRead ? judgeUnrecorded(run, name) : judgeAsRecorded(run, name)
     const verdict = await withTimeout(run.clock, CHECK_TIMEOUT_MS * session.patience, signal, work)
     if (signal.aborted) break

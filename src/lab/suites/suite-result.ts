@@ -2,13 +2,14 @@
 
 import { isLost, listedWrites } from '../../checkers/application/listed-writes.ts'
 import { countSyntheticEvents } from '../../history/earlier-run-writes.ts'
-import { pairOperations } from '../../history/operation-pairing.ts'
-import { WRITE } from '../../models/id-workload.ts'
-import { OutageTracker, SLOW_NS } from '../../report/outage.ts'
-import type { CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
+import { hasApp } from '../../protocol/application/app-spec.ts'
+import { failedCommand } from '../../report/formats/reporter-phrases.ts'
+import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
 import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { scriptWarnings } from '../exercised/script-warnings.ts'
+import { countCrashes, rpoTest, tallyWrites } from '../expect/application-facts.ts'
+import type { ParsedCommand } from '../language/command-ast.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
 import type { RunOptions } from '../run/run-options.ts'
@@ -16,7 +17,7 @@ import type { BlockState } from './block-state.ts'
 import type { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
 
-export type ApplicationResult = Pick<SuiteResult, 'outage' | 'writeCounts'>
+export type ApplicationResult = Pick<SuiteResult, 'outage' | 'writeCounts' | 'crashes'>
 
 export interface SuiteResultInput {
   readonly source: LabSource
@@ -54,6 +55,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...input.warnings,
     ...blocks.flatMap((block) => block.warnings),
   ])
+  const cases = blocks.map((block) => block.result(witness.stalls))
   const strictFlag = input.strict === true && warnings.length > 0 ? ' --strict' : ''
   return {
     file,
@@ -63,7 +65,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     seed: String(run.seed),
     settings: Object.fromEntries(run.given.map(({ name, value }) => [name, value])),
     round,
-    cases: blocks.map((block) => block.result(witness.stalls)),
+    cases,
     checks,
     ...(outOfScope.length === 0 ? {} : { outOfScope }),
     ...(warnings.length > 0 && { warnings }),
@@ -73,6 +75,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     operations,
     ribbon: healthTimeline,
     ...application,
+    ...recoveryOf(labRun, cases),
     ...(lab.cure !== undefined && { cure: lab.cure }),
     ...(lab.prerequisite && { prerequisite: true }),
     stalls: witness.stalls,
@@ -101,23 +104,41 @@ export function healthTimelineOf({ run }: { readonly run: Run }, fromNs: number)
   return run.health.timeline.since(fromNs, run.clock.nowNs()).map(({ state, fromNs, toNs }) => ({ state, ms: (toNs - fromNs) / 1e6 }))
 }
 
-/** Returns what the users of the application saw; nothing if no write went through one. */
+/** Returns what the users of the application saw; nothing if the run has none. */
 export function applicationResultOf({ run }: { readonly run: Run }): ApplicationResult {
-  if (run.mode.data?.http?.isApplication !== true) return {}
-  const tracker = new OutageTracker()
-  let [hung, unclear] = [0, 0]
-  const operations = pairOperations(run.history.events(), true)
-  const endNs = Math.min(run.history.recorder.completeUpToNs, run.clock.nowNs())
-  for (const { f, invoke, completion, outcome } of operations) {
-    // A lab may end while its load runs. A write that is still open then counts if it is already slow.
-    if (f !== WRITE || (completion === null && endNs - invoke.time <= SLOW_NS)) continue
-    tracker.add(invoke.time, completion?.time ?? endNs, outcome === 'ok')
-    if (completion === null || completion.error === 'timeout') hung++
-    if (completion?.facts?.unclear !== undefined) unclear++
-  }
-  const outage = tracker.summary()
-  if (outage === undefined) return {}
+  if (run.mode.driver === undefined || !hasApp(run.settings)) return {}
+  const crashes = countCrashes(run)
+  const { tracker, timedOut, overdue, unclear } = tallyWrites(run)
+  const outage = run.mode.data?.http?.isApplication === true ? tracker.summary() : undefined
+  if (outage === undefined) return { crashes }
+  const primary = run.driver.primaryRecord
   const writes = listedWrites(run.history.events())
-  const writeCounts = { lost: writes.filter(isLost).length, doubled: writes.filter(({ count }) => count > 1).length, hung }
-  return { outage: unclear === 0 ? outage : { ...outage, unclear }, writeCounts }
+  const missing = writes.filter(isLost)
+  const withinRpo = missing.filter(rpoTest(run)).length
+  return {
+    crashes,
+    outage: { ...outage, ...(unclear > 0 && { unclear }), ...(primary && { databaseMs: tracker.overlapMs(primary.outages) }) },
+    writeCounts: {
+      lost: missing.length - withinRpo,
+      doubled: writes.filter(({ count }) => count > 1).length,
+      hung: timedOut + overdue,
+      ...(withinRpo > 0 && { withinRpo }),
+    },
+  }
+}
+
+function recoveryOf({ parts }: LabRun, cases: readonly CaseResult[]): Pick<SuiteResult, 'recovered'> {
+  const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : [])).filter(({ command }) => demandsRecovery(command))
+  if (steps.length === 0) return {}
+  const failedLines = cases.flatMap((block) => (block.status === 'failed' ? [failedCommand(block)?.line] : []))
+  if (steps.some(({ line }) => failedLines.includes(line))) return { recovered: 'no' }
+  // A step with an expected answer may pass by expecting the failure.
+  const held = cases.flatMap(({ commands }) => commands.filter(({ passed, expected }) => passed && (expected ?? 'ok') === 'ok'))
+  return { recovered: steps.every((step) => held.some(({ line }) => line === step.line)) ? 'yes' : 'unknown' }
+}
+
+function demandsRecovery(command: ParsedCommand): boolean {
+  if (command.name !== 'expect') return false
+  const { not, claim } = command.expectation
+  return !not && claim.kind === 'statement' && claim.statement.kind === 'recovered'
 }

@@ -13,6 +13,8 @@ export interface ServerColumn {
   readonly help: string
   /** The field of `ServerStatus` to show, or `lag`, which is computed from the offsets. Default: `ServerStatus.facts[name]`. */
   readonly from?: 'term' | 'offset' | 'lag'
+  /** Set if only `expect` has the value, and the table does not. */
+  readonly isHidden?: true
 }
 
 const nodeSubject = nodeSubjectBuilder(asServerStatus)
@@ -64,7 +66,9 @@ export function serverStatusRow(columns: readonly ServerColumn[], node: NodeView
   return {
     role: live?.role ?? null,
     weight: live === null ? 'none' : live.isLeader ? 'lead' : 'plain',
-    facts: columns.map((column) => ({ name: column.name, value: String((status && readColumn(column, status, nodes)) ?? UNKNOWN) })),
+    facts: columns
+      .filter(({ isHidden }) => !isHidden)
+      .map((column) => ({ name: column.name, value: String((status && readColumn(column, status, nodes)) ?? UNKNOWN) })),
     strip: null,
   }
 }

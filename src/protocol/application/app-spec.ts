@@ -3,6 +3,7 @@
  * `reset` and `save` treat it like any other setting. `app-description.ts` converts the nested form of files and the API.
  */
 
+import { parseDuration } from '../../util/units.ts'
 import type { EndpointId } from '../machine.ts'
 import type { HttpRequestTemplate, ReadDescription, SettingSpec, Settings } from '../mode.ts'
 import { RequestError } from './answer-statements.ts'
@@ -26,6 +27,12 @@ export interface AppSpec {
   readonly ready: string
   /** How long a copy may take to become ready. */
   readonly withinMs: number
+  /** Whether a copy that ends by itself is started again. */
+  readonly isSupervised: boolean
+  /** Whether the write only adds a job, and the read lists the finished jobs. */
+  readonly hasWorker: boolean
+  /** The recovery point objective: a failover may lose the writes of this long before it. Null if it may lose none. */
+  readonly rpoMs: number | null
   readonly write: HttpRequestTemplate | null
   readonly read: ReadDescription | null
 }
@@ -86,6 +93,30 @@ export const APP_SETTINGS: readonly SettingSpec[] = [
   },
   textSetting('app-write', 'the HTTP request that writes, such as "POST /orders/{id}"'),
   textSetting('app-read', 'the HTTP request that lists the written ids, such as "GET /orders"'),
+  {
+    name: 'app-restart',
+    kind: 'choice',
+    choices: ['no', 'always'],
+    defaultValue: 'no',
+    live: false,
+    help: 'always: a copy that crashes is started again, as by a supervisor. The crash is counted, and does not fail the lab',
+  },
+  {
+    name: 'app-worker',
+    kind: 'choice',
+    choices: ['false', 'true'],
+    defaultValue: 'false',
+    live: false,
+    help: 'true: the write only adds a job to a queue, and the read lists the finished jobs',
+  },
+  {
+    name: 'app-rpo',
+    kind: 'duration',
+    keyword: NONE,
+    defaultValue: NONE,
+    live: false,
+    help: 'the recovery point objective: a failover of PostgreSQL or Redis may lose the writes of this long before it',
+  },
 ]
 
 /** The error for one of these settings in any other mode. */
@@ -126,9 +157,26 @@ export function appSpecOf(settings: Settings): AppSpec | null {
     env: readEnvironment(settings['app-env'] ?? NONE),
     ready,
     withinMs: Number.parseFloat(settings['app-within'] ?? '30000ms'),
+    isSupervised: readChoice('restart', settings) === 'always',
+    hasWorker: readChoice('worker', settings) === 'true',
+    rpoMs: readRpo(settings['app-rpo'] ?? NONE),
     write: readRequest('write', parseWrite, settings['app-write'] ?? NONE),
     read: readRequest('read', parseRead, settings['app-read'] ?? NONE),
   }
+}
+
+function readChoice(key: string, settings: Settings): string | undefined {
+  const name = `app-${key}`
+  const value = settings[name]
+  const choices = APP_SETTINGS.find((setting) => setting.name === name)?.choices ?? []
+  if (value === undefined || choices.includes(value)) return value
+  throw new AppSpecError(`${name} must be ${choices.join(' or ')}, not "${value}"`, key)
+}
+
+function readRpo(text: string): number | null {
+  const ms = parseDuration(text)
+  if (ms === null && text !== NONE) throw new AppSpecError(`app-rpo takes a duration like 1s, or none, not "${text}"`, 'rpo')
+  return ms
 }
 
 function isTextMap(value: unknown): value is Readonly<Record<string, string>> {

@@ -42,7 +42,12 @@ export function eventLines(events: readonly LabEvent[], max: number): readonly s
   return events
     .filter(({ type, text }) => text !== undefined && type !== 'stall')
     .slice(-max)
-    .map(eventLine)
+    .map((event) => (event.type === 'exit' ? withoutLog(eventLine(event)) : eventLine(event)))
+}
+
+/** Removes the end of a process's log from the text of its exit. The incident shows that log. */
+export function withoutLog(text: string): string {
+  return text.replace(/(?:[.;] [^.;\n]*:)?\n.*/s, '')
 }
 
 /** Formats a check's verdict. A violation that the lab expected is labelled so, since a success mark beside `invalid` would confuse. */
@@ -74,7 +79,8 @@ export function incidentTitle({ kind }: Incident): string {
   return kind === 'death' ? 'no node dies by itself' : 'no worse than the faults allow'
 }
 
-export function incidentLine({ time, kind, text }: Incident): string {
+export function incidentLine({ time, kind, text, lastFault }: Incident): string {
+  if (lastFault !== undefined) return `after "${lastFault}" (+${formatHistoryTime(time)}), ${text}`
   return `${text} (+${formatHistoryTime(time)})${kind === 'death' ? ', and no command of the lab explains it' : ''}`
 }
 

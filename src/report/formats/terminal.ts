@@ -21,6 +21,7 @@ import {
   hostLossLine,
   incidentLine,
   stallLine,
+  withoutLog,
 } from './reporter-phrases.ts'
 import { describeExercised, earlierWordingNote, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
 
@@ -67,6 +68,10 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   if (exitOfSuite(suite) === exit.passed) for (const line of suite.departure ?? []) lines.push(`  ${line}`)
   if (suite.ribbon.length > 0) lines.push(`  ${formatHealthTimeline(suite.ribbon)}`)
   if (suite.outage !== undefined) lines.push(...describeOutage(suite.outage, suite.ribbon).map((clause) => `  ${clause}`))
+  const withinRpo = suite.writeCounts?.withinRpo
+  if (withinRpo !== undefined) lines.push(`  the database lost ${plural(withinRpo, 'write')} in a failover, which app-rpo allows`)
+  const crash = suite.crashes ? suite.incidents.find(({ kind, explained }) => kind === 'death' && explained !== null) : undefined
+  if (crash !== undefined) lines.push(`  ${plural(suite.crashes ?? 0, 'crash', 'crashes')}; the first: ${withoutLog(incidentLine(crash))}`)
   const lost = hostLossLine(suite.hostLoss)
   if (lost !== null) lines.push(`  ${lost}`)
   for (const result of suite.cases) {

@@ -17,6 +17,8 @@ export interface ReplicationState {
    * the part that it has replayed (the manual on `pg_last_wal_receive_lsn`, "Recovery Information Functions").
    */
   readonly isPositionKnown: boolean
+  /** The commits that wait for a synchronous standby, without those of the lab's own probes. */
+  readonly waitingCommits: number
 }
 
 /** The timeline is the first eight hexadecimal digits of the newest WAL file's name; the control file learns it only at a checkpoint. */
@@ -26,6 +28,7 @@ const STATE_QUERY = `
       THEN (SELECT max(name) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$')
       ELSE pg_walfile_name(pg_current_wal_lsn()) END, 8))::bit(32)::int AS timeline,
     NOT standby OR pg_last_wal_receive_lsn() IS NOT NULL AS known,
+    (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep' AND application_name <> current_setting('application_name')) AS waiting,
     CASE WHEN standby THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) ELSE pg_current_wal_flush_lsn() END - '0/0' AS position,
     CASE WHEN standby THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END - '0/0' AS replayed
   FROM pg_is_in_recovery() AS standby`
@@ -40,6 +43,7 @@ export async function readState(admin: AdminConnections, id: EndpointId): Promis
     hasReceiver: row.receiver !== null,
     isStreaming: row.receiver === 'streaming',
     isPositionKnown: row.known === 't',
+    waitingCommits: Number(row.waiting),
   }
 }
 

@@ -42,7 +42,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
 
   async function status(id: EndpointId): Promise<MemberStatus> {
     await operator.reload(id)
-    const { isPrimary, timeline, position, isStreaming } = await readState(admin, id)
+    const { isPrimary, timeline, position, isStreaming, waitingCommits } = await readState(admin, id)
     const problem = operator.hasDiverged(id) ? 'must rejoin' : isPrimary || isStreaming ? null : 'is not streaming'
     return {
       role: isPrimary ? 'primary' : 'standby',
@@ -51,7 +51,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
       term: timeline,
       offset: position,
       problem,
-      facts: { follows: isStreaming ? operator.upstreamOf(id) : null },
+      facts: { follows: isStreaming ? operator.upstreamOf(id) : null, 'waiting-commits': waitingCommits },
     }
   }
 

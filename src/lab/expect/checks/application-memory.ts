@@ -16,7 +16,11 @@ export function progressOf(run: Run): string {
 }
 
 export function mayAnswerFromMemory(run: Run, { isApplication, read }: HttpWorkload): boolean {
-  return isApplication && read?.needsRestart === true && restartedAt.get(run) !== progressOf(run)
+  return isApplication && read?.needsRestart === true && !isFreshlyRestarted(run)
+}
+
+export function isFreshlyRestarted(run: Run): boolean {
+  return restartedAt.get(run) === progressOf(run)
 }
 
 /** Restarts the running copies. Returns why that was not possible, or null. */

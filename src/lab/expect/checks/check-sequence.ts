@@ -1,9 +1,11 @@
 /** Runs the checks of one `check` command, and tells the user while one of them has to wait. */
+
 import type { Verdict } from '../../../checkers/checker.ts'
 import type { Run } from '../../run/run.ts'
 import { runCheck } from './check-runner.ts'
 import { announceWait } from './final-reads.ts'
 import { checkRetryAdvice, judgeLiveCheck } from './mode-checks.ts'
+import { withStallCheck } from './stalled-work.ts'
 
 export interface NamedVerdict {
   readonly name: string
@@ -17,7 +19,7 @@ export interface NamedVerdict {
 export async function runChecks(run: Run, names: readonly string[]): Promise<readonly NamedVerdict[]> {
   const verdicts: NamedVerdict[] = []
   const deferred: { readonly name: string; readonly why: string }[] = []
-  for (const name of names) {
+  for (const name of withStallCheck(run, names)) {
     const now = checkRetryAdvice(run) === null ? await judgeLiveCheck(run, name) : undefined
     if (now?.equalNow === true) deferred.push({ name, why: now.why })
     else {

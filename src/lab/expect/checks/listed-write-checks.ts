@@ -1,43 +1,60 @@
-/** The final reads and the checks of writes that went over HTTP. Such a read may be eventually complete, as a list of finished jobs is. */
+/** The checks of writes that went over HTTP: `nothing-lost`, `no-duplicates` and `work-completes`. */
 
-import { type Evidence, FULL_EVIDENCE, hasGrownBy, statedEvidence } from '../../../checkers/application/evidence.ts'
-import { checkNoDuplicates, checkWritesKept, type ListedWrite, listedWrites } from '../../../checkers/application/listed-writes.ts'
+import { type Evidence, statedEvidence } from '../../../checkers/application/evidence.ts'
+import {
+  checkNoDuplicates,
+  checkWorkCompletes,
+  checkWritesKept,
+  isLost,
+  listedWrites,
+} from '../../../checkers/application/listed-writes.ts'
 import type { Verdict } from '../../../checkers/checker.ts'
 import { nothingJudged, withLeftOut, withNotes } from '../../../checkers/scope.ts'
-import { finalReadClients } from '../../../history/final-reads.ts'
-import { NO_DUPLICATES, READ, UNUSABLE, UNWRITTEN_ID, WRITE } from '../../../models/id-workload.ts'
-import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
+import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../../../models/id-workload.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
-import { httpServersOf } from '../../run/http-servers.ts'
+import { plural } from '../../../util/plural.ts'
 import type { Run } from '../../run/run.ts'
-import { clearMemory, mayAnswerFromMemory, progressOf } from './application-memory.ts'
-import { announceWait, settle, unknownUntil } from './final-reads.ts'
+import { rpoTest } from '../application-facts.ts'
+import { clearMemory, isFreshlyRestarted, mayAnswerFromMemory } from './application-memory.ts'
+import { settle, unknownUntil } from './final-reads.ts'
+import { describeFailure, forgetAnswers, Reader, type ReadPlan } from './listing-reader.ts'
 import { checkRetryAdvice } from './mode-checks.ts'
+import { noteStall, stallOf } from './stalled-work.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
-const READ_TIMEOUT_MS = 5_000
-const POLL_MS = 300
-/** How long a read is repeated while no server answers it; the shorter time applies under a fault or a load. */
-const UNANSWERED_MS = { quiet: 15_000, disturbed: 5_000 } as const
-/** How long a server that answers with an error is asked again, while another one answers. */
-const REFUSED_MS = 2_000
-/** How long the lab follows answers that keep changing. */
-const MAX_CHANGING_MS = 60_000
-
-/** The answers of one round of reads, by server. */
-interface Round {
-  readonly listed: ReadonlyMap<EndpointId, readonly string[]>
-  readonly failed: ReadonlyMap<EndpointId, OperationResult>
+export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
+  const earlier = name === WORK_COMPLETES ? stallOf(run) : undefined
+  const verdict = earlier ?? (await readAndJudge(run, workload, name))
+  const stall = stallOf(run)
+  const atNs = run.clock.nowNs()
+  if (stall === undefined) return { atNs, verdict }
+  return { atNs, verdict: name === WORK_COMPLETES ? stall : withNotes(verdict, name === NOTHING_LOST ? [stall.why] : []) }
 }
 
-/** Since when each run's answers have been the same, so that a second check does not wait for them again. */
-const unchangedSince = new WeakMap<Run, { readonly state: string; readonly ms: number }>()
-/** The result of each run's last test write, so that a second check of the same state needs none. */
-const lastTestWrites = new WeakMap<Run, { readonly state: string; readonly hasGrown: boolean }>()
+function judgeWrites(run: Run, { hasWorker = false }: HttpWorkload, name: string, evidence: Evidence): Verdict {
+  const writes = listedWrites(run.history.settle())
+  if (name === NO_DUPLICATES) return checkNoDuplicates(writes, evidence)
+  const excused = new Set(writes.filter(isLost).filter(rpoTest(run)))
+  const judged = writes.filter((write) => !excused.has(write))
+  const verdict = (name === WORK_COMPLETES ? checkWorkCompletes : checkWritesKept)(judged, evidence, { hasWorker })
+  return withNotes(verdict, excused.size === 0 ? [] : [`a failover lost ${plural(excused.size, 'write')}, which app-rpo allows`])
+}
 
-export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
-  const verdict = await readAndJudge(run, workload, name)
-  return { atNs: run.clock.nowNs(), verdict }
+function planReads(run: Run, name: string): ReadPlan {
+  const acknowledged = listedWrites(run.history.settle()).filter(({ write }) => write.outcome === 'ok')
+  const isWithinRpo = rpoTest(run)
+  return {
+    acknowledged: acknowledged.map(({ id }) => id),
+    required: acknowledged.filter((write) => !isWithinRpo(write)).map(({ id }) => id),
+    // A worker must go on while the old primary is still away. The end of that fault could free it, and hide the stall.
+    waits: name === WORK_COMPLETES ? !run.load.running && run.chaos === null : checkRetryAdvice(run) === null,
+  }
+}
+
+/** Whether a restart could tell a stalled worker from a loss. A worker that has stopped leaves the newest write unfinished. */
+function mayHaveStalled(run: Run, { isApplication, hasWorker }: HttpWorkload, plan: ReadPlan, unlisted: readonly string[]): boolean {
+  if (!isApplication || !plan.waits || unlisted.length === 0 || isFreshlyRestarted(run)) return false
+  return hasWorker === true || unlisted.at(-1) === plan.required.at(-1)
 }
 
 async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Promise<Verdict> {
@@ -46,21 +63,26 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
     return nothingJudged(
       'cannot find duplicate writes, because the read fetches only one id. Under "read:", give a request that lists all ids',
     )
-  const writes = (): readonly ListedWrite[] => listedWrites(run.history.settle())
-  const judge = (evidence: Evidence): Verdict => (name === NO_DUPLICATES ? checkNoDuplicates : checkWritesKept)(writes(), evidence)
-  const acknowledged = writes().flatMap(({ id, write }) => (write.outcome === 'ok' ? [id] : []))
-  if (acknowledged.length === 0 && name !== NO_DUPLICATES) return judge(statedEvidence(workload, {}))
+  const judge = (evidence: Evidence): Verdict => judgeWrites(run, workload, name, evidence)
+  const plan = planReads(run, name)
+  if (plan.acknowledged.length === 0 && name !== NO_DUPLICATES) return judge(statedEvidence(workload, {}))
   const unsettled = await settle(run)
+  let reader = new Reader(run, workload, plan)
+  // The application first finishes its queued work, which a restart could lose or repeat.
+  let answers = await reader.awaitFinalAnswers()
   let memory: string | null = null
-  if (mayAnswerFromMemory(run, workload)) {
-    // The application first finishes its queued work, which a restart could lose or repeat.
-    const { isChanging } = await new Reader(run, workload, acknowledged).awaitFinalAnswers()
-    if (isChanging) return nothingJudged('the data was still changing during the last reads')
+  const unlisted = reader.unlisted(answers.round)
+  const needsFreshRead = mayAnswerFromMemory(run, workload) && (name !== WORK_COMPLETES || unlisted.length > 0)
+  if (needsFreshRead && answers.isChanging) return nothingJudged('the data was still changing during the last reads')
+  if (needsFreshRead || (!answers.isChanging && mayHaveStalled(run, workload, plan, unlisted))) {
+    const before = answers.round
     memory = await clearMemory(run, workload)
-    unchangedSince.delete(run)
+    forgetAnswers(run)
+    reader = new Reader(run, workload, plan)
+    answers = await reader.awaitFinalAnswers()
+    if (plan.waits && unsettled === null && memory === null) noteStall(run, workload, { unlisted, before, after: answers.round })
   }
-  const reader = new Reader(run, workload, acknowledged)
-  const { round, isChanging } = await reader.awaitFinalAnswers()
+  const { round, isChanging } = answers
   const advice = checkRetryAdvice(run)
   const gaps = [...round.failed].map(([server, result]) => ({ text: describeFailure(server, result), isSilent: result.code === 'timeout' }))
   if (round.listed.size === 0) {
@@ -77,184 +99,4 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   const texts = (isLeftOut: boolean): string[] =>
     gaps.filter(({ isSilent }) => (isSilent && advice === null) === isLeftOut).map(({ text }) => `the last read failed: ${text}`)
   return withNotes(withLeftOut(verdict, [...texts(true), ...(memory === null ? [] : [memory])]), texts(false))
-}
-
-function describeFailure(server: EndpointId, { code, why = 'no answer' }: OperationResult): string {
-  return code?.startsWith('http-') === true ? `${server} answers ${code.slice('http-'.length)} (${why})` : why
-}
-
-class Reader {
-  readonly #run: Run
-  readonly #workload: HttpWorkload
-  readonly #acknowledged: readonly string[]
-  /** The ids that a read of one id has found. They are not read again. */
-  readonly #found = new Set<string>()
-
-  constructor(run: Run, workload: HttpWorkload, acknowledged: readonly string[]) {
-    this.#run = run
-    this.#workload = workload
-    this.#acknowledged = acknowledged
-  }
-
-  get #isList(): boolean {
-    return this.#workload.read?.hasId === false
-  }
-
-  /** Repeats the reads until their answers are complete, or have stopped changing. */
-  async awaitFinalAnswers(): Promise<{ readonly round: Round; readonly isChanging: boolean }> {
-    const run = this.#run
-    const { patience } = run.options
-    const catchUpMs = this.#workload.read?.catchUpMs ?? 0
-    const startMs = run.clock.nowMs()
-    for (let isAnnounced = false; ; ) {
-      const askedMs = run.clock.nowMs()
-      const round = await this.#readRound()
-      const waitedMs = (run.clock.nowMs() - startMs) / patience
-      const isDisturbed = checkRetryAdvice(run) !== null
-      const missing = Math.max(0, ...[...round.listed.values()].map((ids) => this.#missingFrom(ids).length))
-      const sizes = [...round.listed].map(([server, ids]) => `${server}:${ids.length}`)
-      const state = [this.#acknowledged.length, run.history.recorder.faults().length, isDisturbed, missing, ...sizes].join()
-      if (unchangedSince.get(run)?.state !== state) unchangedSince.set(run, { state, ms: run.clock.nowMs() })
-      const unchangedMs = (askedMs - (unchangedSince.get(run)?.ms ?? askedMs)) / patience
-      const failures = [...round.failed.values()].filter(({ code }) => code !== UNUSABLE)
-      const unansweredMs = UNANSWERED_MS[isDisturbed ? 'disturbed' : 'quiet']
-      const isSilent = failures.some(({ code }) => code === 'timeout')
-      const retryMs = round.listed.size === 0 || (isSilent && !isDisturbed) ? unansweredMs : REFUSED_MS
-      const isAwaitingAnswer = failures.length > 0 && waitedMs < retryMs
-      // Even a complete answer is read twice: a write of unknown outcome, or a repeated job, may still be on its way.
-      const isChanging = !isDisturbed && round.listed.size > 0 && unchangedMs <= (missing > 0 ? catchUpMs : 0)
-      const limitMs = MAX_CHANGING_MS + catchUpMs
-      if (!(isAwaitingAnswer || isChanging) || waitedMs >= limitMs || run.ending.aborted) return { round, isChanging }
-      if (!isAnnounced && (isAwaitingAnswer || missing > 0)) {
-        announceWait(run, isAwaitingAnswer ? 'an answer to the read' : `the read to list ${missing} more of the acknowledged writes`)
-        isAnnounced = true
-      }
-      await run.clock.delay(POLL_MS, run.ending)
-    }
-  }
-
-  /** Judges each server's answer in turn, since the checkers look only at the last read. Returns the worst verdict. */
-  async recordAndJudge({ listed }: Round, judge: (evidence: Evidence) => Verdict): Promise<Verdict> {
-    const verdicts: Verdict[] = []
-    for (const server of listed.keys()) {
-      const result = this.#isList ? await this.#read(server, '', 0, true) : null
-      if (result !== null && result.outcome !== 'ok')
-        verdicts.push(nothingJudged(`the last read failed: ${describeFailure(server, result)}`))
-      else {
-        await this.#awaitHistory()
-        verdicts.push(await this.#judgeByEvidence(server, result, judge))
-      }
-    }
-    const rank = ({ verdict }: Verdict): number => ['invalid', 'unknown', 'valid'].indexOf(verdict)
-    return verdicts.reduce((worst, verdict) => (rank(verdict) < rank(worst) ? verdict : worst))
-  }
-
-  /** Sends a test write only if the verdict depends on it, since that write stays in the database. */
-  async #judgeByEvidence(server: EndpointId, listing: OperationResult | null, judge: (evidence: Evidence) => Verdict): Promise<Verdict> {
-    const run = this.#run
-    const stated = judge(statedEvidence(this.#workload, listing?.facts ?? {}))
-    if (stated.verdict !== 'unknown' || listing === null || run.load.running) return stated
-    const proven = judge(FULL_EVIDENCE)
-    if (proven.verdict === 'unknown') return proven
-    const state = progressOf(run)
-    const last = lastTestWrites.get(run)
-    const hasGrown = last?.state === state ? last.hasGrown : await this.#growsByTestWrite(server, listing)
-    lastTestWrites.set(run, { state, hasGrown })
-    return withNotes(hasGrown ? proven : stated, ['the lab sent one extra write, to test whether the read returns all records'])
-  }
-
-  async #growsByTestWrite(via: EndpointId, before: OperationResult): Promise<boolean> {
-    const { clock, ending, options } = this.#run
-    announceWait(this.#run, 'a test write, which shows whether the read lists everything')
-    const client = await this.#run.client(finalReadClients[0] ?? '')
-    const request = { f: WRITE, key: '', value: null, about: 'own', via, timeoutMs: READ_TIMEOUT_MS * options.patience } as const
-    const { outcome, data } = await client.invoke(request, { recorded: false, until: ending })
-    // Without `success`, the test write must also show that the usual answer means success.
-    if (outcome === 'fail' || (outcome === 'info' && this.#workload.write.success === null)) return false
-    const id = String(data)
-    const endMs = clock.nowMs() + (this.#workload.read?.catchUpMs ?? 0) * options.patience
-    do {
-      const after = await this.#read(via, '', 0, false)
-      if (after.outcome === 'ok' && (after.data as readonly string[]).includes(id)) return hasGrownBy(id, before, after)
-      await clock.delay(POLL_MS, ending)
-    } while (clock.nowMs() < endMs && !ending.aborted)
-    return false
-  }
-
-  /** A running load holds the history back until its next report. */
-  async #awaitHistory(): Promise<void> {
-    const { clock, history, ending } = this.#run
-    const nowNs = clock.nowNs()
-    for (history.settle(); history.recorder.completeUpToNs < nowNs && !ending.aborted; history.settle()) await clock.delay(20, ending)
-  }
-
-  lacksWrites({ listed }: Round): boolean {
-    return [...listed.values()].some((ids) => this.#missingFrom(ids).length > 0)
-  }
-
-  #missingFrom(ids: readonly string[]): readonly string[] {
-    const listed = new Set(ids)
-    return this.#acknowledged.filter((id) => !listed.has(id))
-  }
-
-  #serversToAsk(): readonly EndpointId[] {
-    const run = this.#run
-    const { read, isApplication } = this.#workload
-    const servers = httpServersOf(run, this.#workload)
-    // A command runs once, and needs no running copy.
-    if (read !== null && 'command' in read.source) return servers.slice(0, 1).map(({ id }) => id)
-    const isOnlyLeader = !isApplication && run.mode.data?.finalReads?.nodes === 'leader'
-    return servers.filter(({ id, state }) => state === 'live' && (!isOnlyLeader || id === run.summary().leader)).map(({ id }) => id)
-  }
-
-  async #readRound(): Promise<Round> {
-    const live = this.#serversToAsk()
-    const round = { listed: new Map<EndpointId, readonly string[]>(), failed: new Map<EndpointId, OperationResult>() }
-    if (this.#isList) {
-      const results = await Promise.all(live.map(async (server, at) => [server, await this.#read(server, '', at, false)] as const))
-      for (const [server, result] of results) {
-        if (result.outcome === 'ok') round.listed.set(server, result.data as readonly string[])
-        else round.failed.set(server, result)
-      }
-      return round
-    }
-    for (const server of live) {
-      const failure = await this.#readEach(server)
-      if (failure === null) return { ...round, listed: new Map([[server, [...this.#found]]]) }
-      round.failed.set(server, failure)
-    }
-    return round
-  }
-
-  /** Reads the ids that have not been found yet, one by one. Returns the first failure, or null. */
-  async #readEach(server: EndpointId): Promise<OperationResult | null> {
-    const control = await this.#read(server, UNWRITTEN_ID, 0, false)
-    if (control.outcome !== 'ok') return control
-    if (control.value !== '0')
-      return {
-        ...control,
-        outcome: 'fail',
-        code: UNUSABLE,
-        why: `${server} answered with success for an id that was never written, but it must answer 404`,
-      }
-    const ids = this.#missingFrom([...this.#found]).values()
-    let failure: OperationResult | null = null
-    const readOn = async (_client: string, reader: number): Promise<void> => {
-      for (const id of ids) {
-        const result = await this.#read(server, id, reader, true)
-        if (result.outcome !== 'ok') failure = result
-        else if (result.value !== '0') this.#found.add(id)
-        if (failure !== null) return
-      }
-    }
-    await Promise.all(finalReadClients.map(readOn))
-    return failure
-  }
-
-  async #read(via: EndpointId, key: string, reader: number, recorded: boolean): Promise<OperationResult> {
-    const run = this.#run
-    const client = await run.client(finalReadClients[reader % finalReadClients.length] ?? '')
-    const timeoutMs = READ_TIMEOUT_MS * run.options.patience
-    return client.invoke({ f: READ, key, value: null, about: 'own', via, timeoutMs }, { recorded, until: run.ending })
-  }
 }

@@ -36,7 +36,7 @@ export const DEFAULT_LIMIT_MS = 120_000
 const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict', 'prerequisite', 'cure']
 /** The value of `app` in a lab that tests whichever application the command line describes. */
 const REQUIRED_APP = 'required'
-const DESCRIBE_THE_APP =
+export const DESCRIBE_THE_APP =
   'this lab tests your application. Add --app "npm start" --app-write "POST /orders/{id}" --app-read "GET /orders", or --app-file app.yaml'
 
 interface Entry {

@@ -6,6 +6,7 @@ import type { Mode } from '../../../protocol/mode.ts'
 import { normalizeDecimal } from '../../../util/decimal.ts'
 import { parseDuration } from '../../../util/units.ts'
 import {
+  type ApplicationFactName,
   type Claim,
   COUNTS,
   type ComparisonOp,
@@ -69,6 +70,15 @@ const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['ratio($a,$b)', '$a divided by $b; first save both numbers with the command "let"'],
   ['ribbon', 'the health states since the last "mark" command, in order, as in ribbon = healthy degraded'],
   ['used COMMAND', 'true if the student used COMMAND (for "lab check" blocks)'],
+]
+
+const APPLICATION_SUBJECTS: readonly (readonly [ApplicationFactName, string])[] = [
+  [
+    'outage',
+    'how long writes through the application failed or were slow since the block began or the last "mark" command, as in outage < 5s',
+  ],
+  ['hung', 'writes that the application never answered since the block began or the last "mark" command'],
+  ['crashes', 'crashes of the application since the block began or the last "mark" command'],
 ]
 
 const ANOMALY_SUBJECT = ['anomaly', 'the isolation anomaly found in the transactions, such as G2-item (write skew), or none'] as const
@@ -139,6 +149,7 @@ function parseClaim(
 
 function exampleComparison(fact: Fact, { topology: { leaderLabels } = {} }: Mode): string {
   if (fact.kind === 'predicted' || fact.kind === 'ribbon') return '= healthy'
+  if (fact.kind === 'application') return fact.name === 'outage' ? '< 5s' : '= 0'
   if (fact.kind === 'anomaly') return '= G2-item'
   return fact.kind === 'mode' && fact.name === leaderLabels?.lead ? '!= none' : '= 1'
 }
@@ -174,6 +185,8 @@ function parseSubject(source: string, token: ExprToken, expression: ExpressionLe
   if (name === 'anomaly' && context.mode.data?.transactions !== undefined) return { fact: { kind: name } }
   if (name === 'timestamp' && hasTransactionFeature(context.mode, 'at'))
     return { fact: { kind: name, client: bracketClient(name, expression) } }
+  const [ofApplication] = applicationSubjectsOf(context.mode).find(([word]) => word === name) ?? []
+  if (ofApplication !== undefined) return { fact: { kind: 'application', name: ofApplication } }
   switch (name) {
     case 'recovered':
       return { statement: { kind: name } }
@@ -205,9 +218,14 @@ function parseSubject(source: string, token: ExprToken, expression: ExpressionLe
   }
 }
 
+function applicationSubjectsOf({ driver, settings }: Mode): typeof APPLICATION_SUBJECTS {
+  return driver !== undefined && settings.some(({ name }) => name === 'app') ? APPLICATION_SUBJECTS : []
+}
+
 /** Returns the entries of COMMON_SUBJECTS that work in the mode. */
 export function commonSubjectsOf(mode: Mode): typeof COMMON_SUBJECTS {
   const subjects = COMMON_SUBJECTS.filter(([written]) => runtimeFeatureRefusal(mode, written.replace(/[( ].*/, '')) === undefined)
+  subjects.push(...applicationSubjectsOf(mode))
   if (mode.data?.transactions !== undefined) subjects.push(ANOMALY_SUBJECT)
   return hasTransactionFeature(mode, 'at') ? [...subjects, TIMESTAMP_SUBJECT] : subjects
 }
@@ -308,6 +326,7 @@ function parseOperand(expression: ExpressionLexer, fact: Fact, op: ComparisonOp,
     return { kind: 'text', text: token.text, exact: true }
   }
   if (token.text.startsWith('$')) return { kind: 'variable', name: variableName(token.text, token.column, context) }
+  if (fact.kind === 'application' && fact.name === 'outage') return parseOutageBound(token)
   if (fact.kind === 'predicted') parseHealthState(token)
   if (token.text === 'none') {
     if (isOrdering(op)) reject(`${op} compares only numbers, but "none" is not a number. Use = or != with none`, token.column)
@@ -315,6 +334,13 @@ function parseOperand(expression: ExpressionLexer, fact: Fact, op: ComparisonOp,
   }
   if (isOrdering(op) && normalizeDecimal(token.text) === null) reject(`${op} compares numbers, not "${token.text}"`, token.column)
   return { kind: 'text', text: token.text, exact: false }
+}
+
+/** Returns the bound in milliseconds. */
+function parseOutageBound({ text, column }: ExprToken): Operand {
+  const ms = text === '0' ? 0 : parseDuration(text)
+  if (ms === null) reject(`"outage" is compared with a duration like 500ms or 5s, not "${text}"`, column)
+  return { kind: 'text', text: String(ms), exact: false }
 }
 
 function parseAnomaly({ text, column }: ExprToken, op: ComparisonOp): Operand {

@@ -68,7 +68,7 @@ ${faultList(story)}
 </section>`
 }
 
-function outageNote({ users, story: { observed }, endNs }: ReportData): Html {
+function outageNote({ users, result, story: { observed }, endNs }: ReportData): Html {
   if (users === undefined) return EMPTY_HTML
   // The database's health counts only while there were users, and not during the repairs at the end of a lab.
   const firstNs = Math.min(...users.periods.map(({ fromNs }) => fromNs))
@@ -77,7 +77,7 @@ function outageNote({ users, story: { observed }, endNs }: ReportData): Html {
     state,
     ms: Math.max(0, Math.min(lastNs, observed[at + 1]?.fromNs ?? endNs) - Math.max(firstNs, fromNs)) / 1e6,
   }))
-  const [ofUsers, ofDatabase] = describeOutage(users.outage, database)
+  const [ofUsers, ofDatabase] = describeOutage(result?.outage ?? users.outage, database)
   return html`<p>Between their first and last write, ${ofUsers} (row <strong>app users</strong>). Meanwhile ${ofDatabase} (row <strong>observed</strong>).</p>`
 }
 

@@ -1,0 +1,83 @@
+/** Measures what the users of an application saw, for `expect outage`, `hung` and `crashes`, and for a lab's result. */
+import type { ListedWrite } from '../../checkers/application/listed-writes.ts'
+import { WRITE } from '../../models/id-workload.ts'
+import { appIds, appSpecOf } from '../../protocol/application/app-spec.ts'
+import { OutageTracker, SLOW_NS } from '../../report/outage.ts'
+import { Refusal } from '../commands/command-outcome.ts'
+import type { FactObservation } from '../commands/subject-reader.ts'
+import type { ApplicationFactName } from '../language/command-ast.ts'
+import type { Run } from '../run/run.ts'
+
+export interface WriteTally {
+  readonly tracker: OutageTracker
+  /** The writes whose client stopped waiting. */
+  readonly timedOut: number
+  /** The writes that have waited for over a second, and still do. */
+  readonly overdue: number
+  readonly unclear: number
+  /** Every write that began before this time has ended. */
+  readonly endedUpToNs: number
+}
+
+/** Tallies the writes that were under way at `sinceNs` or later. */
+export function tallyWrites(run: Run, sinceNs = 0): WriteTally {
+  const history = run.history.events()
+  const tracker = new OutageTracker()
+  const open = new Map<number, number>()
+  let [timedOut, unclear] = [0, 0]
+  for (let at = 0; at < history.length; at++) {
+    if (history.fAt(at) !== WRITE) continue
+    const [type, process, time] = [history.typeAt(at), history.processAt(at), history.timeAt(at)]
+    if (type === 'invoke') {
+      open.set(process, Math.max(time, sinceNs))
+      continue
+    }
+    const beginNs = open.get(process) ?? time
+    open.delete(process)
+    if (time < sinceNs) continue
+    tracker.add(beginNs, time, type === 'ok')
+    const failure = type === 'ok' ? undefined : history.eventAt(at)
+    if (failure?.error === 'timeout') timedOut++
+    if (failure?.facts?.unclear !== undefined) unclear++
+  }
+  const endNs = Math.min(run.history.recorder.completeUpToNs, run.clock.nowNs())
+  const overdue = [...open.values()].filter((beginNs) => endNs - beginNs > SLOW_NS)
+  for (const beginNs of overdue) tracker.add(beginNs, endNs, false)
+  return { tracker, timedOut, overdue: overdue.length, unclear, endedUpToNs: Math.min(endNs, ...open.values()) }
+}
+
+export function countCrashes({ history, settings }: Run, sinceNs = 0): number {
+  const copies = appIds(settings)
+  const exits = history.recorder.faults().filter(({ kind, time }) => kind === 'exit' && time >= sinceNs)
+  return exits.filter(({ nodes }) => nodes.some((id) => copies.includes(id))).length
+}
+
+/** Returns a test of whether a write was under way so shortly before a failover that `app-rpo` allows its loss. */
+export function rpoTest({ settings, driver }: Run): (write: ListedWrite) => boolean {
+  const rpoMs = appSpecOf(settings)?.rpoMs ?? null
+  const failovers = driver.primaryRecord?.failovers ?? []
+  return ({ write: { invoke, completion } }) =>
+    rpoMs !== null && failovers.some(({ fromNs, toNs }) => invoke.time <= toNs && (completion ?? invoke).time >= fromNs - rpoMs * 1e6)
+}
+
+/** A value is final once the writes that were under way at `askedNs` have ended. */
+export function observeApplication(
+  run: Run,
+  of: ApplicationFactName,
+  { sinceNs, askedNs }: { readonly sinceNs: number; readonly askedNs: number },
+): FactObservation {
+  if (appIds(run.settings).length === 0) throw new Refusal(`"${of}" is about your application. Start one with the setting "app"`)
+  if (of === 'crashes') return { of, value: countCrashes(run, sinceNs) }
+  const { tracker, timedOut, unclear, endedUpToNs } = tallyWrites(run, sinceNs)
+  const outage = tracker.summary()
+  if (outage === undefined)
+    return { of, value: null, silent: 'no write has gone through the application since the block began or the last "mark"' }
+  const value = of === 'hung' ? timedOut : Math.round(outage.ms)
+  if (of === 'outage' && unclear > 0)
+    return { of, value: null, silent: 'some answers may mean success. Under "write:", add a line with "success:"' }
+  if (run.history.recorder.full) return { of, value, mayGrow: 'the history is full, so later writes are not recorded' }
+  if (endedUpToNs < askedNs) return { of, value, mayGrow: 'a write still waits for its answer. Put "load stop" before this line' }
+  if (of === 'outage' && !outage.hasEnded)
+    return { of, value, mayGrow: 'it had not ended by the last write. Put "expect recovered" before this line' }
+  return { of, value }
+}

@@ -1,0 +1,88 @@
+/** Tests stalled workers, supervised restarts, `app-rpo` and the bounds on an application through the built command. */
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { describeWith } from '../../../servers.ts'
+import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+
+const SERVICE = 'ports: { client: 17080 }\nnodes: 1\nenv: { HOST: "{real}", PORT: "{port.client}" }\nstart: [node, ./app.mjs]\n'
+const READ = { request: 'GET /orders', within: '300ms' }
+const WRITE = '> write timeout=20s'
+const DEEP = { tags: 'deep' }
+const bug = (name) => `> exec echo ${name} > orders.txt.bug`
+
+async function runLab(keys, steps, mode = './mine.yaml') {
+  const dir = freshFolder()
+  const app = JSON.stringify({ start: 'node app.mjs', write: 'POST /orders/{id}', read: READ, ...keys })
+  copyFileSync(join(ROOT, 'test/fixtures/orders-app.mjs'), join(dir, 'app.mjs'))
+  writeFileSync(join(dir, 'mine.yaml'), SERVICE)
+  writeFileSync(join(dir, 'lab.md'), `---\nmode: ${mode}\napp: ${app}\n---\n~~~lab\n${steps.join('\n')}\n~~~\n`)
+  const { code, out, err } = await runBuilt(['run', 'lab.md', '--json', 'result.json'], '', dir)
+  expect(code, err).not.toBe(2)
+  const [suite] = JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites
+  return { code, out, suite, verdicts: Object.fromEntries(suite.checks.map(({ name, verdict }) => [name, verdict])) }
+}
+
+describe.runIf(process.platform === 'linux').concurrent('an application', () => {
+  for (const [name, read, options] of [
+    ['a request', READ, {}],
+    ['a request without a restart', { ...READ, restart: false }, DEEP],
+    ['a request for one id', { ...READ, request: 'GET /orders/{id}' }, DEEP],
+    ['a command', { command: 'cat orders.txt', within: '300ms' }, DEEP],
+  ])
+    it(`has a stalled worker and no loss, by ${name}`, options, async () => {
+      const { code, out, verdicts } = await runLab({ read }, [WRITE, bug('stall'), WRITE, bug('none')])
+      expect([code, verdicts], out).toMatchObject([1, { 'work-completes': 'invalid', 'nothing-lost': 'valid' }])
+    })
+
+  it('has an unfinished job, and no proven loss, if it is stated to have a worker', DEEP, async () => {
+    const steps = [WRITE, '> expect work-completes', bug('forget'), WRITE, bug('none')]
+    const { out, suite, verdicts } = await runLab({ worker: true }, steps)
+    expect([suite.cases[0].status, verdicts], out).toMatchObject(['passed', { 'work-completes': 'invalid', 'nothing-lost': 'unknown' }])
+  })
+
+  it('is not said to stall if a cache would explain its answers', DEEP, async () => {
+    const { code, out } = await runLab({}, [WRITE, '> read', '1', bug('stall'), WRITE, bug('none'), '> expect work-completes', 'unknown *'])
+    expect(code, out).toBe(0)
+  })
+
+  it('is restarted after a crash, and held to bounds', async () => {
+    const { code, out, suite } = await runLab({ restart: 'always' }, [
+      ...['> expect outage < 1s within 1ms', 'unknown *', WRITE, '> expect hung = 0', '> expect crashes = 0'],
+      ...[bug('hang'), '> write timeout=300ms', 'unknown timeout*', '> expect hung = 1'],
+      ...['> expect outage < 200ms within 1ms', 'fail *', '> expect outage < 5m within 1ms', 'unknown *'],
+      ...[bug('crash'), WRITE, 'unknown *', bug('none'), '> expect crashes = 1 within 20s'],
+      ...['> load start rate=100/s', '> expect recovered within 30s', '> load stop', '> mark', WRITE, WRITE],
+      ...['> expect outage < 5m', '> expect hung = 0', '> expect crashes = 0'],
+    ])
+    expect([code, suite.crashes, suite.recovered], out).toEqual([0, 1, 'yes'])
+  })
+
+  it('fails by a crash, which names the last fault and shows its log once', DEEP, async () => {
+    const { code, out, suite } = await runLab({}, [
+      WRITE,
+      '> isolate a1',
+      bug('crash'),
+      WRITE,
+      'unknown *',
+      '> expect crashes = 1 within 20s',
+      bug('none'),
+      WRITE,
+    ])
+    expect([code, suite.incidents], out).toMatchObject([1, [{ lastFault: 'isolate a1', explained: null }]])
+    expect(out.match(/^ *Node\.js v/gm), out).toHaveLength(1)
+  })
+})
+
+describeWith('postgres', 'a write that asynchronous replication loses', () => {
+  it.concurrent.each([
+    ['1m', 0, { lost: 0, withinRpo: 1 }],
+    ['100ms', 1, { lost: 1 }],
+  ])('with an rpo of %s gives the exit code %i', DEEP, async (rpo, exitCode, counts) => {
+    const start = ['node', join(import.meta.dirname, 'fixtures/faulty-app.mjs')]
+    const replicated = [WRITE, '> let end = wal(n1)', '> expect wal(n2) >= $end within 20s']
+    const steps = [...replicated, '> disconnect n1 | n2 n3', WRITE, '> wait 2s', '> kill n1', '> promote n2']
+    const { code, out, suite } = await runLab({ start, rpo }, steps, 'postgres')
+    expect([code, suite.writeCounts], out).toMatchObject([exitCode, counts])
+  })
+})
