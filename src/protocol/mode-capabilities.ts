@@ -165,8 +165,8 @@ export interface HttpWorkload {
   readonly isApplication: boolean
   /** The ids of those copies. */
   readonly copies?: readonly EndpointId[]
-  /** Whether the user has stated that the write adds a job, and the read lists the finished jobs. */
-  readonly hasWorker?: boolean
+  /** Whether the write adds a job, and the read lists the finished jobs. Undefined if the user has not said. */
+  readonly hasWorker?: boolean | undefined
   readonly write: HttpRequestTemplate
   readonly read: ReadDescription | null
 }

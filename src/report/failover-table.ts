@@ -10,7 +10,8 @@ export const FAILOVER_COLUMNS = ['recovered', 'outage', 'db-down', 'lost', 'doub
 
 const NOT_JUDGED = '–'
 const UNKNOWN = '?'
-const WORKER_CURE = 'A worker must fetch jobs again after a reconnect, and its blocking requests need a timeout too.'
+const WORKER_CURE =
+  'A worker must fetch jobs again after a reconnect, and its blocking requests need a timeout too. Try the newest version of the queue library.'
 const CRASH_CURE = 'Handle the error that ended the process. If a supervisor restarts it in production, add --app-restart always.'
 
 /** Whether every lab tests an application, and names a cure for its failure. */
@@ -31,7 +32,7 @@ export function failoverCells(suite: SuiteResult): readonly string[] {
   if (outage === undefined || writeCounts === undefined) return FAILOVER_COLUMNS.map(() => NOT_JUDGED)
   return [
     recoveryCell(suite),
-    `${formatReportDuration(outage.ms)}${outage.unclear === undefined ? '' : UNKNOWN}`,
+    `${outage.hasEnded ? '' : '>'}${formatReportDuration(outage.ms)}${outage.unclear === undefined ? '' : UNKNOWN}`,
     outage.databaseMs === undefined ? NOT_JUDGED : formatReportDuration(outage.databaseMs),
     countCell(suite, NOTHING_LOST, writeCounts.lost),
     countCell(suite, NO_DUPLICATES, writeCounts.doubled),

@@ -46,11 +46,7 @@ export class OutageTracker {
   overlapMs(outages: readonly Span[]): number {
     const used = merge([...this.#good, ...this.#bad])
     const overlapNs = (a: Span, b: Span): number => Math.max(0, Math.min(a.toNs, b.toNs) - Math.max(a.fromNs, b.fromNs))
-    return (
-      merge(outages)
-        .flatMap((outage) => used.map((span) => overlapNs(outage, span)))
-        .reduce((sum, ns) => sum + ns, 0) / 1e6
-    )
+    return outages.flatMap((outage) => used.map((span) => overlapNs(outage, span))).reduce((sum, ns) => sum + ns, 0) / 1e6
   }
 
   /** Returns undefined if there was no write. */

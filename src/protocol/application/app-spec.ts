@@ -29,8 +29,8 @@ export interface AppSpec {
   readonly withinMs: number
   /** Whether a copy that ends by itself is started again. */
   readonly isSupervised: boolean
-  /** Whether the write only adds a job, and the read lists the finished jobs. */
-  readonly hasWorker: boolean
+  /** Whether the write only adds a job, and the read lists the finished jobs. Undefined if the user has not said. */
+  readonly hasWorker: boolean | undefined
   /** The recovery point objective: a failover may lose the writes of this long before it. Null if it may lose none. */
   readonly rpoMs: number | null
   readonly write: HttpRequestTemplate | null
@@ -104,10 +104,10 @@ export const APP_SETTINGS: readonly SettingSpec[] = [
   {
     name: 'app-worker',
     kind: 'choice',
-    choices: ['false', 'true'],
-    defaultValue: 'false',
+    choices: ['auto', 'true', 'false'],
+    defaultValue: 'auto',
     live: false,
-    help: 'true: the write only adds a job to a queue, and the read lists the finished jobs',
+    help: 'true: the write only adds a job to a queue, and the read lists the finished jobs; auto: the lab looks for evidence',
   },
   {
     name: 'app-rpo',
@@ -147,6 +147,7 @@ export function appSpecOf(settings: Settings): AppSpec | null {
   const { 'app-needs': needs = NONE, 'app-install': install = NONE } = settings
   if (!/^(port|none|\/[!-~]*)$/.test(ready))
     throw new AppSpecError(`app-ready must be port, none or a path such as /health, not "${ready}"`, 'ready')
+  const worker = readChoice('worker', settings) ?? 'auto'
   return {
     argv: readCommand('start', app),
     setup: setup === NONE ? null : readCommand('setup', setup),
@@ -158,7 +159,7 @@ export function appSpecOf(settings: Settings): AppSpec | null {
     ready,
     withinMs: Number.parseFloat(settings['app-within'] ?? '30000ms'),
     isSupervised: readChoice('restart', settings) === 'always',
-    hasWorker: readChoice('worker', settings) === 'true',
+    hasWorker: worker === 'auto' ? undefined : worker === 'true',
     rpoMs: readRpo(settings['app-rpo'] ?? NONE),
     write: readRequest('write', parseWrite, settings['app-write'] ?? NONE),
     read: readRequest('read', parseRead, settings['app-read'] ?? NONE),

@@ -81,7 +81,9 @@ export function incidentTitle({ kind }: Incident): string {
 
 export function incidentLine({ time, kind, text, lastFault }: Incident): string {
   if (lastFault !== undefined) return `after "${lastFault}" (+${formatHistoryTime(time)}), ${text}`
-  return `${text} (+${formatHistoryTime(time)})${kind === 'death' ? ', and no command of the lab explains it' : ''}`
+  const summary = kind === 'death' ? withoutLog(text) : text
+  const cause = kind === 'death' ? ', and no command of the lab explains it' : ''
+  return `${summary} (+${formatHistoryTime(time)})${cause}${text.slice(summary.length)}`
 }
 
 /** Returns a title, reason and line number for a suite that was interrupted or timed out, or null if it ran to the end. */

@@ -53,7 +53,7 @@ function planReads(run: Run, name: string): ReadPlan {
 
 /** Whether a restart could tell a stalled worker from a loss. A worker that has stopped leaves the newest write unfinished. */
 function mayHaveStalled(run: Run, { isApplication, hasWorker }: HttpWorkload, plan: ReadPlan, unlisted: readonly string[]): boolean {
-  if (!isApplication || !plan.waits || unlisted.length === 0 || isFreshlyRestarted(run)) return false
+  if (!isApplication || hasWorker === false || !plan.waits || unlisted.length === 0 || isFreshlyRestarted(run)) return false
   return hasWorker === true || unlisted.at(-1) === plan.required.at(-1)
 }
 

@@ -14,10 +14,10 @@ export function stallOf(run: Run): Verdict | undefined {
   return stalls.get(run)
 }
 
-/** Yields the checks, and then `work-completes` if the reads of `nothing-lost` have come upon a stall. */
+/** Yields the checks, and then `work-completes` if the reads of `nothing-lost` have come upon a stall, or a possible one. */
 export function* withStallCheck(run: Run, names: readonly string[]): Generator<string> {
   yield* names
-  if (names.includes(NOTHING_LOST) && !names.includes(WORK_COMPLETES) && stallOf(run)?.verdict === 'invalid') yield WORK_COMPLETES
+  if (names.includes(NOTHING_LOST) && !names.includes(WORK_COMPLETES) && stalls.has(run)) yield WORK_COMPLETES
 }
 
 interface ReadsAroundRestart {
@@ -28,6 +28,7 @@ interface ReadsAroundRestart {
 }
 
 export function noteStall(run: Run, { read, hasWorker }: HttpWorkload, { unlisted, before, after }: ReadsAroundRestart): void {
+  if (hasWorker === false) return
   const [earlier, later] = [idsOf(before), idsOf(after)]
   const resumed = new Set(unlisted.filter((id) => later.has(id)))
   // A list that has also dropped ids may be one page, in another order.
@@ -49,7 +50,7 @@ export function noteStall(run: Run, { read, hasWorker }: HttpWorkload, { unliste
 }
 
 const MAY_BE_CACHED =
-  'the read listed some writes only after a restart of the application, so it has a cache, or a worker has stalled. If a write adds a job, add "worker: true" to the application'
+  'the read listed some writes only after a restart of the application, so it has a cache, or a worker has stalled. If a write adds a job, add "worker: true" to the application, and otherwise "worker: false"'
 
 function idsOf({ listed }: Round): ReadonlySet<string> {
   return new Set([...listed.values()].flat())

@@ -14,7 +14,7 @@ export function withApplication(mode: Mode, defaults: Settings = {}): Mode {
     settings: [...mode.settings, ...APP_SETTINGS.map((spec) => ({ ...spec, defaultValue: defaults[spec.name] ?? spec.defaultValue }))],
     validateSettings: (settings, nodes) => mode.validateSettings?.(settings, nodes) ?? findAppProblem(settings, defaults),
     forSettings(settings) {
-      const { write = null, read = null, copies = 1, hasWorker = false } = appSpecOf(settings) ?? {}
+      const { write = null, read = null, copies = 1, hasWorker } = appSpecOf(settings) ?? {}
       return write === null
         ? this
         : withHttpWorkload(this, { isApplication: true, copies: appIds(settings), hasWorker, write, read }, copies)

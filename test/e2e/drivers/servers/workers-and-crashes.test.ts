@@ -41,9 +41,13 @@ describe.runIf(process.platform === 'linux').concurrent('an application', () => 
     expect([suite.cases[0].status, verdicts], out).toMatchObject(['passed', { 'work-completes': 'invalid', 'nothing-lost': 'unknown' }])
   })
 
-  it('is not said to stall if a cache would explain its answers', DEEP, async () => {
-    const { code, out } = await runLab({}, [WRITE, '> read', '1', bug('stall'), WRITE, bug('none'), '> expect work-completes', 'unknown *'])
-    expect(code, out).toBe(0)
+  it.each([
+    ['auto', 4],
+    [true, 1],
+    [false, 0],
+  ])('whose answers a cache would explain, with worker: %s, gives the exit code %i', DEEP, async (worker, exitCode) => {
+    const { code, out } = await runLab({ worker }, [WRITE, '> read', '1', bug('stall'), WRITE, bug('none')])
+    expect(code, out).toBe(exitCode)
   })
 
   it('is restarted after a crash, and held to bounds', async () => {
