@@ -1,17 +1,14 @@
 /** Runs `splitbrain sim` for a user's test. A subprocess keeps the test's fake timers and the simulator's replaced globals apart. */
 import { spawn } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { join, parse } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type * as Api from '../api-types.ts'
+import { type FindingFolder, openFindingFolder } from '../lab/run/recording/run-folder.ts'
 import { packagePath } from '../package.ts'
 import { exit } from '../report/exit-codes.ts'
 import type { SimReport } from '../sim/cli/json-report.ts'
 import { bundlePath } from '../util/io/bundle-paths.ts'
 import { shellQuote } from '../util/io/command-hint.ts'
-import { makeLabDataFolder } from '../util/io/lab-data-folder.ts'
-import { makeFolder } from '../util/io/make-folder.ts'
 import { checkOptionNames, checkOptionValues, checkText } from './argument-checks.ts'
 
 const DEFAULT_SEEDS = 100
@@ -32,6 +29,8 @@ interface SimOutput {
   readonly exitCode: number | null
   readonly stdout: string
   readonly stderr: string
+  /** The path of the schedule, if one was saved. */
+  readonly schedule?: string
 }
 
 export const assertProtocol: typeof Api.assertProtocol = async (file, options = {}) => {
@@ -39,9 +38,8 @@ export const assertProtocol: typeof Api.assertProtocol = async (file, options = 
   const flags = [`--mode=${path}`, ...flagsOf(options)]
   if (options.for === undefined) return assertSeeds(path, flags, seedRange(options.seeds ?? DEFAULT_SEEDS))
   if (options.seeds !== undefined) throw new TypeError('assertProtocol accepts either the option "seeds" or the option "for", but not both')
-  const schedule = newSchedulePath(path)
-  const search = await runSim([...flags, `--for=${options.for}`, `--save=${schedule}`])
-  if (search.exitCode !== exit.passed) throw failure(path, search, schedule)
+  const search = await runSavingSim([...flags, `--for=${options.for}`])
+  if (search.exitCode !== exit.passed) throw failure(path, search)
 }
 
 async function assertSeeds(path: string, flags: readonly string[], seeds: string): Promise<void> {
@@ -49,9 +47,8 @@ async function assertSeeds(path: string, flags: readonly string[], seeds: string
   if (exitCode === exit.passed) return
   if (exitCode === exit.failed && json !== '') {
     const { invalid }: SimReport = JSON.parse(json)
-    const schedule = newSchedulePath(path)
-    const shrunk = await runSim([...flags, `--seeds=${invalid[0]}`, '--minimise', `--save=${schedule}`])
-    if (shrunk.exitCode === exit.failed && existsSync(schedule)) throw failure(path, shrunk, schedule)
+    const shrunk = await runSavingSim([...flags, `--seeds=${invalid[0]}`, '--minimise'])
+    if (shrunk.exitCode === exit.failed && shrunk.schedule !== undefined) throw failure(path, shrunk)
   }
   // A failure that cannot be shrunk still counts. The range's own output has its trace and its debug command.
   throw failure(path, { exitCode, stdout: '', stderr })
@@ -83,11 +80,18 @@ function seedRange(seeds: number | string): string {
   throw new TypeError(`the option "seeds" must be a count of at least 1, or a range such as '1..100', not ${seeds}`)
 }
 
-/** The name has a random part, because tests of the same protocol may run at once. */
-function newSchedulePath(protocol: string): string {
-  const folder = join(makeLabDataFolder(process.cwd()), 'failures')
-  makeFolder(folder)
-  return join(folder, `${parse(protocol).name}-${randomBytes(4).toString('hex')}.schedule`)
+/** Like `runSim`, and saves the schedule of a failure in a run folder. */
+async function runSavingSim(flags: readonly string[]): Promise<SimOutput> {
+  let folder: FindingFolder
+  try {
+    folder = openFindingFolder(process.cwd())
+  } catch {
+    // A test in a read-only project still needs its verdict.
+    return runSim(flags)
+  }
+  const { schedule, close } = folder
+  const output = await runSim([...flags, `--save=${schedule}`]).finally(close)
+  return existsSync(schedule) ? { ...output, schedule } : output
 }
 
 function runSim(flags: readonly string[]): Promise<SimOutput> {
@@ -102,10 +106,10 @@ function runSim(flags: readonly string[]): Promise<SimOutput> {
   })
 }
 
-function failure(path: string, { exitCode, stdout, stderr }: SimOutput, schedule?: string): Api.ProtocolFailure {
+function failure(path: string, { exitCode, stdout, stderr, schedule }: SimOutput): Api.ProtocolFailure {
   const code = FAILURE_CODES.get(exitCode) ?? 'environment'
   const message = `${path} ${HEADLINES[code]}\n\n${stdout}${stderr}`.trimEnd()
-  if (schedule === undefined || !existsSync(schedule)) return Object.assign(new Error(message), { code })
+  if (schedule === undefined) return Object.assign(new Error(message), { code })
   // The paths are absolute, since a test runner's working directory may differ from the user's.
   const command = `node ${shellQuote(SCRIPT)} debug ${shellQuote(schedule)}`
   return Object.assign(new Error(`${message}\nstep by step: ${command}`), { code, schedule })

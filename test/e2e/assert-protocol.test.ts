@@ -1,6 +1,6 @@
 /** Tests the built `assertProtocol` under fake timers, on a protocol that sends and stores bytes. */
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { execa } from 'execa'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -45,6 +45,14 @@ test('passes a correct protocol, and rejects with a trace and a working debug co
   const error = await assertProtocol(file, { seeds: 1, bug: 'overflow' }).catch((thrown) => thrown)
   expect(error).toMatchObject({ code: 'invalid', message: expect.stringContaining('(2 bytes 00ff)') })
   expect(error.message).not.toContain('also receives')
+  const runs = join(folder, '.splitbrain', 'runs')
+  await assertProtocol(file, { for: '1ms', jobs: 1 })
+  expect(readdirSync(runs).map((name) => join(runs, name))).toEqual([dirname(error.schedule)])
+  expect(readdirSync(dirname(error.schedule))).toEqual(['run.schedule'])
+
+  // No folder can be made under a file, even by root.
+  cwd.mockReturnValue(file)
+  await expect(assertProtocol(file, { seeds: 1, bug: 'overflow' })).rejects.toMatchObject({ code: 'invalid' })
 
   vi.useRealTimers()
   const command = error.message.split('step by step: ').at(-1)

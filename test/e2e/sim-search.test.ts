@@ -32,6 +32,7 @@ export default p.define({
     expect(trace(found.out)).toBeDefined()
     const again = await cli(`${/again: .*?(sim --mode.*)/.exec(found.out)?.[1]} --minimise-time 10m`)
     expect(trace(again.out)).toBe(trace(found.out))
+    expect((await cli(/step by step: .*?(debug .*)/.exec(again.out)?.[1] ?? 'missing')).code).toBe(1)
     expect((await cli('run twice.schedule')).code).toBe(1)
   })
 

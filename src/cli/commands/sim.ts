@@ -3,6 +3,7 @@
 import { dirname } from 'node:path'
 import type { Command } from 'commander'
 import type { RunDescription } from '../../events/simulated-run-data.ts'
+import { openFindingFolder } from '../../lab/run/recording/run-folder.ts'
 import { loadSchedule } from '../../modes/load-schedule.ts'
 import { loadSimulatedMode, withSimulation } from '../../modes/load-simulation.ts'
 import { packageVersion } from '../../package.ts'
@@ -81,6 +82,7 @@ export async function simCommand(context: CliContext, sim: Command, settings?: S
     return context.modules.simulate({
       ...overrides,
       ...{ seeds, jobs, shard, trace, minimise, allBugs, coverage, ...saving },
+      openFindingFolder: flags.for !== undefined && (out ?? save) === undefined ? () => openFindingFolder(process.cwd()) : undefined,
       repeatAll: flags.repeatAll,
       print: (text) => {
         progress.end()

@@ -13,7 +13,7 @@ import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
 import { DEFAULT_LIMIT_MS, type ScheduleShrinkOptions, type ShrunkSchedule, shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
 import { drawSimTest } from '../simulation.ts'
 import { replayCommandLine } from './replay-command-line.ts'
-import { type SaveArgs, saveScheduleRun, saveSeed } from './save-run.ts'
+import { type SaveArgs, saveScheduleRun, saveSeed, savesRun } from './save-run.ts'
 
 export type MinimiseLimits = Pick<ScheduleShrinkOptions, 'limitMs' | 'signal' | 'onProgress'>
 
@@ -78,5 +78,5 @@ export function printShrunk(args: SaveArgs, shrunk: ShrunkSchedule, limitMs = DE
   )
   if (ended === 'limit') print(`This is the shortest trace found in ${limitMs / 1000} s. A longer --minimise-time may find a shorter one.`)
   if (ended === 'aborted') print('This is the shortest trace so far.')
-  if (args.out === undefined && args.save === undefined) print('To step through this trace or keep it as a test, add --save FILE.schedule')
+  if (!savesRun(args)) print('To step through this trace or keep it as a test, add --save FILE.schedule')
 }

@@ -1,11 +1,14 @@
 /** Saves what `sim --out` and `sim --save` ask for: a run folder, and a schedule file. */
+import { relative } from 'node:path'
 import type { RunDescription } from '../../events/simulated-run-data.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { plural } from '../../util/plural.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
 import { describeScheduleRun, describeSeed } from '../runner/seed-run-recorder.ts'
-import { saveSchedule, scheduleFileText, scheduleSteps } from '../schedule/saved-schedule.ts'
+import { type ScheduleInMode, saveSchedule, scheduleFileText, scheduleSteps } from '../schedule/saved-schedule.ts'
 import type { Schedule } from '../schedule/schedule.ts'
+import { ScheduleFileError } from '../schedule/schedule-file.ts'
 import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
 import { type ShrunkSchedule, shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
 import type { SimulatedMode } from '../simulation.ts'
@@ -20,19 +23,26 @@ export interface SaveArgs extends SeedChoice {
   readonly out?: { readonly folder: string; save(run: RunDescription): void } | undefined
   /** The file for that seed's schedule. */
   readonly save?: string | undefined
+  /** Makes a run folder for the schedule. Set for a search without `out` and `save`, whose finding may take hours to repeat. */
+  readonly openFindingFolder?: (() => { readonly schedule: string; close(): void }) | undefined
   /** Set if the schedule comes from a file which says that its shrinking did not finish. */
   readonly shrinkingStopped?: boolean | undefined
   print(line: string): void
 }
 
+export function savesRun({ out, save, openFindingFolder }: SaveArgs): boolean {
+  return (out ?? save ?? openFindingFolder) !== undefined
+}
+
 /** Saves a seed. With `minimised`, the folder holds only that run. Otherwise it holds the whole run, and the steps of a shrunk one. */
 export async function saveSeed(args: SaveArgs, seed: number, minimised?: ShrunkSchedule | null): Promise<void> {
-  if (args.out === undefined && args.save === undefined) return
+  if (!savesRun(args)) return
   const { mode, bug = 'none', print } = args
   const command = replayCommandLine(args, seed)
   if (minimised) return saveScheduleRun(args, minimised.schedule, `${command} --minimise`, minimised)
   const { schedule: whole, repeats, violation } = scheduleOfSeed({ mode, seed, bug })
   const shrunk = repeats && violation !== null ? await shrinkSchedule({ mode, bug, schedule: whole, limitMs: SHRINK_LIMIT_MS }) : null
+  if (!repeats && args.openFindingFolder !== undefined) return keepFinding(args, { mode, bug, schedule: whole }, { repeats })
   if (!repeats) print(`sim: no schedule was saved, because the steps of seed ${seed} do not repeat its result when they are replayed`)
   const describe = (): RunDescription => describeSeed({ mode, seed, bug }, `${command} --trace`)
   write(args, describe, repeats ? (shrunk?.schedule ?? whole) : null, shrunk)
@@ -60,5 +70,29 @@ function write(args: SaveArgs, describe: () => RunDescription, schedule: Schedul
   if (save !== undefined && run !== null) {
     saveSchedule(save, run)
     print(`saved ${plural(run.schedule.choices.length, 'choice')}. As a test: ${commandHint(`splitbrain run ${shellQuote(save)}`)}`)
+  }
+  if (run !== null) keepFinding(args, run)
+}
+
+/**
+ * Saves the schedule in a run folder. One that does not repeat its violation is no test, but still shows the run. A failure to write is
+ * only printed, because the exit code must still report the finding.
+ */
+export function keepFinding({ openFindingFolder, print }: SaveArgs, run: ScheduleInMode, { repeats = true } = {}): void {
+  if (openFindingFolder === undefined) return
+  try {
+    const { schedule, close } = openFindingFolder()
+    try {
+      saveSchedule(schedule, run)
+    } finally {
+      close()
+    }
+    const file = shellQuote(relative('.', schedule))
+    print(`step by step: ${commandHint(`splitbrain debug ${file}`)}`)
+    if (repeats)
+      print(`Old runs are deleted. To keep this one as a test: ${commandHint(`splitbrain sim --schedule ${file} --save FILE.schedule`)}`)
+  } catch (error) {
+    if (!(error instanceof EnvironmentFailure || error instanceof ScheduleFileError)) throw error
+    print(`sim: the schedule was not kept: ${error.message}. To choose another place, add --save FILE.schedule`)
   }
 }

@@ -13,7 +13,7 @@ import { shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
 import { type SimReport, whyNoVerdict } from './json-report.ts'
 import { type MinimiseLimits, printShrunk, runMinimiseCommand } from './minimise-command.ts'
 import { replayCommandLine } from './replay-command-line.ts'
-import { type SaveArgs, saveScheduleRun } from './save-run.ts'
+import { keepFinding, type SaveArgs, saveScheduleRun } from './save-run.ts'
 
 export interface SearchLimits {
   readonly limitMs: number
@@ -96,6 +96,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
     print(
       'sim: the same steps break no rule when they are replayed. Look for state kept outside me.disk and me.memory, for example in a rule or the workload',
     )
+    keepFinding(args, { mode, bug, schedule }, { repeats: false })
   } else {
     printShrunk(args, shrunk, args.minimiseLimits?.limitMs)
     saveScheduleRun(args, shrunk.schedule, again, shrunk)

@@ -1,8 +1,10 @@
 /**
  * Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Pruning keeps twenty finished runs, and deletes failed runs last.
+ * A finding of the simulator gets `<time>-finding-<pid>`, which holds only a schedule and so never becomes the latest run.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
+import { FOLDER_SCHEDULE } from '../../../events/saved-steps.ts'
 import { latestRun } from '../../../report/run-lookup.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
@@ -11,6 +13,7 @@ import { makeFolder } from '../../../util/io/make-folder.ts'
 import { ownerMark, ownerStateOf } from '../../../util/io/process-identity.ts'
 
 const MAX_KEPT_RUNS = 20
+const FINDING = 'finding'
 /**
  * A run from another host or container counts as ended if its event file has not changed for this long. A running lab writes to that file
  * at least twice a second.
@@ -30,15 +33,11 @@ let folderCount = 0
 
 /** Makes a fresh run folder under `base`. Throws EnvironmentFailure where it cannot be written. */
 export function makeRunFolder(base: string, seed: number, now: Date): RunFolder {
-  const stamp = now.toISOString().replace(/[-:]/g, '').replace('T', '-').slice(0, 19)
-  const runs = join(base, '.splitbrain', 'runs')
+  const runs = runsUnder(base)
   let path = runs
   try {
-    makeFolder(runs)
-    makeLabDataFolder(base)
-    path = newFolder(runs, `${stamp}-${seed}-${process.pid}`)
+    path = openFolder(base, String(seed), now)
     makeFolder(join(path, 'nodes'))
-    writeFileSync(join(path, 'pid'), ownerMark())
   } catch (cause) {
     const advice = '--folder PATH stores runs in another folder (in the API, use the option baseDir)'
     throw new EnvironmentFailure(`cannot write the run folder ${path}: ${systemReasonOf(cause)}; ${advice}`, cause)
@@ -46,6 +45,45 @@ export function makeRunFolder(base: string, seed: number, now: Date): RunFolder 
   updateLatestLink(runs, path)
   prune(runs)
   return runFolderAt(path)
+}
+
+export interface FindingFolder {
+  /** The file that the caller may write. */
+  readonly schedule: string
+  /** Prunes older runs if the schedule was written, and otherwise removes the folder. */
+  close(): void
+}
+
+/** Makes a run folder for the schedule of a failure. Throws EnvironmentFailure where it cannot be written. */
+export function openFindingFolder(base: string): FindingFolder {
+  try {
+    const path = openFolder(base, FINDING, new Date())
+    return { schedule: join(path, FOLDER_SCHEDULE), close: () => closeFindingFolder(path) }
+  } catch (cause) {
+    throw new EnvironmentFailure(`cannot write a run folder in ${runsUnder(base)}: ${systemReasonOf(cause)}`, cause)
+  }
+}
+
+function closeFindingFolder(path: string): void {
+  if (existsSync(join(path, FOLDER_SCHEDULE))) {
+    // The folder stays open during the pruning, because a test's fake clock may have given it the oldest name.
+    prune(dirname(path))
+    releaseRunFolder(path)
+  } else rmSync(path, { recursive: true, force: true })
+}
+
+function runsUnder(base: string): string {
+  return join(base, '.splitbrain', 'runs')
+}
+
+/** Creates a folder that is marked as in use, so that no other process prunes it. */
+function openFolder(base: string, label: string, now: Date): string {
+  const stamp = now.toISOString().replace(/[-:]/g, '').replace('T', '-').slice(0, 19)
+  makeFolder(runsUnder(base))
+  makeLabDataFolder(base)
+  const path = newFolder(runsUnder(base), `${stamp}-${label}-${process.pid}`)
+  writeFileSync(join(path, 'pid'), ownerMark())
+  return path
 }
 
 export function runFolderAt(path: string): RunFolder {
@@ -81,7 +119,9 @@ export function releaseRunFolder(path: string): void {
 export function removeRunFolder(path: string): void {
   rmSync(path, { recursive: true, force: true })
   const runs = dirname(path)
-  const [newest] = readdirSync(runs).sort().reverse()
+  const newest = readdirSync(runs)
+    .sort()
+    .findLast((name) => !name.includes(FINDING))
   if (newest !== undefined) updateLatestLink(runs, join(runs, newest))
   else rmSync(join(dirname(runs), 'latest'), { force: true })
 }
@@ -142,8 +182,9 @@ export function isRunOpen(path: string): boolean {
   }
 }
 
-/** Whether the run's result.json reports a failure. A run without that file does not count as failed. */
+/** Whether the folder holds a finding, or its result.json reports a failure. A run with neither does not count as failed. */
 function hasFailed(path: string): boolean {
+  if (existsSync(join(path, FOLDER_SCHEDULE))) return true
   try {
     const result: unknown = JSON.parse(readFileSync(join(path, 'result.json'), 'utf8'))
     return typeof result === 'object' && result !== null && 'status' in result && result.status === 'failed'
