@@ -2,7 +2,7 @@
  * The fast engine: makes the choices of a schedule as `ScheduleRun` does, but on interned state, with memoised handlers, and without bytes
  * or a log. A snapshot costs the copy of one short array. The engine only proposes schedules; the simulator gives the verdict.
  */
-import { unreachable } from '../../../protocol/assert.ts'
+import { assert, unreachable } from '../../../protocol/assert.ts'
 import type { Id, Role } from '../../../protocol/public/types.ts'
 import { STEP_US } from '../../../sim/schedule/schedule-run.ts'
 import type { SimClock } from '../../../sim/world/clock.ts'
@@ -79,6 +79,7 @@ export class Engine implements TurnHost {
   /** The caller checks that the choice can be made, as `ScheduleRun.whyNot` does. */
   apply(choice: EngineChoice): void {
     const index = this.indexOf(choice.does === 'invoke' ? choice.client : choice.node)
+    assert(index >= 0, 'a choice names a process of the cluster')
     const process = this.#beginStep(index, this.timeOf(choice), null, choice)
     switch (choice.does) {
       case 'timer':
@@ -102,6 +103,7 @@ export class Engine implements TurnHost {
         this.#crash(process)
         break
       case 'wipe':
+        assert(!process.isUp, 'a process is down when it loses its disk')
         process.synced = this.initialStates[index] as InternedState
         process.state = process.synced
         process.wipedIncarnation = process.incarnation
@@ -144,11 +146,13 @@ export class Engine implements TurnHost {
   }
 
   #give(process: Process, input: Input | null, { batched, unsynced }: Manner): void {
+    assert(process.isUp, 'a process is up when it gets an input')
     if (batched !== true) this.turns.take(process, input, unsynced !== true)
     else if (input !== null) process.batch = [...process.batch, input]
   }
 
   #invoke(process: Process, { client, request, timeoutUs }: Extract<EngineChoice, { does: 'invoke' }>): Input {
+    assert(process.invocation === null, 'a client has one operation at a time')
     const op = toOp(request, client, ++process.seq, this.setup.program)
     const input = this.cache.inputFor(process.index, 'invoke', op.f, op)
     process.invocation = { input, request, timeoutUs, step: this.cluster.stepCount }
@@ -157,6 +161,7 @@ export class Engine implements TurnHost {
   }
 
   #boot(process: Process): Input {
+    assert(!process.isUp, 'a process is down when it starts')
     process.isUp = true
     process.seq = process.incarnation * SEQS_PER_INCARNATION
     process.incarnation++
@@ -165,6 +170,7 @@ export class Engine implements TurnHost {
   }
 
   #crash(process: Process): void {
+    assert(process.isUp, 'a process is up when it crashes')
     const { cluster, cache } = this
     const undone = process.writes.flatMap(({ events }) => events)
     if (undone.length > 0) removeEvents(cluster, undone)

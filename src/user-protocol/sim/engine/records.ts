@@ -1,4 +1,5 @@
 /** The persistent lists in which the fast engine records a run: its events, its history and its steps. */
+import { assert } from '../../../protocol/assert.ts'
 import type { Id } from '../../../protocol/public/types.ts'
 import { typeInSchedule } from '../../../sim/schedule/message-log.ts'
 import type { Choice } from '../../../sim/schedule/schedule.ts'
@@ -47,7 +48,8 @@ export function choicesOf({ lastStep, lastPacket }: ClusterState, ids: readonly 
   return toArray(lastStep).map(({ packet, choice }) => {
     if (packet === null) return choice as Choice
     const { from, to, name } = packet.input
-    const nth = positions.get(packet) as number
+    const nth = positions.get(packet)
+    assert(nth !== undefined, 'a delivered packet was sent in the same run')
     return { ...choice, does: 'deliver', from: ids[from] as Id, to: ids[to] as Id, type: typeInSchedule(name), nth }
   })
 }

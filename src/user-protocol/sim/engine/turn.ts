@@ -1,4 +1,5 @@
 /** One turn of a process in the fast engine. It keeps the order of `RoleMachine.step`, and holds messages as the write-ahead log does. */
+import { assert } from '../../../protocol/assert.ts'
 import type { Result } from '../../../protocol/public/types.ts'
 import { MS } from '../../../protocol/time.ts'
 import { hasSameDurableState, patched, withoutOperation } from '../../interned/state.ts'
@@ -7,7 +8,18 @@ import { MAX_IMMEDIATE_HANDLERS } from '../../machine.ts'
 import { RESEND_TIMER } from '../../process-state.ts'
 import type { CallCache } from './call-cache.ts'
 import { addEvent, addMark } from './records.ts'
-import { type Call, type ClusterState, type Input, NEVER, NONE, type Packet, type Process, type Write } from './types.ts'
+import {
+  type Call,
+  type ClusterState,
+  type Input,
+  NEVER,
+  NONE,
+  type Packet,
+  type Process,
+  type Release,
+  WAKE,
+  type Write,
+} from './types.ts'
 
 export interface TurnHost {
   readonly cluster: ClusterState
@@ -26,7 +38,7 @@ export class Turns {
   /** The turns of nodes so far, which is what the simulator counts as steps. */
   ofNodes = 0
   readonly #host: TurnHost
-  /** The messages from the process to itself that wait for no write. */
+  /** The messages from the process to itself that wait for no write. It is empty between turns, so no snapshot needs it. */
   readonly #loopback: Input[] = []
 
   constructor(host: TurnHost) {
@@ -40,6 +52,7 @@ export class Turns {
 
   /** Lets the process handle its batch, the input and its due timers. With `syncs`, it takes further turns until all its writes are synced. */
   take(process: Process, input: Input | null, syncs: boolean): void {
+    assert(this.#loopback.length === 0, 'a turn inherits no message of another turn')
     const lastCall = this.calls + MAX_IMMEDIATE_HANDLERS
     this.#takeOne(process, input, lastCall)
     while (syncs && process.writes.length > 0 && this.#host.cluster.violated === null) {
@@ -62,12 +75,13 @@ export class Turns {
     const { batch } = process
     const localUs = process.clock.localUs(cluster.nowUs)
     // After a sync, the write that waited has not begun, and so takes the records of this turn too.
-    const openWrite = process.writes.length === 0 || batch.some(isWrite) ? 0 : 1
+    const openWrite = process.writes.length === 0 || batch.some(isCompletedWrite) ? 0 : 1
+    assert(process.writes.length <= openWrite + 1, 'no write follows the one that takes new records')
     let invoke = input?.kind === 'invoke' ? input : undefined
     process.batch = NONE
     if (process.index < this.#host.cache.setup.nodes.length) this.ofNodes++
     for (const entry of batch) {
-      if (isWrite(entry)) {
+      if (isRelease(entry)) {
         for (const held of entry.held) if (held.to === process.index) this.#loopback.push(held)
       } else if (entry.kind === 'invoke') invoke = entry
       else this.#call(process, entry, openWrite)
@@ -85,7 +99,7 @@ export class Turns {
       this.#call(process, next, openWrite)
     }
     // The runtime releases the messages of a synced write after those that the turn sends at once.
-    for (const entry of batch) if (isWrite(entry)) for (const held of entry.held) if (held.to !== process.index) this.#send(process, held)
+    for (const entry of batch) if (isRelease(entry)) for (const held of entry.held) if (held.to !== process.index) this.#send(process, held)
     if (cluster.violated !== null) this.#loopback.length = 0
   }
 
@@ -95,7 +109,7 @@ export class Turns {
     this.endOperation(process, null)
   }
 
-  /** `openWrite` is the position in `process.writes` of the write that takes new records. */
+  /** `openWrite` is the position in `process.writes` of the write that takes new records: the newest one, or the next. */
   #call(process: Process, input: Input, openWrite: number): void {
     const { cluster, cache } = this.#host
     const call = cache.call(process, input, cluster.nowUs)
@@ -163,8 +177,12 @@ function joined<T>(first: readonly T[], second: readonly T[]): readonly T[] {
   return first.length === 0 ? second : first.concat(second)
 }
 
-function isWrite(entry: Input | Write): entry is Write {
+function isRelease(entry: Input | Release): entry is Release {
   return 'held' in entry
+}
+
+function isCompletedWrite(entry: Input | Release): boolean {
+  return entry !== WAKE && isRelease(entry)
 }
 
 function dueTimer({ timers }: Process, localUs: number): Input | undefined {

@@ -103,23 +103,35 @@ export interface Write {
   readonly events: readonly TracedEvent[]
 }
 
+/** What a turn needs of a completed write: the messages to release. */
+export type Release = Pick<Write, 'held'>
+
+/** An entry of a batch that only causes a turn. Unlike a completed write, it leaves the write in flight closed to new records. */
+export const WAKE: Release = { held: NONE }
+
+/** A step changes only its own copy of a process, and replaces the arrays, because snapshots share them. */
 export interface Process {
   readonly index: number
+  /** A process that is down has no writes, timers, batch or invocation, and its deadlines are `NEVER`. */
   isUp: boolean
+  /** Its durable parts equal those of the newest write, or those of `synced` if there is no write. */
   state: InternedState
   /** The state whose durable parts survive a crash. */
   synced: InternedState
-  /** The write in flight, and the one that waits for it. */
+  /** At most two: the write in flight, and the one that waits for it. Only the newest takes records and holds new messages. */
   writes: readonly Write[]
-  /** Their deadlines are on the process's own clock, as is `giveUpUs`. */
+  /** Their names are distinct. Their deadlines are on the process's own clock, as is `giveUpUs`. */
   timers: readonly { readonly input: Input; readonly atUs: number }[]
+  /** The open operation of a client, which has one at a time. */
   invocation: Invocation | null
+  /** `NEVER` unless a turn has begun the invocation. */
   giveUpUs: number
-  /** The simulator's time at which the next timer is due. */
+  /** The simulator's time at which the next timer or `giveUpUs` is due. Whoever changes those or the clock calls `updateDeadline`. */
   deadlineUs: number
-  /** The inputs and the completed writes that the next turn handles. */
-  batch: readonly (Input | Write)[]
+  /** What the next turn handles: completed writes, which have left `writes`, and then inputs. It is empty after a turn. */
+  batch: readonly (Input | Release)[]
   clock: SimClock
+  /** The number of starts so far. */
   incarnation: number
   /** The last incarnation before the newest wipe; 0 if there was no wipe. */
   wipedIncarnation: number
@@ -143,14 +155,17 @@ export interface Step extends Linked<Step> {
 }
 
 export interface ClusterState {
+  /** Each process is at the position of its `index`. */
   readonly processes: Process[]
+  /** No step turns the time back. */
   nowUs: number
+  /** The length of the list that ends at `lastStep`. */
   stepCount: number
   lastStep: Step | null
   lastPacket: Packet | null
   lastEvent: TracedEvent | null
   lastMark: HistoryMark | null
-  /** The name of the rule that a step has violated. */
+  /** The name of the first rule that a step has violated. That step ends early, so the simulator may not reach a later state. */
   violated: string | null
   /** Whether a disk was wiped since the last check of the invariants. */
   hasUncheckedWipe: boolean

@@ -73,7 +73,10 @@ export class EnginePhase implements FinalPhase, OperationsInFlight {
   tryRequest(request: ClientRequest, timeoutUs: number, client = FRESH_CLIENT): OperationResult {
     const index = this.#engine.indexOf(client)
     this.#results.delete(client)
-    this.#apply({ does: 'invoke', client, request, timeoutUs })
+    const { isUp, incarnation, invocation } = this.#engine.process(index)
+    // A client stays busy once the phase makes no more steps, and a schedule may have killed it. Its request then only times out.
+    if (invocation === null && (isUp || incarnation === 0)) this.#apply({ does: 'invoke', client, request, timeoutUs })
+    else if (!isUp) this.advance(timeoutUs)
     this.#runUntil(this.nowUs + timeoutUs + SECOND, () => this.#engine.process(index).invocation === null)
     return this.#results.get(client) ?? TIMED_OUT
   }

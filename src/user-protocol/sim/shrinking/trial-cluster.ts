@@ -9,7 +9,7 @@ import type { Engine } from '../engine/engine.ts'
 import { RunRules } from '../engine/run-rules.ts'
 import { copyCluster, copyProcess, newProcess } from '../engine/snapshots.ts'
 import { type EngineStart, startEngine } from '../engine/start-engine.ts'
-import { type ClusterState, type EngineChoice, type Manner, NONE, type Packet, toArray } from '../engine/types.ts'
+import { type ClusterState, type EngineChoice, type Manner, type Packet, toArray, WAKE } from '../engine/types.ts'
 import type { CustomScenario } from '../scenario.ts'
 
 /** An estimate of the heap size of a rule's cached result. */
@@ -71,11 +71,11 @@ export class TrialCluster {
     engine.apply(choice)
   }
 
-  /** Gives a process an input that calls no handler. A completed write without effects stands for it. */
+  /** Gives a process an input that calls no handler. */
   wake(node: Id, manner: Manner): void {
     const { engine } = this
     const process = copyProcess(engine.process(engine.indexOf(node)))
-    process.batch = [...process.batch, { state: process.synced, held: NONE, events: NONE }]
+    process.batch = [...process.batch, WAKE]
     engine.cluster.processes[process.index] = process
     engine.apply({ ...manner, does: 'timer', node })
   }
