@@ -1,10 +1,14 @@
 /** Turns the run of a seed into a schedule. */
 import type { RunRefusal } from '../runner/refusal-log.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
+import { FRESH_CLIENT } from '../sim-test.ts'
 import { type SimOptions, simulate } from '../simulate.ts'
 import { ChoiceRecorder } from './choice-recorder.ts'
 import type { Choice, Schedule } from './schedule.ts'
 import { ScheduleRun } from './schedule-run.ts'
+
+/** How many of a seed's last operations are tried as the end of its schedule. Each costs a replay. */
+const MAX_LATE_ENDS = 24
 
 export interface SeedSchedule {
   readonly schedule: Schedule
@@ -16,8 +20,8 @@ export interface SeedSchedule {
 }
 
 /**
- * Records a seed. If only the mode's final checks show its violation, the schedule holds the fault phase and ends with `recover`. Otherwise
- * it holds every step.
+ * Records a seed. If only the mode's final checks show its violation, the schedule holds the steps that cause it and ends with `recover`.
+ * Otherwise it holds every step.
  */
 export function scheduleOfSeed(options: SimOptions): SeedSchedule {
   const recorder = new ChoiceRecorder()
@@ -32,6 +36,25 @@ export function scheduleOfSeed(options: SimOptions): SeedSchedule {
   }
   const whole = attempt(choices)
   if (whole.repeats || recoveryAt === null) return whole
-  const recovered = attempt([...choices.slice(0, recoveryAt), recorder.recovery])
-  return recovered.repeats ? recovered : whole
+  for (const candidate of recoveredPrefixes(recorder, recoveryAt)) {
+    const recovered = attempt(candidate)
+    if (recovered.repeats) return recovered
+  }
+  return whole
+}
+
+/**
+ * Yields prefixes of the run, each followed by `recover`. That choice has neither the seed's trailing load nor its messages in
+ * flight, and it draws other delays. So damage that the seed did after the fault phase repeats only if its steps are in the schedule.
+ */
+function* recoveredPrefixes({ choices, recovery }: ChoiceRecorder, recoveryAt: number): Generator<Choice[]> {
+  yield [...choices.slice(0, recoveryAt), recovery]
+  const invokes = choices.flatMap((choice, at) => (at > recoveryAt && choice.does === 'invoke' ? [{ at, client: choice.client }] : []))
+  const finalAt = invokes.find(({ client }) => client === FRESH_CLIENT)?.at ?? choices.length
+  // The final operations of `recover` may overwrite the damage or miss a race, so several ends are tried.
+  const lateEnds = invokes.slice(-MAX_LATE_ENDS).map(({ at }) => at)
+  for (const end of new Set([finalAt, ...lateEnds.reverse(), choices.length])) {
+    // The check under lasting faults needs the new client, which may be busy once the final operations have begun.
+    yield [...choices.slice(0, end), end <= finalAt ? recovery : { does: 'recover' }]
+  }
 }
