@@ -43,7 +43,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [unit, e2e, labs, bench, course, growth, load, seeds]
+        part: [unit, e2e, labs, bench, course, growth, load, search, seeds]
     env:
       SPLITBRAIN_REQUIRE_SERVERS: 1
       SPLITBRAIN_KEEP_SCRATCH: 1
