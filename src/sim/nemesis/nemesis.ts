@@ -66,8 +66,8 @@ export class Nemesis {
   }
   /** The nodes that are known for certain to be cluster members. */
   readonly #members: Set<EndpointId>
-  /** Nodes that have left the cluster and must not be restarted. */
-  readonly #removed = new Set<EndpointId>()
+  /** Nodes that have left the cluster and must not be restarted, each with the incarnation that was stopped. */
+  readonly #removed = new Map<EndpointId, number>()
   #isStopped = false
   /** The latest multi-step fault. */
   #script: FaultScript | null = null
@@ -124,6 +124,8 @@ export class Nemesis {
       injector.apply({ does: 'lie', node: node.id, how: null })
       if (except.includes(node.id)) continue
       injector.apply({ does: 'wake', node: node.id })
+      // A removed node that has run again may have rejoined through the mode's own admin requests.
+      if (this.#removed.get(node.id) !== node.incarnation) this.#removed.delete(node.id)
       this.#restart(node)
     }
     for (const { name } of this.#world.liveSettings) this.#restoreSetting(name, this.#servers)
@@ -270,7 +272,7 @@ export class Nemesis {
     const { stopLeaverChance: endsLeavers } = this.#scenario
     const left = (certain: boolean): void => {
       if (!certain || this.#isStopped || endsLeavers === 0 || !this.#random.chance(endsLeavers)) return
-      this.#removed.add(node.id)
+      this.#removed.set(node.id, node.incarnation)
       this.#injector.crash(node.id, false)
     }
     if (!this.#injector.changeMembership('leave', node, left)) return

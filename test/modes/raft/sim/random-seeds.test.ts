@@ -9,6 +9,10 @@ describe('the shipped Raft', () => {
   test('the same seed gives the same trace, byte for byte', () => {
     for (const seed of [3, 4]) expect(simulate({ mode: raft, seed })).toEqual(simulate({ mode: raft, seed }))
   })
+
+  test('the recovery restarts a node that left, and rejoined by an admin request', () => {
+    expect(simulate({ mode: raft, seed: 123344246 }).verdict).toBe('valid')
+  })
 })
 
 describe('deliberate bugs are caught quickly; test/soak/seeds/bugs-sim.test.ts covers all of them', () => {
