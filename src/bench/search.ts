@@ -6,7 +6,7 @@ import { limitHeapGrowth, tuneV8ForSeeds } from '../sim/runner/v8-settings.ts'
 import { Search } from '../sim/search/search.ts'
 import type { SimulatedMode } from '../sim/simulation.ts'
 import { ownCpuMs } from './measurement/process-usage.ts'
-import { type BugSet, PUBLISHED_BUGS } from './published-bugs.ts'
+import { PUBLISHED_BUGS } from './published-bugs.ts'
 
 type Print = (line: string) => void
 
@@ -48,10 +48,10 @@ function formatTotals(starts: readonly Start[]): string {
   return `${found} of ${starts.length} starts found their bug, at ${Math.round((1000 * sumOf('steps')) / sumOf('ms'))} steps a second`
 }
 
-async function benchBugSet(print: Print, label: string, bugSet: BugSet, { starts, capMs }: SearchBudget): Promise<void> {
+export async function benchSearch(print: Print, { starts, capMs }: SearchBudget): Promise<void> {
   const searches: Start[] = []
   const seeds: Start[] = []
-  for (const [file, bugs] of Object.entries(bugSet)) {
+  for (const [file, bugs] of Object.entries(PUBLISHED_BUGS)) {
     const mode = await loadSimulatedMode(packagePath(`examples/published-bugs/${file}`))
     tuneV8ForSeeds()
     limitHeapGrowth()
@@ -63,10 +63,6 @@ async function benchBugSet(print: Print, label: string, bugSet: BugSet, { starts
       seeds.push(plain)
     }
   }
-  print(`search    ${label}, guided: ${formatTotals(searches)}`)
-  print(`search    ${label}, seeds: ${formatTotals(seeds)}`)
-}
-
-export async function benchSearch(print: Print, budget: SearchBudget): Promise<void> {
-  for (const [label, bugSet] of Object.entries(PUBLISHED_BUGS)) await benchBugSet(print, label, bugSet, budget)
+  print(`search    all bugs, guided: ${formatTotals(searches)}`)
+  print(`search    all bugs, seeds: ${formatTotals(seeds)}`)
 }

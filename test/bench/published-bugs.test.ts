@@ -5,7 +5,7 @@ import { withSimulation } from '../../src/modes/load-simulation.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { programOf } from '../../src/user-protocol/mode.ts'
 
-test.each(Object.values(PUBLISHED_BUGS).flatMap(Object.entries))('each scenario of %s fails only with its bug', async (file, bugs) => {
+test.each(Object.entries(PUBLISHED_BUGS))('each scenario of %s fails only with its bug', async (file, bugs) => {
   const loaded = await loadMode(`examples/published-bugs/${file}`)
   for (const bug of bugs) {
     const mode = await withSimulation(loaded, { scenario: bug })

@@ -8,8 +8,6 @@ const WEIGHTS = {
   step: 3,
   /** An event or a reply, and how the peers' data then differs. */
   output: 3,
-  /** How the durable fields of two peers compare. */
-  pair: 1,
   /** How all peers compare in their durable fields. */
   disk: 1,
   /** How all peers compare in their durable lists and tables. */
@@ -26,6 +24,10 @@ const WEIGHTS = {
   membership: 8,
   /** A state in which a majority lacks a write. */
   underReplicated: 6,
+  /** How many members of a configuration in force lack an acknowledged write. */
+  risk: 7,
+  /** How many nodes lack a write, while one lacks a whole series. */
+  farBehind: 2,
   /** A message whose sender has since lost its disk. */
   lostDisk: 8,
 }
@@ -47,11 +49,17 @@ export interface Snapshot {
 }
 
 interface Cell {
+  readonly family: Family
   cheapest: Snapshot
   sample: Snapshot
   /** The number of runs that reached the feature or began there. */
   visits: number
   lastRun: number
+}
+
+export interface Chosen {
+  readonly family: Family
+  readonly snapshot: Snapshot
 }
 
 interface Cells {
@@ -91,7 +99,7 @@ export class Archive {
   }
 
   /** Begins a new run, and returns the snapshot that it continues. */
-  choose(): Snapshot | undefined {
+  choose(): Chosen | undefined {
     const random = this.#random
     this.#run++
     if (this.#weighted.length === 0) return undefined
@@ -102,11 +110,11 @@ export class Archive {
       if (scoreOf(cell) < scoreOf(best)) best = cell
     }
     best.visits++
-    return random.chance(RANDOM_VISIT) ? best.sample : best.cheapest
+    return { family: best.family, snapshot: random.chance(RANDOM_VISIT) ? best.sample : best.cheapest }
   }
 
   #create(family: Family, { byFeature, list }: Cells, feature: number, snapshot: Snapshot): void {
-    const cell = { cheapest: snapshot, sample: snapshot, visits: 1, lastRun: this.#run }
+    const cell = { family, cheapest: snapshot, sample: snapshot, visits: 1, lastRun: this.#run }
     this.size++
     byFeature.set(feature, cell)
     list.push(cell)

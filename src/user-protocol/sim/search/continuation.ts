@@ -1,5 +1,7 @@
-/** Continues a snapshot with a short series of random moves. The numbers were chosen on the tuning set of `splitbrain bench search`. */
+/** Continues a snapshot with a short series of random moves. The numbers were chosen on the bugs of `splitbrain bench search`. */
+import type { Family } from './archive.ts'
 import { interrupt, readFromLeaders, request } from './client-moves.ts'
+import { catchUpFromRivals, crashDuringCatchUp, failOverAtCommit, failOverWithTail, lag, testRisk, writeSeries } from './lag-moves.ts'
 import { filterType, heal, holdAll, holdSent, holdSome, partition, release } from './network-moves.ts'
 import { crash, deliverStale, drift, lie, restart, starve, timeOut, wait } from './process-moves.ts'
 import { takeOver, takeOverAndWrite, writeOnBothSides, writePartially } from './round-moves.ts'
@@ -44,6 +46,14 @@ const ROUNDS = weighted([
   [wait, 1],
 ])
 
+/** The moves of a continuation in which some nodes lag. */
+const LAGGING = weighted([
+  [writeSeries, 5],
+  [failOverWithTail, 2],
+  [failOverAtCommit, 2],
+  [crashDuringCatchUp, 1],
+])
+
 /** The values from which each continuation draws its policy. */
 const POLICIES: Readonly<Record<keyof Policy, readonly number[]>> = {
   disturb: [0, 0.05, 0.15, 0.3],
@@ -58,6 +68,9 @@ const POLICIES: Readonly<Record<keyof Policy, readonly number[]>> = {
 /** The share of the continuations that go by rounds, in a small cluster and in a larger one. */
 const SMALL_CLUSTER = 3
 const ROUND_SHARE = { small: 0.25, large: 0.6 }
+/** The share of the continuations in which nodes lag. It is highest if the snapshot was chosen because some do. */
+const LAG_SHARE = { small: 0.05, large: 0.15, behind: 0.65 }
+const LAG_COUNTS = [1, 2, 3]
 const ROUND_COUNTS = [1, 2, 3, 4]
 /** Rounds bring their own faults, and get few others. */
 const ROUND_DISTURB = [0, 0, 0.05]
@@ -72,12 +85,19 @@ const READS_LAST = 0.15
 const LIE_FIRST = 0.3
 const STALE_FIRST = 0.4
 
-/** `process` made the last step of the snapshot. */
-export function continueRun(walk: Walk, process: number): void {
+/** `process` made the last step of the snapshot, which was chosen for a feature of `family`. */
+export function continueRun(walk: Walk, process: number, family: Family | undefined): void {
   const { random } = walk
   const { nodes, servers } = walk.run.scope
   if (random.chance(LIE_FIRST)) lie(walk)
-  if (random.chance(nodes.length > SMALL_CLUSTER ? ROUND_SHARE.large : ROUND_SHARE.small)) {
+  const size = nodes.length > SMALL_CLUSTER ? 'large' : 'small'
+  walk.lagging = 0
+  if (random.chance(LAG_SHARE[family === 'risk' || family === 'farBehind' ? 'behind' : size])) {
+    walk.begin({ ...drawPolicy(walk), hold: 0, duplicate: 0, disturb: 0 }, Number.POSITIVE_INFINITY)
+    lag(walk)
+    makeMoves(walk, LAGGING, random.pick(LAG_COUNTS))
+    catchUpFromRivals(walk)
+  } else if (random.chance(ROUND_SHARE[size])) {
     walk.begin({ ...drawPolicy(walk), hold: 0, duplicate: 0, disturb: random.pick(ROUND_DISTURB) }, Number.POSITIVE_INFINITY)
     if (random.chance(FAULT_FIRST.rounds)) disturb(walk, process)
     makeMoves(walk, ROUNDS, random.pick(ROUND_COUNTS))
@@ -89,6 +109,7 @@ export function continueRun(walk: Walk, process: number): void {
     makeMoves(walk, AT_REST, MAX_MOVES)
   }
   walk.undisturbed(() => writeOnBothSides(walk))
+  testRisk(walk)
   if (random.chance(READS_LAST)) walk.undisturbed(() => readFromLeaders(walk))
 }
 

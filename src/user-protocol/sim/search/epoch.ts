@@ -1,6 +1,8 @@
 /** One epoch of the guided search: an archive of snapshots within one scope, and the runs that continue them. Its end frees all its memory. */
+
 import type { Random } from '../../../protocol/random.ts'
 import type { Recovery } from '../../../sim/world/world.ts'
+import { DISK } from '../../interned/state.ts'
 import { RunRules } from '../engine/run-rules.ts'
 import { copyCluster } from '../engine/snapshots.ts'
 import { serversWorld } from '../engine/state-rules.ts'
@@ -10,6 +12,7 @@ import { Archive, type Family, type Snapshot } from './archive.ts'
 import { continueRun, disturb } from './continuation.ts'
 import { Features } from './features.ts'
 import { completeOperation, recover } from './recovery.ts'
+import { risksOf } from './risks.ts'
 import { findSteadyFields } from './routine-fields.ts'
 import { copyRunState, GuidedRun } from './run.ts'
 import type { Scope } from './scope.ts'
@@ -89,13 +92,13 @@ export class Epoch {
   next(): Outcome {
     const { run } = this
     const chosen = this.archive.choose()
-    this.#snapshot = chosen === undefined || this.#random.chance(NEW_RUN_SHARE) ? this.#root : chosen
+    this.#snapshot = chosen === undefined || this.#random.chance(NEW_RUN_SHARE) ? this.#root : chosen.snapshot
     run.restore(this.#snapshot.state)
     this.#stage = this.#features.stage
     run.onStep = this.#onStep
     // The first run has no faults, so that the archive has a working cluster even if that takes long to form.
     if (this.runs++ === 0) completeOperation(run, 'write', this.#random)
-    else continueRun(this.#walk, this.#snapshot.process)
+    else continueRun(this.#walk, this.#snapshot.process, chosen?.family)
     run.onStep = null
     const suspect = this.#judge()
     const mayRecover = suspect === null && this.#recoveryWork <= RECOVERY_SHARE * this.work
@@ -105,6 +108,7 @@ export class Epoch {
   readonly #onStep = (before: Readonly<Process>, packet: Packet | null): void => {
     const { engine, scope } = this.run
     const after = engine.process(before.index)
+    const { answered } = this.run.state
     for (const { input } of engine.turns.sent)
       if (input.name === '$reply') this.run.state.answered |= this.#summaries.operationsIn(input.content.get('id') ?? null)
     const isActor = before.index < scope.actors.length
@@ -112,13 +116,22 @@ export class Epoch {
     if (hasChanged) this.#walk.noteChange(before.index)
     else if (packet === null || before.invocation === after.invocation) return
     // A step with a write in flight is only the first half of a power cut.
-    if (this.run.isOver || after.writes.length > 0 || this.run.state.operations > scope.maxOperations) return
-    this.#stepsWithFeatures++
+    if (this.run.isOver || after.writes.length > 0) return
     if (isActor) this.#process = before.index
+    if (before.state.items[DISK] !== after.state.items[DISK] || this.run.state.answered !== answered) this.#reportRisks()
+    if (this.run.state.operations > scope.maxOperations) return
+    this.#stepsWithFeatures++
     if (hasChanged) this.#features.reportStep(before, packet)
     if (before.invocation !== after.invocation) this.#features.reportCopies(0)
     if (this.#features.stage !== this.#stage) this.#features.reportState()
     this.#stage = this.#features.stage
+  }
+
+  /** These features are few, and need long runs. So they depend neither on the stage nor on the scope's limit of operations. */
+  #reportRisks(): void {
+    const { behind, hashes, isFarBehind } = risksOf(this.#walk)
+    for (const hash of hashes) this.#addFeature('risk', hash)
+    if (isFarBehind) this.#addFeature('farBehind', behind.length)
   }
 
   readonly #addFeature = (family: Family, feature: number): void =>

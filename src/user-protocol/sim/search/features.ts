@@ -68,7 +68,6 @@ export class Features {
     this.#add('step', step)
     if (situations !== 0) this.#add('situation', mixHash(situations, cause))
     this.#reportOutput(after, cause)
-    this.#reportPairs(after)
     for (const family of STATE_FAMILIES) {
       if (!this.#sink.isOpen(family)) continue
       const hasNewPhase = family !== 'data' && was.phase !== is.phase
@@ -134,16 +133,6 @@ export class Features {
       else differences |= 1 << relation
     }
     this.#add('output', mixHash(mixHash(engine.cache.table.hashOf(event), cause), mixHash(differences, equal)))
-  }
-
-  /** Pairs of processes stay few in a large cluster, where almost every state of the whole is new. */
-  #reportPairs(process: Readonly<Process>): void {
-    if (!this.#sink.isOpen('pair')) return
-    for (const peer of this.#peers[process.index] ?? []) {
-      const other = this.#run.engine.process(peer)
-      const phases = mixHash(this.#summaries.phaseOf(process), this.#summaries.phaseOf(other))
-      this.#add('pair', mixHash(phases, this.#projections.disk.compare(process, other)))
-    }
   }
 
   /** Hashes how each process relates to its peers. Sums do not depend on the order, so a renaming of the nodes gives the same hash. */

@@ -89,8 +89,11 @@ export class Network {
     return oldest
   }
 
-  remove(packet: Packet): void {
+  /** Returns false if the message is no longer pending. */
+  remove(packet: Packet): boolean {
     const list = this.held.includes(packet) ? this.held : this.ready
-    list.splice(list.indexOf(packet), 1)
+    const at = list.indexOf(packet)
+    if (at >= 0) list.splice(at, 1)
+    return at >= 0
   }
 }

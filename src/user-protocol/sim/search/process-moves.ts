@@ -73,10 +73,7 @@ export function deliverStale(walk: Walk): boolean {
   if (effective.length === 0) return false
   const { to } = random.pick(effective).input
   const chosen = effective.filter(({ input }) => input.to === to)
-  for (const packet of chosen) {
-    network.remove(packet)
-    run.deliver(packet)
-  }
+  for (const packet of chosen) if (network.remove(packet)) run.deliver(packet)
   // The receiver may in turn forget what it has answered.
   if (random.chance(CRASH_RECEIVER)) crashAndRestart(walk, to, run.mayWipe(to))
   return true

@@ -7,8 +7,8 @@ import { toModeRequest } from '../../mode.ts'
 import { drawRequest } from '../../rules-and-workload.ts'
 import type { Engine } from '../engine/engine.ts'
 
-/** How often the workload is sampled. An operation with a share of 5 %, such as a change of membership, is then almost always seen. */
-const SAMPLES = 100
+/** How often the workload is sampled. An operation with a share of 5 %, such as a change of membership, is then seen for most nodes. */
+const SAMPLES = 200
 /** The limits on the keys and on the variants of each operation, from which an epoch draws its own. */
 const KEY_LIMITS = [1, 1, 1, 1, 2, SAMPLES]
 const VARIANT_LIMITS = [6, SAMPLES]
@@ -19,9 +19,11 @@ const SET_BITS = 30
 const SEQS_PER_CLIENT = 8
 const DEFAULT_KEYS = ['x', 'y']
 
-export type RequestKind = 'read' | 'write' | 'any'
+type Access = 'read' | 'write' | 'any'
+/** A class of operations, or one variant of one operation that writes. Both numbers wrap around, and the weights do not apply. */
+export type RequestKind = Access | { readonly operation: number; readonly variant: number }
 /** The requests of each operation. */
-type Pool = Readonly<Record<RequestKind, readonly (readonly ClientRequest[])[]>>
+type Pool = Readonly<Record<Access, readonly (readonly ClientRequest[])[]>>
 
 export class Requests {
   readonly #engine: Engine
@@ -44,7 +46,7 @@ export class Requests {
     const seq = this.#engine.process(client).seq + 1
     const at = seq * ids.length + client
     this.#pools[at] ??= this.#sample(ids[client] as Id, seq)
-    const request = random.pick(random.pick(this.#pools[at][kind]))
+    const request = select(this.#pools[at], kind, random)
     const isDefaultCas = program.definition.workload === undefined && Array.isArray(request.value)
     return isDefaultCas ? { ...request, value: [this.#lastSeen(request.key), request.value[1]] } : request
   }
@@ -76,6 +78,13 @@ export class Requests {
     }
     return null
   }
+}
+
+function select(pool: Pool, kind: RequestKind, random: Random): ClientRequest {
+  if (typeof kind === 'string') return random.pick(random.pick(pool[kind]))
+  const operations = [...new Set(pool.write)]
+  const variants = operations[kind.operation % operations.length] as readonly ClientRequest[]
+  return variants[kind.variant % variants.length] as ClientRequest
 }
 
 /** Returns the set of the operations whose id or unique value occurs in a text. In a long run, some operations share a bit. */

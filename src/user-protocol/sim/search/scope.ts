@@ -11,8 +11,6 @@ import { type EngineStart, startEngine } from '../engine/start-engine.ts'
 import { type AllowedFaults, allowedFaults, faultModelOf } from '../scenario.ts'
 import { Requests } from './requests.ts'
 
-/** An epoch takes the smallest cluster of this many seeds. Most bugs show in a small one, but some need every size that seeds draw. */
-const COMPARED_SEEDS = [1, 1, 4]
 /** Seeds have two to five clients. Only busy ones add states, unless they run the user's code. */
 const CLIENT_COUNTS = [2, 3, 4]
 /** The operations of an epoch beyond one for each node. */
@@ -51,8 +49,7 @@ export interface Scope {
 }
 
 export function drawScope(mode: SimulatedMode, program: Program, bug: string, random: Random): Scope {
-  const drawn = Array.from({ length: random.pick(COMPARED_SEEDS) }, () => drawRandomScenario(mode, random))
-  const { seed, clients } = drawn.reduce((best, each) => (each.nodes.length < best.nodes.length ? each : best))
+  const { seed, clients } = drawRandomScenario(mode, random)
   const clientCount = clients.length === 0 ? 0 : random.pick(CLIENT_COUNTS)
   const start = { mode, bug, seed, changes: { clients: Array.from({ length: clientCount }, (_, at) => `c${at + 1}`) } }
   const { engine, run } = startEngine(program, start)

@@ -1,9 +1,10 @@
 /** The basic moves of a random continuation: delivering what is ready, and letting time pass. */
 import type { Random } from '../../../protocol/random.ts'
 import { hasSameDurableState, patched } from '../../interned/state.ts'
-import type { Call, Packet } from '../engine/types.ts'
+import type { Call, Input, Packet } from '../engine/types.ts'
 import { LeaderProbe } from './leader-probe.ts'
 import { Memberships } from './memberships.ts'
+import { has } from './network.ts'
 import type { GuidedRun } from './run.ts'
 import type { Summaries } from './summaries.ts'
 
@@ -33,8 +34,12 @@ export class Walk {
   readonly run: GuidedRun
   readonly random: Random
   policy = NO_FAULTS
+  /** The set of nodes that get no new write from the other servers. All other messages reach them, such as votes and configurations. */
+  lagging = 0
   /** How often each path through a handler began a step that was not routine. */
   readonly #pathCounts = new Map<number, number>()
+  /** How often the nodes without a write were left alone, for each kind of risk. */
+  readonly riskTests = new Map<number, number>()
   readonly summaries: Summaries
   readonly leaderProbe: LeaderProbe
   readonly memberships: Memberships
@@ -143,7 +148,13 @@ export class Walk {
     const { run, random } = this
     const { network } = run.state
     const isHeld = !run.engine.process(packet.input.to).isUp || network.blocks(packet.input) || random.chance(this.policy.hold)
-    if (isHeld) network.hold(packet, random)
+    if (isHeld || this.#isWithheld(packet.input)) network.hold(packet, random)
     else this.deliver(packet)
+  }
+
+  #isWithheld({ from, to, content }: Input): boolean {
+    const { run, summaries, lagging } = this
+    if (!has(lagging, to) || has(lagging, from) || from >= run.scope.servers.length) return false
+    return (summaries.operationsIn(content) & ~summaries.of(run.engine.process(to)).onDisk) !== 0
   }
 }
