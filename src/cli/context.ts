@@ -28,6 +28,8 @@ export interface CliContext {
   readonly errorTerminal?: { readonly columns: number } | undefined
   readonly modules: CliModules
   readonly isInteractive?: boolean
+  /** Present in a run that `--watch` has started. */
+  readonly watcher?: { reportBadFlags(): void }
   /** Aborted when the program that reads standard output closes the pipe. */
   readonly stdoutClosed: AbortSignal
   onInterrupt(listener: () => void): () => void
@@ -99,7 +101,7 @@ export async function withStopSignal<T>(context: CliContext, work: (signal: Abor
   const unsubscribe = context.onStop(() => {
     if (abort.signal.aborted) context.exit(exit.interrupted)
     abort.abort()
-    printLine(context.stderr, 'stopping; press ctrl-c again to quit immediately')
+    if (context.watcher === undefined) printLine(context.stderr, 'stopping; press ctrl-c again to quit immediately')
   })
   try {
     return await work(abort.signal)

@@ -12,7 +12,7 @@ import { exit, exitOfError } from '../report/exit-codes.ts'
 import { messageOf } from '../util/error-message.ts'
 import { commandHint, shellQuote } from '../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
-import { guardOutputs } from '../util/io/output-guard.ts'
+import { guardOutputs, OutputRefused } from '../util/io/output-guard.ts'
 import type { LabStart } from './commands/interactive-lab.ts'
 import { type CliContext, printLine, withWorkflowGuard } from './context.ts'
 import { normaliseDashes } from './flags/dash-normalisation.ts'
@@ -20,6 +20,7 @@ import { flagValue } from './flags/flag-value.ts'
 import { modeFromFlag } from './flags/mode-flag.ts'
 import { detectSwallowedFlags } from './flags/npm-swallowed-flags.ts'
 import { excludedSimFlags } from './flags/sim-flags.ts'
+import { asksForWatch, mayAskForWatch, WATCHER_PID } from './flags/watch-flag.ts'
 import { lazyModules } from './lazy-modules.ts'
 import { COMMAND_FILES, filesNamedBy } from './output/command-files.ts'
 import { connectToContext } from './output/commander-output.ts'
@@ -38,15 +39,20 @@ const THREADED_COMMANDS = new Set(['run', 'play', 'mark', 'sim'])
 
 /** Runs the CLI and returns the exit code. Never rejects: every error becomes one line on standard error. */
 export async function main(argv: readonly string[], baseContext: CliContext): Promise<number> {
-  const context = withWorkflowGuard(baseContext)
+  let context = withWorkflowGuard(baseContext)
   let pending: PendingResults | null = null
   try {
+    if (argv[0] === '__complete') return await (await import('./completion/complete-words.ts')).completeWords(context, argv.slice(1))
     // Maelstrom passes a word with a typographic dash to the node, so its command gets the words as they were typed.
     const words = argv[0] === 'maelstrom' ? argv : normaliseDashes(argv)
+    if (context.env[WATCHER_PID] !== undefined) context = (await import('./watch/watched-run.ts')).connectToWatcher(context)
+    const watched = commandToWatch(words, context)
+    if (watched !== undefined) return await (await import('./watch/watcher.ts')).watchCommand(context, watched, words)
     pending = await claimResults(words, context)
     return await dispatch(words, context)
   } catch (error) {
     pending?.fail(error)
+    if (error instanceof CommanderError || error instanceof OutputRefused) context.watcher?.reportBadFlags()
     if (error instanceof CommanderError) return error.exitCode === 0 ? exit.passed : exit.usage
     const message = messageOf(error)
     // A multi-line message lists one problem per line, each with its own location, so it gets no prefix.
@@ -56,13 +62,23 @@ export async function main(argv: readonly string[], baseContext: CliContext): Pr
   }
 }
 
+function findSubcommand(name: string, context: CliContext): Command | undefined {
+  return buildProgram({ context, start: null, done: () => {} }).program.commands.find((one) => one.name() === name)
+}
+
+function commandToWatch([name = '', ...words]: readonly string[], context: CliContext): Command | undefined {
+  if (context.watcher !== undefined || !mayAskForWatch(words)) return undefined
+  const command = findSubcommand(name, context)
+  return command !== undefined && asksForWatch(command, words) ? command : undefined
+}
+
 /** Runs before the flags are checked and the mode is loaded, because a mistake in either must not leave an earlier result in place. */
 async function claimResults(argv: readonly string[], context: CliContext): Promise<PendingResults | null> {
   const at = argv[0]?.startsWith('-') ? argv.findIndex((word) => Object.hasOwn(COMMAND_FILES, word)) : 0
   const name = argv[at] ?? ''
   const outputFlags = Object.keys(COMMAND_FILES[name]?.outputs ?? {})
   if (outputFlags.every((flag) => flagValue(flag, argv) === null)) return null
-  const command = buildProgram({ context, start: null, done: () => {} }).program.commands.find((one) => one.name() === name)
+  const command = findSubcommand(name, context)
   const files = command && filesNamedBy(command, argv.slice(at + 1))
   if (files === undefined || files.results.length === 0) return null
   return new (await import('./output/pending-results.ts')).PendingResults(files, context.env)

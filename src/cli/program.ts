@@ -1,12 +1,13 @@
 /** Defines the commander program. Each subcommand is imported on demand, so that the lab starts quickly. */
 
-import { Command } from 'commander'
+import { Argument, Command } from 'commander'
 import { packageVersion } from '../package.ts'
 import { isMachineMode, usesProtocolApi } from '../protocol/machine-mode.ts'
 import { invocationNote } from '../util/io/command-hint.ts'
 import type { CheckFlags } from './commands/check.ts'
 import { addLabFlags, type LabStart, openLabCommand } from './commands/interactive-lab.ts'
 import type { JoinFlags } from './commands/join.ts'
+import type { Shell } from './completion/shell-scripts.ts'
 import { type CliContext, printLine, untilInterrupt } from './context.ts'
 import { addDebugFlags } from './flags/debug-flags.ts'
 import { addExploreFlags } from './flags/explore-flags.ts'
@@ -15,6 +16,7 @@ import { addRunFlags } from './flags/run-flags.ts'
 import { addPlayFlags, addReplayFlags, addTopFlags } from './flags/screen-flags.ts'
 import { SettingFlags } from './flags/setting-flags.ts'
 import { addSimFlags } from './flags/sim-flags.ts'
+import { addWatchFlag } from './flags/watch-flag.ts'
 import { HELP_LAYOUT } from './output/commander-output.ts'
 import { rootHelp } from './root-help.ts'
 
@@ -28,6 +30,14 @@ them, in UTF-8 or UTF-16.
   cat client-*.jsonl | splitbrain check - --model queue
 
 Exit codes: 0 valid, 1 invalid, 2 unreadable history or model, 4 undecided.
+`
+
+const COMPLETION_HELP = `
+With splitbrain on your PATH, add one line to your shell's start-up file:
+
+  ~/.bashrc                    eval "$(splitbrain completion bash)"
+  ~/.zshrc, after compinit     eval "$(splitbrain completion zsh)"
+  ~/.config/fish/config.fish   splitbrain completion fish | source
 `
 
 export interface ProgramOptions {
@@ -63,12 +73,23 @@ export function buildProgram(parts: ProgramOptions): BuiltProgram {
   })
   addLabCommands(program, parts)
   addVerificationCommands(program, parts, settingFlags)
+  addCompletionCommand(program, parts)
   return { program, settingFlags }
+}
+
+function addCompletionCommand(program: Command, { context }: ProgramOptions): void {
+  program
+    .command('completion')
+    .description('print a tab completion script for bash, zsh or fish')
+    .addArgument(new Argument('<shell>', 'your shell').choices(['bash', 'zsh', 'fish'] satisfies Shell[]))
+    .addHelpText('after', COMPLETION_HELP)
+    .action(async (shell: Shell) => void context.stdout.write((await import('./completion/shell-scripts.ts')).SHELL_SCRIPTS[shell]))
 }
 
 function addLabCommands(program: Command, { context, done }: ProgramOptions): void {
   const run = program.command('run').description('run labs without a terminal')
   addRunFlags(run)
+  addWatchFlag(run)
   run.action(async (paths: readonly string[]) => done(await (await import('./commands/run.ts')).runCommand(context, paths, run.opts())))
   const play = program.command('play').description('follow a lesson step by step, beside a live cluster')
   addPlayFlags(play)
@@ -162,6 +183,7 @@ function addVerificationCommands(
     .action(async (file: string, flags: CheckFlags) => done(await (await import('./commands/check.ts')).checkCommand(context, file, flags)))
   const sim = program.command('sim').description('simulate faults in virtual time, and check invariants')
   addSimFlags(sim)
+  addWatchFlag(sim)
   // The simulation of a core mode chooses the settings itself.
   const takesSettings = start !== null && (usesProtocolApi(start.mode) || !isMachineMode(start.mode))
   const simSettings = new SettingFlags(sim, takesSettings ? start.mode.settings : [])

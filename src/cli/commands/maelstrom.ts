@@ -11,7 +11,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { seedAfter } from '../../util/seed-range.ts'
 import { type CliContext, printLine, printLines, withStopSignal } from '../context.ts'
-import { addMaelstromTestFlags, parseModels, splitList } from '../maelstrom/test-flags.ts'
+import { addMaelstromCommands } from '../maelstrom/test-flags.ts'
 import { planTest, type TestPlan } from '../maelstrom/test-plan.ts'
 import { connectToContext } from '../output/commander-output.ts'
 import { ProgressLine } from '../output/progress-line.ts'
@@ -36,24 +36,16 @@ export async function maelstromCommand(baseContext: CliContext, argv: readonly s
   const output = outputOf(progress)
   let code: number = EXIT_CODES.valid
   const program = new Command('splitbrain maelstrom').description("test nodes in any language that speak Maelstrom's protocol")
-  const test = addMaelstromTestFlags(program.command('test').description('run the nodes under a workload and check the history'))
+  const { test, analyze } = addMaelstromCommands(program)
   test.action(async () => {
     const plan = planTest(test)
     code = await withStopSignal(context, (signal) => runPlan(plan, context, output, signal))
   })
-  program
-    .command('analyze')
-    .description('check a stored run again, and rewrite its result files')
-    .argument('[folder]', 'the folder of the run', 'store/latest')
-    .option('--consistency-models <names>', 'in transaction workloads, check these models instead, comma-separated', (text) =>
-      splitList(parseModels(text)),
-    )
-    .option('--strict', 'fail the run on errors that Maelstrom tolerates')
-    .action(async (folder: string, changes: Partial<TestOptions>) => {
-      const validity = await analyseStoredRun(folder, changes, output)
-      output.print(LAST_LINES[validity])
-      code = EXIT_CODES[validity]
-    })
+  analyze.action(async (folder: string, changes: Partial<TestOptions>) => {
+    const validity = await analyseStoredRun(folder, changes, output)
+    output.print(LAST_LINES[validity])
+    code = EXIT_CODES[validity]
+  })
   for (const [name, advice] of Object.entries(REPLACED_COMMANDS)) {
     const command = program.command(name, { hidden: true }).allowUnknownOption().allowExcessArguments()
     command.action(() => {

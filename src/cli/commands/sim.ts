@@ -20,7 +20,7 @@ import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
 const NOT_FOR_SEARCH = ['trace', 'allBugs', 'coverage', 'scenario', 'transcript'] as const
-const SCHEDULE_FLAGS = ['schedule', 'mode', 'bug', 'out', 'save']
+const SCHEDULE_FLAGS = ['schedule', 'mode', 'bug', 'out', 'save', 'watch']
 
 export async function simCommand(context: CliContext, sim: Command, settings?: Settings, loadedMode?: Mode): Promise<number> {
   const { seed, ...others } = sim.opts<SimFlags>()

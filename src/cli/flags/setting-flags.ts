@@ -17,7 +17,7 @@ export interface ResolvedWords {
 
 export class SettingFlags {
   readonly #command: Command
-  readonly #settings: readonly Setting[]
+  readonly settings: readonly Setting[]
   /** The command's own options that have the name of a setting. */
   readonly #clashes = new Set<Option>()
   readonly #given = new Map<string, string>()
@@ -25,7 +25,7 @@ export class SettingFlags {
   /** Adds the flags, so the command must already have all its own. `defersCheck` passes the values on as they were typed. */
   constructor(command: Command, settings: readonly Setting[], { defersCheck = false } = {}) {
     this.#command = command
-    this.#settings = settings
+    this.settings = settings
     const change = (name: string, text: string): SettingChange => ({ name, value: defersCheck ? text : this.#normalise(name, text) })
     this.#add('--set <name=value>', 'change a setting of the mode; needed if a flag has the same name (repeatable)', (text) => {
       const { name, value } = this.#splitAssignment(text)
@@ -41,7 +41,7 @@ export class SettingFlags {
 
   /** The parsed settings in the order of their declaration, or undefined if there are none. */
   get values(): Record<string, string> | undefined {
-    const entries = this.#settings.flatMap(({ name }) => (this.#given.has(name) ? [[name, this.#given.get(name)]] : []))
+    const entries = this.settings.flatMap(({ name }) => (this.#given.has(name) ? [[name, this.#given.get(name)]] : []))
     return entries.length === 0 ? undefined : Object.fromEntries(entries)
   }
 
@@ -62,7 +62,7 @@ export class SettingFlags {
       if (option !== undefined && value !== undefined && this.#clashes.has(option)) {
         const name = option.name()
         const fitsFlag = !excluded.includes(flag) && accepts(option, value)
-        const fitsSetting = checkSetting(this.#settings, name, value).ok
+        const fitsSetting = checkSetting(this.settings, name, value).ok
         const isSetToo = typed.some((word) => word.replace(/^--set=/, '').startsWith(`${name}=`))
         if (!option.required || (fitsSetting && !fitsFlag)) words = ['--set', `${name}=${value}`]
         else if (fitsFlag === fitsSetting && !isSetToo) warnings.push(this.#clashWarning(name, value))
@@ -96,7 +96,7 @@ export class SettingFlags {
   #splitAssignment(text: string): SettingChange {
     const [name, value] = splitAtEquals(text)
     if (name === '' || value === undefined) throw new InvalidArgumentError('expected NAME=VALUE, such as quorum=2.')
-    const names = this.#settings.map((setting) => setting.name)
+    const names = this.settings.map((setting) => setting.name)
     if (names.includes(name)) return { name, value }
     if (findOption(this.#command, `--${name}`) !== undefined) throw new InvalidArgumentError(`${name} is a flag: write --${name}.`)
     if (names.length === 0) throw new InvalidArgumentError(`${this.#command.name()} takes no settings for this mode.`)
@@ -104,7 +104,7 @@ export class SettingFlags {
   }
 
   #normalise(name: string, text: string): string {
-    const checked = checkSetting(this.#settings, name, text)
+    const checked = checkSetting(this.settings, name, text)
     if (!checked.ok) throw new InvalidArgumentError(checked.error.message)
     return checked.value
   }
@@ -129,8 +129,13 @@ function accepts(option: Option, value: string): boolean {
   }
 }
 
-function describeFlag({ name, kind, choices = [], defaultValue, help }: Setting): { syntax: string; help: string } {
-  const values = kind === 'on-off' ? ['on', 'off'] : choices
+export function choicesOf({ kind, choices = [] }: Setting): readonly string[] {
+  return kind === 'on-off' ? ['on', 'off'] : choices
+}
+
+function describeFlag(setting: Setting): { syntax: string; help: string } {
+  const { name, kind, defaultValue, help } = setting
+  const values = choicesOf(setting)
   const isShort = values.length > 0 && values.length <= MAX_CHOICES_BESIDE_FLAG
   const list = isShort || values.length === 0 ? '' : `: ${values.join(', ')}`
   return { syntax: `--${name} <${isShort ? values.join('|') : kind}>`, help: `${help}${list} (default: ${defaultValue})` }

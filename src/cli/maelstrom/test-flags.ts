@@ -1,4 +1,4 @@
-/** The options of `splitbrain maelstrom test`. Their names and defaults are Maelstrom's. */
+/** The options of `splitbrain maelstrom test` and `analyze`. Their names and defaults are Maelstrom's. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { CONSISTENCY_MODELS, DEFAULT_CONSISTENCY_MODEL } from '../../checkers/transactions/consistency-models.ts'
 import { challenges } from '../../lab/maelstrom/challenges.ts'
@@ -59,6 +59,19 @@ report.html. splitbrain replay, report and check can open that folder.
 Exit codes: 0 valid, 1 invalid, 2 unknown, 254 invalid option, 255 the run
 crashed, 130 interrupted.
 `
+
+export function addMaelstromCommands(program: Command): { test: Command; analyze: Command } {
+  const test = addMaelstromTestFlags(program.command('test').description('run the nodes under a workload and check the history'))
+  const analyze = program
+    .command('analyze')
+    .description('check a stored run again, and rewrite its result files')
+    .argument('[folder]', 'the folder of the run', 'store/latest')
+    .option('--consistency-models <names>', 'in transaction workloads, check these models instead, comma-separated', (text) =>
+      splitList(parseModels(text)),
+    )
+    .option('--strict', 'fail the run on errors that Maelstrom tolerates')
+  return { test, analyze }
+}
 
 export function addMaelstromTestFlags(command: Command): Command {
   const choice = (flags: string, help: string, choices: readonly string[], defaultValue: string): Option =>
@@ -131,7 +144,7 @@ export function splitList(text: string): string[] {
 }
 
 /** Refuses an unknown model before the run, instead of in the analysis after it. Returns the text as it is. */
-export function parseModels(text: string): string {
+function parseModels(text: string): string {
   const names = splitList(text)
   if (names.length > 0 && names.every((name) => CONSISTENCY_MODELS.includes(name))) return text
   throw new InvalidArgumentError(`unknown consistency model. Available models: ${CONSISTENCY_MODELS.join(', ')}.`)

@@ -118,7 +118,7 @@ export function filesNamedBy(command: Command, words: readonly string[]): NamedF
 }
 
 /** Maps each flag to its last value, which is empty for a flag that takes none. */
-function splitWords({ options }: Command, words: readonly string[]): { flags: Map<string, string>; operands: string[] } {
+export function splitWords({ options }: Command, words: readonly string[]): { flags: Map<string, string>; operands: string[] } {
   const flags = new Map<string, string>()
   const operands: string[] = []
   const rest = [...words]

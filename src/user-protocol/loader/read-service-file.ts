@@ -3,6 +3,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { basename, extname, resolve } from 'node:path'
 import { ModeLoadError } from '../../protocol/mode-load-error.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { noteInputFile } from '../../util/io/input-files.ts'
 import { decodeText } from '../../util/io/text-decoding.ts'
 import { displayPath, withPathInErrors } from '../../util/io/user-script-files.ts'
 
@@ -20,6 +21,7 @@ export interface ServiceFile {
 export function readServiceFile(file: string, baseDir: string): ServiceFile {
   const path = resolve(baseDir, file)
   const shownPath = displayPath(path)
+  noteInputFile(path)
   try {
     const stats = withPathInErrors(path, () => statSync(path, { throwIfNoEntry: false }))
     if (stats?.isFile() !== true)

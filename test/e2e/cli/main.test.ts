@@ -74,7 +74,7 @@ describe('a mistyped argument: one-line error with a suggestion, exit 2', () => 
     [['new'], "splitbrain: missing required argument 'file'\n"],
     // Misplaced flags are rejected, because ignoring them would run something other than what the user asked for.
     [['--mode', 'raft', 'sim', '--seeds', '1'], 'splitbrain: --mode must come after sim\n'],
-    [['--nodes', '3', 'run', 'a.md'], 'splitbrain: --nodes is an option of the interactive lab; run does not take it\n'],
+    [['--sync', 'never', 'run', 'a.md'], 'splitbrain: --sync is an option of the interactive lab; run does not take it\n'],
     [['play'], 'splitbrain: which lesson? splitbrain learn lists them, and says which comes next\n'],
     [
       ['play', 'labs/smoke.md'],
@@ -212,6 +212,7 @@ describe('run', () => {
         holdFolders: false,
         appSettings: [],
         appFlags: '',
+        recordsFailures: true,
       },
     ])
   })

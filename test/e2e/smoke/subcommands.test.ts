@@ -185,6 +185,10 @@ const SUITES = {
     test('passes a right node', async () => expect(await exits(0, echo)).toContain('Everything looks good'))
     test('fails a wrong node', async () => expect(await exits(1, `${echo} changed-text`)).toContain('invalid'))
   },
+  completion() {
+    test('prints a script', async () => expect(await exits(0, 'completion zsh')).toContain('#compdef splitbrain'))
+    test('refuses another shell', async () => expect(await exits(2, 'completion csh')).toBe(''))
+  },
   bench() {
     test('measures the start', async () => expect(await exits(0, 'bench start')).toMatch(/\d ms/))
   },

@@ -6,6 +6,7 @@ import { parse } from 'acorn'
 import { ModeLoadError } from '../../../protocol/mode-load-error.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { messageOf } from '../../../util/error-message.ts'
+import { noteInputFile } from '../../../util/io/input-files.ts'
 import { displayPath, readScript } from '../../../util/io/user-script-files.ts'
 import type { CompiledModule, ModuleImport, UserModule } from '../compiled-protocol.ts'
 import { nameOf } from '../syntax-tree.ts'
@@ -91,6 +92,7 @@ export class ModuleGraph {
       throw new ModeLoadError(`${at}: there is no file ${specifier} to import. The path is relative to this file's folder`)
     if (file === null || file.path.endsWith('.node')) return undefined
     const { path, isByName } = file
+    noteInputFile(path)
     if (Object.hasOwn(this.#tables.modules, path) || Object.hasOwn(this.#tables.packages, path)) return path
     if (!isOwn || isByName) return this.#addPackageFile(path, isOwn && this.project.manifestOf(path).sideEffects === false ? names : null)
     if (!SCRIPT.test(path) && !path.endsWith('.json'))

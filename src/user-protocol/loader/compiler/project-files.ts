@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { createFilesMatcher, createPathsMatcher, findTsconfig, parseTsconfig, type TsConfigJson, type TsConfigResult } from 'get-tsconfig'
 import { attempt } from '../../../util/attempt.ts'
 import { messageOf } from '../../../util/error-message.ts'
+import { noteInputFile } from '../../../util/io/input-files.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import { displayPath } from '../../../util/io/user-script-files.ts'
 
@@ -16,7 +17,9 @@ interface Tsconfig {
   readonly references: readonly string[]
 }
 
+/** The result of a compilation depends on each file that it looks for, so this also notes the path as an input. */
 export function isFile(path: string): boolean {
+  noteInputFile(path)
   return attempt(() => statSync(path, { throwIfNoEntry: false })?.isFile()) === true
 }
 
@@ -48,6 +51,7 @@ export class ProjectFiles {
 
   #load(path: string): Tsconfig | null {
     if (!this.#tsconfigs.has(path)) {
+      noteInputFile(path)
       try {
         this.#tsconfigs.set(path, toTsconfig({ path, config: parseTsconfig(path, this.#fileCache) }))
       } catch (error) {

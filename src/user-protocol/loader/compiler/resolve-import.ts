@@ -6,6 +6,7 @@ import { dirname, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { moduleResolve } from 'import-meta-resolve'
 import { attempt } from '../../../util/attempt.ts'
+import { noteInputFile } from '../../../util/io/input-files.ts'
 import { importCandidates } from '../../../util/io/user-script-files.ts'
 import type { ImportKind } from '../compiled-protocol.ts'
 import { isFile } from './project-files.ts'
@@ -46,7 +47,14 @@ export function resolveImport({ parent, specifier, kind, aliases }: ImportReques
   if (aliased !== undefined) return { path: realpathSync(aliased), isByName: false }
   // A package may offer only one of the two conditions, and a compiler may have turned one kind of import into the other.
   const path = kind === 'require' ? (byRequire() ?? byImport()) : (byImport() ?? byRequire())
+  if (path === undefined) noteMissingPackage(parent, specifier)
   return path === undefined || !isAbsolute(path) ? null : { path: realpathSync(path), isByName: !specifier.startsWith('#') }
+}
+
+/** Notes where the package would be installed, so that `--watch` runs again after `npm install`. */
+function noteMissingPackage(parent: string, specifier: string): void {
+  const name = specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/')
+  for (const folder of createRequire(parent).resolve.paths(specifier) ?? []) noteInputFile(resolve(folder, name, 'package.json'))
 }
 
 function resolveAsEsModule(parent: string, specifier: string): string | undefined {
