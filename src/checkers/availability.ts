@@ -53,8 +53,12 @@ export function availabilityOf(
 }
 
 /** A compare-and-set that failed because the value differed still got an answer, so it counts as served. */
+export function isServedBy({ type, error }: { readonly type: string; readonly error?: string | undefined }): boolean {
+  return type === 'ok' || (type === 'fail' && error === 'differs')
+}
+
 function isServed({ outcome, completion }: HistoryOperation): boolean {
-  return outcome === 'ok' || (outcome === 'fail' && completion?.error === 'differs')
+  return isServedBy({ type: outcome, error: completion?.error })
 }
 
 function addOperation(cell: AvailabilityCell, operation: HistoryOperation): AvailabilityCell {

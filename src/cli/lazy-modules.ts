@@ -47,7 +47,7 @@ export const lazyModules: CliModules = {
     const { loadTests, scheduleTitle } = await import('../lab/suites/test-loader.ts')
     const { labs, schedules } = await loadTests(request)
     return [
-      ...labs.map(({ file, lab }) => ({ file, title: lab.title, modes: lab.runs.map((run) => run.mode) })),
+      ...labs.map(({ file, lab }) => ({ file, title: lab.title, modes: lab.runs.map((run) => run.configuration?.name ?? run.mode) })),
       ...schedules.map((schedule) => ({ file: schedule.file, title: scheduleTitle(schedule), modes: [schedule.mode.name] })),
     ]
   },

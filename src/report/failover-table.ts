@@ -5,6 +5,7 @@ import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../models/id-worklo
 import { suiteLabel, unexplainedIncidents } from './exit-codes.ts'
 import { formatReportDuration } from './formats/reporter-phrases.ts'
 import type { NamedVerdict, RunResult, SuiteResult } from './result.ts'
+import { runName } from './run-name.ts'
 
 export const FAILOVER_COLUMNS = ['recovered', 'outage', 'db-down', 'lost', 'doubled', 'hung', 'crashes']
 
@@ -21,8 +22,8 @@ export function isFailoverSuite({ suites }: Pick<RunResult, 'suites'>): boolean 
 
 /** Returns the cells of a text table, header first. */
 export function failoverTableOf({ suites }: Pick<RunResult, 'suites'>): readonly (readonly string[])[] {
-  const hasSeveralModes = new Set(suites.map(({ mode }) => mode)).size > 1
-  const nameOf = ({ file, mode }: SuiteResult): string => `${hasSeveralModes ? `${mode}/` : ''}${basename(file, '.md')}`
+  const hasSeveralModes = new Set(suites.map(runName)).size > 1
+  const nameOf = (suite: SuiteResult): string => `${hasSeveralModes ? `${runName(suite)}/` : ''}${basename(suite.file, '.md')}`
   return [['fault', 'result', ...FAILOVER_COLUMNS], ...suites.map((suite) => [nameOf(suite), suiteLabel(suite), ...failoverCells(suite)])]
 }
 

@@ -32,7 +32,12 @@ export function parseRunResult(source: string): RunResult | null {
 export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: readonly string[] = []): RunResult {
   const [first] = runs
   const distinctValues = (pick: (run: RunResult) => string): string => [...new Set(runs.map(pick))].join(', ')
-  const suites = runs.flatMap((run) => run.suites).sort((a, b) => a.round - b.round || (a.file < b.file ? -1 : a.file > b.file ? 1 : 0))
+  const suites = runs
+    .flatMap((run) => run.suites)
+    .sort(
+      (a, b) =>
+        a.round - b.round || (a.file < b.file ? -1 : a.file > b.file ? 1 : 0) || (a.configurationIndex ?? 0) - (b.configurationIndex ?? 0),
+    )
   const unwritten = runs.flatMap((run) => run.unwritten ?? [])
   const warnings = distinctWarnings(runs.flatMap((run) => run.warnings ?? []))
   // If only some parts were strict, the whole has no verdict exactly if one of those had none.

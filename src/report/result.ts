@@ -118,6 +118,16 @@ export interface WriteCounts {
   readonly withinRpo?: number
 }
 
+/** The clients' requests since the last `reset`, without the reads of checkers and the administration of the cluster. */
+export interface RequestSummary {
+  readonly total: number
+  /** The requests that succeeded, and each `cas` that found another value. */
+  readonly served: number
+  /** The latency of the served requests; null if there were none. */
+  readonly p50Ms: number | null
+  readonly p99Ms: number | null
+}
+
 /** Why a suite ended before its last block, or `none` if it ran to the end. */
 export type EarlyEnd = 'none' | 'time-limit' | 'interrupted'
 
@@ -125,6 +135,10 @@ export interface SuiteResult {
   readonly file: string
   readonly title: string
   readonly mode: string
+  /** The mode and the settings that a matrix or the command line chose, as in `dynamo r=1 w=1`. Absent if they chose nothing. */
+  readonly configuration?: string
+  /** The position of `configuration` in its matrix, by which `join` restores the order. */
+  readonly configurationIndex?: number
   readonly nodes: number
   readonly seed: string
   /** Settings that are not the mode's defaults. */
@@ -149,6 +163,8 @@ export interface SuiteResult {
    * reads that checkers make at the end.
    */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number }
+  /** Present with `configuration`, if a cluster ran. */
+  readonly requests?: RequestSummary
   readonly ribbon: readonly HealthSpan[]
   /** Absent if no write went through an application. */
   readonly outage?: UserOutage
@@ -200,6 +216,13 @@ export interface RunResult {
   readonly ms: number
 }
 
+export interface CommandProgress {
+  readonly command: string
+  readonly isBackground: boolean
+  /** Null when the command starts. */
+  readonly answer: string | null
+}
+
 /** Progress events emitted during a run. The final `RunResult` repeats their contents. */
 export type RunEvent =
   | {
@@ -207,9 +230,11 @@ export type RunEvent =
       readonly file: string
       readonly title: string
       readonly mode: string
+      readonly configuration?: string
       readonly round: number
       /** Total number of suites to run. Null with `--until-fail`, where the number is not known in advance. */
       readonly of: number | null
     }
+  | ({ readonly type: 'command' } & CommandProgress & Pick<SuiteResult, 'file' | 'mode' | 'configuration' | 'round'>)
   | { readonly type: 'case-end'; readonly mode: string; readonly result: CaseResult }
   | { readonly type: 'suite-end'; readonly result: SuiteResult }

@@ -1,6 +1,7 @@
 /** Builds a run's verdict table: a row per lab and a column per mode. A lab that ran in several modes also gets a row per checker. */
 import { combineExitCodes, exit, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
 import type { RunResult, SuiteResult } from './result.ts'
+import { runName } from './run-name.ts'
 
 export interface VerdictTable {
   readonly modes: readonly string[]
@@ -27,6 +28,11 @@ export function verdictTableOf({ suites }: Pick<RunResult, 'suites'>): VerdictTa
   return { modes: modesOf(suites), labs: files.map((file) => labRow(suites.filter((suite) => suite.file === file))) }
 }
 
+/** Returns the suites that have no row in the table of configurations. */
+export function withoutConfigurations({ suites }: Pick<RunResult, 'suites'>): Pick<RunResult, 'suites'> {
+  return { suites: suites.filter(({ configuration }) => configuration === undefined) }
+}
+
 /** Returns the cells of a text table, header first. Verdict rows are indented, and empty cells show a dash. */
 export function tableCells({ modes, labs }: VerdictTable): readonly (readonly string[])[] {
   const across = (byMode: Readonly<Record<string, string>>): readonly string[] => modes.map((mode) => byMode[mode] ?? '–')
@@ -38,12 +44,12 @@ export function tableCells({ modes, labs }: VerdictTable): readonly (readonly st
 }
 
 function modesOf(suites: readonly SuiteResult[]): readonly string[] {
-  return [...new Set(suites.map(({ mode }) => mode))]
+  return [...new Set(suites.map(runName))]
 }
 
 function labRow(suites: readonly SuiteResult[]): VerdictLabRow {
   const modes = modesOf(suites)
-  const inMode = (mode: string): readonly SuiteResult[] => suites.filter((suite) => suite.mode === mode)
+  const inMode = (mode: string): readonly SuiteResult[] => suites.filter((suite) => runName(suite) === mode)
   const [first] = suites
   return {
     file: first?.file ?? '',
@@ -55,19 +61,19 @@ function labRow(suites: readonly SuiteResult[]): VerdictLabRow {
 
 /** Builds one row per check, in order of first appearance. `suites` holds one suite for each mode. */
 function verdictRows(suites: readonly SuiteResult[]): readonly VerdictRow[] {
-  const perMode = suites.map((suite) => ({ mode: suite.mode, verdicts: verdictsOf(suite) }))
+  const perMode = suites.map((suite) => ({ mode: runName(suite), verdicts: verdictsOf(suite) }))
   const names = [...new Set(perMode.flatMap(({ verdicts }) => [...verdicts.keys()]))]
   const row = (name: string): VerdictRow => ({
     name,
     byMode: Object.fromEntries(perMode.flatMap(({ mode, verdicts }) => (verdicts.has(name) ? [[mode, verdicts.get(name) ?? '']] : []))),
   })
   const ran = suites.filter(({ skipped }) => skipped === undefined)
-  const operations = { name: 'operations', byMode: Object.fromEntries(ran.map((suite) => [suite.mode, operationCounts(suite)])) }
+  const operations = { name: 'operations', byMode: Object.fromEntries(ran.map((suite) => [runName(suite), operationCounts(suite)])) }
   return [operations, ...names.map(row)]
 }
 
 /** Merges the verdicts from during the run with the final checks. The last verdict of each checker wins. */
-function verdictsOf({ verdicts, checks }: SuiteResult): ReadonlyMap<string, string> {
+export function verdictsOf({ verdicts, checks }: SuiteResult): ReadonlyMap<string, string> {
   return new Map([...verdicts, ...checks].map(({ name, verdict }) => [name, verdict]))
 }
 
@@ -76,7 +82,7 @@ function operationCounts({ operations: { ok, fail, info } }: SuiteResult): strin
   return parts.join(', ')
 }
 
-function resultCell(suites: readonly SuiteResult[]): string {
+export function resultCell(suites: readonly SuiteResult[]): string {
   const first = suites[0]
   if (first === undefined) return '–'
   if (suites.length === 1 || suites.every(({ skipped }) => skipped !== undefined)) return suiteLabel(first)

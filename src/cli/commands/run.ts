@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
+import { readFailedTests } from '../../lab/suites/failed-tests.ts'
 import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { combineExitCodes, exit, exitOfRun } from '../../report/exit-codes.ts'
@@ -12,11 +13,13 @@ import { toJunit } from '../../report/formats/junit.ts'
 import { repositoryRoot, withRepositoryPaths } from '../../report/formats/repository-paths.ts'
 import { formatVerdictTable, progressLines } from '../../report/formats/terminal.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
+import { runName } from '../../report/run-name.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, type TextOutput, withStopSignal } from '../context.ts'
+import { configurationOptions } from '../flags/configuration-flags.ts'
 import type { RunFlags } from '../flags/run-flags.ts'
 import { baseDirOption } from '../flags/shared-flags.ts'
 import { readAll } from '../input-lines.ts'
@@ -74,16 +77,26 @@ function withFolderFlag(event: RunEvent, { baseDir, mode, bin }: RunLabsRequest)
   return { ...event, result: { ...event.result, reproduce } }
 }
 
-function suiteName({ file, mode }: Pick<SuiteResult, 'file' | 'mode'>): string {
-  return `${file} [${mode}]`
+function suiteName(suite: Pick<SuiteResult, 'file' | 'mode' | 'configuration'>): string {
+  return `${suite.file} [${runName(suite)}]`
 }
 
 async function toRequest(context: CliContext, paths: readonly string[], flags: RunFlags): Promise<RunLabsRequest> {
   if (flags.update === true && flags.check === true) throw new UsageError('--check and --update cannot be combined')
   if (flags.update === true && paths.includes('-')) throw new UsageError('--update cannot rewrite standard input')
   if (flags.json === '-' && flags.junit === '-') throw new UsageError('only one of --json and --junit can go to standard output')
+  if (flags.failed === true && flags.shard !== undefined)
+    throw new UsageError("--failed repeats this machine's part of the labs already. Leave out --shard")
+  const failed = flags.failed === true ? readFailedTests(flags.folder) : undefined
+  const selected = paths.length > 0 ? paths : [...new Set(failed?.map(({ file }) => file))]
+  if (selected.length === 0) throw new UsageError("missing required argument 'paths'")
   return {
-    paths,
+    paths: selected,
+    failed,
+    exclude: flags.exclude,
+    namePattern: flags.testNamePattern,
+    recordsFailures: true,
+    ...(flags.reporter === 'verbose' && { verbose: true }),
     stdin: paths.includes('-') ? await readAll(context.stdin) : null,
     tags: flags.tag,
     note: (text) => printLine(context.stderr, `note: ${text}`),
@@ -97,7 +110,7 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     update: flags.update === true,
     holdFolders: flags.report !== undefined,
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),
-    ...(flags.mode === undefined ? {} : { mode: flags.mode }),
+    ...(await configurationOptions(flags)),
     ...(flags.bin === undefined ? {} : { bin: flags.bin }),
     ...(await applicationOf(flags)),
     ...baseDirOption(flags),

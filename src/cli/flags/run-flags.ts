@@ -1,7 +1,8 @@
 /** Flags of `splitbrain run`. They are separate from the command so that help and argument parsing do not load the reporters. */
-import { type Command, Option } from 'commander'
+import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { CiSlice } from '../../util/ci-slice.ts'
-import { parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { parseCiSliceFlag, parseJobCount, parseNodeCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
 import { addFolderFlag, type FolderFlag } from './shared-flags.ts'
 
 export interface RunFlags extends FolderFlag {
@@ -15,6 +16,13 @@ export interface RunFlags extends FolderFlag {
   readonly patience: number
   readonly seed?: string
   readonly mode?: string
+  readonly nodes?: number
+  readonly set?: readonly string[]
+  readonly matrix?: readonly string[]
+  readonly failed?: true
+  readonly testNamePattern?: RegExp
+  readonly exclude?: readonly string[]
+  readonly reporter?: 'default' | 'verbose'
   readonly bin?: string
   readonly app?: string
   readonly appFile?: string
@@ -31,14 +39,35 @@ export interface RunFlags extends FolderFlag {
   readonly list?: true
 }
 
+function collect(value: string, earlier: readonly string[] = []): readonly string[] {
+  if (value === '') throw new InvalidArgumentError('expected a value.')
+  return [...earlier, value]
+}
+
+function parsePattern(text: string): RegExp {
+  try {
+    return new RegExp(text)
+  } catch (cause) {
+    throw new InvalidArgumentError(`${messageOf(cause)}.`)
+  }
+}
+
 export function addRunFlags(command: Command): void {
   command
-    .argument('<paths...>', 'lab files, schedule files and folders, or names that splitbrain labs lists; use - for standard input')
+    .argument('[paths...]', 'lab files, schedule files and folders, or names that splitbrain labs lists; use - for standard input')
     .addOption(
       new Option('-t, --tag <tag>', 'run only the labs with this tag (repeatable)')
         .argParser((tag: string, all: readonly string[]) => [...all, tag])
         .default([], 'all'),
     )
+    .option(
+      '--test-name-pattern <pattern>',
+      'run only the labs whose "FILE TITLE [CONFIGURATION]" matches this regular expression',
+      parsePattern,
+    )
+    .addOption(new Option('--testNamePattern <pattern>').argParser(parsePattern).hideHelp())
+    .option('--exclude <glob>', 'leave out the files and folders that match; * and ** are wildcards (repeatable)', collect)
+    .option('--failed', 'run only the labs and configurations that did not pass in the last run; needs no paths')
     .option(
       '--shard <part/of>',
       'run only a part of the labs: 2/5 is the second of five parts, "auto" reads the part from CI variables',
@@ -51,7 +80,17 @@ export function addRunFlags(command: Command): void {
     .option('--strict', 'give no verdict (exit 4) if there is a warning')
     .option('--patience <factor>', 'multiply the time limits of "expect" commands and operations by this factor', parsePatienceFlag, 1)
     .option('--seed <seed>', "override each lab's seed", parseSeedFlag)
-    .option('--mode <file>', 'your protocol file, instead of the one that each lab names')
+    .option(
+      '--mode <name>',
+      'run each lab in these built-in modes (raft,dynamo), or with your protocol file instead of the one that it names',
+    )
+    .option('--nodes <count>', "override each lab's number of nodes", parseNodeCount)
+    .option('--set <name=value>', 'override a setting in each lab (repeatable)', collect)
+    .option(
+      '--matrix <configurations>',
+      'run each lab in several configurations and compare them: "raft; dynamo r=1,2 w=1,2" (repeatable)',
+      collect,
+    )
     .option('--bin <path>', 'run the labs with the real server program in this file or folder')
     .option('--app <command>', 'the command that starts your application in the current folder; replaces the application of each lab')
     .option('--app-file <file>', 'a YAML file that describes your application; the other --app options override it')
@@ -65,6 +104,7 @@ export function addRunFlags(command: Command): void {
         'always',
       ]),
     )
+    .addOption(new Option('--reporter <name>', 'verbose: show commands and answers as they happen').choices(['default', 'verbose']))
     .option('--json <file>', 'write the result as JSON; use - for standard output')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <folder>', 'write an HTML page for each lab, result.json and junit.xml into a folder')

@@ -7,6 +7,7 @@ import { basename, dirname } from 'node:path'
 import { releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
 import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
+import { runName } from '../../report/run-name.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { isFolder } from '../../util/io/make-folder.ts'
@@ -17,6 +18,9 @@ import { uniqueFileName, writeOutput } from './output-files.ts'
 
 /** What follows the lab and the mode in the name of a page. */
 const PAGE_ENDING = /(?:-round-\d+)?(?:-before-reset-\d+)?\.html$/
+
+/** A configuration can have a longer name than a file can. */
+const MAX_STEM_LENGTH = 180
 
 export class ReportPageWriter {
   readonly #directory: string
@@ -96,8 +100,8 @@ export class ReportPageWriter {
   }
 
   /** Picks a unique file name such as `five-crash-three-raft-round-2.html`. The lab's folder is prefixed if two labs share a name. */
-  #nameFor({ file, mode, round }: SuiteResult): string {
-    const { short, long } = pageStems(file, mode)
+  #nameFor({ file, round, ...suite }: SuiteResult): string {
+    const { short, long } = pageStems(file, runName(suite))
     const ending = `${round > 1 ? `-round-${round}` : ''}.html`
     const name = this.#usedNames.has(short + ending) ? uniqueFileName(long + ending, this.#usedNames) : short + ending
     this.#usedNames.add(name)
@@ -107,6 +111,6 @@ export class ReportPageWriter {
 
 function pageStems(file: string, mode: string): { readonly short: string; readonly long: string } {
   const lab = file === '-' ? 'standard-input' : basename(file).replace(/\.md$/, '')
-  const safe = (name: string): string => name.replace(/[^\w.-]+/g, '-')
+  const safe = (name: string): string => name.replace(/[^\w.-]+/g, '-').slice(0, MAX_STEM_LENGTH)
   return { short: safe(`${lab}-${mode}`), long: safe(`${basename(dirname(file))}-${lab}-${mode}`) }
 }

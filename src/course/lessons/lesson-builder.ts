@@ -17,7 +17,11 @@ import type { LessonProgress } from './progress-store.ts'
 export function chooseRun({ file, lab }: LabSource, mode: string | null): LabRun {
   const found = mode === null ? lab.runs[0] : lab.runs.find((run) => run.mode === mode || run.protocolPath === resolve(mode))
   if (found !== undefined) return found
-  throw new UsageError(`${file} does not support the mode ${mode}. Its modes are: ${lab.runs.map((run) => run.mode).join(', ')}`)
+  throw new UsageError(`${file} does not support the mode ${mode}. Its modes are: ${modesOf(lab).join(', ')}`)
+}
+
+function modesOf({ runs }: LabSource['lab']): readonly string[] {
+  return [...new Set(runs.map(({ mode }) => mode))]
 }
 
 export function createLesson({ file, lab }: LabSource, { mode, parts }: LabRun): Lesson {
@@ -25,7 +29,7 @@ export function createLesson({ file, lab }: LabSource, { mode, parts }: LabRun):
     file,
     title: lab.title,
     mode,
-    otherModes: lab.runs.map((run) => run.mode).filter((name) => name !== mode),
+    otherModes: modesOf(lab).filter((name) => name !== mode),
     command: playCommand(file, lab.runs[0]?.mode === mode ? null : mode),
     parts,
     blockMs: new Map(parts.flatMap((part, at) => (part.kind === 'lab' ? [[at, estimateBlockMs(part)]] : []))),

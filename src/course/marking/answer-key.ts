@@ -2,6 +2,7 @@
 
 import { readMarkdown } from '../../lab/language/lab-file/lab-file-splitter.ts'
 import type { LabBlock, Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
+import { hasConfigurations } from '../../lab/language/lab-file/lab-file-types.ts'
 import { readPrediction } from '../../lab/language/lab-file/prediction-parser.ts'
 import { type LabSource, readLabs } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -48,6 +49,8 @@ export function readAnswerKey(path: string, separatesHidden = false): AnswerKey 
     if (maxPoints.get(name) === 0 && !maxPoints.has(`${name}${HIDDEN_SUFFIX}`))
       throw new UsageError(`${source.file}:${fence.line}: this "lab todo" block needs a "lab check ${name}" block that checks it`)
   }
+  if (hasConfigurations(source.lab))
+    throw new UsageError(`${source.file}: an answer key cannot have a matrix. Give each mode one set of settings`)
   return {
     source,
     todos,

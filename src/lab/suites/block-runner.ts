@@ -1,5 +1,5 @@
 /** Runs the blocks of a lab file command by command, and records the answers in each block's state. Both `run` and `play` use it. */
-import type { CaseResult, CommandResult } from '../../report/result.ts'
+import type { CaseResult, CommandProgress, CommandResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, isEnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
@@ -22,6 +22,8 @@ export interface BlockRunnerOptions {
   /** Awaited before each command in interactive play. Returns the step to run, since a student may type an equivalent command. */
   before?(block: BlockState, step: LabStep): Promise<LabStep>
   onJudged?(block: BlockState, result: CommandResult): void
+  /** Called when a command starts, and again with its answer. */
+  readonly onCommand?: ((progress: CommandProgress) => void) | undefined
 }
 
 export class BlockRunner {
@@ -94,6 +96,8 @@ export class BlockRunner {
     const unlisten = lab.on('event', (event) => {
       if (event.type === 'late' && event.commandId === commandId && typeof event.lateMs === 'number') lateMs = event.lateMs
     })
+    const progress = { command: step.command.text, isBackground: step.command.background === true }
+    this.#options.onCommand?.({ ...progress, answer: null })
     try {
       // In interactive play, the student can resume stopped time.
       const blocksInput = this.#options.before === undefined
@@ -101,6 +105,7 @@ export class BlockRunner {
       const timing = { ms: clock.nowMs() - startedMs, lateMs }
       const isCut = signal.aborted
       const result = block.judge(step, await compareAnswer(lab, step, answer), timing, isCut)
+      this.#options.onCommand?.({ ...progress, answer: result.actual })
       this.#options.onJudged?.(block, result)
       if (lab.run.failure !== null)
         failBlockWithError(block, new EnvironmentFailure(`the lab stopped on an error: ${lab.run.failure.message}`))

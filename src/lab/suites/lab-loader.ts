@@ -1,6 +1,7 @@
 /** Finds, reads and parses lab files, and reports all their problems before any cluster starts. */
 
 import { accessSync, constants, readdirSync, statSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { checkCatalog } from '../../checkers/catalog.ts'
 import { modes } from '../../modes/core-modes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
@@ -14,6 +15,7 @@ import { isLabText, type LabContext, type LabParseResult, parseLab } from '../la
 import { firstNonAsciiCommandLine } from '../language/lab-file/lab-file-splitter.ts'
 import { describeLabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
 import { findSkippedBlocks } from '../language/lab-file/malformed-block-finder.ts'
+import { parseMatrix } from '../language/lab-file/matrix.ts'
 import { parseLine } from '../language/parser/command-parser.ts'
 import { nearestWord } from '../language/spelling-suggestions.ts'
 import { UsageError } from '../usage-error.ts'
@@ -22,6 +24,7 @@ import { readTextFile, type TextFile } from './encoding-aware-file.ts'
 import { findMarkdownFiles, isMarkdown, pathKindOf } from './markdown-files.ts'
 import { LabProtocols } from './protocol-file-loader.ts'
 import { asksForStrict, findLabWithoutMode, findMisnamedLab, type SkippedLab } from './skipped-files.ts'
+import { filterFlagsOf, selectsFile, selectsRun, type TestFilter } from './test-filter.ts'
 
 export interface LabSource {
   /** The path for display: relative to the working directory, or `-` for standard input. */
@@ -34,7 +37,7 @@ export interface LabSource {
   readonly warnings?: readonly LabWarning[]
 }
 
-export interface LabSelection extends Pick<LabContext, 'appSettings'> {
+export interface LabSelection extends Pick<LabContext, 'appSettings' | 'overrides'>, TestFilter {
   /** Files, folders, or names of bundled labs. `-` stands for the text in `stdin`. */
   readonly paths: readonly string[]
   readonly stdin: string | null
@@ -48,6 +51,8 @@ export interface LabSelection extends Pick<LabContext, 'appSettings'> {
   readonly warn?: (warning: LabWarning) => void
   /** Whether the selection may hold no lab, because the caller has other tests to run. */
   readonly mayBeEmpty?: boolean
+  /** Whether the labs' expected answers will be rewritten, which needs all configurations of a lab. */
+  readonly update?: boolean
 }
 
 type Warn = (warning: LabWarning) => void
@@ -61,19 +66,54 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
   const files: ParsedFile[] = []
   const warnings: LabWarning[] = []
   for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection, (warning) => warnings.push(warning))))
-    files.push({ ...read, ...(await protocols.parseLab(read.text, read.file, context)) })
-  const labs = selectLabs(files, selection, warnings)
+    if (selectsFile(selection, read.file)) files.push({ ...read, ...(await protocols.parseLab(read.text, read.file, context)) })
+  const labs = await configureLabs(selectLabs(files, selection, warnings), selection, protocols)
   const builtIn = selection.mode === undefined ? undefined : labs.find((lab) => !lab.protocols?.some(({ source }) => source !== undefined))
   if (builtIn !== undefined)
     throw new UsageError(`--mode replaces a lab's protocol file, but ${builtIn.file} has no protocol file. Leave out --mode`)
-  const [unused] = labs.some(({ lab }) => lab.runs.some(({ settings }) => 'app-dir' in settings && hasApp(settings)))
-    ? []
-    : (selection.appSettings ?? [])
+  const [unused] =
+    (labs.length === 0 && filterFlagsOf(selection).length > 0) ||
+    labs.some(({ lab }) => lab.runs.some(({ settings }) => 'app-dir' in settings && hasApp(settings)))
+      ? []
+      : (selection.appSettings ?? [])
   if (unused !== undefined)
     throw new UsageError(
       `no lab here can use --${unused.name}: this option works only together with --app, in a mode with real servers such as etcd`,
     )
   return labs
+}
+
+/** Parses the selected labs again with the command line's configurations, which need not fit the labs that are left out. */
+async function configureLabs(labs: readonly LabSource[], selection: LabSelection, loader: LabProtocols): Promise<readonly LabSource[]> {
+  if (selection.overrides === undefined && filterFlagsOf(selection).length === 0) return labs
+  const configured: LabSource[] = []
+  const problems: string[] = []
+  for (const source of labs) {
+    const { file, text, lab } = source
+    const { parsed, protocols } = await loader.parseLab(text, file, {
+      ...labContext,
+      appSettings: selection.appSettings,
+      overrides: selection.overrides ?? failedConfigurations(selection, file),
+      selects: (name) => selectsRun(selection, file, lab.title, name),
+    })
+    if (!parsed.ok) problems.push(...parsed.problems.map(describeLabProblem))
+    else if (parsed.lab.runs.length === 0) continue
+    else if (selection.update === true && runNamesOf(parsed.lab).join() !== runNamesOf(lab).join())
+      problems.push(`${file}: --update must run exactly the lab's own configurations, since they share its answers. Select the whole lab`)
+    else configured.push({ ...source, lab: parsed.lab, protocols })
+  }
+  if (problems.length > 0) throw new UsageError(problems.join('\n'))
+  return configured
+}
+
+function runNamesOf({ runs }: LabText): readonly string[] {
+  return runs.map(({ mode, configuration }) => configuration?.name ?? mode)
+}
+
+/** Restores the configurations that failed, which may have come from an earlier command line. */
+function failedConfigurations({ failed = [] }: LabSelection, file: string): LabContext['overrides'] {
+  const parsed = parseMatrix(failed.flatMap((test) => (test.file === resolve(file) ? (test.configuration ?? []) : [])).join(';'))
+  return parsed.ok ? { matrix: parsed.value } : undefined
 }
 
 /** Reads labs of built-in modes. Throws a UsageError with one `file:line:` message per problem. */

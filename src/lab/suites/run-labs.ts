@@ -17,6 +17,7 @@ import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
 import { editTextFile } from './encoding-aware-file.ts'
+import { isSameTest, type TestId, writeFailedTests } from './failed-tests.ts'
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import { pathKindOf } from './markdown-files.ts'
 import { writeSuiteResult } from './result-files.ts'
@@ -49,6 +50,10 @@ export interface RunLabsRequest extends LabSelection {
   readonly course?: Course | undefined
   /** Whether to look for no schedule files. A lab's own command `run` must not load the protocol that such a file names. */
   readonly labsOnly?: boolean
+  /** Whether to report each command and each answer. */
+  readonly verbose?: boolean
+  /** Whether to store what did not pass, for `--failed`. */
+  readonly recordsFailures?: boolean
 }
 
 /** How often `--until-fail` repeats the labs at most, unless `--repeat` is given. */
@@ -83,7 +88,11 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
   if (recursive !== undefined) throw new Refusal(`${recursive.file} runs itself`)
   const request = given.bin === undefined ? given : { ...given, binModes: modesForBin(given.bin, labs) }
   for (const source of sources) for (const labRun of source.lab.runs) runOptionsForLab({ source, labRun }, request)
+  // If the process is killed, this first record stays, in which nothing has passed.
+  recordFailures(tests, [], request)
   const results = await runTasks(allTasks(tests, request), request, report, signal)
+  const unrecorded = recordFailures(tests, results.suites, request)
+  if (unrecorded !== null) request.note?.(unrecorded)
   return {
     version: packageVersion(),
     node: process.version,
@@ -96,6 +105,25 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
     ...(request.shard === undefined ? {} : { shards: [formatCiSlice(request.shard)] }),
     ms: performance.now() - startedMs,
   }
+}
+
+/** A test that never started, as after `--bail`, has not passed either. Returns a warning if the record cannot be replaced. */
+function recordFailures(
+  tests: readonly (LabSource | LoadedSchedule)[],
+  suites: readonly SuiteResult[],
+  request: RunLabsRequest,
+): string | null {
+  if (request.recordsFailures !== true) return null
+  const planned = tests.flatMap<TestId>((test) =>
+    'lab' in test
+      ? test.lab.runs.map(({ mode, configuration }) => ({ file: test.file, mode, configuration: configuration?.name }))
+      : { file: test.file, mode: test.mode.name },
+  )
+  const failed = (request.failed ?? planned).filter((test) => {
+    const rounds = suites.filter((suite) => isSameTest(suite, test))
+    return rounds.length === 0 || rounds.some((suite) => exitOfSuite(suite) !== 0)
+  })
+  return writeFailedTests(failed, request.baseDir)
 }
 
 export function runLabFile(
@@ -143,8 +171,20 @@ async function runTasks(
     }
   }
   await Promise.all(Array.from({ length: Math.max(1, request.jobs) }, worker))
-  if (request.update) for (const [source, given] of answers) unwritten.push(...collectWriteError(() => rewriteAnswers(source, given)))
-  return { suites: suites.filter((suite) => suite !== undefined), ...(unwritten.length === 0 ? {} : { unwritten }) }
+  const ended = suites.filter((suite) => suite !== undefined)
+  for (const [source, given] of request.update ? answers : []) {
+    if (hasAllAnswers(source, ended)) unwritten.push(...collectWriteError(() => rewriteAnswers(source, given)))
+    else request.note?.(`${source.file} is not updated, because some of its configurations did not run to the end`)
+  }
+  return { suites: ended, ...(unwritten.length === 0 ? {} : { unwritten }) }
+}
+
+/** The configurations of a matrix share the expected answers, so the answers of only some would make the others fail. */
+function hasAllAnswers({ file, lab }: LabSource, suites: readonly SuiteResult[]): boolean {
+  const complete = suites.filter((suite) => suite.file === file && suite.cases.every(({ status }) => status === 'passed'))
+  return lab.runs.every(
+    ({ configuration }) => configuration === undefined || complete.some((suite) => suite.configuration === configuration.name),
+  )
 }
 
 function* allTasks(tests: readonly (LabSource | LoadedSchedule)[], request: RunLabsRequest): Generator<SuiteTask, undefined> {
@@ -169,7 +209,8 @@ async function runTask(
     return { result: await runScheduleSuite(task, report, signal), unkept: [], answers: [] }
   }
   const { source, labRun, round, of } = task
-  report({ type: 'suite-start', file: source.file, title: source.lab.title, mode: labRun.mode, round, of })
+  const suite = { file: source.file, mode: labRun.mode, ...(labRun.configuration && { configuration: labRun.configuration.name }), round }
+  report({ type: 'suite-start', ...suite, title: source.lab.title, of })
   const outcome = await runSuite({
     source,
     labRun,
@@ -182,6 +223,7 @@ async function runTask(
     skipsMissingProgram: process.env.SPLITBRAIN_REQUIRE_SERVERS !== '1',
     signal,
     onBlock: (result) => report({ type: 'case-end', mode: labRun.mode, result }),
+    ...(request.verbose === true && { onCommand: (progress) => report({ type: 'command', ...suite, ...progress }) }),
   })
   const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(outcome.result))])]
   report({ type: 'suite-end', result: outcome.result })
@@ -213,16 +255,19 @@ export function runOptionsForLab(
 ): RunOptions {
   const mode = modeOf(source, labRun)
   const labDir = resolve(dirname(source.file))
-  const given = [
-    ...labRun.given,
+  const ofFlags = [
     ...(seed === null ? [] : [{ name: 'seed', value: seed }]),
     ...(bin !== undefined && takesBin(mode) && binModes?.includes(mode.name) !== false
       ? [{ name: 'bin', value: bin === 'auto' ? bin : resolve(bin) }]
       : []),
   ]
+  const clash = ofFlags.find(({ name, value }) =>
+    labRun.configuration?.settings.some((own) => own.name === name && ![value, 'random'].includes(own.value)),
+  )
+  if (clash !== undefined) throw new UsageError(`${source.file}: the configuration sets ${clash.name}. Leave out --${clash.name}`)
   try {
     return {
-      ...optionsFromSettings(mode, given, labDir),
+      ...optionsFromSettings(mode, [...labRun.given, ...ofFlags], labDir),
       labDir,
       baseDir: baseDir ?? process.cwd(),
       patience,

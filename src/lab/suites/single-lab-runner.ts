@@ -12,16 +12,17 @@ import type { RecordedAnswer } from '../language/answers/answer-update.ts'
 import type { LabBlock, LabRun } from '../language/lab-file/lab-file-types.ts'
 import { STALL_REPORT_DELAY_MS, watchStalls } from '../run/host/stall-detector.ts'
 import type { RunOptions } from '../run/run-options.ts'
-import { BlockRunner, emitBlockStatus, failBlockWithError } from './block-runner.ts'
+import { BlockRunner, type BlockRunnerOptions, emitBlockStatus, failBlockWithError } from './block-runner.ts'
 import { type AnswerRule, BlockState } from './block-state.ts'
 import { runFinalChecks } from './final-checks.ts'
 import { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
+import { summariseRequests } from './request-summary.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
 import { writeLabText } from './result-files.ts'
 import { type ApplicationResult, applicationResultOf, buildSuiteResult, healthTimelineOf, operationCountsOf } from './suite-result.ts'
 
-export interface SuiteOptions {
+export interface SuiteOptions extends Pick<BlockRunnerOptions, 'onCommand'> {
   readonly source: LabSource
   readonly labRun: LabRun
   readonly run: RunOptions
@@ -82,6 +83,7 @@ class SuiteRunner {
   #resetCheckStartMs: number | null = null
   #verdicts: SuiteResult['verdicts'] = []
   #operations: SuiteResult['operations'] = { ok: 0, fail: 0, info: 0 }
+  #requests: SuiteResult['requests']
   readonly #writeErrors: string[] = []
 
   constructor(options: SuiteOptions) {
@@ -168,6 +170,7 @@ class SuiteRunner {
       this.#verdicts = this.#incidents.verdicts
       this.#operations = operationCountsOf(lab)
       const { signal, source, labRun } = this.#options
+      if (labRun.configuration !== undefined) this.#requests = summariseRequests(lab.run.history.events(), lab.run.clock.nowNs())
       if (this.#shouldContinue) warnOfOpenTransactions(lab)
       // The recovery of the final checks would end a violation that `always … within` is still timing.
       if (this.#isStrict && this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })
@@ -219,6 +222,7 @@ class SuiteRunner {
       signal: this.#stopping.signal,
       nowNs: () => this.#clock.nowNs(),
       cut: () => (this.#cut === 'none' ? null : INTERRUPTION_LABELS[this.#cut]),
+      onCommand: this.#options.onCommand,
       onOver: (block) => this.#report(block),
     })
   }
@@ -264,6 +268,7 @@ class SuiteRunner {
       application: this.#application,
       verdicts: this.#verdicts,
       operations: this.#operations,
+      requests: this.#requests,
       healthTimeline,
       cut: this.#cut,
       folder: lab?.folder ?? null,

@@ -11,6 +11,7 @@ import { scriptWarnings } from '../exercised/script-warnings.ts'
 import { countCrashes, rpoTest, tallyWrites } from '../expect/application-facts.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
+import { formatConfiguration } from '../language/lab-file/matrix.ts'
 import type { Run } from '../run/run.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { BlockState } from './block-state.ts'
@@ -36,6 +37,7 @@ export interface SuiteResultInput {
   readonly exercised: SuiteResult['exercised']
   readonly verdicts: SuiteResult['verdicts']
   readonly operations: SuiteResult['operations']
+  readonly requests?: SuiteResult['requests']
   readonly healthTimeline: readonly HealthSpan[]
   readonly application?: ApplicationResult
   readonly cut: EarlyEnd
@@ -61,6 +63,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     file,
     title: lab.title,
     mode: labRun.mode,
+    ...(labRun.configuration && { configuration: labRun.configuration.name, configurationIndex: labRun.configuration.index }),
     nodes: run.nodes,
     seed: String(run.seed),
     settings: Object.fromEntries(run.given.map(({ name, value }) => [name, value])),
@@ -73,6 +76,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...(exercised !== undefined && { exercised }),
     verdicts,
     operations,
+    ...(input.requests && { requests: input.requests }),
     ribbon: healthTimeline,
     ...application,
     ...recoveryOf(labRun, cases),
@@ -82,11 +86,17 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     incidents: witness.incidents,
     hostLoss: witness.hostLoss,
     cut,
-    reproduce: reproductionCommand(file, String(run.seed), patience) + strictFlag + appFlags,
+    reproduce: reproductionCommand(file, String(run.seed), patience) + matrixFlag(labRun) + strictFlag + appFlags,
     folder,
     ...(earlier.length === 0 ? {} : { earlier }),
     ms,
   }
+}
+
+/** Returns the flag that selects this one of a lab's runs. */
+function matrixFlag({ mode, configuration, hasOtherModes }: LabRun): string {
+  if (configuration === undefined && hasOtherModes !== true) return ''
+  return ` --matrix ${shellQuote(configuration?.name ?? formatConfiguration(mode, []))}`
 }
 
 export function reproductionCommand(file: string, seed: string, patience: number): string {

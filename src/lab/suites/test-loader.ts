@@ -4,10 +4,13 @@ import { dirname, join, resolve } from 'node:path'
 import { FOLDER_SCHEDULE, isSchedulePath } from '../../events/saved-steps.ts'
 import type { LoadedSchedule } from '../../modes/load-schedule.ts'
 import { MARK_FILE } from '../../report/recording/simulated-run-writer.ts'
+import type { CiSlice } from '../../util/ci-slice.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
+import { hasConfigurations } from '../language/lab-file/lab-file-types.ts'
 import { UsageError } from '../usage-error.ts'
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import { findMarkdownFiles, pathKindOf } from './markdown-files.ts'
+import { filterFlagsOf, selectsFile, selectsRun } from './test-filter.ts'
 
 export interface Tests {
   readonly labs: readonly LabSource[]
@@ -15,19 +18,35 @@ export interface Tests {
 }
 
 /** Loads the protocols too, which runs their code. A schedule has no tags, so a tag selects none. */
-export async function loadTests(selection: LabSelection): Promise<Tests> {
+export async function loadTests(selection: LabSelection & { readonly shard?: CiSlice }): Promise<Tests> {
   const { paths, tags, mode } = selection
   const isScheduleFile = (path: string): boolean => isSchedulePath(path) && pathKindOf(path) !== 'folder'
   const files = tags.length > 0 ? [] : paths.flatMap((path) => (isScheduleFile(path) ? [path] : schedulesIn(path)))
-  const labs = await loadLabs({ ...selection, paths: paths.filter((path) => !isScheduleFile(path)), mayBeEmpty: files.length > 0 })
+  const filters = filterFlagsOf(selection)
+  const mayBeEmpty = files.length > 0 || filters.length > 0
+  const labs = await loadLabs({ ...selection, paths: paths.filter((path) => !isScheduleFile(path)), mayBeEmpty })
   const schedules: LoadedSchedule[] = []
-  for (const file of files) {
-    const loaded = await (await import('../../modes/load-schedule.ts')).loadSchedule(displayPath(resolve(file)), { mode })
+  for (const file of files.map((path) => displayPath(resolve(path)))) {
+    if (!selectsFile(selection, file)) continue
+    const loaded = await (await import('../../modes/load-schedule.ts')).loadSchedule(file, { mode })
+    if (!selectsRun(selection, file, scheduleTitle(loaded), loaded.mode.name)) continue
+    if (selection.overrides !== undefined)
+      throw new UsageError(`${file} is a schedule, whose mode and settings are fixed. Leave it out with --exclude`)
     if (mode !== undefined && !loaded.namesFile)
       throw new UsageError(`--mode replaces a schedule's protocol file, but ${loaded.file} has no protocol file. Leave out --mode`)
     schedules.push(loaded)
   }
-  return { labs, schedules }
+  if (labs.length + schedules.length === 0 && filters.length > 0)
+    throw new UsageError(
+      `nothing to run: no lab in ${paths.join(', ')} is left by ${[...filters, ...(tags.length > 0 ? ['--tag'] : [])].join(' and ')}`,
+    )
+  return { labs: selection.shard === undefined || selection.update === true ? labs : labs.flatMap(splitMatrix), schedules }
+}
+
+/** Makes each configuration a test of its own, so that `--shard` spreads a matrix over the machines. */
+function splitMatrix(source: LabSource): readonly LabSource[] {
+  const { lab } = source
+  return hasConfigurations(lab) ? lab.runs.map((run) => ({ ...source, lab: { ...lab, runs: [run] } })) : [source]
 }
 
 export function scheduleTitle({ violates, bug }: LoadedSchedule): string {

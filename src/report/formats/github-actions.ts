@@ -1,11 +1,13 @@
 /** Formats results for GitHub Actions: annotations on the lines of lab files, and the Markdown step summary. */
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
+import { COMPARISON_COLUMNS, comparisonOf } from '../comparison-table.ts'
 import { statusOfCheck, suiteLabel, unexplainedIncidents } from '../exit-codes.ts'
 import { adviceOf, FAILOVER_COLUMNS, failoverCells, isFailoverSuite } from '../failover-table.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
+import { runName } from '../run-name.ts'
 import { type RunWarning, warningsOfRun } from '../run-warnings.ts'
-import { verdictTableOf } from '../verdict-table.ts'
+import { verdictTableOf, withoutConfigurations } from '../verdict-table.ts'
 import {
   describeEarlyEnd,
   failureLocation,
@@ -67,7 +69,7 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
   const annotation = (title: string, why: string, { file, line } = { file: suite.file, line: 1 }): Annotation => ({
     file,
     line,
-    title: `${title} [${suite.mode}]`,
+    title: `${title} [${runName(suite)}]`,
     message: [why, ...adviceOf(suite), suite.reproduce].join('\n'),
   })
   const blocks = suite.cases.filter((one) => one.status !== 'passed' && one.status !== 'skipped')
@@ -88,7 +90,7 @@ interface TableLayout {
 
 const FAILOVER_LAYOUT: TableLayout = {
   head: ['fault', 'mode', 'result', ...FAILOVER_COLUMNS, 'advice'],
-  cellsOf: (suite) => [suite.title, suite.mode, suiteLabel(suite), ...failoverCells(suite), adviceOf(suite).join(' ')],
+  cellsOf: (suite) => [suite.title, runName(suite), suiteLabel(suite), ...failoverCells(suite), adviceOf(suite).join(' ')],
 }
 
 function labLayout({ suites }: RunResult): TableLayout {
@@ -96,7 +98,7 @@ function labLayout({ suites }: RunResult): TableLayout {
   return {
     head: ['lab', 'mode', 'result', 'time', 'observed health', ...(hasExercised ? ['exercised'] : [])],
     cellsOf: (suite) => [
-      ...[suite.title, suite.mode, suiteLabel(suite), formatReportDuration(suite.ms), formatHealthTimeline(suite.ribbon)],
+      ...[suite.title, runName(suite), suiteLabel(suite), formatReportDuration(suite.ms), formatHealthTimeline(suite.ribbon)],
       ...(hasExercised ? [suite.exercised === undefined ? '–' : describeExercised(suite.exercised)] : []),
     ],
   }
@@ -130,23 +132,38 @@ function warningList(warnings: readonly RunWarning[]): readonly string[] {
   return ['', `**Warnings**${consequence}`, '', ...items, ...(others === 0 ? [] : [`- and ${others} more`])]
 }
 
-/** Adds a verdict table for each lab that ran in several modes, until the size limit is reached. */
+/** Adds a verdict table for each lab that ran in several modes or configurations, until the size limit is reached. */
 function modeComparisonTables(run: RunResult, maxChars: number): readonly string[] {
   const lines: string[] = []
   let remaining = maxChars
-  for (const { title, result, verdicts } of verdictTableOf(run).labs) {
-    if (verdicts.length === 0) continue
-    const modes = Object.keys(result)
-    const row = (cells: readonly string[]): string => `| ${cells.map(escapeCell).join(' | ')} |`
-    const body = [{ name: 'result', byMode: result }, ...verdicts].map(({ name, byMode }) =>
-      row([name, ...modes.map((mode) => byMode[mode] ?? '–')]),
-    )
-    const table = ['', row([title, ...modes]), `|${'---|'.repeat(modes.length + 1)}`, ...body]
+  for (const table of [...configurationTables(run), ...modeTables(run)]) {
     remaining -= table.join('\n').length
     if (remaining < 0) break
     lines.push(...table)
   }
   return lines
+}
+
+function configurationTables(run: RunResult): readonly (readonly string[])[] {
+  const { labs = [], notes = [] } = comparisonOf(run) ?? {}
+  return labs.map(({ title, rows }) => [...markdownTable([title, ...COMPARISON_COLUMNS.slice(1)], rows), '', ...notes.map(escapeCell)])
+}
+
+function modeTables(run: RunResult): readonly (readonly string[])[] {
+  const labs = verdictTableOf(withoutConfigurations(run)).labs.filter(({ verdicts }) => verdicts.length > 0)
+  return labs.map(({ title, result, verdicts }) => {
+    const modes = Object.keys(result)
+    const rows = [{ name: 'result', byMode: result }, ...verdicts].map(({ name, byMode }) => [
+      name,
+      ...modes.map((mode) => byMode[mode] ?? '–'),
+    ])
+    return markdownTable([title, ...modes], rows)
+  })
+}
+
+function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
+  const row = (cells: readonly string[]): string => `| ${cells.map(escapeCell).join(' | ')} |`
+  return ['', row(head), `|${'---|'.repeat(head.length)}`, ...rows.map(row)]
 }
 
 /** Matches GitHub Markdown's inline markup: emphasis, code, links, images, HTML, entities, tables, math and autolinks. */

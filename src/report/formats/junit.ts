@@ -4,11 +4,13 @@
  * JUnit has no warnings, so a strict warning is a `failure` too, and any other is a line of output.
  */
 import { alignColumns } from '../../util/aligned-columns.ts'
+import { comparisonLines, comparisonOf } from '../comparison-table.ts'
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { characterReference, escapeMarkup } from '../markup-escaping.ts'
 import type { CaseResult, CaseStatus, RunResult, SuiteResult } from '../result.ts'
+import { runName } from '../run-name.ts'
 import { selectionWarningsOf } from '../run-warnings.ts'
-import { tableCells, verdictTableOf } from '../verdict-table.ts'
+import { tableCells, verdictTableOf, withoutConfigurations } from '../verdict-table.ts'
 import type { LabWarning } from '../warning.ts'
 import {
   describeEarlyEnd,
@@ -95,11 +97,14 @@ function warningOutput(warnings: readonly LabWarning[]): readonly string[] {
 
 /** If any lab ran in several modes, returns an extra suite without tests, whose output is the table that compares the modes' verdicts. */
 function tableSuite(run: RunResult): readonly string[] {
-  const table = verdictTableOf(run)
-  if (table.labs.every(({ verdicts }) => verdicts.length === 0)) return []
+  const table = verdictTableOf(withoutConfigurations(run))
+  const comparison = comparisonOf(run)
+  const lines = table.labs.some(({ verdicts }) => verdicts.length > 0) ? alignColumns(tableCells(table)) : []
+  if (comparison !== null) lines.push(...comparisonLines(comparison))
+  if (lines.length === 0) return []
   return [
     '  <testsuite name="verdicts, modes side by side" tests="0" failures="0" errors="0" skipped="0" time="0">',
-    `    <system-out>${escapeText(alignColumns(tableCells(table)).join('\n'))}</system-out>`,
+    `    <system-out>${escapeText(lines.join('\n'))}</system-out>`,
     '  </testsuite>',
   ]
 }
@@ -139,8 +144,8 @@ function className(file: string): string {
     .join('.')
 }
 
-function modeAndRound({ mode, round }: SuiteResult): string {
-  return `[${mode}]${round > 1 ? ` round ${round}` : ''}`
+function modeAndRound({ round, ...suite }: SuiteResult): string {
+  return `[${runName(suite)}]${round > 1 ? ` round ${round}` : ''}`
 }
 
 /** Returns the test cases with a number added to repeated names, because CI systems keep only one case per class and name. */

@@ -5,12 +5,14 @@ import { unreachable } from '../../protocol/assert.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
+import { comparisonLines, comparisonOf } from '../comparison-table.ts'
 import { countSuites, exit, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { adviceOf, failoverTableOf, isFailoverSuite } from '../failover-table.ts'
 import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
+import { runName } from '../run-name.ts'
 import { warningsOfRun } from '../run-warnings.ts'
-import { tableCells, verdictTableOf } from '../verdict-table.ts'
+import { tableCells, verdictTableOf, withoutConfigurations } from '../verdict-table.ts'
 import {
   commandAtEarlyEnd,
   failureLines,
@@ -35,6 +37,8 @@ export function progressLines(event: RunEvent, jobs: number): readonly string[] 
   switch (event.type) {
     case 'suite-start':
       return jobs > 1 ? [] : ['', suiteTitle(event)]
+    case 'command':
+      return commandLines(event, jobs)
     case 'case-end':
       return jobs > 1 ? [] : [caseLine(event.result)]
     case 'suite-end':
@@ -46,8 +50,17 @@ export function progressLines(event: RunEvent, jobs: number): readonly string[] 
   }
 }
 
-function suiteTitle({ file, title, mode, round }: Pick<SuiteResult, 'file' | 'title' | 'mode' | 'round'>): string {
-  return `${file}  ${title}  [${mode}]${round > 1 ? `  round ${round}` : ''}`
+/** Commands are printed at once, so in parallel runs each line names its suite. A background answer repeats its command. */
+function commandLines(event: Extract<RunEvent, { type: 'command' }>, jobs: number): readonly string[] {
+  const { file, round, command, isBackground, answer } = event
+  const lab = file.replace(/\.md$/, '').split('/').slice(-2).join('/')
+  const prefix = jobs > 1 ? `${lab} [${runName(event)}]${round > 1 ? ` round ${round}` : ''} | ` : '    '
+  const lines = answer === null ? [`> ${command}`] : `${isBackground ? `(${command}) ` : ''}${answer}`.split('\n')
+  return lines.map((line) => prefix + line)
+}
+
+function suiteTitle({ file, title, round, ...suite }: Pick<SuiteResult, 'file' | 'title' | 'mode' | 'configuration' | 'round'>): string {
+  return `${file}  ${title}  [${runName(suite)}]${round > 1 ? `  round ${round}` : ''}`
 }
 
 function caseLine(result: CaseResult): string {
@@ -119,9 +132,18 @@ function worstStall({ stalls }: SuiteResult): string {
   return `${stallLine(worst)}, the longest of ${stalls.length}`
 }
 
+function tableLines(run: RunResult): readonly string[] {
+  if (isFailoverSuite(run)) return alignColumns(failoverTableOf(run))
+  const others = withoutConfigurations(run)
+  const lines = alignColumns(tableCells(verdictTableOf(others)))
+  const comparison = comparisonOf(run)
+  if (comparison === null) return lines
+  return [...(others.suites.length === 0 ? [] : [...lines, '']), ...comparisonLines(comparison)]
+}
+
 /** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. All warnings follow the table. */
 export function formatVerdictTable(run: RunResult): readonly string[] {
-  const lines = alignColumns(isFailoverSuite(run) ? failoverTableOf(run) : tableCells(verdictTableOf(run)))
+  const lines = tableLines(run)
   const passed = countSuites(run, 'passed')
   const skipped = countSuites(run, 'skipped')
   const skipReasons = new Set(run.suites.flatMap((suite) => suite.skipped ?? []))

@@ -1,12 +1,14 @@
 /** Renders the index page of a multi-lab report, with one row and link per suite (one lab run in one mode). */
 import { plural } from '../../util/plural.ts'
+import { COMPARISON_COLUMNS, comparisonOf } from '../comparison-table.ts'
 import { countSuites, exitCodeLabel, exitOfRun, suiteLabel } from '../exit-codes.ts'
 import { adviceOf, FAILOVER_COLUMNS, failoverCells, isFailoverSuite } from '../failover-table.ts'
 import { formatHealthTimeline, formatReportDuration } from '../formats/reporter-phrases.ts'
 import { describeExercised } from '../formats/scope-phrases.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
+import { runName } from '../run-name.ts'
 import { warningsOfRun } from '../run-warnings.ts'
-import { html } from './html.ts'
+import { type Html, html } from './html.ts'
 import { warningsSection } from './sections/warnings.ts'
 import { badgeToneOf, statusBadge } from './status-badge.ts'
 import { PAGE_STYLES } from './styles.ts'
@@ -38,8 +40,19 @@ export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
     const name = `${suite.title}${suite.round > 1 ? `, round ${suite.round}` : ''}`
     const link = file === null ? html`${name}` : html`<a href="${encodeURI(file)}">${name}</a>`
     const warned = suite.warnings?.length ? html`, <a href="#warnings">${plural(suite.warnings.length, 'warning')}</a>` : null
-    return html`<tr><th scope="row">${link}</th><td>${suite.mode}</td><td>${statusBadge(badgeToneOf(result), result)}${warned}</td><td class="number">${formatReportDuration(suite.ms)}</td>${cellsOf(suite).map((cell) => html`<td>${cell}</td>`)}</tr>
+    return html`<tr><th scope="row">${link}</th><td>${runName(suite)}</td><td>${statusBadge(badgeToneOf(result), result)}${warned}</td><td class="number">${formatReportDuration(suite.ms)}</td>${cellsOf(suite).map((cell) => html`<td>${cell}</td>`)}</tr>
 `
-  })}</tbody></table></main></body></html>
+  })}</tbody></table>${comparisonSections(run)}</main></body></html>
 `.source
+}
+
+function comparisonSections(run: RunResult): readonly Html[] {
+  const { labs = [], notes = [] } = comparisonOf(run) ?? {}
+  const head = COMPARISON_COLUMNS.map((name) => html`<th scope="col">${name}</th>`)
+  const row = ([name = '', ...cells]: readonly string[]): Html =>
+    html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`
+  return labs.map(
+    ({ title, rows }) => html`<section><h2>${title}</h2>
+<table><thead><tr>${head}</tr></thead><tbody>${rows.map(row)}</tbody></table><p class="note">${notes.join(' ')}</p></section>`,
+  )
 }

@@ -82,7 +82,7 @@ function header(recording: ReportData, title: string): Html {
   const tolerates = story.tolerates === null ? '' : `, ${story.tolerates} may fail`
   return html`<header${explanation.cause === null ? null : html` class="brief"`}><p class="outcome">${outcomeBadge(recording)}</p>
 <h1>${title}</h1>
-<ul class="about"><li>mode <strong>${result?.mode ?? story.started.mode}</strong></li><li><strong>${story.started.nodes}</strong> nodes${tolerates}</li>${seed === null ? EMPTY_HTML : html`<li>seed <strong>${seed}</strong></li>`}<li>${formatReportDuration(endNs / 1e6)}</li>${started === null ? EMPTY_HTML : html`<li>${started}</li>`}${round}${bug}</ul></header>`
+<ul class="about"><li>mode <strong>${result?.configuration ?? result?.mode ?? story.started.mode}</strong></li><li><strong>${story.started.nodes}</strong> nodes${tolerates}</li>${seed === null ? EMPTY_HTML : html`<li>seed <strong>${seed}</strong></li>`}<li>${formatReportDuration(endNs / 1e6)}</li>${started === null ? EMPTY_HTML : html`<li>${started}</li>`}${round}${bug}</ul></header>`
 }
 
 /** Renders the instructions for reproducing the run. */

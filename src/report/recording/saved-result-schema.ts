@@ -11,6 +11,7 @@ import type {
   HostLoss,
   Incident,
   NamedVerdict,
+  RequestSummary,
   Stall,
   UserOutage,
   WriteCounts,
@@ -87,6 +88,8 @@ export const isSavedResult = fields<SavedResult>({
   file: text,
   title: text,
   mode: text,
+  configuration: optional(text),
+  configurationIndex: optional(number),
   nodes: number,
   seed: text,
   settings: recordOf(text),
@@ -95,6 +98,7 @@ export const isSavedResult = fields<SavedResult>({
   checks: list(check),
   verdicts: list(namedVerdict),
   operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number }),
+  requests: optional(fields<RequestSummary>({ total: number, served: number, p50Ms: nullable(number), p99Ms: nullable(number) })),
   outage: optional(
     fields<UserOutage>({
       ms: number,

@@ -9,10 +9,12 @@ import type { Mode } from '../../../protocol/mode.ts'
 import { durationLimitError, parseDuration } from '../../../util/units.ts'
 import type { SettingChange } from '../command-ast.ts'
 import type { ProtocolLookup } from '../parse-context.ts'
-import { tryParse } from '../parser/parse-errors.ts'
+import { reject, tryParse } from '../parser/parse-errors.ts'
 import { allSettings, checkSetting, completeSettings, findSettingsConflict, requireMode } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
 import { normalizeFrontMatter } from './front-matter-normalizer.ts'
+import { type Configuration, MATRIX_EXAMPLE, parseMatrix } from './matrix.ts'
+import { type ConfigurationOverrides, type PlannedRun, planRuns } from './run-plan.ts'
 
 export interface FrontMatter {
   readonly title: string | null
@@ -23,17 +25,29 @@ export interface FrontMatter {
   readonly strict: boolean
   readonly prerequisite: boolean
   readonly cure: string | null
-  readonly runs: readonly {
-    readonly mode: Mode
+  /** The names of the modes under the key `mode`. The command line may choose others. */
+  readonly modes: readonly string[]
+  readonly runs: readonly (PlannedRun & {
     readonly given: readonly SettingChange[]
     readonly settings: Readonly<Record<string, string>>
-  }[]
+  })[]
+}
+
+export interface FrontMatterContext {
+  readonly modes: readonly Mode[]
+  /** Looks up a user's protocol by path, or an on-demand mode by name. If omitted, the lab may name neither, so it can execute no user code. */
+  readonly protocolAt?: ProtocolLookup
+  /** The settings of an application, from the command line. They override the front matter in modes with real servers. */
+  readonly appSettings?: readonly SettingChange[] | undefined
+  readonly overrides?: ConfigurationOverrides | undefined
+  /** Selects runs by the name of their configuration or mode. The others are not validated. */
+  readonly selects?: (name: string) => boolean
 }
 
 export type ProblemReporter = (line: number, message: string, nearest?: string) => void
 
 export const DEFAULT_LIMIT_MS = 120_000
-const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict', 'prerequisite', 'cure']
+const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict', 'prerequisite', 'cure', 'matrix']
 /** The value of `app` in a lab that tests whichever application the command line describes. */
 const REQUIRED_APP = 'required'
 export const DESCRIBE_THE_APP =
@@ -46,14 +60,8 @@ interface Entry {
 }
 
 /** Parses front matter that starts on line `firstLine` of its file, and reports every problem. Null if no mode can be determined. */
-export function readFrontMatter(
-  text: string,
-  firstLine: number,
-  modes: readonly Mode[],
-  report: ProblemReporter,
-  protocolAt?: ProtocolLookup,
-  appSettings: readonly SettingChange[] = [],
-): FrontMatter | null {
+export function readFrontMatter(text: string, firstLine: number, context: FrontMatterContext, report: ProblemReporter): FrontMatter | null {
+  const { modes, protocolAt, appSettings = [] } = context
   const counter = new LineCounter()
   const document = parseDocument(normalizeFrontMatter(text), { lineCounter: counter, prettyErrors: false, logLevel: 'silent' })
   const lineAt = (offset: number): number => firstLine + Math.max(1, counter.linePos(offset).line) - 1
@@ -77,6 +85,11 @@ export function readFrontMatter(
   }
   // A user's protocol may have a setting with the name of a key, which keeps its meaning.
   const ownKeys = entries.filter(({ key }) => !chosen.some(({ settings }) => settings.some(({ name }) => name === key)))
+  const matrix = ownKeys.find(({ key }) => key === 'matrix')
+  const runsLine = matrix?.line ?? firstLine
+  const planned = chooseRuns(chosen, matrix, context, (message, near) => report(runsLine, message, near))
+  if (planned === null) return null
+  for (const { mode } of planned) if (!chosen.includes(mode)) reportLostSettings(entries, chosen, mode, report)
   return {
     title: textAt(entries, 'title', report),
     tags: tagsAt(entries),
@@ -86,7 +99,47 @@ export function readFrontMatter(
     strict: flagAt(ownKeys, 'strict', report),
     prerequisite: flagAt(ownKeys, 'prerequisite', report),
     cure: textAt(ownKeys, 'cure', report),
-    runs: chosen.map((mode) => runOf(mode, entries, lineAt, modes, firstLine, report, appSettings)),
+    modes: chosen.map(({ name }) => name),
+    runs: planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, report, appSettings)),
+  }
+}
+
+/** Returns null after a problem. */
+function chooseRuns(
+  labModes: readonly Mode[],
+  matrix: Entry | undefined,
+  { modes, protocolAt, overrides, selects = () => true }: FrontMatterContext,
+  report: (message: string, nearest?: string) => void,
+): readonly PlannedRun[] | null {
+  const findMode = (name: string): Mode => labModes.find((mode) => mode.name === name) ?? requireMode(modes, name, 1, protocolAt)
+  const planned = tryParse(() => {
+    const own = matrix === undefined ? undefined : readMatrix(matrix, labModes, findMode)
+    return planRuns(labModes, { ...overrides, matrix: overrides?.matrix ?? own }, findMode)
+  })
+  if (planned.ok) return planned.value.filter(({ mode, configuration }) => selects(configuration?.name ?? mode.name))
+  report(planned.error.message, planned.error.nearest)
+  return null
+}
+
+/** A lab's own matrix must cover exactly the lab's modes, so that no mode's blocks drop out unnoticed. */
+function readMatrix({ node }: Entry, labModes: readonly Mode[], findMode: (name: string) => Mode): readonly Configuration[] {
+  const rows = isSeq(node) ? node.items.map((item) => scalarText(item as Node)) : [scalarText(node)]
+  if (rows.includes(null)) reject(`the field "matrix" takes a text like ${MATRIX_EXAMPLE}, or a list of such texts`, 1)
+  const parsed = parseMatrix(rows.join('\n'))
+  if (!parsed.ok) reject(`matrix: ${parsed.error.message}`, 1)
+  const named = parsed.value.flatMap(({ mode }) => (mode === null ? labModes : [findMode(mode)]))
+  const odd = [...named, ...labModes].find((mode) => named.includes(mode) !== labModes.includes(mode))
+  if (odd !== undefined) reject(`only one of the fields "mode" and "matrix" names ${odd.name}. Add it to the other, or remove it`, 1)
+  return parsed.value
+}
+
+/** Reports the lab's settings that a mode from the command line lacks. */
+function reportLostSettings(entries: readonly Entry[], labModes: readonly Mode[], mode: Mode, report: ProblemReporter): void {
+  for (const { key, line } of entries) {
+    const hasSetting = ({ settings }: Mode): boolean => settings.some(({ name }) => name === key)
+    const owner = labModes.find(hasSetting)
+    if (owner !== undefined && !hasSetting(mode))
+      report(line, `${mode.name} has no setting ${key}. To keep it for ${owner.name} only, write ${owner.name}: {${key}: …}`)
   }
 }
 
@@ -213,7 +266,7 @@ function plainValueOf(node: Node | null): unknown {
 }
 
 function runOf(
-  mode: Mode,
+  run: PlannedRun,
   entries: readonly Entry[],
   lineAt: (offset: number) => number,
   modes: readonly Mode[],
@@ -221,6 +274,7 @@ function runOf(
   report: ProblemReporter,
   appSettings: readonly SettingChange[],
 ): FrontMatter['runs'][number] {
+  const { mode, configuration } = run
   const settings = allSettings(mode, modes).filter(({ name }) => name !== 'mode')
   const given: SettingChange[] = []
   const addSetting = (entry: Entry): void => {
@@ -239,9 +293,17 @@ function runOf(
     report(modeSection.line, `the field "${mode.name}" must list settings of that mode, as in {NAME: VALUE}`)
   if (modeSection !== undefined && isMap(modeSection.node)) for (const entry of entriesOf(modeSection.node, lineAt)) addSetting(entry)
   if (mode.driver !== undefined) given.push(...appSettings.filter(({ name }) => settings.some((setting) => setting.name === name)))
+  const names = settings.map(({ name }) => name)
+  for (const { name, value } of configuration?.settings ?? []) {
+    const owner = modes.find((other) => other.settings.some((setting) => setting.name === name))
+    const lacks = `${mode.name} has no setting ${name}`
+    if (names.includes(name)) addValue({ key: name, line: firstLine }, value)
+    else if (owner === undefined) report(firstLine, lacks, nearestWord(name, names))
+    else report(firstLine, `${lacks}. To set it only for ${owner.name}, use the matrix "${mode.name}; ${owner.name} ${name}=${value}"`)
+  }
   const complete = completeSettings(mode, given, modes)
   if (!complete.ok) report(firstLine, complete.error.message, complete.error.nearest)
   const why = complete.ok ? findSettingsConflict(mode, complete.value) : null
-  if (why !== null) report(firstLine, why)
-  return { mode, given, settings: complete.ok ? complete.value : {} }
+  if (why !== null) report(firstLine, configuration === undefined ? why : `${configuration.name}: ${why}`)
+  return { ...run, given, settings: complete.ok ? complete.value : {} }
 }

@@ -5,27 +5,23 @@ import { MODE_NAMES, modeTable } from '../../../modes/mode-table.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
 import { findModeCommand } from '../../../protocol/mode-commands.ts'
 import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
-import type { ParsedCommand, SettingChange } from '../command-ast.ts'
+import type { ParsedCommand } from '../command-ast.ts'
+import { innermostCommand } from '../command-classification.ts'
 import type { CheckDescription, LanguageContext, ProtocolLookup } from '../parse-context.ts'
 import { parseLine } from '../parser/command-parser.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
 import { clusterSetupOf, requireMode } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
-import { type FrontMatter, type ProblemReporter, readFrontMatter } from './front-matter.ts'
+import { type FrontMatter, type FrontMatterContext, type ProblemReporter, readFrontMatter } from './front-matter.ts'
 import { type Fence, type MarkdownPiece, readMarkdown, readSteps } from './lab-file-splitter.ts'
-import type { BlockRole, LabBlock, LabPart, LabProblem, LabRun, LabStep, ParsedLab } from './lab-file-types.ts'
+import type { BlockRole, LabBlock, LabConfiguration, LabPart, LabProblem, LabRun, LabStep, ParsedLab } from './lab-file-types.ts'
 import { findSkippedBlocks } from './malformed-block-finder.ts'
 import { readPrediction } from './prediction-parser.ts'
 import { parseViewDirective, type ViewName } from './view-directive.ts'
 
-export interface LabContext {
-  readonly modes: readonly Mode[]
+export interface LabContext extends FrontMatterContext {
   /** History checkers that the lab may name, in addition to those that the modes define. */
   readonly checkers?: readonly CheckDescription[]
-  /** Looks up a user's protocol by path, or an on-demand mode by name. If omitted, the lab may name neither, so it can execute no user code. */
-  readonly protocolAt?: ProtocolLookup
-  /** The settings of an application, from the command line. They override the front matter in modes with real servers. */
-  readonly appSettings?: readonly SettingChange[] | undefined
 }
 
 const NO_PROTOCOLS: ProtocolLookup = (name) =>
@@ -80,12 +76,13 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     report(first.line - 1, 'the front matter is never closed with a line ---')
     return null
   }
-  const front = readFrontMatter(first.text, first.line, context.modes, report, context.protocolAt ?? NO_PROTOCOLS, context.appSettings)
+  const front = readFrontMatter(first.text, first.line, { ...context, protocolAt: context.protocolAt ?? NO_PROTOCOLS }, report)
   if (front === null) return null
   for (const { line, why, shown } of findSkippedBlocks(text)) if (!shown) report(line, why)
   const title = front.title ?? headingOf(pieces) ?? file
   const runs = front.runs.map((run) => readRun(run, front, title, pieces, context, report))
-  if (!runs.some(({ parts }) => parts.some(({ kind }) => kind === 'lab'))) report(first.line, 'a lab needs a ```lab block with commands')
+  if (runs.length > 0 && !runs.some(({ parts }) => parts.some(({ kind }) => kind === 'lab')))
+    report(first.line, 'a lab needs a ```lab block with commands')
   const { tags, language, limitMs, checks, strict, prerequisite, cure } = front
   return {
     file,
@@ -114,8 +111,9 @@ function readRun(
   context: LabContext,
   report: ProblemReporter,
 ): LabRun {
+  const { configuration } = run
+  const { modes } = front
   const reader = new BlockParser(run.mode, run.settings, context, report)
-  const modes = front.runs.map(({ mode }) => mode.name)
   const parts: LabPart[] = []
   const exercise = pieces.some(isTodo)
   let heading = title
@@ -133,15 +131,30 @@ function readRun(
     }
   }
   reportUnmatchedChecks(parts, report)
+  if (configuration !== undefined && (configuration.settings.length > 0 || !modes.includes(run.mode.name)))
+    reportOverridingResets(parts, run.mode, configuration, report)
   const { seed } = run.settings
   return {
     mode: run.mode.name,
+    ...(configuration !== undefined && { configuration }),
+    ...(modes.length > 1 && { hasOtherModes: true }),
     ...(run.mode.source !== undefined && { protocolPath: run.mode.source.path }),
     nodes: Number(run.settings.nodes ?? 5),
     seed: seed === undefined || seed === 'random' ? null : seed,
     settings: run.settings,
     given: run.given,
     parts,
+  }
+}
+
+/** A `reset` keeps the configuration. One that replaced it would put the results of other settings under its name. */
+function reportOverridingResets(parts: readonly LabPart[], mode: Mode, { settings }: LabConfiguration, report: ProblemReporter): void {
+  for (const step of parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))) {
+    const command = innermostCommand(step.command)
+    if (command.name !== 'reset') continue
+    const changed = [...command.settings.map(({ name }) => name), ...(command.nodes === null ? [] : ['nodes'])]
+    const clash = (command.mode ?? mode.name) === mode.name ? settings.find(({ name }) => changed.includes(name))?.name : 'mode'
+    if (clash !== undefined) report(step.line, `this reset replaces "${clash}" of the chosen configuration. Set it in only one place`)
   }
 }
 
@@ -238,6 +251,8 @@ class BlockParser {
     const blockMode = words[0] !== undefined && [...all, ...modes].includes(words[0]) ? words.shift() : undefined
     if (blockMode !== undefined && !modes.includes(blockMode))
       this.#report(fence.line, `this block is for ${blockMode} mode, which is not among the lab's modes (${modes.join(', ')})`)
+    if (blockMode !== undefined && !modes.includes(this.#mode.name))
+      this.#report(1, `${this.#mode.name} would skip the blocks for ${modes.join(' and ')}. Add it to the lab's modes, with its own blocks`)
     const role = this.#role(words, fence.line)
     if (blockMode !== undefined && blockMode !== this.#mode.name) return null
     const steps = this.#steps(fence, role.kind === 'todo')

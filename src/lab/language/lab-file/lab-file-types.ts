@@ -3,7 +3,7 @@ import type { QuizQuestion } from '../../../util/markdown/quiz-question.ts'
 import type { ParsedCommand, SettingChange } from '../command-ast.ts'
 import type { ViewName } from './view-directive.ts'
 
-/** A parsed lab file. `runs` has one entry per mode: the same text, parsed with that mode's syntax. */
+/** A parsed lab file. `runs` has one entry per configuration: the same text, parsed with its mode's syntax. */
 export interface ParsedLab {
   readonly file: string
   readonly title: string
@@ -21,8 +21,20 @@ export interface ParsedLab {
   readonly runs: readonly LabRun[]
 }
 
+export interface LabConfiguration {
+  /** The mode and the settings, as in `dynamo r=1 w=1`. */
+  readonly name: string
+  /** The position among the lab's configurations. */
+  readonly index: number
+  readonly settings: readonly SettingChange[]
+}
+
 export interface LabRun {
   readonly mode: string
+  /** Present if a matrix or the command line chose the mode or a setting. */
+  readonly configuration?: LabConfiguration
+  /** Set if the lab's file alone does not say which run this is, because it has several modes. */
+  readonly hasOtherModes?: true
   /** The absolute path of the mode's file, if it is a user's protocol. */
   readonly protocolPath?: string
   readonly nodes: number
@@ -30,7 +42,7 @@ export interface LabRun {
   readonly seed: string | null
   /** All settings, in normalized form. */
   readonly settings: Readonly<Record<string, string>>
-  /** Only the settings that the file names. Command-line flags are applied on top of them. */
+  /** Only the settings that the file and the configuration name. `--seed` and `--bin` are applied on top of them. */
   readonly given: readonly SettingChange[]
   readonly parts: readonly LabPart[]
 }
@@ -82,6 +94,10 @@ export interface LabProblem {
   readonly line: number
   readonly message: string
   readonly nearest?: string
+}
+
+export function hasConfigurations({ runs }: ParsedLab): boolean {
+  return runs.some(({ configuration }) => configuration !== undefined)
 }
 
 export function describeLabProblem(problem: LabProblem): string {
