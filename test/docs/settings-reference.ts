@@ -4,7 +4,7 @@ import type { Mode } from '../../src/protocol/mode.ts'
 import { capitalised, code, list, paragraphs, text } from './markdown.ts'
 
 /** Other pages list the values of these settings, which differ between modes. */
-const LISTED_ELSEWHERE: Readonly<Record<string, string>> = { mode: '../../README.md#modes', bug: 'bugs.md' }
+const LISTED_ELSEWHERE: Readonly<Record<string, string>> = { mode: '../README.md#modes', bug: 'bugs.md' }
 
 export function settingsReference(raft: Mode, others: readonly Mode[], paperModes: readonly Mode[]): string {
   const raftRows = raft.settings.map(rowOf)

@@ -74,9 +74,8 @@ it('contains exactly one build', () => {
   expect(installed.filter((name) => name.startsWith('build-'))).toHaveLength(1)
 })
 
-it('the README example runs unmodified', async () => {
-  const example = /```ts\n([\s\S]*?)```/.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))?.[1]
-  writeFileSync(join(project, 'example.js'), example ?? '')
+it('the example program runs unmodified', async () => {
+  writeFileSync(join(project, 'example.js'), readFileSync(join(ROOT, 'examples/from-a-program.mjs')))
   const { stdout } = await run(process.execPath, ['example.js'], { cwd: project })
   expect(stdout).toBe('valid\n')
 })
