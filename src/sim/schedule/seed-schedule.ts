@@ -9,6 +9,8 @@ import { ScheduleRun } from './schedule-run.ts'
 
 /** How many of a seed's last operations are tried as the end of its schedule. Each costs a replay. */
 const MAX_LATE_ENDS = 24
+/** How many points of its fault phase are tried after those. */
+const EARLY_ENDS = 24
 
 export interface SeedSchedule {
   readonly schedule: Schedule
@@ -57,4 +59,7 @@ function* recoveredPrefixes({ choices, recovery }: ChoiceRecorder, recoveryAt: n
     // The check under lasting faults needs the new client, which may be busy once the final operations have begun.
     yield [...choices.slice(0, end), end <= finalAt ? recovery : { does: 'recover' }]
   }
+  // The final operations may do the damage themselves. Whether they race depends on the state in which they find the clients.
+  for (let part = 0; part < EARLY_ENDS; part++)
+    yield [...choices.slice(0, Math.floor((part * recoveryAt) / EARLY_ENDS)), { does: 'recover' }]
 }

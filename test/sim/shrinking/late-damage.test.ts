@@ -1,8 +1,10 @@
 /** Tests that a violation of an `atEnd` rule shrinks even if its cause comes after the fault phase. */
+
 import { protocol } from 'splitbrain/protocol'
 import { expect, test } from 'vitest'
-import { withSimulation } from '../../../src/modes/load-simulation.ts'
+import { loadSimulatedMode, withSimulation } from '../../../src/modes/load-simulation.ts'
 import { ChoiceRecorder } from '../../../src/sim/schedule/choice-recorder.ts'
+import { scheduleOfSeed } from '../../../src/sim/schedule/seed-schedule.ts'
 import { shrinkSeedToSchedule } from '../../../src/sim/shrinking/schedule-shrinker.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
 import { toMode } from '../../../src/user-protocol/mode.ts'
@@ -29,4 +31,9 @@ test.each([1, 2, 3])('a write of the trailing load of seed %i stays in the shrun
   const shrunk = await shrinkSeedToSchedule({ mode: await modeDamagedBy(late[late.length >> 1]?.request.value), seed })
   expect(shrunk?.violation.invariant).toBe('intact')
   expect(shrunk?.steps).toBeLessThanOrEqual(3)
+})
+
+test('a seed whose final operations do the damage has a schedule that repeats it', async () => {
+  const mode = await loadSimulatedMode('test/sim/shrinking/tied-writes.mjs')
+  expect(scheduleOfSeed({ mode, seed: 1 })).toMatchObject({ violation: { invariant: 'converged' }, repeats: true })
 })
