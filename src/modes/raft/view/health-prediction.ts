@@ -1,11 +1,12 @@
 /** Predicts the health of a Raft cluster from the active faults and the current configuration. */
+
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FaultView, PredictedHealth } from '../../../protocol/mode.ts'
 import { formatFaultTolerance } from '../../../util/fault-tolerance-label.ts'
 import { Membership } from '../membership/membership.ts'
 import { parseRaftOptions } from '../settings.ts'
-import { clusterMembershipOf } from './cluster-view.ts'
+import { clusterMembershipOf, raftStatusOf } from './cluster-view.ts'
 import { findIsolatedLeader, hasDisruptiveNode, hasDisruptiveRemovedNode } from './one-way-link-prediction.ts'
 
 /** Up to this many voters, the worst set of failures is found by exhaustive search; beyond it, by a heuristic. */
@@ -39,11 +40,19 @@ export function predictRaftHealth(view: FaultView): PredictedHealth {
     view.isImpaired ||
     isJoint ||
     !hasQuorumClique(membership, up, linked) ||
+    hasVoterWithoutQuorum(view, up, linked) ||
     hasDisruptiveNode(view, up, options, canServe) ||
     hasDisruptiveRemovedNode(view, ids, options)
   const missing = degradationReason(view, membership, linked)
   if (missing !== null) return { state: 'degraded', uncertain, spare, why: `${missing}; ${formatFaultTolerance(spare, 'broken')}` }
   return { state: 'healthy', uncertain, spare, why: `all ${ids.length} up and linked; ${formatFaultTolerance(spare, 'whole')}` }
+}
+
+/** A node counts votes by the newest configuration in its own log, and may be cut off from all nodes that know a later one. */
+function hasVoterWithoutQuorum({ nodes }: FaultView, up: readonly EndpointId[], linked: Linked): boolean {
+  const statuses = nodes.flatMap((node) => (up.includes(node.id) ? (raftStatusOf(node) ?? []) : []))
+  const distinct = new Map(statuses.map((status) => [`${status.voters} ${status.outgoing}`, status]))
+  return [...distinct.values()].some((own) => own.voters.length > 0 && !hasQuorumClique(new Membership(own), up, linked))
 }
 
 function degradationReason(view: FaultView, { ids, promotable }: Membership, linked: Linked): string | null {
