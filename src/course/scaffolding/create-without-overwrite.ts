@@ -9,6 +9,7 @@ export function writeNewFile(file: string, content: string | Uint8Array): void {
   } catch (cause) {
     const code = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause)
     if (code === 'EEXIST') throw new UsageError(`${file} already exists`)
-    throw new EnvironmentFailure(`${file} cannot be written: ${code}`, cause)
+    const advice = code === 'ENOENT' ? '. Create its folder first' : ''
+    throw new EnvironmentFailure(`${file} cannot be written: ${code}${advice}`, cause)
   }
 }
