@@ -22,12 +22,12 @@ const TWO = 'c1:cart append ,a -> ,a = c1.1 @ 0-10\nc2:cart append ,b -> ,b = c2
 describe('set', () => {
   test.each<[string, Verdict['verdict'], string, string]>([
     [
-      'siblings together are one set (F16)',
+      'siblings together are one set',
       'valid',
       `${TWO}\nc3:cart get -> ,a | ,b = c1.1 c2.1 @ 40-50`,
       'every acknowledged element, 2 in all',
     ],
-    ['the last writer won (F14)', 'invalid', `${TWO}\nc3:cart get -> ,b = c2.1 @ 40-50`, '1 of 2 acknowledged elements lost, 50 %'],
+    ['the last writer won', 'invalid', `${TWO}\nc3:cart get -> ,b = c2.1 @ 40-50`, '1 of 2 acknowledged elements lost, 50 %'],
     [
       'taken out by one who knew of it',
       'valid',
@@ -41,7 +41,7 @@ describe('set', () => {
       'misses a',
     ],
     [
-      'taken out, and back (F2)',
+      'taken out, and back',
       'valid',
       `${TWO}\nc4:cart put ,b = c4.1 over c1.1 c2.1 @ 20-30\nc3:cart get -> ,a,b = c4.1 @ 40-50`,
       '2 in all',

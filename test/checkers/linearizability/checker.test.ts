@@ -73,7 +73,7 @@ describe('the general search', () => {
     ['deleted, and there again', 'invalid', 'c1 put A @ 0-10\nc2 del @ 20-30\nc3 get -> none @ 32-34\nc4 get -> A @ 40-50'],
     ['an open delete', 'valid', 'c1 put A @ 0-10\nc2 del @ 20-\nc3 get -> A @ 32-34\nc4 get -> none @ 40-50'],
     [
-      'add and mul in the order that fits, R3: 1000 + 100, times 1.1',
+      'add and mul in the order that fits: 1000 + 100, times 1.1',
       'valid',
       'c1 put 1000 @ 0-1\nc1 add 100 -> 1100 @ 2-9\nc2 mul 1.1 -> 1210 @ 2-9\nc3 get -> 1210 @ 10-11',
     ],
@@ -151,7 +151,7 @@ describe('linearizability of a store with siblings', () => {
     ['fresh reads of one value each', 'valid', 'c1 put A = c1.1 @ 0-10\nc2 put B = c2.1 over c1.1 @ 20-30\nc3 get -> B = c2.1 @ 40-50'],
     ['a stale read (R=1)', 'invalid', 'c1 put A = c1.1 @ 0-10\nc2 put B = c2.1 over c1.1 @ 20-30\nc3 get -> A = c1.1 @ 40-50'],
     [
-      'the newer, then the older (F33)',
+      'the newer, then the older',
       'invalid',
       'c1 put A = c1.1 @ 0-10\nc2 put B = c2.1 over c1.1 @ 20-90\nc3 get -> B = c2.1 @ 40-50\nc3 get -> A = c1.1 @ 60-70',
     ],

@@ -28,7 +28,7 @@ describe('session guarantees violated', () => {
     ['read-your-writes: an older one there', `${A}\nc2 put B = c2.1 over c1.1 @ 20-30\nc2 get -> A = c1.1 @ 40-50`, 'read-your-writes'],
     ['read-your-writes: its delete undone', `${A}\nc1 del = c1.2 over c1.1 @ 12-15\nc1 get -> A = c1.1 @ 40-50`, 'read-your-writes'],
     [
-      'monotonic reads: the newer, then the older (F33)',
+      'monotonic reads: the newer, then the older',
       `${A}\n${B_OVER_A}\nc3 get -> B = c2.1 @ 40-50\nc3 get -> A = c1.1 @ 60-70`,
       'monotonic reads broken 1 of 1 (100 %)',
     ],

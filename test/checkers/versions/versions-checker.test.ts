@@ -56,17 +56,13 @@ describe('a lost version is reported with the read that misses it', () => {
       'c1 put A = c1.1 @ 0-10\nc2 put B = c2.1 over c1.1 @ 20-\nc3 get -> none = @ 40-50',
       "c1's put of the value A",
     ],
-    ['one of two siblings (F21)', 'c1 put A = c1.1 @ 0-10\nc2 put B = c2.1 @ 0-10\nc3 get -> A = c1.1 @ 40-50', "c2's put of the value B"],
+    ['one of two siblings', 'c1 put A = c1.1 @ 0-10\nc2 put B = c2.1 @ 0-10\nc3 get -> A = c1.1 @ 40-50', "c2's put of the value B"],
     [
       'seen in between, gone at last',
       'c1 put A = c1.1 @ 0-10\nc3 get -> A = c1.1 @ 20-30\nc3 get -> none = @ 40-50',
       "c1's put of the value A",
     ],
-    [
-      'a delete: the value is back (F29)',
-      'c1 put A = c1.1 @ 0-10\nc2 del = c2.1 over c1.1 @ 20-30\nc3 get -> A = c1.1 @ 40-50',
-      "c2's del",
-    ],
+    ['a delete: the value is back', 'c1 put A = c1.1 @ 0-10\nc2 del = c2.1 over c1.1 @ 20-30\nc3 get -> A = c1.1 @ 40-50', "c2's del"],
     [
       'a delete of what had replaced the value',
       'c1 put A = c1.1 @ 0-10\nc1 put B = c1.2 over c1.1 @ 12-15\nc2 del = c2.1 over c1.2 @ 20-30\nc3 get -> A = c1.1 @ 40-50',
@@ -108,7 +104,7 @@ describe('no version is lost when', () => {
     expect(all(text)).toMatchObject({ verdict: 'valid' })
   })
 
-  test('a superseded version returned as a sibling is reported, and only `versions` is invalid (F23)', () => {
+  test('a superseded version returned as a sibling is reported, and only `versions` is invalid', () => {
     const text = 'c1 put A = c1.1 @ 0-10\nc2 put B = c2.1 over c1.1 @ 20-30\nc3 get -> A | B = c1.1 c2.1 @ 40-50'
     expect(losses(text)).toMatchObject({ verdict: 'valid', why: 'none of 2 acknowledged puts lost; 1 false sibling, on 1 key' })
     const verdict = all(text)

@@ -54,7 +54,7 @@ describe('complete Dynamo nodes', () => {
     for (const key of written) expect(values(cluster.get('n4', key, { r: 2 })), key).toEqual([`v-${key}`])
   })
 
-  it('R6, arriving: a joining node with R=1 does not return "nothing" for keys its predecessors hold', () => {
+  it('a joining node with R=1 does not return "nothing" for keys its predecessors hold', () => {
     const cluster = new DynamoCluster({ nodes: 4, settings: { w: '3', r: '1', 'anti-entropy': 'off' } })
     const written = fill(cluster, cluster.ids, 'k', 80)
     cluster.start('n5', cluster.ids.slice(0, 4))

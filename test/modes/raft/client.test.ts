@@ -66,7 +66,7 @@ describe('a session', () => {
 })
 
 describe('exactly once', () => {
-  test('C7: a cas whose reply was lost with its leader gets the same reply on retry and is applied once', () => {
+  test('a cas whose reply was lost with its leader gets the same reply on retry and is applied once', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     const lead = cluster.elect()
     cluster.call('c1', 'put', 'other', '0')
@@ -91,13 +91,13 @@ describe('exactly once', () => {
     expect(Number(cluster.call('c2', 'get', 'n').value) === certain).toBe(once)
   })
 
-  test('C7: a duplicated request is applied once by the same leader', () => {
+  test('a duplicated request is applied once by the same leader', () => {
     const cluster = new RaftTestCluster({ nodes: 3, duplicate: 1 })
     cluster.elect()
     for (let i = 1; i <= 10; i++) expect(cluster.call('c1', 'add', 'n', '1')).toMatchObject({ outcome: 'ok', value: String(i) })
   })
 
-  test('C8: an expired session gives an unknown outcome, never a second execution; then a new session is opened', () => {
+  test('an expired session gives an unknown outcome, never a second execution; then a new session is opened', () => {
     const cluster = new RaftTestCluster({ nodes: 3, settings: { sessions: '1' } })
     cluster.elect()
     expect(cluster.call('c1', 'add', 'n', '1')).toMatchObject({ outcome: 'ok' })
@@ -281,7 +281,7 @@ describe('outcomes', () => {
   })
 })
 
-describe('C10: leader hints', () => {
+describe('leader hints', () => {
   const route = () => new LeaderRouter(['n1', 'n2', 'n3'], seededRandom('route'))
 
   test('a hint from an older term is ignored', () => {

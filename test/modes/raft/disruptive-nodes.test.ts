@@ -11,7 +11,7 @@ function disk(term: number, terms: readonly number[], vote: string | null = null
 }
 
 describe('disruptive nodes', () => {
-  test('E7: a node isolated for twenty election timeouts rejoins without causing an election', () => {
+  test('a node isolated for twenty election timeouts rejoins without causing an election', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     const lead = cluster.elect()
     const cut = cluster.ids.find((id) => id !== lead) ?? ''
@@ -25,7 +25,7 @@ describe('disruptive nodes', () => {
     expect(cluster.maxTerm()).toBe(term)
   })
 
-  test("E7 with the paper's settings: the rejoining node forces a new term", () => {
+  test("with the paper's settings, a node that rejoins after its isolation forces a new term", () => {
     const cluster = new RaftTestCluster({ nodes: 3, settings: PAPER })
     const lead = cluster.elect()
     const term = cluster.maxTerm()
@@ -37,7 +37,7 @@ describe('disruptive nodes', () => {
     expect(cluster.leaders()).toHaveLength(1)
   })
 
-  test('E13a: a leader that can send but not receive steps down, and writes continue', () => {
+  test('a leader that can send but not receive steps down, and writes continue', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     const lead = cluster.elect()
     for (const id of cluster.ids) if (id !== lead) cluster.cutOneWay([id], [lead])
@@ -46,7 +46,7 @@ describe('disruptive nodes', () => {
     expect(cluster.events).toContainEqual(expect.objectContaining({ type: 'stepped-down', node: lead, why: 'it cannot reach a majority' }))
   })
 
-  test('E13b: a leader that can receive but not send is replaced, and steps down', () => {
+  test('a leader that can receive but not send is replaced, and steps down', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     const lead = cluster.elect()
     for (const id of cluster.ids) if (id !== lead) cluster.cutOneWay([lead], [id])
@@ -68,7 +68,7 @@ describe('disruptive nodes', () => {
     expect(cluster.maxTerm()).toBe(term)
   })
 
-  test('E14: a candidate stuck in a higher term is freed by one clean election', () => {
+  test('a candidate stuck in a higher term is freed by one clean election', () => {
     const cluster = new RaftTestCluster({ nodes: 3, settings: { 'pre-vote': 'off' } })
     const lead = cluster.elect()
     const stuck = cluster.ids.find((id) => id !== lead) ?? ''
@@ -81,7 +81,7 @@ describe('disruptive nodes', () => {
     expect(cluster.converge()).toBe(true)
   })
 
-  test("E15: a node with a lower term and a node with a shorter log do not refuse each other's pre-votes for ever", () => {
+  test("a node with a lower term and a node with a shorter log do not refuse each other's pre-votes for ever", () => {
     const a = new Solo({ records: disk(1, [1, 1, 1]) })
     a.tick(700)
     expect(a.status).toMatchObject({ role: 'pre-candidate', term: 1 })
@@ -107,7 +107,7 @@ describe('disruptive nodes', () => {
     expect(cluster.count('stepped-down')).toBe(0)
   })
 
-  test('E17: a paused follower resumes with a backlog of messages and does not raise the term', () => {
+  test('a paused follower resumes with a backlog of messages and does not raise the term', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     const lead = cluster.elect()
     const term = cluster.maxTerm()

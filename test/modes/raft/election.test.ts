@@ -129,7 +129,7 @@ function leader(): Solo {
 }
 
 describe('votes (§5.2, §5.4.1)', () => {
-  test('E2: a grant delivered three times counts as one vote', () => {
+  test('a grant delivered three times counts as one vote', () => {
     const node = new Solo({ members: 5, settings: PAPER })
     node.tick(700)
     node.sync()
@@ -140,7 +140,7 @@ describe('votes (§5.2, §5.4.1)', () => {
     expect(node.status.role).toBe('leader')
   })
 
-  test('E3: grants of an earlier term do not count', () => {
+  test('grants of an earlier term do not count', () => {
     const node = new Solo({ members: 3, settings: PAPER })
     node.tick(700)
     node.sync()
@@ -161,14 +161,14 @@ describe('votes (§5.2, §5.4.1)', () => {
     expect(node.status).toMatchObject({ role: 'pre-candidate', dropped: { 'not-a-member': 1 } })
   })
 
-  test('E4a: a vote is remembered when the voter steps down within the term', () => {
+  test('a vote is remembered when the voter steps down within the term', () => {
     const node = candidate()
     node.hear('n2', { type: 'append', term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] })
     const output = node.hear('n3', { type: 'vote', term: 1, lastIndex: 9, lastTerm: 1 })
     expect(said(output, 'vote-reply')).toMatchObject([{ message: { granted: false } }])
   })
 
-  test('E4b: a vote survives a restart, and is not sent before it is durable', () => {
+  test('a vote survives a restart, and is not sent before it is durable', () => {
     const node = new Solo({ settings: PAPER })
     const output = node.hear('n2', { type: 'vote', term: 2, lastIndex: 0, lastTerm: 0 })
     expect(output.send).toEqual([])
@@ -186,13 +186,13 @@ describe('votes (§5.2, §5.4.1)', () => {
     [4, 3, false],
     [5, 3, true],
     [6, 3, true],
-  ])('E5: a voter whose log ends at 5 of term 3 answers one that ends at %i of term %i with %s', (lastIndex, lastTerm, granted) => {
+  ])('a voter whose log ends at 5 of term 3 answers one that ends at %i of term %i with %s', (lastIndex, lastTerm, granted) => {
     const node = new Solo({ settings: PAPER, records: disk(3, [1, 1, 3, 3, 3]) })
     const output = node.hear('n2', { type: 'vote', term: 5, lastIndex, lastTerm })
     expect(said(output, 'vote-reply')).toMatchObject([{ message: { term: 5, granted } }])
   })
 
-  test('E6: the late sync of a self-vote from an earlier term does not elect the candidate', () => {
+  test('the late sync of a self-vote from an earlier term does not elect the candidate', () => {
     const node = new Solo({ members: 1, settings: PAPER })
     node.tick(700)
     expect(node.status).toMatchObject({ role: 'candidate', term: 1 })
@@ -204,7 +204,7 @@ describe('votes (§5.2, §5.4.1)', () => {
     expect(node.status).toMatchObject({ role: 'leader', term: 2 })
   })
 
-  test('E6: a self-vote that becomes durable after stepping down, or after winning, has no effect', () => {
+  test('a self-vote that becomes durable after stepping down, or after winning, has no effect', () => {
     const node = new Solo({ settings: PAPER })
     node.tick(700)
     node.hear('n2', { type: 'append', term: 4, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] })

@@ -41,7 +41,7 @@ describe('the follower (§5.3)', () => {
     expect(new Solo({ records: node.records }).terms()).toEqual([1, 3])
   })
 
-  test('R1: a delayed shorter append does not truncate the log', () => {
+  test('a delayed shorter append does not truncate the log', () => {
     const node = new Solo()
     node.hear('n2', { type: 'append', term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [entry(1, 1), entry(2, 1)] })
     const late = node.hear('n2', { type: 'append', term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [entry(1, 1)] })
@@ -50,7 +50,7 @@ describe('the follower (§5.3)', () => {
     expect(said(late, 'append-reply')).toMatchObject([{ message: { ok: true, index: 1 } }])
   })
 
-  test('R2: a successful append acknowledges only prevIndex and its own entries, not a stale suffix', () => {
+  test('a successful append acknowledges only prevIndex and its own entries, not a stale suffix', () => {
     const node = new Solo({ records: disk(2, [1, 1, 2, 2]) })
     const output = node.hear('n2', { type: 'append', term: 3, prevIndex: 2, prevTerm: 1, commit: 4, entries: [] })
     expect(said(output, 'append-reply')).toMatchObject([{ message: { ok: true, index: 2 } }])
@@ -112,7 +112,7 @@ describe('the leader (§5.3, §5.4.2)', () => {
     expect(five.status).toMatchObject({ commit: 1, durable: 0 })
   })
 
-  test('E1, Figure 8: entries of earlier terms commit only with an entry of the current term', () => {
+  test('Figure 8: entries of earlier terms commit only with an entry of the current term', () => {
     const node = leader(disk(3, [1, 2]), 5)
     expect(node.terms()).toEqual([1, 2, 4])
     node.sync()
@@ -125,21 +125,21 @@ describe('the leader (§5.3, §5.4.2)', () => {
     expect(node.status.commit).toBe(3)
   })
 
-  test('R2: a late or duplicate ack does not lower the match index', () => {
+  test('a late or duplicate ack does not lower the match index', () => {
     const node = leader(disk(1, [1, 1, 1, 1]))
     node.hear('n2', ack(2, 5))
     node.hear('n2', ack(2, 3), ack(2, 5))
     expect(node.status.peers[0]).toMatchObject({ id: 'n2', match: 5, next: 6, state: 'replicate' })
   })
 
-  test('R3: a stale rejection below the match index is ignored', () => {
+  test('a stale rejection below the match index is ignored', () => {
     const node = leader(disk(1, [1, 1, 1, 1]))
     node.hear('n2', ack(2, 5))
     node.hear('n2', ack(2, 4, { ok: false, hintIndex: 1, hintTerm: 1 }))
     expect(node.status.peers[0]).toMatchObject({ match: 5, next: 6, state: 'replicate' })
   })
 
-  test('R3: a rejection that does not match the outstanding probe is ignored', () => {
+  test('a rejection that does not match the outstanding probe is ignored', () => {
     const node = leader(disk(1, [1, 1, 1, 1]))
     node.hear('n2', ack(2, 2, { ok: false, hintIndex: 1, hintTerm: 1 }))
     expect(node.status.peers[0]).toMatchObject({ match: 0, next: 5, state: 'probe' })
@@ -151,7 +151,7 @@ describe('the leader (§5.3, §5.4.2)', () => {
     expect(node.status).toMatchObject({ dropped: { 'answer-beyond-log': 1 } })
   })
 
-  test('R4: probing finds where two logs diverge in at most one round trip per term', () => {
+  test('probing finds where two logs diverge in at most one round trip per term', () => {
     const terms = 8
     const shared = [1, 1, 1]
     const theirs = [...shared, ...Array.from({ length: 100 }, (_, i) => 2 + 2 * Math.floor((i * terms) / 100))]
@@ -170,7 +170,7 @@ describe('the leader (§5.3, §5.4.2)', () => {
     }
   })
 
-  test('R5: the loss of a whole in-flight window is detected at the next heartbeat reply', () => {
+  test('the loss of a whole in-flight window is detected at the next heartbeat reply', () => {
     const node = leader([], 3, { inflight: '3' })
     node.sync()
     node.hear('n2', ack(1, 1))
@@ -201,7 +201,7 @@ describe('the leader (§5.3, §5.4.2)', () => {
     }
   })
 
-  test("R6: a heartbeat's commit index never exceeds the follower's match index", () => {
+  test("a heartbeat's commit index never exceeds the follower's match index", () => {
     const node = leader(disk(1, [1, 1, 1, 1]), 5)
     node.sync()
     for (const peer of ['n2', 'n3']) node.hear(peer, ack(2, 5))
@@ -287,7 +287,7 @@ describe('the leader (§5.3, §5.4.2)', () => {
   })
 })
 
-describe('R7: quorum arithmetic', () => {
+describe('quorum arithmetic', () => {
   test.each([
     [1, 1],
     [2, 2],
@@ -323,7 +323,7 @@ describe('follower progress', () => {
 })
 
 describe('asynchronous storage', () => {
-  test('R10: the write completion of an overwritten entry does not mark its replacement durable', () => {
+  test('the write completion of an overwritten entry does not mark its replacement durable', () => {
     const node = new Solo({ members: 1, settings: PAPER })
     node.tick(700)
     node.sync()
@@ -354,8 +354,8 @@ describe('asynchronous storage', () => {
   })
 })
 
-describe('R9 and R11', () => {
-  test('R9: a request that arrives in the same step as the deciding vote is served', () => {
+describe('requests to a new or isolated leader', () => {
+  test('a request that arrives in the same step as the deciding vote is served', () => {
     const node = new Solo({ settings: PAPER })
     node.tick(700)
     node.sync()
@@ -367,7 +367,7 @@ describe('R9 and R11', () => {
     expect(node.status.peers.every((peer) => peer.match < peer.next)).toBe(true)
   })
 
-  test('R11: an isolated leader refuses writes at its uncommitted limit, and accepts them again after a heal', () => {
+  test('an isolated leader refuses writes at its uncommitted limit, and accepts them again after a heal', () => {
     const cluster = new RaftTestCluster({ nodes: 3, settings: { ...PAPER, 'uncommitted-limit': '2kb' } })
     const lead = cluster.elect()
     cluster.call('c1', 'put', 'k', 'v')

@@ -16,7 +16,7 @@ const read = (request: string) => ({ type: 'read', request, attempt: 1, key: 'k'
 const echo = (term: number, round: number) => ({ type: 'heartbeat-reply', term, round, life: 1, lost: false }) as const
 
 describe('reads at the leader (dissertation §6.4)', () => {
-  test('C3: a read waits for the first entry of the term to commit', () => {
+  test('a read waits for the first entry of the term to commit', () => {
     const node = leader()
     node.sync()
     const early = node.hear('c1', read('r1'))
@@ -77,8 +77,8 @@ describe('reads at the leader (dissertation §6.4)', () => {
     expect(said(output, 'refusal')).toMatchObject([{ to: 'c1', message: { request: 'a', code: 'no-leader', definite: true } }])
   })
 
-  /** Known bug C2: a duplicate of an old read-index request, plus late replies to its heartbeat round, must not confirm a newer read. */
-  test('C2: a duplicate read-index request and delayed acks do not confirm a later read', () => {
+  /** A duplicate of an old read-index request, plus late replies to its heartbeat round, must not confirm a newer read. */
+  test('a duplicate read-index request and delayed acks do not confirm a later read', () => {
     const node = leader()
     node.sync()
     node.hear('n2', ack(1, 1))
@@ -156,7 +156,7 @@ describe('reads at a follower', () => {
       expect(cluster.call('p0', 'get', 'k', null, { via })).toMatchObject({ outcome: 'ok', value: 'v', node: via })
   })
 
-  test('C6: a follower restarted during a read returns no wrong value', () => {
+  test('a follower restarted during a read returns no wrong value', () => {
     const cluster = new RaftTestCluster({ nodes: 3, latencyMs: 20 })
     const lead = cluster.elect()
     const via = cluster.ids.find((id) => id !== lead) ?? ''
@@ -186,7 +186,7 @@ function staleRead(bug: string): unknown {
   return cluster.call('c2', 'get', 'k', null, { via: old, timeoutMs: 1_000 })
 }
 
-describe('two leaders (C5)', () => {
+describe('two leaders', () => {
   test('a read at the deposed leader times out', () => {
     expect(staleRead('none')).toMatchObject({ outcome: 'info', code: 'timeout' })
   })

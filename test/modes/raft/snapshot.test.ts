@@ -1,4 +1,4 @@
-/** Tests Raft snapshots (paper §7). The labels S1 to S9 in the titles are the numbers of known snapshot bugs. */
+/** Tests Raft snapshots (paper §7). */
 import { describe, expect, test } from 'vitest'
 import type { EndpointId, Output } from '../../../src/protocol/machine.ts'
 import { RaftTestCluster } from './support/raft-test-cluster.ts'
@@ -142,7 +142,7 @@ describe('receiving a snapshot', () => {
     expect(node.status.durable).toBe(9)
   })
 
-  test('S3: late appends and chunks change nothing', () => {
+  test('late appends and chunks change nothing', () => {
     const node = new Solo({ records: disk(1, [1]) })
     const { messages } = snapshotOf('Oslo', 9, 1)
     node.hear('n2', ...messages(1))
@@ -160,7 +160,7 @@ describe('receiving a snapshot', () => {
     expect(node.status).toMatchObject({ first: 10, last: 10 })
   })
 
-  test("S4: a log without the snapshot's last entry is discarded; one with it is kept and skips the snapshot", () => {
+  test("a log without the snapshot's last entry is discarded; one with it is kept and skips the snapshot", () => {
     const { messages } = snapshotOf('Oslo', 3, 3)
     const other = new Solo({ records: disk(2, [1, 1, 2, 2, 2]) })
     other.hear('n2', ...messages(3))
@@ -174,13 +174,13 @@ describe('receiving a snapshot', () => {
     expect(same.status).toMatchObject({ first: 1, last: 5, commit: 3, applied: 3, snapshot: 0 })
   })
 
-  test('S4: a snapshot that contradicts a committed entry halts the node', () => {
+  test('a snapshot that contradicts a committed entry halts the node', () => {
     const node = new Solo({ records: disk(3, [1, 1, 3]) })
     node.hear('n2', { type: 'append', term: 3, prevIndex: 3, prevTerm: 3, commit: 3, entries: [] })
     expect(() => node.hear('n2', ...snapshotOf('Oslo', 3, 2).messages(3))).toThrow(/entry 3 of term 2, committed here is one of 3/)
   })
 
-  test('S5: a newer snapshot replaces one in progress, and late chunks of the older one are ignored', () => {
+  test('a newer snapshot replaces one in progress, and late chunks of the older one are ignored', () => {
     const node = new Solo({ records: disk(1, [1]) })
     const [older, newer] = [snapshotOf('Oslo', 9, 1).messages(1), snapshotOf('Bergen', 12, 1).messages(1)]
     node.hear('n2', ...older.slice(0, 2), ...newer.slice(0, 3))
@@ -191,7 +191,7 @@ describe('receiving a snapshot', () => {
     expect(node.peek('k')).toBe('Bergen')
   })
 
-  test('S6: a snapshot with a corrupt chunk is discarded and transferred again', () => {
+  test('a snapshot with a corrupt chunk is discarded and transferred again', () => {
     const node = new Solo({ records: disk(1, [1]) })
     const right = snapshotOf('Oslo', 9, 1).messages(1)
     const wrong = right.map((message, i) => (i === 2 ? { ...message, bytes: message.bytes.map((byte) => byte ^ 1) } : message))
@@ -203,7 +203,7 @@ describe('receiving a snapshot', () => {
     expect(node.peek('k')).toBe('Oslo')
   })
 
-  test('S6: a new leader resumes the transfer if it has the same snapshot', () => {
+  test('a new leader resumes the transfer if it has the same snapshot', () => {
     const node = new Solo({ records: disk(1, [1]) })
     const { messages } = snapshotOf('Oslo', 9, 1)
     node.hear('n2', ...messages(1).slice(0, 3))
@@ -213,7 +213,7 @@ describe('receiving a snapshot', () => {
     expect(node.peek('k')).toBe('Oslo')
   })
 
-  test('S6: the transfer resumes after a restart', () => {
+  test('the transfer resumes after a restart', () => {
     const node = new Solo({ records: disk(1, [1]) })
     const { messages } = snapshotOf('Oslo', 9, 1)
     node.hear('n2', ...messages(1).slice(0, 3))
@@ -240,7 +240,7 @@ describe('receiving a snapshot', () => {
     expect(again.peek('k')).toBe('Oslo')
   })
 
-  test('S6: a discarded snapshot does not reappear after a restart', () => {
+  test('a discarded snapshot does not reappear after a restart', () => {
     const node = new Solo({ records: disk(1, [1]) })
     const right = snapshotOf('Oslo', 9, 1).messages(1)
     const other = snapshotOf('Rome', 9, 1).messages(1)
@@ -301,7 +301,7 @@ describe('sending a snapshot', () => {
     expect(numbers(node.hear('n3', { type: 'heartbeat-reply', term: 2, round: 1, life: 1, lost: false }))).toEqual([])
   })
 
-  test('S1: replication resumes after the snapshot without a new write', () => {
+  test('replication resumes after the snapshot without a new write', () => {
     const node = leaderBehindSnapshot()
     node.hear('n3', ack(2, 5, { ok: false, hintIndex: 0 }))
     const done = node.hear('n3', ack(2, 5))
@@ -328,7 +328,7 @@ describe('sending a snapshot', () => {
     expect(node.status).toMatchObject({ snapshot: 15, first: 16 })
   })
 
-  test('S9: an unresponsive follower gets only one chunk, and heartbeats continue', () => {
+  test('an unresponsive follower gets only one chunk, and heartbeats continue', () => {
     const node = leaderBehindSnapshot()
     node.hear('n3', ack(2, 5, { ok: false, hintIndex: 0 }))
     const ticks = Array.from({ length: 5 }, () => node.tick(100))
@@ -346,7 +346,7 @@ describe('recovery after a restart', () => {
     return { node, upTo }
   }
 
-  test('S8: recovery gives the same state however many obsolete records were deleted', () => {
+  test('recovery gives the same state however many obsolete records were deleted', () => {
     const { node, upTo } = worked()
     expect(upTo).toBeGreaterThan(2)
     for (let gone = 0; gone <= upTo; gone++) {

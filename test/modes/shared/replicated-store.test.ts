@@ -135,7 +135,7 @@ describe('sessions (dissertation §6.3)', () => {
     expect(store.read('k')).toBe(null)
   })
 
-  test('C8: the least recently used session in log order is evicted first, identically on every node', () => {
+  test('the least recently used session in log order is evicted first, identically on every node', () => {
     const stores = [opened(2), opened(2)]
     for (const store of stores) {
       store.apply(2, { kind: 'open', client: 'c2' })

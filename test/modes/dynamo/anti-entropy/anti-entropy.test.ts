@@ -124,7 +124,7 @@ describe('anti-entropy', () => {
     expect(repairs(cluster) - before).toBe(1)
   })
 
-  it('10,000 keys in one partition, 10 differing: few hashes are exchanged (N12)', () => {
+  it('10,000 keys in one partition, 10 differing: few hashes are exchanged', () => {
     const cluster = new BackgroundCluster(2, { settings: ONE })
     const wanted = keys(10_000)
     fillHomes(cluster, wanted)
@@ -155,7 +155,7 @@ describe('anti-entropy', () => {
     cluster.eventually('equal', () => isQuiet(cluster, [...wanted, 'large']))
   })
 
-  it('D9: is throttled while client latency is high, and still completes', () => {
+  it('is throttled while client latency is high, and still completes', () => {
     const took = (latencyUs: number): number => {
       const cluster = new BackgroundCluster(2, { settings: ONE })
       const wanted = keys(1_000)

@@ -35,7 +35,7 @@ const digest = fc.string({ minLength: 1, maxLength: 6 })
 const entries = fc.uniqueArray(fc.tuple(key, digest), { maxLength: 60, selector: ([k]) => k })
 
 describe('HashTree', () => {
-  it('does not depend on insertion order or on entries that were since removed (A2)', () => {
+  it('does not depend on insertion order or on entries that were since removed', () => {
     fc.assert(
       fc.property(
         entries.chain((all) =>
@@ -137,7 +137,7 @@ describe('MerkleComparison', () => {
     [1, 60, 40],
     [10, 300, 200],
     [100, 1_024, 1_400],
-  ])('10,000 keys of which %i differ take at most %i hashes (A4)', (differing, mostHashes, mostKeyHashes) => {
+  ])('10,000 keys of which %i differ take at most %i hashes', (differing, mostHashes, mostKeyHashes) => {
     const mine = treeOf(many(10_000))
     const theirs = treeOf(many(10_000))
     for (let i = 0; i < differing; i++) theirs.set(`key${i * 97}`, 'other')

@@ -28,7 +28,7 @@ describe('clients against a cluster', () => {
     expect(cluster.call('c2', 'get', 'city')).toMatchObject({ outcome: 'ok', value: null, lineage: { seen: ['c1.2'] } })
   })
 
-  test('R4: a blind put makes a sibling, and a get shows both', () => {
+  test('a blind put makes a sibling, and a get shows both', () => {
     const cluster = new DynamoCluster()
     cluster.call('c1', 'put', 'cart', 'milk')
     cluster.call('c2', 'put', 'cart', 'eggs')

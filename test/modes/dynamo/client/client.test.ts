@@ -245,7 +245,7 @@ describe('quorums', () => {
     maybe,
   })
 
-  test('R7: a put that missed its quorum is indeterminate, and names the missing replicas', () => {
+  test('a put that missed its quorum is indeterminate, and names the missing replicas', () => {
     const client = new Scripted(nodes(() => unmet(true)))
     const result = client.call('put', 'cart', 'milk')
     expect(result).toMatchObject({ outcome: 'info', code: 'no-quorum', lineage: { made: 'c1.1' } })
@@ -294,7 +294,7 @@ describe('contexts', () => {
     }
   }
 
-  test('R4: the first put has no context, and the next carries the context of the first', () => {
+  test('the first put has no context, and the next carries the context of the first', () => {
     const { script, contexts } = keeper()
     const client = new Scripted(script)
     expect(client.call('put', 'cart', 'milk').lineage).toEqual({ made: 'c1.1', over: [] })

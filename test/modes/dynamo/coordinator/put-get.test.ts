@@ -14,7 +14,7 @@ describe('puts and gets on a healthy cluster', () => {
     cluster.eventually('all homes and nobody else keep the keys', () => cluster.converged())
   })
 
-  it('a put with the context of a read replaces what was read, one without makes a sibling (R4)', () => {
+  it('a put with the context of a read replaces what was read, one without makes a sibling', () => {
     const cluster = new DynamoCluster()
     const key = cluster.keyFor(['n1', 'n2', 'n3'])
     cluster.put('n1', key, 'eggs')

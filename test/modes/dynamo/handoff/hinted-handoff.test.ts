@@ -135,7 +135,7 @@ describe('hints', () => {
     expect(held(cluster, 'n4', wanted)).toBe(100)
   })
 
-  it("H5: a hint whose target has left goes to the key's current replicas", () => {
+  it("a hint whose target has left goes to the key's current replicas", () => {
     const cluster = new BackgroundCluster(5, { settings: QUIET })
     const wanted = keysOf(cluster, 'n2', 'n5', 50)
     cluster.powercut('n2')

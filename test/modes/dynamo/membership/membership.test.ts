@@ -222,7 +222,7 @@ describe('gossip', () => {
     expect(members(met, 'n4')).toBe('n1 n2 n3 n4 n5')
   })
 
-  it('spreads a change in about as many rounds as reference M2 predicts', () => {
+  it('spreads a join to 5, 10 or 30 nodes in fewer than 12 rounds of gossip', () => {
     const rounds: Record<number, string> = {}
     for (const size of [5, 10, 30]) {
       const took = [1, 2, 3].map((seed) => {

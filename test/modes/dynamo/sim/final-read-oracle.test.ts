@@ -74,7 +74,7 @@ describe('the final read', () => {
     expect(() => judge(graph, ['c1.1', 'c2.1'], { hasDuplicates: (op) => op === 'c1.1' })).not.toThrow()
   })
 
-  test('resurrection: a deleted write is returned (T3)', () => {
+  test('resurrection: a deleted write is returned', () => {
     const graph = graphOf('c1.1', '-c2.1 over c1.1')
     const reaped = { wasPurged: (op: string) => op === 'c1.1' || op === 'c2.1' }
     expect(() => judge(graph, [], reaped)).not.toThrow()

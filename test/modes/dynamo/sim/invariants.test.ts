@@ -93,7 +93,7 @@ function cluster(settings: Readonly<Record<string, string>> = {}, spares: readon
 }
 
 describe('dots and clocks', () => {
-  test('detects a dot issued twice, as when a node loses its data and reuses its actor id (V6)', () => {
+  test('detects a dot issued twice, as when a node loses its data and reuses its actor id', () => {
     const { store } = cluster()
     store('n1', record(copyOf(['c1.1 n1:1'])))
     expect(() => store('n2', record(copyOf(['c2.7 n1:1'])))).toThrow(
@@ -107,7 +107,7 @@ describe('dots and clocks', () => {
     expect(() => store('n1', record(copyOf(['c1.2 n1:2'], { n2: 3 })))).toThrow(/lost entries of its version vector/)
   })
 
-  test("detects a classic vector clock that lacks its version's own dot (V5)", () => {
+  test("detects a classic vector clock that lacks its version's own dot", () => {
     const { store } = cluster({ versions: 'classic' })
     expect(() => store('n1', record(copyOf(['c1.2 n1:2'])))).toThrow(/does not include that write's event n1:2/)
   })

@@ -128,7 +128,7 @@ describe('tombstones', () => {
     expect(cluster.total('healed-merkle')).toBe(0)
   })
 
-  it('T4: are replicated like any other version during the grace period', () => {
+  it('are replicated like any other version during the grace period', () => {
     const cluster = new BackgroundCluster(5, { settings: { grace: '10m' } })
     put(cluster, 'k', copyOf('n1', 1, 'v'))
     const [first = '', , last = ''] = homesOf(cluster, 'k')

@@ -148,7 +148,7 @@ describe('a new replica', () => {
     expect(cluster.kernel('n4').transfers.incoming).toBeGreaterThan(0)
   })
 
-  it('M7: joins while a replica is down, and completes its transfers without it', () => {
+  it('joins while a replica is down, and completes its transfers without it', () => {
     const cluster = filled(4, keys(200))
     cluster.powercut('n4')
     join(cluster, 'n5')

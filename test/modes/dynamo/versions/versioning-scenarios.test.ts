@@ -185,7 +185,7 @@ describe("clock truncation must keep the version's own dot", () => {
   })
 })
 
-describe('V4: different writes with equal clocks do not supersede each other', () => {
+describe('different writes with equal clocks do not supersede each other', () => {
   const version = (value: string, dot = { actor: 'n1', n: 1 }): ValueVersion => ({
     dot,
     clock: { n1: 1 },
@@ -241,7 +241,7 @@ describe('last-writer-wins by wall clock', () => {
   })
 })
 
-describe('a node that lost its data (V6)', () => {
+describe('a node that lost its data', () => {
   /** Scenario: a node that has created two versions loses its copy, then accepts a write without a context. */
   const valuesUnder = (actor: string): (string | null)[] => {
     const replicas = new Replicas(make('dotted'))

@@ -122,7 +122,7 @@ function pasts(writes: Run['writes'], ops: readonly string[]): Set<string> {
 describe.each(KINDS)('%s: replicas', (kind) => {
   const versioning = make(kind)
 
-  test('V8: merge is associative, commutative and idempotent, and the digest is order-independent', () => {
+  test('merge is associative, commutative and idempotent, and the digest is order-independent', () => {
     fc.assert(
       fc.property(steps, (list) => {
         const { replicas } = run(versioning, list)

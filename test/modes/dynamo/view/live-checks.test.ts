@@ -17,7 +17,7 @@ function filled(keys = 40): FakeCluster {
   return cluster
 }
 
-describe('converged (C4)', () => {
+describe('converged', () => {
   it('holds when all replicas are equal and nothing is pending', async () => {
     expect(await look('converged', filled())).toEqual({ holds: true, why: '40 keys: all replicas on 5 nodes are equal' })
     expect((await look('converged', new FakeCluster(3))).holds).toBe(true)
@@ -86,7 +86,7 @@ describe('converged (C4)', () => {
   })
 })
 
-describe('continuing repairs (C4)', () => {
+describe('continuing repairs', () => {
   function repaired(agoMs: number, settings: Settings = {}): FakeCluster {
     const cluster = new FakeCluster(5, settings)
     cluster.put('city', copyOf('Oslo'))
@@ -140,7 +140,7 @@ describe('continuing repairs (C4)', () => {
   })
 })
 
-describe('placement (C5)', () => {
+describe('placement', () => {
   it('holds when each key is on its replicas and nowhere else', async () => {
     expect(await look('placement', filled())).toEqual({ holds: true, why: '40 keys, each on its replicas and nowhere else' })
   })

@@ -66,7 +66,7 @@ describe('a cluster that grows and shrinks', () => {
     expect(voters(cluster)).toEqual(['n1', 'n3'])
   })
 
-  test('M2: a configuration takes effect when appended, and is reverted when its entry is truncated', () => {
+  test('a configuration takes effect when appended, and is reverted when its entry is truncated', () => {
     const node = new Solo({ members: 3, settings: PAPER })
     node.hear('n2', { type: 'append', term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [members(1, 1, { voters: ['n1', 'n2'] })] })
     expect(node.status).toMatchObject({ voters: ['n1', 'n2'], commit: 0 })
@@ -75,7 +75,7 @@ describe('a cluster that grows and shrinks', () => {
     expect(node.status.voters).toEqual(['n1', 'n2', 'n3'])
   })
 
-  test('M2: after two leaves and a crash, predicted health uses the current membership', () => {
+  test('after two leaves and a crash, predicted health uses the current membership', () => {
     const cluster = new RaftTestCluster({ nodes: 5 })
     cluster.elect()
     for (const id of ['n1', 'n2']) {
@@ -101,7 +101,7 @@ describe('a cluster that grows and shrinks', () => {
     expect(cluster.call('c1', 'put', 'k', 'v')).toMatchObject({ outcome: 'ok' })
   })
 
-  test('M3: a leader stays until its own removal commits, and its successor takes over without a timeout', () => {
+  test('a leader stays until its own removal commits, and its successor takes over without a timeout', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     const old = cluster.elect()
     cluster.call('c1', 'put', 'k', 'v')
@@ -116,7 +116,7 @@ describe('a cluster that grows and shrinks', () => {
   test.each([
     { about: 'one', lostDisk: false },
     { about: 'one that lost its disk once, and was taken in anew,', lostDisk: true },
-  ])('M3: $about still campaigns until its removal is committed, since its log may be the longest', ({ lostDisk }) => {
+  ])('$about still campaigns until its removal is committed, since its log may be the longest', ({ lostDisk }) => {
     const joint = { voters: ['n2'], outgoing: ['n1', 'n2'], since: { n1: 1 } }
     const log = [encodeHardState(1, null), members(1, 1, joint), members(2, 1, { voters: ['n2'] })]
     const node = new Solo({ settings: PAPER, records: log, lostDisk })
@@ -128,7 +128,7 @@ describe('a cluster that grows and shrinks', () => {
     expect(node.status.role).toBe('follower')
   })
 
-  test('M4: a learner that is unaware of its promotion votes when asked', () => {
+  test('a learner that is unaware of its promotion votes when asked', () => {
     const log = [encodeHardState(1, null), members(1, 1, { voters: ['n2', 'n3'], learners: ['n1'] })]
     const node = new Solo({ settings: PAPER, records: log })
     expect(node.status.standing).toBe('learner')
@@ -139,7 +139,7 @@ describe('a cluster that grows and shrinks', () => {
     expect(node.status.role).toBe('follower')
   })
 
-  test('M5: a slow learner is not promoted, and the client is told why', () => {
+  test('a slow learner is not promoted, and the client is told why', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     cluster.elect()
     cluster.start('n4')
@@ -161,7 +161,7 @@ describe('a cluster that grows and shrinks', () => {
     expect(cluster.runUntil(() => voters(cluster).length === 4)).toBe(true)
   })
 
-  test('E16: a server unaware of its removal is not disruptive, with either pre-vote or lease-refusal', () => {
+  test('a server unaware of its removal is not disruptive, with either pre-vote or lease-refusal', () => {
     for (const settings of [
       { ...PAPER, 'pre-vote': 'on' },
       { ...PAPER, 'lease-refusal': 'on' },
@@ -191,7 +191,7 @@ describe('a cluster that grows and shrinks', () => {
 })
 
 describe('a node that lost its disk', () => {
-  test('M6: rejoins as a learner and becomes a voter again; its earlier promises no longer count', () => {
+  test('rejoins as a learner and becomes a voter again; its earlier promises no longer count', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     const leader = cluster.elect()
     const [lost = '', other = ''] = cluster.ids.filter((id) => id !== leader)
@@ -222,7 +222,7 @@ describe('a node that lost its disk', () => {
   })
 })
 
-describe('M7: leadership transfer', () => {
+describe('leadership transfer', () => {
   test('catches the target up first, while new writes wait', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     const old = cluster.elect()
