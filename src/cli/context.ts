@@ -1,9 +1,9 @@
 /** The environment that CLI commands run in (streams, variables, lazily loaded modules), and helpers for output and interrupts. */
 import type { Readable } from 'node:stream'
 import type { ReadStream, WriteStream } from 'node:tty'
-import { exit } from '../report/exit-codes.ts'
 import { withoutWorkflowCommands } from '../report/formats/workflow-command-escaping.ts'
 import { wrapShellCommands } from '../tui/session/shell-command-wrap.ts'
+import { exit } from '../util/exit-code-table.ts'
 import { printable } from '../util/text-width.ts'
 import type { CliModules } from './lazy-modules.ts'
 import type { StopSignal } from './stop-signals.ts'

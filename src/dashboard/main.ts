@@ -3,9 +3,9 @@
  * loads files by relative path.
  */
 import type { ReadStream, WriteStream } from 'node:tty'
-import { exit, SIGNAL_EXIT_CODES } from '../report/exit-codes.ts'
 import type { TerminalTheme } from '../tui/style/theme.ts'
 import { BackgroundQuery } from '../tui/terminal/background-query.ts'
+import { exit, SIGNAL_EXIT_CODES } from '../util/exit-code-table.ts'
 import { commandHint } from '../util/io/command-hint.ts'
 import { printable } from '../util/text-width.ts'
 import type { LabTarget } from './connection/lab-discovery.ts'

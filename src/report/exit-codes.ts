@@ -1,12 +1,7 @@
-/** Defines the exit codes, and derives them from results and errors. */
+/** Derives exit codes from results and errors. */
+import { type ExitCode, exit } from '../util/exit-code-table.ts'
 import type { CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from './result.ts'
 import { selectionWarningsOf } from './run-warnings.ts'
-
-export const exit = { passed: 0, failed: 1, usage: 2, environment: 3, unknown: 4, timeLimit: 124, interrupted: 130 } as const
-export type ExitCode = (typeof exit)[keyof typeof exit]
-
-/** The exit code after each signal: by shell convention, 128 plus the signal number. */
-export const SIGNAL_EXIT_CODES = { SIGINT: exit.interrupted, SIGHUP: 129, SIGTERM: 143 } as const
 
 /** Exit codes from highest to lowest priority, for combining several into one. A code not listed here still ranks above `passed`. */
 const PRECEDENCE: readonly number[] = [exit.interrupted, exit.usage, exit.environment, exit.failed, exit.unknown, exit.timeLimit]

@@ -1,5 +1,7 @@
 /** Builds a run's verdict table: a row per lab and a column per mode. A lab that ran in several modes also gets a row per checker. */
-import { combineExitCodes, exit, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
+
+import { exit } from '../util/exit-code-table.ts'
+import { combineExitCodes, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
 

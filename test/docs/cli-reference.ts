@@ -5,7 +5,7 @@ import type { CliContext } from '../../src/cli/context.ts'
 import { addMaelstromTestFlags } from '../../src/cli/maelstrom/test-flags.ts'
 import { buildProgram } from '../../src/cli/program.ts'
 import type { Mode } from '../../src/protocol/mode.ts'
-import { exit } from '../../src/report/exit-codes.ts'
+import { exit } from '../../src/util/exit-code-table.ts'
 import { code, list, paragraphs, sentence, text } from './markdown.ts'
 
 const EXIT_MEANINGS: Record<keyof typeof exit, string> = {

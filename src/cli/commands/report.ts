@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'
-import { exit } from '../../report/exit-codes.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'

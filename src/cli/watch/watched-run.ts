@@ -1,9 +1,10 @@
 /** The part of `--watch` in the process of one run. It reports the files that the command reads, and narrows it to the affected tests. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { exit, exitOfSuite } from '../../report/exit-codes.ts'
+import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent } from '../../report/result.ts'
 import { attempt } from '../../util/attempt.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { exitWithParent } from '../../util/io/exit-with-parent.ts'
 import { noteInputFile, onInputFile } from '../../util/io/input-files.ts'
 import type { CliContext } from '../context.ts'

@@ -1,6 +1,7 @@
 /** The steps of `splitbrain mark` that all kinds of key share: guard the table, take the slice, skip what is marked, run, and total. */
-import { combineExitCodes, exit } from '../../report/exit-codes.ts'
+import { combineExitCodes } from '../../report/exit-codes.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from './marking-types.ts'

@@ -1,6 +1,7 @@
 /** `splitbrain sim --all-bugs`: runs each deliberate bug of a protocol, and prints the invariant that caught it. */
 
 import type { CiSlice } from '../../util/ci-slice.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { plural } from '../../util/plural.ts'
 import { type BugResult, runBugs } from '../runner/bug-runner.ts'
 import { describeRefusal } from '../runner/refusal-log.ts'
@@ -23,7 +24,7 @@ export async function runAllBugsCommand(
 ): Promise<number> {
   if (mode.bugs.length === 0) {
     print(`sim: ${mode.name} has no deliberate bug. Add one to "bugs" in define(), and test for it with me.bug(name)`)
-    return 2
+    return exit.usage
   }
   const width = Math.max(...mode.bugs.map(({ name }) => name.length))
   const results = await runBugs({
@@ -36,8 +37,8 @@ export async function runAllBugsCommand(
   const escaped = results.filter(({ caughtBy }) => caughtBy === null).map(({ name }) => name)
   const caught = `sim: ${results.length - escaped.length} of ${results.length} deliberate bugs of ${mode.name} were caught`
   print(escaped.length === 0 ? caught : `${caught}; not caught: ${escaped.join(', ')}`)
-  if (escaped.length === 0) return 0
-  return results.every(({ caughtBy, refusal }) => caughtBy !== null || refusal !== undefined) ? 4 : 1
+  if (escaped.length === 0) return exit.passed
+  return results.every(({ caughtBy, refusal }) => caughtBy !== null || refusal !== undefined) ? exit.unknown : exit.failed
 }
 
 function formatOutcome({ caughtBy, seed, seeds, scenario, otherRules, refusal }: BugResult, expectedRule: string | undefined): string {

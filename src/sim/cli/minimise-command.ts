@@ -3,6 +3,7 @@
 import { NOT_FULLY_SHRUNK } from '../../events/saved-steps.ts'
 import { formatStall } from '../../events/stall-text.ts'
 import { BRACKETS_LEGEND, formatSteps } from '../../events/step-text.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
@@ -17,10 +18,6 @@ import { type SaveArgs, saveScheduleRun, saveSeed, savesRun } from './save-run.t
 
 export type MinimiseLimits = Pick<ScheduleShrinkOptions, 'limitMs' | 'signal' | 'onProgress'>
 
-const PASSED = 0
-const VIOLATION_FOUND = 1
-const UNKNOWN = 4
-const INTERRUPTED = 130
 /** Of a trace that is still longer, only the last steps are printed. */
 const MAX_PRINTED_STEPS = 300
 
@@ -39,8 +36,8 @@ export async function runMinimiseCommand(args: SaveArgs, seed: number, limits: M
     print(`the whole run: ${commandHint(`${replayCommandLine(args, seed)} --trace`)}`)
   }
   await saveSeed(args, seed, shrunk)
-  if (refusal !== null) return UNKNOWN
-  return shrunk?.ended === 'aborted' ? INTERRUPTED : violation === null ? PASSED : VIOLATION_FOUND
+  if (refusal !== null) return exit.unknown
+  return shrunk?.ended === 'aborted' ? exit.interrupted : violation === null ? exit.passed : exit.failed
 }
 
 /** Like `runMinimiseCommand`, for the hand-written scenario of a built-in mode's bug. */
@@ -50,11 +47,11 @@ export async function minimiseOwnScenario(args: SaveArgs, limits: MinimiseLimits
   const shrunk = schedule && (await shrinkSchedule({ mode, bug, schedule, ...limits }))
   if (shrunk === null) {
     args.print(`sim: ${noScheduleMessage(bug)}`)
-    return UNKNOWN
+    return exit.unknown
   }
   printShrunk(args, shrunk, limits.limitMs)
   saveScheduleRun(args, shrunk.schedule, `splitbrain sim --mode ${mode.name} --bug ${bug} --scenario ${bug} --minimise`, shrunk)
-  return shrunk.ended === 'aborted' ? INTERRUPTED : VIOLATION_FOUND
+  return shrunk.ended === 'aborted' ? exit.interrupted : exit.failed
 }
 
 export function printShrunk(args: SaveArgs, shrunk: ShrunkSchedule, limitMs = DEFAULT_LIMIT_MS): void {

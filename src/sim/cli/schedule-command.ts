@@ -1,14 +1,14 @@
 /** `splitbrain sim --schedule`: replays a schedule file, and prints its steps and its verdict. */
+
 import { NOT_FULLY_SHRUNK } from '../../events/saved-steps.ts'
 import { formatStall } from '../../events/stall-text.ts'
 import { BRACKETS_LEGEND, formatSteps, hang } from '../../events/step-text.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
 import { formatDeparture, runRegressionTest, type SavedRun } from '../schedule/regression-test.ts'
 import { MAX_OUTCOMES } from '../schedule/saved-schedule.ts'
 import { type SaveArgs, saveScheduleRun } from './save-run.ts'
-
-const EXIT_CODES = { passed: 0, failed: 1, unknown: 4 } as const
 
 export function runScheduleCommand(args: SavedRun & SaveArgs & { readonly file: string }): number {
   const { file, schedule, print } = args
@@ -35,5 +35,5 @@ export function runScheduleCommand(args: SavedRun & SaveArgs & { readonly file: 
   ]
   for (const line of lines) print(line)
   saveScheduleRun(args, made, `splitbrain sim --schedule ${shellQuote(file)}`)
-  return EXIT_CODES[result.status]
+  return exit[result.status]
 }

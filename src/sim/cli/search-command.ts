@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto'
 import { formatCiSlice } from '../../util/ci-slice.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { parseSeed } from '../../util/seed-range.ts'
@@ -30,11 +31,6 @@ export interface SearchCommandArgs extends SaveArgs, Pick<SearchOptions, 'shard'
   readonly onReport?: ((report: SimReport) => void) | undefined
 }
 
-const PASSED = 0
-const VIOLATION_FOUND = 1
-const USAGE = 2
-const UNKNOWN = 4
-const INTERRUPTED = 130
 /** The interval of progress lines that cannot be redrawn. */
 const LINE_SECONDS = 10
 
@@ -43,7 +39,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   const seed = args.seeds === undefined ? randomInt(1, 1_000_000_000) : parseSeed(args.seeds)
   if (seed === null) {
     print(`sim: with --for, --seeds must be a single seed, not ${args.seeds}`)
-    return USAGE
+    return exit.usage
   }
   const isGuided = mode.simulation.createGuidedSearch !== undefined
   if (!isGuided) print(`sim: running random seeds. Guided runs must copy the state of a node, which is not plain data in ${mode.name}`)
@@ -76,7 +72,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
     if (why !== null) print(`sim: no verdict, because ${why}`)
     else print(`sim: no violation found${isInterrupted ? ' so far' : ''}. This is not a proof: a longer search may find one`)
     if (args.out !== undefined || args.save !== undefined) print('sim: nothing was saved')
-    return isInterrupted ? INTERRUPTED : counts.undecided.length > 0 || why !== null ? UNKNOWN : PASSED
+    return isInterrupted ? exit.interrupted : counts.undecided.length > 0 || why !== null ? exit.unknown : exit.passed
   }
   print(`sim: a run broke "${found.violation.invariant}". Minimising it`)
   if (found.schedule !== undefined) print(`sim: it was a guided run, which takes only its cluster from seed ${found.seed}`)
@@ -86,7 +82,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   if (schedule === undefined) {
     const code = await runMinimiseCommand(args, found.seed, args.minimiseLimits)
     print(`again: ${commandHint(`${replayCommandLine(args, found.seed)} --minimise`)}`)
-    return code === INTERRUPTED ? code : VIOLATION_FOUND
+    return code === exit.interrupted ? code : exit.failed
   }
   // The search ends at its finding, so a generous limit costs nothing and suits a slower machine.
   const again = `${replayCommandLine(args, found.searchSeed)} --for ${Math.min(24 * 60, Math.ceil(seconds / 6))}m --jobs 1`
@@ -102,7 +98,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
     saveScheduleRun(args, shrunk.schedule, again, shrunk)
   }
   print(`again: ${commandHint(again)}`)
-  return shrunk?.ended === 'aborted' ? INTERRUPTED : VIOLATION_FOUND
+  return shrunk?.ended === 'aborted' ? exit.interrupted : exit.failed
 }
 
 function formatCounts({ runs, seeds, features }: SearchCounts, isGuided: boolean): string {

@@ -3,6 +3,7 @@
 import { formatStall } from '../../events/stall-text.ts'
 import { usesProtocolApi } from '../../protocol/machine-mode.ts'
 import { type CiSlice, ciSliceOfRange, formatCiSlice } from '../../util/ci-slice.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { parseSeedRange } from '../../util/seed-range.ts'
@@ -44,10 +45,6 @@ export interface SimCommandArgs extends SaveArgs {
   readonly workerFile?: string
 }
 
-const PASSED = 0
-const VIOLATION_FOUND = 1
-const USAGE = 2
-const UNKNOWN = 4
 const MAX_SEEDS = 10_000_000
 /** A seed with too few successful operations proves nothing. If more than this fraction of seeds are like that, the result is undecided. */
 const MAX_VACUOUS_SHARE = 0.05
@@ -60,18 +57,18 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   if (allSeeds === null) {
     const tooLong = `a range can have at most ${MAX_SEEDS.toLocaleString('en-US')} seeds, but ${seeds} has more. Split it into shorter ranges`
     print(`sim: ${parseSeedRange(seeds) === null ? `expected a seed or a range of seeds (A..B), not ${seeds}` : tooLong}`)
-    return USAGE
+    return exit.usage
   }
   if (args.bug !== undefined && !mode.bugs.some((bug) => bug.name === args.bug)) {
     print(`sim: unknown bug "${args.bug}" for ${mode.name}; available: ${mode.bugs.map((bug) => bug.name).join(', ') || 'none'}`)
-    return USAGE
+    return exit.usage
   }
   if (args.minimise && namesOwnScenario(mode, args) && args.nodes === undefined) return minimiseOwnScenario(args, args.minimiseLimits)
   const overrides = { nodes: args.nodes, settings: args.settings, scenario: args.scenario }
   const problem = overrideProblem(mode, overrides)
   if (problem !== null) {
     print(`sim: ${problem}`)
-    return USAGE
+    return exit.usage
   }
   if (args.search !== undefined) return runSearchCommand(args, args.search)
   const seedOptions = (seed: number): SimOptions => ({ mode, seed, ...(args.bug !== undefined && { bug: args.bug }) })
@@ -88,13 +85,13 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     args.onReport?.(emptySimReport({ ...about, ...counted({}) }))
     // With more `--shard` parts than seeds, some parts get none, which is not an error.
     print('sim: this --shard has no seeds to run')
-    return PASSED
+    return exit.passed
   }
   const [from, to] = range
   if (args.trace || args.minimise) {
     if (from !== to) {
       print(`sim: ${args.minimise ? '--minimise takes' : '--trace shows'} one seed, not a range. Choose one, as in --seeds ${from}`)
-      return USAGE
+      return exit.usage
     }
     if (args.minimise) return runMinimiseCommand(args, from, args.minimiseLimits)
     const code = traceSeed(seedOptions(from), print)
@@ -132,11 +129,11 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   if (coverage !== undefined) for (const line of coverageTable(mode.name, coverage, summary.done)) print(line)
   const { remarks, done } = summary
   for (const line of [...formatRefusals(remarks), ...formatRepeated(remarks, done), ...formatSummary(summary)]) print(line)
-  if (simExitCode(summary) === UNKNOWN) explainThinSeeds(args, summary)
+  if (simExitCode(summary) === exit.unknown) explainThinSeeds(args, summary)
   if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
   // A refused seed stops early, so it cannot show that a situation never occurs.
   if (remarks.refusals !== undefined) return simExitCode(summary)
-  if (args.shard === undefined) return VIOLATION_FOUND
+  if (args.shard === undefined) return exit.failed
   print('sim: this shard ran only some of the seeds. To check the coverage of all shards together, run "splitbrain join"')
   return simExitCode(summary)
 }
@@ -172,7 +169,7 @@ function traceSeed(options: SimOptions, print: (line: string) => void): number {
   print(
     `seed ${seed} ${verdict}: ${scenario}; ${stats.opsOk} ok, ${stats.opsInfo} unknown, ${formatCounters(stats.marks)}; trace ${traceHash}`,
   )
-  return verdict === 'invalid' ? VIOLATION_FOUND : verdict === 'valid' ? PASSED : UNKNOWN
+  return verdict === 'invalid' ? exit.failed : verdict === 'valid' ? exit.passed : exit.unknown
 }
 
 function createProgressPrinter(print: (line: string) => void, total: number): (done: number, invalid: readonly number[]) => void {
@@ -237,6 +234,6 @@ export function simExitCode(
   report: Pick<SimReport, 'done' | 'search'> & Readonly<Record<'invalid' | 'thin' | 'unknown', readonly unknown[]>>,
 ): number {
   const { done, invalid, thin, unknown } = report
-  if (invalid.length > 0) return VIOLATION_FOUND
-  return unknown.length > 0 || thin.length > done * MAX_VACUOUS_SHARE || whyNoVerdict(report) !== null ? UNKNOWN : PASSED
+  if (invalid.length > 0) return exit.failed
+  return unknown.length > 0 || thin.length > done * MAX_VACUOUS_SHARE || whyNoVerdict(report) !== null ? exit.unknown : exit.passed
 }

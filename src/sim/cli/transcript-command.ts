@@ -1,12 +1,12 @@
 /**
  * `splitbrain sim --transcript FILE`: runs a file of commands and expected output in the simulator, and prints it with the actual output.
  */
+
 import { readFileSync } from 'node:fs'
+import { exit } from '../../util/exit-code-table.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { TranscriptError } from '../transcript/interpreter.ts'
 import { type ModeLoader, playTranscript } from '../transcript/player.ts'
-
-const USAGE = 2
 
 /** Returns the exit code: 0 if the output matches, 1 if it differs, 2 if the file is not a valid transcript. */
 export async function runTranscriptCommand(
@@ -26,15 +26,15 @@ export async function runTranscriptCommand(
     print(played.text.trimEnd())
     const { difference } = played
     if (played.hasEarlierWording) note(`${file} quotes the wording of an earlier version. To update it, save this output in its place`)
-    if (difference === null) return 0
+    if (difference === null) return exit.passed
     const first = difference.actual.findIndex((row, at) => row !== difference.expected[at])
     const at = first === -1 ? difference.actual.length : first
     const [expected, actual] = [difference.expected[at] ?? 'nothing more', difference.actual[at] ?? 'nothing more']
     print(`\n${file}:${difference.line} does not match the run: expected "${expected}", got "${actual}"`)
-    return 1
+    return exit.failed
   } catch (error) {
     if (!(error instanceof TranscriptError)) throw error
     print(`${file}: ${error.message}`)
-    return USAGE
+    return exit.usage
   }
 }

@@ -1,6 +1,6 @@
 /** The base of every full screen: reads keys, draws frames, suspends on ctrl-z, reports render errors and restores the terminal. */
 import { createElement } from 'react'
-import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
+import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
 import type { ScreenFrame } from '../screen/frame-builder.ts'
 import type { ScreenLayout } from '../screen/layout.ts'
 import { Rows, Screen } from '../screen/Screen.tsx'

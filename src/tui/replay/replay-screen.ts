@@ -1,7 +1,7 @@
 /** The full-screen replay viewer. Keys and a timer move the playback position, and each frame shows the cluster at that moment. */
 import { withoutStartup } from '../../events/health-intervals.ts'
 import type { Scene } from '../../events/scene/scene.ts'
-import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
+import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
 import { ScreenHost, type ScreenHostOptions } from '../render/screen-host.ts'
 import { type ScreenFrame, scrollContext } from '../screen/frame-builder.ts'
 import type { Area, BodyView } from '../screen/types.ts'

@@ -2,7 +2,7 @@
 import type { Scene } from '../../events/scene/scene.ts'
 import type { LabEvent } from '../../lab/answer-types.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
+import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
 import { DOUBLE_INTERRUPT_MS } from '../prompt/input-conventions.ts'
 import { type EditorEffect, takeEffects } from '../prompt/line-editor.ts'
 import { MAX_PENDING, PendingCommands } from '../prompt/pending-commands.ts'

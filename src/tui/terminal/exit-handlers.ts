@@ -1,4 +1,4 @@
-import { SIGNAL_EXIT_CODES } from '../../report/exit-codes.ts'
+import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
 import type { ScreenHost } from '../render/screen-host.ts'
 import type { TtyTerminal } from './terminal.ts'
 

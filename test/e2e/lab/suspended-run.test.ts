@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { execa } from 'execa'
 import { expect, test, vi } from 'vitest'
-import { exit } from '../../../src/report/exit-codes.ts'
+import { exit } from '../../../src/util/exit-code-table.ts'
 import { COMMAND, freshFolder } from '../built-cli-runner.ts'
 
 /** The suspension outlasts both the lab's limit and the timeout of its read. */

@@ -5,11 +5,12 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { lessonLoadError } from '../../../src/course/lessons/catalogue.ts'
 import { type RunLabsRequest, runLabs } from '../../../src/lab/suites/run-labs.ts'
-import { exit, exitOfRun } from '../../../src/report/exit-codes.ts'
+import { exitOfRun } from '../../../src/report/exit-codes.ts'
 import { toJson } from '../../../src/report/formats/json.ts'
 import { toJunit } from '../../../src/report/formats/junit.ts'
 import { formatVerdictTable } from '../../../src/report/formats/terminal.ts'
 import type { RunResult } from '../../../src/report/result.ts'
+import { exit } from '../../../src/util/exit-code-table.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-missing-'))
 const MESSAGE = 'cannot find the program no-such-server'
