@@ -2,6 +2,7 @@
 import { isEarlierWrite } from '../history/earlier-run-writes.ts'
 import type { FaultEvent, HistoryEvent } from '../history/event-types.ts'
 import type { HistoryOperation } from '../history/operation-pairing.ts'
+import { isDataError } from '../protocol/data-errors.ts'
 import type { Checker, Verdict } from './checker.ts'
 import {
   clientNameOf,
@@ -52,9 +53,9 @@ export function availabilityOf(
   return [...cells.values()].sort((a, b) => a.sinceNs - b.sinceNs || (a.group < b.group ? -1 : 1))
 }
 
-/** A compare-and-set that failed because the value differed still got an answer, so it counts as served. */
+/** A failure because of the data, such as a lock that is held or a cas that found another value, is an answer too. */
 export function isServedBy({ type, error }: { readonly type: string; readonly error?: string | undefined }): boolean {
-  return type === 'ok' || (type === 'fail' && error === 'differs')
+  return type === 'ok' || (type === 'fail' && isDataError(error))
 }
 
 function isServed({ outcome, completion }: HistoryOperation): boolean {

@@ -1,5 +1,7 @@
 /** The connections of clients and of the health probe to real servers. They own the timeouts, and never send an operation twice. */
+
 import { setTimeout as pause } from 'node:timers/promises'
+import { isDataError } from '../../protocol/data-errors.ts'
 import type { EndpointId, Operation } from '../../protocol/machine.ts'
 import { isTooLarge } from '../../protocol/size-limits.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -23,8 +25,6 @@ export interface ConnectionContext {
 
 /** The pause after a failed attempt to connect, which keeps a load from spinning on a dead node. */
 const RECONNECT_PAUSE_MS = 50
-/** The error codes by which a healthy node rejects an operation because of its data. They give no reason to change nodes. */
-const DATA_ERROR_CODES: readonly unknown[] = ['conflict', 'not-a-number', 'too-large', 'held', 'not-held', 'old-token', 'old-receipt']
 
 interface Target {
   readonly node: EndpointId
@@ -101,7 +101,7 @@ export class ServerConnection implements ClientConnection {
     clearTimeout(timer)
     this.#pinned = 'session' in target && target.session.hasOpenTransaction === true ? target : null
     if (via === undefined && 'session' in target) {
-      if (outcome.outcome === 'ok' || DATA_ERROR_CODES.includes(outcome.code)) this.#previous = target.node
+      if (outcome.outcome === 'ok' || isDataError(outcome.code)) this.#previous = target.node
       else this.#avoid(target.node)
     }
     return outcome

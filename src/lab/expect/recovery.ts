@@ -1,6 +1,7 @@
 /** Evaluates `expect recovered`: the load's clients are served again, steadily and through every copy of the application. */
 
 import { doubtAboutSuccess } from '../../checkers/application/evidence.ts'
+import { isServedBy } from '../../checkers/availability.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { plural } from '../../util/plural.ts'
@@ -17,8 +18,6 @@ const POLL_MS = 50
 const STEADY_MS = 1_000
 /** How many requests in a row must succeed: twice the usual size of a connection pool. */
 const STEADY_REQUESTS = 20
-/** The failures that are a working store's answer. */
-const DATA_ERRORS: readonly unknown[] = ['differs', 'conflict', 'not-a-number']
 
 /** Follows the completions of a load. A *party* is a client or a server that must be seen to work. */
 export class RecoveryWatch {
@@ -48,7 +47,7 @@ export class RecoveryWatch {
     if (!this.#clients.includes(client)) return
     if (type === 'invoke') return void this.#invokedNs.set(client, time)
     this.#counts.ended++
-    if (type === 'ok' || (type === 'fail' && DATA_ERRORS.includes(error))) {
+    if (isServedBy({ type, error })) {
       this.#inARow++
       const latestBeginNs = this.#invokedNs.get(client) ?? 0
       for (const party of node === undefined ? [client] : [client, node])

@@ -22,6 +22,27 @@ const SIDES = [
 ].join('\n')
 
 describe('availability', () => {
+  const verdictAfter = (type: 'fail' | 'info', error: string) => {
+    const request = { process: 0, f: 'lock', key: 'door', value: null }
+    return availableChecker.check(
+      [
+        { ...request, type: 'invoke', time: 0 },
+        { ...request, type, error, time: 1e6 },
+      ],
+      LIMITS,
+    ).verdict
+  }
+
+  test.each(['differs', 'held', 'not-held', 'old-token', 'not-a-number', 'no-funds', 'wounded', 'no-row', 'key-does-not-exist'])(
+    'takes the failure %s as an answer, unless its outcome is unknown',
+    (error) => expect([verdictAfter('fail', error), verdictAfter('info', error)]).toEqual(['valid', 'invalid']),
+  )
+
+  test.each(['no-leader', 'no-quorum', 'timeout', 'overloaded', 'locked', 'temporarily-unavailable', 'a-new-code'])(
+    'takes the failure %s as a lack of service',
+    (error) => expect(verdictAfter('fail', error)).toBe('invalid'),
+  )
+
   test('reports by client and fault, counts not-found separately, and gives the time to the first ok', () => {
     const verdict = availabilityChecker.check(lineageScript(SIDES), LIMITS, [CUT])
     expect(verdict).toMatchObject({
