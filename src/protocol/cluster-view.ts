@@ -18,7 +18,7 @@ export interface FaultView {
   readonly helpersDown: readonly EndpointId[]
   /** Whether the node or helper process is running, is not paused, and has not lost its disk. */
   isUp(id: EndpointId): boolean
-  /** Whether messages pass in this direction: the link is neither blocked nor held. */
+  /** Whether messages pass in this direction: the link is neither blocked nor held, and does not lose them all. */
   isOpen(from: EndpointId, to: EndpointId): boolean
   /** Whether the link is open in both directions. */
   isLinked(a: EndpointId, b: EndpointId): boolean

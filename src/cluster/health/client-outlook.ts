@@ -2,13 +2,14 @@
  * Derives what clients get from the faults that probe reads cannot show: disks that take no write, the clients' own links, unreachable write
  * quorums, and delays that exceed a timeout.
  */
+import type { LinkRules } from '../../network/types.ts'
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, HealthState, Mode, PredictedHealth, ProtocolTimeout, Settings } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import { formatDuration } from '../../util/units.ts'
-import { faultView, type MonitoredCluster, type NetworkFaults, type ObservedHealth, proxyHelpers } from './health-rules.ts'
+import { deliveryRate, faultView, type MonitoredCluster, type NetworkFaults, type ObservedHealth, proxyHelpers } from './health-rules.ts'
 
 export interface OutlookInput {
   readonly mode: Mode
@@ -48,7 +49,9 @@ export function clientOutlookOf(input: OutlookInput): ClientOutlook {
   const links = clientLinkObstacle(input)
   const delay = delayObstacle(input, view)
   const quorum = base.writes === 'none' ? certain('unhealthy', `writes fail: ${base.why}`) : null
-  const obstacles = [links, clientLossObstacle(input), diskObstacle(input, view), delay, quorum].filter((obstacle) => obstacle !== null)
+  const obstacles = [links, clientLossObstacle(input), diskObstacle(input, view), delay, poorLinkObstacle(input, view), quorum].filter(
+    (obstacle) => obstacle !== null,
+  )
   const worst = obstacles.reduce(worseOf, base)
   const limit = obstacles.filter(({ isCertain }) => isCertain).reduce(worseOf, { state: 'healthy', why: '' })
   const spare = worst.state === 'unhealthy' ? Math.min(0, base.spare) : base.spare
@@ -78,7 +81,7 @@ function roundTripMs(network: NetworkFaults, a: EndpointId, b: EndpointId): numb
 
 /** Returns the probability that a request and its reply both arrive intact. */
 function arrivalRate(network: NetworkFaults, a: EndpointId, b: EndpointId): number {
-  return [network.rules(a, b), network.rules(b, a)].reduce((rate, { loss, corrupt }) => rate * (1 - loss) * (1 - corrupt), 1)
+  return deliveryRate(network.rules(a, b)) * deliveryRate(network.rules(b, a))
 }
 
 /** At this rate, ten attempts in a row all fail with a probability of 0.35. */
@@ -90,6 +93,21 @@ function clientLossObstacle({ mode, cluster, network, clients }: OutlookInput): 
   const entries = entryPointsOf(mode, cluster)
   const lossy = clients.filter((client) => entries.every((id) => arrivalRate(network, client, id) <= MIN_ARRIVAL_RATE))
   return lossy.length === 0 ? null : certain('degraded', `most requests of ${abbreviateIds(lossy)} are lost`)
+}
+
+/** A low estimate of the size of a message with its header. */
+const MIN_MESSAGE_BYTES = 20
+
+/** Predicts the health as if the links were cut that lose most messages, or that are too narrow to carry one within a client's timeout. */
+function poorLinkObstacle({ mode, network }: OutlookInput, view: FaultView): Obstacle | null {
+  if (!network.isImpaired) return null
+  const isNarrow = ({ rate }: LinkRules): boolean => rate > 0 && (MIN_MESSAGE_BYTES / rate) * 1000 >= DEFAULT_OPERATION_TIMEOUT_MS
+  const isPoor = (a: EndpointId, b: EndpointId): boolean =>
+    arrivalRate(network, a, b) <= MIN_ARRIVAL_RATE || isNarrow(network.rules(a, b)) || isNarrow(network.rules(b, a))
+  const ids = [...view.members, ...(view.helpers ?? []).map(({ id }) => id)]
+  if (!ids.some((a, at) => ids.slice(at + 1).some((b) => view.isLinked(a, b) && isPoor(a, b)))) return null
+  const { state } = mode.health.predict({ ...view, isLinked: (a, b) => view.isLinked(a, b) && !isPoor(a, b) })
+  return possible(state, 'some links deliver too few messages')
 }
 
 function clientLinkObstacle({ mode, cluster, network, clients, settings }: OutlookInput): Obstacle | null {

@@ -146,11 +146,19 @@ export function proxyHelpers(mode: Pick<Mode, 'topology'>, cluster: Pick<Monitor
   return cluster.helperViews().filter(({ id }) => helperKindOf(mode, id)?.inRequestPath === true)
 }
 
+/** Returns the probability that a message arrives intact. */
+export function deliveryRate({ loss, corrupt }: LinkRules): number {
+  return (1 - loss) * (1 - corrupt)
+}
+
 export function faultView(cluster: MonitoredCluster, network: NetworkFaults, settings: Settings): FaultView {
   const nodes = cluster.views()
   const helpers = cluster.helperViews()
   const processes = [...nodes, ...helpers]
   const up = new Set(processes.flatMap(({ id, state }) => (state === 'live' && !cluster.lostDisk(id) ? [id] : [])))
+  const { isImpaired } = network
+  // A link that loses or corrupts every message is as good as cut.
+  const delivers = (from: EndpointId, to: EndpointId): boolean => !isImpaired || deliveryRate(network.rules(from, to)) > 0
   return {
     members: cluster.ids,
     settings,
@@ -158,9 +166,9 @@ export function faultView(cluster: MonitoredCluster, network: NetworkFaults, set
     helpers,
     helpersDown: helpers.flatMap(({ id, state }) => (state === 'live' ? [] : [id])),
     isUp: (id) => up.has(id),
-    isOpen: (from, to) => network.isOpen(from, to),
-    isLinked: (a, b) => network.isLinked(a, b),
-    isImpaired: network.isImpaired || cluster.isImpaired,
+    isOpen: (from, to) => network.isOpen(from, to) && delivers(from, to),
+    isLinked: (a, b) => network.isLinked(a, b) && delivers(a, b) && delivers(b, a),
+    isImpaired: isImpaired || cluster.isImpaired,
   }
 }
 
