@@ -129,7 +129,7 @@ function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly Dynam
       if (reached < minReached) [minReached, all] = [reached, replicas.length]
     }
   }
-  return { name: 'worst', value: `ring partition ${minReached}/${all} replicas`, ...(minReached < all ? { warn: true } : {}) }
+  return { name: 'worst', value: `key range ${minReached}/${all} replicas`, ...(minReached < all ? { warn: true } : {}) }
 }
 
 function suspectedMembersOf(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
@@ -181,7 +181,7 @@ function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly Endp
   const replicas = [...waiting.keys()].filter((replica) => (waiting.get(replica) ?? 0) > 0)
   if (hints > 0) return { kind: 'degraded', why: `${hints === 1 ? '1 hint waits' : `${hints} hints wait`} for ${abbreviateIds(replicas)}` }
   const arriving = statuses.filter(({ incoming }) => incoming > 0)
-  if (arriving.length > 0) return { kind: 'degraded', why: `partitions are moving to ${abbreviateIds(arriving.map(({ id }) => id))}` }
+  if (arriving.length > 0) return { kind: 'degraded', why: `key ranges are moving to ${abbreviateIds(arriving.map(({ id }) => id))}` }
   for (const { id, departure } of statuses)
     if (departure !== null && departure.waitsFor.length > 0)
       return { kind: 'degraded', why: `${id} leaves and waits for ${abbreviateIds(departure.waitsFor)}` }

@@ -1,14 +1,14 @@
 /**
- * Predicts a Dynamo cluster's health from the active faults, for each partition and live coordinator, and reports the worst case.
- * - healthy: the coordinator reaches all N replicas.
- * - degraded: R and W can be met, with at least one replica.
- * - unhealthy: R or W cannot be met, or only by fallback nodes that lack the data.
+ * Predicts a Dynamo cluster's health from the active faults, for each key range (a partition of the ring) and live coordinator.
+ * - healthy: every coordinator reaches all N replicas.
+ * - degraded: each key range has a coordinator that meets R and W, with at least one replica.
+ * - unhealthy: for some key range no coordinator meets R and W, or only with fallback nodes that lack the data.
  * Only replicas count in a strict quorum, and in W without hinted handoff. A replica that came back empty does not count until others have
  * refilled it (reads) or confirmed its map (strict writes). With a load balancer, clients reach only the nodes that it reaches.
  */
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { FaultView, HealthState, PredictedHealth } from '../../../protocol/mode.ts'
+import type { FaultView, PredictedHealth } from '../../../protocol/mode.ts'
 import { formatFaultTolerance } from '../../../util/fault-tolerance-label.ts'
 import { LOAD_BALANCER_ID } from '../client/request-router.ts'
 import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
@@ -24,15 +24,18 @@ interface Coordinator {
   readonly refilling: readonly EndpointId[]
 }
 
-type PartitionHealth = 'healthy' | 'lacking' | 'uncounted' | 'no-data' | 'unreachable'
+/** Why a coordinator cannot serve a key range, worst first. */
+const FAILURES = ['no-quorum', 'no-read-quorum', 'no-write-quorum', 'no-data', 'uncounted'] as const
+type Failure = (typeof FAILURES)[number]
 
-const WORST_FIRST: readonly PartitionHealth[] = ['unreachable', 'no-data', 'uncounted', 'lacking', 'healthy']
-const STATES: Readonly<Record<PartitionHealth, HealthState>> = {
-  healthy: 'healthy',
-  lacking: 'degraded',
-  uncounted: 'unhealthy',
-  'no-data': 'unhealthy',
-  unreachable: 'unhealthy',
+/** What one coordinator can do for the key ranges that have the same replicas. */
+interface Service {
+  readonly coordinator: Coordinator
+  readonly ranges: readonly string[]
+  readonly failure: Failure | null
+  readonly lacksCopies: boolean
+  /** How many more nodes may fail in the worst case. */
+  readonly tolerance: number
 }
 
 export function predictDynamoHealth(view: FaultView): PredictedHealth {
@@ -54,27 +57,53 @@ export function predictDynamoHealth(view: FaultView): PredictedHealth {
   const entryNodes = options.coordination === 'client' ? coordinators : coordinators.filter(({ id }) => view.isLinked(LOAD_BALANCER_ID, id))
   if (entryNodes.length === 0)
     return { state: 'unhealthy', uncertain, spare: 0, why: `the load balancer ${LOAD_BALANCER_ID} reaches no node of the ring` }
-  const { worst, partitions, by, othersServe, spare: nodes } = worstCaseOf(coordinators, options)
-  if (worst === 'uncounted')
-    return {
-      state: 'unhealthy',
-      writes: writesThrough(entryNodes, options),
-      uncertain,
-      spare: 0,
-      why: whyUncounted(
-        coordinators.filter(({ id }) => by.includes(id)),
-        affectedQuorumLabel(view.settings),
-      ),
-    }
-  const spare = Math.min(nodes, entryNodes.length - 1)
-  const all = entryNodes.length === coordinators.length
+  const services = coordinators.flatMap((coordinator) =>
+    coordinator.map.groups.map(({ replicas, names }) => ({ coordinator, ranges: names, ...serviceOf(coordinator, replicas, options) })),
+  )
+  const diverging = isDiverging(coordinators, links, options) ? '; diverging' : ''
+  const failing = services.filter(({ failure }) => failure !== null)
+  const hindered = new Set(failing.map(({ coordinator }) => coordinator))
+  const serving = entryNodes.filter((coordinator) => !hindered.has(coordinator))
+  const share = (some: readonly Service[]): string => `${rangesOf(some).size}/${rangesOf(services).size} key ranges`
+  const offered = services.filter(({ coordinator }) => entryNodes.includes(coordinator))
+  const unserved = serving.length > 0 ? [] : unservedOf(offered)
+  const worst = FAILURES.find((failure) => unserved.some((service) => service.failure === failure))
+  if (worst !== undefined) {
+    const writes = writesThrough(entryNodes, options)
+    const affected = unserved.filter(({ failure }) => failure === worst)
+    const why =
+      worst === 'uncounted'
+        ? whyUncounted([...new Set(affected.map(({ coordinator }) => coordinator))], affectedQuorumLabel(view.settings))
+        : `${share(affected)} ${RANGE_PROBLEMS[worst]}${diverging}`
+    // While some keys can be written and some can be read, the probe and the clients may well get their answers.
+    const isPartial = writes === 'some' && offered.some(({ failure }) => failure === null || failure === 'no-data')
+    return { state: 'unhealthy', writes, uncertain: uncertain || isPartial, spare: 0, why }
+  }
+  const spare = services
+    .filter(({ failure }) => failure === null)
+    .reduce((least, { tolerance }) => Math.min(least, tolerance), Math.max(0, serving.length - 1))
+  const margin = formatFaultTolerance(spare, 'broken')
+  if (failing.length > 0)
+    return { state: 'degraded', writes: 'some', uncertain, spare, why: `${whyHindered(services, hindered)}${diverging || `; ${margin}`}` }
+  const lacking = services.filter(({ lacksCopies }) => lacksCopies)
+  if (lacking.length > 0) return { state: 'degraded', uncertain, spare, why: `${share(lacking)} lack copies; ${margin}${diverging}` }
   const text =
-    all || worst !== 'healthy'
-      ? describeHealth(worst, partitions, formatVia(by, othersServe && worst === 'unreachable'), spare, options.n)
-      : `${LOAD_BALANCER_ID} reaches ${entryNodes.length} of ${coordinators.length} nodes; ${formatFaultTolerance(spare, 'broken')}`
-  const why = isDiverging(coordinators, links, options) ? `${text}; diverging` : text
-  const state = STATES[worst]
-  return { state, uncertain, spare, why, ...(state === 'unhealthy' && { writes: writesThrough(entryNodes, options) }) }
+    entryNodes.length < coordinators.length
+      ? `${LOAD_BALANCER_ID} reaches ${entryNodes.length} of ${coordinators.length} nodes; ${margin}`
+      : `${options.n === 1 ? 'every replica is' : `all ${options.n} replicas are`} reachable; ${formatFaultTolerance(spare, 'whole')}`
+  return { state: 'healthy', uncertain, spare, why: `${text}${diverging}` }
+}
+
+function rangesOf(services: readonly Service[]): ReadonlySet<string> {
+  return new Set(services.flatMap(({ ranges }) => ranges))
+}
+
+/** Returns the failures for the key ranges that none of these coordinators serves. */
+function unservedOf(services: readonly Service[]): readonly Service[] {
+  const served = rangesOf(services.filter(({ failure }) => failure === null))
+  return services
+    .map((service) => ({ ...service, ranges: service.ranges.filter((name) => !served.has(name)) }))
+    .filter(({ ranges }) => ranges.length > 0)
 }
 
 function writesThrough(coordinators: readonly Coordinator[], options: DynamoOptions): 'some' | 'none' {
@@ -96,51 +125,11 @@ function isTransitive(links: ReadonlyMap<EndpointId, ReadonlySet<EndpointId>>): 
   return [...links].every(([id, linked]) => [...linked].every((other) => neighbourSets.get(other) === neighbourSets.get(id)))
 }
 
-interface WorstCase {
-  readonly worst: PartitionHealth
-  /** How many partitions have the worst health, as text (`7 of 64 partitions`). `by` lists the coordinators that see this health. */
-  readonly partitions: string
-  readonly by: readonly EndpointId[]
-  /** Whether some coordinators are not among the worst-off ones (`by`), and all of those can serve every partition. */
-  readonly othersServe: boolean
-  readonly spare: number
-}
-
-function worstCaseOf(coordinators: readonly Coordinator[], options: DynamoOptions): WorstCase {
-  const found = new Map<PartitionHealth, { readonly names: Set<string>; readonly by: Set<EndpointId> }>()
-  // The number of further node failures that the cluster tolerates. At least one coordinator must survive, which gives the initial upper
-  // bound.
-  let spare = coordinators.length - 1
-  for (const coordinator of coordinators) {
-    for (const { replicas, names } of coordinator.map.groups) {
-      const { health, tolerance } = partitionHealthOf(coordinator, replicas, options)
-      spare = Math.min(spare, tolerance)
-      const entry = found.get(health) ?? { names: new Set(), by: new Set() }
-      found.set(health, entry)
-      for (const name of names) entry.names.add(name)
-      entry.by.add(coordinator.id)
-    }
-  }
-  const worst = WORST_FIRST.find((health) => found.has(health)) ?? 'unreachable'
-  const { names, by } = found.get(worst) ?? { names: new Set(), by: new Set<EndpointId>() }
-  const all = new Set([...found.values()].flatMap((each) => [...each.names])).size
-  const failing = new Set([...found].flatMap(([health, entry]) => (STATES[health] === 'unhealthy' ? [...entry.by] : [])))
-  const othersServe = failing.size === by.size && by.size < coordinators.length
-  return {
-    worst,
-    partitions: `${names.size} of ${all} partitions`,
-    by: [...by],
-    othersServe,
-    spare: STATES[worst] === 'unhealthy' ? 0 : spare,
-  }
-}
-
-/** Returns a replica set's health through this coordinator, and how many more failures it tolerates in the worst case. */
-function partitionHealthOf(
+function serviceOf(
   { id, reach, refilling }: Coordinator,
   replicas: readonly EndpointId[],
   options: DynamoOptions,
-): { health: PartitionHealth; tolerance: number } {
+): Omit<Service, 'coordinator' | 'ranges'> {
   const { n, r, w, quorum } = options
   const reached = replicas.filter((replica) => reach.has(replica)).length
   const isReplica = replicas.includes(id)
@@ -150,15 +139,17 @@ function partitionHealthOf(
     if (Math.min(n, counting) < needed) return -1
     return needed === 1 && (!onlyReplicas || isReplica) ? Number.POSITIVE_INFINITY : counting - needed
   }
-  const quorumMargin = Math.min(spareOf(r, quorum === 'strict'), spareOf(w, writesNeedReplicas(options)))
-  if (quorumMargin < 0) return { health: 'unreachable', tolerance: 0 }
-  if (reached === 0) return { health: 'no-data', tolerance: 0 }
+  const fails = (failure: Failure) => ({ failure, lacksCopies: true, tolerance: 0 })
+  const [readMargin, writeMargin] = [spareOf(r, quorum === 'strict'), spareOf(w, writesNeedReplicas(options))]
+  if (readMargin < 0) return fails(writeMargin < 0 ? 'no-quorum' : 'no-read-quorum')
+  if (writeMargin < 0) return fails('no-write-quorum')
+  if (reached === 0) return fails('no-data')
   // Replicas that are still fetching data do not count. This matters only while some replica is unreachable. A sloppy quorum then needs
   // just one complete replica.
   const counting = reached - refilling.filter((replica) => replicas.includes(replica)).length
-  if (reached < replicas.length && counting < (quorum === 'strict' ? Math.max(r, w) : 1)) return { health: 'uncounted', tolerance: 0 }
-  const tolerance = Math.min(quorumMargin, isReplica ? Number.POSITIVE_INFINITY : reached - 1)
-  return { health: reached === n ? 'healthy' : 'lacking', tolerance }
+  if (reached < replicas.length && counting < (quorum === 'strict' ? Math.max(r, w) : 1)) return fails('uncounted')
+  const tolerance = Math.min(readMargin, writeMargin, isReplica ? Number.POSITIVE_INFINITY : reached - 1)
+  return { failure: null, lacksCopies: reached !== n, tolerance }
 }
 
 /** Whether fallback nodes cannot count towards W: with a strict quorum, or without hinted handoff. */
@@ -175,28 +166,22 @@ function whyUncounted(coordinators: readonly Coordinator[], counting: string): s
   return `${counting} do not count ${abbreviateIds([...empty])} without ${abbreviateIds([...unreachable])}`
 }
 
-/**
- * Formats the worst-off coordinators as `via n1 n2`. Prefixes `only` if other coordinators still serve, since the health probe then reports
- * just `degraded`.
- */
-function formatVia(by: readonly EndpointId[], only: boolean): string {
-  return `${only ? 'only ' : ''}via ${by.length <= 2 ? by.join(' ') : `${by.length} nodes`}`
+/** These texts say "key range", because on the screen a partition is a fault of the network. */
+const RANGE_PROBLEMS: Readonly<Record<Exclude<Failure, 'uncounted'>, string>> = {
+  'no-quorum': 'lack a quorum',
+  'no-read-quorum': 'lack a read quorum',
+  'no-write-quorum': 'lack a write quorum',
+  'no-data': 'have no reachable copy',
 }
 
-/** Describes the health in at most nine words, so that the word `diverging` can still be appended. */
-function describeHealth(health: Exclude<PartitionHealth, 'uncounted'>, partitions: string, via: string, spare: number, n: number): string {
-  switch (health) {
-    case 'healthy':
-      return n === 1
-        ? `every replica is reachable; ${formatFaultTolerance(spare, 'whole')}`
-        : `all ${n} replicas are reachable; ${formatFaultTolerance(spare, 'whole')}`
-    case 'lacking':
-      return `${partitions} lack copies; ${formatFaultTolerance(spare, 'broken')}`
-    case 'no-data':
-      return `${partitions} without data ${via}`
-    case 'unreachable':
-      return `${partitions} unreachable ${via}`
-  }
+/** Says what the `hindered` coordinators cannot do, while others can. */
+function whyHindered(services: readonly Service[], hindered: ReadonlySet<Coordinator>): string {
+  const who = hindered.size <= 2 ? [...hindered].map(({ id }) => id).join(' ') : `${hindered.size} nodes`
+  const own = services.filter(({ coordinator }) => hindered.has(coordinator))
+  const always = (...failures: Failure[]): boolean => own.every(({ failure }) => failure !== null && failures.includes(failure))
+  if (always('no-quorum')) return `${who} cannot serve requests`
+  if (always('no-quorum', 'no-write-quorum')) return `${who} cannot take writes`
+  return always('no-quorum', 'no-read-quorum') ? `${who} cannot serve reads` : `${who} cannot serve some keys`
 }
 
 /**

@@ -123,7 +123,7 @@ describe('cluster health summary', () => {
     [
       'partitions on their way',
       (c) => Object.assign(c.node('n4'), { incoming: 3 }),
-      { kind: 'degraded', why: 'partitions are moving to n4' },
+      { kind: 'degraded', why: 'key ranges are moving to n4' },
     ],
     [
       'a replica that reads do not count yet',
@@ -213,12 +213,12 @@ describe('cluster health summary', () => {
   it('the worst partition is the one with the fewest replicas reachable from some node', () => {
     const cluster = new FakeCluster(5)
     const worst = () => summarizeDynamoCluster(cluster.nodes(), cluster.settings).facts?.[0]
-    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 3/3 replicas' })
+    expect(worst()).toEqual({ name: 'worst', value: 'key range 3/3 replicas' })
     cluster.node('n3').state = 'dead'
-    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 2/3 replicas', warn: true })
+    expect(worst()).toEqual({ name: 'worst', value: 'key range 2/3 replicas', warn: true })
     cluster.node('n3').state = 'live'
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
-    expect(worst()).toEqual({ name: 'worst', value: 'ring partition 0/3 replicas', warn: true })
+    expect(worst()).toEqual({ name: 'worst', value: 'key range 0/3 replicas', warn: true })
     for (const node of cluster.all) node.state = 'dead'
     expect(worst()).toEqual({ name: 'hints', value: '0' })
   })

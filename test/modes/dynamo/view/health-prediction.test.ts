@@ -1,6 +1,4 @@
-/**
- * Tests Dynamo's health prediction (DESIGN §8): each partition is rated per live coordinator, and the worst state is reported with a count.
- */
+/** Tests Dynamo's health prediction, which rates each key range for each live coordinator. */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { predictDynamoHealth } from '../../../../src/modes/dynamo/view/health-prediction.ts'
@@ -68,7 +66,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
     const off = { 'hinted-handoff': 'off' }
     expect(predictDynamoHealth(view({ dead, settings: off }))).toMatchObject({
       state: 'unhealthy',
-      why: `${lacking} of 64 partitions unreachable via 3 nodes`,
+      why: `${lacking}/64 key ranges lack a write quorum`,
     })
     expect(predictDynamoHealth(view({ dead, settings: { ...off, w: '1' } })).state).toBe('degraded')
     // Without hinted handoff and with W=2, only one side of a network partition can write a key, so nothing diverges.
@@ -143,7 +141,7 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
       state: 'degraded',
       uncertain: false,
       spare: 1,
-      why: `${lacking} of 64 partitions lack copies; can lose 1 more`,
+      why: `${lacking}/64 key ranges lack copies; can lose 1 more`,
     })
   })
 
@@ -154,14 +152,14 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
     expect(predictDynamoHealth(view({ dead: gone }))).toMatchObject({
       state: 'unhealthy',
       spare: 0,
-      why: `${without} of 64 partitions without data via n4 n5`,
+      why: `${without}/64 key ranges have no reachable copy`,
     })
   })
 
   it('four nodes down is unhealthy: one node cannot meet R = 2', () => {
     expect(predictDynamoHealth(view({ dead: ['n1', 'n2', 'n3', 'n5'] }))).toMatchObject({
       state: 'unhealthy',
-      why: '64 of 64 partitions unreachable via n4',
+      why: '64/64 key ranges lack a quorum',
     })
     expect(predictDynamoHealth(view({ dead: nodeIds(5) }))).toMatchObject({ state: 'unhealthy', why: 'no node of the ring is up' })
   })
@@ -171,11 +169,10 @@ describe('five nodes, N = 3, R = W = 2, sloppy', () => {
       ['n1', 'n2'],
       ['n3', 'n4', 'n5'],
     ]
-    const without = partitionsWhere((homes) => !homes.includes('n1') && !homes.includes('n2'))
     expect(predictDynamoHealth(view({ sides }))).toMatchObject({
-      state: 'unhealthy',
+      state: 'degraded',
       uncertain: false,
-      why: `${without} of 64 partitions without data via n1 n2; diverging`,
+      why: 'n1 n2 cannot serve some keys; diverging',
     })
   })
 
@@ -198,7 +195,7 @@ describe('other settings', () => {
     const without = partitionsWhere((homes) => !homes.includes('n4'))
     expect(predictDynamoHealth(view({ settings, dead: ['n1', 'n2', 'n3', 'n5'] }))).toMatchObject({
       state: 'unhealthy',
-      why: `${without} of 64 partitions without data via n4`,
+      why: `${without}/64 key ranges have no reachable copy`,
     })
     expect(predictDynamoHealth(view({ nodes: 3, settings, dead: ['n1', 'n2'] }))).toMatchObject({ state: 'degraded', spare: 0 })
     expect(predictDynamoHealth(view({ nodes: 3, settings }))).toMatchObject({ state: 'healthy', spare: 2 })
@@ -213,8 +210,9 @@ describe('other settings', () => {
     const right = partitionsWhere((homes) => homes.filter((home) => sides[1]?.includes(home)).length < 2)
     expect(left + right).toBe(64)
     expect(predictDynamoHealth(view({ settings: { quorum: 'strict' }, sides }))).toMatchObject({
-      state: 'unhealthy',
-      why: '64 of 64 partitions unreachable via 5 nodes',
+      state: 'degraded',
+      spare: 0,
+      writes: 'some',
     })
     expect(predictDynamoHealth(view({ settings: { quorum: 'strict' } }))).toMatchObject({ state: 'healthy', spare: 1 })
   })
@@ -228,7 +226,7 @@ describe('other settings', () => {
     ]) {
       expect(predictDynamoHealth(view({ nodes: 6, settings, dead: rack }))).toMatchObject({
         state: 'degraded',
-        why: expect.stringMatching(/^64 of 64/),
+        why: expect.stringMatching(/^64\/64/),
       })
     }
     // Losing three nodes that do not form a rack leaves some partitions with one replica, but none with zero.
@@ -240,13 +238,34 @@ describe('other settings', () => {
     expect(predictDynamoHealth(view({ nodes: 2, histories }))).toMatchObject({
       state: 'degraded',
       spare: 0,
-      why: '64 of 64 partitions lack copies; can lose no more',
+      why: '64/64 key ranges lack copies; can lose no more',
     })
   })
 
-  it('with one node isolated, the reason says that partitions are unreachable only via that node', () => {
-    const sides = [['n1', 'n2', 'n3', 'n4'], ['n5']]
-    expect(predictDynamoHealth(view({ sides }))).toMatchObject({ state: 'unhealthy', why: '64 of 64 partitions unreachable only via n5' })
+  it.each([
+    [{ r: '1', w: '2' }, 'take writes'],
+    [{ r: '2', w: '1' }, 'serve reads'],
+    [{ r: '2', w: '2' }, 'serve requests'],
+  ])('with %j, a node that is cut off from a majority only degrades the cluster', (settings, lost) => {
+    const sides = [['n1', 'n2'], ['n3']]
+    expect(predictDynamoHealth(view({ nodes: 3, settings, sides }))).toMatchObject({
+      state: 'degraded',
+      uncertain: false,
+      spare: 0,
+      why: expect.stringContaining(`n3 cannot ${lost}`),
+    })
+  })
+
+  it('only the side of the load balancer counts', () => {
+    const stateWith = (...sides: string[][]) => predictDynamoHealth(view({ nodes: 3, settings: { coordination: 'server' }, sides })).state
+    expect(stateWith(['n1', 'n2', 'b0'], ['n3'])).toBe('degraded')
+    expect(stateWith(['n1', 'n2'], ['n3', 'b0'])).toBe('unhealthy')
+  })
+
+  it('an outage is certain only if it leaves no key that can be read and written', () => {
+    const sides = [['n1'], ['n2'], ['n3']]
+    expect(predictDynamoHealth(view({ nodes: 3, sides }))).toMatchObject({ state: 'unhealthy', uncertain: false, writes: 'none' })
+    expect(predictDynamoHealth(view({ dead: ['n1', 'n2', 'n3'] }))).toMatchObject({ state: 'unhealthy', uncertain: true, writes: 'some' })
   })
 
   it('the reason has at most ten words', () => {
@@ -260,6 +279,7 @@ describe('other settings', () => {
           const sides = [left, nodeIds(5).filter((id) => !left.includes(id))]
           const { why, spare, state } = predictDynamoHealth(view({ dead, settings: { r: String(r), quorum }, sides }))
           expect(why.split(' ').length).toBeLessThanOrEqual(10)
+          expect(why).not.toContain('partition')
           if (state === 'unhealthy') expect(spare).toBe(0)
         },
       ),
@@ -311,8 +331,6 @@ describe('prediction from the ring that the nodes report', () => {
   it('predicts the health of 100 nodes partitioned into two halves', () => {
     const left = nodeIds(100).slice(0, 50)
     const sides = [left, nodeIds(100).slice(50)]
-    expect(predictDynamoHealth(view({ nodes: 100, settings: { partitions: '512' }, sides })).why).toMatch(
-      /via 100 nodes|via 50 nodes|diverging/,
-    )
+    expect(predictDynamoHealth(view({ nodes: 100, settings: { partitions: '512' }, sides })).why).toMatch(/diverging/)
   })
 })
