@@ -65,6 +65,8 @@ export class ReplicatedController implements Machine, ControllerHost {
   /** The newest state written or queued for the Raft log. */
   #savedState: string | null = null
   #saveOperationId = 0
+  /** The latest read of the saved state, and the term in which this replica led when it asked. Only its result can activate the replica. */
+  #activationRead: { readonly id: number; readonly term: number } | null = null
   readonly #held: HeldMessage[] = []
   readonly #queued: Operation[] = []
   #running: Operation | null = null
@@ -220,7 +222,8 @@ export class ReplicatedController implements Machine, ControllerHost {
     const { role, term } = this.#node.inspect({ what: 'status', brief: true }) as BriefRaftStatus
     const isLeader = role === 'leader'
     if (this.#activeTerm !== null && (!isLeader || this.#activeTerm !== term)) this.#deactivate()
-    if (isLeader && this.#activeTerm === null && this.#running === null && this.#queued.length === 0) this.#enqueue('get', null)
+    if (isLeader && this.#activeTerm === null && this.#running === null && this.#queued.length === 0)
+      this.#activationRead = { id: this.#enqueue('get', null), term }
   }
 
   #deactivate(): void {
@@ -231,7 +234,6 @@ export class ReplicatedController implements Machine, ControllerHost {
     // The queued read that confirms leadership was just dropped. Clear its id, or no later term would ever queue another.
     this.#confirmationId = 0
     this.#lastCompletedId = this.#lastQueuedId
-    if (this.#running !== null) this.#clientInputs.push(control({ type: 'give-up' }))
   }
 
   #enqueue(f: 'get' | 'cas', value: Operation['value']): number {
@@ -261,6 +263,11 @@ export class ReplicatedController implements Machine, ControllerHost {
       return
     }
     if (this.#activeTerm === null) {
+      // An operation of an earlier term can succeed after a re-election. Its result is not the saved state, which must be read anew.
+      if (this.#activationRead?.id !== operation.id || this.#activationRead.term !== term) {
+        this.#trackLeadership()
+        return
+      }
       this.#savedState = result.value ?? null
       this.#activeTerm = term
       if (this.#savedState !== null) reached(controllerSituations.tookOver)

@@ -23,12 +23,17 @@ const echo: ControllerLogicFactory = (keeper) => ({
 /** Three controller replicas, run in rounds of 10 ms. A message or a disk sync takes one round. */
 class Council {
   isolated: EndpointId | null = null
+  allLinksCut = false
   answers = 0
-  readonly #members = IDS.map((id) => {
-    const inbox: Input[] = [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 }]
-    return { id, inbox, records: 0, machine: new ReplicatedController({ id, helpers: IDS, random: seededRandom(id) }, echo) }
-  })
+  readonly #members
   #nowUs = 0
+
+  constructor(logic = echo) {
+    this.#members = IDS.map((id) => {
+      const inbox: Input[] = [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 }]
+      return { id, inbox, records: 0, machine: new ReplicatedController({ id, helpers: IDS, random: seededRandom(id) }, logic) }
+    })
+  }
 
   /** The active controller among the members that are not isolated, or null if there is none. */
   get decider(): EndpointId | null {
@@ -49,7 +54,7 @@ class Council {
         if (output.store.length > 0) member.inbox.push({ kind: 'stored', stream: 'log', upTo: member.records })
         for (const { to, message } of [...output.send, ...output.sendAfter]) {
           if (message.type === 'answer') this.answers++
-          else if (member.id !== this.isolated && to !== this.isolated) this.#deliver(member.id, to, message)
+          else if (!this.allLinksCut && member.id !== this.isolated && to !== this.isolated) this.#deliver(member.id, to, message)
         }
       }
     }
@@ -84,4 +89,28 @@ test('a member deposed with a leadership confirmation queued still requests conf
   council.isolated = member
   council.ask(member)
   expect(council.answers).toBe(1)
+})
+
+test('a member that is elected again while its write is in flight starts from the saved state', () => {
+  let reelections = 0
+  for (let outageRounds = 30; outageRounds <= 120; outageRounds += 10) {
+    const states: (string | null)[] = []
+    let saves = 0
+    const council = new Council((keeper) => ({
+      ...echo(keeper),
+      activate: (state) => states.push(state),
+      receive: () => keeper.persist(`state ${++saves}`),
+    }))
+    council.run(100)
+    const member = council.decider
+    council.ask(member)
+    council.allLinksCut = true
+    council.ask(member)
+    council.run(outageRounds)
+    council.allLinksCut = false
+    council.run(300)
+    if (council.decider === member && states.length > 1) reelections++
+    for (const state of states.slice(1)) expect(['state 1', 'state 2']).toContain(state)
+  }
+  expect(reelections).toBeGreaterThan(0)
 })
