@@ -26,6 +26,8 @@ const CHANGE_POLL_US = 50_000
  * definite failure into an unknown outcome.
  */
 const RETRY_CUTOFF_US = 100_000
+/** After this many refusals of one operation, the client no longer waits for a busy leader alone, and asks the other nodes too. */
+const MAX_LEADER_REFUSALS = 8
 
 export class LeaderClient extends DisklessMachine {
   private readonly profile: ClientProfile
@@ -156,7 +158,7 @@ export class LeaderClient extends DisklessMachine {
   private sendAttempt(pending: PendingOperation): void {
     if (pending.waiting && pending.target !== null) {
       pending.timeouts++
-      this.router.recordTimeout(pending.target)
+      this.router.suspect(pending.target)
     }
     if (pending.rpc === 'maybe' && !pending.isDefinitelyNotApplied) {
       pending.retryUs = pending.deadlineUs
@@ -288,6 +290,8 @@ export class LeaderClient extends DisklessMachine {
       return
     }
     const isFromLeader = refusal.code === 'overloaded' || refusal.code === 'handing-over' || refusal.code === 'no-lease'
+    // A leader that is cut off from its peers may have been replaced without knowing it, and would refuse this client for ever.
+    if (refusal.code === 'no-lease' || (isFromLeader && pending.refusals > MAX_LEADER_REFUSALS)) this.router.suspect(from)
     const hasNewHint = !isFromLeader && this.applyLeaderHint(from, refusal)
     if (isLatest) pending.retryUs = this.nowUs + (hasNewHint && via === undefined ? 0 : this.backoffUs(pending, tookUs))
     // This late refusal answers an earlier attempt, but it names a leader other than the current target, so retry there at once.

@@ -92,7 +92,8 @@ export class LeaderRouter {
     return this.canReach(leader)
   }
 
-  recordTimeout(node: EndpointId): void {
+  /** Records that a node timed out, or cannot serve although it claims to lead. The next choice is then another node. */
+  suspect(node: EndpointId): void {
     if (node !== this.leader) return
     this.leader = null
     this.suspicion++
