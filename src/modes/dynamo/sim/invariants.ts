@@ -11,7 +11,6 @@ import { buildRing } from '../ring/ring-builder.ts'
 import type { DynamoOptions } from '../settings.ts'
 import { situations } from '../situations.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
-import type { DynamoStatus } from '../view/inspect-reply-types.ts'
 import type { CausalityGraph, GraphWrite } from './causality-graph.ts'
 import { whyNotConverged } from './convergence-check.ts'
 import { decodeTrustedRecord, NodeDiskModel, writeIdsOf } from './disk-model.ts'
@@ -68,7 +67,8 @@ export class DynamoInvariantChecker implements InvariantChecker {
     const node = this.#diskOf(id)
     this.#suspicions.stepped(id, input, output.events)
     this.#losses.stepped(id, input.nowUs)
-    for (const event of input.inputs) if (event.kind === 'start') this.#onStart(node, event)
+    const start = input.inputs.find((event) => event.kind === 'start')
+    if (start !== undefined) this.#onStart(node, start)
     const written = output.store.map(({ stream, bytes }) => ({ stream, record: decodeTrustedRecord(bytes) }))
     for (const { to, message } of output.send) this.#checkReadReply(node, to, message, written)
     for (const { to, message } of output.sendAfter) this.#checkReadReply(node, to, message, written)
@@ -79,6 +79,8 @@ export class DynamoInvariantChecker implements InvariantChecker {
         this.#losses.discarded(node, record.key, () => node.write(stream, record))
       else this.#onRecord(node, stream, record)
     }
+    // The node's status describes the end of the step, in which it may already have deleted hints. So the records come first.
+    if (start !== undefined) this.#checkHintsRecovered(node)
     for (const { stream, upTo } of output.compact) {
       this.#counts.cleanings++
       node.compact(stream, upTo)
@@ -175,11 +177,12 @@ export class DynamoInvariantChecker implements InvariantChecker {
   #onStart(node: NodeDiskModel, { log, bulk, lostDisk }: Extract<Input, { kind: 'start' }>): void {
     node.start('log', log, lostDisk)
     node.start('bulk', bulk, lostDisk)
-    if (node.written.hints.size > 0) this.#checkHintsRecovered(node, requireDynamoStatus(this.#inspect(node.node, { what: 'status' })))
   }
 
   /** Checks that a restarted node knows of all the hints on its disk. Otherwise the intended replicas would never get them. */
-  #checkHintsRecovered({ node, written }: NodeDiskModel, { hints }: DynamoStatus): void {
+  #checkHintsRecovered({ node, written }: NodeDiskModel): void {
+    if (written.hints.size === 0) return
+    const { hints } = requireDynamoStatus(this.#inspect(node, { what: 'status' }))
     const onDisk = [...written.hints.values()].reduce((sum, ofKey) => sum + ofKey.size, 0)
     const found = Object.values(hints).reduce((sum, count) => sum + count, 0)
     if (found < onDisk)

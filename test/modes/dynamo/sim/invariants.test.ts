@@ -291,6 +291,16 @@ describe('disks', () => {
     expect(() => start('n2', [], [kept])).toThrow(/n2 has 1 hints on its disk, but recovered 0/)
   })
 
+  test('a node that learns of its removal in the step of its restart may delete its hints', () => {
+    const { monitor, store, step, down } = cluster()
+    down('n1', 'n3')
+    const kept = hint('n3', copyOf(['c1.1 n1:1']))
+    store('n2', kept)
+    monitor.recordRemoval('n2')
+    const restart: Input = { kind: 'start', log: [], bulk: [encodeDynamoRecord(kept)], lostDisk: false, incarnation: 2 }
+    expect(() => step('n2', [restart], [{ kind: 'hint-gone', home: 'n3', key: KEY }], [{ type: 'removed' }])).not.toThrow()
+  })
+
   test('detects a transfer source that deletes a key before the new replica has it', () => {
     const { store, answer } = cluster({ n: '1' }, ['n4'])
     const history = [...NODES, 'n4'].map((node) => ({ kind: 'join', node, at: node === 'n4' ? 1 : 0, by: node }))
