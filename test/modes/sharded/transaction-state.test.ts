@@ -182,6 +182,17 @@ describe('a shard that moves', () => {
     expect(g.group.order('freeze', { ...LOW, version: 2 })).toEqual({ status: 'ok', value: '2' })
   })
 
+  test('stays closed to new locks after a delayed duplicate of the claim of its controller', () => {
+    const g = new Participant()
+    const claim = { ...LOW, id: '*', version: 1_000_000, by: 'a' }
+    g.prepare(OLD, [['a', '1']])
+    g.group.order('claim', claim)
+    expect(g.group.order('freeze', { ...LOW, version: 1_000_001 }).status).toBe('locked')
+    g.group.order('claim', claim)
+    g.lock(YOUNG, 'b')
+    expect(g.holders).toEqual([OLD.id])
+  })
+
   test('takes its versions and the floor along', () => {
     const [source, target] = [new Participant(), new Participant(HIGH)]
     source.write('a', '1', 1)

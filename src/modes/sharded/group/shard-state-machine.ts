@@ -268,7 +268,8 @@ export class ShardStateMachine implements ShardOwner {
     const newest = Math.max(this.#claim.version, ...versions, ...this.#droppedVersions.values())
     if (version <= newest && !isRepeated) return { newest }
     this.#claim = { version, by }
-    this.#closingShard = null
+    // A new controller abandons its predecessor's migration. A delayed duplicate must not interrupt one that it has begun since.
+    if (!isRepeated) this.#closingShard = null
     const all = [...this.#shards.values()]
     const shardsInState = (wanted: ShardState) =>
       all.flatMap(({ id, from, to, standing }) => (standing === wanted ? [encodeShard({ id, from, to, group: '' })] : []))
@@ -287,6 +288,11 @@ export class ShardStateMachine implements ShardOwner {
   /** The group's shards, for the simulator's invariants. A shard that changes is replaced by a new object. */
   get heldShards(): readonly HeldShard[] {
     return [...this.#shards.values()]
+  }
+
+  /** The shard that grants no new locks because it waits to be frozen, for the simulator's invariants. */
+  get closingShard(): string | null {
+    return this.#closingShard
   }
 
   /** Returns the details of the named shard or, if the name is `*`, how many shards are open and how many are migrating. */

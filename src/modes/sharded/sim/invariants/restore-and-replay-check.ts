@@ -69,6 +69,9 @@ function transactionFingerprint({ transactions }: ShardStateMachine): string {
   return JSON.stringify([[...boundsOf(transactions)], holders, ended.marks, decisions.save(), versions.oldCount])
 }
 
-function fingerprint({ heldShards: holdings }: ShardStateMachine): string {
-  return holdings.map(({ id, from, to, version, standing, pieces }) => `${id} ${from} ${to} ${version} ${standing} ${pieces.length}`).join()
+function fingerprint({ heldShards, closingShard }: ShardStateMachine): string {
+  const shards = heldShards.map(
+    ({ id, from, to, version, standing, pieces }) => `${id} ${from} ${to} ${version} ${standing} ${pieces.length}`,
+  )
+  return `${shards.join()} ${closingShard}`
 }
