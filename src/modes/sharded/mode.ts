@@ -17,6 +17,7 @@ import { clusterCommands, commands } from './commands.ts'
 import { controllerIds } from './controller/controller-ids.ts'
 import { ShardController } from './controller/shard-controller.ts'
 import { glossary } from './glossary.ts'
+import { predictShardedHealth } from './health-prediction.ts'
 import { ShardedLiveInvariants } from './live-invariants.ts'
 import { MAP_CHANGE_OPERATIONS } from './messages.ts'
 import { deadEnd } from './quorum-loss.ts'
@@ -33,15 +34,7 @@ import { coordinatorIds, SINGLE_COORDINATOR } from './transactions/settings.ts'
 import { situations as transactionSituations } from './transactions/situations.ts'
 import { drawTransactions, transactionSubjects, txnsCommand } from './transactions/view/inspection.ts'
 import { hasNoTransactions } from './transactions/view/report-collector.ts'
-import {
-  asShardControllerStatus,
-  controllerSubjects,
-  describeShardedEvent,
-  predictShardedHealth,
-  shardedStatusRow,
-  shardOverviewOf,
-  summarize,
-} from './view.ts'
+import { asShardControllerStatus, controllerSubjects, describeShardedEvent, shardedStatusRow, shardOverviewOf, summarize } from './view.ts'
 
 /** The rare Raft events that simulations of this mode must also cover, since a group's shards have to survive them. */
 const RAFT_SITUATIONS = [

@@ -3,13 +3,11 @@
 import type { NodeStatusRow, ShardLayout } from '../../protocol/display-types.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
-import type { ClusterSummary, FaultView, HealthConcern, NodeView, PredictedHealth, Settings, SubjectSpec } from '../../protocol/mode.ts'
+import type { ClusterSummary, HealthConcern, NodeView, Settings, SubjectSpec } from '../../protocol/mode.ts'
 import { clusterSubject, hiddenInTable } from '../../protocol/mode-subjects.ts'
 import { describeRaftEvent as describeRaft, findRaftLeader, summarizeRaft as summarizeGroup } from '../raft/view/cluster-view.ts'
-import { predictRaftHealth as predictGroup } from '../raft/view/health-prediction.ts'
 import { raftStatusRow as raftFace } from '../raft/view/status-row.ts'
 import { nodeSubjectBuilder, statusWith } from '../shared/node-status-readers.ts'
-import { controllerIds } from './controller/controller-ids.ts'
 import type { ShardControllerStatus } from './controller/shard-controller.ts'
 import { viewsByGroup } from './group-views.ts'
 import { parseShardOptions } from './settings.ts'
@@ -76,30 +74,6 @@ export function shardOverviewOf(all: readonly NodeView[], settings: Settings): S
     owners: map.parts.map(({ group }) => groupIndex.get(group) ?? -1),
     moving: moves.map(([part, to]) => [map.parts.findIndex(({ id }) => id === part), groupIndex.get(to) ?? -1] as const),
   }
-}
-
-/** Predicts each group's health separately. A group without a majority makes only its own shards unavailable. */
-export function predictShardedHealth(view: FaultView): PredictedHealth {
-  const { replicas } = parseShardOptions(view.settings)
-  const groups = [...groupsOf(view.members, replicas)]
-  const predictions = groups.map(([group, members]) => {
-    const groupView = { ...view, members, nodes: view.nodes.filter(({ id }) => members.includes(id)), helpersDown: [] }
-    return [group, predictGroup(groupView)] as const
-  })
-  const unavailable = predictions.filter(([, { state }]) => state === 'unhealthy')
-  const uncertain = predictions.some(([, predicted]) => predicted.uncertain)
-  const spare = Math.min(...predictions.map(([, predicted]) => predicted.spare))
-  if (unavailable.length === predictions.length) return { state: 'unhealthy', uncertain, spare: 0, why: 'no group has a majority' }
-  const [first] = unavailable
-  if (first !== undefined) return { state: 'degraded', uncertain, spare: 0, why: `${first[0]}: ${first[1].why}`, writes: 'some' }
-  const degraded = predictions.find(([, { state }]) => state === 'degraded')
-  if (degraded !== undefined) return { state: 'degraded', uncertain, spare, why: `${degraded[0]}: ${degraded[1].why}` }
-  // Health is about plain operations, which need t0 only for keys that its prepared transactions have locked.
-  if (view.helpersDown.includes(SINGLE_COORDINATOR))
-    return { state: 'healthy', uncertain, spare, why: `${SINGLE_COORDINATOR} down: no transaction can commit` }
-  const down = controllerIds(view.settings).filter((id) => view.helpersDown.includes(id))
-  const why = down.length === 0 ? `all ${view.members.length} up and linked` : `${down.join(' ')} down: no shard can move`
-  return { state: 'healthy', uncertain, spare, why }
 }
 
 const controllerSubject = nodeSubjectBuilder(asShardControllerStatus)

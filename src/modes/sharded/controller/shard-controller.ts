@@ -41,6 +41,8 @@ export interface ShardControllerStatus {
   readonly moved: number
   /** The groups that must still report their shards before a wiped controller has a map again. */
   readonly waitsFor: readonly string[]
+  /** How many new shards their groups have not opened yet. Clients get no map until there is none. */
+  readonly opening: number
 }
 
 const TICK_US = 200 * MS
@@ -124,11 +126,12 @@ export class ShardController implements ControllerLogic {
   }
 
   get status(): ShardControllerStatus {
-    return { role: 'controller', ...sharedStatusOf(this.#state), moved: this.#migrator.movedKeys, waitsFor: this.#recovery?.waitsFor ?? [] }
+    const progress = { moved: this.#migrator.movedKeys, waitsFor: this.#recovery?.waitsFor ?? [], opening: this.#state.fresh.length }
+    return { role: 'controller', ...sharedStatusOf(this.#state), ...progress }
   }
 
   standbyStatus(state: string | null): ShardControllerStatus {
-    return { role: 'standby', ...sharedStatusOf(parseControllerState(state)), moved: 0, waitsFor: [] }
+    return { role: 'standby', ...sharedStatusOf(parseControllerState(state)), moved: 0, waitsFor: [], opening: 0 }
   }
 
   set(): void {}
@@ -297,7 +300,7 @@ export class ShardController implements ControllerLogic {
 }
 
 /** The status fields that come from the persistent state, which standbys have too. */
-function sharedStatusOf({ map, moves }: ShardControllerState): Omit<ShardControllerStatus, 'role' | 'moved' | 'waitsFor'> {
+function sharedStatusOf({ map, moves }: ShardControllerState): Omit<ShardControllerStatus, 'role' | 'moved' | 'waitsFor' | 'opening'> {
   const [first] = moves
   const moving = first === undefined ? null : `${first[0]} to ${first[1]}`
   return { version: map.version, map, moving, waiting: Math.max(0, moves.length - 1), moves }

@@ -1,0 +1,14 @@
+/** Seeds on which a built-in mode once broke a rule. The tests of each mode reproduce the causes without a seed. */
+import { expect, test } from 'vitest'
+import { simulate } from '../../src/sim/simulate.ts'
+import { simulatedMode } from './simulated-modes.ts'
+
+test.each([
+  ['dynamo', 898_543_351, 'a node learns of its removal as it restarts'],
+  ['primary', 898_543_282, 'a client knows only a replaced primary that is cut off'],
+  ['sharded', 898_543_105, 'the controller cannot reach a leader'],
+  ['sharded', 898_543_131, 'a claim is repeated during a migration'],
+  ['jobs', 898_543_382, 'a coordinator is elected again while its write is in flight'],
+])('%s passes seed %i, in which %s', async (name, seed) => {
+  expect(simulate({ mode: await simulatedMode(name), seed }).violation).toBeUndefined()
+})
