@@ -1,56 +1,29 @@
 /** Builds the table that compares the configurations of a lab: one row each, with its verdict, availability and latency. */
-import { alignColumns } from '../util/aligned-columns.ts'
+
 import { groupBy } from '../util/group-by.ts'
-import { wrapWords } from '../util/text-width.ts'
-import type { RunResult, SuiteResult } from './result.ts'
+import type { SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
+import type { Table, TableLayout } from './table.ts'
 import { resultCell, verdictsOf } from './verdict-table.ts'
 
-export const COMPARISON_COLUMNS = ['configuration', 'result', 'verdict', 'availability', 'p50', 'p99']
-
-const VERDICT_COLUMN = COMPARISON_COLUMNS.indexOf('verdict')
-const WIDTH = 80
+const COLUMNS = ['configuration', 'result', 'verdict', 'availability', 'p50', 'p99']
 const NOT_MEASURED = '–'
 
-export interface Comparison {
-  /** Each row has one cell for each of COMPARISON_COLUMNS. */
-  readonly labs: readonly { readonly file: string; readonly title: string; readonly rows: readonly (readonly string[])[] }[]
-  /** Sentences that say what the figures cover. */
-  readonly notes: readonly string[]
-}
-
-/** Returns null if no lab ran with a matrix or with settings from the command line. */
-export function comparisonOf(run: Pick<RunResult, 'suites'>): Comparison | null {
-  const suites = run.suites.filter(({ configuration }) => configuration !== undefined)
-  if (suites.length === 0) return null
-  const labs = [...groupBy(suites, ({ file }) => file)].map(([file, own]) => ({ file, title: own[0]?.title ?? file, rows: rowsOf(own) }))
+/** Returns a table for each lab that ran with a matrix or with settings from the command line. */
+export function comparisonTables(all: readonly SuiteResult[], layout: TableLayout): readonly Table[] {
+  const suites = all.filter(({ configuration }) => configuration !== undefined)
   const notes = ['Availability counts the requests that were served; p50 and p99 cover only those.']
   if (suites.some(({ earlier }) => earlier !== undefined)) notes.push('The figures start at the last reset.')
   if (suites.some(({ round }) => round > 1)) notes.push('Verdict and latency are those of the worst round.')
   if (suites.some(hasEndedEarly)) notes.push('* The lab ended early, so these figures cover only a part of it.')
-  return { labs, notes }
-}
-
-/** Formats the table for 80 columns. A long configuration and further verdicts continue on the next lines. */
-export function comparisonLines({ labs, notes }: Comparison): readonly string[] {
-  const tables = labs.flatMap(({ file, rows }) => {
-    const cells = [COMPARISON_COLUMNS, ...rows].map((row) => row.map((cell, at) => (at === VERDICT_COLUMN ? cell.split(', ') : [cell])))
-    const withoutNames = alignColumns(cells.flatMap(([, ...rest]) => linesOfRow([[''], ...rest])))
-    const nameWidth = Math.max('configuration'.length, WIDTH - Math.max(...withoutNames.map(({ length }) => length)))
-    const lines = cells.flatMap(([name = [], ...rest]) => linesOfRow([wrapName(name.join(''), nameWidth), ...rest]))
-    return [file, ...alignColumns(lines, (column) => column > VERDICT_COLUMN), '']
-  })
-  return [...tables, ...notes]
-}
-
-function wrapName(name: string, width: number): readonly string[] {
-  if (name.length <= width) return [name]
-  const lines = wrapWords(name, width - 2).flatMap((line) => line.match(new RegExp(`.{1,${width - 2}}`, 'gu')) ?? [])
-  return lines.map((line, at) => (at === 0 ? line : `  ${line}`))
-}
-
-function linesOfRow(cells: readonly (readonly string[])[]): readonly (readonly string[])[] {
-  return Array.from({ length: Math.max(...cells.map(({ length }) => length)) }, (_, at) => cells.map((lines) => lines[at] ?? ''))
+  return [...groupBy(suites, ({ file }) => file)].map(([file, own]) => ({
+    kind: 'comparison',
+    title: layout === 'text' ? file : (own[0]?.title ?? file),
+    head: COLUMNS,
+    rows: rowsOf(own),
+    notes,
+    listColumn: COLUMNS.indexOf('verdict'),
+  }))
 }
 
 /** Every row names the same checks: linearizability, and each check that is not valid in some configuration. */

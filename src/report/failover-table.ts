@@ -4,10 +4,11 @@ import { basename } from 'node:path'
 import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../models/id-workload.ts'
 import { suiteLabel, unexplainedIncidents } from './exit-codes.ts'
 import { formatReportDuration } from './formats/reporter-phrases.ts'
-import type { NamedVerdict, RunResult, SuiteResult } from './result.ts'
+import type { NamedVerdict, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
+import type { Table, TableLayout } from './table.ts'
 
-export const FAILOVER_COLUMNS = ['recovered', 'outage', 'db-down', 'lost', 'doubled', 'hung', 'crashes']
+const FAILOVER_COLUMNS = ['recovered', 'outage', 'db-down', 'lost', 'doubled', 'hung', 'crashes']
 
 const NOT_JUDGED = '–'
 const UNKNOWN = '?'
@@ -16,19 +17,23 @@ const WORKER_CURE =
 const CRASH_CURE = 'Handle the error that ended the process. If a supervisor restarts it in production, add --app-restart always.'
 
 /** Whether every lab tests an application, and names a cure for its failure. */
-export function isFailoverSuite({ suites }: Pick<RunResult, 'suites'>): boolean {
+export function isFailoverSuite(suites: readonly SuiteResult[]): boolean {
   return suites.length > 0 && suites.every(({ cure, settings }) => cure !== undefined && settings.app !== undefined)
 }
 
-/** Returns the cells of a text table, header first. */
-export function failoverTableOf({ suites }: Pick<RunResult, 'suites'>): readonly (readonly string[])[] {
+export function failoverTable(suites: readonly SuiteResult[], layout: TableLayout): Table {
   const hasSeveralModes = new Set(suites.map(runName)).size > 1
   const nameOf = (suite: SuiteResult): string => `${hasSeveralModes ? `${runName(suite)}/` : ''}${basename(suite.file, '.md')}`
-  return [['fault', 'result', ...FAILOVER_COLUMNS], ...suites.map((suite) => [nameOf(suite), suiteLabel(suite), ...failoverCells(suite)])]
+  const head = layout === 'text' ? ['fault', 'result', ...FAILOVER_COLUMNS] : ['fault', 'mode', 'result', ...FAILOVER_COLUMNS, 'advice']
+  const rows = suites.map((suite) => {
+    const cells = [suiteLabel(suite), ...failoverCells(suite)]
+    return layout === 'text' ? [nameOf(suite), ...cells] : [suite.title, runName(suite), ...cells, adviceOf(suite).join(' ')]
+  })
+  return { kind: 'failover', title: null, head, rows, notes: [] }
 }
 
 /** Returns one cell for each of FAILOVER_COLUMNS. */
-export function failoverCells(suite: SuiteResult): readonly string[] {
+function failoverCells(suite: SuiteResult): readonly string[] {
   const { outage, writeCounts } = suite
   if (outage === undefined || writeCounts === undefined) return FAILOVER_COLUMNS.map(() => NOT_JUDGED)
   return [

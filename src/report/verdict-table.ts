@@ -4,6 +4,7 @@ import { exit } from '../util/exit-code-table.ts'
 import { combineExitCodes, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
+import type { Table, TableLayout } from './table.ts'
 
 export interface VerdictTable {
   readonly modes: readonly string[]
@@ -30,19 +31,25 @@ export function verdictTableOf({ suites }: Pick<RunResult, 'suites'>): VerdictTa
   return { modes: modesOf(suites), labs: files.map((file) => labRow(suites.filter((suite) => suite.file === file))) }
 }
 
-/** Returns the suites that have no row in the table of configurations. */
-export function withoutConfigurations({ suites }: Pick<RunResult, 'suites'>): Pick<RunResult, 'suites'> {
-  return { suites: suites.filter(({ configuration }) => configuration === undefined) }
+/** Text has one table for all labs, in which verdict rows are indented. A document has one for each lab that ran in several modes. */
+export function verdictTables(suites: readonly SuiteResult[], layout: TableLayout): readonly Table[] {
+  const { modes, labs } = verdictTableOf({ suites })
+  const compared = labs.filter(({ verdicts }) => verdicts.length > 0)
+  if (layout === 'document')
+    return compared.map(({ title, result, verdicts }) => {
+      const own = Object.keys(result)
+      const rows = [{ name: 'result', byMode: result }, ...verdicts].map(({ name, byMode }) => [name, ...across(own, byMode)])
+      return { kind: 'verdict', title, head: ['check', ...own], rows, notes: [] }
+    })
+  const rows = labs.flatMap(({ file, result, verdicts }) => [
+    [file, ...across(modes, result)],
+    ...verdicts.map(({ name, byMode }) => [`  ${name}`, ...across(modes, byMode)]),
+  ])
+  return [{ kind: compared.length > 0 ? 'verdict' : 'result', title: null, head: ['lab', ...modes], rows, notes: [] }]
 }
 
-/** Returns the cells of a text table, header first. Verdict rows are indented, and empty cells show a dash. */
-export function tableCells({ modes, labs }: VerdictTable): readonly (readonly string[])[] {
-  const across = (byMode: Readonly<Record<string, string>>): readonly string[] => modes.map((mode) => byMode[mode] ?? '–')
-  const rows = labs.flatMap(({ file, result, verdicts }) => [
-    [file, ...across(result)],
-    ...verdicts.map(({ name, byMode }) => [`  ${name}`, ...across(byMode)]),
-  ])
-  return [['lab', ...modes], ...rows]
+function across(modes: readonly string[], byMode: Readonly<Record<string, string>>): readonly string[] {
+  return modes.map((mode) => byMode[mode] ?? '–')
 }
 
 function modesOf(suites: readonly SuiteResult[]): readonly string[] {

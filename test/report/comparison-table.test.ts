@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
-import { comparisonLines, comparisonOf } from '../../src/report/comparison-table.ts'
 import { githubStepSummary } from '../../src/report/formats/github-actions.ts'
+import { textTables } from '../../src/report/formats/text-tables.ts'
+import { tablesOf } from '../../src/report/run-tables.ts'
 import { check, run, suite } from './result-fixtures.ts'
 
 const requests = { total: 1000, served: 999, p50Ms: 2, p99Ms: 1500 }
@@ -8,10 +9,10 @@ const result = run(
   suite({ configuration: 'raft', requests, checks: [check({ name: 'linearizable' })] }),
   suite({ configuration: `dynamo r=1 w=1 racks=${'n1/'.repeat(30)}`, checks: [], verdicts: [] }),
 )
-const comparison = comparisonOf(result) ?? { labs: [], notes: [] }
+const tables = tablesOf(result, 'text')
 
 test('the table claims only what was checked and measured', () => {
-  expect(comparison.labs[0]?.rows.map((row) => row.slice(2))).toEqual([
+  expect(tables[0]?.rows.map((row) => row.slice(2))).toEqual([
     ['linearizable', '99% of 1000', '2.0ms', '1.5s'],
     ['linearizable unknown', '–', '–', '–'],
   ])
@@ -19,5 +20,5 @@ test('the table claims only what was checked and measured', () => {
 })
 
 test('a long configuration fits 80 columns', () => {
-  expect(comparisonLines(comparison).filter(({ length }) => length > 80)).toEqual([])
+  expect(textTables(tables).filter(({ length }) => length > 80)).toEqual([])
 })

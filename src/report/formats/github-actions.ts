@@ -1,23 +1,16 @@
 /** Formats results for GitHub Actions: annotations on the lines of lab files, and the Markdown step summary. */
+
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
-import { COMPARISON_COLUMNS, comparisonOf } from '../comparison-table.ts'
-import { statusOfCheck, suiteLabel, unexplainedIncidents } from '../exit-codes.ts'
-import { adviceOf, FAILOVER_COLUMNS, failoverCells, isFailoverSuite } from '../failover-table.ts'
+import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
+import { adviceOf } from '../failover-table.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
+import { tablesOf } from '../run-tables.ts'
 import { type RunWarning, warningsOfRun } from '../run-warnings.ts'
-import { verdictTableOf, withoutConfigurations } from '../verdict-table.ts'
-import {
-  describeEarlyEnd,
-  failureLocation,
-  failureSummary,
-  formatHealthTimeline,
-  formatReportDuration,
-  incidentLine,
-  incidentTitle,
-} from './reporter-phrases.ts'
-import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
+import type { Table } from '../table.ts'
+import { describeEarlyEnd, failureLocation, failureSummary, incidentLine, incidentTitle } from './reporter-phrases.ts'
+import { locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
 /** GitHub shows ten annotations of each level per step and drops the rest. */
@@ -83,42 +76,26 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
   ]
 }
 
-interface TableLayout {
-  readonly head: readonly string[]
-  readonly cellsOf: (suite: SuiteResult) => readonly string[]
-}
-
-const FAILOVER_LAYOUT: TableLayout = {
-  head: ['fault', 'mode', 'result', ...FAILOVER_COLUMNS, 'advice'],
-  cellsOf: (suite) => [suite.title, runName(suite), suiteLabel(suite), ...failoverCells(suite), adviceOf(suite).join(' ')],
-}
-
-function labLayout({ suites }: RunResult): TableLayout {
-  const hasExercised = suites.some(({ exercised }) => exercised !== undefined)
-  return {
-    head: ['lab', 'mode', 'result', 'time', 'observed health', ...(hasExercised ? ['exercised'] : [])],
-    cellsOf: (suite) => [
-      ...[suite.title, runName(suite), suiteLabel(suite), formatReportDuration(suite.ms), formatHealthTimeline(suite.ribbon)],
-      ...(hasExercised ? [suite.exercised === undefined ? '–' : describeExercised(suite.exercised)] : []),
-    ],
-  }
-}
-
+/** The warnings follow the list of suites. At the size limit, that list is cut off, and the other tables are left out. */
 export function githubStepSummary(run: RunResult): string {
-  const { head, cellsOf } = isFailoverSuite(run) ? FAILOVER_LAYOUT : labLayout(run)
-  const lines = [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`]
+  const [[head = '', rule = '', ...rows] = [], ...others] = tablesOf(run, 'document').map(markdownTable)
+  const lines = [head, rule]
   const warnings = warningList(warningsOfRun(run))
   let length = warnings.join('\n').length
-  for (const [at, suite] of run.suites.entries()) {
-    const row = `| ${cellsOf(suite).map(escapeCell).join(' | ')} |`
+  for (const [at, row] of rows.entries()) {
     length += row.length
     if (length > MAX_SUMMARY_CHARS) {
-      lines.push('', `and ${run.suites.length - at} more`)
+      lines.push('', `and ${rows.length - at} more`)
       break
     }
     lines.push(row)
   }
-  lines.push(...warnings, ...modeComparisonTables(run, MAX_SUMMARY_CHARS - length))
+  lines.push(...warnings)
+  for (const table of others) {
+    length += table.join('\n').length + 1
+    if (length > MAX_SUMMARY_CHARS) break
+    lines.push('', ...table)
+  }
   return `${lines.join('\n')}\n`
 }
 
@@ -132,38 +109,11 @@ function warningList(warnings: readonly RunWarning[]): readonly string[] {
   return ['', `**Warnings**${consequence}`, '', ...items, ...(others === 0 ? [] : [`- and ${others} more`])]
 }
 
-/** Adds a verdict table for each lab that ran in several modes or configurations, until the size limit is reached. */
-function modeComparisonTables(run: RunResult, maxChars: number): readonly string[] {
-  const lines: string[] = []
-  let remaining = maxChars
-  for (const table of [...configurationTables(run), ...modeTables(run)]) {
-    remaining -= table.join('\n').length
-    if (remaining < 0) break
-    lines.push(...table)
-  }
-  return lines
-}
-
-function configurationTables(run: RunResult): readonly (readonly string[])[] {
-  const { labs = [], notes = [] } = comparisonOf(run) ?? {}
-  return labs.map(({ title, rows }) => [...markdownTable([title, ...COMPARISON_COLUMNS.slice(1)], rows), '', ...notes.map(escapeCell)])
-}
-
-function modeTables(run: RunResult): readonly (readonly string[])[] {
-  const labs = verdictTableOf(withoutConfigurations(run)).labs.filter(({ verdicts }) => verdicts.length > 0)
-  return labs.map(({ title, result, verdicts }) => {
-    const modes = Object.keys(result)
-    const rows = [{ name: 'result', byMode: result }, ...verdicts].map(({ name, byMode }) => [
-      name,
-      ...modes.map((mode) => byMode[mode] ?? '–'),
-    ])
-    return markdownTable([title, ...modes], rows)
-  })
-}
-
-function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
+/** The title takes the place of the first column's name. */
+function markdownTable({ title, head, rows, notes }: Table): readonly string[] {
   const row = (cells: readonly string[]): string => `| ${cells.map(escapeCell).join(' | ')} |`
-  return ['', row(head), `|${'---|'.repeat(head.length)}`, ...rows.map(row)]
+  const lines = [row(title === null ? head : [title, ...head.slice(1)]), `|${'---|'.repeat(head.length)}`, ...rows.map(row)]
+  return notes.length === 0 ? lines : [...lines, '', ...notes.map(escapeCell)]
 }
 
 /** Matches GitHub Markdown's inline markup: emphasis, code, links, images, HTML, entities, tables, math and autolinks. */

@@ -3,14 +3,13 @@
  * or check. A failed or unknown result becomes `failure`, an environment problem `error`, and a case that did not run `skipped`.
  * JUnit has no warnings, so a strict warning is a `failure` too, and any other is a line of output.
  */
-import { alignColumns } from '../../util/aligned-columns.ts'
-import { comparisonLines, comparisonOf } from '../comparison-table.ts'
+
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { characterReference, escapeMarkup } from '../markup-escaping.ts'
 import type { CaseResult, CaseStatus, RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
+import { tablesOf } from '../run-tables.ts'
 import { selectionWarningsOf } from '../run-warnings.ts'
-import { tableCells, verdictTableOf, withoutConfigurations } from '../verdict-table.ts'
 import type { LabWarning } from '../warning.ts'
 import {
   describeEarlyEnd,
@@ -22,6 +21,7 @@ import {
   incidentTitle,
 } from './reporter-phrases.ts'
 import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
+import { textTables } from './text-tables.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
 interface TestCase {
@@ -95,12 +95,10 @@ function warningOutput(warnings: readonly LabWarning[]): readonly string[] {
   return warnings.length === 0 ? [] : [`    <system-err>${escapeText(warnings.map(warningLine).join('\n'))}</system-err>`]
 }
 
-/** If any lab ran in several modes, returns an extra suite without tests, whose output is the table that compares the modes' verdicts. */
+/** Returns an extra suite without tests, whose output is the tables that compare modes or configurations, if there are any. */
 function tableSuite(run: RunResult): readonly string[] {
-  const table = verdictTableOf(withoutConfigurations(run))
-  const comparison = comparisonOf(run)
-  const lines = table.labs.some(({ verdicts }) => verdicts.length > 0) ? alignColumns(tableCells(table)) : []
-  if (comparison !== null) lines.push(...comparisonLines(comparison))
+  const tables = tablesOf(run, 'text')
+  const lines = ['verdict', 'comparison'].flatMap((wanted) => textTables(tables.filter(({ kind }) => kind === wanted)))
   if (lines.length === 0) return []
   return [
     '  <testsuite name="verdicts, modes side by side" tests="0" failures="0" errors="0" skipped="0" time="0">',

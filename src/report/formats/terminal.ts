@@ -2,18 +2,16 @@
 
 import { formatCycle } from '../../checkers/explain/verdict-format.ts'
 import { unreachable } from '../../protocol/assert.ts'
-import { alignColumns } from '../../util/aligned-columns.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
-import { comparisonLines, comparisonOf } from '../comparison-table.ts'
 import { countSuites, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
-import { adviceOf, failoverTableOf, isFailoverSuite } from '../failover-table.ts'
+import { adviceOf } from '../failover-table.ts'
 import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
+import { tablesOf } from '../run-tables.ts'
 import { warningsOfRun } from '../run-warnings.ts'
-import { tableCells, verdictTableOf, withoutConfigurations } from '../verdict-table.ts'
 import {
   commandAtEarlyEnd,
   failureLines,
@@ -27,6 +25,7 @@ import {
   withoutLog,
 } from './reporter-phrases.ts'
 import { describeExercised, earlierWordingNote, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
+import { textTables } from './text-tables.ts'
 
 const STATUS_GLYPHS: Readonly<Record<CaseStatus, string>> = { passed: '✓', failed: '✗', unknown: '?', skipped: '-', environment: '!' }
 
@@ -133,13 +132,10 @@ function worstStall({ stalls }: SuiteResult): string {
   return `${stallLine(worst)}, the longest of ${stalls.length}`
 }
 
+/** The failover table says all that the other tables would. */
 function tableLines(run: RunResult): readonly string[] {
-  if (isFailoverSuite(run)) return alignColumns(failoverTableOf(run))
-  const others = withoutConfigurations(run)
-  const lines = alignColumns(tableCells(verdictTableOf(others)))
-  const comparison = comparisonOf(run)
-  if (comparison === null) return lines
-  return [...(others.suites.length === 0 ? [] : [...lines, '']), ...comparisonLines(comparison)]
+  const tables = tablesOf(run, 'text')
+  return textTables(tables[0]?.kind === 'failover' ? [tables[0]] : tables)
 }
 
 /** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. All warnings follow the table. */

@@ -1,14 +1,16 @@
 /** Renders the index page of a multi-lab report, with one row and link per suite (one lab run in one mode). */
+
 import { plural } from '../../util/plural.ts'
-import { COMPARISON_COLUMNS, comparisonOf } from '../comparison-table.ts'
 import { countSuites, exitCodeLabel, exitOfRun, suiteLabel } from '../exit-codes.ts'
-import { adviceOf, FAILOVER_COLUMNS, failoverCells, isFailoverSuite } from '../failover-table.ts'
 import { formatHealthTimeline, formatReportDuration } from '../formats/reporter-phrases.ts'
 import { describeExercised } from '../formats/scope-phrases.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
+import { tablesOf } from '../run-tables.ts'
 import { warningsOfRun } from '../run-warnings.ts'
-import { type Html, html } from './html.ts'
+import type { Table } from '../table.ts'
+import { html } from './html.ts'
+import { tableSection } from './sections/table.ts'
 import { warningsSection } from './sections/warnings.ts'
 import { badgeToneOf, statusBadge } from './status-badge.ts'
 import { PAGE_STYLES } from './styles.ts'
@@ -19,40 +21,40 @@ export interface SuitePage {
   readonly file: string | null
 }
 
+/** `pages` has an entry for each of the run's suites, in their order. */
 export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
   const passed = countSuites(run, 'passed')
   const outcome = exitCodeLabel(exitOfRun(run))
   const warnings = warningsOfRun(run)
-  const isFailovers = isFailoverSuite(run)
-  const head = isFailovers ? [...FAILOVER_COLUMNS, 'advice'] : ['observed health', 'exercised']
-  const cellsOf = (suite: SuiteResult): readonly string[] =>
-    isFailovers
-      ? [...failoverCells(suite), suite.skipped ?? adviceOf(suite).join(' ')]
-      : [suite.skipped ?? formatHealthTimeline(suite.ribbon), suite.exercised === undefined ? '' : describeExercised(suite.exercised)]
+  const [list, ...tables] = tablesOf(run, 'document')
+  const { head, rows } = detailsOf(run, list)
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
 <title>${`${passed} of ${plural(run.suites.length, 'lab')} passed`}</title><style>${PAGE_STYLES}td:not(:last-child),th{overflow-wrap:normal}</style></head>
 <body><header><p class="outcome">${statusBadge(badgeToneOf(outcome), outcome)}</p><h1>${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}</h1>
 <p class="note">${run.startedAt}, splitbrain ${run.version}, Node ${run.node}, ${run.platform}${run.patience === 1 ? '' : `, patience ${run.patience}`}</p>${(run.missing ?? []).map((why) => html`<p>${why}</p>`)}</header>
 <main>${warningsSection(warnings, { strict: warnings.some(({ strict }) => strict) })}<table><thead><tr><th scope="col">lab</th><th scope="col">mode</th><th scope="col">result</th><th scope="col" class="number">time</th>${head.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
-<tbody>${pages.map(({ suite, file }) => {
+<tbody>${pages.map(({ suite, file }, at) => {
     const result = suiteLabel(suite)
     const name = `${suite.title}${suite.round > 1 ? `, round ${suite.round}` : ''}`
     const link = file === null ? html`${name}` : html`<a href="${encodeURI(file)}">${name}</a>`
     const warned = suite.warnings?.length ? html`, <a href="#warnings">${plural(suite.warnings.length, 'warning')}</a>` : null
-    return html`<tr><th scope="row">${link}</th><td>${runName(suite)}</td><td>${statusBadge(badgeToneOf(result), result)}${warned}</td><td class="number">${formatReportDuration(suite.ms)}</td>${cellsOf(suite).map((cell) => html`<td>${cell}</td>`)}</tr>
+    return html`<tr><th scope="row">${link}</th><td>${runName(suite)}</td><td>${statusBadge(badgeToneOf(result), result)}${warned}</td><td class="number">${formatReportDuration(suite.ms)}</td>${(rows[at] ?? []).map((cell) => html`<td>${cell}</td>`)}</tr>
 `
-  })}</tbody></table>${comparisonSections(run)}</main></body></html>
+  })}</tbody></table>${tables.filter(({ kind }) => kind !== 'verdict').map(tableSection)}</main></body></html>
 `.source
 }
 
-function comparisonSections(run: RunResult): readonly Html[] {
-  const { labs = [], notes = [] } = comparisonOf(run) ?? {}
-  const head = COMPARISON_COLUMNS.map((name) => html`<th scope="col">${name}</th>`)
-  const row = ([name = '', ...cells]: readonly string[]): Html =>
-    html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`
-  return labs.map(
-    ({ title, rows }) => html`<section><h2>${title}</h2>
-<table><thead><tr>${head}</tr></thead><tbody>${rows.map(row)}</tbody></table><p class="note">${notes.join(' ')}</p></section>`,
-  )
+/** Returns the columns that follow a suite's link, result and time. A skipped suite shows its reason there. */
+function detailsOf({ suites }: RunResult, list: Table | undefined): Pick<Table, 'head' | 'rows'> {
+  if (list?.kind === 'failover') {
+    const first = list.head.indexOf('result') + 1
+    const rows = list.rows.map((row, at) => [...row.slice(first, -1), suites[at]?.skipped ?? row.at(-1) ?? ''])
+    return { head: list.head.slice(first), rows }
+  }
+  const rows = suites.map(({ skipped, ribbon, exercised }) => [
+    skipped ?? formatHealthTimeline(ribbon),
+    exercised === undefined ? '' : describeExercised(exercised),
+  ])
+  return { head: ['observed health', 'exercised'], rows }
 }
