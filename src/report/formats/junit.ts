@@ -1,6 +1,7 @@
 /**
- * Writes results in the subset of JUnit XML that all CI systems read: one test suite per lab and mode, and one test case per command block
- * or check. A failed or unknown result becomes `failure`, an environment problem `error`, and a case that did not run `skipped`.
+ * Writes results as JUnit XML: one test suite per lab and mode, and one test case per command block or check. The format has no standard.
+ * `file` and `line` on `testcase`, and `skipped` on `testsuites`, are common extensions that the strict schema `junit-10.xsd` lacks.
+ * A failed or unknown result becomes `failure`, an environment problem `error`, and a case that did not run `skipped`.
  * JUnit has no warnings, so a strict warning is a `failure` too, and any other is a line of output.
  */
 
