@@ -1,5 +1,6 @@
 // Runs the steps of `npm test`, or with `--full [PART…]` those of the deep round, one after the other. See test/README.md.
 // Every step runs even if an earlier one failed; the last line counts them all.
+import { randomInt } from 'node:crypto'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
@@ -10,6 +11,9 @@ import { deepFiles, parseSlice, rotatingSlice, sliceOf } from './slices.mjs'
 const LABS = [process.execPath, 'bin/splitbrain.js', 'run', 'labs']
 const UNIT_PROJECTS = ['--project=unit', '--project=mocked']
 const DEEP = { SPLITBRAIN_DEEP: '1' }
+/** The parts that take new seeds each time. Neither `npm test` nor a slice runs them. */
+const SEEDED_PARTS = ['seeds', 'search']
+const SEED = process.env.SPLITBRAIN_SEED || String(randomInt(1, 1_000_000_000))
 const steps = []
 
 function refuse(message) {
@@ -105,7 +109,9 @@ function quickParts(env = {}) {
 }
 
 function deepParts() {
-  const soak = readdirSync('test/soak').map((name) => [name, () => vitest(name, ['--project=soak', `test/soak/${name}/`], DEEP)])
+  const folders = readdirSync('test/soak', { withFileTypes: true }).filter((entry) => entry.isDirectory())
+  const envOf = (name) => (SEEDED_PARTS.includes(name) ? { ...DEEP, SPLITBRAIN_SEED: SEED } : DEEP)
+  const soak = folders.map(({ name }) => [name, () => vitest(name, ['--project=soak', `test/soak/${name}/`], envOf(name))])
   return { ...quickParts(DEEP), labs: () => labs('labs'), ...Object.fromEntries(soak) }
 }
 
@@ -143,6 +149,8 @@ function printSummary() {
     console.log(`${seconds(durationMs)}  ${name}: ${failures.length === 0 ? 'passed' : 'FAILED'}`)
   console.log(`${seconds(sum(({ durationMs }) => durationMs))}  in total`)
   if (slice !== null) console.log(`to repeat this slice of the deep round: npm run test:full -- --slice ${formatSlice(slice)}`)
+  const seeded = steps.map(({ name }) => name).filter((name) => SEEDED_PARTS.includes(name))
+  if (seeded.length > 0) console.log(`to repeat these seeds: SPLITBRAIN_SEED=${SEED} npm run test:full -- ${seeded.join(' ')}`)
   const failed = sum(({ failures }) => failures.length)
   console.log(`${sum(({ passed }) => passed)} passed, ${failed} failed`)
   process.exitCode = failed === 0 ? 0 : 1

@@ -1,17 +1,16 @@
 /** The search finds nothing in the protocols that we ship as correct, and the simulator can repeat its guided runs. */
-import { randomInt } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { modeTable } from '../../../src/modes/mode-table.ts'
 import { ROOT, runBuilt } from '../../e2e/built-cli-runner.ts'
+import { NEW_SEED } from '../new-seed.ts'
 
 const MINUTE_MS = 60_000
 /** The simulator replays only a sample of the guided runs, so a search with fewer may have no replay. */
 const RUNS_WITH_REPLAY = 1_500 * availableParallelism()
 const SCALE = Number(process.env.SPLITBRAIN_SEARCH_SCALE || 1)
-const SEED = process.env.SPLITBRAIN_SEED || String(randomInt(1, 1_000_000_000))
 
 function protocolsIn(folder: string): string[] {
   const files = readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name))
@@ -29,7 +28,7 @@ const GROUPS = [
 for (const { minutes, modes } of GROUPS) {
   const limitMs = Math.ceil(minutes * MINUTE_MS * SCALE)
   test.each(modes)('finds nothing in %s', { timeout: limitMs + 5 * MINUTE_MS }, async (mode) => {
-    const args = ['sim', '--mode', mode, '--for', `${limitMs}ms`, '--seeds', SEED]
+    const args = ['sim', '--mode', mode, '--for', `${limitMs}ms`, '--seeds', String(NEW_SEED)]
     process.stdout.write(`splitbrain ${args.join(' ')}\n`)
     // The command runs in the repository, so that a finding outlives the temporary folder of the tests.
     const { code, out, err } = await runBuilt([...args, '--json', '-'], '', ROOT)
