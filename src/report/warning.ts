@@ -13,6 +13,7 @@ export type WarningCode =
   | 'late-command'
   | 'empty-lab'
   | 'violation-before-reset'
+  | 'configuration-changed'
   | 'unknown-tag'
   | 'skipped-file'
   | 'unknown-option'
