@@ -1,4 +1,5 @@
 /** The kinds of file that commands write, and how a file of each kind begins, in this release and in all earlier ones. */
+import { jsonMembersOf } from '../json-members.ts'
 
 export interface OutputKind {
   /** With its article, for messages. */
@@ -7,14 +8,16 @@ export interface OutputKind {
   recognises(beginning: string): boolean
 }
 
-/** Any key may come first, because a tool such as `jq --sort-keys` may have reformatted the file. */
-function isObjectWith(keys: readonly string[], text: string): boolean {
-  const indent = /^\{(\s*)"/.exec(text)?.[1]
-  return (
-    indent !== undefined &&
-    keys.every((key) => text.startsWith(`{${indent}"${key}":`) || new RegExp(`,${indent || ' ?'}"${key}":`).test(text))
-  )
+/**
+ * Whether the text is a JSON object whose values for these keys match. The keys may have any order, because a tool such as `jq --sort-keys`
+ * may have reformatted the file. So choose keys that precede the long lists both as we write them and when sorted.
+ */
+function isObjectWith(patterns: Readonly<Record<string, RegExp>>, text: string): boolean {
+  const members = jsonMembersOf(text)
+  return Object.entries(patterns).every(([key, pattern]) => pattern.test(members.get(key) ?? ''))
 }
+
+const [COUNT, STRING] = [/^\d+$/, /^"/]
 
 /** Skips blank lines and comments. */
 function firstStatement(text: string): string {
@@ -24,24 +27,37 @@ function firstStatement(text: string): string {
 const PAGE_BEGINNING =
   '<!doctype html>\n<html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>\n<title>'
 
+/** Other tools write the same first line. Our logs differ in that each event ends with its name, such as `(n1:42)`. */
+const SHIVIZ_BEGINNING = /^\(\?<host>.*\n\n(?:$|(\S+) \{.*\}\n.* \(\1(?:\/\d+)?:\d+\)\n)/
+
 export const outputKinds = {
   /** Of `run`, `join` or `sim`. */
   json: {
     name: 'a JSON result of Splitbrain',
-    recognises: (text) => isObjectWith(['format', 'exitCode'], text) || isObjectWith(['kind', 'mode', 'bug', 'seeds'], text),
+    recognises: (text) =>
+      isObjectWith({ format: COUNT, exitCode: COUNT, node: STRING }, text) ||
+      isObjectWith({ kind: /^"sim"$/, mode: STRING, bug: STRING, seeds: STRING, done: COUNT }, text),
   },
   junit: { name: 'a JUnit report of Splitbrain', recognises: (text) => /^<\?xml [^>]*>\s*<testsuites name="splitbrain"/.test(text) },
   page: { name: 'an HTML report of Splitbrain', recognises: (text) => text.startsWith(PAGE_BEGINNING) },
-  schedule: { name: 'a schedule', recognises: (text) => /^splitbrain schedule \d/.test(firstStatement(text)) },
-  shiviz: { name: 'a ShiViz log', recognises: (text) => text.startsWith('(?<host>') },
+  schedule: { name: 'a schedule', recognises: (text) => /^splitbrain schedule \d+\s*$/.test(firstStatement(text)) },
+  shiviz: { name: 'a ShiViz log of Splitbrain', recognises: (text) => SHIVIZ_BEGINNING.test(text) },
   /** A table of marks is continued and never replaced. Its parser refuses any other file, and names the columns that are missing. */
   marks: { name: 'a table of marks', recognises: () => true },
+  /** `extra_data.not_marked` is our own field. The placeholder that `run_autograder` writes before it starts `mark` has it too. */
   gradescope: {
-    name: 'a result for Gradescope',
-    recognises: (text) => ['score', 'tests', 'stdout_visibility'].some((key) => isObjectWith([key], text)),
+    name: 'a result of Splitbrain for Gradescope',
+    recognises: (text) => isObjectWith({ output: STRING, extra_data: /[{,]"not_marked":(?:true|false)/ }, text),
   },
-  classroom50: { name: 'a result for Classroom 50', recognises: (text) => /"schema":\s*"classroom50\/result\//.test(text) },
-  releaseBody: { name: 'a release text for Classroom 50', recognises: (text) => /^ {4}marked by Splitbrain /m.test(text) },
+  classroom50: {
+    name: 'a result for Classroom 50',
+    recognises: (text) => isObjectWith({ schema: /^"classroom50\/result\//, datetime: STRING, 'max-score': /^\d/ }, text),
+  },
+  /** The whole text is indented, and its last line is the signature. */
+  releaseBody: {
+    name: 'a release text for Classroom 50',
+    recognises: (text) => /^ {4}marked by Splitbrain \S+$/.test(text.trimEnd().split('\n').at(-1) ?? '') && !/^ {0,3}\S/m.test(text),
+  },
   folder: { name: 'a folder', recognises: () => false },
   /** The marker file of its folder tells that a simulation wrote it. */
   savedRun: { name: 'a file of a saved run', recognises: () => true },

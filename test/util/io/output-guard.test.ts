@@ -1,4 +1,4 @@
-import { linkSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
@@ -49,6 +49,9 @@ it('leaves a loop of links to the writer', () => {
 })
 
 const result = run(suite())
+const EVENT = { id: 'n1', name: 'n1/2:4', stamp: '4 n1/2:4', what: 'vote', to: null, atNs: 0, arrivedNs: null }
+const LAUNCH_SCRIPTS = 'src/course/marking/platforms/launch-scripts.ts'
+const withSortedKeys = (text: string): string => JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(text)).sort()), null, '\t')
 const errorReports = Object.values(outputKinds).flatMap((kind) => {
   const text = errorReport(kind, { exitCode: 2, message: 'no lab' }, {})
   return text === null ? [] : [{ kind, text }]
@@ -61,7 +64,10 @@ it.each([
   { kind: outputKinds.junit, text: toJunit(result).replaceAll('\n', '\r\n') },
   { kind: outputKinds.page, text: indexPage(result, []) },
   { kind: outputKinds.shiviz, text: shivizLog([]) },
+  { kind: outputKinds.shiviz, text: shivizLog([EVENT]) },
+  { kind: outputKinds.gradescope, text: /echo '(\{.*\})'/.exec(readFileSync(LAUNCH_SCRIPTS, 'utf8'))?.[1] ?? '?' },
   ...errorReports,
+  ...errorReports.filter(({ text }) => text.startsWith('{')).map(({ kind, text }) => ({ kind, text: withSortedKeys(text) })),
 ])('replaces $kind.name only with the same kind (%#)', ({ kind, text }) => {
   writeFileSync(at('earlier'), text)
   expect(() => guardOutputs([output(at('earlier'), kind)])).not.toThrow()
@@ -74,6 +80,19 @@ it.each([
   { kind: outputKinds.page, text: '<!doctype html>\n<html lang="en"><head><title>mine</title>' },
   { kind: outputKinds.schedule, text: 'Notes\n\nsplitbrain schedule 1\n' },
   { kind: outputKinds.gradescope, text: '{"name": "mine", "scripts": {"tests": "vitest"}}' },
+  { kind: outputKinds.gradescope, text: '{ "tests": ["my own list"], "note": "not a result" }' },
+  { kind: outputKinds.gradescope, text: '{"score": 9, "output": "marked by hand", "stdout_visibility": "hidden", "tests": []}' },
+  { kind: outputKinds.gradescope, text: '{"output": "dist", "ada": {"id": 1, "extra_data": {"not_marked": true}}}' },
+  { kind: outputKinds.json, text: '{"format": "json", "exitCode": 1, "node": "v22"}' },
+  { kind: outputKinds.json, text: '{"name":"mine","last":{"a":1,"format":1,"exitCode":0,"node":"v22"}}' },
+  { kind: outputKinds.json, text: '{"kind": "sim", "mode": "raft", "bug": "none", "seeds": "1..9"}' },
+  { kind: outputKinds.json, text: toJson(result).repeat(2) },
+  { kind: outputKinds.json, text: `[${toJson(result)}]` },
+  { kind: outputKinds.classroom50, text: 'Our grader writes {"schema": "classroom50/result/v1"}.' },
+  { kind: outputKinds.classroom50, text: '{"schema": "classroom50/result/v1", "classroom": "a template"}' },
+  { kind: outputKinds.releaseBody, text: '# Notes\n\nA release ends with:\n\n    marked by Splitbrain 0.2.0\n' },
+  { kind: outputKinds.shiviz, text: `${shivizLog([])}server {"server":1}\nInitialization Complete\n` },
+  { kind: outputKinds.schedule, text: 'splitbrain schedule 2 is the one to show in class\n' },
 ])("keeps a user's file that resembles $kind.name", ({ kind, text }) => {
   writeFileSync(at('similar'), text)
   expect(() => guardOutputs([output(at('similar'), kind)])).toThrow(OutputRefused)
