@@ -62,6 +62,23 @@ test('sim follows an import that is missing, broken, wrong and then right', asyn
   await sim.ends('passed')
 })
 
+test('sim follows a chain of `extends` in a tsconfig, also to a file that is missing', async () => {
+  const aliasOf = (place) => JSON.stringify({ compilerOptions: { paths: { '@place': [`../lib/${place}.ts`] } } })
+  const cwd = papers({
+    'p.ts': PROTOCOL.replace('./lib/place', '@place'),
+    'lib/disk.ts': placeIs('disk'),
+    'lib/memory.ts': placeIs('memory'),
+    'tsconfig.json': '{ "extends": "./config/shared" }',
+    'config/shared.json': '{ "extends": ["./base.json"] }',
+  })
+  const sim = watch('sim --watch --mode ./p.ts --seeds 1..8 --jobs 1', cwd)
+  await sim.ends('error')
+  sim.save('config/base.json', aliasOf('disk'))
+  await sim.ends('passed')
+  sim.save('config/base.json', aliasOf('memory'))
+  await sim.ends('failed')
+})
+
 test('run repeats only the affected labs, and remembers the failures of others', async () => {
   const cwd = papers({ 'own.md': reading('Oslo', './p.ts'), 'p.ts': PROTOCOL, 'lib/place.ts': placeIs('disk') })
   const run = watch('run -w . --json out.json', cwd)

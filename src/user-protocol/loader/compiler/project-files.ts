@@ -23,12 +23,24 @@ export function isFile(path: string): boolean {
   return attempt(() => statSync(path, { throwIfNoEntry: false })?.isFile()) === true
 }
 
+/**
+ * get-tsconfig does not say which files a result depends on, such as those of `extends`. It consults its cache before each access to a
+ * file, under a key such as `readFileSync:PATH:utf8`, so this cache notes them as inputs.
+ */
+class NotingFileCache extends Map<string, string> {
+  override get(key: string): string | undefined {
+    const path = /^(?:existsSync|readFileSync):(.*?)(?::utf8)?$/s.exec(key)?.[1]
+    if (path !== undefined) noteInputFile(path)
+    return super.get(key)
+  }
+}
+
 export class ProjectFiles {
   /** One sentence for each tsconfig that cannot be used. */
   readonly notes: string[] = []
   readonly #tsconfigs = new Map<string, Tsconfig | null>()
   readonly #manifests = new Map<string, Readonly<Record<string, unknown>>>()
-  readonly #fileCache = new Map()
+  readonly #fileCache = new NotingFileCache()
 
   /** The nearest tsconfig. If that only refers to others, as in a project of Vite, the one among them that includes the file. */
   tsconfigOf(file: string): Tsconfig | null {
@@ -51,7 +63,6 @@ export class ProjectFiles {
 
   #load(path: string): Tsconfig | null {
     if (!this.#tsconfigs.has(path)) {
-      noteInputFile(path)
       try {
         this.#tsconfigs.set(path, toTsconfig({ path, config: parseTsconfig(path, this.#fileCache) }))
       } catch (error) {
