@@ -10,11 +10,13 @@ import { flagValue } from '../flags/flag-value.ts'
 import { addMaelstromCommands } from '../maelstrom/test-flags.ts'
 import { splitWords } from '../output/command-files.ts'
 import { buildProgram } from '../program.ts'
-import { argumentValues, type Completions, optionValues, type Position, withPrefix } from './value-completions.ts'
+import { type Completions, type Position, withPrefix } from './completions.ts'
+import { argumentValues, optionValues } from './value-completions.ts'
 
 /** Answers in the format that `shell-scripts.ts` describes. */
 export async function completeWords(context: CliContext, words: readonly string[]): Promise<number> {
-  const current = words.at(-1) ?? ''
+  // Bash and fish pass a quote that is still open.
+  const current = (words.at(-1) ?? '').replace(/^(["'])(?!.*\1)/, '')
   const before = words.slice(0, -1)
   // Only a built-in mode is loaded, because the tab key must not run the user's code.
   const modeName = flagValue('--mode', before) ?? DEFAULT_MODE
@@ -27,8 +29,10 @@ export async function completeWords(context: CliContext, words: readonly string[
     if (command.name() === 'maelstrom') addMaelstromCommands(command)
   }
   const settings = settingFlags.get(command.name())?.settings ?? allSettings(mode)
-  const { candidates, includesFiles } = await completionsAt({ command, mode, settings, current }, before)
-  const lines = candidates.filter(({ word }) => word.startsWith(current)).map(({ word, help = '' }) => `${word}\t${help}\n`)
+  const { candidates, includesFiles } = await completionsAt({ command, mode, settings, before, current })
+  const matching = candidates.filter(({ word }) => word.startsWith(current))
+  const distinct = matching.filter(({ word }, at) => matching.findIndex((other) => other.word === word) === at)
+  const lines = distinct.map(({ word, help = '' }) => `${word}\t${help}\n`)
   context.stdout.write(`${includesFiles === true ? 'files' : 'words'}\n${lines.join('')}`)
   return exit.passed
 }
@@ -37,9 +41,8 @@ function subcommand({ commands }: Command, name: string | undefined): Command | 
   return commands.find((command) => command.name() === name)
 }
 
-/** `before` holds the words between the subcommand and the current word. */
-async function completionsAt(position: Position, before: readonly string[]): Promise<Completions> {
-  const { command, current } = position
+async function completionsAt(position: Position): Promise<Completions> {
+  const { command, before, current } = position
   const help = command.createHelp()
   if (!before.includes('--')) {
     const open = optionWithValue(command, before.at(-1) ?? '')

@@ -5,8 +5,16 @@
 
 // macOS has bash 3.2, which lacks `mapfile` and `compopt`.
 const bash = `# Add to ~/.bashrc: eval "$(splitbrain completion bash)"
+_splitbrain_ask() {
+  if [[ $1 == splitbrain ]]; then
+    # The name may be an alias, which bash expands only when it reads the command.
+    eval 'splitbrain __complete "\${@:2}"'
+  else
+    "\${1/#\\~/$HOME}" __complete "\${@:2}"
+  fi
+}
 _splitbrain() {
-  local words=() word previous kind line
+  local words=() word previous kind line kept
   # Bash splits --mode=raft into three words.
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD}"; do
     if [[ \${#words[@]} -gt 0 && ( $word == = || $previous == = ) ]]; then
@@ -16,15 +24,18 @@ _splitbrain() {
     fi
     previous=$word
   done
+  # Bash replaces only $2: the part of the word after an = or an open quote.
+  kept=\${words[\${#words[@]}-1]%"$2"}
+  kept=\${kept#[\\"\\']}
   COMPREPLY=()
   {
     read -r kind
     while IFS=$'\\t' read -r word line; do
       [[ $word == *= ]] && compopt -o nospace 2>/dev/null
-      [[ $word =~ [^=]*=?$ ]] && COMPREPLY+=("\${BASH_REMATCH[0]}")
+      COMPREPLY+=("\${word#"$kept"}")
     done
-  } < <("\${1/#\\~/$HOME}" __complete "\${words[@]}" 2>/dev/null)
-  if [[ $kind != files ]]; then
+  } < <(_splitbrain_ask "$1" "\${words[@]}" 2>/dev/null)
+  if [[ $kind == words ]]; then
     compopt +o default 2>/dev/null
   elif [[ \${#COMPREPLY[@]} -gt 0 ]]; then
     compopt -o filenames 2>/dev/null
@@ -35,7 +46,8 @@ _splitbrain() {
 complete -o default -F _splitbrain splitbrain
 `
 
-const zsh = `#compdef splitbrain
+// Zsh expands an alias before it chooses a function, so the function also serves the name of the script.
+const zsh = `#compdef splitbrain splitbrain.js
 # Add to ~/.zshrc, after compinit: eval "$(splitbrain completion zsh)"
 _splitbrain() {
   local -a lines whole partial
@@ -54,7 +66,7 @@ _splitbrain() {
   fi
   (( compstate[nmatches] > before ))
 }
-if [[ $funcstack[1] == _splitbrain ]]; then _splitbrain; else compdef _splitbrain splitbrain; fi
+if [[ $funcstack[1] == _splitbrain ]]; then _splitbrain; else compdef _splitbrain splitbrain splitbrain.js; fi
 `
 
 const fish = `# Save with: splitbrain completion fish > ~/.config/fish/completions/splitbrain.fish

@@ -1,46 +1,36 @@
 /** Lists the values that a flag or an argument can take. */
 import { dirname, relative } from 'node:path'
-import type { Argument, Command, Option } from 'commander'
+import type { Argument, Option } from 'commander'
 import { CONSISTENCY_MODELS } from '../../checkers/transactions/consistency-models.ts'
-import type { Setting } from '../../lab/language/setting-parser.ts'
 import { NEMESIS_FAULTS } from '../../lab/maelstrom/test-options.ts'
 import { bundledLabName, failoversFolder, labsFolder } from '../../lab/suites/bundled-labs.ts'
+import { lessonNames } from '../../lab/suites/lesson-index.ts'
 import { findMarkdownFiles, stripMarkdownExtension } from '../../lab/suites/markdown-files.ts'
 import { modeTable } from '../../modes/mode-table.ts'
-import type { Mode } from '../../protocol/mode.ts'
 import { choicesOf } from '../flags/setting-flags.ts'
-
-export interface Completions {
-  readonly candidates: readonly { readonly word: string; readonly help?: string }[]
-  readonly includesFiles?: boolean
-}
-
-export interface Position {
-  readonly command: Command
-  readonly mode: Mode
-  readonly settings: readonly Setting[]
-  /** The part of the word that is typed. */
-  readonly current: string
-}
+import { type Completions, fileOr, listedIn, modeNames, oneOf, type Position, settingAssignments, withPrefix } from './completions.ts'
+import { matrixValues, setValues, tagValues } from './run-completions.ts'
 
 const PATH_PLACEHOLDER = /<(?:file|folder|path|lab|exercise|command)\b/
 /** The names of the arguments that take a run, which may be `latest`. */
 const RUN_NAMES = ['run', 'history', 'words']
 
-export async function optionValues(option: Option, { command, mode, settings, current }: Position): Promise<Completions> {
+export async function optionValues(option: Option, position: Position): Promise<Completions> {
+  const { command, mode, settings, current } = position
   if (option.argChoices !== undefined) return oneOf(option.argChoices)
-  const listed = current.slice(0, current.lastIndexOf(',') + 1)
+  const listed = listedIn(current)
   switch (option.name()) {
     case 'mode': {
       const needsSimulator = ['sim', 'debug', 'explore'].includes(command.name())
       const modes = modeTable.filter(({ kind }) => !needsSimulator || kind !== 'external')
-      return withPrefix(listed, { candidates: modes.map(({ name, summary }) => ({ word: name, help: summary })), includesFiles: true })
+      return { ...modeNames(modes, current), includesFiles: true }
     }
-    case 'set': {
-      const setting = settings.find(({ name }) => current.startsWith(`${name}=`))
-      if (setting !== undefined) return withPrefix(listed || `${setting.name}=`, oneOf(choicesOf(setting)))
-      return { candidates: settings.map(({ name, help }) => ({ word: `${name}=`, help })) }
-    }
+    case 'set':
+      return command.name() === 'run' ? setValues(position) : settingAssignments(settings, current)
+    case 'matrix':
+      return matrixValues(position)
+    case 'tag':
+      return tagValues(position)
     case 'bug':
       return oneOf(['none', ...mode.bugs.map(({ name }) => name)])
     case 'model':
@@ -69,25 +59,17 @@ export async function argumentValues(argument: Argument, { command, current }: P
     }
     case 'play':
       return fileOr(labNamesIn(labsFolder()))
-    case 'learn':
-      return oneOf(['all'])
+    case 'learn': {
+      const themes = ['all', ...lessonNames().flatMap((name) => (name.includes('/') ? [dirname(name)] : []))]
+      const { COURSE_TERMS } = await import('../../course/glossary/course-terms.ts')
+      // Before the first letter, the many terms would hide the themes.
+      return oneOf(current === '' ? themes : [...themes, ...COURSE_TERMS.map(({ word }) => word)])
+    }
     case 'bench':
       return oneOf((await import('../../bench/bench-command.ts')).BENCH_NAMES)
     default:
       return fileOr(RUN_NAMES.includes(argument.name()) ? ['latest'] : [])
   }
-}
-
-export function withPrefix(prefix: string, completions: Completions): Completions {
-  return { ...completions, candidates: completions.candidates.map((one) => ({ ...one, word: prefix + one.word })) }
-}
-
-function oneOf(words: readonly string[]): Completions {
-  return { candidates: words.map((word) => ({ word })) }
-}
-
-function fileOr(words: readonly string[]): Completions {
-  return { ...oneOf(words), includesFiles: true }
 }
 
 function labNamesIn(folder: string): string[] {

@@ -1,4 +1,4 @@
-import { symlinkSync } from 'node:fs'
+import { renameSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { main } from '../../../src/cli/main.ts'
@@ -22,9 +22,18 @@ const LINES = [
   ['--set pre-v\tof\t', '--set pre-vote=off'],
   ['run election/first-l\tzon\tmy\t', 'run election/first-leader zone/my\\ lab.md'],
   ['sim --mode=zon\tp\t', 'sim --mode=zone/p.ts'],
+  ['run --matrix "raft; dyn\t', 'run --matrix "raft; dynamo'],
 ]
 
-test.for(Object.keys(SHELLS))('the tab key completes in %s', async (shell, { skip }) => {
+/** How the shell finds `splitbrain`. Without an answer, the tab key must still complete files. */
+const SETUPS = [
+  ...Object.keys(SHELLS).map((shell) => ({ shell, as: 'a program', alias: null, lines: LINES })),
+  ...Object.keys(SHELLS).map((shell) => ({ shell, as: 'an alias', alias: '$HOME/splitbrain.js', lines: LINES.slice(0, 1) })),
+  { shell: 'bash', as: 'an alias with arguments', alias: 'node $HOME/splitbrain.js', lines: LINES.slice(0, 1) },
+  { shell: 'bash', as: 'an alias that fails', alias: 'false', lines: [['run zon\tp\t', 'run zone/p.ts']] },
+]
+
+test.for(SETUPS)('the tab key completes in $shell, for $as', async ({ shell, alias, lines }, { skip }) => {
   const pty = await loadPty()
   if (pty === null || run(shell, ['-c', 'true']).exitCode !== 0) {
     const message = `${pty === null ? 'node-pty' : shell} is not installed`
@@ -47,7 +56,12 @@ test.for(Object.keys(SHELLS))('the tab key completes in %s', async (shell, { ski
   const sees = (text) => vi.waitFor(() => expect(cells.all().join('\n')).toContain(text), { timeout: 20_000 })
   child.write(`${SHELLS[shell].setup}; echo is''ready\n`)
   await sees('isready')
-  for (const [keys, line] of LINES) {
+  if (alias !== null) {
+    renameSync(join(home, 'splitbrain'), join(home, 'splitbrain.js'))
+    child.write(`alias splitbrain="${alias}"; echo is''aliased\n`)
+    await sees('isaliased')
+  }
+  for (const [keys, line] of lines) {
     child.write(`\x15splitbrain ${keys}`)
     await sees(`splitbrain ${line}`)
   }
@@ -56,7 +70,7 @@ test.for(Object.keys(SHELLS))('the tab key completes in %s', async (shell, { ski
 async function complete(line) {
   let text = ''
   const stdout = { write: (more) => (text += more) }
-  expect(await main(['__complete', ...line.split(' ')], { env: {}, stdout, stderr: stdout }), text).toBe(0)
+  expect(await main(['__complete', ...(Array.isArray(line) ? line : line.split(' '))], { env: {}, stdout, stderr: stdout }), text).toBe(0)
   return text.match(/^[^\t\n]+/gm)
 }
 
@@ -79,4 +93,32 @@ test.each([
   ['run --json ', ['files']],
   ['run -- --j', ['files']],
   ['run failovers/', expect.arrayContaining(['failovers/redis'])],
+  ['learn elec', expect.arrayContaining(['election'])],
+  ['learn split-b', ['words', 'split-brain']],
+  ['run -t smo', ['words', 'smoke']],
+  ['run smoke --tag=', ['words', '--tag=smoke']],
+  ['run --matrix dyn', ['words', 'dynamo']],
+  ['run --matrix raft,dyn', ['words', 'raft,dynamo']],
+  [
+    ['run', '--matrix', 'raft; dynamo w=1,2 preset=avail'],
+    ['words', 'raft; dynamo w=1,2 preset=available'],
+  ],
+  [['run', '--matrix', 'dynamo; raft anti-e'], ['words']],
+  ['run --set anti-entropy=of', ['words', 'anti-entropy=off']],
+  ['run --set sync=n', ['words', 'sync=never']],
+  ['run smoke --set anti-e', ['words']],
+  ['run smoke --mode raft,dynamo --set anti-entropy=of', ['words', 'anti-entropy=off']],
+  ['run postgres --set sync-st', ['words', 'sync-standbys=']],
 ])('completes "%s"', async (line, expected) => expect(await complete(line)).toEqual(expected))
+
+test("offers the tags of a user's labs, and runs none of their protocols", async () => {
+  const folder = papers({
+    'a.md': '---\nmode: ./p.mjs\ntags: nightly, 2024\n---\n',
+    'more/b.md': '---\nmode: raft\ntags:\n  - slow\n  - nightly\n---\n',
+    'broken.md': '---\ntags: [\n---\n',
+    'notes.md': '# Notes',
+    'p.mjs': 'throw new Error("ran")',
+  })
+  expect(await complete(['run', folder, '-t', ''])).toEqual(['words', 'nightly', '2024', 'slow'])
+  expect(await complete(['run', folder, '--set', 'pre-v'])).toEqual(['words', 'pre-vote='])
+})
