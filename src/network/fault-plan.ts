@@ -252,9 +252,13 @@ export class NetworkPlan {
     return [...this.#impairments.values()].some(({ isActive: any }) => any)
   }
 
-  /** Returns the nodes that a client can reach in both directions, or null if it reaches all. */
+  /**
+   * Returns the nodes that a client can reach in both directions, or null if it reaches all. A held link counts, since its messages arrive
+   * later.
+   */
   reachableFrom(client: EndpointId, nodes: readonly EndpointId[]): EndpointId[] | null {
-    const reached = nodes.filter((node) => this.isLinked(client, node))
+    const isCut = (from: EndpointId, to: EndpointId): boolean => !isExempt(from, to) && this.#blockState(from, to).cut
+    const reached = nodes.filter((node) => !isCut(client, node) && !isCut(node, client))
     return reached.length === nodes.length ? null : reached
   }
 

@@ -123,6 +123,13 @@ describe('partition', () => {
     expect(plan.takeUpdates()).toEqual([])
   })
 
+  it('a client keeps sending on a held link, but not on one that is cut too', () => {
+    plan.hold(['c1'], NODES, false)
+    expect(plan.reachableFrom('c1', NODES)).toBeNull()
+    plan.cut(['n1'], ['c1'], true)
+    expect(plan.reachableFrom('c1', NODES)).toEqual(NODES.slice(1))
+  })
+
   it('a named partition replaces the previous partition and does not affect clients', () => {
     plan.partition([['n1'], ['n2', 'n3', 'n4', 'n5']])
     plan.partitionAs('bridge', NODES)
