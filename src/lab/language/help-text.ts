@@ -71,7 +71,18 @@ function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResu
   const lines = [...(elsewhere === undefined ? [] : [elsewhere]), ...wordHelp(word, context)]
   if (lines.length > 0) return { ok: true, lines }
   const setting = allSettings(context.mode, modesOf(context)).filter(({ name }) => name === word)
-  return setting.length > 0 ? { ok: true, lines: settingsHelp(setting) } : unknownTopic(word, context)
+  if (setting.length > 0) return { ok: true, lines: settingsHelp(setting) }
+  const subjects = subjectsNamed(word, context.mode)
+  if (subjects.length === 0) return unknownTopic(word, context)
+  return { ok: true, lines: [...subjects, '  the command "expect" tests this; see "help expect"'] }
+}
+
+/** Defines the subjects of `expect` that have this name. */
+function subjectsNamed(word: string, mode: Mode): readonly string[] {
+  const nameOf = (usage: string): string => usage.replace(/[( ].*/, '')
+  return [...commonSubjectsOf(mode), ...mode.subjects.map((subject) => [subjectUsage(subject), subject.help] as const)]
+    .filter(([usage]) => nameOf(usage) === nameOf(word))
+    .map(([usage, help]) => `${usage}: ${help}`)
 }
 
 /** Explains a term from the mode's glossary, else from the course glossary, else from other modes. Returns no lines for an unknown term. */

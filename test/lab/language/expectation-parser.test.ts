@@ -40,6 +40,8 @@ const EVERY_ROW: [string, object][] = [
   ['expect faults <= 3', { claim: fact({ kind: 'count', name: 'faults' }, '<=', '3') }],
   ['expect messages > 0', { claim: fact({ kind: 'count', name: 'messages' }, '>', '0') }],
   ['expect latency(p99.9) < 50', { claim: fact({ kind: 'latency', of: 'p99.9' }, '<', '50') }],
+  ['expect latency(mean) < 1.5s', { claim: fact({ kind: 'latency', of: 'mean' }, '<', '1500') }],
+  ['expect offset(n1, n2) > -2s', { claim: { operand: { text: '-2000' } } }],
   ['expect ratio( $old,$c ) > 1.7', { claim: fact({ kind: 'ratio', over: 'old', under: 'c' }, '>', '1.7') }],
   ['expect metric(datagrams-in) > 0', { claim: fact({ kind: 'metric', name: 'datagrams-in' }, '>', '0') }],
   [

@@ -113,3 +113,7 @@ test('learn accepts glossary terms too', () => {
   expect(learnt('p99')).toContain('p99: the 99th percentile')
   expect(learnt('cooking')).toContain('there is no week or theme cooking')
 })
+
+test.each(['latency', 'failed-ops', 'acked', 'uncommitted'])('has help on %s, which is a subject of expect', (word) => {
+  expect(helpFor(word, { mode: raft })).toMatchObject({ ok: true, lines: expect.arrayContaining([expect.stringMatching(`^${word}`)]) })
+})

@@ -4,7 +4,7 @@ import { ANOMALY_WORDS } from '../../../models/anomaly-names.ts'
 import { checkNameOf } from '../../../models/transactions.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { normalizeDecimal } from '../../../util/decimal.ts'
-import { parseDuration } from '../../../util/units.ts'
+import { parseDuration, parseSkew } from '../../../util/units.ts'
 import {
   type ApplicationFactName,
   type Claim,
@@ -327,6 +327,8 @@ function parseOperand(expression: ExpressionLexer, fact: Fact, op: ComparisonOp,
   }
   if (token.text.startsWith('$')) return { kind: 'variable', name: variableName(token.text, token.column, context) }
   if (fact.kind === 'application' && fact.name === 'outage') return parseOutageBound(token)
+  if ((fact.kind === 'latency' || fact.kind === 'offset') && token.text !== 'none' && normalizeDecimal(token.text) === null)
+    return parseTimeBound(token, fact.kind, op)
   if (fact.kind === 'predicted') parseHealthState(token)
   if (token.text === 'none') {
     if (isOrdering(op)) reject(`${op} compares only numbers, but "none" is not a number. Use = or != with none`, token.column)
@@ -341,6 +343,15 @@ function parseOutageBound({ text, column }: ExprToken): Operand {
   const ms = text === '0' ? 0 : parseDuration(text)
   if (ms === null) reject(`"outage" is compared with a duration like 500ms or 5s, not "${text}"`, column)
   return { kind: 'text', text: String(ms), exact: false }
+}
+
+/** Converts a duration to the milliseconds in which the subject is measured. An offset may be negative. */
+function parseTimeBound({ text, column }: ExprToken, subject: string, op: ComparisonOp): Operand {
+  rejectIfDurationTooLong(text, column)
+  const ms = parseDuration(text) ?? parseSkew(text)
+  if (ms === null && isOrdering(op))
+    reject(`"${subject}" is compared with a duration like 250ms or 3s, or with a number of milliseconds, not "${text}"`, column)
+  return { kind: 'text', text: String(ms ?? text), exact: false }
 }
 
 function parseAnomaly({ text, column }: ExprToken, op: ComparisonOp): Operand {
