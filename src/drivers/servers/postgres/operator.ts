@@ -203,8 +203,8 @@ export class Operator {
   }
 
   /**
-   * Ranks as Patroni does (`_is_healthiest_node`): by timeline, then by position. A standby that needs a base backup comes last, since
-   * its timeline numbers belong to another history.
+   * Ranks by timeline, then by position. Patroni's `_is_healthiest_node` looks at timelines only with the option `check_timeline`.
+   * A standby that needs a base backup comes last, since its timeline numbers belong to another history.
    */
   #mostAdvanced(standbys: ReadonlyMap<EndpointId, ReplicationState>): EndpointId | undefined {
     const needsCopy = (id: EndpointId): number => Number(this.#needsCopy.has(id))
