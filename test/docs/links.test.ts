@@ -9,7 +9,7 @@ const files = ['bin', 'docs', 'examples', 'exercises', 'labs', 'src', 'test']
     (file) =>
       /\.(md|tsx?|[cm]?js|ya?ml|txt|py)$/.test(file) && !/\/(fixtures|node_modules)\//.test(file) && file !== 'test/docs/links.test.ts',
   )
-  .concat('README.md')
+  .concat('README.md', 'CONTRIBUTING.md')
 
 const withoutBlocks = (markdown: string): string => markdown.replace(/^(`{3,}).*\n[\s\S]*?^\1$/gm, '')
 

@@ -52,7 +52,7 @@ challenges:                 # only if some challenges need other commands
   3: { run: ./node broadcast }
 \`\`\`
 
-If Splitbrain is installed in a project, type \`npx splitbrain\` for \`splitbrain\`.
+If Splitbrain is installed in a project, type \`npx --no-install splitbrain\` for \`splitbrain\`.
 Run each test in this folder, with your own command after \`--run\`. You get the points if it ends with \`Everything looks good!\`
 A shortened test also says that the challenge is \`not judged\`. That costs no points.
 

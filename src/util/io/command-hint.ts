@@ -1,6 +1,8 @@
 /** Rewrites suggested `splitbrain` commands to match how this process was started, so that the user can paste them. */
 import { basename, dirname, relative } from 'node:path'
 
+const PROJECT_BIN = 'node_modules/.bin'
+
 export interface ProcessInvocation {
   /** The script path as given to Node, with symbolic links unresolved. */
   readonly script: string
@@ -42,9 +44,9 @@ function programOf({ script, folder, path }: ProcessInvocation): string {
   const from = dirname(script)
   // A script with another name is a third-party program that imports this package, so suggest the plain command name.
   if (!/^splitbrain(\.js)?$/.test(basename(script))) return 'splitbrain'
-  const packaged = from.endsWith('/node_modules/.bin')
-  // Suggest npx only where it works: from any folder if the package is in npx's cache, otherwise only inside the project.
-  if (packaged && (folder !== null || from.includes('/_npx/'))) return 'npx splitbrain'
+  const packaged = from.endsWith(`/${PROJECT_BIN}`)
+  // Outside the project that has installed the package, npx would fetch the name from the registry, where it is not ours.
+  if (packaged && folder !== null && `${folder}/`.startsWith(from.slice(0, -PROJECT_BIN.length))) return 'npx splitbrain'
   // Suggest the plain name if the script's folder is on PATH. A project's bin folder does not count: npx adds it only temporarily.
   if (!packaged && basename(script) === 'splitbrain' && path.split(':').some((entry) => entry.replace(/(?<=.)\/+$/, '') === from))
     return 'splitbrain'

@@ -6,8 +6,14 @@ const from = (script: string, folder = '/home/ann'): string => commandHint(top, 
 
 it('a command hint matches how this process was started', () => {
   expect(from('/usr/local/bin/splitbrain')).toBe(top)
-  expect(from('/home/ann/.npm/_npx/1f/node_modules/.bin/splitbrain')).toBe(`npx ${top}`)
   expect(from('/home/ann/clone/bin/splitbrain.js', '/home/ann/clone')).toBe('node bin/splitbrain.js top --lab 4711')
+})
+
+it('a hint names npx only inside the project that has installed the package', () => {
+  const installed = '/home/ann/work/node_modules/.bin/splitbrain'
+  for (const folder of ['/home/ann/work', '/home/ann/work/labs']) expect(from(installed, folder)).toBe(`npx ${top}`)
+  for (const folder of ['/home/ann', '/home/ann/work-2']) expect(from(installed, folder)).toMatch(/^node /)
+  expect(from('/home/ann/.npm/_npx/1f/node_modules/.bin/splitbrain')).toBe(`node .npm/_npx/1f/node_modules/.bin/${top}`)
 })
 
 it('a clone in another folder is given by its shortest path, shell-quoted', () => {
@@ -20,7 +26,7 @@ it('a hint for another terminal works from any folder, and uses the short form w
   const elsewhere = (script: string): string => commandHintForAnyFolder(top, { script, folder: '/home/ann/clone', path })
   expect(elsewhere('/home/ann/clone/bin/splitbrain.js')).toBe('node /home/ann/clone/bin/splitbrain.js top --lab 4711')
   expect(elsewhere('/usr/local/bin/splitbrain')).toBe(top)
-  expect(elsewhere('/home/ann/.npm/_npx/1f/node_modules/.bin/splitbrain')).toBe(`npx ${top}`)
+  expect(elsewhere('/home/ann/.npm/_npx/1f/node_modules/.bin/splitbrain')).toMatch(/^node /)
   expect(elsewhere('/home/ann/work/node_modules/.bin/splitbrain')).toBe('node /home/ann/work/node_modules/.bin/splitbrain top --lab 4711')
 })
 
