@@ -6,12 +6,22 @@ on:
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
+  workflow_call:
 permissions:
   contents: read
 concurrency:
   group: ${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
+  version:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # The check needs the tags.
+          fetch-depth: 0
+      - run: bash .ci/check-version
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 45

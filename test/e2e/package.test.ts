@@ -1,9 +1,13 @@
-/** Tests the package as a user gets it: packed, installed into a fresh project, and run from there. */
+/**
+ * Tests the package as a user gets it: packed, installed into a fresh project, and run from there. The release workflow names its own packed
+ * file in `SPLITBRAIN_PACKAGE`.
+ */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { loadSimulatedMode } from '../../src/modes/load-simulation.ts'
+import { packageVersion } from '../../src/package.ts'
 import { SourceIndex } from '../../src/sim/schedule/source-index.ts'
 import { freshFolder, ROOT } from './built-cli-runner.ts'
 
@@ -15,8 +19,9 @@ let project = ''
 
 beforeAll(async () => {
   const folder = freshFolder()
-  await run('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: ROOT })
-  const packed = readdirSync(folder).map((name) => join(folder, name))
+  const given = process.env.SPLITBRAIN_PACKAGE
+  if (given === undefined) await run('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: ROOT })
+  const packed = given === undefined ? readdirSync(folder).map((name) => join(folder, name)) : [resolve(given)]
   // A folder name with the awkward characters that real users have in their paths.
   project = join(folder, "Übung #1 (50%20) 'a'")
   mkdirSync(project)
@@ -27,6 +32,18 @@ beforeAll(async () => {
 it('npx runs the command, which finds its programs and its labs', async () => {
   const { stdout } = await run('npx', ['--no-install', 'splitbrain', 'run', 'smoke', '--patience', '4'], { cwd: project })
   expect(stdout).toMatch(/linearizable: valid/)
+})
+
+it('has the version of package.json', async () => {
+  const { stdout } = await run('npx', ['--no-install', 'splitbrain', '--version'], { cwd: project })
+  expect(stdout).toBe(`${packageVersion()}\n`)
+})
+
+it('compiles and simulates a protocol from its template', async () => {
+  const cli = (line: string) => run('npx', ['--no-install', 'splitbrain', ...line.split(' ')], { cwd: project })
+  await cli('new --protocol mine.ts')
+  await cli('sim --mode ./mine.ts --seeds 1..2 --jobs 1 --json sim.json')
+  expect(JSON.parse(readFileSync(join(project, 'sim.json'), 'utf8'))).toMatchObject({ valid: 2, version: packageVersion() })
 })
 
 it('the command writes its code cache into the state folder', async () => {
