@@ -112,8 +112,22 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
   'lost-in-flight': fields({ numbers: list(number) }),
   departures: fields({ messages: list(fields({ from: text, to: text, label: text, sentNs: number, dueNs: number })) }),
   invariants: fields({ rows: list(fields({ name: text, holds: nullable(boolean), why: text })) }),
+  verdicts: fields({
+    rows: list(
+      fields({
+        check: text,
+        verdict: oneOf('valid', 'invalid', 'unknown'),
+        why: text,
+        upToNs: number,
+        coverage: oneOf('whole', 'behind', 'lagging'),
+        isRequired: boolean,
+        notPromised: optional(text),
+        proof: optional(list(text)),
+      }),
+    ),
+  }),
   ring: fields({
-    ring: nullable(fields({ nodes: list(text), owners: list(number) })),
+    ring: nullable(fields({ nodes: list(text), owners: list(number), writeSideSize: optional(number) })),
     keys: list(fields({ key: text, homes: list(text), fallbacks: list(text) })),
   }),
   parts: fields({

@@ -8,6 +8,7 @@ import type { DisplayLabels } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protocol/mode.ts'
 import type { NodeProgress } from '../protocol/node-progress.ts'
+import type { VerdictRow } from './history-verdicts.ts'
 import type { StyledRange } from './view-styles.ts'
 
 /** One line of events.jsonl. `time` is in nanoseconds since the run began. */
@@ -185,6 +186,7 @@ export type SampleEvent =
   /** Numbered messages were lost after their departure. */
   | { readonly type: 'lost-in-flight'; readonly numbers: readonly number[] }
   | { readonly type: 'invariants'; readonly rows: readonly InvariantRow[] }
+  | { readonly type: 'verdicts'; readonly rows: readonly VerdictRow[] }
   | { readonly type: 'ring'; readonly ring: RingLayout | null; readonly keys: readonly KeyPlacement[] }
   | { readonly type: 'parts'; readonly parts: ShardLayout | null }
   /** The lines of the view that the mode draws itself. `onMainScreen` is `ModeDisplay.showsViewOnMainScreen`. */
@@ -260,6 +262,7 @@ const SAMPLES: Readonly<Record<SampleType, true>> = {
   departures: true,
   'lost-in-flight': true,
   invariants: true,
+  verdicts: true,
   ring: true,
   parts: true,
   tasks: true,

@@ -1,4 +1,4 @@
-/** The dashboard's three title rows (lab, health, active faults) and its row of key help. */
+/** The dashboard's three title rows (lab, health and verdict, active faults) and its row of key help. */
 import { ruleTitle } from '../../events/rule-titles.ts'
 import type { AttachHello, DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
@@ -7,8 +7,9 @@ import type { HealthState } from '../../protocol/mode.ts'
 import { formatElapsed } from '../../tui/draw/time-format.ts'
 import { healthBadge } from '../../tui/panes/health-badge.ts'
 import { leaderAndTerm } from '../../tui/panes/shared-status-text.ts'
+import { verdictBadges } from '../../tui/panes/verdict-badge.ts'
 import { glyphFor } from '../../tui/style/glyphs.ts'
-import { justifyRow, type Style, type StyledRow, span } from '../../tui/style/styled-text.ts'
+import { justifyRow, rowWidth, type Style, type StyledRow, span } from '../../tui/style/styled-text.ts'
 import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { plural } from '../../util/plural.ts'
 import { printable } from '../../util/text-width.ts'
@@ -29,9 +30,14 @@ export function titleRows(view: TitleView, columns: number, style: Style): reado
   const { hello, scene } = view
   const lab = hello === null ? '' : `lab ${hello.pid}${scene === null ? '' : ` ${dot(style)} ${formatElapsed(scene.nowNs)}`}`
   const name: StyledRow = [span('splitbrain top', 'bold'), span(scene === null ? '' : `  ${describeCluster(scene, hello, style)}`)]
+  const end = [...(view.paused ? [span(' paused ', 'reverse'), span(' ')] : []), span(lab, 'dim')]
+  const verdicts = scene?.verdict === undefined ? [] : verdictBadges(scene.verdict, null, style)
+  const [health, leader] = [healthSpans(view, style), scene === null ? [] : [span(leaderText(scene, style), 'bold')]]
+  const ends = verdicts.map((verdict) => [...verdict, span('   '), ...leader])
+  const healthEnd = [...ends, ...verdicts].find((row) => rowWidth([...health, ...row]) < columns) ?? verdicts.at(-1) ?? leader
   return [
-    justifyRow(name, [...(view.paused ? [span(' paused ', 'reverse'), span(' ')] : []), span(lab, 'dim')], columns),
-    justifyRow(healthSpans(view, style), scene === null ? [] : [span(leaderText(scene, style), 'bold')], columns),
+    justifyRow(name, end, columns),
+    justifyRow(health, healthEnd, columns),
     scene === null ? [] : justifyRow(faultSpans(scene, style), [span(predictionText(scene, style), 'dim')], columns),
   ]
 }

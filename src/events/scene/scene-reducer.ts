@@ -5,6 +5,7 @@ import type { EventOf, KnownEvent, LabEvent, MessageRecord, SampledStatusRow } f
 import { pushHealthInterval } from '../health-intervals.ts'
 import { isRecentOverwrite, overwrittenBetween } from './overwritten-log-entries.ts'
 import { settlingAfter } from './probe-grace-period.ts'
+import { withRecordedCheck } from './recorded-checks.ts'
 import { type CommandScene, type NodeScene, type Scene, startingNode } from './scene.ts'
 
 /** Limits on the scene's lists. The oldest items are dropped. */
@@ -16,7 +17,9 @@ export function reduceScene(scene: Scene, event: LabEvent): Scene {
   const nowNs = Math.max(scene.nowNs, event.time)
   const nodes = expireOverwrites(scene.nodes, nowNs)
   const events = event.text === undefined ? scene.events : appendBounded(scene.events, event, MAX_KEPT.events)
-  const after = { ...scene, nowNs, nodes, events, ...applyEvent({ ...scene, nodes }, event as KnownEvent) }
+  const isOnlyVerdict = event.type === 'check' && scene.verdicts === undefined
+  const checks = isOnlyVerdict && { recordedChecks: withRecordedCheck(scene.recordedChecks ?? [], event) }
+  const after = { ...scene, nowNs, nodes, events, ...checks, ...applyEvent({ ...scene, nodes }, event as KnownEvent) }
   return { ...after, ...settlingAfter(scene, after, event) }
 }
 
@@ -52,6 +55,8 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       return applyDepartures(scene, event)
     case 'invariants':
       return { invariants: event.rows }
+    case 'verdicts':
+      return { verdicts: event.rows }
     case 'ring':
       return { ring: event.ring, keys: event.keys }
     case 'parts':

@@ -1,6 +1,6 @@
 /** The scene is the immutable view model derived from events. Unchanged parts keep their identity, so views redraw only changes. */
 
-import type { InvariantRow, JobProgress, RingLayout, ShardLayout } from '../../protocol/display-types.ts'
+import type { JobProgress, RingLayout, ShardLayout } from '../../protocol/display-types.ts'
 import { DEFAULT_LEADER_LABELS, type DisplayLabels } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, ModeBanner } from '../../protocol/mode.ts'
@@ -15,6 +15,7 @@ import type {
   SampleEvent,
 } from '../event-types.ts'
 import type { OpenHealthInterval } from '../health-intervals.ts'
+import type { VerdictScene } from '../history-verdicts.ts'
 import type { StyledRange } from '../view-styles.ts'
 
 export type { OpenHealthInterval }
@@ -51,7 +52,7 @@ export interface CommandScene {
   readonly answer: unknown
 }
 
-export interface Scene {
+export interface Scene extends VerdictScene {
   readonly nowNs: number
   readonly mode: string
   readonly seed: number | null
@@ -93,7 +94,6 @@ export interface Scene {
   readonly unseen: readonly number[]
   /** Absent at speed 1. `messages` are the newest that were sent in slow motion, oldest first. */
   readonly slowMotion?: { readonly speed: number; readonly messages: readonly MessageInFlight[] } | undefined
-  readonly invariants: readonly InvariantRow[]
   readonly ring: RingLayout | null
   readonly parts: ShardLayout | null
   readonly tasks: JobProgress | null

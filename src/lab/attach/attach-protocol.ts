@@ -2,7 +2,9 @@
  * The one-way protocol from a lab to attached dashboards: JSON lines over a Unix socket. The lab sends `hello`, then a full snapshot twice
  * a second (never a diff, so a reader may miss any of them), and `bye` when it ends.
  */
+
 import type { SampledStatusRow } from '../../events/event-types.ts'
+import type { VerdictSummary } from '../../events/history-verdicts.ts'
 import type { OpenHealthInterval, Scene, SceneFaultMark, ThroughputPoint } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 
@@ -53,6 +55,8 @@ export interface DashboardScene
   readonly rates: readonly (readonly [type: string, perSecond: number])[]
   readonly log: readonly FaultLogLine[]
   readonly broken: readonly { readonly name: string; readonly why: string }[]
+  /** The verdict on the history. Labs of earlier versions omit the field. */
+  readonly verdict?: VerdictSummary
   readonly rules: number
   /** Number of monitored invariants that have no verdict yet. */
   readonly unjudged: number

@@ -1,6 +1,7 @@
 /** Reduces the lab's view model, which may cover hours and a hundred nodes, to a dashboard snapshot within the size limit. */
 import type { LabEvent } from '../../events/event-types.ts'
 import { withoutStartup } from '../../events/health-intervals.ts'
+import { ruleRowsOf, summariseVerdicts } from '../../events/history-verdicts.ts'
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import { type AttachSnapshot, type DashboardScene, type FaultLogLine, MAX_SNAPSHOT_BYTES } from './attach-protocol.ts'
 
@@ -32,7 +33,8 @@ export function snapshotLine(scene: Scene, { seq, folder, nowNs }: { seq: number
 export function dashboardSceneOf(scene: Scene, nowNs: number, halvings = 0): DashboardScene {
   const scale = (limit: number): number => Math.max(1, Math.floor(limit / 2 ** halvings))
   const factsPerNode = Math.floor(LIST_LIMITS.facts / 2 ** Math.max(0, halvings - HALVINGS_BEFORE_FACTS))
-  const { mode, seed, bug, tolerates, leader, term, leaderLabels, faultCount, predicted, observed, block, faults, invariants } = scene
+  const { mode, seed, bug, tolerates, leader, term, leaderLabels, faultCount, predicted, observed, block, faults } = scene
+  const rules = ruleRowsOf(scene)
   const shownFaults = faults.slice(0, scale(LIST_LIMITS.faults))
   return {
     nowNs: Math.max(scene.nowNs, nowNs),
@@ -56,11 +58,16 @@ export function dashboardSceneOf(scene: Scene, nowNs: number, halvings = 0): Das
     throughput: scene.throughput.slice(-scale(LIST_LIMITS.throughput)).map(({ sent: _, ...point }) => point),
     rates: ratesOf(scene).slice(0, scale(LIST_LIMITS.rates)),
     log: logOf(scene).slice(-scale(LIST_LIMITS.log)),
-    broken: invariants
-      .flatMap(({ name, holds, why }) => (holds === false ? [{ name: truncate(name), why: truncate(why) }] : []))
+    verdict: summariseVerdicts(scene),
+    broken: rules
+      .filter(({ holds }) => holds === false)
+      .map(({ name, why, notPromised }) => ({
+        name: truncate(name),
+        why: truncate(notPromised === undefined ? why : `(not promised) ${why}`),
+      }))
       .slice(0, scale(LIST_LIMITS.broken)),
-    rules: invariants.length,
-    unjudged: invariants.filter(({ holds }) => holds === null).length,
+    rules: rules.length,
+    unjudged: rules.filter(({ holds }) => holds === null).length,
   }
 }
 

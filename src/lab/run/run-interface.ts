@@ -11,9 +11,11 @@ import type { ClusterSummary, Mode, NodeView, RunObserver, Settings } from '../.
 import type { RunClock } from '../../util/io/run-clock.ts'
 import type { KeyedMutex } from '../../util/io/semaphore.ts'
 import type { Client } from '../../workload/types.ts'
+import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
 import type { EventStream } from './recording/event-stream.ts'
 import type { HistoryLog } from './recording/history-log.ts'
 import type { RunFolder } from './recording/run-folder.ts'
+import type { RunTimeline } from './recording/run-timeline.ts'
 import type { RunOptions } from './run-options.ts'
 import type { UndoStack } from './undo-stack.ts'
 
@@ -26,6 +28,8 @@ export interface RunPort {
   readonly clock: RunClock
   readonly events: EventStream
   readonly history: HistoryLog
+  readonly timeline: RunTimeline
+  readonly checked: ReadonlyMap<string, TimedVerdict>
   readonly plan: NetworkPlan
   readonly undoStack: UndoStack
   readonly network: Network

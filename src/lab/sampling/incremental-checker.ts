@@ -4,15 +4,20 @@
  */
 import type { CheckLimits, Verdict } from '../../checkers/checker.ts'
 import type { CheckRequest } from '../../checkers/checker-worker.ts'
+import { nothingJudged } from '../../checkers/scope.ts'
+import { liveRuleName } from '../../events/history-verdicts.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { checkInThread } from '../expect/checks/checker-thread.ts'
+import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
 
 /** A prefix of the history that is known to have been written to the history file. */
 export interface HistoryPrefix {
   readonly path: string
   readonly events: number
   readonly bytes: number
+  /** The prefix has all events before this time. */
+  readonly upToNs: number
 }
 
 const LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
@@ -20,6 +25,8 @@ const LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
 const MIN_INTERVAL_MS = 1_500
 /** After a check, wait this many times as long as it took, so that checking uses at most 5 % of a core. */
 const IDLE_FACTOR = 20
+/** If verdicts come less often than this, the check counts as lagging. */
+const LAGGING_MS = 5_000
 /** Limit on the events that these periodic checks cover, from the start of the history. The `check` command covers all events. */
 const MAX_EVENTS = 20_000
 
@@ -36,6 +43,10 @@ export class IncrementalChecker {
   #longestPrefix: HistoryPrefix | null = null
   /** Number of operations in the last prefix that was valid. */
   #validOperations: number | null = null
+  #latest: TimedVerdict | null = null
+  #isTooLong = false
+  /** When the running or the last check began. */
+  #startedMs: number
   #running = false
   readonly #nowMs: () => number
   #nextMs: number
@@ -44,36 +55,48 @@ export class IncrementalChecker {
     this.#checker = checker
     this.#check = check
     this.#nowMs = nowMs
-    this.#nextMs = nowMs() + MIN_INTERVAL_MS
-    this.#row = { name: `${checker} so far`, holds: null, why: 'no operation was acknowledged' }
+    this.#startedMs = nowMs()
+    this.#nextMs = this.#startedMs + MIN_INTERVAL_MS
+    this.#row = { name: liveRuleName(checker), holds: null, why: 'no operation was acknowledged' }
   }
 
   get row(): InvariantRow {
     return this.#row
   }
 
+  /** The verdict of the last check; null before the first one ends. */
+  get latest(): TimedVerdict | null {
+    return this.#latest
+  }
+
+  /** Whether new operations wait long for a verdict, or get none because the history is too long. */
+  get isLagging(): boolean {
+    return this.#isTooLong || (this.#running ? this.#nowMs() : this.#nextMs) - this.#startedMs > LAGGING_MS
+  }
+
   /** Runs the checker if it is due and the history has grown. Never rejects. */
   async poll(written: HistoryPrefix): Promise<void> {
     if (written.bytes === 0) return
-    if (written.events <= MAX_EVENTS) this.#longestPrefix = written
+    this.#isTooLong = written.events > MAX_EVENTS
+    if (!this.#isTooLong) this.#longestPrefix = written
     if (this.#running || this.#row.holds === false || this.#nowMs() < this.#nextMs) return
     if (this.#longestPrefix !== null && this.#longestPrefix.bytes !== this.#checkedBytes) await this.#checkPrefix(this.#longestPrefix)
-    else if (written.events > MAX_EVENTS) this.#setRow(null, this.#tooLongText())
+    else if (this.#isTooLong) this.#setRow(null, this.#tooLongText())
   }
 
-  async #checkPrefix({ path, bytes }: HistoryPrefix): Promise<void> {
+  async #checkPrefix({ path, bytes, upToNs }: HistoryPrefix): Promise<void> {
     this.#running = true
     this.#checkedBytes = bytes
-    let fromMs = this.#nowMs()
-    try {
-      const request = { path, checker: this.#checker, limits: LIMITS, bytes }
-      const onStart = (): void => {
-        fromMs = this.#nowMs()
-      }
-      this.#applyVerdict(await this.#check(request, onStart))
-    } catch (error) {
-      this.#setRow(null, `the checker crashed: ${messageOf(error)}`)
+    this.#startedMs = this.#nowMs()
+    let fromMs = this.#startedMs
+    const onStart = (): void => {
+      fromMs = this.#nowMs()
     }
+    const verdict = await this.#check({ path, checker: this.#checker, limits: LIMITS, bytes }, onStart).catch((error: unknown) =>
+      nothingJudged(`the checker crashed: ${messageOf(error)}`),
+    )
+    this.#latest = { verdict, atNs: upToNs }
+    this.#applyVerdict(verdict)
     const nowMs = this.#nowMs()
     this.#nextMs = nowMs + Math.max(MIN_INTERVAL_MS, IDLE_FACTOR * (nowMs - fromMs))
     this.#running = false

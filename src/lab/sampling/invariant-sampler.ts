@@ -9,16 +9,14 @@ import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { ClusterInspector, Mode, NodeView, Settings } from '../../protocol/mode.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { ChangeDetector } from './change-detector.ts'
-import { type HistoryPrefix, IncrementalChecker } from './incremental-checker.ts'
+import type { IncrementalChecker } from './incremental-checker.ts'
 
-/** The checkers that can run on an unfinished history, without first reading every key. */
-const LIVE_CHECKERS = ['linearizable']
 /** The detail text of a passing invariant changes constantly, so it is emitted at most this often. */
 const DETAIL_REFRESH_MS = 2_000
 
 export interface InvariantSource {
   readonly settings: Settings
-  readonly mode: Pick<Mode, 'observers' | 'checks'>
+  readonly mode: Pick<Mode, 'observers'>
   /** Returns the disk damage that the lab injected on a node, or undefined. Such damage explains why the node halted. */
   damage(node: EndpointId): string | undefined
 }
@@ -34,10 +32,10 @@ export class InvariantSampler {
   #lastSampleMs = Number.NEGATIVE_INFINITY
   readonly #reportedViolations = new Set<string>()
 
-  constructor(run: InvariantSource, verdict: (checker: string) => IncrementalChecker = (checker) => new IncrementalChecker(checker)) {
+  constructor(run: InvariantSource, verdicts: readonly IncrementalChecker[] = []) {
     this.#run = run
     this.#watch = run.mode.observers?.createInvariantWatch?.(run.settings) ?? null
-    this.#verdicts = LIVE_CHECKERS.filter((name) => run.mode.checks.includes(name)).map(verdict)
+    this.#verdicts = verdicts
     this.#noCrashRule.markHeld('none did')
     this.#healthRule.markHeld('no finding')
   }
@@ -62,9 +60,8 @@ export class InvariantSampler {
   }
 
   /** Returns a sample if an invariant's status changed, or if its detail text is due for a refresh; otherwise null. */
-  sample(nodes: readonly NodeView[], written: HistoryPrefix, nowMs: number): Extract<SampleEvent, { type: 'invariants' }> | null {
+  sample(nodes: readonly NodeView[], nowMs: number): Extract<SampleEvent, { type: 'invariants' }> | null {
     this.#watch?.checkStatuses(nodes)
-    for (const verdict of this.#verdicts) void verdict.poll(written)
     const rows = this.#rows()
     const statuses = rows.map(({ holds }) => holds).join()
     if (statuses === this.#lastStatuses && nowMs - this.#lastSampleMs < DETAIL_REFRESH_MS) return null

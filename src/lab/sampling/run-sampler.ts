@@ -23,6 +23,7 @@ import { SentMessageCounter } from './sent-message-counter.ts'
 import { StatusRowSampler } from './status-row-sampler.ts'
 import { ThroughputMeter } from './throughput-meter.ts'
 import { TrafficMeter } from './traffic-meter.ts'
+import { VerdictSampler } from './verdict-sampler.ts'
 
 const SAMPLE_MS = 250
 /** The sampling interval grows by this much per node, so a cluster of 100 nodes is sampled only once a second. */
@@ -50,6 +51,7 @@ export class RunSampler {
   readonly #tasks = new ChangeDetector({ type: 'tasks', tasks: null })
   readonly #copies = new KeyCopySampler()
   readonly #invariants: InvariantSampler
+  readonly #verdicts: VerdictSampler
   readonly #messages: MessageSampler
   readonly departures: DepartureSampler
   readonly #unlisten: readonly (() => void)[]
@@ -66,13 +68,19 @@ export class RunSampler {
     this.#events = run.events
     this.#throughputMs = run.clock.nowMs()
     this.#trafficMs = this.#throughputMs
-    this.#invariants = new InvariantSampler({ settings: run.settings, mode: run.mode, damage: (id) => run.damaged.get(id) })
+    this.#verdicts = new VerdictSampler(run)
+    this.#invariants = new InvariantSampler(
+      { settings: run.settings, mode: run.mode, damage: (id) => run.damaged.get(id) },
+      this.#verdicts.promisedLiveChecks,
+    )
     this.#messages = new MessageSampler(run.network, run.events, run.mode)
     this.departures = new DepartureSampler(run)
     for (const event of run.events.recent()) this.#invariants.onEvent(event)
     this.#unlisten = [
       run.events.listen((event) => this.#invariants.onEvent(event)),
+      run.events.listen(({ type }) => type === 'check' && this.#sampleVerdictsSoon()),
       run.history.recorder.listen((event) => this.#throughput.record(event)),
+      run.history.recorder.listen((event) => this.#verdicts.record(event) && this.#sampleVerdictsSoon()),
     ]
     const draw = run.mode.display?.createView?.()
     const placement = {
@@ -103,8 +111,9 @@ export class RunSampler {
     this.#emit(this.#tasks.ifChanged({ type: 'tasks', tasks: run.mode.display?.jobProgress?.(run.processViews()) ?? null }))
     void this.#queries.runIfDue()
     this.#emit(this.#copies.sample(run))
-    const { path, bytes } = run.history
-    this.#emit(this.#invariants.sample(run.views(), { path, bytes, events: run.history.writtenEvents().length }, nowMs))
+    void this.#verdicts.poll()
+    this.#emit(this.#verdicts.sample())
+    this.#emit(this.#invariants.sample(run.views(), nowMs))
     for (const rule of this.#invariants.newlyBroken()) emitViolation(this.#events, rule)
   }
 
@@ -169,6 +178,11 @@ export class RunSampler {
     this.#messages.close()
     this.departures.close()
     for (const unlisten of this.#unlisten) unlisten()
+  }
+
+  /** Defers the sample until all listeners have received the event that causes it. */
+  #sampleVerdictsSoon(): void {
+    queueMicrotask(() => this.#emit(this.#verdicts.sample()))
   }
 
   #sampleCluster(): Extract<SampleEvent, { type: 'cluster' }> | null {

@@ -1,8 +1,7 @@
-/**
- * The screen's two header rows. The first shows the cluster's health and the reason for it; the second shows leader, throughput and faults.
- */
+/** The screen's two header rows. The first shows health and the verdict on the history; the second shows leader, throughput and faults. */
 
 import { isStarting } from '../../events/health-intervals.ts'
+import { summariseVerdicts } from '../../events/history-verdicts.ts'
 import type { Scene, ThroughputPoint } from '../../events/scene/scene.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { formatSpeed } from '../../util/lab-time.ts'
@@ -12,35 +11,53 @@ import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
 import { type SparkValue, sparkline } from '../draw/sparkline.ts'
 import { glyphFor, HEALTH_WORST_FIRST } from '../style/glyphs.ts'
 import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
+import { INVARIANTS_VIEW } from '../views/invariants-view.ts'
 import { healthBadge } from './health-badge.ts'
+import { verdictBadges } from './verdict-badge.ts'
 
 export interface HeaderInput {
   readonly scene: Scene
   /** Seconds by which the frozen screen lags behind the cluster; null if it is not frozen. */
   readonly heldSeconds: number | null
+  /** The keys that open the invariants view, if its number key alone does not. */
+  readonly proofKeys?: string | undefined
 }
 
 /** The text that explains the health state is omitted if fewer terminal cells than this are left for it. */
 const MIN_REASON_CELLS = 14
+/** The verdict is shortened before the health state and its reason get fewer cells than this. */
+const RESERVED_HEALTH_CELLS = 30
+const LABEL_GAP = '   '
 const SPARKLINE_CELLS = 10
 /** Widths reserved for four-digit figures, so that changing values do not shift the layout. */
 const RATE_CELLS = '9999 ops/s'.length
 const LATENCY_CELLS = 'p50 9999  p99 9999 ms'.length
 const GAP_CELLS = '  │  '.length
 
-export function headerRows({ scene, heldSeconds }: HeaderInput, columns: number, style: Style): readonly StyledRow[] {
-  return [healthRow(scene, heldSeconds, columns, style), activityRow(scene, columns, style)]
+export function headerRows(input: HeaderInput, columns: number, style: Style): readonly StyledRow[] {
+  const { scene, heldSeconds } = input
+  const labels = [clusterLabel(scene, heldSeconds, style), ...(heldSeconds === null ? [modeLabel(scene, style)] : [])]
+  const verdict = fittingVerdict(input, columns, style)
+  // If the reason for the health state does not fit, drop the node count, then move the label down, then drop the predicted health.
+  const attempts = [true, false].flatMap((withPrediction) =>
+    [...labels, []].map((label) => {
+      const end = label.length === 0 ? verdict : [...verdict, span(LABEL_GAP), ...label]
+      return { label, end, ...healthSpans(scene, withPrediction, columns - rowWidth(end), style) }
+    }),
+  )
+  const fitting = attempts.find(({ whole, row, end }) => whole && rowWidth([...row, ...end]) < columns) ?? attempts.at(-1)
+  if (fitting === undefined) return []
+  const first = justifyRow(fitting.row, fitting.end, columns)
+  if (fitting.label.length > 0) return [first, activityRow(scene, columns, style)]
+  const label = labels.at(-1) ?? []
+  return [first, justifyRow(activityRow(scene, Math.max(0, columns - rowWidth(label) - LABEL_GAP.length), style), label, columns)]
 }
 
-/** Renders the health row. If the reason for the health state does not fit, drops the node count first and then the predicted health. */
-function healthRow(scene: Scene, heldSeconds: number | null, columns: number, style: Style): StyledRow {
-  const whole = clusterLabel(scene, heldSeconds, style)
-  const ends = heldSeconds === null ? [whole, modeLabel(scene, style)] : [whole]
-  const attempts = [true, false].flatMap((withPrediction) =>
-    ends.map((end) => ({ end, ...healthSpans(scene, withPrediction, columns - rowWidth(end), style) })),
-  )
-  const fitting = attempts.find((attempt) => attempt.whole) ?? attempts.at(-1)
-  return fitting === undefined ? [] : justifyRow(fitting.row, fitting.end, columns)
+/** Returns the longest wording of the verdict that leaves room for the health state and the start of its reason. */
+function fittingVerdict({ scene, proofKeys = INVARIANTS_VIEW }: HeaderInput, columns: number, style: Style): StyledRow {
+  const badges = verdictBadges(summariseVerdicts(scene), `key ${proofKeys}`, style)
+  const healthCells = Math.min(RESERVED_HEALTH_CELLS, rowWidth(healthSpans(scene, false, columns, style).row) + 1)
+  return badges.find((badge) => rowWidth(badge) + healthCells <= columns) ?? badges.at(-1) ?? []
 }
 
 /**

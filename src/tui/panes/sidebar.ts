@@ -1,4 +1,5 @@
 /** The sidebar of a wide screen: network topology, throughput and latency charts, active faults and invariants. */
+import { ruleRowsOf, type VerdictScene } from '../../events/history-verdicts.ts'
 import { ruleTitle } from '../../events/rule-titles.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { printable } from '../../util/text-width.ts'
@@ -10,7 +11,7 @@ import { fitRow, justifyRow, type Style, type StyledRow, span, type Tone } from 
 import type { TopologyScene } from './topology/partition-side-labels.ts'
 import { topologyHint, topologyRows } from './topology/topology-diagram.ts'
 
-type SidebarScene = Pick<Scene, 'throughput' | 'faults' | 'invariants'>
+type SidebarScene = Pick<Scene, 'throughput' | 'faults'> & VerdictScene
 
 /** The charts are hidden until this many throughput samples contain at least one operation. */
 const MIN_CHART_SAMPLES = 4
@@ -80,13 +81,15 @@ function faultRows(faults: readonly string[], columns: number, style: Style): re
   ]
 }
 
-function invariantRows({ invariants }: SidebarScene, columns: number, style: Style): readonly StyledRow[] {
-  if (invariants.length === 0) return []
+function invariantRows(scene: SidebarScene, columns: number, style: Style): readonly StyledRow[] {
+  const rules = ruleRowsOf(scene)
+  if (rules.length === 0) return []
   return [
     [span('rules', 'bold'), span('  details: view 6', 'dim')],
-    ...invariants.map(({ name, holds }) => {
+    ...rules.map(({ name, holds, notPromised }) => {
       const tone = holds === false ? 'bad' : holds === null ? 'dim' : 'plain'
-      return fitRow([invariantGlyph(holds, style), span(` ${printable(ruleTitle(name))}`, tone)], columns)
+      const note = notPromised === undefined ? [] : [span(' (not promised)', 'dim')]
+      return fitRow([invariantGlyph(holds, style), span(` ${printable(ruleTitle(name))}`, tone), ...note], columns)
     }),
   ]
 }

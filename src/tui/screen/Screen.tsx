@@ -22,6 +22,8 @@ export interface ScreenProps {
   readonly layout: ScreenLayout
   readonly style: Style
   readonly heldSeconds: number | null
+  /** As in `HeaderInput`. */
+  readonly proofKeys?: string | undefined
   /** The node that is highlighted in the node table, or null. */
   readonly selected: string | null
   readonly moreNodesBy: string
@@ -97,7 +99,7 @@ function LabPanes({ scene, layout, style, selected, moreNodesBy, transcript }: S
             <VerticalRule rows={side.rows} style={style} />
             <Pane
               draw={(area) => sidebarRows(scene, area, style)}
-              inputs={[...topologyInputs, scene.throughput, scene.faults, scene.invariants]}
+              inputs={[...topologyInputs, scene.throughput, scene.faults, scene.invariants, scene.verdicts, scene.recordedChecks]}
               area={side}
               style={style}
             />

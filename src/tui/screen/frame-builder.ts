@@ -13,6 +13,7 @@ import type { Style } from '../style/styled-text.ts'
 import type { CommandItem, TranscriptItem } from '../transcript/transcript-items.ts'
 import { itemRows, transcriptRows } from '../transcript/transcript-rows.ts'
 import { answerSheet } from '../views/answer-view.ts'
+import { INVARIANTS_VIEW } from '../views/invariants-view.ts'
 import { type Sheet, type SheetRequest, sheetView } from '../views/scrollable-view-layout.ts'
 import { type ScreenLayout, screenLayout } from './layout.ts'
 import type { ScreenProps } from './Screen.tsx'
@@ -133,8 +134,10 @@ export function buildFrame(model: ScreenModel, size: Area, style: Style): Screen
   const guideRows = guide === null || layout.guide === null ? [] : guide.rows(layout.guide, style)
   const moreNodesBy = `Esc ${glyphFor('upDown', style)}`
   const selected = state.focus === 'nodes' ? state.node : null
+  const isTyping = state.focus === 'filter' || (state.focus === 'prompt' && (state.editor.line !== '' || guide?.takesDigits === true))
+  const header = { heldSeconds, proofKeys: isTyping ? `Esc ${INVARIANTS_VIEW}` : undefined }
   return {
-    props: { scene, layout, style, heldSeconds, selected, moreNodesBy, ...body, guide: guideRows, bottom, columns: size.columns },
+    props: { scene, layout, style, ...header, selected, moreNodesBy, ...body, guide: guideRows, bottom, columns: size.columns },
     cursor: prompt.column === null ? null : { row: size.rows - bottom.length, column: prompt.column },
   }
 }

@@ -1,6 +1,7 @@
 /** Builds the three or four summary lines that are printed in the shell when the user leaves the lab. */
 
 import { isStarting } from '../../events/health-intervals.ts'
+import { liveRuleName, summariseVerdicts } from '../../events/history-verdicts.ts'
 import { ruleTitle } from '../../events/rule-titles.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
@@ -75,7 +76,7 @@ export function exitSummaryLines({ counts, scene, nowMs, run, setup, judged, aga
   const fullStatus = [shortStatus, ...(state === null ? [] : leaderOrFacts(scene))].join(', ')
   const broken = invariantsNotChecked(scene.invariants, judged).filter(({ holds }) => holds === false)
   const hasViolation = broken.length > 0 || judged.some(({ verdict }) => verdict === 'invalid')
-  const verdict = verdictOf(judged, broken) ?? uncheckedVerdict(scene.invariants, counts)
+  const verdict = verdictOf(judged, broken) ?? unpromisedViolation(scene) ?? uncheckedVerdict(scene.invariants, counts)
   const replayHint = `replay it: ${commandHint(`splitbrain replay${run === null || run === '' ? '' : ` ${run}`}${hasViolation ? ' --at broke' : ''}`)}`
   const oneLine = `${verdict} · ${replayHint}`
   return [
@@ -101,7 +102,7 @@ function describeActivity(counts: SessionCounts, nowMs: number): string {
  * Returns the invariants that were only monitored during the run, leaving out those that a checker has verified on the complete history.
  */
 function invariantsNotChecked(invariants: readonly InvariantRow[], judged: readonly VerdictCoverage[]): readonly InvariantRow[] {
-  const covered = judged.filter(({ since }) => since === 0).map(({ name }) => `${name} so far`)
+  const covered = judged.filter(({ since }) => since === 0).map(({ name }) => liveRuleName(name))
   return invariants.filter(({ name }) => !covered.includes(name))
 }
 
@@ -118,6 +119,12 @@ function verdictOf(judged: readonly VerdictCoverage[], broken: readonly Invarian
   if (since === 0) return `checked: ${verdicts.join(', ')}`
   const untilNs = Math.min(...judged.map(({ atNs }) => atNs))
   return `checked until ${Math.round(untilNs / 1e9)} s: ${verdicts.join(', ')}; ${plural(since, 'operation')} since`
+}
+
+/** Returns the line for a violation that only the live check has found, of a property that the mode does not promise. */
+function unpromisedViolation(scene: Scene): string | null {
+  const { state, check, isPromised } = summariseVerdicts(scene)
+  return state === 'broken' && !isPromised ? `${check} invalid, but ${scene.mode} mode does not promise it` : null
 }
 
 /**

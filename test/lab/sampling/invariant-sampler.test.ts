@@ -7,7 +7,7 @@ import type { Verdict } from '../../../src/checkers/checker.ts'
 import { type CheckFunction, type HistoryPrefix, IncrementalChecker } from '../../../src/lab/sampling/incremental-checker.ts'
 import { InvariantSampler } from '../../../src/lab/sampling/invariant-sampler.ts'
 
-const NOTHING: HistoryPrefix = { path: 'history.jsonl', events: 0, bytes: 0 }
+const NOTHING: HistoryPrefix = { path: 'history.jsonl', events: 0, bytes: 0, upToNs: 0 }
 
 function verdict(word: Verdict['verdict'], why = 'because', operations = 3): Verdict {
   return { verdict: word, why, witness: [], operations, open: 0 }
@@ -128,9 +128,8 @@ describe('the incremental verdict', () => {
 
 describe("the lab's own invariant rows", () => {
   const damaged = new Map<string, string>()
-  const fresh = (): InvariantSampler => new InvariantSampler({ settings: {}, mode: { checks: [] }, damage: (id) => damaged.get(id) })
-  const rows = (invariants: InvariantSampler, nowMs: number) =>
-    invariants.sample([], NOTHING, nowMs)?.rows.map(({ holds, why }) => [holds, why])
+  const fresh = (): InvariantSampler => new InvariantSampler({ settings: {}, mode: {}, damage: (id) => damaged.get(id) })
+  const rows = (invariants: InvariantSampler, nowMs: number) => invariants.sample([], nowMs)?.rows.map(({ holds, why }) => [holds, why])
   const died = (node: string, reason: string) => ({ time: 1, type: 'exit', text: `${node} ${reason}: why`, node, reason })
 
   test("a finding and a node death each fail their own row, which shows the event's text", () => {
@@ -166,7 +165,7 @@ describe("the lab's own invariant rows", () => {
     const watch = { checkStatuses: () => {}, onEvent: () => {}, rows: () => [{ name: 'r', holds, why: `up to ${seen}` }] }
     const invariants = new InvariantSampler({
       settings: {},
-      mode: { checks: [], observers: { createInvariantWatch: () => watch } },
+      mode: { observers: { createInvariantWatch: () => watch } },
       damage: () => undefined,
     })
     const told = (nowMs: number) => rows(invariants, nowMs)?.[0]
@@ -183,7 +182,7 @@ describe("the lab's own invariant rows", () => {
     const watch = { checkStatuses: () => {}, onEvent: () => {}, rows: () => [{ name: 'r', holds, why: 'seen' }] }
     const invariants = new InvariantSampler({
       settings: {},
-      mode: { checks: [], observers: { createInvariantWatch: () => watch } },
+      mode: { observers: { createInvariantWatch: () => watch } },
       damage: () => undefined,
     })
     invariants.onEvent({ time: 1, type: 'finding', text: 'FINDING unhealthy for 5 s' })

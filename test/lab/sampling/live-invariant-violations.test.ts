@@ -48,7 +48,7 @@ async function verdictOf(history: readonly HistoryEvent[]): Promise<InvariantRow
     () => nowMs,
   )
   nowMs = 60_000
-  await live.poll({ path: 'history.jsonl', bytes: 1, events: history.length })
+  await live.poll({ path: 'history.jsonl', bytes: 1, events: history.length, upToNs: 0 })
   return live.row
 }
 

@@ -34,10 +34,8 @@ export async function liveRows({ mode, seed, bug }: Watched): Promise<readonly I
   let history: readonly HistoryEvent[] = []
   let nowMs = 0
   const judge = judgeOf(() => history)
-  const invariants = new InvariantSampler(
-    { settings: drawn.scenario.settings, mode, damage: () => undefined },
-    (checker) => new IncrementalChecker(checker, judge, () => nowMs),
-  )
+  const live = mode.checks.includes('linearizable') ? [new IncrementalChecker('linearizable', judge, () => nowMs)] : []
+  const invariants = new InvariantSampler({ settings: drawn.scenario.settings, mode, damage: () => undefined }, live)
   const onlooker = new Onlooker(invariants)
   const run = new SimRun({ mode, bug, test: watchedOnly(drawn, onlooker), trace: new SimTrace(null) })
   try {
@@ -47,12 +45,9 @@ export async function liveRows({ mode, seed, bug }: Watched): Promise<readonly I
     invariants.onEvent({ time: run.nowUs * 1_000, type: 'exit', text: error.message, node: 'one', reason: 'crashed' })
   }
   history = run.history
-  // Sample twice: the first sample starts the checker, and the second collects its verdict.
-  for (const lookMs of [60_000, 120_000]) {
-    nowMs = lookMs
-    onlooker.look(history.length, nowMs)
-    await new Promise((resolve) => setImmediate(resolve))
-  }
+  nowMs = 60_000
+  for (const checker of live) await checker.poll({ path: 'history.jsonl', bytes: history.length, events: history.length, upToNs: 0 })
+  onlooker.look(nowMs)
   return onlooker.rows
 }
 
@@ -105,9 +100,8 @@ class Onlooker implements InvariantChecker {
     this.#invariants = invariants
   }
 
-  look(events: number, nowMs: number): void {
-    const written = { path: 'history.jsonl', bytes: events, events }
-    this.rows = this.#invariants.sample([...this.#views.values()], written, nowMs)?.rows ?? this.rows
+  look(nowMs: number): void {
+    this.rows = this.#invariants.sample([...this.#views.values()], nowMs)?.rows ?? this.rows
   }
 
   onStep({ node, input, output, status }: NodeStep): void {
@@ -125,7 +119,7 @@ class Onlooker implements InvariantChecker {
 
   #see(view: NodeView): void {
     this.#views.set(view.id, view)
-    this.look(0, 0)
+    this.look(0)
   }
 
   onSend(): void {}

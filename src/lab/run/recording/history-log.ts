@@ -20,6 +20,7 @@ export class HistoryLog {
   readonly #onUnwritable: (error: Error) => void
   #lines = ''
   #bytes = 0
+  #bytesUpToNs = 0
   #writeError: Error | null = null
 
   constructor(path: string, { onUnwritable, ...options }: HistoryLogOptions) {
@@ -53,6 +54,11 @@ export class HistoryLog {
   /** Number of bytes in the file, counting only complete lines. */
   get bytes(): number {
     return this.#bytes
+  }
+
+  /** The time before which all events are among those `bytes`. */
+  get bytesUpToNs(): number {
+    return this.#bytesUpToNs
   }
 
   /** Writes the remaining lines and closes the file. Throws on a write error. */
@@ -92,6 +98,7 @@ export class HistoryLog {
       throw this.#writeError
     }
     this.#bytes += Buffer.byteLength(this.#lines)
+    if (!this.recorder.full) this.#bytesUpToNs = this.recorder.completeUpToNs
     this.#lines = ''
   }
 }
