@@ -35,6 +35,8 @@ export interface NodeStatusRow {
 export interface RingLayout {
   readonly nodes: readonly EndpointId[]
   readonly owners: readonly number[]
+  /** How many connected members a side of a network partition needs, to reach the write quorum of every key. */
+  readonly writeSideSize?: number
 }
 
 /** The assignment of shards to replica groups. */

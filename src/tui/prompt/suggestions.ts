@@ -1,10 +1,12 @@
 /** Guidance for new users: the welcome banner, the suggested next command, and the tip below the prompt. */
+import { summariseVerdicts } from '../../events/history-verdicts.ts'
 import { networkSidesOf } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { wrapWords } from '../../util/text-width.ts'
 import type { EditorState } from './line-editor.ts'
+import { findSeparateWriters } from './separate-writers.ts'
 import type { TourProgress, TourStep } from './tour-tracker.ts'
 
 const NUMBER_NAMES = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine']
@@ -32,27 +34,14 @@ export function tourSteps(scene: Scene): readonly TourStep[] {
   return [...fixedLines.map((line) => ({ id: line, line })), ...conflictingWriteSteps(scene)]
 }
 
-/**
- * Returns the tour steps in which two clients write conflicting values on the two sides of a partition. Empty if some node reaches both
- * sides.
- */
-function conflictingWriteSteps({ banner, impairedLinks, nodes }: Scene): readonly TourStep[] {
-  if (banner?.partsApart !== true) return []
-  const cut = new Set(impairedLinks.filter((link) => link.cut).map(({ from, to }) => `${from}>${to}`))
-  const isBlocked = (a: string, b: string): boolean => cut.has(`${a}>${b}`) && cut.has(`${b}>${a}`)
-  const ids = nodes.map(({ id }) => id).filter(isNode)
-  const pair = impairedLinks.find(
-    ({ from, to }) =>
-      isNode(from) &&
-      isNode(to) &&
-      isBlocked(from, to) &&
-      ids.every((id) => id === from || id === to || isBlocked(id, from) || isBlocked(id, to)),
-  )
-  if (pair === undefined) return []
+/** Returns the tour steps in which two clients write conflicting values on two sides of a partition. Empty unless both would succeed. */
+function conflictingWriteSteps(scene: Scene): readonly TourStep[] {
+  const via = scene.banner?.partsApart === true ? findSeparateWriters(scene, ['c1', 'c2']) : null
+  if (via === null) return []
   const [first, second] = CONFLICTING_WRITES
   return [
-    { id: first, line: `put trip Rome as=c1 via=${pair.from}` },
-    { id: second, line: `put trip Oslo as=c2 via=${pair.to}` },
+    { id: first, line: `put trip Rome as=c1 via=${via[0]}` },
+    { id: second, line: `put trip Oslo as=c2 via=${via[1]}` },
     { id: HEAL, line: HEAL },
   ]
 }
@@ -74,13 +63,17 @@ export function nextTourStep(scene: Scene, { tried, checked, lesson }: TourProgr
   // Suggest `recover` at once if the faults are predicted to cause an outage. An outage that is only observed may be just an election.
   if (predicted?.state === 'unhealthy' && faults.length > 0) return 'recover'
   if (faultCount > 0 && faults.length === 0 && !checked && observed.state === 'healthy') return 'check'
-  if (touring && next !== undefined) return next
+  // The banner's examples assume a whole network. On the wrong side of a partition they would fail.
+  if (touring && next !== undefined && !isPartitioned(scene)) return next
   if (tried.size > 0 && observed.state !== 'unhealthy') {
-    if (faults.length === 0 && !tried.has(PARTITION) && scene.nodes.filter(({ id }) => isNode(id)).length >= MIN_NODES_TO_PARTITION)
-      return PARTITION
+    if (faults.length === 0 && !tried.has(PARTITION) && canPartition(scene)) return PARTITION
     if (tried.has(PARTITION) && !tried.has(HEAL) && isPartitioned(scene)) return HEAL
   }
   return observed.state === 'unhealthy' && faults.length > 0 ? 'recover' : null
+}
+
+function canPartition({ nodes, refusedFaults = [] }: Scene): boolean {
+  return nodes.filter(({ id }) => isNode(id)).length >= MIN_NODES_TO_PARTITION && !refusedFaults.includes('partition')
 }
 
 export function isPartitioned({ nodes, impairedLinks }: Scene): boolean {
@@ -106,6 +99,15 @@ const VERDICT_TIPS = {
   unknown: 'the check could not reach a verdict',
 } as const
 
+/** Whether a `check` that passed no longer speaks for the run: operations have ended since, as under a load, or a rule is broken. */
+function isPassOutdated(scene: Scene): boolean {
+  const { state, isPromised } = summariseVerdicts(scene)
+  return (
+    (state === 'broken' && isPromised) ||
+    (scene.verdicts ?? []).some(({ verdict, coverage }) => verdict === 'valid' && coverage !== 'whole')
+  )
+}
+
 /** Returns a tip on what to do next that fits in 80 columns, or an empty string. */
 export function tipText(scene: Scene, { checked, verdict }: TourProgress): string {
   const { observed, predicted, faults, faultCount, banner } = scene
@@ -113,16 +115,18 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress): strin
   if (scene.slowMotion?.speed === 0) return '"step" advances time · "pending" lists the messages · "drop N" drops one'
   if (faults.length === 0) {
     const checkTip = faultCount > 0 && !checked ? 'type "check" to test the guarantees' : ''
-    const tip = verdict === null ? checkTip : VERDICT_TIPS[verdict]
+    const tip = verdict === null || (verdict === 'valid' && isPassOutdated(scene)) ? checkTip : VERDICT_TIPS[verdict]
     return tip === '' ? '' : `${tip} · "save FILE" keeps this as a lab`
   }
   if (conflictingWriteSteps(scene).length > 0) return 'both sides accept writes: write on each with its own client, then heal'
   if (observed.state === 'unhealthy') return 'undo one fault with "restart", "wake" or "heal", or all with "recover"'
   // Use the predicted health, because the observed health lags: it still counts responses from before the fault.
   if (predicted?.state === 'unhealthy')
-    return `${banner?.partsApart === true ? 'answers may lack the data' : 'too few nodes are available'} · "recover" undoes everything`
+    return `${banner?.partsApart === true ? 'requests may fail or miss data' : 'too few nodes are available'} · "recover" undoes everything`
   if ((predicted?.spare ?? 0) < 0) return '"recover" undoes everything'
-  if (isPartitioned(scene) && scene.slowMotion !== undefined) return 'the network is partitioned · "heal" reconnects it'
+  // In slow motion there are no boxes, and in a mode that merges replicas they list copies instead of answers.
+  if (isPartitioned(scene) && (scene.slowMotion !== undefined || scene.copies?.readsFrom === 'several'))
+    return 'the network is partitioned · "heal" reconnects it'
   if (isPartitioned(scene)) return 'each box shows what a client gets on that side · "heal" reconnects them'
   // Say how many more nodes may fail, but not that the next failure stops the store. With per-key replicas it affects only some keys, and
   // others may be unavailable already.

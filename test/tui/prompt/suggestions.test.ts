@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import type { NodeScene, Scene } from '../../../src/events/scene/scene.ts'
 import { initialEditorState } from '../../../src/tui/prompt/line-editor.ts'
 import { bannerLines, ghostText, nextTourStep, tipText, tourSteps } from '../../../src/tui/prompt/suggestions.ts'
 import type { TourProgress } from '../../../src/tui/prompt/tour-tracker.ts'
@@ -66,7 +67,8 @@ describe('the next tour step', () => {
     const cut = (from: string, to: string) => ({ from, to, cut: true, words: 'cut' })
     const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '8 of 64 partitions without data' } as const
     const sides = ['n1', 'n2'].flatMap((a) => ['n3', 'n4', 'n5'].flatMap((b) => [cut(a, b), cut(b, a)]))
-    const apart = { ...broken, banner, predicted, impairedLinks: sides }
+    const ring = { nodes: healthyScene.nodes.map(({ id }) => id), owners: [], writeSideSize: 2 }
+    const apart = { ...broken, banner, predicted, ring, impairedLinks: sides }
     const steps: (string | null)[] = []
     const tried = new Set<string>()
     for (let scene = apart; steps.length < 5; ) {
@@ -82,6 +84,31 @@ describe('the next tour step', () => {
       'recover',
       expect.not.stringContaining('each side'),
     ])
+  })
+
+  describe('offers conflicting writes only if both would succeed', () => {
+    const cuts = (left: readonly string[], right: readonly string[]) =>
+      left
+        .flatMap((a) => right.flatMap((b) => [[a, b] as const, [b, a] as const]))
+        .map(([from, to]) => ({ from, to, cut: true, words: 'cut' }))
+    const halves = cuts(['n1', 'n2'], ['n3', 'n4', 'n5'])
+    const changed = (id: string, change: Partial<NodeScene>) => broken.nodes.map((node) => (node.id === id ? { ...node, ...change } : node))
+    const ringOf = (writeSideSize: number) => ({ nodes: broken.nodes.map(({ id }) => id), owners: [], writeSideSize })
+    const banner = { claim: '', tries: [], partsApart: true } as const
+
+    it.each<[string, Partial<Scene>, readonly string[]]>([
+      ['a side of one node', { impairedLinks: cuts(['n1'], ['n2', 'n3', 'n4', 'n5']) }, []],
+      ['a side of one node, with W = 1', { impairedLinks: cuts(['n1'], ['n2', 'n3', 'n4', 'n5']), ring: ringOf(1) }, ['n1', 'n2']],
+      ['a larger quorum', { ring: ringOf(3) }, []],
+      ['a dead node on the small side', { nodes: changed('n2', { state: 'dead' }) }, []],
+      ['a full disk on the small side', { nodes: changed('n2', { disk: 'full' }) }, []],
+      ['a paused node on the large side', { nodes: changed('n3', { state: 'asleep' }) }, ['n1', 'n4']],
+      ['three sides', { impairedLinks: [...cuts(['n1'], ['n2', 'n3', 'n4', 'n5']), ...cuts(['n2', 'n3'], ['n4', 'n5'])] }, ['n2', 'n4']],
+      ['c1 on the other side', { impairedLinks: [...halves, ...cuts(['c1'], ['n1', 'n2'])] }, ['n3', 'n1']],
+    ])('%s', (_, change, coordinators) => {
+      const steps = tourSteps({ ...broken, banner, ring: ringOf(2), impairedLinks: halves, ...change })
+      expect(steps.flatMap(({ line }) => /via=(\w+)/.exec(line)?.[1] ?? [])).toEqual(coordinators)
+    })
   })
 
   it('is null while the cluster starts', () => {
@@ -120,6 +147,11 @@ describe('the tip', () => {
     expect(tip('invalid')).toMatch(/^a guarantee was violated/)
     expect(tip('unknown')).toMatch(/^the check could not reach/)
     expect(tip(null)).toBe('')
+  })
+
+  it('does not repeat a passed check once operations have followed it', () => {
+    const verdicts = [{ check: 'nothing-lost', verdict: 'valid', why: '', upToNs: 1, coverage: 'behind', isRequired: false }] as const
+    expect(tipText({ ...broken, faults: [], verdicts }, { ...fresh, checked: true, verdict: 'valid' })).toBe('')
   })
 
   it('does not claim a full outage when only some keys are or would be unavailable', () => {

@@ -1,9 +1,11 @@
 /** Builds a Dynamo node's row in the status table, and the data for drawing which node owns which part of the ring. */
+
 import type { NodeStatusRow, RingLayout, RoleClass } from '../../../protocol/display-types.ts'
 import { compareIds, isHelper } from '../../../protocol/endpoint-ids.ts'
 import type { NodeView, Settings, StatusFact } from '../../../protocol/mode.ts'
 import { UNKNOWN } from '../../shared/node-status-readers.ts'
 import { formatRepairCounts } from '../commands/repairs-command.ts'
+import { parseDynamoOptions } from '../settings.ts'
 import { totalHintsOf } from './cluster-summary.ts'
 import { asDynamoStatus, type DynamoStatus } from './inspect-reply-types.ts'
 import { mergedRingOf } from './ring-from-statuses.ts'
@@ -63,5 +65,8 @@ export function ringPictureOf(nodes: readonly NodeView[], settings: Settings): R
   if (merged === null || merged.members.length === 0) return null
   const memberIndex = new Map(merged.members.map((id, i) => [id, i]))
   const owners = Array.from({ length: merged.partitions }, (_, partition) => memberIndex.get(merged.ownerOf(partition) ?? '') ?? 0)
-  return { nodes: merged.members, owners }
+  const { n, w, quorum, hintedHandoff } = parseDynamoOptions(settings)
+  // If fallback nodes do not count, a side may consist of all the members that are not replicas of the key.
+  const uncounted = quorum === 'strict' || !hintedHandoff ? Math.max(0, merged.members.length - n) : 0
+  return { nodes: merged.members, owners, writeSideSize: uncounted + w }
 }
