@@ -39,6 +39,8 @@ export interface PendingCommandsOptions {
   now(): number
   remember(line: string): void
   started(command: PendingCommand): void
+  /** Called when a started command has waited for those before it, and begins to run. */
+  begun(command: PendingCommand): void
   /** Called exactly once for each started command. */
   ended(command: PendingCommand, outcome: CommandOutcome): void
   /** Adds a remark to the transcript. */
@@ -130,6 +132,7 @@ export class PendingCommands {
       // In stopped time a request ends only through later lines, such as `step`.
       const needsLaterLines = this.#isTimeStopped && (command.line.endsWith(' &') || isDataCommandLine(command.line))
       this.#begun.add(command)
+      this.#options.begun(command)
       const running = this.#run(command)
       if (!needsLaterLines) await running
     }

@@ -81,6 +81,7 @@ export class LabScreen extends ScreenHost {
       now: options.now,
       remember: options.remember,
       started: (operation) => this.#transcript.started(operation),
+      begun: (operation) => this.#transcript.begun(operation),
       ended: (operation, outcome) => this.#showAnswer(this.#transcript.ended(operation, outcome)),
       note: (text) => this.#transcript.note(text),
       quit: () => this.leave(0),

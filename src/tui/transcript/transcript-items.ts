@@ -6,6 +6,10 @@ export interface CommandItem {
   readonly type: 'command'
   readonly line: string
   readonly sinceMs: number
+  /** Set while the command waits for earlier ones, as the lines of a pasted script do. */
+  readonly isQueued?: boolean
+  /** Set if a lesson ran the command. The lesson shows the answer itself. */
+  readonly isScripted?: true
   /** Start time and length for the command's progress bar. Set once the command is running, if its duration is known in advance. */
   readonly run?: { readonly fromMs: number; readonly lengthMs: number }
   /** What a pending check is waiting for. */
@@ -25,3 +29,7 @@ export type TranscriptItem =
   | EventItem
   /** A note in the transcript. `command` is a shell command to copy, shown after the text. */
   | { readonly type: 'note'; readonly text: string; readonly command?: string }
+
+export function isQueuedCommand(item: TranscriptItem): boolean {
+  return item.type === 'command' && item.isQueued === true
+}

@@ -8,7 +8,7 @@ import type { CommandOutcome, PendingCommand } from '../prompt/pending-commands.
 import { mergeEvent } from './event-merging.ts'
 import { EventRateLimiter } from './event-rate-limiter.ts'
 import { isCommandEcho } from './result-and-event-text.ts'
-import type { CommandItem, TranscriptItem } from './transcript-items.ts'
+import { type CommandItem, isQueuedCommand, type TranscriptItem } from './transcript-items.ts'
 
 /** Maximum number of transcript entries. Older ones are dropped; `events.jsonl` keeps everything. */
 export const MAX_TRANSCRIPT_ITEMS = 2000
@@ -39,7 +39,17 @@ export class TranscriptLog {
   }
 
   started(command: PendingCommand): void {
-    const item: CommandItem = { type: 'command', line: command.line, sinceMs: command.sinceMs, outcome: null }
+    const item: CommandItem = { type: 'command', line: command.line, sinceMs: command.sinceMs, isQueued: true, outcome: null }
+    this.#pending.set(command, item)
+    this.#add(item)
+  }
+
+  /** Moves the command's entry out of the queue, to its place in time. */
+  begun(command: PendingCommand): void {
+    const queued = this.#pending.get(command)
+    if (queued === undefined) return
+    const item = { ...queued, isQueued: false }
+    this.#items = this.#items.filter((other) => other !== queued)
     this.#pending.set(command, item)
     this.#add(item)
   }
@@ -51,7 +61,7 @@ export class TranscriptLog {
     if (item === undefined) return null
     const isNewest = item === this.#items.findLast((other) => other.type === 'command' && !this.#repeated.has(other))
     const isLate = outcome.type !== 'stopped' && this.#isOvertaken(item)
-    const done = this.#replace(item, { outcome })
+    const done = this.#replace(item, { outcome, isQueued: false })
     if (isLate) this.#repeat(done)
     return isNewest ? done : null
   }
@@ -93,7 +103,7 @@ export class TranscriptLog {
       const lengthMs = declaredDurationMs(line)
       const run = lengthMs === null ? {} : { run: { fromMs: nowMs, lengthMs } }
       if (event.scripted !== true) return lengthMs !== null && this.#markRunning(line, run)
-      const item: CommandItem = { type: 'command', line, sinceMs: nowMs, ...run, outcome: null }
+      const item: CommandItem = { type: 'command', line, sinceMs: nowMs, isScripted: true, ...run, outcome: null }
       this.#scripted = [...this.#scripted, item].slice(-MAX_TRANSCRIPT_ITEMS)
       if (!isBookkeeping(line)) this.#add(item)
       return true
@@ -140,8 +150,10 @@ export class TranscriptLog {
     return updated
   }
 
+  /** Queued commands have not happened yet, so they stay below all other entries. */
   #add(item: TranscriptItem): void {
-    this.#items = [...this.#items, item].slice(-MAX_TRANSCRIPT_ITEMS)
+    const at = isQueuedCommand(item) ? this.#items.length : this.#items.findLastIndex((other) => !isQueuedCommand(other)) + 1
+    this.#items = this.#items.toSpliced(at, 0, item).slice(-MAX_TRANSCRIPT_ITEMS)
   }
 }
 

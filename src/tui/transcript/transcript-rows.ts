@@ -2,6 +2,7 @@
 import type { LabEvent } from '../../lab/answer-types.ts'
 import { rephraseForScreen } from '../../lab/language/answers/answer-format.ts'
 import { mayStillHappenSuffix } from '../../lab/language/command-classification.ts'
+import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { progressBarSpans } from '../draw/progress-bar.ts'
 import type { CommandOutcome } from '../prompt/pending-commands.ts'
@@ -12,10 +13,15 @@ import { parseRowFilter } from '../views/row-filter.ts'
 import { answerTones, commandErrorText, labelCommand, MAX_COMMAND_CELLS, wrapToRows } from './command-result-rows.ts'
 import { mergedEventText } from './event-merging.ts'
 import { answerText } from './result-and-event-text.ts'
-import type { CommandItem, EventItem, TranscriptItem } from './transcript-items.ts'
+import { type CommandItem, type EventItem, isQueuedCommand, type TranscriptItem } from './transcript-items.ts'
 
 /** Maximum rows shown for one transcript entry; the rest are only counted. */
 const MAX_ITEM_ROWS = 400
+/** The row that counts the omitted events is shown only if it leaves a row for the newest one. */
+const MIN_ROWS_FOR_GAP = 2
+/** The command, and the first line of its answer. */
+const MIN_ANSWER_ROWS = 2
+const TIME_CELLS = 8
 const BAR_CELLS = 20
 const MIN_BAR_CELLS = 4
 
@@ -35,6 +41,8 @@ export function transcriptRows(
   style: Style,
 ): { readonly rows: readonly StyledRow[]; readonly back: number; readonly hidden: number } {
   const shown = applyFilter(items, view)
+  const pinned = view.back === 0 ? rowsWithLastAnswer(shown, view.nowMs, area, style) : null
+  if (pinned !== null) return { rows: pinned, back: 0, hidden: 0 }
   const wanted = area.rows + view.back
   const blocks: (readonly StyledRow[])[] = []
   let count = 0
@@ -53,6 +61,47 @@ export function transcriptRows(
   const from = Math.max(0, end - area.rows)
   const isNewest = oldest?.type === 'command' && oldest === shown.findLast(({ type }) => type === 'command')
   return { rows: all.slice(from, end), back, hidden: isNewest ? from : 0 }
+}
+
+/**
+ * Keeps the last command and its answer in view, above the newest of the later entries. Returns null if those do not push it out of view.
+ * An answer that is longer than the area keeps only its start.
+ */
+function rowsWithLastAnswer(items: readonly TranscriptItem[], nowMs: number, area: Area, style: Style): readonly StyledRow[] | null {
+  const at = items.findLastIndex((item) => item.type === 'command' && !isQueuedCommand(item))
+  const command = items[at]
+  if (command?.type !== 'command' || command.isScripted === true || at === items.length - 1) return null
+  const rowsOf = (item: TranscriptItem): readonly StyledRow[] => itemRows(item, nowMs, area.columns, style)
+  const whole = rowsOf(command)
+  const answer =
+    whole.length <= area.rows ? whole : whole.slice(0, Math.max(Math.min(area.rows, MIN_ANSWER_ROWS), Math.ceil(area.rows / 2)))
+  const room = area.rows - answer.length
+  const later = items.slice(at + 1)
+  if (answer === whole && newestThatFit(later, room, rowsOf).length === later.length) return null
+  // A long queue would fill the room, and hide what happens meanwhile.
+  const happened = later.filter((item) => !isQueuedCommand(item))
+  const queued = later.slice(happened.length, happened.length + Math.floor(room / 2)).flatMap(rowsOf)
+  const free = room - queued.length
+  const fitsAll = newestThatFit(happened, free, rowsOf).length === happened.length
+  const hasGapRow = !fitsAll && free >= MIN_ROWS_FOR_GAP
+  const newest = newestThatFit(happened, hasGapRow ? free - 1 : free, rowsOf)
+  const kept = newest.length > 0 ? newest : happened.slice(-1)
+  const omitted = happened.length - kept.length
+  const gap = hasGapRow && omitted > 0 ? [[span(`${' '.repeat(TIME_CELLS)} ${plural(omitted, 'more event')} in view 5`, 'dim')]] : []
+  return [...answer, ...[...gap, ...kept.flatMap(rowsOf)].slice(0, free), ...queued]
+}
+
+function newestThatFit(
+  items: readonly TranscriptItem[],
+  room: number,
+  rowsOf: (item: TranscriptItem) => readonly StyledRow[],
+): readonly TranscriptItem[] {
+  let used = 0
+  const tooOld = items.findLastIndex((item) => {
+    used += rowsOf(item).length
+    return used > room
+  })
+  return items.slice(tooOld + 1)
 }
 
 /** Returns the scroll offset that keeps the same rows visible after `items` has changed to `newItems`. */
@@ -197,7 +246,7 @@ const MAX_LOG_ROWS = 4
 
 function eventRows(item: EventItem, columns: number, style: Style): readonly StyledRow[] {
   const { event } = item
-  const at = `${(event.time / 1e9).toFixed(1)}s`.padStart(8)
+  const at = `${(event.time / 1e9).toFixed(1)}s`.padStart(TIME_CELLS)
   const lines = printable(mergedEventText(item)).split('\n')
   // The lines after the first of an exit are the end of the process's log.
   const [text = '', ...log] = event.type === 'exit' ? lines : [lines.join(' ')]

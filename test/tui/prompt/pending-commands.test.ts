@@ -15,7 +15,7 @@ function prompt(speed: number) {
     return { status: 'ok', ms: 0 }
   }
   const lab = { do: run, scene: { slowMotion: { speed } } } as unknown as LabPort
-  const hooks = { remember: vi.fn(), started: vi.fn(), ended: vi.fn(), note: vi.fn(), quit: vi.fn(), play: vi.fn() }
+  const hooks = { remember: vi.fn(), started: vi.fn(), begun: vi.fn(), ended: vi.fn(), note: vi.fn(), quit: vi.fn(), play: vi.fn() }
   const pending = new PendingCommands({ lab, locals: new Map(), counts: newSessionCounts(0), now: () => 0, ...hooks })
   const enter = (...lines: string[]) => settle(pending.submit(lines))
   return { begun, enter, note: hooks.note, answer: () => settle(slow.shift()?.()) }

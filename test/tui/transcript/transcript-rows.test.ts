@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/lab/usage-error.ts'
+import type { PendingCommand } from '../../../src/tui/prompt/pending-commands.ts'
 import { rowWidth, type StyledRow } from '../../../src/tui/style/styled-text.ts'
 import type { TranscriptItem } from '../../../src/tui/transcript/transcript-items.ts'
 import { MAX_TRANSCRIPT_ITEMS, TranscriptLog } from '../../../src/tui/transcript/transcript-log.ts'
@@ -20,6 +21,11 @@ const event = (type: string, text: string, more = {}): TranscriptItem => ({
   others: [],
 })
 const answer = (more: Parameters<typeof ok>[0] = {}) => ({ type: 'answer', answer: ok(more) }) as const
+
+function begin(log: TranscriptLog, command: PendingCommand): void {
+  log.started(command)
+  log.begun(command)
+}
 
 function rows(items: readonly TranscriptItem[], { columns = 80, height = 20, back = 0, filter = '', nowMs = 0 } = {}): readonly string[] {
   const drawn = transcriptRows(items, { back, filter, nowMs }, { columns, rows: height }, style)
@@ -161,8 +167,8 @@ describe('the transcript log', () => {
   it('completes the right command, whatever arrived in between', () => {
     const log = new TranscriptLog()
     const [a, b] = [operation('put a 1'), operation('put a 1')]
-    log.started(a)
-    log.started(b)
+    begin(log, a)
+    begin(log, b)
     log.addEvent({ time: 1, type: 'node', text: 'n1 campaigns' }, 0)
     log.ended(b, answer({ node: 'n2' }))
     expect(rows(log.items)).toEqual(['❯ put a 1  …', '❯ put a 1  → ok  n2 4 ms', '    0.0s · n1 campaigns'])
@@ -172,7 +178,7 @@ describe('the transcript log', () => {
     const commandsAfter = (order: readonly number[]): string[] => {
       const log = new TranscriptLog()
       const commands = ['a', 'b', 'c', 'd'].map((line) => operation(line))
-      for (const each of commands) log.started(each)
+      for (const each of commands) begin(log, each)
       for (const at of order) log.ended(commands[at], answer())
       return log.items.flatMap((item) => (item.type === 'command' && item.outcome !== null ? [item.line] : []))
     }
@@ -183,7 +189,7 @@ describe('the transcript log', () => {
 
   it("a typed command is shown once; a guide's scripted command is shown with its answer", () => {
     const log = new TranscriptLog()
-    log.started(operation('get x'))
+    begin(log, operation('get x'))
     log.addEvent({ time: 1, type: 'command', text: 'get x', author: 'person' }, 0)
     log.addEvent({ time: 2, type: 'command', text: 'kill n1', author: 'person', scripted: true }, 0)
     log.addEvent({ time: 3, type: 'command', text: 'kill n2', author: 'chaos' }, 0)
@@ -193,7 +199,7 @@ describe('the transcript log', () => {
 
   it("a guide's command with the same text as a typed one is a separate entry with its own answer", () => {
     const log = new TranscriptLog()
-    log.started(operation('get x'))
+    begin(log, operation('get x'))
     log.addEvent({ time: 1, type: 'command', text: 'get x', author: 'person' }, 0)
     log.addEvent({ time: 2, type: 'command', text: 'get x', author: 'person', scripted: true }, 0)
     log.addEvent({ time: 3, type: 'answer', command: 'get x', author: 'person', answer: ok({ value: 'typed' }) }, 0)
@@ -225,5 +231,43 @@ describe('the transcript log', () => {
     log.reportSuppressed(2000)
     expect(log.items.length).toBeLessThan(100)
     expect(rows(log.items).at(-1)).toMatch(/and \d+ more events/)
+  })
+})
+
+describe('the last answer', () => {
+  const verdict = command('check', { type: 'lines', lines: ['invalid', 'proof 1', 'proof 2'] })
+  const flood = Array.from({ length: 30 }, (_, at) => event('node', `event ${at}`))
+
+  it('stays in view above the newest events, and the omitted ones are counted', () => {
+    const shown = rows([verdict, ...flood], { height: 7 })
+    expect(shown.slice(0, 4)).toEqual(['❯ check', '  invalid', '  proof 1', '  proof 2'])
+    expect(shown.slice(4)).toEqual([/\b28\b/, /event 28$/, /event 29$/].map((row) => expect.stringMatching(row)))
+  })
+
+  it('keeps its first line in an area of any height, which it never overfills', () => {
+    const queued = flood.map((): TranscriptItem => ({ type: 'command', line: 'heal', sinceMs: 0, isQueued: true, outcome: null }))
+    for (let height = 2; height < 30; height++)
+      for (const later of [flood, queued, [...flood, ...queued]]) {
+        const shown = rows([verdict, ...later], { height })
+        expect(shown).toContain('  invalid')
+        expect(shown.length).toBeLessThanOrEqual(height)
+      }
+  })
+
+  it('scrolls with the other rows once the user scrolls back', () => {
+    expect(rows([verdict, ...flood], { height: 2, back: 3 })).toEqual([/event 25$/, /event 26$/].map((row) => expect.stringMatching(row)))
+  })
+
+  it('of a pasted script comes after the events that happened before its command began', () => {
+    const log = new TranscriptLog()
+    const script = ['a', 'b', 'c'].map((line) => ({ line, script: 1, sinceMs: 0, abort: new AbortController(), asked: true }))
+    for (const each of script) log.started(each)
+    for (const each of script.slice(0, 2)) {
+      log.begun(each)
+      log.addEvent({ time: 0, type: 'note', text: `during ${each.line}` }, 0)
+      log.ended(each, answer())
+    }
+    const order = log.items.map((item) => (item.type === 'command' ? item.line : item.type === 'event' && item.event.text))
+    expect(order).toEqual(['a', 'during a', 'b', 'during b', 'c'])
   })
 })
