@@ -2,7 +2,12 @@
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 
 export const glossary: readonly GlossaryEntry[] = [
-  { word: 'ring', means: 'a circle of key hashes, split into partitions; each partition is stored on several nodes' },
+  { word: 'ring', means: 'a circle of key hashes, split into key ranges; each key range is stored on several nodes' },
+  {
+    word: 'key-range',
+    means: 'a part of the ring. The paper, the setting partitions and the commands ring and merkle call it a partition',
+  },
+  { word: 'worst', means: 'in the header, the key range with the fewest replicas that some node can reach' },
   { word: 'replica', means: 'one of the N nodes that keep a key: the first N on its preference list' },
   { word: 'home', means: 'another word for a replica of a key' },
   {
@@ -31,10 +36,10 @@ export const glossary: readonly GlossaryEntry[] = [
   { word: 'keys', means: 'the column that shows how many keys a node stores, tombstones included' },
   { word: 'siblings', means: 'the column that shows the highest number of siblings of any key on a node' },
   { word: 'down', means: 'the column with the nodes that the failure detector of this node believes to be down' },
-  { word: 'moving', means: 'the column that says how many partitions are being copied to a node (in) and from it (out)' },
+  { word: 'moving', means: 'the column that says how many key ranges are being copied to a node (in) and from it (out)' },
   { word: 'member', means: 'a node that belongs to the ring' },
-  { word: 'joining', means: 'the newest member of the ring, while its partitions are still being copied to it' },
-  { word: 'fetching', means: 'a member that is getting partitions, because another node joined or left, or its own disk was lost' },
+  { word: 'joining', means: 'the newest member of the ring, while its key ranges are still being copied to it' },
+  { word: 'fetching', means: 'a member that is getting key ranges, because another node joined or left, or its own disk was lost' },
   { word: 'leaving', means: 'a node that is no longer a member, and still hands its keys over' },
   { word: 'left', means: 'a node that is no longer a member, and has handed everything over' },
   { word: 'outside', means: 'a node that is running, but has not joined a ring yet' },

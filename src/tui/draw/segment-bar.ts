@@ -1,4 +1,4 @@
-/** Draws shards, ring partitions or tasks as a horizontal bar, in which each gets one or more character cells. */
+/** Draws shards, key ranges or tasks as a horizontal bar, in which each gets one or more character cells. */
 import type { Style, StyledRow } from '../style/styled-text.ts'
 import { joinCells, type ScreenCell } from './cell-rows.ts'
 

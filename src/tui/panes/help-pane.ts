@@ -69,7 +69,7 @@ function faultsTopic(refused: readonly string[]): HelpTopic {
     lines: [
       ['kill, restart', ['the process', ...offer('powercut', 'powercut also loses unsynced writes')].join('; ')],
       ['sleep, wake', 'freezes a server, like a long garbage collection, and resumes it'],
-      ['partition, isolate', 'a network partition; cut A -> B one way; heal. A ring partition is something else: a range of keys'],
+      ['partition, isolate', 'a network partition; cut A -> B one way; heal reconnects'],
       ...offer('link', ['link A | B delay=50ms', `${impairments.join(', ')}; link clear`] as const),
       ...(refused.includes('clock') ? offer('disk', disk) : [clock]),
       ['chaos start', 'random faults, as many as the store should tolerate'],

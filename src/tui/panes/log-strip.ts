@@ -93,7 +93,7 @@ function entriesIn({ from, runs }: LogStrip, window: StripWindow): ReadonlyMap<n
 }
 
 /**
- * Draws the hash ring partitions for which this node is the first replica. A cell that covers other nodes' partitions too is partly filled.
+ * Draws the key ranges for which this node is the first replica. A cell that covers other nodes' ranges too is partly filled.
  */
 export function ringShareRow(node: NodeScene, ring: RingLayout, cells: number, style: Style): StyledRow {
   const nodeIndex = ring.nodes.indexOf(node.id)

@@ -82,7 +82,7 @@ describe('ring or log', () => {
     }))
     expect(drawn('ring or log', { ...scene, nodes }, { columns: 80, rows: 12 })).toMatchInlineSnapshot(`
       [
-        " ring  24 ring partitions, each with its owner",
+        " ring  24 key ranges, each with its owner",
         " 1──1──1──1──1──1──1──1──1──1──1──1──2──3──2──3──2──3──2──3──2──3──2──3──",
         "   node        share       keys hints",
         " 1 n1          █████  50%     0     2",
@@ -95,7 +95,7 @@ describe('ring or log', () => {
     `)
     expect(drawn('ring or log', { ...scene, nodes }, { columns: 100, rows: 24 })).toMatchInlineSnapshot(`
       [
-        " ring  24 ring partitions, each with its owner",
+        " ring  24 key ranges, each with its owner",
         "                33331111                   node        share       keys hints",
         "           222223333111111111            1 n1          █████  50%     0     2",
         "        33332222        11111111         2 n2          ██▌    25%     1     2",
@@ -105,7 +105,7 @@ describe('ring or log', () => {
         "  33333                          11111",
         "  2223                            1111",
         "  2222                            1111",
-        " 2222        24 partitions         1111",
+        " 2222        24 key ranges         1111",
         "  3333          3 nodes           1111",
         "  3332                            1111",
         "  22222                          11111",

@@ -7,16 +7,16 @@ const CAUSE_LABELS: Readonly<Record<string, string>> = {
   hint: 'from a hint',
   'read-repair': 'by read repair',
   merkle: 'by comparing trees',
-  transfer: 'with its partition',
+  transfer: 'with its key range',
 }
 
 const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: MachineEvent) => string>> = {
   'peers-down': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as down: ${pluralizeReason(peers, String(why))}`,
   'peers-up': (node, { peers, why }) => `${node} marked ${formatNodes(peers)} as up again: ${pluralizeReason(peers, String(why))}`,
   map: (node, { members, digest }) => `${node} uses membership map ${shortDigest(String(digest))}: ${formatNodes(members)}`,
-  arrived: (node) => `${node} has received all partitions it is a replica of`,
+  arrived: (node) => `${node} has received all key ranges it is a replica of`,
   'handed-over': (node, { partition, keys }) =>
-    `${node} handed partition ${partition} over and dropped ${plural(Number(keys), 'copy', 'copies')}`,
+    `${node} handed key range ${partition} over and dropped ${plural(Number(keys), 'copy', 'copies')}`,
   sync: (node, { peer, partition, cause, moved, whole }) =>
     `${node} and ${peer} exchanged ${plural(Number(moved), 'copy', 'copies')} of ${partition}${cause === 'transfer' ? ', which moves' : ''}${whole === true ? '' : ', and more remain'}`,
   'hints-kept': (node, { home, key }) => `${node} keeps hints for ${home}, first for key ${formatKey(key)}`,

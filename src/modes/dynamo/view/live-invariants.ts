@@ -62,7 +62,7 @@ export class DynamoLiveInvariants implements InvariantWatch {
   /** Checks that no preference list names a node twice, or one failure would lose several copies (Dynamo §4.3). */
   #checkDistinctReplicas({ id, doubled, members }: DynamoStatus): void {
     if (doubled > 0)
-      this.#replicasAreDistinct.markViolated(`${id} lists a node twice among the replicas of ${plural(doubled, 'partition')}`)
+      this.#replicasAreDistinct.markViolated(`${id} lists a node twice among the replicas of ${plural(doubled, 'key range')}`)
     if (members.length > 0) this.#replicasAreDistinct.markHeld(`none of ${plural(members.length, 'member')} is listed twice`)
   }
 

@@ -24,14 +24,14 @@ const MAX_KEY_CELLS = 20
 export function ringSheet(request: SheetRequest): Sheet {
   const { scene, area, style } = request
   const { ring } = scene
-  const partitions = ring === null ? '' : `${ring.owners.length} ring partitions, each with its owner`
+  const ranges = ring === null ? '' : `${ring.owners.length} key ranges, each with its owner`
   const keys = preferenceListRows(scene)
   const table = tableRows(request)
   const beside = area.columns - Math.max(...table.map(rowWidth)) - GAP
   const room = Math.min(MAX_CIRCLE_ROWS, area.rows - 1 - keys.length, Math.floor(beside / 2))
   if (ring === null || ring.owners.length === 0)
     return { head: [sheetTitle('ring', ['no node has reported a ring yet'], style)], body: table, foot: keys }
-  const head = sheetTitle('ring', [partitions], style)
+  const head = sheetTitle('ring', [ranges], style)
   if (room < MIN_CIRCLE_ROWS)
     return {
       head: [
@@ -57,7 +57,7 @@ export function ringSheet(request: SheetRequest): Sheet {
 const OWNER_GLYPHS = '123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 
 /**
- * Labels a ring partition with its owner's node number, since six colours cannot tell all nodes apart. Shows `*` if there is no owner or
+ * Labels a key range with its owner's node number, since six colours cannot tell all nodes apart. Shows `*` if there is no owner or
  * the number is too large.
  */
 function ownerCell(id: EndpointId | undefined): ScreenCell {
@@ -72,7 +72,7 @@ function ownerOf({ nodes, owners }: RingLayout, partition: number): EndpointId |
 function circleRows(ring: RingLayout, rows: number): readonly StyledRow[] {
   const middle = (rows - 1) / 2
   const count = ring.owners.length
-  const centreLabels = [`${count} partitions`, `${ring.nodes.length} nodes`]
+  const centreLabels = [`${count} key ranges`, `${ring.nodes.length} nodes`]
   return Array.from({ length: rows }, (_, y): StyledRow => {
     const cells: ScreenCell[] = []
     for (let x = 0; x < rows * 2; x++) {

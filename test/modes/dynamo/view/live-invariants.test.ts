@@ -61,7 +61,7 @@ describe('live invariants', () => {
       [view('n1'), view('n2', { history: 'n1 n2' })],
       'n2 has the same ring (hash aaaa) as other nodes, although it knows different membership changes',
     ],
-    ['replicas are different nodes', [view('n1', { doubled: 2 })], 'n1 lists a node twice among the replicas of 2 partitions'],
+    ['replicas are different nodes', [view('n1', { doubled: 2 })], 'n1 lists a node twice among the replicas of 2 key ranges'],
     ['a node keeps hints only for others', [view('n1', { hints: { n1: 1 } })], 'n1 keeps 1 hint for itself'],
     ['a node keeps hints only for others', [view('n1', { down: ['n1'] })], 'n1 wrongly lists itself among the nodes that are down'],
     ['counters never go back', [view('n1', { repairs: {} })], 'n1 counted 2 repairs of the kind "hint" earlier, but now counts only 0'],
@@ -96,7 +96,7 @@ describe('on a cluster', () => {
 
   test('bug same-node-replicas is detected at once as a duplicate in a preference list', () => {
     expect(redOn('same-node-replicas')).toEqual([
-      ['replicas are different nodes', expect.stringMatching(/^n1 lists a node twice among the replicas of \d+ partitions?$/)],
+      ['replicas are different nodes', expect.stringMatching(/^n1 lists a node twice among the replicas of \d+ key ranges?$/)],
     ])
     expect(redOn('none')).toEqual([])
   })
