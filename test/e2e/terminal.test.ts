@@ -29,6 +29,24 @@ afterEach(() => {
 // Skip on a user's machine without the prebuilt node-pty binary, but never in CI, where its absence must be noticed.
 const skipped = spawner === null && !process.env.CI
 describe.skipIf(skipped)(`the built lab on a real terminal${skipped ? ' (skipped: @lydell/node-pty is missing)' : ''}`, () => {
+  it("keeps the violation of the README's story in view at 80x24, opens its proof, and forgets it on reset", async () => {
+    const session = openSession(needed(), freshFolder(), ['--mode', 'dynamo', '--nodes', '3', '--w', '2', '--r', '1'])
+    open.push(session)
+    const { sees, type, screen } = session
+    await sees(/● healthy.*not judged/)
+    type('\x1b[200~put seat free w=3\npartition n1 n2 | n3\nput seat Ada via=n1\nget seat via=n3\n\x1b[201~')
+    await sees(/✗ not linearizable \(not promised\) +press 6/)
+    type('check linearizable\r')
+    await sees(/linearizable: invalid/)
+    await sees(/◐ degraded[\s\S]*n3 +live.*n1,n2/)
+    expect(screen()).toContain('  linearizable: invalid')
+    expect(screen().join('\n')).not.toContain('put trip')
+    type('6')
+    await sees(/✗ linearizable[\s\S]*get seat .* free[\s\S]*r: 1, w: 2/)
+    type('reset r=2\r')
+    await sees(/● healthy.*not judged/)
+  })
+
   it('runs commands, completes in place, injects faults, handles a resize, and exits cleanly with 130', async () => {
     const folder = freshFolder()
     const { cells, sees, type, screen, text, resize, settings, bytes } = start(folder, '--nodes', '3', '--seed', '7')

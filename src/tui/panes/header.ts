@@ -27,6 +27,8 @@ export interface HeaderInput {
 const MIN_REASON_CELLS = 14
 /** The verdict is shortened before the health state and its reason get fewer cells than this. */
 const RESERVED_HEALTH_CELLS = 30
+/** The mode's label moves to the second row only if that leaves this many cells for the leader and the count of faults. */
+const MIN_ACTIVITY_CELLS = 35
 const LABEL_GAP = '   '
 const SPARKLINE_CELLS = 10
 /** Widths reserved for four-digit figures, so that changing values do not shift the layout. */
@@ -45,17 +47,18 @@ export function headerRows(input: HeaderInput, columns: number, style: Style): r
       return { label, end, ...healthSpans(scene, withPrediction, columns - rowWidth(end), style) }
     }),
   )
-  const fitting = attempts.find(({ whole, row, end }) => whole && rowWidth([...row, ...end]) < columns) ?? attempts.at(-1)
+  const fitting = attempts.find(({ whole, row, end }) => whole && rowWidth([...row, ...end]) + 1 < columns) ?? attempts.at(-1)
   if (fitting === undefined) return []
   const first = justifyRow(fitting.row, fitting.end, columns)
-  if (fitting.label.length > 0) return [first, activityRow(scene, columns, style)]
   const label = labels.at(-1) ?? []
-  return [first, justifyRow(activityRow(scene, Math.max(0, columns - rowWidth(label) - LABEL_GAP.length), style), label, columns)]
+  const room = columns - rowWidth(label) - LABEL_GAP.length
+  if (fitting.label.length > 0 || room < MIN_ACTIVITY_CELLS) return [first, activityRow(scene, columns, style)]
+  return [first, justifyRow(activityRow(scene, room, style), label, columns)]
 }
 
 /** Returns the longest wording of the verdict that leaves room for the health state and the start of its reason. */
 function fittingVerdict({ scene, proofKeys = INVARIANTS_VIEW }: HeaderInput, columns: number, style: Style): StyledRow {
-  const badges = verdictBadges(summariseVerdicts(scene), `key ${proofKeys}`, style)
+  const badges = verdictBadges(summariseVerdicts(scene), proofKeys, style)
   const healthCells = Math.min(RESERVED_HEALTH_CELLS, rowWidth(healthSpans(scene, false, columns, style).row) + 1)
   return badges.find((badge) => rowWidth(badge) + healthCells <= columns) ?? badges.at(-1) ?? []
 }

@@ -18,7 +18,7 @@ export function verdictBadges(summary: VerdictSummary, proofKeys: string | null,
       : rows(glyph, 'good', `${check} ${when} (not promised)`, `no violation ${when}`)
   switch (state) {
     case 'broken': {
-      const keys = proofKeys === null ? [] : [span(' proof: ', 'dim'), span(proofKeys, 'accent')]
+      const keys = proofKeys === null ? [] : [span(' press ', 'dim'), span(proofKeys, 'accent')]
       const texts = isPromised ? [`broken: ${check ?? 'a rule'}`, 'broken'] : [`${negated(check)} (not promised)`, 'violation']
       return texts.map((text) => [span(` ${glyphFor('failed', style)} ${text} `, isPromised ? 'bad-badge' : 'warn-badge'), ...keys])
     }

@@ -44,26 +44,32 @@ describe('the header', () => {
     texts(headerRows({ scene, heldSeconds }, columns, style))
 
   it('shows health, its reason and cluster activity', () => {
-    expect(header(busy)).toEqual([
-      expect.stringMatching(/^ ◐ degraded {2}leader does not hear n3; it should get better +raft · 5 nodes · f=2$/),
+    expect(header(busy, 120)).toEqual([
+      expect.stringMatching(
+        /^ ◐ degraded {2}leader does not hear n3; it should get better +\? history not judged {3}raft · 5 nodes · f=2$/,
+      ),
       expect.stringMatching(/^ leader n4 {2}term 1 {2}│ {2}200 ops\/s .*│ {2}p50 1\.2 {2}p99 18 ms .*│ {2}▲ n3 dead/),
     ])
   })
 
   it('shows the reason for a predicted decline instead of the reason for current health', () => {
     const predicted = { state: 'degraded', uncertain: false, spare: 1, why: '1 of 5 down; can lose 1 more' } as const
-    expect(header({ ...healthyScene, predicted })[0]).toMatch(/^ ● healthy {2}so far, but 1 of 5 down; can lose 1 more +raft/)
+    expect(header({ ...healthyScene, predicted })[0]).toMatch(
+      /^ ● healthy {2}so far, but 1 of 5 down; can lose 1 more +\? history not judged {3}raft/,
+    )
     const observed = { state: 'healthy', why: 'all 5 nodes answer', sinceNs: 0, unconfirmed: true } as const
     expect(header({ ...healthyScene, observed, predicted })[0]).toMatch(/^ … checking {2}1 of 5 down/)
     expect(header({ ...healthyScene, observed })[0]).toMatch(/^ … checking {2}waiting for the nodes/)
     const over = { state: 'unhealthy', uncertain: false, spare: 0, why: '0 of 5 up, 3 needed' } as const
-    expect(header({ ...healthyScene, predicted: over })[0]).toMatch(/^ … likely unhealthy {2}0 of 5 up, 3 needed +raft/)
+    expect(header({ ...healthyScene, predicted: over })[0]).toMatch(
+      /^ … likely unhealthy {2}0 of 5 up, 3 needed +\? history not judged {3}raft/,
+    )
     expect(header({ ...healthyScene, nowNs: 60e9, predicted: over })[0]).toMatch(/^ ● healthy {2}so far, but 0 of 5 up/)
   })
 
   it('omits a prediction that matches the observed health, and shows starting until a node answers', () => {
-    expect(header(healthyScene)[0]).toMatch(/^ ● healthy {2}all 5 nodes answer +raft/)
-    expect(header(emptyScene('raft', ['n1']))[0]).toMatch(/^ ◌ starting +raft · 1 node$/)
+    expect(header(healthyScene)[0]).toMatch(/^ ● healthy {2}all 5 nodes answer +\? history not judged {3}raft/)
+    expect(header(emptyScene('raft', ['n1']))[0]).toMatch(/^ ◌ starting +\? history not judged {3}raft · 1 node$/)
     const silent: Scene = {
       ...healthyScene,
       observed: { state: 'unhealthy', why: 'no answer yet', sinceNs: 0 },
@@ -79,12 +85,15 @@ describe('the header', () => {
     const observed = { state: 'degraded', why: 'nodes stand in for each other', sinceNs: 0 } as const
     const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '7 of 64 partitions without data' } as const
     const cut = { ...busy, observed, predicted }
-    expect(header(cut, 120)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other; 7 of 64 partitions without data +raft · 5 nodes/)
-    expect(header(cut, 60)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other +raft/)
+    expect(header(cut, 120)[0]).toMatch(
+      /^ ◐ degraded {2}nodes stand in for each other; 7 of 64 partitions without data +\? history not judged {3}raft · 5 nodes/,
+    )
+    expect(header(cut, 70)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other +\? history not judged$/)
   })
 
   it('always shows faults and truncates no number: drops sparklines first, then latencies, then fault text', () => {
-    const row = (columns: number, faults = busy.faults) => header({ ...busy, faults }, columns)[1] ?? ''
+    const quiet = { ...busy, observed: healthyScene.observed }
+    const row = (columns: number, faults = busy.faults) => header({ ...quiet, faults }, columns)[1] ?? ''
     expect(row(87)).toMatch(/^ leader n4 {2}term 1 {2}│ {2}200 ops\/s {2}│ {2}p50 1\.2 {2}p99 18 ms {2}│ {2}▲ n3 dead · n2 cut off$/)
     expect(row(75)).toMatch(/200 ops\/s {2}│ {2}▲ n3 dead · n2 cut off$/)
     const many = ['n1 dead', 'n2 dead', 'n3 asleep', 'n4 n5 cut from all others, one way']
@@ -102,7 +111,8 @@ describe('the header', () => {
   })
 
   it('a frozen display says so and shows how far behind it is', () => {
-    expect(header(busy, 100, 12)[0]).toMatch(/ frozen, 12 s behind; Space resumes$/)
+    expect(header(busy, 120, 12)[0]).toMatch(/ frozen, 12 s behind; Space resumes$/)
+    expect(header(busy, 80, 12)[1]).toMatch(/ frozen, 12 s behind; Space resumes$/)
   })
 
   it('names the active deliberate bug', () => {
@@ -133,13 +143,13 @@ describe('the health reason', () => {
         columns,
         style,
       ),
-    )[0]
+    ).join('\n')
 
-  it('is shown in full while it fits, and displaces the node count', () => {
-    expect(row(95)).toMatch(new RegExp(`${why} .*raft · 5 nodes · f=2$`))
-    expect(row(73)).toMatch(new RegExp(`^ ✗ unhealthy {2}${why} {2,}raft$`))
-    expect(row(80, 'ack-early')).toMatch(new RegExp(`${why} +bug=ack-early · raft$`))
-    expect(row(60, 'ack-early')).toMatch(/ no replica of the key.*… +bug=ack-early · raft$/)
+  it('is shown in full while it fits, displaces the node count, and then moves the mode to the second row', () => {
+    expect(row(110)).toMatch(new RegExp(`${why} .*raft · 5 nodes · f=2\n`))
+    expect(row(95)).toMatch(new RegExp(`^ ✗ unhealthy {2}${why} .* raft\n`))
+    expect(row(85, 'ack-early')).toMatch(new RegExp(`${why} .*not judged\n.*bug=ack-early · raft$`))
+    expect(row(60, 'ack-early')).toMatch(/ no replica of the.*… .*not judged\n.*bug=ack-early · raft$/)
   })
 })
 
