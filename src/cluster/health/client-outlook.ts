@@ -24,22 +24,33 @@ export interface OutlookInput {
 export interface ClientOutlook {
   readonly predicted: PredictedHealth
   /** The best health that clients can get, whatever the probe shows; null if the faults set no such limit. */
-  readonly limit: ObservedHealth | null
+  readonly limit: HealthLimit | null
   /** Names the timeout that a delay exceeds; null if none does. */
   readonly exceededTimeout: string | null
   readonly areClientsCutOff: boolean
+  /** The processes to which each client can send requests. Null if some client reaches them all. */
+  readonly clientReach: ReadonlyMap<EndpointId, readonly EndpointId[]> | null
+}
+
+export interface HealthLimit extends ObservedHealth {
+  /** Replaces `why` while no operation has failed, if `why` says that operations fail. */
+  readonly unconfirmedWhy?: string
 }
 
 /** The effect of a fault on clients. One that is not certain enters only the prediction. */
-interface Obstacle extends ObservedHealth {
+interface Obstacle extends HealthLimit {
   readonly isCertain: boolean
 }
 
 const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 1, unhealthy: 2 }
 
+export function isWorse(state: HealthState, than: HealthState): boolean {
+  return SEVERITY[state] > SEVERITY[than]
+}
+
 /** Returns `other` if its state is worse than that of `health`, and `health` otherwise. */
 export function worseOf(health: ObservedHealth, other: ObservedHealth | null): ObservedHealth {
-  return other !== null && SEVERITY[other.state] > SEVERITY[health.state] ? { state: other.state, why: other.why } : health
+  return other !== null && isWorse(other.state, health.state) ? { state: other.state, why: other.why } : health
 }
 
 export function clientOutlookOf(input: OutlookInput): ClientOutlook {
@@ -48,23 +59,29 @@ export function clientOutlookOf(input: OutlookInput): ClientOutlook {
   const base = mode.health.predict(view)
   const links = clientLinkObstacle(input)
   const delay = delayObstacle(input, view)
-  const quorum = base.writes === 'none' ? certain('unhealthy', `writes fail: ${base.why}`) : null
+  const quorum = base.writes === 'none' ? noWrites(base.why) : null
   const obstacles = [links, clientLossObstacle(input), diskObstacle(input, view), delay, poorLinkObstacle(input, view), quorum].filter(
     (obstacle) => obstacle !== null,
   )
   const worst = obstacles.reduce(worseOf, base)
-  const limit = obstacles.filter(({ isCertain }) => isCertain).reduce(worseOf, { state: 'healthy', why: '' })
+  const certainties = obstacles.filter(({ isCertain }) => isCertain)
+  const limit = certainties.find(({ state }) => state === 'unhealthy') ?? certainties[0] ?? null
   const spare = worst.state === 'unhealthy' ? Math.min(0, base.spare) : base.spare
   return {
-    predicted: worst === base ? base : { ...worst, spare, uncertain: base.uncertain || limit.state !== worst.state },
-    limit: limit.state === 'healthy' ? null : limit,
+    predicted: worst === base ? base : { ...worst, spare, uncertain: base.uncertain || limit?.state !== worst.state },
+    limit,
     exceededTimeout: delay?.why ?? null,
     areClientsCutOff: links?.state === 'unhealthy',
+    clientReach: links === null ? null : clientReachOf(input),
   }
 }
 
 function certain(state: HealthState, why: string): Obstacle {
   return { state, why, isCertain: true }
+}
+
+function noWrites(cause: string): Obstacle {
+  return { ...certain('unhealthy', `writes fail: ${cause}`), unconfirmedWhy: `writes should fail: ${cause}` }
 }
 
 function possible(state: HealthState, why: string): Obstacle {
@@ -110,9 +127,19 @@ function poorLinkObstacle({ mode, network }: OutlookInput, view: FaultView): Obs
   return possible(state, 'some links deliver too few messages')
 }
 
+function isInReach(network: NetworkFaults, client: EndpointId, id: EndpointId): boolean {
+  return roundTripMs(network, client, id) < DEFAULT_OPERATION_TIMEOUT_MS
+}
+
+function clientReachOf({ mode, cluster, network, clients }: OutlookInput): ClientOutlook['clientReach'] {
+  const entries = entryPointsOf(mode, cluster)
+  const reach = new Map(clients.map((client) => [client, entries.filter((id) => isInReach(network, client, id))]))
+  return [...reach.values()].some((reached) => reached.length === entries.length) ? null : reach
+}
+
 function clientLinkObstacle({ mode, cluster, network, clients, settings }: OutlookInput): Obstacle | null {
   const entries = entryPointsOf(mode, cluster)
-  const reaches = (client: EndpointId, id: EndpointId): boolean => roundTripMs(network, client, id) < DEFAULT_OPERATION_TIMEOUT_MS
+  const reaches = (client: EndpointId, id: EndpointId): boolean => isInReach(network, client, id)
   const hindered = clients.filter((client) => !entries.every((id) => reaches(client, id)))
   const [first] = hindered
   if (first === undefined) return null
@@ -168,11 +195,11 @@ function diskObstacle({ mode, cluster, settings, sync }: OutlookInput, view: Fau
   const why = blocked.length === 1 ? `the disk of ${blocked[0]} is ${faults}` : `the disks of ${abbreviateIds(blocked)} are ${faults}`
   if (awaited === undefined) return possible('degraded', why)
   const { state, writes } = mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !blocked.includes(id) })
-  if (state === 'unhealthy' && writes !== 'some') return certain('unhealthy', `writes fail: ${why}`)
+  if (state === 'unhealthy' && writes !== 'some') return noWrites(why)
   const { leader } = mode.health.summarize(view.nodes, settings, view.helpers)
   const isLeaderBlocked = leader !== null && awaited !== 'quorum' && blocked.includes(leader)
   // A leader with a full or failing disk halts and is replaced. A slow one stays the leader.
-  if (isLeaderBlocked && !cluster.diskOf(leader).full && !cluster.diskOf(leader).fail) return certain('unhealthy', `writes fail: ${why}`)
+  if (isLeaderBlocked && !cluster.diskOf(leader).full && !cluster.diskOf(leader).fail) return noWrites(why)
   return writes === 'some' || awaited === 'all' || isLeaderBlocked ? certain('degraded', why) : possible('degraded', why)
 }
 

@@ -3,7 +3,8 @@
  * show, what the clients' own operations show, and what the faults certainly deny to clients.
  */
 
-import { isHelper } from '../../protocol/endpoint-ids.ts'
+import { PROBE_GRACE_MS } from '../../events/scene/probe-grace-period.ts'
+import { abbreviateIds, isHelper } from '../../protocol/endpoint-ids.ts'
 import { describeLiars } from '../../protocol/lying-nodes.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
@@ -21,6 +22,7 @@ import {
   UnexpectedOutageDetector,
 } from './health-rules.ts'
 import { HealthTimeline } from './health-timeline.ts'
+import { type Assumption, LimitEvidence } from './limit-evidence.ts'
 import { type FinishedOperation, OperationEvidence } from './operation-evidence.ts'
 import { possibleStatesOf } from './possible-states.ts'
 
@@ -68,6 +70,7 @@ export class HealthMonitor {
   readonly #outageDetector: UnexpectedOutageDetector
   readonly #probe: HealthProbe
   readonly #operations = new OperationEvidence()
+  readonly #limitEvidence = new LimitEvidence()
   readonly #openedMs: number
   #down = { ids: '', sinceMs: Number.NEGATIVE_INFINITY }
   #hasFirstRound = false
@@ -126,6 +129,33 @@ export class HealthMonitor {
     return this.#observed.state === 'healthy' && this.#probe.unproven().length === 0
   }
 
+  /** The state that the probe alone shows. */
+  get probedState(): HealthState {
+    return this.#probedState
+  }
+
+  /** The latest periods in which the observed state came from the faults alone, oldest first. */
+  get assumptions(): readonly Assumption[] {
+    return this.#limitEvidence.assumptions
+  }
+
+  /** The time since the latest fault or repair; infinite if there was none. */
+  get sinceChangeMs(): number {
+    return this.#probe.sinceChangeMs
+  }
+
+  /** The longest that the probe takes to show the effect of a fault. */
+  get detectionMs(): number {
+    return answerWindowMs(this.#options.cluster.ids.length) + PROBE_GRACE_MS
+  }
+
+  /** The states that the probe may yet show, because nodes have not answered it since the latest fault or repair. */
+  get pendingProbeStates(): readonly HealthState[] {
+    const unproven = this.#probe.unproven()
+    if (unproven.length === 0 || this.sinceChangeMs >= this.detectionMs) return []
+    return this.#probe.watched.every((id) => isHelper(id) || unproven.includes(id)) ? ['degraded', 'unhealthy'] : ['degraded']
+  }
+
   /** The observed state, and those that it may still turn out to be because it rests on probes from before the latest fault or repair. */
   get possibleStates(): readonly HealthState[] {
     const { cluster, clock } = this.#options
@@ -177,6 +207,7 @@ export class HealthMonitor {
   /** Call with each operation whose outcome depends only on the cluster. The next evaluation uses it. */
   onOperation(operation: FinishedOperation): void {
     this.#operations.add(operation)
+    this.#limitEvidence.addOperation(operation)
   }
 
   /** Call when a server that was not paused has stalled for `ms`. */
@@ -199,8 +230,9 @@ export class HealthMonitor {
     this.#outlook = outlook
     this.#limit = this.#limitAt(nowMs)
     const { predicted, exceededTimeout } = this.#outlook
-    const worst = worseOf(probed, this.#limit)
-    const namesTimeout = worst.state !== 'healthy' && exceededTimeout !== null && worst.why !== this.#outlook.limit?.why
+    const limited = worseOf(probed, this.#limit)
+    const worst = limited.state === 'degraded' ? { ...limited, why: this.#whyNoClientIsServed() ?? limited.why } : limited
+    const namesTimeout = worst.state !== 'healthy' && exceededTimeout !== null && (outlook.limit === null || worst.why !== this.#limit?.why)
     const observed = namesTimeout ? { ...worst, why: `${worst.why}; ${exceededTimeout}` } : worst
     const time = clock.nowNs()
     // A cluster starts out `unhealthy`, which normally just means that it is starting. Report that initial state only if the active faults
@@ -228,11 +260,25 @@ export class HealthMonitor {
   #limitAt(nowMs: number): ObservedHealth | null {
     const { cluster, network } = this.#options
     const { limit, predicted } = this.#outlook
-    // A write that succeeds all the same, as with a long `timeout=`, shows that some service is left.
-    if (limit !== null) return this.#operations.writesSucceed ? { ...limit, state: 'degraded' } : limit
+    const { writesSucceed } = this.#operations
+    const limited = this.#limitEvidence.update(limit, { probed: this.#probedState, writesSucceed, nowNs: nowMs * 1e6 })
+    if (limited !== null) return limited
     const hasFaults = cluster.isImpaired || this.#down.ids !== '' || network.describe().length > 0
     const why = this.#operations.describeFailures({ nowMs, hasFaults, areExpected: predicted.state !== 'healthy' })
     return why === null ? null : { state: 'degraded', why }
+  }
+
+  /** A cluster that serves through some nodes is degraded, even if no client reaches those. Returns null if some client may be served. */
+  #whyNoClientIsServed(): string | null {
+    const reach = this.#outlook.clientReach
+    if (reach === null) return null
+    const answering = this.#options.mode.health.serviceProbe === undefined ? this.answering : null
+    const mayBeServed = ([client, reached]: readonly [EndpointId, readonly EndpointId[]]): boolean =>
+      this.#operations.isServed(client) ?? reached.some((id) => answering?.includes(id) !== false)
+    if ([...reach].some(mayBeServed)) return null
+    const clients = `${abbreviateIds([...reach.keys()])} ${reach.size === 1 ? 'reaches' : 'reach'}`
+    const reached = [...new Set([...reach.values()].flat())]
+    return `no client is served: ${clients} ${reached.length === 0 ? 'no node' : `only ${abbreviateIds(reached)}`}`
   }
 
   #observeNodes(nowMs: number): ObservedHealth | null {

@@ -2,6 +2,7 @@
 
 export interface FinishedOperation {
   readonly f: string
+  readonly client?: string | undefined
   /** The error code; null if the operation succeeded. */
   readonly error: string | null
   readonly timeoutMs: number
@@ -36,6 +37,11 @@ export function isOutageCode(code: string | null | undefined): boolean {
   return code != null && OUTAGE_CODES.includes(code)
 }
 
+/** Whether the operation got no service, although it waited long enough for a working cluster. */
+export function isUnserved({ error, timeoutMs }: FinishedOperation): boolean {
+  return isOutageCode(error) && timeoutMs >= MIN_TIMEOUT_MS
+}
+
 interface FailureRun {
   readonly startMs: number
   readonly endMs: number
@@ -54,23 +60,33 @@ export class OperationEvidence {
   /** The failures since the last success of each kind. */
   readonly #failures = new Map<OperationKind, FailureRun>()
   readonly #succeeded = new Set<OperationKind>()
+  readonly #isClientServed = new Map<string | undefined, boolean>()
 
   /** Forgets all operations that began before `nowMs`. */
   reset(nowMs: number): void {
     this.#sinceMs = nowMs
     this.#failures.clear()
     this.#succeeded.clear()
+    this.#isClientServed.clear()
   }
 
-  add({ f, error, timeoutMs, startMs, endMs }: FinishedOperation): void {
+  add(operation: FinishedOperation): void {
+    const { f, client, error, startMs, endMs } = operation
     const kind = f === 'get' ? 'reads' : WRITES.includes(f) ? 'writes' : 'requests'
     if (startMs < this.#sinceMs) return
     if (error === null) {
       this.#failures.delete(kind)
       this.#succeeded.add(kind)
-    } else if (isOutageCode(error) && timeoutMs >= MIN_TIMEOUT_MS) {
+      this.#isClientServed.set(client, true)
+    } else if (isUnserved(operation)) {
+      if (kind !== 'writes') this.#isClientServed.set(client, false)
       this.#failures.set(kind, { startMs: this.#failures.get(kind)?.startMs ?? startMs, endMs, error })
     }
+  }
+
+  /** Whether the client's latest operation was served; undefined if none tells. A failed write does not, since reads may still work. */
+  isServed(client: string): boolean | undefined {
+    return this.#isClientServed.get(client)
   }
 
   /** Whether a write has succeeded, and none has failed since. */

@@ -241,7 +241,7 @@ export class Run implements RunPort {
     // While a transaction is open, an operation may be waiting for its locks.
     if (!isInternal && isPlainRequest(request) && this.history.recorder.openTransactions.size === 0) {
       const error = result.outcome === 'ok' ? null : (result.code ?? 'timeout')
-      this.health.onOperation({ ...request, error, startMs: result.startNs / 1e6, endMs: result.endNs / 1e6 })
+      this.health.onOperation({ ...request, client: id, error, startMs: result.startNs / 1e6, endMs: result.endNs / 1e6 })
       if (error !== null || this.health.observed.state !== 'healthy') this.health.evaluate()
     }
     const { exceededTimeout } = this.health
