@@ -130,11 +130,15 @@ export class EventColumns implements Iterable<HistoryEvent> {
     return this.#strings.lookup(this.#cell(at, CLIENT))
   }
 
+  errorAt(at: number): string | undefined {
+    return this.#strings.lookup(this.#cell(at, ERROR))
+  }
+
   eventAt(at: number): HistoryEvent {
     const text = this.#block(at).text.toString('utf8', this.#textStart(at), this.#cell(at, TEXT_END))
     const client = this.clientAt(at)
     const node = this.#strings.lookup(this.#cell(at, NODE))
-    const error = this.#strings.lookup(this.#cell(at, ERROR))
+    const error = this.errorAt(at)
     return {
       process: this.processAt(at),
       type: this.typeAt(at),

@@ -38,6 +38,21 @@ export interface PendingCommand {
 
 export type ScheduleKind = 'every' | 'fault'
 
+/** The commands that neither change the cluster nor wait for it. An `expect` may wait, and then says so itself. */
+const OBSERVING_COMMANDS: readonly string[] = [
+  'expect',
+  'always',
+  'let',
+  'nothing',
+  'help',
+  'status',
+  'nodes',
+  'links',
+  'metrics',
+  'log',
+  'peek',
+]
+
 export class Session {
   readonly patience: number
   readonly variables = new Map<string, VariableValue>()
@@ -61,6 +76,10 @@ export class Session {
   /** Number of elections in the whole session. The field `faults` is the same total for faults. */
   elections = 0
   faults = 0
+  /** When the current cluster had its latest election. */
+  lastElectionNs = Number.NEGATIVE_INFINITY
+  /** Whether the lab has neither acted nor waited since the counters started from zero. */
+  isIdleSinceMark = false
   mark: CountBaseline = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }
   readonly #blockMarks: CountBaseline[] = []
   #used: Set<string> = this.mark.used
@@ -79,6 +98,7 @@ export class Session {
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: new Set() }
     this.#used = this.mark.used
     this.#blockMarks.push(this.mark)
+    this.isIdleSinceMark = true
     return this.mark
   }
 
@@ -89,6 +109,7 @@ export class Session {
   beginCheck(todoMark: CountBaseline, ns: number): void {
     this.blockNs = ns
     this.mark = todoMark
+    this.isIdleSinceMark = false
     this.#used = new Set()
   }
 
@@ -110,19 +131,23 @@ export class Session {
     const used = this.#used
     const wasUsed = used.has(command)
     used.add(command)
+    this.isIdleSinceMark &&= OBSERVING_COMMANDS.includes(command)
     return () => void (wasUsed || used.delete(command))
   }
 
   /** Implements `mark`: restarts the counts and the health timeline, but keeps the set of used commands. */
   setMark(ns: number, messages: number): void {
     this.markNs = ns
+    this.isIdleSinceMark = true
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: this.mark.used }
   }
 
   /** Counts faults and elections. `elected` is the event type with which the mode's nodes announce leadership. */
   onEvent(event: LabEvent, elected = DEFAULT_LEADER_LABELS.event): void {
     if (event.type === 'fault') this.faults += 1
-    if (event.type === 'node' && typeOfNodeEvent(event) === elected) this.elections += 1
+    if (event.type !== 'node' || typeOfNodeEvent(event) !== elected) return
+    this.elections += 1
+    this.lastElectionNs = event.time
   }
 
   /** Registers scheduled work. `stopRepeating` or `cancelScheduledFaults` aborts the returned controller. */
@@ -166,6 +191,7 @@ export class Session {
     this.commitTimestamps.clear()
     this.blockNs = 0
     this.markNs = 0
+    this.lastElectionNs = Number.NEGATIVE_INFINITY
     for (const mark of [...this.#blockMarks, this.mark]) {
       mark.ns = 0
       mark.messages = 0

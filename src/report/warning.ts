@@ -7,6 +7,8 @@ export type WarningCode =
   | 'scheduled-command-never-ran'
   | 'load-without-success'
   | 'constant-comparison'
+  | 'conflicts-as-failures'
+  | 'unconfirmed-health'
   | 'hidden-failure'
   | 'pending-operations'
   | 'outdated-role'

@@ -2,11 +2,12 @@
 
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { assertsFailedOperations } from '../exercised/asserted-failure.ts'
-import { warnIfUncounted } from '../exercised/failure-limit-warning.ts'
+import { warnIfMiscounted } from '../exercised/counter-warnings.ts'
+import { warnIfOnlyPredicted } from '../exercised/unconfirmed-health.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { executeExpect } from '../expect/expectation-evaluator.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
-import type { AssertionCommand, SettingChange } from '../language/command-ast.ts'
+import type { AssertionCommand, Expectation, SettingChange } from '../language/command-ast.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
 import { type CommandOutcome, ok, Refusal } from './command-outcome.ts'
 
@@ -15,12 +16,8 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
   switch (command.name) {
     case 'let':
       return executeLet(scope, command)
-    case 'expect': {
-      const outcome = await executeExpect(scope, command.expectation)
-      if (outcome.status === 'ok' && assertsFailedOperations(session, command.expectation)) session.background.expectFailedOperations()
-      if (outcome.status === 'ok') warnIfUncounted(scope, command.expectation)
-      return outcome
-    }
+    case 'expect':
+      return expectAndWarn(scope, command.expectation)
     case 'always':
       // A program or a pipe may arm a rule before the first election. The start of a cluster is no violation.
       if (run.history.recorder.faults().length === 0 && run.clock.speed === 1) await waitUntilReady(scope, scope.signal, 0)
@@ -34,6 +31,24 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
       for (const { name, value } of command.settings) await run.set(name, value)
       return ok(command.settings.map(({ name, value }) => `${name}=${value}`).join(' '))
   }
+}
+
+/** An expectation that takes this long has waited for the cluster, and has not just asked it. */
+const WAITED_NS = 250e6
+
+async function expectAndWarn(scope: CommandScope, expectation: Expectation): Promise<CommandOutcome> {
+  const { run, session } = scope
+  const { time } = expectation
+  const isWatched = time?.kind === 'for' || time?.steadyMs !== undefined
+  const isFirst = session.isIdleSinceMark && !isWatched
+  const startNs = run.clock.nowNs()
+  const outcome = await executeExpect(scope, expectation)
+  if (isWatched || run.clock.nowNs() - startNs >= WAITED_NS) session.isIdleSinceMark = false
+  if (outcome.status !== 'ok') return outcome
+  if (assertsFailedOperations(session, expectation)) session.background.expectFailedOperations()
+  warnIfMiscounted(scope, expectation, isFirst)
+  await warnIfOnlyPredicted(scope, expectation)
+  return outcome
 }
 
 /** Refuses settings that are valid one by one but conflict with each other or with the current ones. */

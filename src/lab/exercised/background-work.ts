@@ -70,7 +70,7 @@ export class BackgroundWork {
   }
 }
 
-const EXPECT_FAILURE = 'If you intend that, say so with "expect acked = 0" or "expect failed-ops > 0"'
+const EXPECT_FAILURE = 'If you intend that, say so with "expect acked = 0" or "expect unserved-ops > 0"'
 
 function warningOf({ kind, text, latest, isFailureExpected, times, attempts }: TaskState): LabWarning | null {
   if (kind === 'load')

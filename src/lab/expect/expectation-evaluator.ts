@@ -6,10 +6,12 @@
 import type { Verdict } from '../../checkers/checker.ts'
 import { namesOneOf } from '../../models/anomaly-names.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
+import { plural } from '../../util/plural.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../commands/command-outcome.ts'
 import { type FactObservation, findSubject, variableValue } from '../commands/subject-reader.ts'
 import { warnIfConstant } from '../exercised/comparison-warning.ts'
+import { noteAssumptions } from '../exercised/unconfirmed-health.ts'
 import type { Claim, Expectation, Operand, Statement } from '../language/command-ast.ts'
 import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
 import { type ComparisonRules, compareValues } from '../language/value-comparison.ts'
@@ -17,8 +19,9 @@ import { readAnomalies } from './anomaly-subject.ts'
 import { runCheck } from './checks/check-runner.ts'
 import { findModeCheck, judgeLiveCheck, LIVE_POLL_MS } from './checks/mode-checks.ts'
 import type { ClaimEvaluation } from './claim-evaluation.ts'
-import { createFactReader } from './fact-reader.ts'
+import { createFactReader, loadConflictsIn } from './fact-reader.ts'
 import { debounceHealth, evaluateHealth } from './health-expectation.ts'
+import { watchRecentFault } from './recent-fault.ts'
 import { expectRecovered } from './recovery.ts'
 
 export type { ClaimEvaluation }
@@ -37,6 +40,9 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   const evaluate = await createEvaluator(scope, expectation)
   const { text } = expectation
   const { run, session, signal } = scope
+  const mayStillChange = watchRecentFault(scope, expectation)
+  while (mayStillChange() && !signal.aborted && (await evaluate()).holds) await abortableDelay(POLL_MS, signal)
+  if (signal.aborted && mayStillChange()) return unknown('interrupted', `${text}: the wait was cancelled`)
   const startNs = run.clock.nowNs()
   const time = timeBoundOf(scope, expectation)
   const ms = time === null ? 0 : time.kind === 'within' ? time.ms * session.patience : time.ms
@@ -162,7 +168,9 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
       return { holds: false, undecided: true, actual, ...(wrong !== undefined && { counterexample: describe(wrong) }) }
     }
     if (wrong === undefined) warnIfConstant(scope, expectation, comparison, { wanted, observed: observations.map(({ value }) => value) })
-    return { holds: wrong === undefined, undecided: false, actual: describe(wrong ?? observations[0]) }
+    const conflicts = wrong === undefined ? 0 : loadConflictsIn(scope, fact)
+    const note = conflicts === 0 ? '' : ` (with ${plural(conflicts, 'conflict')} of the load, which unserved-ops does not count)`
+    return { holds: wrong === undefined, undecided: false, actual: `${describe(wrong ?? observations[0])}${note}` }
   }
 }
 
@@ -204,7 +212,11 @@ function statementEvaluator(scope: CommandScope, wanted: Statement, expectation:
   const { run, session } = scope
   switch (wanted.kind) {
     case 'health':
-      return async () => evaluateHealth(run, wanted.state, expectation)
+      return async () => {
+        // An `expect` is examined once, when it has passed. A rule has no such moment.
+        if (scope.ruleBaseline !== undefined) noteAssumptions(scope, expectation)
+        return evaluateHealth(run, wanted.state, expectation)
+      }
     case 'live':
       return async () => {
         const judgement = await judgeLiveCheck(run, wanted.check)

@@ -1,6 +1,7 @@
 /** Reads the current value of a fact, the left side of a comparison in `expect`. Polling is left to the caller. */
 
 import type { EndpointId } from '../../protocol/machine.ts'
+import type { HealthState } from '../../protocol/mode.ts'
 import { percentile } from '../../util/percentile.ts'
 import { type CommandScope, resolveNodes } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
@@ -12,7 +13,7 @@ import { readAnomalies } from './anomaly-subject.ts'
 import { observeApplication } from './application-facts.ts'
 import { measureClockOffset } from './clock-offset.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
-import { countOutcomes, latenciesNs } from './history-queries.ts'
+import { countLoadConflicts, countOutcomes, countUnserved, latenciesNs } from './history-queries.ts'
 import { linkCounters, type MetricCounters, nodeCounters, sumCounter } from './metric-counters.ts'
 
 export type FactReader = () => Promise<readonly FactObservation[]>
@@ -118,7 +119,7 @@ export async function peekLocalCopy({ run }: CommandScope, id: EndpointId, key: 
 }
 
 /** Returns the observed health states since the last `mark` command, in order, except those shorter than a second. */
-function healthStatesSinceMark({ run, session }: CommandScope): readonly string[] {
+export function healthStatesSinceMark({ run, session }: CommandScope): readonly HealthState[] {
   return run.health.timeline
     .since(session.markNs, run.clock.nowNs())
     .map((span) => span.state)
@@ -133,6 +134,11 @@ function outcomes(scope: CommandScope, outcome: 'ok' | 'fail' | 'info', client: 
   return countOutcomes(scope.run.history.events(), outcome, baselineOf(scope), client)
 }
 
+/** Returns how much of the fact's value comes from the conflicts of a load. Only `failed-ops` includes them. */
+export function loadConflictsIn(scope: CommandScope, fact: Fact): number {
+  return fact.kind === 'count' && fact.name === 'failed-ops' ? countLoadConflicts(scope.run.history.events(), baselineOf(scope)) : 0
+}
+
 async function count(scope: CommandScope, name: CountName): Promise<number> {
   const { run, session } = scope
   switch (name) {
@@ -142,6 +148,8 @@ async function count(scope: CommandScope, name: CountName): Promise<number> {
       return session.faults - baselineOf(scope).faults
     case 'failed-ops':
       return outcomes(scope, 'fail', null)
+    case 'unserved-ops':
+      return countUnserved(run.history.events(), baselineOf(scope))
     case 'ended-ops':
       return outcomes(scope, 'ok', null) + outcomes(scope, 'fail', null) + outcomes(scope, 'info', null)
     case 'messages':

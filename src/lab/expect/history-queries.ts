@@ -2,28 +2,57 @@
  * Computes operation counts and latencies from the history. `expect` polls these many times a second, so the code avoids pairing every
  * invocation with its completion. Reads made for checks and writes carried over from an earlier run are not counted.
  */
+import { isServedBy } from '../../checkers/availability.ts'
 import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
 import type { CountBaseline } from '../session.ts'
 
+type Baseline = Pick<CountBaseline, 'ns' | 'endedNs'>
+
 /** Counts operations invoked at or after `ns` that ended with `outcome`, at or after `endedNs`. A null `client` means all clients. */
-export function countOutcomes(
+export function countOutcomes(history: EventColumns, outcome: 'ok' | 'fail' | 'info', baseline: Baseline, client: string | null): number {
+  return countCompletions(history, baseline, client, (at) => history.typeAt(at) === outcome)
+}
+
+export function countUnserved(history: EventColumns, baseline: Baseline): number {
+  return countCompletions(history, baseline, null, (at) => !isServedAt(history, at))
+}
+
+/** Counts the operations of a load that failed although they were served, such as a `cas` that found another value. */
+export function countLoadConflicts(history: EventColumns, baseline: Baseline): number {
+  const isConflict = (at: number): boolean => history.typeAt(at) === 'fail' && isServedAt(history, at)
+  return countCompletions(history, baseline, null, (at) => isConflict(at) && !isUserClient(history.clientAt(at) ?? ''))
+}
+
+function isServedAt(history: EventColumns, at: number): boolean {
+  return isServedBy({ type: history.typeAt(at), error: history.errorAt(at) })
+}
+
+function countCompletions(
   history: EventColumns,
-  outcome: 'ok' | 'fail' | 'info',
-  { ns, endedNs = 0 }: Pick<CountBaseline, 'ns' | 'endedNs'>,
+  { ns, endedNs = 0 }: Baseline,
   client: string | null,
+  counts: (at: number) => boolean,
 ): number {
   const pending = new Set<number>()
   let count = 0
   for (let at = firstIndexSince(history, ns); at < history.length; at++) {
     if (client !== null && history.clientAt(at) !== client) continue
     const [type, process] = [history.typeAt(at), history.processAt(at)]
-    if (type !== 'invoke') count += pending.delete(process) && type === outcome && history.timeAt(at) >= endedNs ? 1 : 0
+    if (type !== 'invoke') count += pending.delete(process) && counts(at) && history.timeAt(at) >= endedNs ? 1 : 0
     else if (!isSyntheticAt(history, at)) pending.add(process)
   }
   return count
+}
+
+/** Whether an operation was invoked at or after `sinceNs`. A null `client` means any client. */
+export function hasInvocation(history: EventColumns, sinceNs: number, client: string | null): boolean {
+  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++)
+    if (history.typeAt(at) === 'invoke' && !isSyntheticAt(history, at) && (client === null || history.clientAt(at) === client)) return true
+  return false
 }
 
 /** Returns when the oldest operation began that was invoked at or after `sinceNs` and has not ended; infinity if there is none. */

@@ -69,7 +69,7 @@ export type LatencyName = (typeof LATENCIES)[number]
 
 export type ApplicationFactName = 'outage' | 'hung' | 'crashes'
 
-export const COUNTS = ['elections', 'ended-ops', 'failed-ops', 'faults', 'messages'] as const
+export const COUNTS = ['elections', 'ended-ops', 'failed-ops', 'faults', 'messages', 'unserved-ops'] as const
 export type CountName = (typeof COUNTS)[number]
 
 /** A claim that is true or false without a comparison. */

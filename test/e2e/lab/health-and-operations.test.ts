@@ -118,6 +118,24 @@ describe.concurrent('a health expectation', () => {
       expect(await lab.do('expect not unhealthy within 1500ms')).toMatchObject({ status: 'fail', code: 'expected' })
     }))
 
+  test('on the ribbon or the elections waits for the effect of a fault', ({ expect }) =>
+    withLab('raft', {}, async (lab) => {
+      await must(lab, 'mark', 'expect ribbon = healthy within 10s', 'kill leader')
+      expect(await lab.do('expect ribbon = healthy within 1ms')).toMatchObject({ status: 'fail', code: 'expected' })
+      await must(lab, 'restart dead', 'expect healthy within 20s', 'mark', 'isolate leader')
+      expect(await lab.do('expect elections = 0 within 1ms')).toMatchObject({ status: 'fail', code: 'expected' })
+    }))
+
+  test('says so if no client is on the side that serves', { tags: 'deep' }, ({ expect }) =>
+    withLab('raft', {}, async (lab) => {
+      await must(lab, 'partition follower c0 | rest', 'expect degraded within 10s')
+      expect((await lab.do('get a')).status).not.toBe('ok')
+      expect(lab.run.health.observed).toMatchObject({ state: 'degraded', why: expect.stringContaining('no client') })
+      await must(lab, 'get a as=c1 timeout=20s')
+      expect(lab.run.health.observed).toMatchObject({ state: 'degraded', why: expect.not.stringContaining('no client') })
+    }),
+  )
+
   test('does not hold on the silence from before a repair', { tags: 'deep' }, ({ expect }) =>
     withLab('raft', {}, async (lab) => {
       await must(lab, 'hold all | all', 'expect unhealthy within 10s', 'release')
@@ -127,7 +145,7 @@ describe.concurrent('a health expectation', () => {
 
   test('sees writes fail under a fault that the lab cannot judge, until one succeeds', { tags: 'deep' }, ({ expect }) =>
     withLab('raft', {}, async (lab) => {
-      await must(lab, 'disk all slow=2900ms', 'expect healthy within 10s')
+      await must(lab, 'link clients | all delay=1400ms', 'expect healthy within 10s')
       expect((await lab.do('put a 1 timeout=2500ms')).status).toBe('unknown')
       await must(lab, 'expect degraded', 'put a 2 timeout=30s', 'expect healthy within 10s')
     }),
@@ -135,7 +153,7 @@ describe.concurrent('a health expectation', () => {
 
   test('ignores operations that fail by their own logic', { tags: 'deep' }, ({ expect }) =>
     withLab('raft', {}, async (lab) => {
-      await must(lab, 'disk all slow=2900ms')
+      await must(lab, 'link clients | all delay=1400ms')
       for (const line of ['put a 1 via=leader timeout=2500ms', 'put a 2 timeout=900ms', 'put a 3 timeout=900ms', 'put a 4 timeout=900ms'])
         expect((await lab.do(line)).status).not.toBe('ok')
       await must(lab, 'expect healthy within 10s')

@@ -55,6 +55,7 @@ const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['acked(C)', 'operations answered ok to a client since the block began or the last "mark" command'],
   ['unknown(C)', 'operations with an unknown outcome since the block began or the last "mark" command'],
   ['failed-ops', 'operations that failed since the block began or the last "mark" command'],
+  ['unserved-ops', 'operations without a real answer since the block began or the last "mark" command; a conflict is an answer'],
   ['ended-ops', 'completed operations, with any outcome, since the block began or the last "mark" command'],
   ['faults', 'fault commands since the block began or the last "mark" command'],
   ['messages', 'messages between nodes since the block began or the last "mark" command'],

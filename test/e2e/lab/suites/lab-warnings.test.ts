@@ -61,6 +61,34 @@ test('a counted fault that is refused once gets a warning', { tags: 'deep' }, as
   expect(warnings).toEqual([['scheduled-command-failed', '> every 1ms kill n1 times=2']])
 })
 
+test('a limit on a counter that has counted nothing gets a warning', async () => {
+  const limits = ['elections = 0', 'acked = 0', 'not faults > 0', 'unserved-ops < 1'].map((claim) => `> expect ${claim}`)
+  const { warnings } = await runBlocks([[PUT], limits, ['> expect elections <= 9 for 50ms', PUT, '> expect faults = 0']])
+  expect(warnings).toEqual(limits.map((line) => ['constant-comparison', line]))
+})
+
+test('the conflicts of a load are no failures of service', async () => {
+  const { warnings } = await runBlocks([
+    ['> load start timeout=20s', '> expect failed-ops > 0 within 30s', '> load stop', '> expect unserved-ops = 0'],
+    [PUT, '> cas a 7 8 timeout=20s', 'fail conflict', '> expect failed-ops = 1', '> expect unserved-ops = 0'],
+  ])
+  expect(warnings).toEqual([['conflicts-as-failures', '> expect failed-ops > 0 within 30s']])
+})
+
+test('health that is only predicted gets a warning, unless an operation confirms it later', async () => {
+  const cut = '> cut clients | all'
+  const { warnings } = await runBlocks([
+    [PUT, cut, '> expect unhealthy within 10s', '> heal'],
+    [PUT, cut, '> expect not healthy within 10s', '> put a 2 timeout=1s', 'fail * OR unknown *', '> heal'],
+  ])
+  expect(warnings).toEqual([['unconfirmed-health', '> expect unhealthy within 10s']])
+})
+
+test('an outage that the probe confirms needs no operation', { tags: 'deep' }, async () => {
+  const lines = ['> reset mode=dynamo nodes=3', PUT, '> kill n1 n2', '> expect unhealthy within 10s', '> recover']
+  expect((await runBlocks([lines])).warnings).toEqual([])
+})
+
 const LOSS = [PUT, '> wipe n1 as=amnesiac', '> restart n1', '> expect healthy within 20s']
 
 test('a write that was lost before a reset gets a warning, even if nothing read it', async () => {

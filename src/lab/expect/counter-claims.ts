@@ -1,0 +1,34 @@
+/** Classifies the comparisons of counters, which start from zero in each block and after `mark`. */
+import { variableValue } from '../commands/subject-reader.ts'
+import type { Expectation } from '../language/command-ast.ts'
+import { compareValues } from '../language/value-comparison.ts'
+import type { Session } from '../session.ts'
+
+export interface CounterClaim {
+  readonly counter: string
+  /** The client whose operations count; null for all. */
+  readonly client: string | null
+  /** Whether the claim fails once the counter has grown enough. */
+  readonly isUpperLimit: boolean
+  /** Whether the expectation, with its `not`, would hold for this count. */
+  holdsFor(count: number): boolean
+}
+
+/** The counters of operations that did not succeed. */
+export const FAILURE_COUNTERS: readonly string[] = ['failed-ops', 'unserved-ops', 'unknown']
+export const SUCCESS_COUNTERS: readonly string[] = ['acked', 'ended-ops']
+
+/** Returns null if the expectation is not about a counter. */
+export function counterClaimOf(session: Session, { not, claim }: Expectation): CounterClaim | null {
+  if (claim.kind !== 'comparison') return null
+  const { fact, op, operand } = claim
+  if (fact.kind !== 'count' && fact.kind !== 'application' && fact.kind !== 'acked' && fact.kind !== 'unknown') return null
+  const wanted = operand.kind === 'variable' ? variableValue(session, operand.name) : operand.kind === 'text' ? operand.text : null
+  const holdsFor = (count: number): boolean => compareValues(count, op, wanted) !== not
+  return {
+    counter: 'name' in fact ? fact.name : fact.kind,
+    client: 'client' in fact ? fact.client : null,
+    isUpperLimit: !holdsFor(Number.MAX_SAFE_INTEGER),
+    holdsFor,
+  }
+}

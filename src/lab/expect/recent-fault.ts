@@ -1,0 +1,35 @@
+/** Tells whether a claim about the time since the last `mark` holds only because the latest fault has not had its effect yet. */
+import { isWorse } from '../../cluster/health/client-outlook.ts'
+import type { CommandScope } from '../commands/command-context.ts'
+import type { Expectation } from '../language/command-ast.ts'
+import { counterClaimOf, FAILURE_COUNTERS } from './counter-claims.ts'
+import { healthStatesSinceMark } from './fact-reader.ts'
+
+/** An election follows a failure after one or two timeouts, and after one more if the vote is split. */
+const TIMEOUTS_PER_ELECTION = 3
+
+/**
+ * Returns a test of whether the effect may still come. It concerns the latest fault or repair before this call, so that chaos cannot
+ * prolong the wait.
+ */
+export function watchRecentFault(scope: CommandScope, expectation: Expectation): () => boolean {
+  const { run, session } = scope
+  const { claim, time } = expectation
+  if (claim.kind !== 'comparison' || time?.kind === 'for' || time?.steadyMs !== undefined) return () => false
+  const { health, clock } = run
+  const changedNs = clock.nowNs() - health.sinceChangeMs * 1e6
+  const isWithin = (ms: number): boolean => clock.speed > 0 && clock.nowNs() - changedNs < ms * 1e6
+  // A state enters the ribbon a second after it began.
+  if (claim.fact.kind === 'ribbon') return () => isWithin(2 * health.detectionMs) && mayRibbonWorsen(scope)
+  const counted = counterClaimOf(session, expectation)
+  if (counted?.isUpperLimit !== true) return () => false
+  if (FAILURE_COUNTERS.includes(counted.counter)) return () => run.load.running && isWithin(health.detectionMs)
+  if (counted.counter !== 'elections') return () => false
+  const electionMs = TIMEOUTS_PER_ELECTION * (run.mode.health.failureTimeoutMs?.(run.settings) ?? 0)
+  return () => session.lastElectionNs < changedNs && isWithin(Math.max(health.detectionMs, electionMs))
+}
+
+function mayRibbonWorsen(scope: CommandScope): boolean {
+  const last = healthStatesSinceMark(scope).at(-1) ?? 'healthy'
+  return scope.run.health.possibleStates.some((state) => isWorse(state, last))
+}
