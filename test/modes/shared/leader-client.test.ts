@@ -5,7 +5,7 @@ import type { Input } from '../../../src/protocol/machine.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 
 /** Runs a read against servers of which the first one asked confirms that it leads, and then refuses with `code`. */
-function serversAsked(code: string): Set<string> {
+function serversAsked(code: string, fields = {}): Set<string> {
   const client = new PrimaryClient({ id: 'c1', nodes: ['n1', 'n2', 'n3'], settings: {}, random: seededRandom('c1') })
   const operation = { id: 1, f: 'get', key: 'k', value: null, timeoutUs: 10_000_000 }
   let inputs: Input[] = [
@@ -18,7 +18,7 @@ function serversAsked(code: string): Set<string> {
     if (results.length > 0) break
     inputs = send.map(({ to, message: { request, attempt } }) => {
       const refusal = { type: 'refusal', request, attempt, definite: true, term: 1, leader: to, life: 1 }
-      const message = { ...refusal, code: asked.size === 0 ? 'other-life' : code }
+      const message = asked.size === 0 ? { ...refusal, code: 'other-life' } : { ...refusal, code, ...fields }
       asked.add(to)
       return { kind: 'message', from: to, message }
     })
@@ -29,4 +29,8 @@ function serversAsked(code: string): Set<string> {
 
 test.each(['no-lease', 'overloaded', 'handing-over'])('a client that keeps getting %s asks another server', (code) => {
   expect(serversAsked(code).size).toBe(2)
+})
+
+test('a client leaves a server that has not heard of its own appointment', () => {
+  expect(serversAsked('no-leader', { term: 0, leader: null }).size).toBe(2)
 })

@@ -26,7 +26,7 @@ const CHANGE_POLL_US = 50_000
  * definite failure into an unknown outcome.
  */
 const RETRY_CUTOFF_US = 100_000
-/** After this many refusals of one operation, the client no longer waits for a busy leader alone, and asks the other nodes too. */
+/** After this many refusals of one operation, the client no longer waits for the node that it takes for the leader, and asks the other nodes too. */
 const MAX_LEADER_REFUSALS = 8
 
 export class LeaderClient extends DisklessMachine {
@@ -290,9 +290,9 @@ export class LeaderClient extends DisklessMachine {
       return
     }
     const isFromLeader = refusal.code === 'overloaded' || refusal.code === 'handing-over' || refusal.code === 'no-lease'
-    // A leader that is cut off from its peers may have been replaced without knowing it, and would refuse this client for ever.
-    if (refusal.code === 'no-lease' || (isFromLeader && pending.refusals > MAX_LEADER_REFUSALS)) this.router.suspect(from)
     const hasNewHint = !isFromLeader && this.applyLeaderHint(from, refusal)
+    // A node that is cut off from its peers would refuse this client for ever: it may not know that it was appointed, or replaced.
+    if (refusal.code === 'no-lease' || (!hasNewHint && pending.refusals > MAX_LEADER_REFUSALS)) this.router.suspect(from)
     if (isLatest) pending.retryUs = this.nowUs + (hasNewHint && via === undefined ? 0 : this.backoffUs(pending, tookUs))
     // This late refusal answers an earlier attempt, but it names a leader other than the current target, so retry there at once.
     else if (hasNewHint && via === undefined && refusal.leader !== pending.target) pending.retryUs = this.nowUs
