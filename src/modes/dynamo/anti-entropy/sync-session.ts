@@ -245,6 +245,8 @@ class SyncSession {
     this.#ctx.call(peer, request, TIMEOUT_US, (reply) => {
       if (reply === null) return tries > 1 ? this.#call(type, body, then, tries - 1) : this.#fail('silent')
       if (reply.type === 'sync-refused') return this.#onRefused(reply.why)
+      // A node that was removed while it waited has deleted its data, and could never hand over what the reply brings.
+      if (this.#ctx.membership.isRemoved(this.#ctx.id)) return this.#fail('map')
       this.#peerIncarnation ??= reply.life
       // A restarted peer may have lost its disk, so its earlier replies say nothing about the data that it has now.
       if (reply.life !== this.#peerIncarnation) return this.#fail('restarted')

@@ -108,9 +108,9 @@ export function storeCopyOrHint(
   durable: boolean,
 ): StoredAt | null {
   const { ring } = ctx.membership
-  // Refuse the copy if this node has no ring (it left, then lost its disk), since it could never hand the copy off. Peers with a stale map
-  // may still send it copies.
-  if (ring.members.length === 0) return null
+  // Refuse the copy if this node has no ring (it left, then lost its disk) or was removed by force, since it could never hand the copy
+  // off. Peers with a stale map may still send it copies, and a read that it began as a member may still repair it.
+  if (ring.members.length === 0 || ctx.membership.isRemoved(ctx.id)) return null
   // Membership maps can differ: if this node knows that it is a replica, it stores the copy as its own even if sent as a hint.
   if (hintFor === null || hintFor === ctx.id || isReplica(ctx, key)) {
     return { stream: 'log', position: ctx.copies.merge(key, copy, cause, durable) }

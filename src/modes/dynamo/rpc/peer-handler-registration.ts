@@ -4,13 +4,13 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
 
 /**
- * Registers a handler that stores data from a peer. The request is dropped if the sender was removed by force, or if this node has
+ * Registers a handler that stores data from a peer. The request is dropped if either node was removed by force, or if this node has
  * completed its leave and may exit at any moment. Instead of replying, this node then gossips with the sender to update its membership map.
  */
 export function servePeerWrites(ctx: NodeContext, type: string, handler: (body: MessageBody, reply: Respond) => void): void {
   servePeers(ctx, type, (from, body, reply) => {
     const hasLeft = ctx.membership.departure?.done === true
-    if (!hasLeft && !ctx.membership.isRemoved(from)) return handler(body, reply)
+    if (!hasLeft && !ctx.membership.isRemoved(from) && !ctx.membership.isRemoved(ctx.id)) return handler(body, reply)
     ctx.drop(hasLeft ? 'has-left' : 'removed-node')
     ctx.membership.reconcileWith(from)
   })

@@ -209,6 +209,21 @@ describe('remove', () => {
     expect(cluster.answerTo(joined)).toMatchObject({ type: 'changed', node: 'n3' })
   })
 
+  it.each([
+    { type: 'replicate', key: 'k', copy: copyOf('n1', 1, 'k'), home: 'n2', durable: true, cause: 'replicate', map: null },
+    { type: 'handoff', items: [['k', copyOf('n1', 1, 'k')]] },
+    { type: 'adopt-hint', hints: [{ home: 'n2', sinceMs: 0, item: ['k', copyOf('n1', 1, 'k')] }] },
+  ])('leaves the node unable to acknowledge a $type from a peer with an old map, as it could never hand the write over', (request) => {
+    const cluster = filled()
+    cluster.send('n1', { type: 'remove', node: 'n3' })
+    cluster.eventually('n3 knows', () => cluster.kernel('n3').membership.isRemoved('n3'))
+    const replies: unknown[] = []
+    cluster.inside('n1', (n1) => n1.call('n3', request, 1_000_000, (reply) => replies.push(reply)))
+    cluster.eventually('the call ends', () => replies.length > 0)
+    expect(replies).toEqual([null])
+    expect([cluster.kernel('n3').copies.size, cluster.kernel('n3').hints.count()]).toEqual([0, 0])
+  })
+
   it('is undone by a join that carries the known history, even if neither the node nor its seed knows of the removal', () => {
     const cluster = filled()
     cluster.powercut('n4')
