@@ -62,11 +62,10 @@ export const labContext: LabContext = { modes: [...modes.values()], checkers: [.
 /** Like `readLabs`, but also loads the protocol files that the labs name, which runs their code. */
 export async function loadLabs(selection: LabSelection): Promise<readonly LabSource[]> {
   const protocols = new LabProtocols(selection.mode)
-  const context = { ...labContext, appSettings: selection.appSettings }
   const files: ParsedFile[] = []
   const warnings: LabWarning[] = []
   for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection, (warning) => warnings.push(warning))))
-    if (selectsFile(selection, read.file)) files.push({ ...read, ...(await protocols.parseLab(read.text, read.file, context)) })
+    if (selectsFile(selection, read.file)) files.push({ ...read, ...(await parseForSelection(read, selection, protocols)) })
   const labs = await configureLabs(selectLabs(files, selection, warnings), selection, protocols)
   const builtIn = selection.mode === undefined ? undefined : labs.find((lab) => !lab.protocols?.some(({ source }) => source !== undefined))
   if (builtIn !== undefined)
@@ -83,6 +82,19 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
   return labs
 }
 
+/** A lab may be valid only in the command line's configurations, as `kill n7` is with `--nodes 7`. */
+async function parseForSelection(
+  { text, file }: LabFile,
+  selection: LabSelection,
+  loader: LabProtocols,
+): Promise<Omit<ParsedFile, keyof LabFile>> {
+  const context = { ...labContext, appSettings: selection.appSettings }
+  const asWritten = await loader.parseLab(text, file, context)
+  const overrides = overridesFor(selection, file)
+  if (asWritten.parsed.ok || overrides === undefined || selection.update === true) return asWritten
+  return loader.parseLab(text, file, { ...context, overrides })
+}
+
 /** Parses the selected labs again with the command line's configurations, which need not fit the labs that are left out. */
 async function configureLabs(labs: readonly LabSource[], selection: LabSelection, loader: LabProtocols): Promise<readonly LabSource[]> {
   if (selection.overrides === undefined && filterFlagsOf(selection).length === 0) return labs
@@ -93,7 +105,7 @@ async function configureLabs(labs: readonly LabSource[], selection: LabSelection
     const { parsed, protocols } = await loader.parseLab(text, file, {
       ...labContext,
       appSettings: selection.appSettings,
-      overrides: selection.overrides ?? failedConfigurations(selection, file),
+      overrides: overridesFor(selection, file),
       selects: (name) => selectsRun(selection, file, lab.title, name),
     })
     if (!parsed.ok) problems.push(...parsed.problems.map(describeLabProblem))
@@ -110,8 +122,9 @@ function runNamesOf({ runs }: LabText): readonly string[] {
   return runs.map(({ mode, configuration }) => configuration?.name ?? mode)
 }
 
-/** Restores the configurations that failed, which may have come from an earlier command line. */
-function failedConfigurations({ failed = [] }: LabSelection, file: string): LabContext['overrides'] {
+/** Without overrides of its own, `--failed` restores the configurations that failed, which may have come from an earlier command line. */
+function overridesFor({ overrides, failed = [] }: LabSelection, file: string): LabContext['overrides'] {
+  if (overrides !== undefined) return overrides
   const parsed = parseMatrix(failed.flatMap((test) => (test.file === resolve(file) ? (test.configuration ?? []) : [])).join(';'))
   return parsed.ok ? { matrix: parsed.value } : undefined
 }
