@@ -128,6 +128,11 @@ export function completeSettings(
   })
 }
 
+/** Returns the names of the settings that the last preset among `given` stands for. */
+export function presetSettingNames(mode: Mode, given: readonly SettingChange[]): readonly string[] {
+  return Object.keys(mode.presets[given.findLast(({ name }) => name === 'preset')?.value ?? ''] ?? {})
+}
+
 /**
  * Returns why a combination of settings, each valid alone, cannot start a cluster; null if it can. `values` comes from `completeSettings`.
  */

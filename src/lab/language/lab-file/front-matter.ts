@@ -10,7 +10,7 @@ import { durationLimitError, parseDuration } from '../../../util/units.ts'
 import type { SettingChange } from '../command-ast.ts'
 import type { ProtocolLookup } from '../parse-context.ts'
 import { reject, tryParse } from '../parser/parse-errors.ts'
-import { allSettings, checkSetting, completeSettings, findSettingsConflict, requireMode } from '../setting-parser.ts'
+import { allSettings, checkSetting, completeSettings, findSettingsConflict, presetSettingNames, requireMode } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
 import { normalizeFrontMatter } from './front-matter-normalizer.ts'
 import { type Configuration, MATRIX_EXAMPLE, parseMatrix } from './matrix.ts'
@@ -276,7 +276,7 @@ function runOf(
 ): FrontMatter['runs'][number] {
   const { mode, configuration } = run
   const settings = allSettings(mode, modes).filter(({ name }) => name !== 'mode')
-  const given: SettingChange[] = []
+  let given: SettingChange[] = []
   const addSetting = (entry: Entry): void => {
     if (entry.key !== 'app' || mode.driver === undefined) addValue(entry, scalarText(entry.node))
     else for (const { value, ...place } of appEntries(entry, lineAt, report)) addValue(place, value)
@@ -293,6 +293,9 @@ function runOf(
     report(modeSection.line, `the field "${mode.name}" must list settings of that mode, as in {NAME: VALUE}`)
   if (modeSection !== undefined && isMap(modeSection.node)) for (const entry of entriesOf(modeSection.node, lineAt)) addSetting(entry)
   if (mode.driver !== undefined) given.push(...appSettings.filter(({ name }) => settings.some((setting) => setting.name === name)))
+  // A single setting outranks a preset, so the lab's own values must go for the configuration's preset to take effect.
+  const ofPreset = presetSettingNames(mode, configuration?.settings ?? [])
+  given = given.filter(({ name }) => !ofPreset.includes(name))
   const names = settings.map(({ name }) => name)
   for (const { name, value } of configuration?.settings ?? []) {
     const owner = modes.find((other) => other.settings.some((setting) => setting.name === name))
