@@ -6,7 +6,7 @@ import type { Readable, Writable } from 'node:stream'
 import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { WATCHER_PID } from '../flags/watch-flag.ts'
-import { MESSAGE_FD, type RunMessage, SCOPE_FD, type Scope } from './messages.ts'
+import { MESSAGE_FD, REQUEST_FD, type RunMessage, type RunRequest } from './messages.ts'
 
 /** How long a run may take to close its cluster before it is killed. Its watchdog then ends the nodes. */
 const STOP_LIMIT_MS = 5_000
@@ -17,15 +17,15 @@ export interface RunProcess {
   stop(): Promise<void>
 }
 
-export function startRun(argv: readonly string[], scope: Scope, onMessage: (message: RunMessage) => void): RunProcess {
+export function startRun(argv: readonly string[], request: RunRequest, onMessage: (message: RunMessage) => void): RunProcess {
   // The script's path stays as it was typed, because the commands that a run suggests depend on it.
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1, 2), ...argv], {
     env: { ...process.env, [WATCHER_PID]: String(process.pid) },
     stdio: ['inherit', 'inherit', 'inherit', 'pipe', 'pipe'],
   })
-  // A run that is stopped early may not read its scope, or may leave half a message.
-  const scopePipe = child.stdio[SCOPE_FD] as Writable
-  scopePipe.on('error', () => {}).end(JSON.stringify(scope))
+  // A run that is stopped early may not read its request, or may leave half a message.
+  const requestPipe = child.stdio[REQUEST_FD] as Writable
+  requestPipe.on('error', () => {}).end(JSON.stringify(request))
   createInterface({ input: child.stdio[MESSAGE_FD] as Readable }).on('line', (line) => {
     const message: RunMessage | undefined = attempt(() => JSON.parse(line))
     if (message !== undefined) onMessage(message)

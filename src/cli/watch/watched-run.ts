@@ -1,6 +1,8 @@
 /** The part of `--watch` in the process of one run. It reports the files that the command reads, and narrows it to the affected tests. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import type { SeededTest } from '../../lab/suites/failed-tests.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent } from '../../report/result.ts'
 import { attempt } from '../../util/attempt.ts'
@@ -10,7 +12,7 @@ import { noteInputFile, onInputFile } from '../../util/io/input-files.ts'
 import type { CliContext } from '../context.ts'
 import { WATCHER_PID } from '../flags/watch-flag.ts'
 import type { CliModules } from '../lazy-modules.ts'
-import { MESSAGE_FD, type RunMessage, SCOPE_FD, type Scope } from './messages.ts'
+import { MESSAGE_FD, REQUEST_FD, type RunMessage, type RunRequest } from './messages.ts'
 import { affectedTests, dependenciesOf } from './test-dependencies.ts'
 import { stampOf } from './watched-files.ts'
 
@@ -21,7 +23,7 @@ export function connectToWatcher(context: CliContext): CliContext {
   exitWithParent(Number(context.env[WATCHER_PID]))
   // A lab may start this program again, and that process has no watcher.
   delete process.env[WATCHER_PID]
-  const scope: Scope = JSON.parse(readFileSync(SCOPE_FD, 'utf8'))
+  const request: RunRequest = JSON.parse(readFileSync(REQUEST_FD, 'utf8'))
   context.stdoutClosed.addEventListener('abort', () => send({ type: 'output-closed' }))
   const reported = new Set<string>()
   onInputFile((given) => {
@@ -32,7 +34,7 @@ export function connectToWatcher(context: CliContext): CliContext {
   return {
     ...context,
     watcher: { reportBadFlags: () => send({ type: 'bad-flags' }) },
-    modules: { ...context.modules, runLabs: withinScope(context.modules.runLabs, scope) },
+    modules: { ...context.modules, runLabs: withinScope(context.modules.runLabs, request) },
   }
 }
 
@@ -41,7 +43,7 @@ function send(message: RunMessage): void {
   attempt(() => writeFileSync(MESSAGE_FD, `${JSON.stringify(message)}\n`))
 }
 
-function withinScope(runLabs: CliModules['runLabs'], scope: Scope): CliModules['runLabs'] {
+function withinScope(runLabs: CliModules['runLabs'], { scope, failures }: RunRequest): CliModules['runLabs'] {
   return async (request, report, signal) => {
     const { loadTests } = await import('../../lab/suites/test-loader.ts')
     const tests = dependenciesOf(await loadTests({ ...request, warn: () => {} }))
@@ -56,7 +58,13 @@ function withinScope(runLabs: CliModules['runLabs'], scope: Scope): CliModules['
       report(event)
       if (request.update && event.type === 'suite-end') for (const path of paths) beforeUpdate.set(path, stampOf(path))
     }
-    const run = await runLabs(paths.length === tests.length ? request : { ...request, paths, tags: [] }, onEvent, signal)
+    const onFailures = (remaining: readonly SeededTest[]): void => {
+      // A run that is stopped for a restart has not failed with its seed.
+      if (!signal.aborted)
+        send({ type: 'failures', planned: paths, failures: remaining.map((test) => ({ ...test, file: resolve(test.file) })) })
+    }
+    const narrowed = paths.length === tests.length ? request : { ...request, paths, tags: [] }
+    const run = await runLabs({ ...narrowed, earlierFailures: failures, onFailures }, onEvent, signal)
     for (const [path, before] of beforeUpdate) {
       const stamp = stampOf(path)
       if (stamp !== before) send({ type: 'rewrote', path, stamp })

@@ -1,7 +1,9 @@
 /** `run --watch` and `sim --watch`: repeats the command when its files change. This process runs none of the user's code. */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command } from 'commander'
 import { resolveLabPath } from '../../lab/suites/bundled-labs.ts'
+import type { SeededTest } from '../../lab/suites/failed-tests.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { exitCodeLabel } from '../../report/exit-codes.ts'
 import { exit, SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
@@ -45,6 +47,8 @@ class Watcher {
   #requested: Scope | null = null
   /** The tests whose latest result is not a pass. */
   #failed: readonly string[] = []
+  /** The seeds of those tests, for each mode or configuration. */
+  #failures: readonly SeededTest[] = []
   #lastCode: number | null = null
   /** Setting this ends the watch. */
   #exitCode: number | null = null
@@ -101,7 +105,7 @@ class Watcher {
 
   #start(): void {
     if (this.#due === 'all') this.#files.reset()
-    const run = startRun(this.#argv, this.#due, (message) => this.#receive(message))
+    const run = startRun(this.#argv, { scope: this.#due, failures: this.#failures }, (message) => this.#receive(message))
     this.#run = run
     run.ended.then((code) => this.#run === run && this.#finish(code))
   }
@@ -126,6 +130,9 @@ class Watcher {
         this.#due = message.planned.filter((file) => !message.ran.includes(file))
         break
       }
+      case 'failures':
+        this.#failures = [...this.#failures.filter(({ file }) => !message.planned.includes(file)), ...message.failures]
+        break
       case 'bad-flags':
         // After the first run, the cause may be an edit that removed a setting.
         if (this.#lastCode === null) this.#end(exit.usage)

@@ -1,12 +1,16 @@
 /** Stores what did not pass in the last `splitbrain run`, for `run --failed`. */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
+import { exitOfSuite } from '../../report/exit-codes.ts'
+import type { SuiteResult } from '../../report/result.ts'
 import { runName } from '../../report/run-name.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { parseJsonObject } from '../../util/io/json-lines.ts'
 import { makeLabDataFolder } from '../../util/io/lab-data-folder.ts'
 import { fields, list, optional, text } from '../../util/schema.ts'
+import { parseSeed } from '../../util/seed-range.ts'
 import { UsageError } from '../usage-error.ts'
 
 /** One lab or schedule in one configuration. */
@@ -16,19 +20,45 @@ export interface TestId {
   readonly configuration?: string | undefined
 }
 
-const isTestList = list(fields<TestId>({ file: text, mode: text, configuration: optional(text) }))
+export interface SeededTest extends TestId {
+  /** The seeds to run with. If there are none, as in the records of earlier versions, a lab takes its own seed or draws one. */
+  readonly seeds?: readonly string[] | undefined
+  /** The seed that the lab's file fixes, if any. */
+  readonly labSeed?: string | undefined
+}
+
+const isSeed = (value: unknown): boolean => typeof value === 'string' && parseSeed(value) !== null
+const isTestList = list(
+  fields<SeededTest>({ file: text, mode: text, configuration: optional(text), seeds: optional(list(isSeed)), labSeed: optional(text) }),
+)
 
 export function isSameTest(a: TestId, b: TestId): boolean {
   return runName(a) === runName(b) && resolve(a.file) === resolve(b.file)
 }
 
+/** Returns the seeds with which a test failed. They no longer apply once the user has written another seed into the lab. */
+export function failedSeedsOf(test: SeededTest, failures: readonly SeededTest[]): readonly string[] {
+  return failures.find((failure) => isSameTest(failure, test) && failure.labSeed === test.labSeed)?.seeds ?? []
+}
+
+/** Returns the tests that have not passed, each with its seeds that failed or did not run, as after `--bail`. */
+export function failuresOf(planned: readonly SeededTest[], suites: readonly SuiteResult[]): readonly SeededTest[] {
+  return planned.flatMap((test) => {
+    const rounds = suites.filter((suite) => isSameTest(suite, test))
+    const failed = rounds.filter((suite) => exitOfSuite(suite) !== 0).map(({ seed }) => seed)
+    const untried = (test.seeds ?? []).filter((seed) => !rounds.some((suite) => Number(suite.seed) === Number(seed)))
+    const seeds = [...new Set([...failed, ...untried])]
+    return rounds.length > 0 && seeds.length === 0 ? [] : [{ ...test, seeds }]
+  })
+}
+
 /** Returns the tests with absolute paths. Throws a UsageError if there are none, because an empty selection is no pass. */
-export function readFailedTests(baseDir = '.'): readonly TestId[] {
+export function readFailedTests(baseDir = '.'): readonly SeededTest[] {
   const file = recordIn(baseDir)
   if (!existsSync(file)) throw new UsageError('nothing to run: no earlier run is recorded in this folder. Run the labs without --failed')
   const failed = parseJsonObject(readFileSync(file, 'utf8'))?.failed
   if (!isTestList(failed)) throw new UsageError(`${file} is damaged. Run the labs without --failed`)
-  const tests = (failed as TestId[]).map((test) => ({ ...test, file: resolve(baseDir, test.file) }))
+  const tests = (failed as SeededTest[]).map((test) => ({ ...test, file: resolve(baseDir, test.file) }))
   if (tests.length === 0) throw new UsageError('nothing to run: no lab failed in the last run')
   const existing = tests.filter((test) => existsSync(test.file))
   if (existing.length === 0) throw new UsageError('nothing to run: the labs that failed last time are gone, or came from standard input')
@@ -36,7 +66,7 @@ export function readFailedTests(baseDir = '.'): readonly TestId[] {
 }
 
 /** Returns a warning if an outdated record stays. A missing record needs none, since `--failed` reports it. */
-export function writeFailedTests(tests: readonly TestId[], baseDir = '.'): string | null {
+export function writeFailedTests(tests: readonly SeededTest[], baseDir = '.'): string | null {
   const file = recordIn(baseDir)
   try {
     const failed = tests.map((test) => ({ ...test, file: relative(baseDir, test.file) }))

@@ -17,7 +17,7 @@ import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
 import { editTextFile } from './encoding-aware-file.ts'
-import { isSameTest, type TestId, writeFailedTests } from './failed-tests.ts'
+import { failedSeedsOf, failuresOf, isSameTest, type SeededTest, writeFailedTests } from './failed-tests.ts'
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import { pathKindOf } from './markdown-files.ts'
 import { writeSuiteResult } from './result-files.ts'
@@ -54,6 +54,10 @@ export interface RunLabsRequest extends LabSelection {
   readonly verbose?: boolean
   /** Whether to store what did not pass, for `--failed`. */
   readonly recordsFailures?: boolean
+  /** A test among these runs with the seeds that failed, unless `seed` is given. Default: `failed`. */
+  readonly earlierFailures?: readonly SeededTest[]
+  /** Receives what has not passed, before the first test and after the last. */
+  readonly onFailures?: (failures: readonly SeededTest[]) => void
 }
 
 /** How often `--until-fail` repeats the labs at most, unless `--repeat` is given. */
@@ -64,8 +68,12 @@ interface LabInMode {
   readonly labRun: LabRun
 }
 
-type SuiteTask = (LabInMode | { readonly schedule: LoadedSchedule }) & {
+type Subject = LabInMode | { readonly schedule: LoadedSchedule }
+
+type SuiteTask = Subject & {
   readonly round: number
+  /** Overrides the lab's seed. */
+  readonly seed: string | null
   /** The total number of lab executions (one per lab, mode and repeat); null if they continue until a failure. */
   readonly of: number | null
 }
@@ -107,23 +115,29 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
   }
 }
 
-/** A test that never started, as after `--bail`, has not passed either. Returns a warning if the record cannot be replaced. */
+/** Returns a warning if the record cannot be replaced. */
 function recordFailures(
   tests: readonly (LabSource | LoadedSchedule)[],
   suites: readonly SuiteResult[],
   request: RunLabsRequest,
 ): string | null {
   if (request.recordsFailures !== true) return null
-  const planned = tests.flatMap<TestId>((test) =>
-    'lab' in test
-      ? test.lab.runs.map(({ mode, configuration }) => ({ file: test.file, mode, configuration: configuration?.name }))
-      : { file: test.file, mode: test.mode.name },
-  )
-  const failed = (request.failed ?? planned).filter((test) => {
-    const rounds = suites.filter((suite) => isSameTest(suite, test))
-    return rounds.length === 0 || rounds.some((suite) => exitOfSuite(suite) !== 0)
-  })
-  return writeFailedTests(failed, request.baseDir)
+  const planned = subjectsOf(tests).map((subject) => withSeeds(subject, request))
+  const failures = failuresOf(planned, suites)
+  request.onFailures?.(failures)
+  const unselected = (request.failed ?? []).filter((test) => !planned.some((other) => isSameTest(other, test)))
+  return writeFailedTests([...failures, ...unselected], request.baseDir)
+}
+
+function subjectsOf(tests: readonly (LabSource | LoadedSchedule)[]): readonly Subject[] {
+  return tests.flatMap<Subject>((test) => ('lab' in test ? test.lab.runs.map((labRun) => ({ source: test, labRun })) : { schedule: test }))
+}
+
+function withSeeds(subject: Subject, { seed, failed = [], earlierFailures = failed }: RunLabsRequest): SeededTest {
+  if ('schedule' in subject) return { file: subject.schedule.file, mode: subject.schedule.mode.name }
+  const { source, labRun } = subject
+  const test = { file: source.file, mode: labRun.mode, configuration: labRun.configuration?.name, labSeed: labRun.seed ?? undefined }
+  return { ...test, seeds: seed === null ? failedSeedsOf(test, earlierFailures) : [seed] }
 }
 
 export function runLabFile(
@@ -187,14 +201,17 @@ function hasAllAnswers({ file, lab }: LabSource, suites: readonly SuiteResult[])
   )
 }
 
+/** A test has at least one round for each of its seeds, and further rounds repeat them in turn. */
 function* allTasks(tests: readonly (LabSource | LoadedSchedule)[], request: RunLabsRequest): Generator<SuiteTask, undefined> {
   const untilOneFails = request.untilFail && request.repeat <= 1
-  const rounds = untilOneFails ? MAX_ROUNDS : request.repeat
-  const suites = tests.flatMap<LabInMode | { schedule: LoadedSchedule }>((test) =>
-    'lab' in test ? test.lab.runs.map((labRun) => ({ source: test, labRun })) : { schedule: test },
-  )
-  const of = untilOneFails ? null : rounds * suites.length
-  for (let round = 1; round <= rounds; round++) for (const suite of suites) yield { ...suite, round, of }
+  const suites = subjectsOf(tests).map((subject) => {
+    const { seeds = [] } = withSeeds(subject, request)
+    return { subject, seeds, rounds: Math.max(seeds.length, untilOneFails ? MAX_ROUNDS : request.repeat) }
+  })
+  const of = untilOneFails ? null : suites.reduce((sum, { rounds }) => sum + rounds, 0)
+  for (let round = 1; suites.some(({ rounds }) => round <= rounds); round++)
+    for (const { subject, seeds, rounds } of suites)
+      if (round <= rounds) yield { ...subject, round, of, seed: seeds[(round - 1) % seeds.length] ?? null }
   return undefined
 }
 
@@ -214,7 +231,7 @@ async function runTask(
   const outcome = await runSuite({
     source,
     labRun,
-    run: { ...runOptionsForLab(task, request), files: [...(request.within ?? []), resolve(source.file)] },
+    run: { ...runOptionsForLab(task, { ...request, seed: task.seed }), files: [...(request.within ?? []), resolve(source.file)] },
     round,
     answers: request.update ? 'rewrite' : 'compare',
     strict: request.strict,

@@ -2,7 +2,7 @@
 import { isAbsolute, normalize, resolve } from 'node:path'
 import { runName } from '../../report/run-name.ts'
 import { globMatches } from '../../util/glob.ts'
-import type { TestId } from './failed-tests.ts'
+import type { SeededTest } from './failed-tests.ts'
 
 export interface TestFilter {
   /** Globs for the files and folders to leave out. */
@@ -10,7 +10,7 @@ export interface TestFilter {
   /** Must match a part of `FILE TITLE [CONFIGURATION]`. */
   readonly namePattern?: RegExp | undefined
   /** Selects only these tests. Their paths are absolute. */
-  readonly failed?: readonly TestId[] | undefined
+  readonly failed?: readonly SeededTest[] | undefined
 }
 
 /** A file that is not selected is not parsed, so its errors do not stop the run. */

@@ -95,6 +95,23 @@ test('run repeats only the affected labs, and remembers the failures of others',
   expect(run.reruns()).toEqual(['more/new.md', 'lib/place.ts', 'more/new.md'])
 })
 
+test('a lab keeps the seed that failed until it passes', DEEP, async () => {
+  const dir = papers({ 'a.md': reading('Bergen') })
+  const run = watch('run -w a.md --json out.json', dir)
+  const seeds = []
+  for (const [status, next] of [
+    ['failed', 'Turku'],
+    ['failed', 'Oslo'],
+    ['passed', 'Bergen'],
+    ['failed', 'Bergen'],
+  ]) {
+    await run.ends(status)
+    seeds.push(JSON.parse(readFileSync(join(dir, 'out.json'), 'utf8')).suites[0].seed)
+    run.save('a.md', reading(next))
+  }
+  expect(seeds.map((seed) => seed === seeds[0])).toEqual([true, true, true, false])
+})
+
 test('the files that a run writes start no further run', DEEP, async () => {
   const cwd = papers({ 'a.md': reading('Bergen') })
   const run = watch('run -w . --update --json out.json --report report', cwd)
