@@ -1,8 +1,10 @@
 /** `splitbrain run PATHS…`: runs lab files non-interactively, for scripts and CI. */
+
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
+import { shortLabPath } from '../../lab/suites/bundled-labs.ts'
 import { readFailedTests } from '../../lab/suites/failed-tests.ts'
 import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -46,7 +48,7 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
       request,
       (event) => {
         if (event.type === 'suite-end') progress.done(suiteName(event.result))
-        printLines(humanOutput, fitToTerminal(context, progressLines(withFolderFlag(event, request), request.jobs)))
+        printLines(humanOutput, fitToTerminal(context, progressLines(forTerminal(event, request), request.jobs)))
         if (event.type === 'suite-start') progress.begin(suiteName(event), event.of)
         if (event.type === 'suite-end') pages?.add(event.result)
       },
@@ -57,7 +59,9 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
   if (run.suites.length === 0 && flags.shard === undefined) throw new UsageError(noLabsMessage(request))
   printLines(
     humanOutput,
-    run.suites.length === 0 ? ['nothing to run: the part that --shard selects contains no labs'] : formatVerdictTable(run),
+    run.suites.length === 0
+      ? ['nothing to run: the part that --shard selects contains no labs']
+      : formatVerdictTable({ ...run, suites: run.suites.map(withShortPath) }),
   )
   // Write the reports before the slow HTML pages: a caller that sent a stop signal may not wait for the pages.
   const reportsCode = writeReports(context, run, outputs)
@@ -67,19 +71,25 @@ export async function runCommand(baseContext: CliContext, paths: readonly string
 }
 
 /**
- * Appends `--mode`, `--bin` and `--folder` to the command that reproduces a run. Only terminal output gets them, because the folder's path is
- * specific to this machine.
+ * Shortens a bundled lab's path, and appends `--mode`, `--bin` and `--folder` to the command that reproduces a run. Only terminal output
+ * gets these flags, because the folder's path is specific to this machine.
  */
-function withFolderFlag(event: RunEvent, { baseDir, mode, bin }: RunLabsRequest): RunEvent {
+function forTerminal(event: RunEvent, { baseDir, mode, bin }: RunLabsRequest): RunEvent {
+  if (event.type === 'suite-start' || event.type === 'command') return withShortPath(event)
   if (event.type !== 'suite-end') return event
   const modeFlag = mode === undefined ? '' : ` --mode ${shellQuote(mode)}`
   const binFlag = bin === undefined ? '' : ` --bin ${shellQuote(bin)}`
   const reproduce = `${event.result.reproduce}${modeFlag}${binFlag}${folderFlagFor(baseDir ?? null)}`
-  return { ...event, result: { ...event.result, reproduce } }
+  return { ...event, result: { ...withShortPath(event.result), reproduce } }
+}
+
+/** The place of a failed command keeps the whole path, so that an editor can open it. */
+function withShortPath<Lab extends { readonly file: string }>(lab: Lab): Lab {
+  return { ...lab, file: shortLabPath(lab.file) }
 }
 
 function suiteName(suite: Pick<SuiteResult, 'file' | 'mode' | 'configuration'>): string {
-  return `${suite.file} [${runName(suite)}]`
+  return `${shortLabPath(suite.file)} [${runName(suite)}]`
 }
 
 async function toRequest(context: CliContext, paths: readonly string[], flags: RunFlags): Promise<RunLabsRequest> {

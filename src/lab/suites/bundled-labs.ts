@@ -1,6 +1,6 @@
 /** Resolves the names of the labs bundled with the package, from any working directory. */
 import { existsSync, readdirSync, realpathSync } from 'node:fs'
-import { join, relative, resolve } from 'node:path'
+import { isAbsolute, join, relative, resolve } from 'node:path'
 import { packagePath } from '../../package.ts'
 import { movedLessons } from './lesson-index.ts'
 
@@ -23,6 +23,12 @@ export function suiteHint(path: string): string {
 export function bundledLabName(file: string): string | null {
   const name = relative(labsFolder(), file)
   return name.startsWith('../') ? null : name.replace(/\.md$/, '')
+}
+
+/** Returns the name that `run` accepts for a bundled lab whose path is absolute, as it is in npm's cache. Any other path stays as it is. */
+export function shortLabPath(file: string): string {
+  const name = isAbsolute(file) ? relative(packagePath('.'), file) : ''
+  return /^(?:labs|failovers)\//.test(name) ? name.replace(/^labs\/|\.md$/g, '') : file
 }
 
 /** Returns `path` if it exists; otherwise the bundled lab or topic folder of that name, even if it has since been renamed. */

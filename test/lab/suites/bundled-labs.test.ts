@@ -6,7 +6,7 @@ import { initialSteps } from '../../../src/course/lessons/player/reducer.ts'
 import { whyConstant } from '../../../src/lab/exercised/constant-comparison.ts'
 import { withNestedCommands } from '../../../src/lab/language/command-ast-queries.ts'
 import type { LabStep } from '../../../src/lab/language/lab-file/lab-file-types.ts'
-import { bundledLabName, labsFolder, resolveLabPath } from '../../../src/lab/suites/bundled-labs.ts'
+import { bundledLabName, labsFolder, resolveLabPath, shortLabPath } from '../../../src/lab/suites/bundled-labs.ts'
 import { loadLabs, readLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { groupSteps } from '../../../src/tui/lesson/block-rows.ts'
@@ -30,6 +30,11 @@ test('a path in the working directory takes precedence, and a missing lab is rep
   expect(resolveLabPath('package.json')).toBe('package.json')
   expect(resolveLabPath(join('labs', 'smoke'))).toBe(join(labsFolder(), 'smoke.md'))
   expect(() => readLabs({ paths: ['no-such-lab'], stdin: null, tags: [] })).toThrow('there is no no-such-lab')
+})
+
+test('the absolute path of a bundled lab is shortened to its name', () => {
+  const files = [`${labsFolder()}/dynamo/cap.md`, 'labs/smoke.md', '/home/ada/labs/smoke.md']
+  expect(files.map(shortLabPath)).toEqual(['dynamo/cap', 'labs/smoke.md', '/home/ada/labs/smoke.md'])
 })
 
 test('the syllabus lists every lab, with its title and how long it takes', () => {
