@@ -1,21 +1,20 @@
 /** Builds the table that compares the configurations of a lab: one row each, with its verdict, availability and latency. */
 
 import { groupBy } from '../util/group-by.ts'
-import type { SuiteResult } from './result.ts'
+import { minSamplesFor } from '../util/percentile.ts'
+import { formatReportDuration } from './formats/reporter-phrases.ts'
+import type { NamedVerdict, RequestSummary, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
 import type { Table, TableLayout } from './table.ts'
 import { resultCell, verdictsOf } from './verdict-table.ts'
 
-const COLUMNS = ['configuration', 'result', 'verdict', 'availability', 'p50', 'p99']
+const COLUMNS = ['configuration', 'result', 'verdict', 'availability', 'p50', 'p99', 'served']
 const NOT_MEASURED = '–'
 
 /** Returns a table for each lab that ran with a matrix or with settings from the command line. */
 export function comparisonTables(all: readonly SuiteResult[], layout: TableLayout): readonly Table[] {
-  const suites = all.filter(({ configuration }) => configuration !== undefined)
-  const notes = ['Availability counts the requests that were served; p50 and p99 cover only those.']
-  if (suites.some(({ earlier }) => earlier !== undefined)) notes.push('The figures start at the last reset.')
-  if (suites.some(({ round }) => round > 1)) notes.push('Verdict and latency are those of the worst round.')
-  if (suites.some(hasEndedEarly)) notes.push('* The lab ended early, so these figures cover only a part of it.')
+  const suites = all.filter(({ configuration }) => configuration !== undefined).map(withHistoryVerdicts)
+  const notes = notesOf(suites)
   return [...groupBy(suites, ({ file }) => file)].map(([file, own]) => ({
     kind: 'comparison',
     title: layout === 'text' ? file : (own[0]?.title ?? file),
@@ -26,23 +25,53 @@ export function comparisonTables(all: readonly SuiteResult[], layout: TableLayou
   }))
 }
 
+function notesOf(suites: readonly SuiteResult[]): readonly string[] {
+  const notes = [
+    'Availability is the share of time in which clients were served within a second.',
+    `p50 and p99 cover the served requests, and need ${minSamplesFor(0.5)} and ${minSamplesFor(0.99)} of them.`,
+  ]
+  if (suites.some(({ earlier }) => earlier !== undefined)) notes.push('The verdict and the figures start at the last reset.')
+  if (suites.some(({ round }) => round > 1)) notes.push('Verdict and latency are those of the worst round.')
+  if (suites.some(({ configurationChanges }) => configurationChanges !== undefined))
+    notes.push('changed: the lab used this value in place of the configured one.')
+  if (suites.some(lacksServiceTime)) notes.push('A result of an earlier version has no availability. Run its lab again.')
+  if (suites.some(hasEndedEarly)) notes.push('* The lab ended early, so these figures cover only a part of it.')
+  return notes
+}
+
 /** Every row names the same checks: linearizability, and each check that is not valid in some configuration. */
 function rowsOf(suites: readonly SuiteResult[]): readonly (readonly string[])[] {
   const verdicts = suites.flatMap((suite) => [...verdictsOf(suite)])
   const checks = [...new Set(verdicts.filter(([name, verdict]) => name === 'linearizable' || verdict !== 'valid').map(([name]) => name))]
   return [...groupBy(suites, runName)].map(([name, rounds]) => [
-    name,
+    nameCell(name, rounds),
     resultCell(rounds),
     verdictCell(rounds, checks),
-    availabilityCell(rounds),
-    latencyCell(rounds.flatMap(({ requests }) => requests?.p50Ms ?? [])),
-    latencyCell(rounds.flatMap(({ requests }) => requests?.p99Ms ?? [])),
+    `${availabilityCell(rounds)}${rounds.some(hasEndedEarly) ? '*' : ''}`,
+    latencyCell(rounds, 'p50Ms', 0.5),
+    latencyCell(rounds, 'p99Ms', 0.99),
+    sumOf(rounds, 'total') === 0 ? NOT_MEASURED : `${sumOf(rounds, 'served')}/${sumOf(rounds, 'total')}`,
   ])
 }
 
+/** Without verdicts on the whole history, a check during the lab counts only if it found a violation on the row's own cluster. */
+function withHistoryVerdicts(suite: SuiteResult): SuiteResult {
+  const { verdicts, historyVerdicts, earlier } = suite
+  if (historyVerdicts !== undefined) return suite
+  const certain = verdicts.map(
+    (one): NamedVerdict => (one.verdict === 'invalid' && earlier === undefined ? one : { ...one, verdict: 'unknown' }),
+  )
+  return { ...suite, historyVerdicts: [...certain, ...suite.checks] }
+}
+
+function nameCell(name: string, rounds: readonly SuiteResult[]): string {
+  const changes = [...new Set(rounds.flatMap(({ configurationChanges = [] }) => configurationChanges))]
+  return changes.length === 0 ? name : `${name} (changed: ${changes.join(' ')})`
+}
+
 function verdictCell(rounds: readonly SuiteResult[], checks: readonly string[]): string {
+  if (checks.length === 0) return rounds.every(({ historyVerdicts = [] }) => historyVerdicts.length > 0) ? 'valid' : 'unknown'
   const verdicts = rounds.map(verdictsOf)
-  if (checks.length === 0) return verdicts.every(({ size }) => size > 0) ? 'valid' : 'unknown'
   const describe = (check: string): string => {
     if (verdicts.some((round) => round.get(check) === 'invalid')) return `not ${check}`
     return verdicts.every((round) => round.get(check) === 'valid') ? check : `${check} unknown`
@@ -50,17 +79,28 @@ function verdictCell(rounds: readonly SuiteResult[], checks: readonly string[]):
   return checks.map(describe).join(', ')
 }
 
-/** The share is rounded down, so that 100% means every request. */
+/** The share is rounded down, so that 100% means all of the time. */
 function availabilityCell(rounds: readonly SuiteResult[]): string {
-  const sum = (field: 'total' | 'served'): number => rounds.reduce((count, { requests }) => count + (requests?.[field] ?? 0), 0)
-  const share = sum('total') === 0 ? NOT_MEASURED : `${Math.floor((100 * sum('served')) / sum('total'))}% of ${sum('total')}`
-  return rounds.some(hasEndedEarly) ? `${share}*` : share
+  const ms = sumOf(rounds, 'measuredMs')
+  if (ms === 0 || rounds.some(lacksServiceTime)) return NOT_MEASURED
+  return `${Math.floor(100 * (1 - sumOf(rounds, 'unservedMs') / ms))}% of ${formatReportDuration(ms)}`
 }
 
-function latencyCell(latenciesMs: readonly number[]): string {
+function latencyCell(rounds: readonly SuiteResult[], field: 'p50Ms' | 'p99Ms', fraction: number): string {
+  const latenciesMs = rounds.flatMap(({ requests }) =>
+    requests && requests.served >= minSamplesFor(fraction) ? (requests[field] ?? []) : [],
+  )
   if (latenciesMs.length === 0) return NOT_MEASURED
   const ms = Math.max(...latenciesMs)
   return ms >= 1000 ? `${(ms / 1000).toFixed(1)}s` : `${ms.toFixed(ms < 10 ? 1 : 0)}ms`
+}
+
+function sumOf(rounds: readonly SuiteResult[], field: keyof RequestSummary): number {
+  return rounds.reduce((sum, { requests }) => sum + (requests?.[field] ?? 0), 0)
+}
+
+function lacksServiceTime({ requests }: SuiteResult): boolean {
+  return requests !== undefined && requests.measuredMs === undefined
 }
 
 function hasEndedEarly({ cases, skipped }: SuiteResult): boolean {

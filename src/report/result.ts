@@ -121,11 +121,15 @@ export interface WriteCounts {
 /** The clients' requests since the last `reset`, without the reads of checkers and the administration of the cluster. */
 export interface RequestSummary {
   readonly total: number
-  /** The requests that succeeded, and each `cas` that found another value. */
+  /** The requests that succeeded, or failed because of the data, as a `cas` that found another value does. */
   readonly served: number
   /** The latency of the served requests; null if there were none. */
   readonly p50Ms: number | null
   readonly p99Ms: number | null
+  /** The time in which some client was sending requests. Absent in the results of earlier versions. */
+  readonly measuredMs?: number
+  /** The part of `measuredMs` in which requests were not served within a second, weighted by the share of the clients that this hit. */
+  readonly unservedMs?: number
 }
 
 /** Why a suite ended before its last block, or `none` if it ran to the end. */
@@ -139,6 +143,8 @@ export interface SuiteResult {
   readonly configuration?: string
   /** The position of `configuration` in its matrix, by which `join` restores the order. */
   readonly configurationIndex?: number
+  /** The settings of `configuration` that the lab replaced for some or all requests, each as `NAME=VALUE`. Absent if there are none. */
+  readonly configurationChanges?: readonly string[]
   readonly nodes: number
   readonly seed: string
   /** Settings that are not the mode's defaults. */
@@ -157,7 +163,10 @@ export interface SuiteResult {
   readonly strict?: true
   /** Absent if no cluster ran, and in the results of earlier versions. */
   readonly exercised?: Exercised
+  /** The latest verdict of each check that the lab's commands ran, on any of its clusters. */
   readonly verdicts: readonly NamedVerdict[]
+  /** The verdicts on the whole history of the last cluster. Present if the lab has configurations or several modes, and a cluster ran. */
+  readonly historyVerdicts?: readonly NamedVerdict[]
   /**
    * Number of operations by outcome (`info` means unknown) since the last `reset`. Covers the user and the load generator, but not the
    * reads that checkers make at the end.

@@ -81,9 +81,13 @@ function verdictRows(suites: readonly SuiteResult[]): readonly VerdictRow[] {
   return [operations, ...names.map(row)]
 }
 
-/** Merges the verdicts from during the run with the final checks. The last verdict of each checker wins. */
-export function verdictsOf({ verdicts, checks }: SuiteResult): ReadonlyMap<string, string> {
-  return new Map([...verdicts, ...checks].map(({ name, verdict }) => [name, verdict]))
+/** Returns each check's verdict. A result of an earlier version has no verdicts on the whole history, only the latest ones. */
+export function verdictsOf({ verdicts, historyVerdicts = verdicts, checks }: SuiteResult): ReadonlyMap<string, string> {
+  const known = [...historyVerdicts, ...checks]
+  const inOrderOfChecking = [...verdicts, ...checks, ...historyVerdicts].flatMap(
+    ({ name }) => known.findLast((one) => one.name === name) ?? [],
+  )
+  return new Map(inOrderOfChecking.map(({ name, verdict }) => [name, verdict]))
 }
 
 function operationCounts({ operations: { ok, fail, info } }: SuiteResult): string {

@@ -3,6 +3,11 @@ export function percentile(sorted: readonly number[], fraction: number): number 
   return sorted[Math.max(0, Math.ceil(fraction * sorted.length) - 1)] ?? null
 }
 
+/** Returns the fewest samples for which a percentile is not simply the maximum: 2 for p50, and 100 for p99. */
+export function minSamplesFor(fraction: number): number {
+  return Math.round(1 / (1 - fraction))
+}
+
 /**
  * Returns the `q` quantile of an ascending array, by Jepsen's formula. The result is the element that `percentile` returns, or the next
  * one.

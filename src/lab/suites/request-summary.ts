@@ -3,25 +3,48 @@ import { isServedBy, RESPONSE_DEADLINE_NS } from '../../checkers/availability.ts
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { RequestSummary } from '../../report/result.ts'
+import { groupBy } from '../../util/group-by.ts'
 import { percentile } from '../../util/percentile.ts'
+import type { Run } from '../run/run.ts'
+import { measureServiceTime, type TimedRequest } from './service-time.ts'
+
+export function requestSummaryOf({ history, clock }: Run): RequestSummary {
+  const events = history.events()
+  // A history that reached its size limit lacks the answers to its last requests.
+  const untilNs = history.recorder.full ? events.timeAt(events.length - 1) : clock.nowNs()
+  const faultsNs = history.recorder.faults().map(({ time }) => time)
+  return summariseRequests(events, untilNs, faultsNs)
+}
+
+export function summariseRequests(history: EventColumns, untilNs: number, faultsNs: readonly number[]): RequestSummary {
+  const requests = requestsOf(history, untilNs)
+  const latenciesMs = requests.flatMap(({ startNs, endNs, isServed }) => (isServed ? [(endNs - startNs) / 1e6] : [])).sort((a, b) => a - b)
+  return {
+    total: requests.length,
+    served: latenciesMs.length,
+    p50Ms: percentile(latenciesMs, 0.5),
+    p99Ms: percentile(latenciesMs, 0.99),
+    ...measureServiceTime([...groupBy(requests, ({ client }) => client).values()], faultsNs),
+  }
+}
+
+type ClientRequest = TimedRequest & { readonly client: string }
 
 /** As in the check `available`, a pending request counts as unserved only after its deadline. */
-export function summariseRequests(history: EventColumns, nowNs: number): RequestSummary {
-  const pending = new Map<number, number>()
-  const latenciesMs: number[] = []
-  let ended = 0
+function requestsOf(history: EventColumns, untilNs: number): readonly ClientRequest[] {
+  const pending = new Map<number, Pick<ClientRequest, 'client' | 'startNs'>>()
+  const requests: ClientRequest[] = []
   for (let at = 0; at < history.length; at++) {
     if (isSyntheticAt(history, at) || history.isAdministrationAt(at)) continue
     const process = history.processAt(at)
-    const startNs = pending.get(process)
-    if (history.typeAt(at) === 'invoke') pending.set(process, history.timeAt(at))
-    else if (startNs !== undefined) {
+    const begun = pending.get(process)
+    if (history.typeAt(at) === 'invoke') pending.set(process, { client: history.clientAt(at) ?? `${process}`, startNs: history.timeAt(at) })
+    else if (begun !== undefined) {
       pending.delete(process)
-      ended++
-      if (isServedBy(history.eventAt(at))) latenciesMs.push((history.timeAt(at) - startNs) / 1e6)
+      requests.push({ ...begun, endNs: history.timeAt(at), isServed: isServedBy(history.eventAt(at)) })
     }
   }
-  const overdue = [...pending.values()].filter((startNs) => nowNs - startNs > RESPONSE_DEADLINE_NS).length
-  latenciesMs.sort((a, b) => a - b)
-  return { total: ended + overdue, served: latenciesMs.length, p50Ms: percentile(latenciesMs, 0.5), p99Ms: percentile(latenciesMs, 0.99) }
+  for (const begun of pending.values())
+    if (untilNs - begun.startNs > RESPONSE_DEADLINE_NS) requests.push({ ...begun, endNs: untilNs, isServed: false })
+  return requests
 }

@@ -14,13 +14,22 @@ import { STALL_REPORT_DELAY_MS, watchStalls } from '../run/host/stall-detector.t
 import type { RunOptions } from '../run/run-options.ts'
 import { BlockRunner, type BlockRunnerOptions, emitBlockStatus, failBlockWithError } from './block-runner.ts'
 import { type AnswerRule, BlockState } from './block-state.ts'
+import { configurationChangesOf } from './configuration-changes.ts'
 import { runFinalChecks } from './final-checks.ts'
+import { judgeWholeHistory } from './history-verdicts.ts'
 import { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
-import { summariseRequests } from './request-summary.ts'
+import { requestSummaryOf } from './request-summary.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
 import { writeLabText } from './result-files.ts'
-import { type ApplicationResult, applicationResultOf, buildSuiteResult, healthTimelineOf, operationCountsOf } from './suite-result.ts'
+import {
+  type ApplicationResult,
+  applicationResultOf,
+  buildSuiteResult,
+  type ComparisonResult,
+  healthTimelineOf,
+  operationCountsOf,
+} from './suite-result.ts'
 
 export interface SuiteOptions extends Pick<BlockRunnerOptions, 'onCommand'> {
   readonly source: LabSource
@@ -83,7 +92,7 @@ class SuiteRunner {
   #resetCheckStartMs: number | null = null
   #verdicts: SuiteResult['verdicts'] = []
   #operations: SuiteResult['operations'] = { ok: 0, fail: 0, info: 0 }
-  #requests: SuiteResult['requests']
+  #comparison: ComparisonResult = {}
   readonly #writeErrors: string[] = []
 
   constructor(options: SuiteOptions) {
@@ -170,7 +179,7 @@ class SuiteRunner {
       this.#verdicts = this.#incidents.verdicts
       this.#operations = operationCountsOf(lab)
       const { signal, source, labRun } = this.#options
-      if (labRun.configuration !== undefined) this.#requests = summariseRequests(lab.run.history.events(), lab.run.clock.nowNs())
+      if (labRun.configuration !== undefined) this.#measureConfiguration(lab)
       if (this.#shouldContinue) warnOfOpenTransactions(lab)
       // The recovery of the final checks would end a violation that `always … within` is still timing.
       if (this.#isStrict && this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })
@@ -178,6 +187,7 @@ class SuiteRunner {
         const finalChecks = await runFinalChecks(lab, source.lab.checks, labRun, signal)
         if (!signal.aborted) checks = finalChecks
         if (source.lab.checks) this.#outOfScope.push(...outOfScopeOf(lab.run))
+        if (labRun.configuration !== undefined || labRun.hasOtherModes) await this.#judgeHistory(lab, checks)
         await lab.run.pollHost()
       }
       if (!lab.resetting) this.#application = applicationResultOf(lab)
@@ -187,6 +197,18 @@ class SuiteRunner {
     }
     await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
     return { checks, healthTimeline }
+  }
+
+  #measureConfiguration({ run, session }: Lab): void {
+    const { changes, warnings } = configurationChangesOf(this.#options.labRun, this.#options.run, run)
+    for (const warning of warnings) session.warn(warning)
+    this.#comparison = { requests: requestSummaryOf(run), ...(changes.length > 0 && { configurationChanges: changes }) }
+  }
+
+  async #judgeHistory({ run }: Lab, finalChecks: readonly CheckResult[]): Promise<void> {
+    const { source, labRun, signal } = this.#options
+    const addsLinearizable = source.lab.checks && labRun.configuration !== undefined
+    this.#comparison = { ...this.#comparison, historyVerdicts: await judgeWholeHistory(run, { finalChecks, addsLinearizable, signal }) }
   }
 
   async #judgeBeforeReset(scope: CommandScope): Promise<void> {
@@ -268,7 +290,7 @@ class SuiteRunner {
       application: this.#application,
       verdicts: this.#verdicts,
       operations: this.#operations,
-      requests: this.#requests,
+      comparison: this.#comparison,
       healthTimeline,
       cut: this.#cut,
       folder: lab?.folder ?? null,

@@ -20,6 +20,9 @@ import type { LabSource } from './lab-loader.ts'
 
 export type ApplicationResult = Pick<SuiteResult, 'outage' | 'writeCounts' | 'crashes'>
 
+/** What the tables need to compare the runs of a lab. */
+export type ComparisonResult = Pick<SuiteResult, 'requests' | 'historyVerdicts' | 'configurationChanges'>
+
 export interface SuiteResultInput {
   readonly source: LabSource
   readonly labRun: LabRun
@@ -37,7 +40,7 @@ export interface SuiteResultInput {
   readonly exercised: SuiteResult['exercised']
   readonly verdicts: SuiteResult['verdicts']
   readonly operations: SuiteResult['operations']
-  readonly requests?: SuiteResult['requests']
+  readonly comparison?: ComparisonResult
   readonly healthTimeline: readonly HealthSpan[]
   readonly application?: ApplicationResult
   readonly cut: EarlyEnd
@@ -76,7 +79,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...(exercised !== undefined && { exercised }),
     verdicts,
     operations,
-    ...(input.requests && { requests: input.requests }),
+    ...input.comparison,
     ribbon: healthTimeline,
     ...application,
     ...recoveryOf(labRun, cases),

@@ -3,6 +3,7 @@
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { formatReportDuration } from '../formats/reporter-phrases.ts'
 import type { ReportData } from '../recording/model.ts'
+import { tablesOf } from '../run-tables.ts'
 import { pageScript } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
 import { applicationOutputSection } from './sections/application-output.ts'
@@ -12,6 +13,7 @@ import { messagesSection } from './sections/messages.ts'
 import { modeViewSection } from './sections/mode-view.ts'
 import { partitionsSection } from './sections/network-partitions.ts'
 import { runDetailsSection } from './sections/run-details.ts'
+import { tableSection } from './sections/table.ts'
 import { throughputLatencySection } from './sections/throughput-latency.ts'
 import { timelineSection } from './sections/timeline.ts'
 import { isSimulated, outcomeBadge, runOutcomeLabel, verdictsSection } from './sections/verdicts.ts'
@@ -52,7 +54,7 @@ ${HATCH_PATTERNS}
 ${header(recording, title)}
 <main>${causeSection(recording.explanation)}
 ${warningsSection(recording.result?.warnings ?? [], { strict: recording.result?.strict === true })}${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
-${reproductionHelp(recording)}
+${comparisonSections(recording)}${reproductionHelp(recording)}
 ${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarge / 1e6).toFixed(1)} MB, which is over the size limit even at the lowest level of detail.</p>`}
 ${recording.explanation.trace?.hasOwnTime ? html`<p><strong>From here on, the page shows the seed's whole run.</strong> Its times differ from those of the steps at the top, and so may its nodes and values.</p>` : null}
 <nav aria-label="On this page"><ul>${sections.map(({ id, name }) => html`<li><a href="#${id}">${name}</a></li>`)}</ul></nav>
@@ -142,4 +144,10 @@ function machineReadableSummary(recording: ReportData): unknown {
     ...(result?.warnings !== undefined && { warnings: result.warnings }),
     ...(result?.exercised !== undefined && { exercised: result.exercised }),
   }
+}
+
+/** Shows the run's row of the table that compares configurations. */
+function comparisonSections({ result }: ReportData): readonly Html[] {
+  const tables = tablesOf({ suites: result === null ? [] : [result] }, 'document')
+  return tables.filter(({ kind }) => kind === 'comparison').map((table) => tableSection({ ...table, title: 'This configuration' }))
 }

@@ -90,6 +90,7 @@ export const isSavedResult = fields<SavedResult>({
   mode: text,
   configuration: optional(text),
   configurationIndex: optional(number),
+  configurationChanges: optional(list(text)),
   nodes: number,
   seed: text,
   settings: recordOf(text),
@@ -97,8 +98,18 @@ export const isSavedResult = fields<SavedResult>({
   cases: list(block),
   checks: list(check),
   verdicts: list(namedVerdict),
+  historyVerdicts: optional(list(namedVerdict)),
   operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number }),
-  requests: optional(fields<RequestSummary>({ total: number, served: number, p50Ms: nullable(number), p99Ms: nullable(number) })),
+  requests: optional(
+    fields<RequestSummary>({
+      total: number,
+      served: number,
+      p50Ms: nullable(number),
+      p99Ms: nullable(number),
+      measuredMs: optional(number),
+      unservedMs: optional(number),
+    }),
+  ),
   outage: optional(
     fields<UserOutage>({
       ms: number,

@@ -32,7 +32,7 @@ test('a configuration survives a reset, and --failed repeats only the one that f
     { status: 'failed', reproduce: expect.stringContaining("--matrix 'raft nodes=2'") },
   ])
   writeFileSync(join(dir, 'a.md'), labText(PUT))
-  expect(suitesIn((await run('--failed --json -')).out)).toMatchObject([{ nodes: 2, status: 'passed' }])
+  expect(suitesIn((await run('--failed --json -')).out)).toMatchObject([{ nodes: 2, status: 'passed', seed: suitesIn(first.out)[1]?.seed }])
   expect(await run('--failed')).toMatchObject({ code: 2, err: expect.stringContaining('nothing to run') })
 })
 
@@ -42,6 +42,46 @@ test('labs are selected by name, and an excluded file is not parsed', async () =
     code: 0,
     out: 'a.md  a.md  [raft nodes=2]\n',
   })
+})
+
+test.each([
+  ['--nodes 7', 0],
+  ['--matrix nodes=7,8', 0],
+  ['--nodes 6', 2],
+])('a lab that names n7 is validated after %s', async (flags, code) => {
+  expect((await project({ 'a.md': labText('> kill n7') }).run(`a.md --check ${flags}`)).code).toBe(code)
+})
+
+const STALE_READ = '> partition n1 n2 | n3\n> put seat Ada via=n1 timeout=10s\n> get seat via=n3\nfree'
+const FREE = '> put seat free w=3 timeout=10s'
+const dynamoLab = (...steps: readonly string[]): string =>
+  `---\nmode: dynamo\nnodes: 3\nstrict: true\nmatrix: r=1\n---\n\`\`\`lab\n${steps.join('\n')}\n\`\`\`\n`
+
+test('a stale read after the last check shows in the table and on a later page, and fails no lab', async () => {
+  const { run, read, dir } = project({ 'a.md': dynamoLab(FREE, '> check linearizable', STALE_READ) })
+  expect(await run('a.md')).toMatchObject({ code: 0, out: expect.stringMatching(/passed +not linearizable/) })
+  await runBuilt(['report', 'latest', '--out', 'page.html'], '', dir)
+  expect(read('page.html')).toContain('<td>passed</td><td>not linearizable</td>')
+})
+
+test.each([
+  ['no check', [FREE, STALE_READ], 'invalid'],
+  ['a reset', [FREE, STALE_READ, '> expect not linearizable', '> reset', FREE], 'valid'],
+])('the verdict covers the last cluster of a lab with %s', { tags: 'deep' }, async (_, steps, verdict) => {
+  const { out } = await project({ 'a.md': dynamoLab(...steps) }).run('a.md --json -')
+  expect(suitesIn(out)).toMatchObject([{ status: 'passed', historyVerdicts: expect.arrayContaining([{ name: 'linearizable', verdict }]) }])
+})
+
+test('a strict lab that changes its configuration gets no verdict', async () => {
+  const { code, out } = await project({ 'a.md': dynamoLab('> set r=2', FREE) }).run('a.md --json -')
+  expect(code).toBe(4)
+  expect(suitesIn(out)).toMatchObject([{ configurationChanges: ['r=2'], warnings: [{ code: 'configuration-changed' }] }])
+})
+
+test('an outage counts by its time', { tags: 'deep' }, async () => {
+  const steps = '> load start timeout=20s\n> expect acked > 100 within 20s\n> kill all\n> wait 4s\n> restart all\n> load stop'
+  const [suite] = suitesIn((await project({ 'a.md': labText(steps, 'matrix: raft') }).run('a.md --json -')).out)
+  expect(suite?.requests?.unservedMs).toBeGreaterThan(3000)
 })
 
 test.each([
@@ -76,12 +116,18 @@ test('the bundled experiment shows the trade-off after --shard and join', { tags
   expect(suitesIn(read('1/result.json'))).toHaveLength(2)
   expect((await runBuilt(['join', '2', '1', '--report', 'all'], '', dir)).code).toBe(0)
   const suites = suitesIn(read('all/result.json'))
-  expect(suites.map(({ configuration, requests, verdicts }) => [configuration, requests?.served, verdicts[0]?.verdict])).toEqual([
-    ['raft', 6, 'valid'],
-    ['dynamo r=1 w=1', 8, 'invalid'],
-    ['dynamo r=2 w=2', 6, 'valid'],
-    ['dynamo r=3 w=3', 4, 'valid'],
+  const rows = suites.map(({ configuration, requests, historyVerdicts }) => [
+    configuration,
+    requests !== undefined && requests.served < requests.total,
+    historyVerdicts?.find(({ name }) => name === 'linearizable')?.verdict,
   ])
+  expect(rows).toEqual([
+    ['raft', true, 'valid'],
+    ['dynamo r=1 w=1', false, 'invalid'],
+    ['dynamo r=2 w=2', true, 'valid'],
+    ['dynamo r=3 w=3', true, 'valid'],
+  ])
+  for (const { requests } of suites) expect(requests?.served).toBeGreaterThanOrEqual(100)
   expect(new Set(read('all/junit.xml').match(/classname="[^"]*"/g)).size).toBe(4)
-  expect(read('all/index.html')).toContain('<td>100% of 8</td>')
+  expect(read('all/index.html')).toContain('<td>not linearizable</td>')
 })

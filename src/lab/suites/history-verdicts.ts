@@ -1,0 +1,45 @@
+/** Judges the whole history of a lab's last cluster, for the tables that compare runs. These verdicts decide no exit code. */
+import { checkCatalog } from '../../checkers/catalog.ts'
+import type { Verdict } from '../../checkers/checker.ts'
+import type { NamedVerdict } from '../../report/result.ts'
+import { checksInUse, judgeWithoutReads, withCaveat } from '../expect/checks/check-runner.ts'
+import { findModeCheck } from '../expect/checks/mode-checks.ts'
+import { sessionChecks } from '../expect/checks/unchecked-operations.ts'
+import type { Run } from '../run/run.ts'
+import { CHECK_TIMEOUT_MS, withTimeout } from './final-checks.ts'
+
+const LINEARIZABLE = 'linearizable'
+
+export interface HistoryJudgement {
+  readonly finalChecks: readonly NamedVerdict[]
+  /** Whether to judge linearizability although neither the lab nor its mode checks it. */
+  readonly addsLinearizable: boolean
+  readonly signal: AbortSignal
+}
+
+/** Checks of node state are left out, since they describe only a moment. */
+export async function judgeWholeHistory(
+  run: Run,
+  { finalChecks, addsLinearizable, signal }: HistoryJudgement,
+): Promise<readonly NamedVerdict[]> {
+  const latest = sessionChecks(run.checked, run.history.settle()).filter(({ name }) => findModeCheck(run, name)?.reads !== 'states')
+  const verdicts = new Map(latest.map(({ name, verdict }) => [name, verdict]))
+  const judgesKeys = checksInUse(run).some((name) => checkCatalog.get(name)?.of === 'keys')
+  for (const name of new Set([...verdicts.keys(), ...(addsLinearizable && judgesKeys ? [LINEARIZABLE] : [])])) {
+    if (verdicts.get(name) === 'invalid' || finalChecks.some((check) => check.name === name)) continue
+    const verdict = await judgeAgain(run, name, signal)
+    if (verdict === null) continue
+    verdicts.set(name, verdict.verdict)
+    // The report draws the verdict and its proof from this event.
+    run.events.emit('check', undefined, { name, verdict })
+  }
+  return [...verdicts].map(([name, verdict]) => ({ name, verdict }))
+}
+
+/** Sends no request, since a fault may still be in force. Returns null for a check that cannot decide without its final reads. */
+async function judgeAgain(run: Run, name: string, signal: AbortSignal): Promise<Verdict | null> {
+  const { wantsReads = 'unread-keys' } = checkCatalog.get(name) ?? {}
+  if (wantsReads !== 'unread-keys' || signal.aborted) return null
+  const verdict = await withTimeout(run.clock, CHECK_TIMEOUT_MS * run.options.patience, signal, judgeWithoutReads(run, name))
+  return verdict === null ? null : withCaveat(verdict, (await run.driver.verdictCaveat?.()) ?? null)
+}
