@@ -2,7 +2,7 @@
 
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState } from '../../protocol/mode.ts'
-import { percentile } from '../../util/percentile.ts'
+import { minSamplesFor, percentile } from '../../util/percentile.ts'
 import { type CommandScope, resolveNodes } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import { type FactObservation, findSubject, readSubject } from '../commands/subject-reader.ts'
@@ -173,7 +173,8 @@ async function metric({ run }: CommandScope, name: string): Promise<number | nul
 function latency({ run, session }: CommandScope, of: LatencyName): FactObservation {
   const name = `latency(${of})`
   const sorted = latenciesNs(run.history.events(), session.mark.ns).sort((a, b) => a - b)
-  const [quantile, minSamples] = LATENCY_PERCENTILES[of]
+  const quantile = LATENCY_QUANTILES[of]
+  const minSamples = quantile === null ? 1 : minSamplesFor(quantile)
   if (sorted.length < minSamples)
     return {
       of: name,
@@ -184,13 +185,7 @@ function latency({ run, session }: CommandScope, of: LatencyName): FactObservati
   return { of: name, value: Math.round(ns / 1e3) / 1e3 }
 }
 
-const LATENCY_PERCENTILES: Readonly<Record<LatencyName, readonly [quantile: number | null, minSamples: number]>> = {
-  mean: [null, 1],
-  p50: [0.5, 2],
-  p90: [0.9, 10],
-  p99: [0.99, 100],
-  'p99.9': [0.999, 1_000],
-}
+const LATENCY_QUANTILES: Readonly<Record<LatencyName, number | null>> = { mean: null, p50: 0.5, p90: 0.9, p99: 0.99, 'p99.9': 0.999 }
 
 function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind: 'ratio' }>): FactObservation {
   const of = `ratio($${over}, $${under})`
