@@ -78,8 +78,8 @@ function leaderText({ leader, term, leaderLabels = DEFAULT_LEADER_LABELS, facts 
   return (facts ?? []).map(({ name, value }) => `${printable(name)} ${printable(value)}`).join(` ${dot(style)} `)
 }
 
-function faultSpans({ faults, moreFaults, faultCount, broken }: DashboardScene, style: Style): StyledRow {
-  const rule = broken[0]
+function faultSpans({ faults, moreFaults, faultCount, broken, verdict }: DashboardScene, style: Style): StyledRow {
+  const rule = verdict?.state === 'broken' && !verdict.isPromised ? undefined : broken[0]
   if (rule !== undefined)
     return [span(`${glyphFor('unhealthy', style)} "${printable(ruleTitle(rule.name))}" is broken: ${printable(rule.why)}`, 'bad')]
   if (faults.length === 0) return [span(faultCount === 0 ? 'no faults so far' : 'no active faults', 'dim')]

@@ -66,9 +66,10 @@ export class VerdictSampler {
 
   /** Returns the checks that judge the operations so far. The live check stands for all checks of keys. */
   #requiredChecks(): readonly string[] {
-    const { mode } = this.#run
+    const { mode, checked } = this.#run
     const ofHistory = finalChecksOf(mode).filter((check) => check !== INVARIANTS_CHECK)
-    const promised = ofHistory.length > 0 ? ofHistory : liveChecksOf(mode).map(({ name }) => name)
+    const ofStates = liveChecksOf(mode).flatMap(({ name, appliesTo }) => (appliesTo === undefined || checked.has(name) ? name : []))
+    const promised = ofHistory.length > 0 ? ofHistory : ofStates
     const checks = this.#live === null ? promised : [LIVE_CHECK, ...ofHistory.filter((check) => checkCatalog.get(check)?.of !== 'keys')]
     return checks.filter((check) => this.#operations.endNsFor(check) !== null)
   }

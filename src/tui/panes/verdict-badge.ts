@@ -16,10 +16,12 @@ export function verdictBadges(summary: VerdictSummary, proofKeys: string | null,
     isPromised
       ? rows(glyph, 'good', `no violation ${when}`)
       : rows(glyph, 'good', `${check} ${when} (not promised)`, `no violation ${when}`)
+  const keys = proofKeys === null ? [] : [span(' press ', 'dim'), span(proofKeys, 'accent')]
   switch (state) {
     case 'broken': {
-      const keys = proofKeys === null ? [] : [span(' press ', 'dim'), span(proofKeys, 'accent')]
-      const texts = isPromised ? [`broken: ${check ?? 'a rule'}`, 'broken'] : [`${negated(check)} (not promised)`, 'violation']
+      const texts = isPromised
+        ? [`broken: ${check ?? 'a rule'}`, 'broken']
+        : [`${negated(check)} (not promised)`, 'violation, not promised', 'violation']
       return texts.map((text) => [span(` ${glyphFor('failed', style)} ${text} `, isPromised ? 'bad-badge' : 'warn-badge'), ...keys])
     }
     case 'whole':
@@ -29,7 +31,7 @@ export function verdictBadges(summary: VerdictSummary, proofKeys: string | null,
     case 'lagging':
       return rows('pending', 'warn', ...(upToNs === 0 ? [] : [`check lags: judged ${formatCoveredTime(upToNs)}`]), 'check lags')
     case 'partial':
-      return rows('unknown', 'dim', 'partly judged: type "check"', 'partly judged')
+      return rows('unknown', 'dim', 'partly judged ').flatMap((row) => [[...row, ...keys], row])
     case 'unjudged':
       return rows('unknown', 'dim', 'history not judged', 'not judged')
   }
