@@ -97,7 +97,6 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopi
       [glyphs('fault', 'undone'), 'a fault was injected, or undone'],
       [style.ascii ? '+--+' : '╭──╮', 'a box around nodes that can communicate; red: clients get no answer there'],
       ['f=2', 'in the top row: the number of node failures that the store tolerates'],
-      ['no violation so far', 'in the top row: the verdict on what the clients saw; 6 shows the details'],
       ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
     ],
   }
