@@ -26,3 +26,12 @@ const TERM_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
 export function withLegacyTerms(line: string): string {
   return TERM_CHANGES.reduce((text, [now, before]) => text.replace(now, before), line)
 }
+
+/** Version 0.2.0 called Dynamo's key ranges partitions, and did not tell predicted failures of writes from observed ones. */
+export function withHealthTermsOf020(line: string): string {
+  return line
+    .replace(/\bkey range(?= \d+\/\d+ replicas)/, 'ring partition')
+    .replace(/\b(\d+)\/(\d+) key ranges\b/, '$1 of $2 partitions')
+    .replace(/\bkey range(?=s?\b)/g, 'partition')
+    .replace(/\bwrites should fail:/, 'writes fail:')
+}

@@ -14,7 +14,7 @@ const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'ribbon', means: 'the health timeline: the health of the cluster over time, with a mark under it for each fault' },
   { word: 'seed', means: 'decides every random choice: the same seed gives the same choices' },
   { word: 'degraded', means: 'the store still answers, but not through every node, or a part of it is in trouble' },
-  { word: 'unhealthy', means: 'the store gave no answer through any node just now' },
+  { word: 'unhealthy', means: 'no node answers, or the store can take no write' },
   { word: 'p99', means: 'the 99th percentile of latency: 99% of the operations took at most this long' },
   { word: 'state', means: 'the column that says whether the process of a node runs: starting, live, asleep, dead or restarting' },
   { word: 'starting', means: 'the process of the node has begun, and is not ready yet' },
