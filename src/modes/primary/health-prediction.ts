@@ -9,6 +9,18 @@ import { type PrimaryOptions, parsePrimaryOptions } from './settings.ts'
 import { activeMonitor, asPrimaryNodeStatus } from './view.ts'
 
 export function predictPrimaryHealth(view: FaultView): PredictedHealth {
+  const predicted = predictFromRoleMap(view)
+  return dependsOnLeadingMonitor(view) ? { ...predicted, uncertain: true } : predicted
+}
+
+/** Whether a running server is linked with only some of the monitors. Only the one that leads counts, and that can change. */
+function dependsOnLeadingMonitor(view: FaultView): boolean {
+  const monitors = monitorsUp(view)
+  const isPartlyLinked = (id: EndpointId): boolean => new Set(monitors.map((monitor) => view.isLinked(id, monitor))).size > 1
+  return view.members.some((id) => view.isUp(id) && isPartlyLinked(id))
+}
+
+function predictFromRoleMap(view: FaultView): PredictedHealth {
   const options = parsePrimaryOptions(view.settings)
   const map = newestMap(view)
   const replicas = readReplicasAmong(view.members, options.replicas)
@@ -26,6 +38,12 @@ export function predictPrimaryHealth(view: FaultView): PredictedHealth {
           state: 'degraded',
           why: `${abbreviateIds(unavailable)} cut off or down; ${formatFaultTolerance(candidates.length - 1, 'broken')}`,
         }
+  }
+  // A monitor without a role map grants no lease and removes no backup until it has heard every server.
+  const unheard = activeMonitor(view.helpers ?? [])?.epoch === 0 ? view.members.filter((id) => !isEligible(id)) : []
+  if (unheard.length > 0) {
+    const why = `the monitor lost its disk, and must hear ${abbreviateIds(unheard)}`
+    return { state: Number.isFinite(options.leaseUs) ? 'unhealthy' : 'degraded', uncertain: true, spare: 0, why }
   }
   const backups = map.backups.filter(isEligible)
   if (!canKeepServing(view, primary, map, options)) {
