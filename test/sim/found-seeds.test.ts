@@ -9,6 +9,7 @@ test.each([
   ['primary', 720_001_545, 'a server is cut off before it hears of its appointment'],
   ['primary', 730_000_682, 'the primary reaches only monitors that do not lead'],
   ['primary', 730_000_812, 'a wiped monitor cannot hear a server'],
+  ['primary', 740_002_485, 'a message among the monitors outlives their disks'],
   ['primary', 898_543_282, 'a client knows only a replaced primary that is cut off'],
   ['sharded', 898_543_105, 'the controller cannot reach a leader'],
   ['sharded', 898_543_131, 'a claim is repeated during a migration'],

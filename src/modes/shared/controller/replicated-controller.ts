@@ -26,6 +26,7 @@ import { presets } from '../../raft/settings.ts'
 import type { BriefRaftStatus } from '../../raft/view/node-queries.ts'
 import type { NodeReply } from '../client/messages.ts'
 import type { ControllerHost, ControllerLogic, ControllerLogicFactory } from './controller-interfaces.ts'
+import { IncarnationFence, type Incarnations, isIncarnations } from './incarnation-fence.ts'
 import { parseDiskLossNotice, Rebootstrap } from './rebootstrap.ts'
 import { controllerSituations } from './situations.ts'
 
@@ -34,7 +35,11 @@ interface RaftEnvelope extends Message {
   readonly type: 'council'
   readonly for: 'node' | 'client'
   readonly body: unknown
+  readonly incarnations: Incarnations
 }
+
+/** The body of an envelope that only tells the receiver the sender's incarnation. */
+const HELLO: Message = { type: 'hello' }
 
 interface HeldMessage {
   readonly to: EndpointId
@@ -57,6 +62,7 @@ export class ReplicatedController implements Machine, ControllerHost {
   readonly #logic: ControllerLogic
   /** Restarts the replicas from scratch after all lose their disks; the controller's state can be rebuilt from the servers. */
   readonly #rebootstrap: Rebootstrap
+  readonly #fence = new IncarnationFence()
   /** Whether this replica has ever lost its disk. The runtime keeps reporting a loss at every later start, not just the first. */
   #lostDisk = false
   #nextLossNoticeUs = 0
@@ -134,7 +140,10 @@ export class ReplicatedController implements Machine, ControllerHost {
       const envelope = parseEnvelope(input.message)
       const from = this.#helpers.indexOf(input.from)
       if (envelope === null || from < 0) return false
-      if (envelope.for === 'node') this.#nodeInputs.push({ kind: 'message', from: senderOf(envelope.body, from), message: envelope.body })
+      if (!this.#fence.admits(input.from, envelope.incarnations)) this.#deliver(nodeAt(from), HELLO)
+      else if ((envelope.body as Message | null)?.type === HELLO.type) return true
+      else if (envelope.for === 'node')
+        this.#nodeInputs.push({ kind: 'message', from: senderOf(envelope.body, from), message: envelope.body })
       else this.#clientInputs.push({ kind: 'message', from: nodeAt(from), message: envelope.body })
       return true
     }
@@ -144,9 +153,15 @@ export class ReplicatedController implements Machine, ControllerHost {
       return true
     }
     this.#nodeInputs.push(input.kind === 'start' ? this.#raftStartInput(input) : input)
-    if (input.kind === 'start') this.#clientInputs.push({ ...input, log: [], bulk: [] })
+    if (input.kind === 'start') this.#start(input)
     if (input.kind === 'tick') this.#clientInputs.push(input)
     return true
+  }
+
+  #start(input: Extract<Input, { kind: 'start' }>): void {
+    this.#clientInputs.push({ ...input, log: [], bulk: [] })
+    this.#fence.start(input.incarnation)
+    if (input.incarnation > 1) for (const peer of this.#helpers.keys()) if (peer !== this.#replicaIndex) this.#deliver(nodeAt(peer), HELLO)
   }
 
   /**
@@ -213,8 +228,9 @@ export class ReplicatedController implements Machine, ControllerHost {
   }
 
   #wrap(to: EndpointId, body: Message): { readonly to: EndpointId; readonly message: RaftEnvelope } {
-    const replicaIndex = Number(to.slice(1)) - 1
-    return { to: this.#helpers[replicaIndex] ?? '', message: { type: 'council', for: to.startsWith('n') ? 'node' : 'client', body } }
+    const peer = this.#helpers[Number(to.slice(1)) - 1] ?? ''
+    const incarnations = this.#fence.stampFor(peer)
+    return { to: peer, message: { type: 'council', for: to.startsWith('n') ? 'node' : 'client', body, incarnations } }
   }
 
   /** Activates this replica once it is the Raft leader and has read the saved state, and deactivates it when that leadership ends. */
@@ -329,7 +345,7 @@ function control(given: Control): Input {
 
 function parseEnvelope(raw: unknown): RaftEnvelope | null {
   const message = raw as Partial<RaftEnvelope> | null
-  if (typeof message !== 'object' || message?.type !== 'council') return null
+  if (typeof message !== 'object' || message?.type !== 'council' || !isIncarnations(message.incarnations)) return null
   return message.for === 'node' || message.for === 'client' ? (message as RaftEnvelope) : null
 }
 

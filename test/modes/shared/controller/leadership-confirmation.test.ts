@@ -25,10 +25,13 @@ class Council {
   isolated: EndpointId | null = null
   allLinksCut = false
   answers = 0
+  readonly delivered: [from: EndpointId, to: EndpointId, message: unknown][] = []
+  readonly #logic
   readonly #members
   #nowUs = 0
 
   constructor(logic = echo) {
+    this.#logic = logic
     this.#members = IDS.map((id) => {
       const inbox: Input[] = [{ kind: 'start', log: [], bulk: [], lostDisk: false, incarnation: 1 }]
       return { id, inbox, records: 0, machine: new ReplicatedController({ id, helpers: IDS, random: seededRandom(id) }, logic) }
@@ -43,6 +46,17 @@ class Council {
   ask(id: EndpointId | null): void {
     this.#deliver('c1', id, { type: 'question' })
     this.run(5)
+  }
+
+  wipeAll(): void {
+    for (const member of this.#members) {
+      const machine = new ReplicatedController({ id: member.id, helpers: IDS, random: seededRandom(member.id) }, this.#logic)
+      Object.assign(member, { machine, records: 0, inbox: [{ kind: 'start', log: [], bulk: [], lostDisk: true, incarnation: 2 }] })
+    }
+  }
+
+  redeliver(messages: typeof this.delivered): void {
+    for (const message of messages) this.#deliver(...message)
   }
 
   run(rounds: number): void {
@@ -61,6 +75,7 @@ class Council {
   }
 
   #deliver(from: EndpointId, to: EndpointId | null, message: unknown): void {
+    if (to !== null && IDS.includes(from)) this.delivered.push([from, to, message])
     this.#members.find(({ id }) => id === to)?.inbox.push({ kind: 'message', from, message })
   }
 }
@@ -113,4 +128,22 @@ test('a member that is elected again while its write is in flight starts from th
     for (const state of states.slice(1)) expect(['state 1', 'state 2']).toContain(state)
   }
   expect(reelections).toBeGreaterThan(0)
+})
+
+test('delayed messages from before all replicas were wiped do not bring the old state back', () => {
+  const states: (string | null)[] = []
+  const council = new Council((keeper) => ({
+    ...echo(keeper),
+    activate: (state) => states.push(state),
+    receive: () => keeper.persist('old'),
+  }))
+  council.run(100)
+  council.ask(council.decider)
+  council.run(10)
+  const delayed = council.delivered.splice(0)
+  council.wipeAll()
+  council.run(1)
+  council.redeliver(delayed)
+  council.run(300)
+  expect(states).toEqual([null, null])
 })
