@@ -300,7 +300,10 @@ export class HealthMonitor {
       return probed.includes(id) ? [{ id, up: true }] : []
     })
     const unproven = this.#probe.unproven().filter((id) => members.includes(id))
-    return classifyHealth({ nowMs, members, helpers, down, answeredMs, unproven, concern, previous })
+    const { state, uncertain } = this.#outlook.predicted
+    // An outage lasts until a node answers, even if the faults have been repaired.
+    const expectsOutage = (state === 'unhealthy' && !uncertain) || previous === 'unhealthy'
+    return classifyHealth({ nowMs, members, helpers, down, answeredMs, unproven, concern, previous, expectsOutage })
   }
 
   #trackStopped(nowMs: number): EndpointId[] {

@@ -8,6 +8,8 @@ import type { DiskFault } from '../../runtime/process/ipc-messages.ts'
 
 /** How long a probe reply counts as recent. It is longer than an election, so that a leader change is not an outage. */
 const ANSWER_WINDOW_MS = 2_000
+/** If the faults explain it, this much silence of all nodes is an outage. The health timeline omits only shorter states. */
+const EXPECTED_OUTAGE_MS = 1_000
 /** Minimum interval between probes. Each costs about a dozen datagrams, which can overload many nodes on few cores. */
 export const MIN_PROBE_INTERVAL_MS = 40
 /** A reply counts as recent for at least this multiple of the time it takes to probe every node once. */
@@ -26,6 +28,8 @@ export interface ProbeView {
   /** Problems that the nodes report themselves, from `ModeHealth.summarize`. */
   readonly concern: HealthConcern
   readonly previous: HealthState
+  /** Whether the active faults certainly allow no service. */
+  readonly expectsOutage?: boolean
 }
 
 export interface HelperView {
@@ -51,6 +55,8 @@ export function classifyHealth(view: ProbeView): ObservedHealth {
   const silent = members.filter(isSilent)
   if (answeredMs.size === 0) return { state: 'unhealthy', why: 'no answer through any node yet' }
   if (silent.length === members.length) return { state: 'unhealthy', why: `no answer through any node in ${Math.round(windowMs / 1000)} s` }
+  if (view.expectsOutage === true && members.every((id) => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > EXPECTED_OUTAGE_MS))
+    return { state: 'unhealthy', why: `no answer through any node in ${EXPECTED_OUTAGE_MS / 1000} s` }
   const unreachable = helpers.filter(({ id, up }) => !up || isSilent(id))
   const [first] = unreachable
   if (first !== undefined) {

@@ -46,6 +46,11 @@ describe('observed health', () => {
     })
   })
 
+  test('a second of silence is an outage only if the faults explain it', () => {
+    const view = { nowMs: 11_100, helpers: [], members, answeredMs: everyone, concern: { kind: 'none' }, previous: 'healthy' } as const
+    expect([false, true].map((expectsOutage) => classifyHealth({ ...view, expectsOutage }).state)).toEqual(['healthy', 'unhealthy'])
+  })
+
   test('stays healthy during an election while probe answers are still fresh', () => {
     expect(
       classifyHealth({
