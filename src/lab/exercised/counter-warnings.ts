@@ -13,10 +13,25 @@ const COUNTS_FROM_MARK = 'cannot fail: it counts from the start of its block or 
 export function warnIfMiscounted(scope: CommandScope, expectation: Expectation, isFirst: boolean): void {
   const { session, line } = scope
   const claim = counterClaimOf(session, expectation)
-  if (claim === null) return
-  const warning = claim.isUpperLimit ? limitWarning(scope, claim, isFirst) : conflictWarning(scope, claim)
+  const counterWarning = claim && (claim.isUpperLimit ? limitWarning(scope, claim, isFirst) : conflictWarning(scope, claim))
+  const warning = counterWarning ?? (claimsService(expectation, claim) ? untriedFaultWarning(scope) : null)
   if (warning !== null)
     session.warn({ ...warning, message: `"${expectation.text}" ${warning.message}`, ...(line !== undefined && { line }) })
+}
+
+function claimsService({ claim, not }: Expectation, counted: CounterClaim | null): boolean {
+  if (counted !== null) return counted.isUpperLimit && counted.holdsFor(0) && FAILURE_COUNTERS.includes(counted.counter)
+  return !not && claim.kind === 'statement' && claim.statement.kind === 'verdict' && claim.statement.checker === 'available'
+}
+
+function untriedFaultWarning({ run, session }: CommandScope): LabWarning | null {
+  const history = run.history.events()
+  const fault = run.history.recorder.faults().find(({ time }) => time >= session.mark.ns)
+  if (fault === undefined || run.load.running || (history.length > 0 && history.timeAt(history.length - 1) > fault.time)) return null
+  return {
+    code: 'constant-comparison',
+    message: 'says nothing about the faults, because no operation has run since the first one. Add one',
+  }
 }
 
 function limitWarning(scope: CommandScope, claim: CounterClaim, isFirst: boolean): LabWarning | null {

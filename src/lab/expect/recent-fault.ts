@@ -1,5 +1,6 @@
 /** Tells whether a claim about the time since the last `mark` holds only because the latest fault has not had its effect yet. */
 import { isWorse } from '../../cluster/health/client-outlook.ts'
+import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { counterClaimOf, FAILURE_COUNTERS } from './counter-claims.ts'
@@ -21,12 +22,21 @@ export function watchRecentFault(scope: CommandScope, expectation: Expectation):
   const isWithin = (ms: number): boolean => clock.speed > 0 && clock.nowNs() - changedNs < ms * 1e6
   // A state enters the ribbon a second after it began.
   if (claim.fact.kind === 'ribbon') return () => isWithin(2 * health.detectionMs) && mayRibbonWorsen(scope)
+  // Once some node has answered again, the cluster has either kept its leader or replaced it.
+  if (claimsSameLeader(scope, expectation)) return () => isWithin(health.detectionMs) && health.pendingProbeStates.includes('unhealthy')
   const counted = counterClaimOf(session, expectation)
   if (counted?.isUpperLimit !== true) return () => false
   if (FAILURE_COUNTERS.includes(counted.counter)) return () => run.load.running && isWithin(health.detectionMs)
   if (counted.counter !== 'elections') return () => false
   const electionMs = TIMEOUTS_PER_ELECTION * (run.mode.health.failureTimeoutMs?.(run.settings) ?? 0)
   return () => session.lastElectionNs < changedNs && isWithin(Math.max(health.detectionMs, electionMs))
+}
+
+/** Whether the claim names the cluster's leader or term, as `term = $t` does. */
+function claimsSameLeader({ run }: CommandScope, { claim, not }: Expectation): boolean {
+  if (claim.kind !== 'comparison' || claim.fact.kind !== 'mode' || claim.fact.nodes !== null) return false
+  const { lead, term } = leaderLabelsOf(run.mode)
+  return [lead, term].includes(claim.fact.name) && claim.operand.kind !== 'none' && (not ? ['!=', '>'] : ['=', '<=']).includes(claim.op)
 }
 
 function mayRibbonWorsen(scope: CommandScope): boolean {

@@ -124,6 +124,8 @@ describe.concurrent('a health expectation', () => {
       expect(await lab.do('expect ribbon = healthy within 1ms')).toMatchObject({ status: 'fail', code: 'expected' })
       await must(lab, 'restart dead', 'expect healthy within 20s', 'mark', 'isolate leader')
       expect(await lab.do('expect elections = 0 within 1ms')).toMatchObject({ status: 'fail', code: 'expected' })
+      await must(lab, 'heal', 'expect healthy within 20s', 'let t = term', 'kill leader')
+      expect(await lab.do('expect term = $t within 1ms')).toMatchObject({ status: 'fail', code: 'expected' })
     }))
 
   test('says so if no client is on the side that serves', { tags: 'deep' }, ({ expect }) =>

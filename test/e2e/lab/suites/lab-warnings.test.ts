@@ -67,6 +67,12 @@ test('a limit on a counter that has counted nothing gets a warning', async () =>
   expect(warnings).toEqual(limits.map((line) => ['constant-comparison', line]))
 })
 
+test('a claim of service gets a warning if no operation has met the fault', async () => {
+  const claims = ['> expect unserved-ops = 0', '> expect available']
+  const { warnings } = await runBlocks([[PUT, '> sleep all', ...claims, '> recover']])
+  expect(warnings).toEqual(claims.map((line) => ['constant-comparison', line]))
+})
+
 test('the conflicts of a load are no failures of service', async () => {
   const { warnings } = await runBlocks([
     ['> load start timeout=20s', '> expect failed-ops > 0 within 30s', '> load stop', '> expect unserved-ops = 0'],
