@@ -47,7 +47,8 @@ describe('observed health', () => {
   })
 
   test('a second of silence is an outage only if the faults explain it', () => {
-    const view = { nowMs: 11_100, helpers: [], members, answeredMs: everyone, concern: { kind: 'none' }, previous: 'healthy' } as const
+    const answeredMs = new Map(members.map((id) => [id, 10_000]))
+    const view = { nowMs: 11_100, helpers: [], members, answeredMs, concern: { kind: 'none' }, previous: 'healthy' } as const
     expect([false, true].map((expectsOutage) => classifyHealth({ ...view, expectsOutage }).state)).toEqual(['healthy', 'unhealthy'])
   })
 
