@@ -11,6 +11,7 @@ test.each([
   ['primary', 730_000_812, 'a wiped monitor cannot hear a server'],
   ['primary', 740_002_485, 'a message among the monitors outlives their disks'],
   ['primary', 898_543_282, 'a client knows only a replaced primary that is cut off'],
+  ['sharded', 730_001_269, 'the coordinator recovers a decision whose sync it did not see end'],
   ['sharded', 898_543_105, 'the controller cannot reach a leader'],
   ['sharded', 898_543_131, 'a claim is repeated during a migration'],
   ['jobs', 898_543_382, 'a coordinator is elected again while its write is in flight'],

@@ -13,7 +13,9 @@ import { parseShardOptions } from '../../settings.ts'
 import { type AssignedShard, groupOf, groupsOf } from '../../shard-map/shard-map.ts'
 import type { Outcome, TransactionReply } from '../../transactions/messages.ts'
 import type { PeerMessage } from '../../transactions/server/peer-messages.ts'
+import { replayDecisions } from '../../transactions/server/single-coordinator.ts'
 import { coordinatorIds, SINGLE_COORDINATOR } from '../../transactions/settings.ts'
+import { DecisionTable } from '../../transactions/state/decision-table.ts'
 import { TRANSACTIONS_QUERY, type TransactionReport } from '../../transactions/status.ts'
 import { asShardControllerStatus } from '../../view.ts'
 import { ControllerInvariants } from './controller-invariants.ts'
@@ -64,9 +66,17 @@ export class ShardedInvariantChecker extends GroupRaftInvariants {
 
   onHelperStep(step: NodeStep): void {
     if (step.node !== SINGLE_COORDINATOR) this.#controllerInvariants.stepped(step)
+    else this.#noteRecoveredDecisions(step)
     for (const event of step.output.events)
       if (event.type === 'txn-decided') this.ledger.transactions.onDecision(step.node, String(event.id), event.outcome as Outcome)
     if (step.node === SINGLE_COORDINATOR) this.#checkSent(step.node, step)
+  }
+
+  /** A decision whose sync a crash interrupted has had no event. If it survives in the log, recovery makes it durable. */
+  #noteRecoveredDecisions({ node, input }: NodeStep): void {
+    const log = input.inputs.flatMap((item) => (item.kind === 'start' ? item.log : []))
+    if (log.length === 0) return
+    for (const { id, outcome } of replayDecisions(log, new DecisionTable())) this.ledger.transactions.onDecision(node, id, outcome)
   }
 
   #checkSent(site: string, { output }: NodeStep): void {

@@ -15,7 +15,7 @@ import type { Settings } from '../../../../protocol/mode.ts'
 import { isObject } from '../../../../util/schema.ts'
 import { parseTransactionRequest } from '../messages.ts'
 import { SINGLE_COORDINATOR } from '../settings.ts'
-import { type DecisionCommand, DecisionTable, type SavedDecisions } from '../state/decision-table.ts'
+import { type Decision, type DecisionCommand, DecisionTable, type SavedDecisions } from '../state/decision-table.ts'
 import { MAX_REPORTED, type TransactionCounts, type TransactionReport } from '../status.ts'
 import { shownCommits } from '../view/shown-state.ts'
 import { Coordinator } from './coordinator.ts'
@@ -27,6 +27,19 @@ const CHECKPOINT_EVERY = 1_000
 
 export function isSingleCoordinatorStatus(status: unknown): boolean {
   return isObject(status) && status.role === 'coordinator'
+}
+
+/** Applies the records of t0's log to a table. Returns the decisions that its commands make. */
+export function replayDecisions(log: readonly Uint8Array[], table: DecisionTable): readonly Decision[] {
+  const decided: Decision[] = []
+  for (const bytes of log) {
+    const [kind, content] = decodeList(bytes) ?? []
+    assert(kind === 'checkpoint' || kind === 'command', 'a record of the coordinator is readable')
+    const command = content as DecisionCommand
+    if (kind === 'checkpoint') table.restore(content as SavedDecisions)
+    else if (table.apply(command) && command.kind === 'decide') decided.push(command.decision)
+  }
+  return decided
 }
 
 export class SingleCoordinator implements Machine {
@@ -83,12 +96,7 @@ export class SingleCoordinator implements Machine {
   }
 
   #recover(log: readonly Uint8Array[]): void {
-    for (const bytes of log) {
-      const [kind, content] = decodeList(bytes) ?? []
-      assert(kind === 'checkpoint' || kind === 'command', 'a record of the coordinator is readable')
-      if (kind === 'checkpoint') this.#decisions.restore(content as SavedDecisions)
-      else this.#decisions.apply(content as DecisionCommand)
-    }
+    replayDecisions(log, this.#decisions)
     this.#durable = log.length
     this.#coordinator = new Coordinator(this.#site, this.#decisions, (command) => this.#store(command))
   }
