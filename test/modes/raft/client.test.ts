@@ -303,9 +303,9 @@ describe('leader hints', () => {
   test('a hint for a leader that timed out is followed once more, then ignored for that term', () => {
     const way = route()
     way.confirmLeader('n1', 5)
-    way.suspect('n1')
+    way.recordTimeout('n1')
     expect(way.applyHint('n2', 'n1', 5)).toBe(true)
-    way.suspect('n1')
+    way.recordTimeout('n1')
     expect(way.applyHint('n3', 'n1', 5)).toBe(false)
     expect(way.applyHint('n3', 'n2', 6)).toBe(true)
   })

@@ -5,7 +5,7 @@
 import { describeMalformedFence, parseFence } from '../../../models/fencing-token.ts'
 import { describeOperand, isOperand, storeOf } from '../../../models/operations.ts'
 import { assert } from '../../../protocol/assert.ts'
-import { isNode } from '../../../protocol/endpoint-ids.ts'
+import { isNode, PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
 import type { Control, EndpointId, InspectQuery, MachineTimer, Operation, OperationResult } from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
@@ -26,7 +26,7 @@ const CHANGE_POLL_US = 50_000
  * definite failure into an unknown outcome.
  */
 const RETRY_CUTOFF_US = 100_000
-/** After this many refusals of one operation, the client no longer waits for the node that it takes for the leader, and asks the other nodes too. */
+/** After this many refusals of one operation, the client asks the other nodes whether its leader has been replaced. */
 const MAX_LEADER_REFUSALS = 8
 
 export class LeaderClient extends DisklessMachine {
@@ -158,7 +158,7 @@ export class LeaderClient extends DisklessMachine {
   private sendAttempt(pending: PendingOperation): void {
     if (pending.waiting && pending.target !== null) {
       pending.timeouts++
-      this.router.suspect(pending.target)
+      this.router.recordTimeout(pending.target)
     }
     if (pending.rpc === 'maybe' && !pending.isDefinitelyNotApplied) {
       pending.retryUs = pending.deadlineUs
@@ -234,6 +234,10 @@ export class LeaderClient extends DisklessMachine {
     if (message.type === 'reply' || message.type === 'refusal')
       this.incarnations.set(from, Math.max(message.life, this.incarnations.get(from) ?? 0))
     if (pending === null) return
+    if (message.type !== 'change-reply' && message.request === this.inquiryRequest) {
+      if (this.router.adoptNewerLeader(message.leader, message.term) && !pending.waiting) pending.retryUs = this.nowUs
+      return
+    }
     if (message.type === 'reply' && message.request === pending.request) {
       this.handleReply(pending, from, message)
       return
@@ -292,10 +296,22 @@ export class LeaderClient extends DisklessMachine {
     const isFromLeader = refusal.code === 'overloaded' || refusal.code === 'handing-over' || refusal.code === 'no-lease'
     const hasNewHint = !isFromLeader && this.applyLeaderHint(from, refusal)
     // A node that is cut off from its peers would refuse this client for ever: it may not know that it was appointed, or replaced.
-    if (refusal.code === 'no-lease' || (!hasNewHint && pending.refusals > MAX_LEADER_REFUSALS)) this.router.suspect(from)
+    const mayBeCutOff = refusal.code === 'no-lease' || (!hasNewHint && pending.refusals > MAX_LEADER_REFUSALS)
+    if (mayBeCutOff && via === undefined) this.askForNewerLeader(from)
     if (isLatest) pending.retryUs = this.nowUs + (hasNewHint && via === undefined ? 0 : this.backoffUs(pending, tookUs))
     // This late refusal answers an earlier attempt, but it names a leader other than the current target, so retry there at once.
     else if (hasNewHint && via === undefined && refusal.leader !== pending.target) pending.retryUs = this.nowUs
+  }
+
+  /** Sends a read and not the operation, since a write that a dead node left unanswered would turn a definite failure into an unknown one. */
+  private askForNewerLeader(refuser: EndpointId): void {
+    const to = this.router.alternativeTo(refuser)
+    const message: ClientMessage = { type: 'read', request: this.inquiryRequest, attempt: 0, key: PROBE_KEY }
+    if (to !== null) this.output.send.push({ to, message })
+  }
+
+  private get inquiryRequest(): string {
+    return `${this.requestPrefix}.0`
   }
 
   /** Passes the leader named in a refusal to the router. Returns true if there is a new node to try immediately. */

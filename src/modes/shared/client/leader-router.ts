@@ -92,8 +92,22 @@ export class LeaderRouter {
     return this.canReach(leader)
   }
 
-  /** Records that a node timed out, or cannot serve although it claims to lead. The next choice is then another node. */
-  suspect(node: EndpointId): void {
+  /** Returns a random other node if this one is the known leader, and otherwise null. */
+  alternativeTo(node: EndpointId): EndpointId | null {
+    const others = node === this.leader ? this.nodes.filter((id) => id !== node && this.canReach(id)) : []
+    return others.length === 0 ? null : this.random.pick(others)
+  }
+
+  /** Returns true if the term is newer than the known one. A term without a leader still shows that the known leader is outdated. */
+  adoptNewerLeader(leader: EndpointId | null, term: number): boolean {
+    if (term <= this.term) return false
+    this.leader = leader
+    this.term = term
+    this.suspicion = 0
+    return true
+  }
+
+  recordTimeout(node: EndpointId): void {
     if (node !== this.leader) return
     this.leader = null
     this.suspicion++
