@@ -1,0 +1,176 @@
+/**
+ * A simulated computer: the globals and modules of Node that a program needs for time, sockets, files, threads and processes. The same
+ * program and seed give the same run. It knows nothing of the program that it runs.
+ */
+import { deferred } from '../util/deferred.ts'
+import { messageOf } from '../util/error-message.ts'
+import { createClocks } from './clocks.ts'
+import { EventLoop, TaskEnded } from './event-loop.ts'
+import { Files } from './files.ts'
+import { Network } from './network.ts'
+import type { Members, Platform } from './platform.ts'
+import { type FindProgram, Processes } from './processes.ts'
+import { type Pace, Pump } from './pump.ts'
+import { createTimers } from './timers.ts'
+import { Timing } from './timing.ts'
+
+/** A computation is timed only once it has read the clock this often, since reading the real one is slow. */
+const READS_PER_LOOK = 16
+
+export interface ComputerOptions {
+  readonly seed: number
+  readonly pace: Pace
+  readonly platform: Platform
+  readonly findProgram: FindProgram
+  /** The real time after which a computation that watches the clock stops the computer. Virtual time would never reach its deadline. */
+  readonly computeLimitMs: number
+}
+
+/** The computer could not go on, so its run shows nothing. */
+export class ComputerFailure extends Error {
+  readonly code: 'not-imitated' | 'compute-limit' | 'crash'
+
+  constructor(code: ComputerFailure['code'], message: string, options?: ErrorOptions) {
+    super(message, options)
+    this.code = code
+  }
+}
+
+export class Computer {
+  /** The values that must hide the globals of the same names. */
+  readonly globals: Members
+  /** The imitated modules, by their names without `node:`. */
+  readonly modules: Readonly<Record<string, Members>>
+  readonly processes: Processes
+  readonly #options: ComputerOptions
+  readonly #loop = new EventLoop()
+  readonly #network: Network
+  readonly #pump: Pump
+  readonly #failure = deferred<ComputerFailure>()
+  #failed: ComputerFailure | null = null
+  readonly #waiting = new Set<(failure: ComputerFailure) => void>()
+  readonly #computation = { event: -1, reads: 0, sinceMs: 0 }
+
+  constructor(options: ComputerOptions) {
+    this.#options = options
+    const { seed, pace, platform, findProgram } = options
+    const loop = this.#loop
+    const timing = new Timing(loop, seed)
+    const files = new Files(loop, timing, platform)
+    const timers = createTimers(loop, timing)
+    const { hrtime, ...clocks } = createClocks(loop, () => this.#limitComputation())
+    const onCrash = (cause: unknown): void => this.#fail(new ComputerFailure('crash', messageOf(cause), { cause }))
+    this.#network = new Network(loop, timing, platform)
+    this.processes = new Processes({ loop, timing, files, platform, findProgram, onCrash })
+    const usage = { cpuUsage: () => ({ user: 0, system: 0 }), memoryUsage: { rss: () => 0 } }
+    const process = Object.assign(this.processes.process, platform.process, usage, { platform: 'simulated', hrtime })
+    // Only this task could wake a sleeping one, so the wait always lasts until its timeout.
+    const wait = (_cells: unknown, _index: number, _value: number, ms: number): string => {
+      loop.block(Math.ceil(ms * 1_000))
+      return 'timed-out'
+    }
+    this.globals = { ...timers.globals, ...clocks, process, Atomics: this.partial('Atomics', { wait }) }
+    this.modules = {
+      process,
+      dgram: this.#network.module,
+      fs: files.module,
+      'fs/promises': files.promises,
+      timers: timers.globals,
+      'timers/promises': timers.promises,
+      perf_hooks: { performance: clocks.performance },
+      worker_threads: this.processes.workerThreads,
+      crypto: {
+        randomInt: (min: number, max: number) => min + Math.floor((timing.randomWord() / 2 ** 32) * (max - min)),
+      },
+    }
+    this.#pump = new Pump(loop, platform, pace)
+  }
+
+  get nowMs(): number {
+    return this.#loop.nowUs / 1_000
+  }
+
+  /** Equal runs have equal hashes. */
+  get hash(): string {
+    return this.#network.hash
+  }
+
+  /** Resolves if the computer has had to stop. */
+  get failure(): Promise<ComputerFailure> {
+    return this.#failure.promise
+  }
+
+  /** Runs work in the main task. Rejects with ComputerFailure if the computer has to stop first. */
+  run<T>(work: () => Promise<T>): Promise<T> {
+    return this.unlessFailed(new Promise((resolve) => this.#loop.after(0, () => resolve(work()), this.#loop.main)))
+  }
+
+  /** The promises of a stopped computer never settle, so this one rejects with ComputerFailure instead. */
+  unlessFailed<T>(work: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      if (this.#failed !== null) throw this.#failed
+      this.#waiting.add(reject)
+      void work.then(resolve, reject).then(() => this.#waiting.delete(reject))
+    })
+  }
+
+  /** Waits for something real, such as input. Virtual time stands still meanwhile, so its speed cannot change the run. */
+  waitOutside<T>(real: Promise<T>): Promise<T> {
+    const release = this.#pump.hold()
+    real.then(release, release)
+    return new Promise((resolve) => this.#loop.after(0, () => resolve(real)))
+  }
+
+  /** Gives an unhandled rejection to the task that caused it. Returns false if no task of this computer did. */
+  claimRejection(reason: unknown): boolean {
+    if (this.#pump.isInEvent) this.#loop.raise(reason)
+    return this.#pump.isInEvent || reason instanceof TaskEnded
+  }
+
+  /** Returns a module of which only `members` are imitated. Calling any other member stops the computer. */
+  partial(name: string, members: Members): Members {
+    const refuse = (what: string): never => this.refuse(what)
+    return new Proxy(members, {
+      get: (target, member) => {
+        if (member in target || typeof member === 'symbol' || member === 'then') return Reflect.get(target, member)
+        return function notImitated(): never {
+          return refuse(`${name}.${member}`)
+        }
+      },
+    })
+  }
+
+  /** Stops the computer, because the program needs something that it does not have. Catching the exception does not change that. */
+  refuse(what: string): never {
+    this.#fail(new ComputerFailure('not-imitated', `the simulated computer does not imitate ${what}`))
+    throw new TaskEnded()
+  }
+
+  /** Ends all tasks, and closes their files. */
+  stop(): void {
+    this.#pump.stop()
+    this.#loop.end(this.#loop.main)
+  }
+
+  #fail(failure: ComputerFailure): void {
+    this.stop()
+    this.#failed ??= failure
+    for (const reject of this.#waiting) reject(this.#failed)
+    this.#failure.resolve(this.#failed)
+  }
+
+  #limitComputation(): void {
+    const computation = this.#computation
+    if (computation.event !== this.#loop.eventCount) {
+      computation.event = this.#loop.eventCount
+      computation.reads = 0
+    }
+    if (++computation.reads % READS_PER_LOOK !== 0 || !this.#pump.isInEvent) return
+    const { platform, computeLimitMs } = this.#options
+    if (computation.reads === READS_PER_LOOK) computation.sinceMs = platform.realNowMs()
+    else if (platform.realNowMs() - computation.sinceMs > computeLimitMs) {
+      this.#fail(new ComputerFailure('compute-limit', `a check or another computation took over ${computeLimitMs / 1_000} s of real time`))
+      throw new TaskEnded()
+    }
+  }
+}
