@@ -17,6 +17,7 @@ interface Import {
 const LAYERS: readonly (readonly string[])[] = [
   ['cli', 'api'],
   ['bench', 'dashboard'],
+  ['simulated-lab'],
   ['tui'],
   ['course', 'debugger'],
   ['lab', 'explore'],
@@ -30,7 +31,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ['user-protocol'],
   ['modes/*'],
   ['models', 'earlier-wording'],
-  ['protocol'],
+  ['protocol', 'simulated-host'],
   ['util'],
   ['package', 'api-types'],
 ]
@@ -41,7 +42,7 @@ const BUILT_ON_RAFT = ['sharded', 'shared']
 const SERVER_MODES = ['etcd', 'redis', 'postgres', 'service']
 const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|workload|runtime)\//
 const PURE =
-  /^(?:util\/(?!io\/)|protocol\/|models\/|earlier-wording\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!loader\/|process-main\.ts)|runtime\/node\/|lab\/language\/)/
+  /^(?:util\/(?!io\/)|protocol\/|simulated-host\/(?!clocks)|models\/|earlier-wording\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!loader\/|process-main\.ts)|runtime\/node\/|lab\/language\/)/
 const IMPURE = /\bMath\s*(?:\.|\?\.|\[\s*['"])\s*random\b|\{[^}]*\brandom\b[^}]*\}\s*=\s*Math\b|\b(?:Date|performance)\.now\(|'node:/
 
 const sources: Sources = Object.fromEntries(

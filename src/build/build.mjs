@@ -67,8 +67,7 @@ const programs = {
   api: 'src/api.ts',
   labs: 'src/api/lab-thread-main.ts',
   protocol: 'src/protocol/public/index.ts',
-  load: 'src/drivers/machine/load/worker.ts',
-  check: 'src/checkers/checker-worker.ts',
+  simulated: 'src/simulated-lab/thread-main.ts',
   'check-file': 'src/checkers/history-files/subprocess-main.ts',
   report: 'src/report/page/render-worker.ts',
   sim: 'src/cli/seed-worker.ts',
@@ -84,6 +83,11 @@ const programs = {
   puts: 'src/bench/kv-load/client-worker.ts',
   etcd: 'src/bench/etcd/etcd-client-worker.ts',
 }
+
+/** The threads of a lab. A simulated computer starts them too, and it can run only CommonJS. */
+const threadPrograms = { load: 'src/drivers/machine/load/worker.ts', check: 'src/checkers/checker-worker.ts' }
+/** The chunks that a simulated computer knows by name: the one that it starts from, and the one that it replaces. */
+const namedChunks = { guest: 'src/simulated-lab/guest.ts', execa: 'execa' }
 
 const machineModes = readdirSync('src/modes').filter((mode) => existsSync(`src/modes/${mode}/process-main.ts`))
 const nodePrograms = {
@@ -144,7 +148,10 @@ function joinDeclarations(folder) {
 
 /** The command line and the node processes are chunks, which their entry files load from the code cache. */
 const chunkPrograms = Object.fromEntries(
-  Object.entries({ cli: 'src/cli/main.ts', ...nodePrograms }).map(([name, path]) => [`chunk-${name}`, path]),
+  Object.entries({ cli: 'src/cli/main.ts', ...nodePrograms, ...threadPrograms, ...namedChunks }).map(([name, path]) => [
+    `chunk-${name}`,
+    path,
+  ]),
 )
 const draft = draftFolder('dist')
 const results = await Promise.all([
@@ -192,6 +199,8 @@ const results = await Promise.all([
 ])
 copyFileSync('src/build/cli-entry.cjs', `${draft}/cli.cjs`)
 for (const name of Object.keys(nodePrograms)) writeFileSync(`${draft}/${name}.cjs`, nodeEntry(name))
+for (const name of Object.keys(threadPrograms))
+  writeFileSync(`${draft}/${name}.cjs`, `require("./chunk-loader.cjs")("./chunk-${name}.cjs")\n`)
 // Blessed looks for its terminfo files in `../usr`, relative to its code.
 mkdirSync(`${draft}/usr`)
 for (const name of ['xterm', 'xterm-256color']) copyFileSync(`node_modules/blessed/usr/${name}`, `${draft}/usr/${name}`)
@@ -208,7 +217,7 @@ const folder = publish({
   draft,
   entries: [
     ...Object.keys(programs).map((name) => `${name}.mjs`),
-    ...Object.keys(nodePrograms).map((name) => `${name}.cjs`),
+    ...Object.keys({ ...nodePrograms, ...threadPrograms }).map((name) => `${name}.cjs`),
     'cli.cjs',
     'relay.cjs',
     'typescript.cjs',

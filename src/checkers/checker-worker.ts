@@ -25,12 +25,16 @@ assert(parentPort !== null, 'the check worker runs in a thread')
 const port = parentPort
 const post = (message: CheckWorkerMessage): void => port.postMessage(message)
 
-// Handle requests one at a time. An exception ends the thread and reaches the parent as an error event.
-for await (const [request] of on(port, 'message')) {
-  const { path, bytes, checker: name, limits, scene, workload } = request as CheckRequest
-  const checker = workload === undefined ? checkers.get(name) : (await import('./maelstrom/live-verdict.ts')).liveChecker(name, workload)
-  assert(checker !== undefined, `a check for an unknown checker ${name}`)
-  post('begun')
-  const { events, faults } = await loadHistory(path, bytes)
-  post(checker.check(events, limits, faults, scene))
+/** Handles requests one at a time. An exception ends the thread and reaches the parent as an error event. */
+async function serve(): Promise<void> {
+  for await (const [request] of on(port, 'message')) {
+    const { path, bytes, checker: name, limits, scene, workload } = request as CheckRequest
+    const checker = workload === undefined ? checkers.get(name) : (await import('./maelstrom/live-verdict.ts')).liveChecker(name, workload)
+    assert(checker !== undefined, `a check for an unknown checker ${name}`)
+    post('begun')
+    const { events, faults } = await loadHistory(path, bytes)
+    post(checker.check(events, limits, faults, scene))
+  }
 }
+
+void serve()

@@ -1,9 +1,11 @@
 /** The slow or lasting work behind the CLI's commands. It is loaded on demand for a fast start, and tests substitute fakes for it. */
 
 import type { markLabs } from '../course/marking/mark-labs.ts'
+import type { SubmissionRunner } from '../course/marking/runs/run-in-one-mode.ts'
 import type { Course } from '../lab/injected-services.ts'
 import type { LabRequest } from '../lab/open-lab.ts'
 import type { loadLabs } from '../lab/suites/lab-loader.ts'
+import type { SimulatedLabRunner } from '../lab/suites/lab-task.ts'
 import type { runLabs } from '../lab/suites/run-labs.ts'
 import { isMachineMode } from '../protocol/machine-mode.ts'
 import type { Mode } from '../protocol/mode.ts'
@@ -36,13 +38,17 @@ async function loadCourse(): Promise<Course> {
   return (await import('../course/bundled-course.ts')).bundledCourse
 }
 
+const runSimulated: SimulatedLabRunner = async (...args) => (await import('../simulated-lab/thread-pool.ts')).runSimulatedLab(...args)
+
+const markSimulated: SubmissionRunner = async (...args) => (await import('../simulated-lab/thread-pool.ts')).runSimulatedSubmission(...args)
+
 export const lazyModules: CliModules = {
   openLab: async (request, mode) => {
     if (isMachineMode(mode)) await (await import('../lab/run/early-start.ts')).prepareMachineRun()
     return (await import('../lab/open-lab.ts')).openLabFor({ ...request, course: await loadCourse() })
   },
   runLabs: async (request, report, signal) =>
-    (await import('../lab/suites/run-labs.ts')).runLabs({ ...request, course: await loadCourse() }, report, signal),
+    (await import('../lab/suites/run-labs.ts')).runLabs({ ...request, course: await loadCourse(), runSimulated }, report, signal),
   listLabs: async (request) => {
     const { loadTests, scheduleTitle } = await import('../lab/suites/test-loader.ts')
     const { labs, schedules } = await loadTests(request)
@@ -58,7 +64,8 @@ export const lazyModules: CliModules = {
     const challenges = findChallengeKey(request.key)
     if (challenges !== null) return (await import('../course/marking/nodes/mark-nodes.ts')).markNodes(challenges, request, ...rest)
     const exercise = findExercise(request.key)
-    if (exercise === null) return (await import('../course/marking/mark-labs.ts')).markLabs(request, ...rest)
+    if (exercise === null)
+      return (await import('../course/marking/mark-labs.ts')).markLabs({ ...request, runSimulated: markSimulated }, ...rest)
     return (await import('../course/marking/programs/mark-programs.ts')).markPrograms(exercise, request, ...rest)
   },
   simulate: async (args) => (await import('../sim/cli/sim-command.ts')).runSimCommand(args),

@@ -37,6 +37,7 @@ import { errorInPartialLine, parseLine } from './language/parser/command-parser.
 import { describeProblem, describeProblemWithoutColumn } from './language/parser/parse-errors.ts'
 import { complete } from './language/tab-completion.ts'
 import { resumeCommandLine } from './resume/resume-command-line.ts'
+import { labComputer } from './run/host/lab-computer.ts'
 import { Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
 import { accessedKeyOf, keysMentionedIn } from './sampling/keys-in-command.ts'
@@ -94,7 +95,8 @@ export class Lab implements LabPort {
   static async open(options: RunOptions, startedAt?: bigint, signal?: AbortSignal): Promise<Lab> {
     const lab = new Lab(await Run.open(options, startedAt, signal))
     if (options.resumeFrom !== undefined) void lab.#resets.run(() => lab.run.resume())
-    if (options.attach !== false) lab.#dashboard = await openDashboardEndpoint(lab)
+    // A dashboard is a real process, which cannot reach a simulated socket.
+    if (options.attach !== false && labComputer().simulation() === null) lab.#dashboard = await openDashboardEndpoint(lab)
     return lab
   }
 

@@ -26,3 +26,8 @@ export function usesProtocolApi(mode: Mode): boolean {
 export function needsMachinesMessage({ name }: Pick<Mode, 'name'>, feature: string): string {
   return `${feature} does not work in ${name} mode, whose nodes are external programs`
 }
+
+/** Returns null if the mode can run on a simulated computer. */
+export function whyNotSimulated(mode: Mode): string | null {
+  return isMachineMode(mode) ? null : `${mode.name} mode runs real programs, which cannot be simulated`
+}

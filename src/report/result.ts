@@ -135,6 +135,14 @@ export interface RequestSummary {
 /** Why a suite ended before its last block, or `none` if it ran to the end. */
 export type EarlyEnd = 'none' | 'time-limit' | 'interrupted'
 
+/** Marks a result as that of a simulated computer. Its times are then virtual. */
+export interface Simulation {
+  /** The seed of the computer's delays. */
+  readonly timing: number
+  /** A digest of all datagrams, which equal runs share. Absent if the lab did not run to its end. */
+  readonly hash?: string
+}
+
 export interface SuiteResult {
   readonly file: string
   readonly title: string
@@ -196,6 +204,9 @@ export interface SuiteResult {
   /** Why the lab did not run in this mode: a server's program is not installed. Absent if it ran. */
   readonly skipped?: string
   readonly reproduce: string
+  readonly simulated?: Simulation
+  /** Set if the lab ran on real processes, but could run on a simulated computer. */
+  readonly canBeSimulated?: true
   readonly folder: string | null
   /** Run folders of the clusters that `reset` replaced, in order. Absent if there were none. */
   readonly earlier?: readonly string[]
@@ -236,6 +247,7 @@ export interface CommandProgress {
 export type RunEvent =
   | {
       readonly type: 'suite-start'
+      readonly simulated?: Simulation
       readonly file: string
       readonly title: string
       readonly mode: string

@@ -6,6 +6,7 @@ import { allSettings, clusterSetupOf } from '../../lab/language/setting-parser.t
 import type { LabRequest } from '../../lab/open-lab.ts'
 import { MODE_NAMES } from '../../modes/mode-table.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
+import type { Computer } from '../../simulated-host/computer.ts'
 import type { LabPort } from '../../tui/session/lab-interface.ts'
 import { withTheme } from '../../tui/style/theme.ts'
 import { exit } from '../../util/exit-code-table.ts'
@@ -13,6 +14,7 @@ import { type CliContext, printLine, usesScreenReader } from '../context.ts'
 import { parseNodeCount, parseSeedFlag } from '../flags/number-parsers.ts'
 import { SettingFlags } from '../flags/setting-flags.ts'
 import { addFolderFlag, addThemeFlag, baseDirOption, type FolderFlag, parseNonEmptyPath, type ThemeFlag } from '../flags/shared-flags.ts'
+import { addSimulatedFlags, type SimulatedFlags } from '../flags/simulated-flags.ts'
 import { readLines } from '../input-lines.ts'
 import { flushAfterScreen } from '../output/non-blocking-streams.ts'
 
@@ -23,7 +25,7 @@ export interface LabStart {
   readonly resumedNodes?: readonly string[]
 }
 
-interface LabFlags extends FolderFlag, ThemeFlag {
+interface LabFlags extends FolderFlag, ThemeFlag, SimulatedFlags {
   readonly mode: string
   readonly nodes?: number
   readonly seed?: string
@@ -46,6 +48,7 @@ export function addLabFlags(program: Command, mode: Mode): SettingFlags {
     .option('--seed <seed>', 'the seed for all random choices', parseSeedFlag)
     .option('--plain', 'use line mode instead of the full screen')
     .option('--resume <run>', 'resume an earlier run from a copy of its data: latest, a name or a folder', parseNonEmptyPath)
+  addSimulatedFlags(program)
   addFolderFlag(program)
   addThemeFlag(program)
   program.option('--help-flags', 'list all options and settings')
@@ -62,7 +65,17 @@ function toRequest(flags: LabFlags, settings: Settings): LabRequest {
 export async function openLabCommand(context: CliContext, program: Command, start: LabStart, settings: Settings = {}): Promise<number> {
   const flags = program.opts<LabFlags>()
   const request = toRequest(flags, settings)
-  const open = (): Promise<LabPort> => context.modules.openLab(request, start.mode)
+  const { simulated, timing } = flags
+  // A person watches in real time. A script runs at full speed, and no time passes while its next line is read.
+  const pace = context.terminal === null && context.isInteractive !== true ? 'fast' : 'real-time'
+  let lines = (): AsyncIterable<string> => readLines(context.stdin)
+  const open = async (): Promise<LabPort> => {
+    if (simulated !== true) return context.modules.openLab(request, start.mode)
+    const { lab, computer } = await (await import('../../simulated-lab/open-simulated.ts')).openSimulatedLab(request, { timing, pace })
+    const input = (): AsyncIterator<string> => readLines(context.stdin)[Symbol.asyncIterator]()
+    if (pace === 'fast') lines = () => waitingOutside(computer, input())
+    return lab
+  }
   const locals = new Map([['labs', async () => (await import('./list-labs.ts')).bundledLabLines(context)]])
   if (context.terminal !== null && flags.plain !== true && !usesScreenReader(context.env)) {
     const { runInteractiveSession: runSession } = await import('../../tui/session/interactive-session.ts')
@@ -70,7 +83,7 @@ export async function openLabCommand(context: CliContext, program: Command, star
     const { code, lesson } = await runSession(open, { ...context.terminal, env: withTheme(context.env, flags.theme), locals, starting })
     if (lesson === null) return flushAfterScreen(context, context.terminal.output, code)
     const { playSession } = await import('./lesson-session.ts')
-    return playSession(context, context.terminal, lesson, { patience: 1, folder: flags.folder, theme: flags.theme })
+    return playSession(context, context.terminal, lesson, { patience: 1, folder: flags.folder, theme: flags.theme, simulated, timing })
   }
   const { runLineMode } = await import('../line-mode.ts')
   const unsubscribe = context.onInterrupt(() => {
@@ -81,7 +94,12 @@ export async function openLabCommand(context: CliContext, program: Command, star
   unsubscribe()
   // The dashboard hint is for interactive users only.
   if (context.terminal !== null && lab.dashboard != null) printLine(context.stderr, `# dashboard: ${lab.dashboard.words}`)
-  return runLineMode({ lab, lines: readLines(context.stdin), context, locals, stdoutClosed: context.stdoutClosed })
+  if (simulated === true) printLine(context.stderr, `# simulated, with --timing ${lab.scene.timing}`)
+  return runLineMode({ lab, lines: lines(), context, locals, stdoutClosed: context.stdoutClosed })
+}
+
+function waitingOutside(computer: Computer, input: AsyncIterator<string>): AsyncIterable<string> {
+  return { [Symbol.asyncIterator]: () => ({ next: () => computer.waitOutside(input.next()) }) }
 }
 
 /** Returns the scene to show while the cluster starts. Invalid settings are ignored here, since opening the lab reports them. */

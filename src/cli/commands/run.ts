@@ -118,6 +118,7 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     strict: flags.strict === true,
     patience: flags.patience,
     seed: flags.seed ?? null,
+    ...(flags.simulated === true && { simulated: true, timing: flags.timing }),
     update: flags.update === true,
     holdFolders: flags.report !== undefined,
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),

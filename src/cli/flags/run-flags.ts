@@ -1,11 +1,13 @@
 /** Flags of `splitbrain run`. They are separate from the command so that help and argument parsing do not load the reporters. */
+
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { parseCiSliceFlag, parseJobCount, parseNodeCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
 import { addFolderFlag, type FolderFlag } from './shared-flags.ts'
+import { addSimulatedFlags, type SimulatedFlags } from './simulated-flags.ts'
 
-export interface RunFlags extends FolderFlag {
+export interface RunFlags extends FolderFlag, SimulatedFlags {
   readonly tag: readonly string[]
   readonly shard?: CiSlice
   readonly jobs: number
@@ -111,5 +113,6 @@ export function addRunFlags(command: Command): void {
     .option('--check', 'parse only')
     .option('--update', 'replace the expected answers in the lab files with the actual answers')
     .option('--list', 'list the labs without running them')
+  addSimulatedFlags(command)
   addFolderFlag(command)
 }

@@ -5,7 +5,7 @@ import { readAnswerKey } from './answer-key.ts'
 import { type Marker, markClass } from './mark-class.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from './marking-types.ts'
 import { concurrencyLimitsFor } from './runs/host-capacity.ts'
-import { runSubmission } from './runs/run-in-one-mode.ts'
+import { runSubmission, type SubmissionRunner } from './runs/run-in-one-mode.ts'
 import { RunnerPool } from './runs/runner-pool.ts'
 import { markInPasses } from './runs/scheduler.ts'
 import { SubmissionGroup } from './runs/submission-group-marker.ts'
@@ -18,7 +18,7 @@ import { chooseLab } from './submissions/upload-choice.ts'
  * UsageError before anything runs.
  */
 export async function markLabs(
-  request: MarkRequest,
+  { runSimulated, ...request }: MarkRequest & { readonly runSimulated?: SubmissionRunner },
   report: (event: StudentMarked) => void,
   signal: AbortSignal,
   onStart?: (student: string, of: number) => void,
@@ -34,7 +34,8 @@ export async function markLabs(
     submissionsIn: (slice) => submissionsInSlice(parsed, slice),
     mark: async (submissions, progress) => {
       const processes = new RunnerPool()
-      const run = request.jobs === 1 ? runSubmission : processes.runOnce
+      const real = request.jobs === 1 ? runSubmission : processes.runOnce
+      const run = key.source.lab.simulated === true && runSimulated !== undefined ? runSimulated : real
       const groups = groupIdentical(submissions).map((identical) => new SubmissionGroup(key, identical, request, run, signal))
       await markInPasses(groups, concurrencyLimitsFor(request.jobs), {
         begin: (group) => {

@@ -68,9 +68,9 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
     this.#child = this.#spawn()
   }
 
-  /** The node measures itself, and sends the result with its status. */
+  /** The node measures itself, and sends the result with its status. A simulated process has no memory of its own to measure. */
   override usage(): HostStatus | null {
-    return this.lastReport?.host ?? null
+    return this.lastReport?.host?.rssBytes ? this.lastReport.host : null
   }
 
   /**

@@ -107,6 +107,7 @@ function applyStarted(scene: Scene, event: EventOf<'started'>): Partial<Scene> {
     banner,
     leaderLabels,
     ...(refusedFaults && { refusedFaults }),
+    ...(typeof event.timing === 'number' && { timing: event.timing }),
     ...(messageLabels && { messageLabels }),
   }
   const waiting = scene.nodes.length > 0 ? {} : { nodes: ids.map(startingNode) }

@@ -56,6 +56,8 @@ export interface Scene extends VerdictScene {
   readonly nowNs: number
   readonly mode: string
   readonly seed: number | null
+  /** Present on a simulated computer: the seed of its delays. */
+  readonly timing?: number
   readonly bug: string
   /** Number of node failures tolerated (f); null if the mode has no such number. */
   readonly tolerates: number | null

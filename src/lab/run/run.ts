@@ -34,6 +34,7 @@ import { describeActiveFaults } from './active-faults.ts'
 import { AppSupervisor } from './app-supervisor.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
+import { labComputer } from './host/lab-computer.ts'
 import { type ThreadStall, watchStalls } from './host/stall-detector.ts'
 import { ElectionExplainer } from './host/stall-election-explainer.ts'
 import { StallReporter } from './host/stall-reporter.ts'
@@ -42,7 +43,7 @@ import { MembershipClient } from './membership/membership-client.ts'
 import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './recording/event-emitters.ts'
 import { EventStream } from './recording/event-stream.ts'
 import { HistoryLog } from './recording/history-log.ts'
-import { makeRunFolder, type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
+import { type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
 import { RunTimeline } from './recording/run-timeline.ts'
 import { SceneTracker } from './recording/view-model-tracker.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
@@ -129,7 +130,7 @@ export class Run implements RunPort {
     this.options = options
     this.observer = options.mode.observers?.createRunObserver?.()
     this.random = seededRandom(`${options.seed}/lab`)
-    this.folder = options.folder === undefined ? makeRunFolder(options.baseDir, options.seed, new Date()) : runFolderAt(options.folder)
+    this.folder = options.folder === undefined ? labComputer().makeRunFolder(options.baseDir, options.seed) : runFolderAt(options.folder)
     // A folder that is used again may hold the changes of an earlier run.
     rmSync(this.folder.speed, { force: true })
     this.clock = new RunClock(startedAt, undefined, this.folder.speed)

@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
+import { isTiming } from '../../protocol/timing-seed.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { runName } from '../../report/run-name.ts'
@@ -23,32 +24,43 @@ export interface TestId {
 export interface SeededTest extends TestId {
   /** The seeds to run with. If there are none, as in the records of earlier versions, a lab takes its own seed or draws one. */
   readonly seeds?: readonly string[] | undefined
+  /** If it failed on a simulated computer, the timings to run with. */
+  readonly timings?: readonly number[] | undefined
   /** The seed that the lab's file fixes, if any. */
   readonly labSeed?: string | undefined
 }
 
 const isSeed = (value: unknown): boolean => typeof value === 'string' && parseSeed(value) !== null
 const isTestList = list(
-  fields<SeededTest>({ file: text, mode: text, configuration: optional(text), seeds: optional(list(isSeed)), labSeed: optional(text) }),
+  fields<SeededTest>({
+    file: text,
+    mode: text,
+    configuration: optional(text),
+    seeds: optional(list(isSeed)),
+    labSeed: optional(text),
+    timings: optional(list(isTiming)),
+  }),
 )
 
 export function isSameTest(a: TestId, b: TestId): boolean {
   return runName(a) === runName(b) && resolve(a.file) === resolve(b.file)
 }
 
-/** Returns the seeds with which a test failed. They no longer apply once the user has written another seed into the lab. */
-export function failedSeedsOf(test: SeededTest, failures: readonly SeededTest[]): readonly string[] {
-  return failures.find((failure) => isSameTest(failure, test) && failure.labSeed === test.labSeed)?.seeds ?? []
+/** Returns the record of a test's failure. It no longer applies once the user has written another seed into the lab. */
+export function earlierFailureOf(test: SeededTest, failures: readonly SeededTest[]): SeededTest | undefined {
+  return failures.find((failure) => isSameTest(failure, test) && failure.labSeed === test.labSeed)
 }
 
 /** Returns the tests that have not passed, each with its seeds that failed or did not run, as after `--bail`. */
 export function failuresOf(planned: readonly SeededTest[], suites: readonly SuiteResult[]): readonly SeededTest[] {
   return planned.flatMap((test) => {
     const rounds = suites.filter((suite) => isSameTest(suite, test))
-    const failed = rounds.filter((suite) => exitOfSuite(suite) !== 0).map(({ seed }) => seed)
+    const failedRounds = rounds.filter((suite) => exitOfSuite(suite) !== 0)
+    const failed = failedRounds.map(({ seed }) => seed)
+    const timings = rounds.length === 0 ? test.timings : failedRounds.flatMap(({ simulated }) => simulated?.timing ?? [])
     const untried = (test.seeds ?? []).filter((seed) => !rounds.some((suite) => Number(suite.seed) === Number(seed)))
     const seeds = [...new Set([...failed, ...untried])]
-    return rounds.length > 0 && seeds.length === 0 ? [] : [{ ...test, seeds }]
+    return rounds.length > 0 && seeds.length === 0 ? [] : [{ ...test, seeds, timings: timings?.length ? timings : undefined }]
   })
 }
 

@@ -14,6 +14,7 @@ import { endOpenTransactions } from '../commands/transactions/open-transactions.
 import { type AlwaysResult, alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { sessionChecks } from '../expect/checks/unchecked-operations.ts'
 import { resumeCommandLine } from '../resume/resume-command-line.ts'
+import { labComputer, simulationFlags } from '../run/host/lab-computer.ts'
 import type { Run } from '../run/run.ts'
 import { stallOf } from './incident-collector.ts'
 import { healthTimelineOf, operationCountsOf } from './suite-result.ts'
@@ -58,6 +59,7 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
   )
   const flags = Object.entries(settings).map(([name, value]) => ` --${name} ${shellQuote(value)}`)
   const nowNs = run.clock.nowNs()
+  const simulated = labComputer().simulation()
   const events = run.events.recent()
   writeResultFile(run.folder.path, 'session', {
     file: '',
@@ -79,8 +81,10 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
     hostLoss: [],
     cut: 'none',
     reproduce:
-      resumeCommandLine(run.options) ||
-      `splitbrain --mode ${shellQuote(modeArgument(mode))} --nodes ${nodes} --seed ${seed}${flags.join('')}`,
+      (resumeCommandLine(run.options) ||
+        `splitbrain --mode ${shellQuote(modeArgument(mode))} --nodes ${nodes} --seed ${seed}${flags.join('')}`) +
+      simulationFlags(simulated),
+    ...(simulated !== null && { simulated }),
     folder: run.folder.path,
     ms: nowNs / 1e6,
   })

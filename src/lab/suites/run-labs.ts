@@ -1,9 +1,13 @@
 /** The engine of `splitbrain run`: runs many labs, optionally in parallel and repeatedly. */
+
 import { dirname, resolve } from 'node:path'
 import { findMode } from '../../modes/core-modes.ts'
+import { loadMode } from '../../modes/load-mode.ts'
 import type { LoadedSchedule } from '../../modes/load-schedule.ts'
 import { packageVersion } from '../../package.ts'
+import { whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { DEFAULT_TIMING } from '../../protocol/timing-seed.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
@@ -16,25 +20,22 @@ import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
+import { resolveLabPath } from './bundled-labs.ts'
 import { editTextFile } from './encoding-aware-file.ts'
-import { failedSeedsOf, failuresOf, isSameTest, type SeededTest, writeFailedTests } from './failed-tests.ts'
+import { earlierFailureOf, failuresOf, isSameTest, type SeededTest, writeFailedTests } from './failed-tests.ts'
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
+import type { LabTask, LabTaskOptions, LabTaskOutcome, PortableLabTask, SimulatedLabRunner } from './lab-task.ts'
 import { pathKindOf } from './markdown-files.ts'
 import { writeSuiteResult } from './result-files.ts'
+import { runSimulatedSuite } from './simulated-suite.ts'
 import { runSuite } from './single-lab-runner.ts'
 import { loadTests } from './test-loader.ts'
 
-export interface RunLabsRequest extends LabSelection {
+export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOptions {
   readonly jobs: number
   readonly repeat: number
   readonly untilFail: boolean
   readonly bail: boolean
-  /** Whether a warning leaves the run without a verdict. A lab can also ask for that in its front matter. */
-  readonly strict?: boolean
-  readonly patience: number
-  readonly seed: string | null
-  /** Whether to rewrite the expected answers in the lab files, instead of comparing against them. */
-  readonly update: boolean
   /** Overrides the setting `bin` of the labs whose mode has it. A relative path starts at the working directory. */
   readonly bin?: string
   /** The names of the modes that get `bin`, which `runLabs` fills in. Default: all that have the setting. */
@@ -42,16 +43,17 @@ export interface RunLabsRequest extends LabSelection {
   /** The options from which `appSettings` came, each after a space, for the command that repeats a lab. */
   readonly appFlags?: string
   readonly shard?: CiSlice
-  readonly baseDir?: string
-  /** Protects the run folders from pruning. The caller must release every folder of each lab, including those left by `reset`. */
-  readonly holdFolders?: boolean
   /** The lab files that are already running. Starting one of them again is refused, to prevent infinite recursion. */
   readonly within?: readonly string[] | undefined
   readonly course?: Course | undefined
   /** Whether to look for no schedule files. A lab's own command `run` must not load the protocol that such a file names. */
   readonly labsOnly?: boolean
-  /** Whether to report each command and each answer. */
-  readonly verbose?: boolean
+  /** Whether to run all labs on a simulated computer. A lab can also ask for that in its front matter. */
+  readonly simulated?: boolean | undefined
+  /** The timing of the first round on a simulated computer. Each further round takes the next one. */
+  readonly timing?: number | undefined
+  /** Absent within a lab, whose `run` stays on the same computer. */
+  readonly runSimulated?: SimulatedLabRunner
   /** Whether to store what did not pass, for `--failed`. */
   readonly recordsFailures?: boolean
   /** A test among these runs with the seeds that failed, unless `seed` is given. Default: `failed`. */
@@ -74,6 +76,8 @@ type SuiteTask = Subject & {
   readonly round: number
   /** Overrides the lab's seed. */
   readonly seed: string | null
+  /** Null on real processes. */
+  readonly timing: number | null
   /** The total number of lab executions (one per lab, mode and repeat); null if they continue until a failure. */
   readonly of: number | null
 }
@@ -96,6 +100,7 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
   if (recursive !== undefined) throw new Refusal(`${recursive.file} runs itself`)
   const request = given.bin === undefined ? given : { ...given, binModes: modesForBin(given.bin, labs) }
   for (const source of sources) for (const labRun of source.lab.runs) runOptionsForLab({ source, labRun }, request)
+  refuseUnsimulatable(sources, request)
   // If the process is killed, this first record stays, in which nothing has passed.
   recordFailures(tests, [], request)
   const results = await runTasks(allTasks(tests, request), request, report, signal)
@@ -112,6 +117,20 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
     ...(request.strict === true && { strict: true }),
     ...(request.shard === undefined ? {} : { shards: [formatCiSlice(request.shard)] }),
     ms: performance.now() - startedMs,
+  }
+}
+
+function isSimulated({ lab }: LabSource, { simulated, runSimulated }: RunLabsRequest): boolean {
+  return runSimulated !== undefined && (simulated === true || lab.simulated === true)
+}
+
+/** A lab that was found in a folder is skipped instead, and so is one of a lab's modes if another can run. */
+function refuseUnsimulatable(sources: readonly LabSource[], request: RunLabsRequest): void {
+  const named = request.paths.map((path) => resolve(resolveLabPath(path)))
+  for (const source of sources.filter((one) => isSimulated(one, request) && named.includes(resolve(one.file)))) {
+    const reasons = source.lab.runs.map((labRun) => whyNotSimulated(modeOf(source, labRun)))
+    const advice = source.lab.simulated === true ? 'Remove "simulated" from its front matter' : 'Leave out --simulated'
+    if (!reasons.includes(null)) throw new UsageError(`${source.file}: ${reasons[0]}. ${advice}`)
   }
 }
 
@@ -133,11 +152,12 @@ function subjectsOf(tests: readonly (LabSource | LoadedSchedule)[]): readonly Su
   return tests.flatMap<Subject>((test) => ('lab' in test ? test.lab.runs.map((labRun) => ({ source: test, labRun })) : { schedule: test }))
 }
 
-function withSeeds(subject: Subject, { seed, failed = [], earlierFailures = failed }: RunLabsRequest): SeededTest {
+function withSeeds(subject: Subject, { seed, timing, failed = [], earlierFailures = failed }: RunLabsRequest): SeededTest {
   if ('schedule' in subject) return { file: subject.schedule.file, mode: subject.schedule.mode.name }
   const { source, labRun } = subject
   const test = { file: source.file, mode: labRun.mode, configuration: labRun.configuration?.name, labSeed: labRun.seed ?? undefined }
-  return { ...test, seeds: seed === null ? failedSeedsOf(test, earlierFailures) : [seed] }
+  const earlier = earlierFailureOf(test, earlierFailures)
+  return { ...test, seeds: seed === null ? (earlier?.seeds ?? []) : [seed], timings: timing === undefined ? earlier?.timings : undefined }
 }
 
 export function runLabFile(
@@ -205,13 +225,16 @@ function hasAllAnswers({ file, lab }: LabSource, suites: readonly SuiteResult[])
 function* allTasks(tests: readonly (LabSource | LoadedSchedule)[], request: RunLabsRequest): Generator<SuiteTask, undefined> {
   const untilOneFails = request.untilFail && request.repeat <= 1
   const suites = subjectsOf(tests).map((subject) => {
-    const { seeds = [] } = withSeeds(subject, request)
-    return { subject, seeds, rounds: Math.max(seeds.length, untilOneFails ? MAX_ROUNDS : request.repeat) }
+    const { seeds = [], timings = [] } = withSeeds(subject, request)
+    const simulates = 'source' in subject && (isSimulated(subject.source, request) || timings.length > 0)
+    const timingOf = (round: number): number | null =>
+      simulates ? (timings[round - 1] ?? (request.timing ?? DEFAULT_TIMING) + round - 1) : null
+    return { subject, seeds, timingOf, rounds: Math.max(seeds.length, timings.length, untilOneFails ? MAX_ROUNDS : request.repeat) }
   })
   const of = untilOneFails ? null : suites.reduce((sum, { rounds }) => sum + rounds, 0)
   for (let round = 1; suites.some(({ rounds }) => round <= rounds); round++)
-    for (const { subject, seeds, rounds } of suites)
-      if (round <= rounds) yield { ...subject, round, of, seed: seeds[(round - 1) % seeds.length] ?? null }
+    for (const { subject, seeds, timingOf, rounds } of suites)
+      if (round <= rounds) yield { ...subject, round, of, seed: seeds[(round - 1) % seeds.length] ?? null, timing: timingOf(round) }
   return undefined
 }
 
@@ -220,18 +243,42 @@ async function runTask(
   request: RunLabsRequest,
   report: (event: RunEvent) => void,
   signal: AbortSignal,
-): Promise<Pick<Awaited<ReturnType<typeof runSuite>>, 'result' | 'unkept' | 'answers'>> {
+): Promise<LabTaskOutcome> {
   if ('schedule' in task) {
     const { runScheduleSuite } = await import('./schedule-suite.ts')
     return { result: await runScheduleSuite(task, report, signal), unkept: [], answers: [] }
   }
-  const { source, labRun, round, of } = task
-  const suite = { file: source.file, mode: labRun.mode, ...(labRun.configuration && { configuration: labRun.configuration.name }), round }
-  report({ type: 'suite-start', ...suite, title: source.lab.title, of })
-  const outcome = await runSuite({
+  const { source, labRun, timing, of } = task
+  const { runSimulated: runner } = request
+  report({ type: 'suite-start', ...suiteIdOf(task), title: source.lab.title, of, ...(timing !== null && { simulated: { timing } }) })
+  const drawsSeed = runOptionsForLab(task, { ...request, seed: task.seed }).settings.seed === 'random'
+  // A simulated run draws nothing, so its timing stands in for a seed that nobody has chosen.
+  const options = { ...request, seed: timing !== null && drawsSeed ? String(timing) : task.seed }
+  const outcome =
+    timing === null || runner === undefined
+      ? await runHere(task, options, report, signal)
+      : await runSimulatedSuite({ task, options, run: runOptionsForLab({ source, labRun }, options), timing, runner }, report, signal)
+  const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(outcome.result))])]
+  report({ type: 'suite-end', result: outcome.result })
+  return { ...outcome, unkept }
+}
+
+function suiteIdOf({ source, labRun, round }: LabTask): Pick<SuiteResult, 'file' | 'mode' | 'configuration' | 'round'> {
+  return { file: source.file, mode: labRun.mode, ...(labRun.configuration && { configuration: labRun.configuration.name }), round }
+}
+
+/** Runs a lab on the computer that this code runs on. */
+function runHere(
+  task: LabTask,
+  request: LabTaskOptions & Pick<RunLabsRequest, 'within' | 'appFlags' | 'bin' | 'binModes' | 'course'>,
+  report: (event: RunEvent) => void,
+  signal: AbortSignal,
+): Promise<LabTaskOutcome> {
+  const { source, labRun, round } = task
+  return runSuite({
     source,
     labRun,
-    run: { ...runOptionsForLab(task, { ...request, seed: task.seed }), files: [...(request.within ?? []), resolve(source.file)] },
+    run: { ...runOptionsForLab(task, request), files: [...(request.within ?? []), resolve(source.file)] },
     round,
     answers: request.update ? 'rewrite' : 'compare',
     strict: request.strict,
@@ -240,11 +287,19 @@ async function runTask(
     skipsMissingProgram: process.env.SPLITBRAIN_REQUIRE_SERVERS !== '1',
     signal,
     onBlock: (result) => report({ type: 'case-end', mode: labRun.mode, result }),
-    ...(request.verbose === true && { onCommand: (progress) => report({ type: 'command', ...suite, ...progress }) }),
+    ...(request.verbose === true && { onCommand: (progress) => report({ type: 'command', ...suiteIdOf(task), ...progress }) }),
   })
-  const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(outcome.result))])]
-  report({ type: 'suite-end', result: outcome.result })
-  return { ...outcome, unkept }
+}
+
+/** Runs a task that came from another thread. */
+export async function runPortableLab(
+  { protocols, options, ...task }: PortableLabTask,
+  course: Course,
+  report: (event: RunEvent) => void,
+  signal: AbortSignal,
+): Promise<LabTaskOutcome> {
+  const source = { ...task.source, protocols: await Promise.all(protocols.map((handle) => loadMode(handle))) }
+  return runHere({ ...task, source }, { ...options, course }, report, signal)
 }
 
 /** Calls `write` and returns any error as a message instead of throwing, so that a failed write does not discard a verdict. */

@@ -3,8 +3,9 @@
 import { isLost, listedWrites } from '../../checkers/application/listed-writes.ts'
 import { countSyntheticEvents } from '../../history/earlier-run-writes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
+import { isMachineMode } from '../../protocol/machine-mode.ts'
 import { failedCommand } from '../../report/formats/reporter-phrases.ts'
-import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
+import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, Simulation, SuiteResult } from '../../report/result.ts'
 import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { scriptWarnings } from '../exercised/script-warnings.ts'
@@ -12,6 +13,7 @@ import { countCrashes, rpoTest, tallyWrites } from '../expect/application-facts.
 import type { ParsedCommand } from '../language/command-ast.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { formatConfiguration } from '../language/lab-file/matrix.ts'
+import { labComputer, simulationFlags } from '../run/host/lab-computer.ts'
 import type { Run } from '../run/run.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { BlockState } from './block-state.ts'
@@ -43,6 +45,8 @@ export interface SuiteResultInput {
   readonly comparison?: ComparisonResult
   readonly healthTimeline: readonly HealthSpan[]
   readonly application?: ApplicationResult
+  /** Default: that of the computer on which this code runs. */
+  readonly simulation?: Simulation
   readonly cut: EarlyEnd
   readonly folder: string | null
   readonly earlier?: readonly string[]
@@ -51,7 +55,7 @@ export interface SuiteResultInput {
 
 export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   const { source, labRun, run, round, blocks, witness, checks, verdicts, operations, healthTimeline, cut, folder, earlier = [], ms } = input
-  const { outOfScope = [], application, exercised, appFlags = '' } = input
+  const { outOfScope = [], application, exercised, appFlags = '', simulation = labComputer().simulation() } = input
   const { file, lab } = source
   const { patience } = run
   const warnings = warningsOfFile(file, [
@@ -89,7 +93,8 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     incidents: witness.incidents,
     hostLoss: witness.hostLoss,
     cut,
-    reproduce: reproductionCommand(file, String(run.seed), patience) + matrixFlag(labRun) + strictFlag + appFlags,
+    reproduce: reproductionCommand(file, String(run.seed), patience, simulation) + matrixFlag(labRun) + strictFlag + appFlags,
+    ...(simulation === null ? isMachineMode(run.mode) && { canBeSimulated: true } : { simulated: simulation }),
     folder,
     ...(earlier.length === 0 ? {} : { earlier }),
     ms,
@@ -102,8 +107,8 @@ function matrixFlag({ mode, configuration, hasOtherModes }: LabRun): string {
   return ` --matrix ${shellQuote(configuration?.name ?? formatConfiguration(mode, []))}`
 }
 
-export function reproductionCommand(file: string, seed: string, patience: number): string {
-  return `splitbrain run ${shellQuote(file)} --seed ${seed}${patience === 1 ? '' : ` --patience ${patience}`}`
+export function reproductionCommand(file: string, seed: string, patience: number, simulation: Simulation | null = null): string {
+  return `splitbrain run ${shellQuote(file)} --seed ${seed}${patience === 1 ? '' : ` --patience ${patience}`}${simulationFlags(simulation)}`
 }
 
 /** Counts the operations of the user and the load generator since the last `reset`, by outcome. */

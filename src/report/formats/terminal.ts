@@ -3,6 +3,7 @@
 import { formatCycle } from '../../checkers/explain/verdict-format.ts'
 import { unreachable } from '../../protocol/assert.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { groupBy } from '../../util/group-by.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { countSuites, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
@@ -27,6 +28,7 @@ import {
 import { describeExercised, earlierWordingNote, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
 import { textTables } from './text-tables.ts'
 
+const SUGGESTED_TIMINGS = 200
 const STATUS_GLYPHS: Readonly<Record<CaseStatus, string>> = { passed: '✓', failed: '✗', unknown: '?', skipped: '-', environment: '!' }
 
 /**
@@ -59,8 +61,14 @@ function commandLines(event: Extract<RunEvent, { type: 'command' }>, jobs: numbe
   return lines.map((line) => prefix + line)
 }
 
-function suiteTitle({ file, title, round, ...suite }: Pick<SuiteResult, 'file' | 'title' | 'mode' | 'configuration' | 'round'>): string {
-  return `${file}  ${title}  [${runName(suite)}]${round > 1 ? `  round ${round}` : ''}`
+function suiteTitle({
+  file,
+  title,
+  round,
+  simulated,
+  ...suite
+}: Pick<SuiteResult, 'file' | 'title' | 'mode' | 'configuration' | 'round' | 'simulated'>): string {
+  return `${file}  ${title}  [${runName(suite)}]${simulated === undefined ? (round > 1 ? `  round ${round}` : '') : `  simulated, timing ${simulated.timing}`}`
 }
 
 function caseLine(result: CaseResult): string {
@@ -114,6 +122,8 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
       `    again     ${reproduce}`,
     )
   }
+  if (suite.canBeSimulated === true && exitOfSuite(suite) === exit.failed)
+    lines.push(`    to find a run that repeats exactly: ${reproduce} --simulated --repeat ${SUGGESTED_TIMINGS}`)
   lines.push(...adviceOf(suite).map((line) => `    ${line}`))
   if (suite.cut === 'interrupted') lines.push('', '  interrupted')
   if (suite.stalls.length > 0 && exitOfSuite(suite) !== exit.passed) lines.push(`  ${worstStall(suite)}`)
@@ -138,6 +148,25 @@ function tableLines(run: RunResult): readonly string[] {
   return textTables(tables[0]?.kind === 'failover' ? [tables[0]] : tables)
 }
 
+/** Names the timings that did not pass, for each lab that tried several. */
+function failedTimingLines({ suites }: RunResult): readonly string[] {
+  const simulated = suites.filter((suite) => suite.simulated !== undefined)
+  return [...groupBy(simulated, (suite) => `${suite.file} [${runName(suite)}]`)].flatMap(([name, rounds]) => {
+    const failed = rounds.filter((suite) => exitOfSuite(suite) !== exit.passed && suite.cut !== 'interrupted')
+    if (rounds.length === 1 || failed[0] === undefined) return []
+    const timings = failed.map((suite) => suite.simulated?.timing).join(' ')
+    return [
+      `${STATUS_GLYPHS.failed} ${name} did not pass with ${failed.length} of ${rounds.length} timings: ${timings}`,
+      `    again     ${commandHint(failed[0].reproduce)}`,
+    ]
+  })
+}
+
+function simulatedNote({ suites }: RunResult): string {
+  const count = suites.filter((suite) => suite.simulated !== undefined).length
+  return count === 0 ? '' : `, ${count === suites.length ? '' : `${count} `}simulated`
+}
+
 /** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. All warnings follow the table. */
 export function formatVerdictTable(run: RunResult): readonly string[] {
   const lines = tableLines(run)
@@ -153,11 +182,12 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
     '',
     ...lines,
     '',
+    ...failedTimingLines(run),
     ...warnings.map(warningLine),
     ...(warnings.some(({ strict }) => strict) ? [`${STATUS_GLYPHS.unknown} ${NO_VERDICT_WHEN_STRICT}`] : []),
     ...unwritten,
     ...missing,
     ...Array.from(skipReasons, (why) => `${STATUS_GLYPHS.skipped} skipped: ${why}`),
-    `${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${warned}${patience}`,
+    `${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${warned}${patience}${simulatedNote(run)}`,
   ]
 }

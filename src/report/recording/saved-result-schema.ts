@@ -139,6 +139,8 @@ export const isSavedResult = fields<SavedResult>({
   warnings: optional(list(isWarning)),
   strict: optional(boolean),
   exercised: optional(exercised),
+  simulated: optional(fields({ timing: number, hash: optional(text) })),
+  canBeSimulated: optional(boolean),
   reproduce: text,
   folder: nullable(text),
   earlier: optional(list(text)),

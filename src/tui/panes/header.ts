@@ -113,11 +113,12 @@ function speedLabel(speed: number): string {
   return speed === 0 ? 'time stopped' : `speed ${formatSpeed(speed)}`
 }
 
-function modeLabel({ mode, bug, slowMotion }: Scene, style: Style): StyledRow {
+function modeLabel({ mode, bug, slowMotion, timing }: Scene, style: Style): StyledRow {
   const speed = slowMotion === undefined ? [] : [span(` ${speedLabel(slowMotion.speed)} `, 'reverse'), span(' ')]
   return [
     ...speed,
     ...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]),
+    ...(timing === undefined ? [] : [span('simulated ', 'accent')]),
     span(mode, 'bold'),
   ]
 }

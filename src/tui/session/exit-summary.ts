@@ -5,6 +5,7 @@ import { liveRuleName, summariseVerdicts } from '../../events/history-verdicts.t
 import { ruleTitle } from '../../events/rule-titles.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
+import { simulationFlags } from '../../lab/run/host/lab-computer.ts'
 import { baseOfRun, folderFlagFor, runArgumentFor } from '../../lab/run/recording/run-folder.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
@@ -72,17 +73,18 @@ export function exitSummaryOf(
 /** Returns the summary lines: session activity, verdict, and the commands to replay and rerun the session. */
 export function exitSummaryLines({ counts, scene, nowMs, run, setup, judged, again, where = '' }: ExitSummaryInput): readonly string[] {
   const state = isStarting(scene) ? null : (scene.observed?.state ?? null)
-  const shortStatus = `${describeActivity(counts, nowMs)}; ended ${state ?? 'starting'}`
+  const shortStatus = `${scene.timing === undefined ? '' : 'simulated: '}${describeActivity(counts, nowMs)}; ended ${state ?? 'starting'}`
   const fullStatus = [shortStatus, ...(state === null ? [] : leaderOrFacts(scene))].join(', ')
   const broken = invariantsNotChecked(scene.invariants, judged).filter(({ holds }) => holds === false)
   const hasViolation = broken.length > 0 || judged.some(({ verdict }) => verdict === 'invalid')
   const verdict = verdictOf(judged, broken) ?? unpromisedViolation(scene) ?? uncheckedVerdict(scene.invariants, counts)
   const replayHint = `replay it: ${commandHint(`splitbrain replay${run === null || run === '' ? '' : ` ${run}`}${hasViolation ? ' --at broke' : ''}`)}`
+  const simulated = simulationFlags(scene.timing === undefined ? null : { timing: scene.timing })
   const oneLine = `${verdict} · ${replayHint}`
   return [
     fits(fullStatus) ? fullStatus : shortStatus,
     ...(run === null ? [verdict] : fits(oneLine) ? [oneLine] : [verdict, replayHint]),
-    ...(setup === null ? [] : [`run it again: ${commandHint(again === '' ? rerunLine(setup) : again)}${where}`]),
+    ...(setup === null ? [] : [`run it again: ${commandHint(again === '' ? rerunLine(setup) + simulated : again)}${where}`]),
   ]
 }
 

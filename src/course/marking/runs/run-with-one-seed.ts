@@ -122,7 +122,7 @@ function saveRun(
 ): { readonly result: SuiteResult; readonly why: string | null } {
   if (suite.folder === null || !existsSync(suite.folder)) return { result: { ...suite, folder: null }, why: null }
   const file = join(suite.folder, 'lab.md')
-  const result = { ...suite, reproduce: reproductionCommand(relative(process.cwd(), file), suite.seed, patience) }
+  const result = { ...suite, reproduce: reproductionCommand(relative(process.cwd(), file), suite.seed, patience, suite.simulated) }
   try {
     writeLabText(suite.folder, text)
     writeSuiteResult(mapToSources(result))

@@ -36,7 +36,7 @@ class LoadThread implements LoadGenerator {
     const { mode, bug = 'none', settings, nodes, epoch, runId, clock } = options
     const data: LoadWorkerData = { plan, mode, bug, settings, nodes, epoch, runId, sharedClock: clock.shared }
     this.#options = options
-    this.#worker = new Worker(bundlePath('load.js'), { workerData: data, name: 'load', execArgv: [] })
+    this.#worker = new Worker(bundlePath('load.cjs'), { workerData: data, name: 'load', execArgv: [] })
     this.#worker.on('message', (message: FromLoadWorker) => this.#onMessage(message))
     this.#worker.on('error', (error) => this.#fail(error))
     this.#worker.on('exit', (code) => this.#fail(new Error(`the load worker exited with code ${code}`)))

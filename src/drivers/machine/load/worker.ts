@@ -7,6 +7,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { loadMode, requireMachineMode } from '../../../modes/load-mode.ts'
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import type { MachineMode } from '../../../protocol/machine-mode.ts'
 import { isOwnOperation } from '../../../protocol/mode-commands.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { specialiseMode } from '../../../protocol/specialise-mode.ts'
@@ -23,14 +24,15 @@ assert(parentPort !== null, 'the load worker runs in a thread')
 const port = parentPort
 const post = (message: FromLoadWorker): void => port.postMessage(message)
 const clock = RunClock.join(sharedClock)
-const mode = requireMachineMode(specialiseMode(await loadMode(handle), settings), 'the load thread')
 const signatures = new Ed25519Signatures(plan.seed)
-const socket = await openSharedSocket()
+// `start` sets both, before any message is served.
+let mode: MachineMode
+let socket: Awaited<ReturnType<typeof openSharedSocket>>
 type AddressListener = (addresses: Addresses) => void
 const connecting = new Map<EndpointId, { resolve: AddressListener; reject(error: Error): void; onAddresses: AddressListener }>()
 let load: RunningLoad | null = null
 
-port.on('message', (message: ToLoadWorker) => {
+function onMessage(message: ToLoadWorker): void {
   switch (message.type) {
     case 'connected':
       connecting.get(message.id)?.resolve(message.addresses)
@@ -54,11 +56,14 @@ port.on('message', (message: ToLoadWorker) => {
         post({ type: 'stopped', report })
       })
   }
-})
+}
 
 void start()
 
 async function start(): Promise<void> {
+  mode = requireMachineMode(specialiseMode(await loadMode(handle), settings), 'the load thread')
+  socket = await openSharedSocket()
+  port.on('message', onMessage)
   load = await RunningLoad.start({
     plan,
     epoch,

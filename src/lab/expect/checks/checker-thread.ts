@@ -54,7 +54,7 @@ export function checkInThread(request: CheckRequest, onStart: () => void = () =>
 }
 
 function newThread(): Worker {
-  const worker = new Worker(bundlePath('check.js'), { name: 'check', execArgv: [] })
+  const worker = new Worker(bundlePath('check.cjs'), { name: 'check', execArgv: [] })
   // An idle worker must not keep the process alive, or crash it with an error.
   worker.unref()
   worker.on('error', () => {})

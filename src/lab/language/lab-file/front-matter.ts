@@ -24,6 +24,7 @@ export interface FrontMatter {
   readonly checks: boolean
   readonly strict: boolean
   readonly prerequisite: boolean
+  readonly simulated: boolean
   readonly cure: string | null
   /** The names of the modes under the key `mode`. The command line may choose others. */
   readonly modes: readonly string[]
@@ -47,7 +48,7 @@ export interface FrontMatterContext {
 export type ProblemReporter = (line: number, message: string, nearest?: string) => void
 
 export const DEFAULT_LIMIT_MS = 120_000
-const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict', 'prerequisite', 'cure', 'matrix']
+const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict', 'prerequisite', 'simulated', 'cure', 'matrix']
 /** The value of `app` in a lab that tests whichever application the command line describes. */
 const REQUIRED_APP = 'required'
 export const DESCRIBE_THE_APP =
@@ -98,6 +99,7 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     checks: checksAt(entries, report),
     strict: flagAt(ownKeys, 'strict', report),
     prerequisite: flagAt(ownKeys, 'prerequisite', report),
+    simulated: flagAt(ownKeys, 'simulated', report),
     cure: textAt(ownKeys, 'cure', report),
     modes: chosen.map(({ name }) => name),
     runs: planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, report, appSettings)),

@@ -83,7 +83,7 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
   const runs = front.runs.map((run) => readRun(run, front, title, pieces, context, report))
   if (runs.length > 0 && !runs.some(({ parts }) => parts.some(({ kind }) => kind === 'lab')))
     report(first.line, 'a lab needs a ```lab block with commands')
-  const { tags, language, limitMs, checks, strict, prerequisite, cure } = front
+  const { tags, language, limitMs, checks, strict, prerequisite, simulated, cure } = front
   return {
     file,
     title,
@@ -93,6 +93,7 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     checks,
     strict,
     ...(prerequisite && { prerequisite }),
+    ...(simulated && { simulated }),
     ...(cure !== null && { cure }),
     runs,
   }

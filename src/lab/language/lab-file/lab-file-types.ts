@@ -16,6 +16,8 @@ export interface ParsedLab {
   readonly strict: boolean
   /** Whether the labs after this one wait for it, and run only if it passes. */
   readonly prerequisite?: true
+  /** Whether the lab is run, played and marked on a simulated computer. */
+  readonly simulated?: true
   /** What usually corrects a failure of this lab. */
   readonly cure?: string
   readonly runs: readonly LabRun[]

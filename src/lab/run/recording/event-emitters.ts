@@ -1,4 +1,5 @@
 /** Translates samples, cluster events and health events into events of the run's stream. */
+
 import type { Cluster } from '../../../cluster/cluster.ts'
 import type { ClusterEvent } from '../../../cluster/cluster-types.ts'
 import type { HealthEvent, HealthMonitor } from '../../../cluster/health/health-monitor.ts'
@@ -7,6 +8,7 @@ import type { InvariantRow } from '../../../protocol/display-types.ts'
 import type { DisplayLabels } from '../../../protocol/leader-labels.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
+import { labComputer } from '../host/lab-computer.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { EventStream } from './event-stream.ts'
 
@@ -49,6 +51,7 @@ export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'sta
   const { boundMs, readyMs } = start
   const { display: { banner } = {}, topology: { leaderLabels } = {} } = mode
   const tolerates = mode.health.faultTolerance?.(nodes) ?? null
+  const simulation = labComputer().simulation()
   const fields = {
     nodes,
     ...(mode.topology?.nodeIds && { ids: mode.topology?.nodeIds(nodes, settings) }),
@@ -64,6 +67,7 @@ export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'sta
     ...(mode.display?.messageLabels && { messageLabels: [...mode.display.messageLabels] }),
     ...(mode.faults?.refused && { refusedFaults: Object.keys(mode.faults?.refused) }),
     ...(mode.driver !== undefined && { driver: mode.driver }),
+    ...(simulation !== null && { timing: simulation.timing }),
     ...(mode.source && { source: mode.source.path }),
   }
   return {

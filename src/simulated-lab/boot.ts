@@ -1,0 +1,86 @@
+/** Starts a simulated computer in this thread of Node, with the lab's code in it. */
+import { EventEmitter } from 'node:events'
+import * as fs from 'node:fs'
+import { CHECK_LIMITS } from '../lab/expect/checks/checker-thread.ts'
+import { realComputer } from '../lab/run/host/lab-computer.ts'
+import { Computer } from '../simulated-host/computer.ts'
+import type { Platform } from '../simulated-host/platform.ts'
+import type { Pace } from '../simulated-host/pump.ts'
+import { ChunkInstances } from './chunk-instances.ts'
+import { moduleOn } from './node-modules.ts'
+
+export type Guest = typeof import('./guest.ts')
+
+export interface SimulatedLab {
+  readonly computer: Computer
+  /** The lab's functions, on that computer. Call them within `computer.run`. */
+  readonly guest: Guest
+  /** The run folders that were made so far. */
+  readonly folders: readonly string[]
+  stop(): void
+}
+
+export interface BootOptions {
+  /** The seed of all durations. */
+  readonly timing: number
+  readonly pace: Pace
+  readonly patience?: number | undefined
+}
+
+/** The last word of the command that starts the orphan watchdog. */
+const WATCHDOG = 'splitbrain-watchdog'
+
+const platform: Platform = {
+  Emitter: EventEmitter as Platform['Emitter'],
+  buffer: (content) => (typeof content === 'number' ? Buffer.alloc(content) : Buffer.from(content)),
+  fs,
+  nextTask: setImmediate,
+  sleep: (ms, run) => setTimeout(run, ms),
+  realNowMs: () => performance.now(),
+  process: {
+    ...{ env: process.env, arch: process.arch, version: process.version, versions: process.versions, execPath: process.execPath },
+    ...{ execArgv: [], features: { inspector: false }, cwd: () => process.cwd(), geteuid: process.geteuid },
+    // The loader of users' protocols takes the real modules, and makes them deterministic by its own means.
+    getBuiltinModule: process.getBuiltinModule,
+  },
+  writeOutput: (text) => process.stderr.write(text),
+}
+
+const running = new Set<Computer>()
+
+function onUnhandledRejection(reason: unknown): void {
+  if ([...running].some((computer) => computer.claimRejection(reason))) return
+  if (process.listenerCount('unhandledRejection') === 1) throw reason
+}
+
+export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab {
+  const findProgram = (command: readonly string[]): (() => void) => {
+    // No simulated process can outlive the lab, so the watchdog only has to wait until it is dismissed.
+    if (command.at(-1) === WATCHDOG) return () => void guestProcess.on('end-of-input', () => guestProcess.exit(0))
+    const [program = '', ...args] = command
+    const file = program === process.execPath ? (args.find((arg) => !arg.startsWith('--')) ?? '') : ''
+    return chunks.programOf(file) ?? computer.refuse(`the program ${file || program}`)
+  }
+  const computer: Computer = new Computer({ seed: timing, pace, platform, findProgram, computeLimitMs: CHECK_LIMITS.timeMs * patience })
+  const guestProcess = computer.globals.process as NodeJS.Process
+  const chunks: ChunkInstances = new ChunkInstances(computer, (path) => moduleOn(computer, path))
+  if (!process.listeners('unhandledRejection').includes(onUnhandledRejection)) process.on('unhandledRejection', onUnhandledRejection)
+  running.add(computer)
+  const folders: string[] = []
+  const guest = chunks.run('chunk-guest.cjs') as Guest
+  guest.setLabComputer({
+    simulation: () => ({ timing, hash: computer.hash }),
+    // The folder's name, its owner and the pruning of older ones need the real date and the real process.
+    makeRunFolder: (base, seed) => {
+      const folder = realComputer.makeRunFolder(base, seed)
+      folders.push(folder.path)
+      return folder
+    },
+  })
+  const stop = (): void => {
+    computer.stop()
+    // The rejections of the last event are still to come.
+    setImmediate(() => running.delete(computer))
+  }
+  return { computer, guest, folders, stop }
+}

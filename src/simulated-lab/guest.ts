@@ -1,0 +1,26 @@
+/** The entry of the code that runs on a simulated computer. Each function loads only what it needs. */
+import type { LessonLab, LessonLabRequest } from '../course/lessons/lesson-lab.ts'
+import type { SubmissionRunner } from '../course/marking/runs/run-in-one-mode.ts'
+import type { Lab } from '../lab/lab.ts'
+import type { LabRequest } from '../lab/open-lab.ts'
+import type { LabTaskOutcome, PortableLabTask } from '../lab/suites/lab-task.ts'
+import type { RunEvent } from '../report/result.ts'
+
+export { setLabComputer } from '../lab/run/host/lab-computer.ts'
+
+const course = async () => (await import('../course/bundled-course.ts')).bundledCourse
+
+export async function openLab(request: LabRequest): Promise<Lab> {
+  return (await import('../lab/open-lab.ts')).openLabFor({ ...request, course: await course() })
+}
+
+export async function runLab(task: PortableLabTask, report: (event: RunEvent) => void, signal: AbortSignal): Promise<LabTaskOutcome> {
+  return (await import('../lab/suites/run-labs.ts')).runPortableLab(task, await course(), report, signal)
+}
+
+export const runSubmission: SubmissionRunner = async (request, signal) =>
+  (await import('../course/marking/runs/run-in-one-mode.ts')).runSubmission(request, signal)
+
+export async function prepareLesson(request: LessonLabRequest): Promise<LessonLab> {
+  return (await import('../course/lessons/lesson-lab.ts')).prepareLesson(request)
+}

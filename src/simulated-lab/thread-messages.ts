@@ -1,0 +1,18 @@
+/** The messages between the command and a thread that runs one simulated lab at a time. */
+import type { SubmissionRunRequest } from '../course/marking/runs/run-in-one-mode.ts'
+import type { PortableLabTask } from '../lab/suites/lab-task.ts'
+import type { RunEvent } from '../report/result.ts'
+
+export type Job = { readonly timing: number; readonly patience: number } & (
+  | { readonly lab: PortableLabTask }
+  | { readonly submission: SubmissionRunRequest }
+)
+
+export type ToThread = Job | 'abort'
+
+export type JobEnd =
+  | { readonly type: 'done'; readonly value: unknown }
+  /** The computer had to stop, or its thread has ended. */
+  | { readonly type: 'stopped'; readonly why: string; readonly isCrash: boolean; readonly folders: readonly string[] }
+
+export type FromThread = JobEnd | { readonly type: 'event'; readonly event: RunEvent }
