@@ -98,7 +98,10 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
     .command('learn')
     .description('list the lessons and show your progress')
     .argument('[topic...]', 'a week (5), a topic (elections), a term (split brain), or all')
-    .action(async (words: string[]) => done((await import('./commands/learn.ts')).learnCommand(context, words)))
+    .option('--simulated', 'suggest commands that play the lessons on a simulated computer')
+    .action(async (words: string[], { simulated }: { readonly simulated?: true }) =>
+      done((await import('./commands/learn.ts')).learnCommand(context, words, simulated)),
+    )
   program
     .command('labs')
     .description('list the bundled labs')

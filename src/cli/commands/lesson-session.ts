@@ -30,7 +30,11 @@ export async function playSession(context: CliContext, terminal: RealTerminal, f
     env: withTheme(context.env, theme),
     locals: new Map([['labs', () => bundledLabLines(context)]]),
     starting: emptyScene(run.mode.name, nodeIds(run.nodes), run.mode.display?.banner),
-    lesson: { guide: new LessonGuide(player, folderFlagFor(run.baseDir)), again, wantsViolation },
+    lesson: {
+      guide: new LessonGuide(player, `${folderFlagFor(run.baseDir)}${simulated === true ? ' --simulated' : ''}`),
+      again,
+      wantsViolation,
+    },
   })
   if (next === null) return flushAfterScreen(context, terminal.output, code)
   return playSession(context, terminal, next, { patience, folder, theme, simulated, timing })

@@ -11,7 +11,7 @@ export async function playCommand(context: CliContext, file: string | undefined,
     const { lessonLoadError: whyNoLesson } = await import('../../course/lessons/catalogue.ts')
     throw new UsageError(
       (await whyNoLesson(file)) ??
-        `play needs an interactive terminal; to run the lab without one: ${commandHint(`splitbrain run ${shellQuote(file)}`)}`,
+        `play needs an interactive terminal; to run the lab without one: ${commandHint(`splitbrain run ${shellQuote(file)}${flags.simulated === true ? ' --simulated' : ''}`)}`,
     )
   }
   const { playSession } = await import('./lesson-session.ts')

@@ -81,8 +81,11 @@ export function nextLesson(lessons: readonly LessonInfo[], after: string | null)
   return next === undefined ? null : { name: next.name, title: next.title }
 }
 
-export function playLine({ name }: Pick<NextLesson, 'name'>, at: 'prompt' | 'shell'): string {
-  return at === 'prompt' ? `play ${name}` : commandHint(`splitbrain play ${name}`)
+/** Where the user will type a `play` command, and in a shell, whether it gets `--simulated`. */
+export type PlayPlace = 'prompt' | 'shell' | 'shell-simulated'
+
+export function playLine({ name }: Pick<NextLesson, 'name'>, at: PlayPlace): string {
+  return at === 'prompt' ? `play ${name}` : commandHint(`splitbrain play ${name}${at === 'shell-simulated' ? ' --simulated' : ''}`)
 }
 
 export function suggestLesson(name: string): string | undefined {
@@ -132,11 +135,7 @@ async function checkServersOf(source: LabSource): Promise<void> {
   await checkServersInstalled(runOptionsForLab({ source, labRun }, { seed: null, patience: 1 }))
 }
 
-export function lessonLines(
-  lessons: readonly LessonInfo[],
-  course = readCourseWeeks(),
-  at: 'prompt' | 'shell' = 'shell',
-): readonly string[] {
+export function lessonLines(lessons: readonly LessonInfo[], course = readCourseWeeks(), at: PlayPlace = 'shell'): readonly string[] {
   const titles = [...new Set([...course.map(({ title }) => title), ...lessons.map(({ week }) => week)])]
   const parts = titles.map((title) => weekRows(lessons, title, course)).filter((rows) => rows.length > 0)
   return [...parts.flatMap((rows, index) => (index === 0 ? rows : ['', ...rows])), '', ...progressSummary(lessons, at)]
@@ -147,7 +146,7 @@ export function weekOrThemeLines(
   lessons: readonly LessonInfo[],
   query: string | null,
   course = readCourseWeeks(),
-  at: 'prompt' | 'shell' = 'prompt',
+  at: PlayPlace = 'prompt',
 ): readonly string[] | null {
   const next = nextLesson(lessons, null)
   const rowsOfWeek = (title: string | undefined): readonly string[] => (title === undefined ? [] : weekRows(lessons, title, course))
@@ -212,7 +211,7 @@ function wrapPieces(first: string, pieces: readonly string[], indent: string, co
   return [...lines, line]
 }
 
-function progressSummary(lessons: readonly LessonInfo[], at: 'prompt' | 'shell'): readonly string[] {
+function progressSummary(lessons: readonly LessonInfo[], at: PlayPlace): readonly string[] {
   const finished = lessons.filter(({ progress }) => progress !== null && isFinished(progress))
   const learnt = finished.filter(({ progress }) => progress !== null && isLearnt(progress)).length
   const unfinished = finished.length - learnt

@@ -4,7 +4,7 @@ import { allDefinitions } from '../../lab/language/screen-glossary.ts'
 import { modes } from '../../modes/core-modes.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { findCourseTerm } from '../glossary/course-terms.ts'
-import { type LessonInfo, lessonLines, lessonList, nextLesson, playLine, themesOf, weekOrThemeLines } from './catalogue.ts'
+import { type LessonInfo, lessonLines, lessonList, nextLesson, type PlayPlace, playLine, themesOf, weekOrThemeLines } from './catalogue.ts'
 import { progressFolder, readProgress } from './progress-store.ts'
 
 type Env = Readonly<Record<string, string | undefined>>
@@ -13,7 +13,7 @@ type Env = Readonly<Record<string, string | undefined>>
 export function learnAbout(
   env: Env,
   theme: string | null,
-  at: 'prompt' | 'shell' = 'prompt',
+  at: PlayPlace = 'prompt',
 ): { readonly lines: readonly string[] } | { readonly why: string } {
   const lessons = loadLessons(env)
   if (theme === 'all') return { lines: lessonLines(lessons, undefined, at) }
@@ -26,7 +26,7 @@ export function learnAbout(
   }
 }
 
-function glossaryLines(query: string, at: 'prompt' | 'shell'): readonly string[] {
+function glossaryLines(query: string, at: PlayPlace): readonly string[] {
   const course = findCourseTerm(query)
   if (course === undefined) return allDefinitions([...modes.values()], query)
   const { word, means, lesson } = course
