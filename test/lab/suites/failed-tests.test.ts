@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { failedSeedsOf, failuresOf, readFailedTests } from '../../../src/lab/suites/failed-tests.ts'
+import { earlierFailureOf, failuresOf, readFailedTests } from '../../../src/lab/suites/failed-tests.ts'
 import { papers } from '../../course/marking/submission-fixtures.ts'
 import { failedBlock, suite } from '../../report/result-fixtures.ts'
 
@@ -17,7 +17,7 @@ test('each seed that failed or did not run is kept', () => {
 
 test('a seed that is written into the lab replaces those that failed', () => {
   const failures = [{ ...lab, seeds: ['2'] }]
-  expect([lab, { ...lab, labSeed: '5' }].map((test) => failedSeedsOf(test, failures))).toEqual([['2'], []])
+  expect([lab, { ...lab, labSeed: '5' }].map((test) => earlierFailureOf(test, failures)?.seeds ?? [])).toEqual([['2'], []])
 })
 
 test('a record without seeds opens, and one with a wrong seed is refused', () => {

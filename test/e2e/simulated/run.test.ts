@@ -1,0 +1,114 @@
+/** Runs labs on the simulated computer through the built command. */
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test, vi } from 'vitest'
+import { start } from '../../start.ts'
+import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+
+const lab = (frontMatter, commands) => `---\n${frontMatter}\n---\n# A lab\n\`\`\`lab\n${commands}\n\`\`\`\n`
+const GUIDE = readFileSync(join(ROOT, 'docs/guides/simulated.md'), 'utf8')
+const RARE = /````markdown\n(.*?)````/s.exec(GUIDE)[1]
+const FAILOVER = '> put a 1\n> kill leader\n> get a timeout=10s\n1\n> restart last\n> expect healthy'
+
+function folderWith(files) {
+  const folder = freshFolder()
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(join(folder, name, '..'), { recursive: true })
+    writeFileSync(join(folder, name), text)
+  }
+  return folder
+}
+
+async function run(folder, ...args) {
+  const { code } = await runBuilt(['run', ...args, '--json', 'result.json'], '', folder)
+  return { code, suites: JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')).suites }
+}
+
+const hashesOf = ({ suites }) => Object.fromEntries(suites.map(({ simulated }) => [simulated.timing, simulated.hash]))
+
+test('a timing gives the same run with any --jobs and in any folder, and another timing gives another run', async () => {
+  const files = { 'a.md': lab('mode: raft\nnodes: 3\nseed: 5', FAILOVER) }
+  const alone = await run(folderWith(files), 'a.md', '--simulated', '--repeat', '3')
+  const together = await run(folderWith(files), 'a.md', '--simulated', '--repeat', '3', '--jobs', '2', '--folder', '.')
+  expect([alone.code, together.code]).toEqual([0, 0])
+  expect(hashesOf(together)).toEqual(hashesOf(alone))
+  expect(new Set(Object.values(hashesOf(alone))).size).toBe(3)
+})
+
+test("--repeat finds the guide's rare failure, and the printed command and --failed repeat it", async () => {
+  const folder = folderWith({ 'rare.md': RARE })
+  const all = await run(folder, 'rare.md', '--simulated', '--repeat', '12')
+  const failed = all.suites.filter(({ status }) => status === 'failed')
+  expect(all.code).toBe(1)
+  expect(failed.length).toBeLessThan(12)
+  expect(hashesOf(await run(folder, '--failed'))).toEqual(hashesOf({ suites: failed }))
+  const last = failed.at(-1)
+  const again = await run(folder, ...last.reproduce.split(' run ')[1].split(' '))
+  expect(again.code).toBe(1)
+  expect(again.suites.map(({ simulated }) => simulated)).toEqual([last.simulated])
+})
+
+test('a stale read fails the check of a lab that asks to be simulated', async () => {
+  const commands = '> put a 1 w=3\n> partition n1 n2 | n3\n> put a 2 via=n1\n> get a via=n3\n1\n> check linearizable\nlinearizable: valid'
+  const { code, suites } = await run(folderWith({ 'a.md': lab('mode: dynamo\nnodes: 3\nw: 2\nr: 1\nsimulated: true', commands) }), 'a.md')
+  expect(code).toBe(1)
+  expect(suites[0].simulated.timing).toBe(1)
+  expect(suites[0].cases[0].commands.map(({ passed }) => passed)).toEqual([true, true, true, true, false])
+})
+
+test.each(['register.ts', 'gossip/object-role.ts'])("a user's protocol repeats: %s", async (file) => {
+  const folder = folderWith({ 'a.md': lab(`mode: ${join(ROOT, 'examples', file)}`, '> load start\n> wait 1s\n> load stop') })
+  const [first, second] = [await run(folder, 'a.md', '--timing', '7'), await run(folder, 'a.md', '--timing', '7')]
+  expect(first.suites[0].status).toBe('passed')
+  expect(hashesOf(second)).toEqual(hashesOf(first))
+})
+
+test('a lab of real servers is refused by name, and skipped in a folder', async () => {
+  const folder = folderWith({ 'labs/etcd.md': lab('mode: etcd', '> put a 1'), 'labs/raft.md': lab('mode: raft', '> put a 1') })
+  expect((await runBuilt(['run', 'labs/etcd.md', '--simulated'], '', folder)).code).toBe(2)
+  const { suites } = await run(folder, './labs', '--simulated')
+  expect(Object.fromEntries(suites.map(({ mode, status }) => [mode, status]))).toEqual({ etcd: 'skipped', raft: 'passed' })
+})
+
+test('a part of Node that is not imitated is named, and leaves no verdict', async () => {
+  const folder = folderWith({ 'a.md': lab('mode: jobs', '> job words files=in.txt out=out.txt'), 'in.txt': 'a b a\n' })
+  const { code, suites } = await run(folder, 'a.md', '--simulated')
+  expect(code).toBe(4)
+  expect(suites[0].checks).toMatchObject([{ name: 'simulation', verdict: 'unknown', why: expect.stringContaining('node:child_process') }])
+})
+
+test('ctrl-C ends a busy run', async () => {
+  const folder = folderWith({ 'a.md': lab('mode: raft\nlimit: 60m', '> load start rate=max\n> wait 50m') })
+  const child = start(process.execPath, [COMMAND, 'run', 'a.md', '--simulated', '--reporter', 'verbose'], { cwd: folder })
+  let out = ''
+  child.stdout.on('data', (chunk) => {
+    out += chunk
+  })
+  await vi.waitFor(() => expect(out).toContain('wait 50m'), { timeout: 30_000 })
+  child.kill('SIGINT')
+  expect((await child).exitCode).toBe(130)
+})
+
+test('the prompt runs simulated, and a later run resumes its data', async () => {
+  const folder = freshFolder()
+  expect((await runBuilt(['--simulated'], 'put city Oslo\n', folder)).code).toBe(0)
+  const resumed = await runBuilt(['--simulated', '--resume', 'latest'], 'get city\n', folder)
+  expect(resumed.out.split('\n')).toContain('Oslo')
+})
+
+test('marking a class twice gives the same table', async () => {
+  const paper = (solution) =>
+    `---\nmode: raft\nnodes: 3\nchecks: none\nsimulated: true\n---\n# Key\n\`\`\`lab todo stop\n${solution}\n\`\`\`\n\`\`\`lab check stop points=2\n> expect unhealthy within 5s\n\`\`\`\n`
+  const right = paper('> kill leader\n> kill follower')
+  const folder = folderWith({ 'key.md': right, 'class/ada.md': right, 'class/bob.md': paper('> kill follower') })
+  const tables = []
+  for (const jobs of ['1', '2']) {
+    await runBuilt(['mark', 'class', '--key', 'key.md', '--csv', `${jobs}.csv`, '--jobs', jobs], '', folder)
+    tables.push(readFileSync(join(folder, `${jobs}.csv`), 'utf8'))
+  }
+  expect(tables[1]).toBe(tables[0])
+  expect(tables[0]).toMatch(/^ada,.*stop,2,2.*\n^bob,.*stop,0,2/ms)
+  const runs = join(folder, '.splitbrain/runs')
+  const kept = readdirSync(runs).filter((name) => /^\d/.test(name))
+  expect(JSON.parse(readFileSync(join(runs, kept[0], 'result.json'), 'utf8'))).toHaveProperty('simulated.timing')
+})
