@@ -13,6 +13,8 @@ const UNIT_PROJECTS = ['--project=unit', '--project=mocked']
 const DEEP = { SPLITBRAIN_DEEP: '1' }
 /** The parts that take new seeds each time. Neither `npm test` nor a slice runs them. */
 const SEEDED_PARTS = ['seeds', 'search']
+/** The parts that plain `npm test` leaves out. */
+const CI_PARTS = ['macos', 'simulated']
 const SEED = process.env.SPLITBRAIN_SEED || String(randomInt(1, 1_000_000_000))
 const steps = []
 
@@ -74,9 +76,9 @@ function isSkipAllowed(file) {
   return SPLITBRAIN_REQUIRE_SERVERS !== '1' || (SPLITBRAIN_WITHOUT_MONGODB === '1' && file.startsWith('labs/mongodb/'))
 }
 
-function readLabs({ suites }) {
+function readLabs({ suites }, maySkip = isSkipAllowed) {
   const failures = suites.flatMap(({ file, status, cases }) => {
-    if (status === 'skipped') return isSkipAllowed(file) ? [] : [`${file} was skipped, which SPLITBRAIN_REQUIRE_SERVERS=1 forbids`]
+    if (status === 'skipped') return maySkip(file) ? [] : [`${file} was skipped, which SPLITBRAIN_REQUIRE_SERVERS=1 forbids`]
     const failed = cases.filter((each) => each.status !== 'passed').map(({ line, heading }) => `${file}:${line} ${heading}`)
     const outdated = cases.flatMap(({ commands }) => commands).filter(({ earlierWording }) => earlierWording)
     failed.push(...outdated.map(({ line }) => `${file}:${line} quotes earlier wording`))
@@ -89,6 +91,13 @@ function readLabs({ suites }) {
 /** The command may skip any lab, because `readLabs` decides which skips are failures. */
 function labs(name, ...args) {
   return step(name, [...LABS, ...args, '--strict', '--jobs', '2', '--json'], { read: readLabs, env: { SPLITBRAIN_REQUIRE_SERVERS: '0' } })
+}
+
+/** Only the labs of real programs are skipped here. They run in the part `labs`. */
+function simulatedLabs() {
+  return step('simulated', [...LABS, '--simulated', '--strict', '--jobs', '2', '--json'], {
+    read: (result) => readLabs(result, () => true),
+  })
 }
 
 /** Whether `dist/` is newer than all that it is built from, as it is after `npm ci`. */
@@ -105,6 +114,7 @@ function quickParts(env = {}) {
     unit: () => vitest('unit', UNIT_PROJECTS, env),
     e2e: () => vitest('e2e', ['--project=e2e'], env),
     macos: () => vitest('macos', ['--project=e2e', 'test/e2e/smoke/'], { ...env, ...imitation }),
+    simulated: simulatedLabs,
   }
 }
 
@@ -165,7 +175,7 @@ const parts = isSliceOnly ? sliceParts(slice) : flags.full ? deepParts() : quick
 const known = Object.keys(parts)
 const unknown = named.find((name) => !known.includes(name))
 if (unknown !== undefined) refuse(`unknown part "${unknown}". The parts are ${known.join(', ')}. For one file, use: npx vitest run FILE`)
-const byDefault = known.filter((name) => name !== 'macos' || flags.full || flags.ci)
+const byDefault = known.filter((name) => !CI_PARTS.includes(name) || flags.full || flags.ci)
 
 if (named.length === 0 && !isSliceOnly) {
   await step('types', ['npm', 'run', '--silent', 'types'])
