@@ -14,6 +14,7 @@ import { benchAppStart } from './servers/app-start.ts'
 import { benchServers } from './servers/start-overhead.ts'
 import { benchSharded } from './sharded-throughput.ts'
 import { benchShrink, FULL_BUDGET, QUICK_BUDGET } from './shrinking.ts'
+import { benchSimulatedComputer } from './simulated-computer.ts'
 import { benchSimulator } from './simulator-speed.ts'
 import { benchStart } from './start-time.ts'
 import { benchRendering } from './terminal/tui-network-delay.ts'
@@ -55,6 +56,7 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   shrink: (print) => benchShrink(print, QUICK_BUDGET),
   'shrink-full': (print) => benchShrink(print, FULL_BUDGET),
   transactions: benchTransactions,
+  simulated: benchSimulatedComputer,
   // The simulator comes last, because it changes V8's flags for the whole process.
   sim: benchSimulator,
   search: (print) => benchSearch(print, QUICK_SEARCH),
