@@ -49,10 +49,11 @@ export class MarksFile {
 
   add(rows: readonly MarkRow[]): void {
     this.#hasChanges = true
-    const hasContent = this.#written !== ''
+    const hasNewHeader = this.#table.addColumnsFor(rows)
+    const canAppend = this.#written !== '' && !hasNewHeader
     const text = this.#table.add(rows)
-    // Append the new rows. If nothing has been written yet, write the whole table instead, including its header.
-    if (this.#isIncremental && this.#writeError === null) this.#write(hasContent ? text : this.#table.text(), hasContent)
+    // Append the new rows. If the header has not been written yet, or has changed, write the whole table instead.
+    if (this.#isIncremental && this.#writeError === null) this.#write(canAppend ? text : this.#table.text(), canAppend)
   }
 
   /**

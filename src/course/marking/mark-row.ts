@@ -25,12 +25,18 @@ export interface MarkRow {
   readonly work: string
   /** The student's hand-in number, starting at 1. `MarksTable` assigns it, since only the table has the earlier hand-ins. */
   readonly handin?: number
+  /** Set if the answer key runs submissions on a simulated computer. */
+  readonly simulated?: true
   /** The lines of a short run that shows the failure. They may hold raw student text. Not a column of the table. */
   readonly counterexample?: readonly string[]
   /** The command that repeats the failure in the student's own folder, without any path of the marker. Not a column of the table. */
   readonly repeat?: string
   /** True for a stage that a grading platform must not show to students. Not a column of the table. */
   readonly hidden?: boolean
+}
+
+export function isSimulated(rows: readonly MarkRow[]): boolean {
+  return rows.some(({ simulated }) => simulated)
 }
 
 /** A file and a one-based line number. */

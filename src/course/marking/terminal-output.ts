@@ -2,7 +2,7 @@
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
-import type { MarkRow } from './mark-row.ts'
+import { isSimulated, type MarkRow } from './mark-row.ts'
 import type { MarkResult, StudentMarked } from './marking-types.ts'
 
 export function formatStudentResult({ student, rows, incidents, reproduceCommands: again, ms }: StudentMarked): readonly string[] {
@@ -11,7 +11,7 @@ export function formatStudentResult({ student, rows, incidents, reproduceCommand
   const reasons = [...new Set(rows.flatMap(({ failed }) => failed ?? []))]
   const details = [...incidents, ...reasons, ...(hasFullMarks ? [] : again.map((command) => `again: ${commandHint(command)}`))]
   return [
-    `${hasFullMarks ? '✓' : isCertain ? '✗' : '?'} ${student}  ${formatTotal(rows)}  ${formatReportDuration(ms)}`,
+    `${hasFullMarks ? '✓' : isCertain ? '✗' : '?'} ${student}  ${formatTotal(rows)}  ${formatReportDuration(ms)}${isSimulated(rows) ? '  simulated' : ''}`,
     ...details.map((text) => `    ${text}`),
   ]
 }
@@ -25,7 +25,7 @@ export function formatMarksTable({ rows, students, alreadyMarked: before = 0, ms
     '',
     ...alignColumns([['student', 'block', 'points', 'prediction'], ...cells]),
     '',
-    `${count}, ${formatTotal(rows, ' points')} in ${formatReportDuration(ms)}`,
+    `${count}, ${formatTotal(rows, ' points')} in ${formatReportDuration(ms)}${isSimulated(rows) ? ', simulated' : ''}`,
     ...done,
   ]
 }

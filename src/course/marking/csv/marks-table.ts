@@ -2,7 +2,16 @@
 import type { MarkRow } from '../mark-row.ts'
 import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
 import { CI_SLICE_COLUMN, parseMarksCsv, REQUIRED_COLUMNS } from './reader.ts'
-import { type CsvDialect, formatCsvHeader, formatCsvLine, MARK_COLUMNS, markRowCells, unwrapExcelCell } from './writer.ts'
+import {
+  type CsvDialect,
+  formatCsvHeader,
+  formatCsvLine,
+  MARK_COLUMNS,
+  markRowCells,
+  OWN_COLUMNS,
+  SIMULATED_COLUMN,
+  unwrapExcelCell,
+} from './writer.ts'
 
 type Cells = readonly string[]
 
@@ -107,7 +116,7 @@ export class MarksTable {
         else if (this.#isUnmarked(cells)) continue
         else if (this.#isUnmarked(current))
           rows[at] = cells.map((cell, column) =>
-            MARK_COLUMNS.some((name) => name === this.#columns[column]) ? cell : current[column] || cell,
+            OWN_COLUMNS.some((name) => name === this.#columns[column]) ? cell : current[column] || cell,
           )
         else if (this.#cell(current, 'points') !== this.#cell(cells, 'points')) differing.add(this.#cell(cells, 'student'))
       }
@@ -118,6 +127,13 @@ export class MarksTable {
       .flatMap((student) => mergeHandIns(ours.get(student) ?? [], theirs.get(student) ?? [], mergeRows))
       .flatMap(({ number, rows }) => rows.map((cells) => this.#withHandInNumber(cells, number)))
     return [...differing]
+  }
+
+  /** Appends the column that these rows need, if the table lacks it. Returns whether it did, in which case the header has changed. */
+  addColumnsFor(rows: readonly MarkRow[]): boolean {
+    const isMissing = rows.some(({ simulated }) => simulated) && !this.#columns.includes(SIMULATED_COLUMN)
+    if (isMissing) this.#columns = [...this.#columns, SIMULATED_COLUMN]
+    return isMissing
   }
 
   /**

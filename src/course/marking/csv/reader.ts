@@ -1,7 +1,7 @@
 /** Parses a marks table leniently: any supported separator, a `sep=` line, quotes, padding, and columns in any case and order. */
 import { dsvFormat } from 'd3-dsv'
 import { UsageError } from '../../../lab/usage-error.ts'
-import { type CsvSeparator, MARK_COLUMNS, SEPARATORS } from './writer.ts'
+import { type CsvSeparator, MARK_COLUMNS, OWN_COLUMNS, SEPARATORS } from './writer.ts'
 
 /** The columns that every version of the marks table has. */
 export const REQUIRED_COLUMNS = MARK_COLUMNS.slice(0, 7)
@@ -66,7 +66,7 @@ function canonicalHeader(head: readonly string[]): readonly string[] {
   const plain = head.map(normaliseName)
   return head.map((written, at) => {
     const name = plain[at] ?? ''
-    const isStandard = MARK_COLUMNS.some((column) => column === name) || CI_SLICE_COLUMN.test(name)
+    const isStandard = OWN_COLUMNS.some((column) => column === name) || CI_SLICE_COLUMN.test(name)
     return isStandard && !head.includes(name) && plain.indexOf(name) === at ? name : written
   })
 }

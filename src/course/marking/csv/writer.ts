@@ -20,6 +20,12 @@ export const MARK_COLUMNS = [
   'splitbrain_version',
 ] as const
 
+/** A table gets this column with its first simulated mark, so the tables of real processes stay as they are. */
+export const SIMULATED_COLUMN = 'splitbrain_simulated'
+
+/** The columns that marking fills, as opposed to those of the teacher. */
+export const OWN_COLUMNS = [...MARK_COLUMNS, SIMULATED_COLUMN] as const
+
 export const SEPARATORS = { comma: ',', semicolon: ';', tab: '\t' } as const
 
 export type CsvSeparator = (typeof SEPARATORS)[keyof typeof SEPARATORS]
@@ -38,9 +44,9 @@ export function formatCsvHeader({ separator, excel }: CsvDialect, columns: reado
 }
 
 export function markRowCells(row: MarkRow, columns: readonly string[], excel: boolean): readonly string[] {
-  const cells = { ...row, splitbrain_version: packageVersion() }
+  const cells = { ...row, splitbrain_version: packageVersion(), [SIMULATED_COLUMN]: row.simulated ? 'yes' : null }
   return columns.map((name) => {
-    const column = MARK_COLUMNS.find((one) => one === name)
+    const column = OWN_COLUMNS.find((one) => one === name)
     const value = column === undefined ? null : cells[column]
     return escapeCell(escapeControls(String(value ?? '')), excel && typeof value === 'string')
   })

@@ -1,6 +1,6 @@
 /** Turns one student's marks into the plain, bounded text that a grading platform shows. */
 import { escapeControls } from '../../../util/control-characters.ts'
-import { type MarkRow, sanitiseLine } from '../mark-row.ts'
+import { isSimulated, type MarkRow, sanitiseLine } from '../mark-row.ts'
 
 export interface Feedback {
   /** The text about the whole submission. It says nothing about hidden stages. */
@@ -8,6 +8,7 @@ export interface Feedback {
   readonly stages: readonly StageFeedback[]
   /** False if marking ended without any marks. */
   readonly finished: boolean
+  readonly simulated?: true
 }
 
 export interface StageFeedback {
@@ -43,9 +44,10 @@ export function feedbackOf(rows: readonly MarkRow[], file: string | undefined, s
   const summary = [
     ...(open.length === 0 ? [] : [`${NOT_MARKED}: ${open.join(', ')}. ${ADVICE}`]),
     ...(file === undefined ? [] : [`Read from: ${line(file)}`]),
+    ...(isSimulated(rows) ? ['Marked on a simulated computer.'] : []),
     ...notes.map(({ failed }) => line(failed ?? '')),
   ]
-  return { summary: summary.join('\n'), stages, finished: true }
+  return { summary: summary.join('\n'), stages, finished: true, ...(isSimulated(rows) && { simulated: true }) }
 }
 
 export function stageTitle({ name, points }: Pick<StageFeedback, 'name' | 'points'>): string {

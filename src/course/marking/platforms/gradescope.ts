@@ -2,7 +2,7 @@
 import { packageVersion } from '../../../package.ts'
 import { type Feedback, NOT_MARKED, type StageFeedback, stageTitle } from './feedback.ts'
 
-export function gradescopeResult({ summary, stages, finished }: Feedback, seconds: number): object {
+export function gradescopeResult({ summary, stages, finished, simulated }: Feedback, seconds: number): object {
   const hidden = stages.filter((stage) => stage.hidden)
   const tests = [
     ...stages.filter((stage) => !stage.hidden).map((stage) => scoredTest(stage, 'visible')),
@@ -17,7 +17,11 @@ export function gradescopeResult({ summary, stages, finished }: Feedback, second
     output_format: 'text',
     stdout_visibility: 'hidden',
     execution_time: Math.round(seconds),
-    extra_data: { splitbrain_version: packageVersion(), not_marked: !finished || stages.some(({ points }) => points === null) },
+    extra_data: {
+      splitbrain_version: packageVersion(),
+      not_marked: !finished || stages.some(({ points }) => points === null),
+      ...(simulated && { simulated }),
+    },
     tests: finished ? tests : [test({ name: NOT_MARKED, points: 0, of: 1, text: summary, hidden: false }, 'visible')],
   }
 }

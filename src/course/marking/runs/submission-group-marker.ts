@@ -3,6 +3,7 @@
  * marks.
  */
 import { basename } from 'node:path'
+import { simulationFlags } from '../../../lab/run/host/lab-computer.ts'
 import { unexplainedIncidents } from '../../../report/exit-codes.ts'
 import { incidentLine } from '../../../report/formats/reporter-phrases.ts'
 import { messageOf } from '../../../util/error-message.ts'
@@ -81,6 +82,7 @@ export class SubmissionGroup {
     const rows = this.#rowsOf(submission, samples).map((row) => ({
       ...row,
       work: submission.work,
+      ...(this.#key.source.lab.simulated === true && { simulated: true as const }),
       ...(todoOfRow(row.block).hidden && { hidden: true }),
       ...(row.failed !== null && samples.length > 0 && { repeat: repeatCommand(file, row.block, samples) }),
     }))
@@ -149,7 +151,7 @@ function scoreAttempt(
 /** The command that runs the student's own file with the seed that gave the block its fewest points. */
 function repeatCommand(file: string, block: string, samples: readonly SeedSample[]): string {
   const [worst] = [...samples].sort((a, b) => (a.points.get(block) ?? 0) - (b.points.get(block) ?? 0))
-  return `splitbrain run ${shellQuote(basename(file))} --seed ${worst?.attempt.seed}`
+  return `splitbrain run ${shellQuote(basename(file))} --seed ${worst?.attempt.seed}${simulationFlags(worst?.attempt.suites[0]?.simulated ?? null)}`
 }
 
 /** Returns the reproduction commands of the lowest-scoring run, which is the most informative one. */
