@@ -10,6 +10,8 @@ export type MetricCounters = ReadonlyMap<string, number>
  */
 export function nodeCounters(host: HostStatus | null, protocolCounters: Readonly<Record<string, number>> = {}): MetricCounters {
   const counters = flattenCounters('', { ...protocolCounters, ...host })
+  // No process has a size of zero, so this one runs where memory and processor time are not measured.
+  if (host?.rssBytes === 0) for (const name of ['rss-bytes', 'cpu-us']) counters.delete(name)
   if (host !== null)
     counters.set(
       'dropped',
