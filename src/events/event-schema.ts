@@ -63,6 +63,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     seed: number,
     bug: text,
     source: optional(text),
+    timing: optional(number),
     ids: optional(list(text)),
     settings: optional(recordOf(text)),
     tolerates: optional(nullable(number)),

@@ -3,6 +3,7 @@
 import { groupBy } from '../util/group-by.ts'
 import { minSamplesFor } from '../util/percentile.ts'
 import { formatReportDuration } from './formats/reporter-phrases.ts'
+import { simulationNotes, titleWithSimulation } from './formats/simulation-phrases.ts'
 import type { NamedVerdict, RequestSummary, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
 import type { Table, TableLayout } from './table.ts'
@@ -17,7 +18,7 @@ export function comparisonTables(all: readonly SuiteResult[], layout: TableLayou
   const notes = notesOf(suites)
   return [...groupBy(suites, ({ file }) => file)].map(([file, own]) => ({
     kind: 'comparison',
-    title: layout === 'text' ? file : (own[0]?.title ?? file),
+    title: titleWithSimulation(layout === 'text' ? file : (own[0]?.title ?? file), own),
     head: COLUMNS,
     rows: rowsOf(own),
     notes,
@@ -36,7 +37,7 @@ function notesOf(suites: readonly SuiteResult[]): readonly string[] {
     notes.push('changed: the lab used this value in place of the configured one.')
   if (suites.some(lacksServiceTime)) notes.push('A result of an earlier version has no availability. Run its lab again.')
   if (suites.some(hasEndedEarly)) notes.push('* The lab ended early, so these figures cover only a part of it.')
-  return notes
+  return [...notes, ...simulationNotes(suites)]
 }
 
 /** Every row names the same checks: linearizability, and each check that is not valid in some configuration. */

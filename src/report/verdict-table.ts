@@ -2,6 +2,7 @@
 
 import { exit } from '../util/exit-code-table.ts'
 import { combineExitCodes, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
+import { titleWithSimulation } from './formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
 import type { Table, TableLayout } from './table.ts'
@@ -36,10 +37,11 @@ export function verdictTables(suites: readonly SuiteResult[], layout: TableLayou
   const { modes, labs } = verdictTableOf({ suites })
   const compared = labs.filter(({ verdicts }) => verdicts.length > 0)
   if (layout === 'document')
-    return compared.map(({ title, result, verdicts }) => {
+    return compared.map(({ file, title, result, verdicts }) => {
+      const ofLab = suites.filter((suite) => suite.file === file)
       const own = Object.keys(result)
       const rows = [{ name: 'result', byMode: result }, ...verdicts].map(({ name, byMode }) => [name, ...across(own, byMode)])
-      return { kind: 'verdict', title, head: ['check', ...own], rows, notes: [] }
+      return { kind: 'verdict', title: titleWithSimulation(title, ofLab), head: ['check', ...own], rows, notes: [] }
     })
   const rows = labs.flatMap(({ file, result, verdicts }) => [
     [file, ...across(modes, result)],

@@ -11,6 +11,7 @@ import { type RunWarning, warningsOfRun } from '../run-warnings.ts'
 import type { Table } from '../table.ts'
 import { describeEarlyEnd, failureLocation, failureSummary, incidentLine, incidentTitle } from './reporter-phrases.ts'
 import { locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
+import { describeSimulation } from './simulation-phrases.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
 /** GitHub shows ten annotations of each level per step and drops the rest. */
@@ -59,10 +60,11 @@ function locationProperties(file: string | undefined, line: number): string {
 }
 
 function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
+  const label = suite.simulated === undefined ? '' : ` ${describeSimulation(suite.simulated)}`
   const annotation = (title: string, why: string, { file, line } = { file: suite.file, line: 1 }): Annotation => ({
     file,
     line,
-    title: `${title} [${runName(suite)}]`,
+    title: `${title} [${runName(suite)}]${label}`,
     message: [why, ...adviceOf(suite), suite.reproduce].join('\n'),
   })
   const blocks = suite.cases.filter((one) => one.status !== 'passed' && one.status !== 'skipped')

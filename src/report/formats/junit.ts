@@ -22,6 +22,7 @@ import {
   incidentTitle,
 } from './reporter-phrases.ts'
 import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
+import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
@@ -121,6 +122,7 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     reproduce: suite.reproduce,
     ...(suite.exercised !== undefined && { exercised: describeExercised(suite.exercised) }),
     ...suite.settings,
+    ...simulationProperties(suite),
   }
   return [
     `  <testsuite name="${escapeXml(name)}" file="${escapeXml(suite.file)}" ${countAttributes(cases)} time="${seconds(suite.ms)}" timestamp="${escapeXml(run.startedAt)}">`,
@@ -132,6 +134,12 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     ...warningOutput(suite.warnings ?? []),
     '  </testsuite>',
   ]
+}
+
+function simulationProperties({ simulated }: SuiteResult): Readonly<Record<string, string>> {
+  if (simulated === undefined) return {}
+  const { timing, hash } = simulated
+  return { simulated: 'true', 'simulated.timing': String(timing), ...(hash !== undefined && { 'simulated.hash': hash }) }
 }
 
 /** Maps `labs/dynamo/cap.md` to `labs.dynamo.cap`. Jenkins reads dots as package separators, so dots inside names are replaced. */
@@ -204,7 +212,10 @@ function outcomeLine(item: TestCase): string | null {
 
 function transcript(suite: SuiteResult): string {
   const blocks = suite.cases.flatMap((item) => [`## ${item.heading}`, ...item.commands.flatMap((c) => [`> ${c.command}`, c.actual])])
-  return [...blocks, ...(suite.departure ?? []), formatHealthTimeline(suite.ribbon), hostLossLine(suite.hostLoss) ?? ''].join('\n')
+  const label = suite.simulated === undefined ? [] : [describeSimulation(suite.simulated)]
+  return [...label, ...blocks, ...(suite.departure ?? []), formatHealthTimeline(suite.ribbon), hostLossLine(suite.hostLoss) ?? ''].join(
+    '\n',
+  )
 }
 
 function countAttributes(cases: readonly TestCase[]): string {

@@ -4,9 +4,10 @@ import { plural } from '../../util/plural.ts'
 import { countSuites, exitCodeLabel, exitOfRun, suiteLabel } from '../exit-codes.ts'
 import { formatHealthTimeline, formatReportDuration } from '../formats/reporter-phrases.ts'
 import { describeExercised } from '../formats/scope-phrases.ts'
+import { simulationNotes } from '../formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
-import { tablesOf } from '../run-tables.ts'
+import { tablesOf, withSimulationColumn } from '../run-tables.ts'
 import { warningsOfRun } from '../run-warnings.ts'
 import type { Table } from '../table.ts'
 import { html } from './html.ts'
@@ -41,7 +42,7 @@ export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
     const warned = suite.warnings?.length ? html`, <a href="#warnings">${plural(suite.warnings.length, 'warning')}</a>` : null
     return html`<tr><th scope="row">${link}</th><td>${runName(suite)}</td><td>${statusBadge(badgeToneOf(result), result)}${warned}</td><td class="number">${formatReportDuration(suite.ms)}</td>${(rows[at] ?? []).map((cell) => html`<td>${cell}</td>`)}</tr>
 `
-  })}</tbody></table>${tables.filter(({ kind }) => kind !== 'verdict').map(tableSection)}</main></body></html>
+  })}</tbody></table>${simulationNotes(run.suites).map((note) => html`<p class="note">${note}</p>`)}${tables.filter(({ kind }) => kind !== 'verdict').map(tableSection)}</main></body></html>
 `.source
 }
 
@@ -56,5 +57,5 @@ function detailsOf({ suites }: RunResult, list: Table | undefined): Pick<Table, 
     skipped ?? formatHealthTimeline(ribbon),
     exercised === undefined ? '' : describeExercised(exercised),
   ])
-  return { head: ['observed health', 'exercised'], rows }
+  return withSimulationColumn({ head: ['observed health', 'exercised'], rows }, suites)
 }

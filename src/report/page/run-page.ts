@@ -2,7 +2,9 @@
 
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { formatReportDuration } from '../formats/reporter-phrases.ts'
+import { describeSimulation } from '../formats/simulation-phrases.ts'
 import type { ReportData } from '../recording/model.ts'
+import { simulationOf } from '../recording/recorded-simulation.ts'
 import { tablesOf } from '../run-tables.ts'
 import { pageScript } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
@@ -81,10 +83,12 @@ function header(recording: ReportData, title: string): Html {
     story.started.bug === 'none' || explanation.cause?.responsible?.name.includes(story.started.bug)
       ? EMPTY_HTML
       : html`<li>${statusBadge('open', `this run has a bug switched on: ${story.started.bug}`)}</li>`
+  const simulation = simulationOf(recording)
+  const computer = simulation === undefined ? EMPTY_HTML : html`<li><strong>${describeSimulation(simulation)}</strong></li>`
   const tolerates = story.tolerates === null ? '' : `, ${story.tolerates} may fail`
   return html`<header${explanation.cause === null ? null : html` class="brief"`}><p class="outcome">${outcomeBadge(recording)}</p>
 <h1>${title}</h1>
-<ul class="about"><li>mode <strong>${result?.configuration ?? result?.mode ?? story.started.mode}</strong></li><li><strong>${story.started.nodes}</strong> nodes${tolerates}</li>${seed === null ? EMPTY_HTML : html`<li>seed <strong>${seed}</strong></li>`}<li>${formatReportDuration(endNs / 1e6)}</li>${started === null ? EMPTY_HTML : html`<li>${started}</li>`}${round}${bug}</ul></header>`
+<ul class="about"><li>mode <strong>${result?.configuration ?? result?.mode ?? story.started.mode}</strong></li><li><strong>${story.started.nodes}</strong> nodes${tolerates}</li>${seed === null ? EMPTY_HTML : html`<li>seed <strong>${seed}</strong></li>`}${computer}<li>${formatReportDuration(endNs / 1e6)}</li>${started === null ? EMPTY_HTML : html`<li>${started}</li>`}${round}${bug}</ul></header>`
 }
 
 /** Renders the instructions for reproducing the run. */
@@ -118,8 +122,9 @@ function commandBox(command: string): Html {
 /** Returns the command that reproduces the run. If the run has no result, the command opens a lab with the same mode, size and seed. */
 function reproductionCommand({ result, story }: ReportData): string {
   if (result !== null) return result.reproduce
-  const { mode, source, nodes, seed, bug } = story.started
-  return `splitbrain --mode ${source === undefined ? mode : shellQuote(source)} --nodes ${nodes}${seed === null ? '' : ` --seed ${seed}`}${bug === 'none' ? '' : ` --bug ${bug}`}`
+  const { mode, source, nodes, seed, bug, timing } = story.started
+  const simulated = timing === undefined ? '' : ` --simulated --timing ${timing}`
+  return `splitbrain --mode ${source === undefined ? mode : shellQuote(source)} --nodes ${nodes}${seed === null ? '' : ` --seed ${seed}`}${bug === 'none' ? '' : ` --bug ${bug}`}${simulated}`
 }
 
 /** Parses the run's start time from a folder name such as `20261120-152656.435-61-7356.1`, so that rendering need not read the clock. */
@@ -140,6 +145,7 @@ function machineReadableSummary(recording: ReportData): unknown {
     nodes: story.started.nodes,
     seed: result?.seed ?? story.started.seed,
     reproduce: reproductionCommand(recording),
+    simulated: simulationOf(recording),
     checks: judgements.map(({ name: check, verdict, why }) => ({ check, verdict, why })),
     ...(result?.warnings !== undefined && { warnings: result.warnings }),
     ...(result?.exercised !== undefined && { exercised: result.exercised }),

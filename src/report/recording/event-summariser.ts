@@ -68,9 +68,10 @@ export class EventSummariser {
     const { typed, others } = this.#commands
     const told = [this.#logEvents, ...Object.values(this.#priorityEvents)]
     const { mode = '', source, nodes = 0, ids, seed = null, bug = 'none', settings = {}, tolerates = null, led } = this.#started ?? {}
+    const timing = this.#started?.timing
     const changes = [this.#lanes, this.#leaders, this.#observed, this.#predicted]
     return {
-      started: { mode, ...(source !== undefined && { source }), nodes, seed, bug, settings },
+      started: { mode, ...(source !== undefined && { source }), nodes, seed, ...(timing !== undefined && { timing }), bug, settings },
       tolerates,
       lanes: this.#lanes.all(nodes, ids),
       leaders: this.#leaders.all,

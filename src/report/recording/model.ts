@@ -153,6 +153,8 @@ export interface EventSummary {
     readonly source?: string
     readonly nodes: number
     readonly seed: number | null
+    /** Present on a simulated computer: the seed of its delays. */
+    readonly timing?: number
     readonly bug: string
     readonly settings: Readonly<Record<string, string>>
   }

@@ -54,8 +54,8 @@ export class Recording implements SceneSource {
   readonly #limits: RecordingLimits
   readonly #listeners = new Set<() => void>()
   readonly #segments = new Map<number, readonly LabEvent[]>()
-  /** Mode and nodes to show before the first event. */
-  readonly #opening: Pick<Scene, 'mode' | 'nodes'>
+  /** The mode, the nodes and the simulated computer's timing, to show before the first event. */
+  readonly #opening: Pick<Scene, 'mode' | 'nodes' | 'timing'>
   /** Extra saved positions between two adjacent checkpoints, in order. They make stepping back cheap. */
   #waypoints: Position[] = []
   #position: Position
@@ -66,7 +66,8 @@ export class Recording implements SceneSource {
     this.#limits = limits
     this.#index = index
     this.#position = { place: 0, index: 0, scene: EMPTY }
-    this.#opening = { mode: index.opening.mode, nodes: index.opening.nodes.map(({ id }) => startingNode(id)) }
+    const { mode, nodes, timing } = index.opening
+    this.#opening = { mode, nodes: nodes.map(({ id }) => startingNode(id)), ...(timing !== undefined && { timing }) }
     this.#scene = { ...EMPTY, ...this.#opening }
   }
 

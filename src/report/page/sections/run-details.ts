@@ -1,6 +1,8 @@
 /** Report section with the run's settings, event log and program version. */
 import { plural } from '../../../util/plural.ts'
 import type { ReportData } from '../../recording/model.ts'
+import { simulationOf } from '../../recording/recorded-simulation.ts'
+import type { Simulation } from '../../result.ts'
 import { formatRunTime } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
 
@@ -19,8 +21,14 @@ ${story.told.map(({ atNs, text, stderr }) => (stderr === undefined ? EMPTY_HTML 
     ({ atNs, text }) => html`<li><span class="when">${formatRunTime(atNs)}</span> ${truncateText(text, MAX_LINE_CHARS)}</li>
 `,
   )}</ul>${story.toldLeft > 0 ? html`<p class="note">Not shown: ${plural(story.toldLeft, 'older line')}.</p>` : EMPTY_HTML}</details>
-<p class="note">Run folder <code>${name}</code>${versionSuffix(result)}.${unread > 0 ? ` ${unread} ${unread === 1 ? 'line of its files was' : 'lines of its files were'} torn or unreadable.` : ''}</p>
+<p class="note">Run folder <code>${name}</code>${versionSuffix(result)}.${simulationSentence(simulationOf({ result, story }))}${unread > 0 ? ` ${unread} ${unread === 1 ? 'line of its files was' : 'lines of its files were'} torn or unreadable.` : ''}</p>
 </section>`
+}
+
+function simulationSentence(simulation: Simulation | undefined): string {
+  if (simulation === undefined) return ''
+  const { timing, hash } = simulation
+  return ` It ran on a simulated computer with timing ${timing}${hash === undefined ? '' : `, and its hash is ${hash}`}.`
 }
 
 function versionSuffix(result: ReportData['result']): string {

@@ -1,6 +1,8 @@
 /** Report section with the throughput and latency plots. Observable Plot draws them, and the page's CSS colours them. */
 import { areaY, dot, gridY, lineY, type Markish, plot, rectY, ruleX, ruleY } from '@observablehq/plot'
+import { VIRTUAL_TIME_NOTE } from '../../formats/simulation-phrases.ts'
 import type { ReportData, ThroughputBucket } from '../../recording/model.ts'
+import { simulationOf } from '../../recording/recorded-simulation.ts'
 import { SvgDocument, svgToHtml } from '../charts/svg-dom.ts'
 import { GUTTER, PICTURE_WIDTH } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html } from '../html.ts'
@@ -9,12 +11,16 @@ const HEIGHT = 170
 /** The layers of the throughput plot, lowest first. */
 const OUTCOMES = ['ok', 'fail', 'info'] as const
 
-export function throughputLatencySection({ pace, story, endNs, clients }: ReportData): Html {
+export function throughputLatencySection({ pace, story, endNs, clients, result }: ReportData): Html {
   const total = clients.reduce((sum, { counts }) => sum + counts.ok + counts.fail + counts.info, 0)
   if (total === 0) return EMPTY_HTML
   const faults = story.marks.filter(({ kind }) => kind === 'fault').map(({ atNs }) => atNs / 1e9)
   const marks = faults.length > 60 ? [] : [ruleX(faults, { stroke: 'var(--fault)', strokeDasharray: '2,3', strokeOpacity: 0.7 })]
-  return html`<section id="load" aria-labelledby="load-title"><h2 id="load-title">Throughput and latency</h2>
+  const note =
+    simulationOf({ result, story }) === undefined
+      ? EMPTY_HTML
+      : html`<p class="note">${VIRTUAL_TIME_NOTE} These plots show only the effects of the load, the faults and the protocol.</p>`
+  return html`<section id="load" aria-labelledby="load-title"><h2 id="load-title">Throughput and latency</h2>${note}
 <figure><figcaption>Operations that ended, per second: <span class="key key-ok">ok</span> <span class="key key-fail">fail, on top of it</span> <span class="key key-info">unknown, on top of both</span></figcaption>
 ${throughput(pace, endNs, marks)}</figure>
 ${
