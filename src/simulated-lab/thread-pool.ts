@@ -3,6 +3,7 @@ import { Worker } from 'node:worker_threads'
 import type { SubmissionRunner, SubmissionRunResult } from '../course/marking/runs/run-in-one-mode.ts'
 import { releaseRunFolder } from '../lab/run/recording/run-folder.ts'
 import type { LabTaskOutcome, SimulatedLabRunner } from '../lab/suites/lab-task.ts'
+import { timingFrom } from '../protocol/timing-seed.ts'
 import type { RunEvent } from '../report/result.ts'
 import { bundlePath } from '../util/io/bundle-paths.ts'
 import type { FromThread, Job, JobEnd, ToThread } from './thread-messages.ts'
@@ -55,7 +56,12 @@ export const runSimulatedLab: SimulatedLabRunner = async (lab, timing, report, s
 
 /** A submission's timing is its seed, so that each seed tries another one. Rejects if the computer has had to stop. */
 export const runSimulatedSubmission: SubmissionRunner = async (submission, signal) => {
-  const end = await runJob({ submission, timing: Number(submission.seed), patience: submission.patience }, true, () => {}, signal)
+  const end = await runJob(
+    { submission, timing: timingFrom(Number(submission.seed)), patience: submission.patience },
+    true,
+    () => {},
+    signal,
+  )
   if (end.type === 'stopped') throw new Error(end.why)
   return end.value as SubmissionRunResult
 }

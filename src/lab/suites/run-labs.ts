@@ -7,7 +7,7 @@ import type { LoadedSchedule } from '../../modes/load-schedule.ts'
 import { packageVersion } from '../../package.ts'
 import { whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
-import { DEFAULT_TIMING } from '../../protocol/timing-seed.ts'
+import { DEFAULT_TIMING, timingFrom } from '../../protocol/timing-seed.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
@@ -228,7 +228,7 @@ function* allTasks(tests: readonly (LabSource | LoadedSchedule)[], request: RunL
     const { seeds = [], timings = [] } = withSeeds(subject, request)
     const simulates = 'source' in subject && (isSimulated(subject.source, request) || timings.length > 0)
     const timingOf = (round: number): number | null =>
-      simulates ? (timings[round - 1] ?? (request.timing ?? DEFAULT_TIMING) + round - 1) : null
+      simulates ? (timings[round - 1] ?? timingFrom((request.timing ?? DEFAULT_TIMING) + round - 1)) : null
     return { subject, seeds, timingOf, rounds: Math.max(seeds.length, timings.length, untilOneFails ? MAX_ROUNDS : request.repeat) }
   })
   const of = untilOneFails ? null : suites.reduce((sum, { rounds }) => sum + rounds, 0)

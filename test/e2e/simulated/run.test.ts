@@ -48,6 +48,11 @@ test("--repeat finds the guide's rare failure, and the printed command and --fai
   expect(again.suites.map(({ simulated }) => simulated)).toEqual([last.simulated])
 })
 
+test('the timing after the greatest is 0, so that each can be repeated', async () => {
+  const { suites } = await run(folderWith({ 'a.md': lab('mode: raft', '> put a 1') }), 'a.md', '--timing', '999999999999', '--repeat', '2')
+  expect(suites.map(({ simulated }) => simulated.timing)).toEqual([999_999_999_999, 0])
+})
+
 test('a stale read fails the check of a lab that asks to be simulated', async () => {
   const commands = '> put a 1 w=3\n> partition n1 n2 | n3\n> put a 2 via=n1\n> get a via=n3\n1\n> check linearizable\nlinearizable: valid'
   const { code, suites } = await run(folderWith({ 'a.md': lab('mode: dynamo\nnodes: 3\nw: 2\nr: 1\nsimulated: true', commands) }), 'a.md')
