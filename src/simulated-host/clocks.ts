@@ -7,24 +7,25 @@ const EPOCH_MS = 1_893_456_000_000
 export interface Clocks {
   readonly Date: unknown
   readonly performance: { now(): number }
+  uptime(): number
   readonly hrtime: { bigint(): bigint }
 }
 
-/** `onRead` is called at each reading of `performance.now()`, which is how a long computation watches its deadline. */
+/** `onRead` is called at each reading of `performance.now()` or `uptime()`, which is how a long computation watches its deadline. */
 export function createClocks(loop: EventLoop, onRead: () => void): Clocks {
   const wallMs = (): number => EPOCH_MS + Math.floor(loop.taskNowUs / 1_000)
+  const now = (): number => {
+    onRead()
+    return loop.nowUs / 1_000
+  }
   let lastNs = 0
   return {
     Date: new Proxy(Date, {
       construct: (target, args, subclass) => Reflect.construct(target, args.length === 0 ? [wallMs()] : args, subclass),
       get: (target, name) => (name === 'now' ? wallMs : Reflect.get(target, name)),
     }),
-    performance: {
-      now() {
-        onRead()
-        return loop.nowUs / 1_000
-      },
-    },
+    performance: { now },
+    uptime: () => now() / 1_000,
     hrtime: {
       // No two readings are equal, as on a real clock. A history orders its operations by them.
       bigint() {

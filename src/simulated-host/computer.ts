@@ -58,12 +58,12 @@ export class Computer {
     const timing = new Timing(loop, seed)
     const files = new Files(loop, timing, platform)
     const timers = createTimers(loop, timing)
-    const { hrtime, ...clocks } = createClocks(loop, () => this.#limitComputation())
+    const { hrtime, uptime, ...clocks } = createClocks(loop, () => this.#limitComputation())
     const onCrash = (cause: unknown): void => this.#fail(new ComputerFailure('crash', messageOf(cause), { cause }))
     this.#network = new Network(loop, timing, platform)
     this.processes = new Processes({ loop, timing, files, platform, findProgram, onCrash })
     const usage = { cpuUsage: () => ({ user: 0, system: 0 }), memoryUsage: { rss: () => 0 } }
-    const process = Object.assign(this.processes.process, platform.process, usage, { platform: 'simulated', hrtime })
+    const process = Object.assign(this.processes.process, platform.process, usage, { platform: 'simulated', hrtime, uptime })
     // Only this task could wake a sleeping one, so the wait always lasts until its timeout.
     const wait = (_cells: unknown, _index: number, _value: number, ms: number): string => {
       loop.block(Math.ceil(ms * 1_000))

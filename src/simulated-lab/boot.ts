@@ -41,7 +41,7 @@ const platform: Platform = {
     ...{ env: process.env, arch: process.arch, version: process.version, versions: process.versions, execPath: process.execPath },
     ...{ execArgv: [], features: { inspector: false }, cwd: () => process.cwd(), geteuid: process.geteuid },
     // The loader of users' protocols takes the real modules, and makes them deterministic by its own means.
-    getBuiltinModule: process.getBuiltinModule,
+    ...{ getBuiltinModule: process.getBuiltinModule, emitWarning: process.emitWarning, resourceUsage: process.resourceUsage },
   },
   writeOutput: (text) => process.stderr.write(text),
 }
@@ -51,6 +51,12 @@ const running = new Set<Computer>()
 function onUnhandledRejection(reason: unknown): void {
   if ([...running].some((computer) => computer.claimRejection(reason))) return
   if (process.listenerCount('unhandledRejection') === 1) throw reason
+}
+
+/** A missing function would throw a TypeError, which a node would report as a fault of its protocol. */
+function refuseOtherFunctions(guestProcess: object, computer: Computer): void {
+  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(process)))
+    if (typeof value === 'function' && !(name in guestProcess)) Reflect.set(guestProcess, name, () => computer.refuse(`process.${name}`))
 }
 
 export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab {
@@ -63,6 +69,7 @@ export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab 
   }
   const computer: Computer = new Computer({ seed: timing, pace, platform, findProgram, computeLimitMs: CHECK_LIMITS.timeMs * patience })
   const guestProcess = computer.globals.process as NodeJS.Process
+  refuseOtherFunctions(guestProcess, computer)
   const chunks: ChunkInstances = new ChunkInstances(computer, (path) => moduleOn(computer, path))
   if (!process.listeners('unhandledRejection').includes(onUnhandledRejection)) process.on('unhandledRejection', onUnhandledRejection)
   running.add(computer)

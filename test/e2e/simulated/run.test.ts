@@ -68,6 +68,19 @@ test.each(['register.ts', 'gossip/object-role.ts'])("a user's protocol repeats: 
   expect(hashesOf(second)).toEqual(hashesOf(first))
 })
 
+test.each([
+  ['a long loop passes', 'for (let i = 0; i < 100_000; i++) {}', 0],
+  ['an endless loop fails', "while (op.f === 'put') {}", 1],
+])("in a user's handler, %s", async (_name, loop, expected) => {
+  const protocol = readFileSync(join(ROOT, 'examples/register.ts'), 'utf8').replace('me.reply(', `${loop}\nme.reply(`)
+  const { code } = await run(
+    folderWith({ 'a.ts': protocol, 'a.md': lab('mode: ./a.ts\nchecks: none', '> put a 1') }),
+    'a.md',
+    '--simulated',
+  )
+  expect(code).toBe(expected)
+})
+
 test('a lab of real servers is refused by name, and skipped in a folder', async () => {
   const folder = folderWith({ 'labs/etcd.md': lab('mode: etcd', '> put a 1'), 'labs/raft.md': lab('mode: raft', '> put a 1') })
   expect((await runBuilt(['run', 'labs/etcd.md', '--simulated'], '', folder)).code).toBe(2)
