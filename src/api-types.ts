@@ -14,8 +14,15 @@ export interface OpenLabOptions {
    * taken from that run.
    */
   readonly resume?: string
-  /** Seed for all random choices: any safe integer. Default: a random seed. */
+  /** Seed for all random choices: any safe integer. Default: a random seed, or the timing of a simulated lab. */
   readonly seed?: number
+  /**
+   * Runs the lab on a simulated computer instead of real processes, so that the same calls give the same run. Its time passes only while a
+   * call is pending: wait with `lab.do('wait 2s')`, not with a timer. Default false.
+   */
+  readonly simulated?: boolean
+  /** The seed of the simulated computer's delays: a whole number from 0 to 999999999999. It implies `simulated`. Default 1. */
+  readonly timing?: number
   /** Settings as the command line and front matter write them: `{ preset: 'fast', 'pre-vote': 'off', sync: 'never' }`. */
   readonly settings?: Readonly<Record<string, string>>
   /** Modes with real servers: your application, or just the command that starts it. The lab runs it as `a1`. */
@@ -24,12 +31,20 @@ export interface OpenLabOptions {
   readonly patience?: number
   /** The directory in which `.splitbrain/` and its run folders are created. Default: the working directory. */
   readonly baseDir?: string
-  /** Whether `splitbrain top` may attach to the lab, over a socket in the user's state folder. Default true. */
+  /** Whether `splitbrain top` may attach to the lab, over a socket in the user's state folder. Default true; never to a simulated lab. */
   readonly attach?: boolean
   /** Closes the lab when aborted. */
   readonly signal?: StopSignal
   /** Whether warnings are errors: a call with an unknown option throws, and `close` rejects if the lab has a warning. Default false. */
   readonly strict?: boolean
+}
+
+/** Marks a result as that of a simulated computer. Its times are virtual. */
+export interface Simulation {
+  /** The seed of the computer's delays. */
+  readonly timing: number
+  /** A digest of all datagrams so far, which equal runs share. */
+  readonly hash: string
 }
 
 /** Says that a lab tested less than it seems to. */
@@ -173,6 +188,8 @@ export interface Verdict {
   readonly why: string
   /** A small set of operations that shows the violation; empty unless the verdict is invalid. */
   readonly witness: readonly HistoryEvent[]
+  /** Present if a simulated lab gave the verdict. */
+  readonly simulated?: Simulation
   /** The cycle of transactions that decided the verdict, if one did. Each transaction must precede the next, and the last the first. */
   readonly cycle?: {
     readonly anomaly: string
@@ -290,7 +307,7 @@ export interface LabClient {
 
 /** The error that `expect` throws when an expectation does not hold, and `close` when an `always` rule was violated. */
 export declare class LabFailure extends Error {
-  constructor(expected: string, actual: string, events?: readonly LabEvent[], reportPath?: string)
+  constructor(expected: string, actual: string, events?: readonly LabEvent[], reportPath?: string, simulated?: Simulation)
   readonly code: 'expectation'
   readonly expected: string
   readonly actual: string
@@ -298,6 +315,8 @@ export declare class LabFailure extends Error {
   readonly events: readonly LabEvent[]
   /** The run folder: events, history, node logs. */
   readonly reportPath: string
+  /** Present if the lab is simulated. */
+  readonly simulated?: Simulation
 }
 
 /** The usual variables of the mode's system, and three that every mode with real servers has. */
@@ -321,6 +340,8 @@ export interface LabHandle extends AsyncDisposable {
   check(name: string): Promise<Verdict>
   /** What the lab has exercised so far. It also works after `close`. */
   exercised(): Promise<Exercised>
+  /** Resolves to null on real processes. It also works after `close`. */
+  simulation(): Promise<Simulation | null>
   /** Returns the client with this id. `do` uses client `c0`. */
   client(id: string): LabClient
   /**
@@ -331,7 +352,8 @@ export interface LabHandle extends AsyncDisposable {
   env(id?: string): Promise<LabEnvironment>
   /**
    * Subscribes to all events (`event`), to changes of observed and predicted health (`health`), or to faults (`fault`). Returns a function
-   * that unsubscribes. A listener keeps the process alive until then, or until the lab closes.
+   * that unsubscribes. A listener keeps the process alive until then, or until the lab closes. It does not make the time of a simulated
+   * lab pass.
    */
   on(name: 'event' | 'health' | 'fault', listener: (event: LabEvent) => void): () => void
   /**
@@ -342,8 +364,8 @@ export interface LabHandle extends AsyncDisposable {
 }
 
 /**
- * Starts a real cluster. Rejects with `code: 'usage'` for a bad option, and with `code: 'environment'` if the operating system denies a
- * resource.
+ * Starts a cluster, by default of real processes. Rejects with `code: 'usage'` for a bad option, and with `code: 'environment'` if the
+ * operating system denies a resource.
  */
 export declare function openLab(options?: OpenLabOptions): Promise<LabHandle>
 

@@ -1,8 +1,8 @@
 /** The package's entry point: exposes the lab to TypeScript tests. */
 import { WarningLog } from './api/api-warnings.ts'
-import { checkText } from './api/argument-checks.ts'
+import { checkText, timingOf } from './api/argument-checks.ts'
 import { createLabClient } from './api/lab-client.ts'
-import { LabFailure } from './api/lab-failure.ts'
+import { LabFailure, labFailureOf } from './api/lab-failure.ts'
 import { LabThread } from './api/lab-thread.ts'
 import { LabVerdict } from './api/lab-verdict.ts'
 import type * as Api from './api-types.ts'
@@ -16,6 +16,8 @@ const OPEN_OPTIONS = [
   'nodes',
   'resume',
   'seed',
+  'simulated',
+  'timing',
   'settings',
   'app',
   'patience',
@@ -34,11 +36,12 @@ export const openLab: typeof Api.openLab = async (options = {}, ...more: Api.Ope
   if (typeof options !== 'object' || Array.isArray(options) || typeof more[0] === 'object')
     log.reportIgnored("openLab takes one object of options, as in openLab({ mode: 'dynamo', nodes: 3 })")
   else log.checkOptions('openLab', options, OPEN_OPTIONS)
-  const thread = LabThread.shared()
+  const timing = timingOf(options)
+  const thread = LabThread.shared(timing === undefined ? 'real' : 'simulated')
   const verdict = new LabVerdict(log)
   // Only the known options are passed on, because another property of the caller's object may be impossible to copy to a thread.
   const lab = await thread.open(
-    { mode, nodes, resume, seed, settings, app, patience, baseDir, attach, signal } as Api.OpenLabOptions,
+    { mode, nodes, resume, seed, timing, settings, app, patience, baseDir, attach, signal } as Api.OpenLabOptions,
     verdict,
   )
   const close = async (): Promise<void> => {
@@ -61,13 +64,14 @@ export const openLab: typeof Api.openLab = async (options = {}, ...more: Api.Ope
     async expect(expectation, ...extra) {
       checkArguments('expect', expectation, extra)
       const failure = await thread.call('expect', lab.id, expectation)
-      if (failure !== null) throw new LabFailure(expectation, failure.actual, failure.events, failure.folder)
+      if (failure !== null) throw labFailureOf(expectation, failure)
     },
     async check(name, ...extra) {
       checkArguments('check', name, extra)
       return thread.call('check', lab.id, name)
     },
     exercised: () => thread.call('exercised', lab.id),
+    simulation: () => thread.call('simulation', lab.id),
     client(id, ...extra) {
       log.checkNoMoreArguments('client', extra)
       return createLabClient(thread, lab, id)

@@ -25,7 +25,7 @@ export function createLabClient(thread: LabThread, lab: { readonly id: number },
       const { answer, transaction } = await thread.call('begin', lab.id, id, quotedLineOf(['begin'], options))
       return { answer, run: (words, given) => thread.call('doInTransaction', lab.id, id, transaction, quotedLineOf(words, given)) }
     },
-    pause: (ms) => thread.call('pause', lab.id, ms),
+    pause: (maxMs) => thread.call('pause', lab.id, maxMs),
   }
   return {
     id,

@@ -1,5 +1,6 @@
 /** The error of an expectation or an `always` rule that does not hold. */
 import type * as Api from '../api-types.ts'
+import type { FailureReport } from './lab-thread-messages.ts'
 
 export class LabFailure extends Error implements Api.LabFailure {
   // Set the class name explicitly, because minification of the bundle renames the class.
@@ -10,12 +11,18 @@ export class LabFailure extends Error implements Api.LabFailure {
   readonly actual: string
   readonly events: readonly Api.LabEvent[]
   readonly reportPath: string
+  declare readonly simulated?: Api.Simulation
 
-  constructor(...[expected, actual, events = [], reportPath = '']: ConstructorParameters<typeof Api.LabFailure>) {
-    super(`expected ${expected}: ${actual}`)
+  constructor(...[expected, actual, events = [], reportPath = '', simulated]: ConstructorParameters<typeof Api.LabFailure>) {
+    super(`expected ${expected}: ${actual}${simulated === undefined ? '' : ` (simulated, timing ${simulated.timing})`}`)
     this.expected = expected
     this.actual = actual
     this.events = events
     this.reportPath = reportPath
+    if (simulated !== undefined) this.simulated = simulated
   }
+}
+
+export function labFailureOf(expected: string, { actual, events, folder, simulated }: FailureReport): LabFailure {
+  return new LabFailure(expected, actual, events, folder, simulated)
 }

@@ -1,24 +1,27 @@
-/** The worker thread that runs all labs of the TypeScript API in one process. `lab-thread.ts` is its other end. */
+/** The worker thread that runs the real, or the simulated, labs of the TypeScript API. `lab-thread.ts` is its other end. */
 import { parentPort } from 'node:worker_threads'
-import { bundledCourse } from '../course/bundled-course.ts'
 import type { Lab } from '../lab/lab.ts'
-import { openLabFor } from '../lab/open-lab.ts'
 import { assert } from '../protocol/assert.ts'
+import { type Random, seededRandom } from '../protocol/random.ts'
 import type { LabWarning } from '../report/warning.ts'
+import type { HostedLab } from '../simulated-lab/open-simulated.ts'
 import { inProcessEnvironment } from './in-process-environment.ts'
-import type { Call, FailureReport, FromLabThread, LabThreadMethods } from './lab-thread-messages.ts'
+import { openHostedLab } from './lab-host.ts'
+import type { Call, FailureReport, FromLabThread, LabThreadMethods, ToLabThread } from './lab-thread-messages.ts'
 
 const FAILURE_EVENTS = 20
 const IDLE_NOTE_MS = 20_000
 
-interface OpenedLab {
-  readonly lab: Lab
+interface OpenedLab extends HostedLab {
+  /** The source of the pauses between the attempts of a transaction. */
+  readonly backoff: Random
   readonly ending: { violated: FailureReport | null; readonly undecided: string[] }
   readonly postedWarnings: Set<LabWarning>
 }
 
 const labs = new Map<number, OpenedLab>()
-const subscriptions = new Map<number, { readonly lab: Lab; unsubscribe(): void }>()
+const subscriptions = new Map<number, { readonly host: HostedLab; unsubscribe(): void }>()
+const pendingSyncs: (() => void)[] = []
 const namedLabs = new WeakSet<Lab>()
 const transactionNumbers = new WeakMap<object, number>()
 let transactionCount = 0
@@ -33,14 +36,21 @@ function post(message: FromLabThread): void {
   }
 }
 
+function syncWithCaller(): Promise<void> {
+  post({ type: 'sync' })
+  return new Promise((resolve) => pendingSyncs.push(resolve))
+}
+
 /** Names the labs that only a listener keeps alive, since a test that failed before `close` would otherwise hang without a word. */
 const idleTimer = setTimeout(() => {
   if (runningCalls > 0) return
-  for (const { lab } of subscriptions.values()) {
+  for (const { host } of subscriptions.values()) {
+    const { lab } = host
     if (namedLabs.has(lab)) continue
     namedLabs.add(lab)
+    const advice = host.simulation() === null ? '' : ". To wait for an event of a simulated lab, let time pass with lab.do('wait 5s')"
     console.error(
-      `splitbrain: the lab in ${lab.folder} is still open. This process cannot exit while the lab has an event listener. Call lab.close()`,
+      `splitbrain: the lab in ${lab.folder} is still open. This process cannot exit while the lab has an event listener. Call lab.close()${advice}`,
     )
   }
 }, IDLE_NOTE_MS)
@@ -51,12 +61,21 @@ function openedLabOf(id: number): OpenedLab {
   return opened
 }
 
-function labOf(id: number): Lab {
-  return openedLabOf(id).lab
+/** Runs a call that may take time. */
+function runOn<T>(id: number, work: (lab: Lab) => Promise<T>): Promise<T> {
+  const { lab, run } = openedLabOf(id)
+  return run(() => work(lab))
 }
 
-function failureReport(lab: Lab, actual: string): FailureReport {
-  return { actual, events: lab.run.events.recent(FAILURE_EVENTS), folder: lab.folder }
+/** Answers a call that only reads, so that no time passes on a simulated computer. */
+function readFrom<T>(id: number, read: (host: HostedLab) => T): T {
+  const host = openedLabOf(id)
+  host.waitForCaller()
+  return read(host)
+}
+
+function failureReport({ lab, simulation }: HostedLab, actual: string): FailureReport {
+  return { actual, events: lab.run.events.recent(FAILURE_EVENTS), folder: lab.folder, simulated: simulation() ?? undefined }
 }
 
 /** Called before each reply, so that the caller has a command's warnings when it gets the answer. */
@@ -80,60 +99,67 @@ function transactionOf(lab: Lab, client: string): number {
 
 const methods: LabThreadMethods = {
   async open(id, options) {
-    const lab = await openLabFor({ ...options, course: bundledCourse })
+    const host = await openHostedLab(options, syncWithCaller)
+    const { lab } = host
     const ending: OpenedLab['ending'] = { violated: null, undecided: [] }
-    labs.set(id, { lab, ending, postedWarnings: new Set() })
+    labs.set(id, { ...host, ending, postedWarnings: new Set(), backoff: seededRandom(`${lab.run.options.seed}/backoff`) })
     // The events tell of every rule, even one that a `reset` has since removed.
     lab.on('event', ({ type, failed, undecided, text = type }) => {
       if (type !== 'always' || failed !== true) return
       if (undecided === true) ending.undecided.push(text)
-      else ending.violated ??= failureReport(lab, text)
+      else ending.violated ??= failureReport(host, text)
     })
     // A lab also closes itself, when a `reset` fails.
     const onClosed = (): void => {
       postNewWarnings()
       post({ type: 'closed', lab: id, ending })
     }
-    lab.stopped.addEventListener('abort', () => void lab.close().then(onClosed, onClosed), { once: true })
+    lab.stopped.addEventListener('abort', () => void host.run(() => lab.close()).then(onClosed, onClosed), { once: true })
+    host.onFailure(onClosed)
   },
-  async ready(id) {
-    await labOf(id).ready()
-    return labOf(id).folder
-  },
-  do: (id, line) => labOf(id).do(line, { blocksInput: true }),
+  ready: (id) => runOn(id, (lab) => lab.ready().then(() => lab.folder)),
+  do: (id, line) => runOn(id, (lab) => lab.do(line, { blocksInput: true })),
   async expect(id, expectation) {
-    const lab = labOf(id)
-    const { status, text } = await lab.expect(expectation)
-    return status === 'ok' ? null : failureReport(lab, text ?? status)
+    const { status, text } = await runOn(id, (lab) => lab.expect(expectation))
+    return status === 'ok' ? null : failureReport(openedLabOf(id), text ?? status)
   },
-  check: (id, name) => labOf(id).check(name),
-  exercised: (id) => labOf(id).exercised,
-  env: (id, client) => inProcessEnvironment(labOf(id), client),
-  async begin(id, client, line) {
-    const lab = labOf(id)
-    return { answer: await lab.do(line, { blocksInput: true }), transaction: transactionOf(lab, client) }
+  async check(id, name) {
+    const verdict = await runOn(id, (lab) => lab.check(name))
+    const simulated = openedLabOf(id).simulation()
+    return simulated === null ? verdict : { ...verdict, simulated }
   },
-  async doInTransaction(id, client, transaction, line) {
-    const lab = labOf(id)
-    return transaction !== 0 && transactionOf(lab, client) === transaction ? lab.do(line, { blocksInput: true }) : null
-  },
-  pause: (id, ms) => labOf(id).run.clock.delay(ms),
+  exercised: (id) => readFrom(id, ({ lab }) => lab.exercised),
+  simulation: (id) => readFrom(id, (host) => host.simulation()),
+  env: (id, client) => runOn(id, (lab) => inProcessEnvironment(lab, client)),
+  begin: (id, client, line) =>
+    runOn(id, async (lab) => ({ answer: await lab.do(line, { blocksInput: true }), transaction: transactionOf(lab, client) })),
+  doInTransaction: (id, client, transaction, line) =>
+    runOn(id, async (lab) =>
+      transaction !== 0 && transactionOf(lab, client) === transaction ? lab.do(line, { blocksInput: true }) : null,
+    ),
+  pause: (id, maxMs) => runOn(id, (lab) => lab.run.clock.delay(openedLabOf(id).backoff.next() * maxMs)),
   subscribe(id, subscription, name) {
-    const unsubscribe = labOf(id).on('event', (event) => {
-      if (name === 'event' || event.type === name) post({ type: 'event', subscription, event })
+    const host = openedLabOf(id)
+    const unsubscribe = host.lab.on('event', (event) => {
+      if (name !== 'event' && event.type !== name) return
+      post({ type: 'event', subscription, event })
+      host.waitForCaller()
     })
-    subscriptions.set(subscription, { lab: labOf(id), unsubscribe })
+    subscriptions.set(subscription, { host, unsubscribe })
   },
   unsubscribe(subscription) {
     subscriptions.get(subscription)?.unsubscribe()
     subscriptions.delete(subscription)
   },
   async close(id) {
-    const { lab, ending } = openedLabOf(id)
-    await lab.close()
+    const { lab, ending, run } = openedLabOf(id)
+    await run(() => lab.close())
     return ending
   },
-  forget: (id) => void labs.delete(id),
+  forget(id) {
+    labs.get(id)?.dispose()
+    labs.delete(id)
+  },
   exit(exited) {
     // Handlers run in the order of their registration, so this one is the last.
     process.on('exit', () => {
@@ -144,7 +170,7 @@ const methods: LabThreadMethods = {
   },
 }
 
-parentPort?.on('message', async ({ id, method, args }: Call) => {
+async function answer({ id, method, args }: Call): Promise<void> {
   runningCalls++
   try {
     const value: unknown = await Reflect.apply(methods[method], methods, args)
@@ -157,4 +183,6 @@ parentPort?.on('message', async ({ id, method, args }: Call) => {
   }
   runningCalls--
   idleTimer.refresh()
-})
+}
+
+parentPort?.on('message', (message: ToLabThread) => (message === 'synced' ? pendingSyncs.shift()?.() : answer(message)))

@@ -1,11 +1,15 @@
 /** The messages between the TypeScript API, in the caller's thread, and the thread that runs its labs. */
-import type { Answer, Exercised, LabEvent, LabWarning, OpenLabOptions, Verdict } from '../api-types.ts'
+import type { Answer, Exercised, LabEvent, LabWarning, OpenLabOptions, Simulation, Verdict } from '../api-types.ts'
 
 export interface FailureReport {
   readonly actual: string
   readonly events: readonly LabEvent[]
   readonly folder: string
+  readonly simulated: Simulation | undefined
 }
+
+/** The lab is simulated if, and only if, it has a `timing`. */
+export type ThreadOpenOptions = Omit<OpenLabOptions, 'signal' | 'simulated'>
 
 /** What became of a lab's `always` rules. */
 export interface LabEnding {
@@ -17,7 +21,7 @@ export interface LabEnding {
 
 /** What the API can ask of the lab thread. `lab` is a number that the API chooses when it opens the lab. */
 export interface LabThreadMethods {
-  open(lab: number, options: Omit<OpenLabOptions, 'signal'>): Promise<void>
+  open(lab: number, options: ThreadOpenOptions): Promise<void>
   /** Resolves to the run folder when commands may start. */
   ready(lab: number): Promise<string>
   do(lab: number, line: string): Promise<Answer>
@@ -25,13 +29,14 @@ export interface LabThreadMethods {
   expect(lab: number, expectation: string): Promise<FailureReport | null>
   check(lab: number, name: string): Promise<Verdict>
   exercised(lab: number): Exercised
+  simulation(lab: number): Simulation | null
   env(lab: number, client: string): Promise<Readonly<Record<string, string>>>
   /** Runs a `begin` command, and returns a number for the client's open transaction. */
   begin(lab: number, client: string, line: string): Promise<{ answer: Answer; transaction: number }>
   /** Runs a command only if that transaction is still open. Otherwise resolves to null. */
   doInTransaction(lab: number, client: string, transaction: number, line: string): Promise<Answer | null>
-  /** Waits in lab time, even if the caller's timers are fake. */
-  pause(lab: number, ms: number): Promise<void>
+  /** Waits in lab time, even if the caller's timers are fake. The lab's seed decides for how long. */
+  pause(lab: number, maxMs: number): Promise<void>
   subscribe(lab: number, subscription: number, name: string): void
   unsubscribe(subscription: number): void
   close(lab: number): Promise<LabEnding>
@@ -47,7 +52,12 @@ export interface Call {
   readonly args: readonly unknown[]
 }
 
+/** `synced` answers the oldest unanswered `sync`. */
+export type ToLabThread = Call | 'synced'
+
 export type FromLabThread =
+  /** Asks the API to say when it has handled all earlier messages. */
+  | { readonly type: 'sync' }
   | { readonly type: 'returned'; readonly id: number; readonly value: unknown }
   /** Structured cloning drops an error's own properties, such as `code`, so they travel in `fields`. */
   | { readonly type: 'threw'; readonly id: number; readonly error: Error; readonly fields: object }

@@ -1,21 +1,28 @@
 /**
  * Runs the labs of the TypeScript API in a worker thread. The thread has its own timers and clocks, so a test's fake timers do not reach a
  * lab. It is also the only handle of all labs in the caller's event loop, so an idle lab need not keep the process alive.
+ * Simulated labs share a second thread, because their computation would delay the timers of a real lab.
  */
 import { SHARE_ENV, Worker } from 'node:worker_threads'
 import type { LabEvent, OpenLabOptions } from '../api-types.ts'
 import { bundlePath } from '../util/io/bundle-paths.ts'
 import { onProcessEnd } from '../util/io/process-end.ts'
-import type { Call, FromLabThread, LabThreadMethods } from './lab-thread-messages.ts'
+import type { Call, FromLabThread, LabThreadMethods, ToLabThread } from './lab-thread-messages.ts'
 import type { LabVerdict } from './lab-verdict.ts'
 
 /** How long an exiting process waits for the thread to kill the nodes. After that the orphan watchdog kills them. */
 const EXIT_TIMEOUT_MS = 2_000
+/**
+ * About what the thread keeps for a closed simulated lab, until this thread collects the lab's handle. The handle holds an unused buffer of
+ * this size, because V8 would otherwise see no reason to collect it, and a loop over many timings would fill the memory.
+ */
+const SIMULATED_LAB_BYTES = 4 << 20
 
+type LabKind = 'real' | 'simulated'
 type Result<Method extends keyof LabThreadMethods> = Promise<Awaited<ReturnType<LabThreadMethods[Method]>>>
 
 export class LabThread {
-  static #shared: LabThread | null = null
+  static readonly #shared = new Map<LabKind, LabThread>()
 
   readonly #worker = new Worker(bundlePath('labs.js'), { name: 'labs', execArgv: [], env: SHARE_ENV })
   readonly #calls = new Map<number, { resolve(value: never): void; reject(error: Error): void }>()
@@ -26,10 +33,12 @@ export class LabThread {
   #lastId = 0
   #failure: Error | null = null
 
-  /** Returns the thread of this process, and starts it if necessary. */
-  static shared(): LabThread {
-    if (LabThread.#shared === null || LabThread.#shared.#failure !== null) LabThread.#shared = new LabThread()
-    return LabThread.#shared
+  /** Returns this process's thread for one kind of lab, and starts it if necessary. */
+  static shared(kind: LabKind): LabThread {
+    const running = LabThread.#shared.get(kind)
+    const thread = running === undefined || running.#failure !== null ? new LabThread() : running
+    LabThread.#shared.set(kind, thread)
+    return thread
   }
 
   private constructor() {
@@ -52,7 +61,8 @@ export class LabThread {
     this.#open.set(id, { verdict, onClosed: () => signal?.removeEventListener('abort', close) })
     signal?.addEventListener('abort', close, { once: true })
     if (signal?.aborted === true) close()
-    const lab = { id, folder: await this.call('ready', id) }
+    const ballast = options.timing === undefined ? null : new ArrayBuffer(SIMULATED_LAB_BYTES)
+    const lab = { id, folder: await this.call('ready', id), ballast }
     this.#unreferenced.register(lab, id)
     return lab
   }
@@ -97,7 +107,9 @@ export class LabThread {
   }
 
   #onMessage(message: FromLabThread): void {
-    if (message.type === 'event') this.#subscriptions.get(message.subscription)?.listener(message.event)
+    // Node runs all microtasks between two messages, so the caller has by now made the calls with which it reacts to the earlier ones.
+    if (message.type === 'sync') this.#worker.postMessage('synced' satisfies ToLabThread)
+    else if (message.type === 'event') this.#subscriptions.get(message.subscription)?.listener(message.event)
     else if (message.type === 'warning') this.#open.get(message.lab)?.verdict.onWarning(message.warning)
     else if (message.type === 'closed') {
       this.#open.get(message.lab)?.verdict.onEnd(message.ending)

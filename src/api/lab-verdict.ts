@@ -1,7 +1,7 @@
 /** Decides whether a lab of the TypeScript API has failed when it closes, and makes sure that the caller learns of it. */
 import type * as Api from '../api-types.ts'
 import type { WarningLog } from './api-warnings.ts'
-import { LabFailure } from './lab-failure.ts'
+import { labFailureOf } from './lab-failure.ts'
 import type { LabEnding } from './lab-thread-messages.ts'
 
 /** The failures that no `close()` has thrown, because a signal or the end of the program closed the lab. */
@@ -41,7 +41,7 @@ export class LabVerdict {
 }
 
 function failureOf({ violated, undecided }: LabEnding, { strict, warnings }: WarningLog): Error | null {
-  if (violated !== null) return new LabFailure('every "always" rule to hold', violated.actual, violated.events, violated.folder)
+  if (violated !== null) return labFailureOf('every "always" rule to hold', violated)
   const reasons = [...undecided, ...warnings.map(({ message }) => message)]
   if (!strict || reasons.length === 0) return null
   const message = ['the strict lab has no verdict:', ...reasons].join('\n  ')

@@ -24,7 +24,8 @@ type RunInTransaction = (words: Words, options: object) => Promise<Api.Answer | 
 
 export interface TransactionClient {
   begin(options: object): Promise<{ readonly answer: Api.Answer; readonly run: RunInTransaction }>
-  pause(ms: number): Promise<void>
+  /** Waits for a random time of at most `maxMs`. */
+  pause(maxMs: number): Promise<void>
 }
 
 const OPTION_NAMES: readonly (keyof Api.TransactionOptions)[] = ['isolation', 'readOnly', 'retries', 'timeout']
@@ -55,7 +56,7 @@ export async function runTransaction<T>(
     } catch (error) {
       if (!attempt.hasLostConflict || retry === retries) throw error
     }
-    await client.pause(Math.random() * Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS * 2 ** retry))
+    await client.pause(Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS * 2 ** retry))
   }
 }
 

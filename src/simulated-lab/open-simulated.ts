@@ -3,20 +3,68 @@
 import type { LessonLab, LessonLabRequest } from '../course/lessons/lesson-lab.ts'
 import type { Lab } from '../lab/lab.ts'
 import type { LabRequest } from '../lab/open-lab.ts'
+import { releaseRunFolder } from '../lab/run/recording/run-folder.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_TIMING } from '../protocol/timing-seed.ts'
-import type { Computer } from '../simulated-host/computer.ts'
+import type { Simulation } from '../report/result.ts'
+import { type Computer, ComputerFailure } from '../simulated-host/computer.ts'
 import type { Pace } from '../simulated-host/pump.ts'
 import { boot, type SimulatedLab } from './boot.ts'
+import { type CallerSync, LockStep } from './lock-step.ts'
 
-/** Without a seed of its own, the lab takes its timing, so that nothing is drawn. */
+/** A lab, and what a caller in another thread needs of the computer that it runs on. */
+export interface HostedLab {
+  readonly lab: Lab
+  /** Runs one call of the caller. Whatever needs time to pass must go through here. */
+  run<T>(work: () => Promise<T>): Promise<T>
+  /** Call this with each message to the caller that is not the result of `run`. */
+  waitForCaller(): void
+  simulation(): Required<Simulation> | null
+  /** Calls the listener if the computer has to stop. All calls then reject with `code: 'environment'`. */
+  onFailure(listener: () => void): void
+  /** Frees the computer. It outlives `lab.close()`, because a closed lab still answers some calls. */
+  dispose(): void
+}
+
 export async function openSimulatedLab(
   request: LabRequest,
   { timing = DEFAULT_TIMING, pace }: { readonly timing?: number | undefined; readonly pace: Pace },
 ): Promise<{ readonly lab: Lab; readonly computer: Computer }> {
   const booted = boot({ timing, pace, patience: request.patience })
-  const seed = request.seed ?? (request.resume === undefined && request.settings?.seed === undefined ? timing : undefined)
-  return { lab: await openOn(booted, () => booted.guest.openLab({ ...request, seed })), computer: booted.computer }
+  return { lab: await openOn(booted, () => booted.guest.openLab(withSeed(request, timing))), computer: booted.computer }
+}
+
+/** Opens a lab whose virtual time passes only during calls of `run`. */
+export async function openLockStepLab(request: LabRequest, timing: number, sync: CallerSync): Promise<HostedLab> {
+  const { computer, guest, folders, stop } = boot({ timing, pace: 'fast', patience: request.patience })
+  const lockStep = new LockStep(computer, sync)
+  const run = <T>(work: () => Promise<T>): Promise<T> => lockStep.run(work).catch((error: unknown) => Promise.reject(forCaller(error)))
+  void computer.failure.then(() => folders.forEach(releaseRunFolder))
+  try {
+    return {
+      lab: await run(() => guest.openLab(withSeed(request, timing))),
+      run,
+      waitForCaller: () => lockStep.waitForCaller(),
+      simulation: () => ({ timing, hash: computer.hash }),
+      onFailure: (listener) => void computer.failure.then(listener),
+      dispose: stop,
+    }
+  } catch (error) {
+    stop()
+    throw error
+  }
+}
+
+function forCaller(error: unknown): unknown {
+  if (!(error instanceof ComputerFailure)) return error
+  const why = error.code === 'crash' ? `the lab crashed: ${error.message}` : `${error.message}. Open this lab on real processes`
+  return Object.assign(new Error(`the simulated lab has no verdict, because ${why}`), { code: 'environment' })
+}
+
+/** Without a seed of its own, the lab takes its timing, so that nothing is drawn. */
+function withSeed(request: LabRequest, timing: number): LabRequest {
+  const hasSeed = request.resume !== undefined || request.settings?.seed !== undefined
+  return { ...request, seed: request.seed ?? (hasSeed ? undefined : timing) }
 }
 
 export async function prepareSimulatedLesson(request: LessonLabRequest, timing = DEFAULT_TIMING): Promise<LessonLab> {

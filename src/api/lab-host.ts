@@ -1,0 +1,16 @@
+/** Opens a lab of the TypeScript API on real processes or on a simulated computer, and gives both the same interface. */
+import { bundledCourse } from '../course/bundled-course.ts'
+import type { Lab } from '../lab/lab.ts'
+import { openLabFor } from '../lab/open-lab.ts'
+import type { CallerSync } from '../simulated-lab/lock-step.ts'
+import type { HostedLab } from '../simulated-lab/open-simulated.ts'
+import type { ThreadOpenOptions } from './lab-thread-messages.ts'
+
+export async function openHostedLab({ timing, ...request }: ThreadOpenOptions, sync: CallerSync): Promise<HostedLab> {
+  if (timing === undefined) return onRealProcesses(await openLabFor({ ...request, course: bundledCourse }))
+  return (await import('../simulated-lab/open-simulated.ts')).openLockStepLab(request, timing, sync)
+}
+
+function onRealProcesses(lab: Lab): HostedLab {
+  return { lab, run: (work) => work(), waitForCaller: () => {}, simulation: () => null, onFailure: () => {}, dispose: () => {} }
+}
