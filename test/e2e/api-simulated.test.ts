@@ -45,6 +45,9 @@ test('the same calls and timing give the same run, with or without real pauses, 
         })
         await Promise.all([...writers, lab.do(fault)])
       }
+      // No answer comes near this fault, so only the event can stop time for the listener.
+      await lab.do('after 20ms kill follower')
+      await lab.do('wait 2s')
       answers.push(...(await Promise.all(reactions)))
       await lab.close()
       print({ simulation: await lab.simulation(), answers })
@@ -97,4 +100,16 @@ test('what cannot be simulated, and wrong options, are refused before a run fold
   expect(codes).toEqual(Array(8).fill('usage'))
   expect(made).toBe(false)
   expect(environment).toBe('usage')
+})
+
+test('a lab that needs a part of Node that is not imitated rejects its calls, and its listener does not keep the process alive', async () => {
+  const [codes] = await runProgram(`
+    const { mkdirSync, writeFileSync } = await import('node:fs')
+    mkdirSync('texts')
+    writeFileSync('texts/one.txt', 'a')
+    writeFileSync('tasks.mjs', 'export function map() {}; export function reduce() {}')
+    const lab = await openLab({ simulated: true, mode: 'jobs' })
+    lab.on('event', () => {})
+    print([(await errorOf(lab.do('job tasks.mjs files=texts out=out.txt')))?.code, (await errorOf(lab.do('status')))?.code])`)
+  expect(codes).toEqual(['environment', 'environment'])
 })
