@@ -183,7 +183,9 @@ export class Processes {
     resources.add(endChild)
     context.task.resources.add(() => resources.delete(endChild))
     this.#register(context, onUncaught)
-    loop.after(timing.durationUs('start', context.task.id), program, context.task)
+    // What is sent to the task meanwhile, such as the end of its input, waits until its program has run.
+    context.task.blockedUntilUs = loop.taskNowUs + timing.durationUs('start', context.task.id)
+    loop.at(context.task.blockedUntilUs, program, context.task)
   }
 
   #register(context: TaskContext, onUncaught: (error: unknown) => void): void {

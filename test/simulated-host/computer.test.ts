@@ -45,6 +45,17 @@ test('a stopped process does nothing until it continues, and a killed one never 
   expect(hasTicked).toEqual([false, true, false])
 })
 
+test('a child sees the end of its input, even if that came before it had started', async () => {
+  const { computer, wait } = computerWith(({ process }) => process.on('end-of-input', () => process.exit(0)))
+  const exitCode = await computer.run(async () => {
+    const child = computer.processes.spawn(['reader'], null)
+    child.stdin.end()
+    await wait(1_000)
+    return child.exitCode
+  })
+  expect(exitCode).toBe(0)
+})
+
 test("an exception in a child's timer ends only that child", async () => {
   const { computer } = computerWith(({ setTimeout }) => setTimeout(() => JSON.parse('{'), 5))
   const exit = computer.run(() => new Promise((resolve) => computer.processes.spawn(['crasher'], null).on('exit', resolve)))
