@@ -83,6 +83,7 @@ export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab 
       folders.push(folder.path)
       return folder
     },
+    writePage: (folder, file) => computer.waitOutside(realComputer.writePage(folder, file)),
   })
   const stop = (): void => {
     computer.stop()

@@ -1,12 +1,11 @@
 /** Loads a lesson with its player and its lab, which share one computer. The screen is not part of it. */
 import { checkServersInstalled } from '../../drivers/registry.ts'
 import { Lab } from '../../lab/lab.ts'
-import { labComputer, simulationFlags } from '../../lab/run/host/lab-computer.ts'
+import { labComputer, simulationFlags, whyNotHere } from '../../lab/run/host/lab-computer.ts'
 import type { RunOptions } from '../../lab/run/run-options.ts'
 import { expectsViolation } from '../../lab/suites/final-checks.ts'
 import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { whyNotSimulated } from '../../protocol/machine-mode.ts'
 import { bundledCourse } from '../bundled-course.ts'
 import { type nextLesson, readLesson } from './catalogue.ts'
 import { PACE_MS } from './duration-estimates.ts'
@@ -46,7 +45,7 @@ export async function prepareLesson({ file, mode, until: heading, saver, ...opti
   const until = heading === undefined ? null : findHeadingIndex(lesson, heading)
   const simulation = labComputer().simulation()
   const run = runOptionsForLab({ source, labRun }, { ...options, course: bundledCourse })
-  const refusal = simulation === null ? null : whyNotSimulated(run.mode)
+  const refusal = whyNotHere(run.mode)
   if (refusal !== null) throw new UsageError(`${source.file}: ${refusal}. Leave out --simulated`)
   await checkServersInstalled(run)
   const player = new LessonPlayer({ source, labRun, run, until, paceMs: PACE_MS, ...saver })

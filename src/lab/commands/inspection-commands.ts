@@ -10,7 +10,6 @@ import { compareIds, PROBE } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import { type DisplayLabels, leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { ClusterSummary } from '../../protocol/mode.ts'
-import { writePage } from '../../report/page/page-writer.ts'
 import { showValue } from '../../util/quoted-text.ts'
 import { isObject } from '../../util/schema.ts'
 import { type TextTableRow, tableLines } from '../../util/text-table.ts'
@@ -25,6 +24,7 @@ import { orderOfEvents } from '../expect/happened-before-queries.ts'
 import { newestOperations } from '../expect/history-queries.ts'
 import { linkCounters } from '../expect/metric-counters.ts'
 import type { InspectionCommand } from '../language/command-ast.ts'
+import { labComputer } from '../run/host/lab-computer.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, report, unknown, value } from './command-outcome.ts'
@@ -256,6 +256,6 @@ async function writeReport({ run }: CommandScope): Promise<CommandOutcome> {
   run.history.settle()
   await run.events.settle()
   const file = join(run.folder.path, 'report.html')
-  const bytes = await writePage(run.folder.path, file)
+  const bytes = await labComputer().writePage(run.folder.path, file)
   return ok(`wrote ${relative('', file)} (${Math.ceil(bytes / 1000)} kB)`)
 }

@@ -20,6 +20,7 @@ import { commandNameOfLine } from '../language/command-classification.ts'
 import { helpFor } from '../language/help-text.ts'
 import type { SessionToSave as SavedSession, SaveResult } from '../language/lab-file/session-export.ts'
 import { allSettings, checkSetting } from '../language/setting-parser.ts'
+import { labComputer, simulationFlags, whyNotHere } from '../run/host/lab-computer.ts'
 import { mapPaths, optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
@@ -62,6 +63,8 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
     wanted === undefined
       ? options.mode
       : await loadMode(wanted).catch((error) => Promise.reject(error instanceof ModeLoadError ? new Refusal(error.message) : error))
+  const refusal = whyNotHere(mode)
+  if (refusal !== null) throw new Refusal(`${refusal}. Open it on real processes`)
   const isSame = source === undefined ? mode.source === undefined && mode.name === options.mode.name : mode.source?.path === source.path
   // If the mode is unchanged, keep its settings. For a user's protocol, drop any setting or bug variant that an edit has removed.
   const retained = isSame
@@ -100,7 +103,8 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
   const { resumeFrom: goesOnFrom } = lab.run.options
   const omitted = written.caveat === undefined ? '' : `. ${written.caveat}`
   const start = goesOnFrom === undefined ? '' : `, on a new cluster without the data of the resumed run ${goesOnFrom.name}`
-  return ok(`wrote ${command.file}; ${commandHint(`splitbrain run ${shellQuote(command.file)}`)} plays it again${start}${omitted}`)
+  const again = commandHint(`splitbrain run ${shellQuote(command.file)}${simulationFlags(labComputer().simulation())}`)
+  return ok(`wrote ${command.file}; ${again} plays it again${start}${omitted}`)
 }
 
 /** Returns the session as the text of a lab file. A user's protocol or program is named by its path relative to `file`. */
@@ -122,7 +126,7 @@ async function labTextOf(lab: LabPort, file: string): Promise<SaveResult> {
 function sessionToSave({ run, session, setup }: LabPort): SavedSession {
   const nowMs = run.clock.nowNs() / 1e6
   return {
-    title: `A session of ${new Date().toISOString().slice(0, 10)}`,
+    title: labComputer().simulation() === null ? `A session of ${new Date().toISOString().slice(0, 10)}` : 'A simulated session',
     ...setup,
     measured: session.measured,
     transcript: session.transcript.map(({ text, speed, startNs, endNs, answer }) => ({

@@ -17,6 +17,7 @@ import { Refusal } from '../commands/command-outcome.ts'
 import type { Course, LabFileRequest } from '../injected-services.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-update.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
+import { whyNotHere } from '../run/host/lab-computer.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
@@ -275,6 +276,9 @@ function runHere(
   signal: AbortSignal,
 ): Promise<LabTaskOutcome> {
   const { source, labRun, round } = task
+  // Only a lab that a simulated one runs gets here with such a mode.
+  const refusal = whyNotHere(modeOf(source, labRun))
+  if (refusal !== null) throw new Refusal(`${source.file}: ${refusal}. Run it on real processes`)
   return runSuite({
     source,
     labRun,

@@ -1,5 +1,5 @@
 /** Runs labs on the simulated computer through the built command. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { start } from '../../start.ts'
@@ -112,6 +112,14 @@ test('the prompt runs simulated, and a later run resumes its data', async () => 
   expect((await runBuilt(['--simulated'], 'put city Oslo\n', folder)).code).toBe(0)
   const resumed = await runBuilt(['--simulated', '--resume', 'latest'], 'get city\n', folder)
   expect(resumed.out.split('\n')).toContain('Oslo')
+})
+
+test('a simulated session writes its report, refuses real servers, and goes on', async () => {
+  const folder = folderWith({ 'etcd.md': lab('mode: etcd', '> put a 1') })
+  const { out } = await runBuilt(['--timing', '7'], 'put a Oslo\nreport\nreset mode=redis\nrun etcd.md\nget a\nsave s.md\n', folder)
+  expect(existsSync(join(folder, /\S+report\.html/.exec(out)[0]))).toBe(true)
+  expect(out.split('\n')).toContain('Oslo')
+  expect(out).toContain('run s.md --simulated --timing 7')
 })
 
 test('marking a class twice gives the same table', async () => {
