@@ -1,8 +1,8 @@
 /** Warns about a claim on health that has held only by what the lab derives from the faults, and by nothing that the cluster did. */
 import type { Assumption } from '../../cluster/health/limit-evidence.ts'
 import { FLICKER_NS } from '../../events/health-intervals.ts'
-import type { HealthState } from '../../protocol/mode.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
+import { holdsIn } from '../expect/health-expectation.ts'
 import type { Expectation } from '../language/command-ast.ts'
 
 const POLL_MS = 20
@@ -45,13 +45,9 @@ function assumptionsOf({ run, session }: CommandScope, expectation: Expectation)
   }
   const current = health.assumptions.at(-1)
   if (current === undefined || current.toNs !== null || current.isConfirmed) return []
-  return satisfies(expectation, current.state) && !satisfies(expectation, health.probedState) ? [current] : []
+  return holdsIn(expectation, current.state) && !holdsIn(expectation, health.probedState) ? [current] : []
 }
 
 function mayProbeConfirm(scope: CommandScope, expectation: Expectation): boolean {
-  return scope.run.health.pendingProbeStates.some((state) => satisfies(expectation, state)) && assumptionsOf(scope, expectation).length > 0
-}
-
-function satisfies({ claim, not }: Expectation, state: HealthState): boolean {
-  return claim.kind === 'statement' && claim.statement.kind === 'health' && (claim.statement.state === state) !== not
+  return scope.run.health.pendingProbeStates.some((state) => holdsIn(expectation, state)) && assumptionsOf(scope, expectation).length > 0
 }

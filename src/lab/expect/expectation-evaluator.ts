@@ -41,8 +41,6 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   const { text } = expectation
   const { run, session, signal } = scope
   const mayStillChange = watchRecentFault(scope, expectation)
-  while (mayStillChange() && !signal.aborted && (await evaluate()).holds) await abortableDelay(POLL_MS, signal)
-  if (signal.aborted && mayStillChange()) return unknown('interrupted', `${text}: the wait was cancelled`)
   const startNs = run.clock.nowNs()
   const time = timeBoundOf(scope, expectation)
   const ms = time === null ? 0 : time.kind === 'within' ? time.ms * session.patience : time.ms
@@ -53,14 +51,18 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   })
   if (time?.steadyMs !== undefined) return expectSteady(text, evaluateTimed, { byMs: ms, forMs: time.steadyMs, pollMs }, signal)
   for (;;) {
+    // This is asked first, since the effect may come while the claim is evaluated.
+    const isEffectDue = mayStillChange()
     const { seen: evaluation, elapsedMs } = await evaluateTimed()
     // `for` stops at the first evaluation that fails, `within` at the first that holds; both stop at the deadline.
     const isDecided = time?.kind === 'for' ? !evaluation.holds && evaluation.early !== true : evaluation.holds
     // Extend the deadline of `for` until the effect of a recent fault is known.
     const endMs = time?.kind === 'for' && evaluation.early === true ? ms + FAULT_SETTLE_MS : ms
-    if (isDecided || elapsedMs >= endMs) return outcomeOf(text, evaluation, ms > 0 ? elapsedMs : null)
+    // A claim that a recent fault may yet refute is evaluated again, even after the deadline.
+    const isProvisional = evaluation.holds && isEffectDue
+    if (!isProvisional && (isDecided || elapsedMs >= endMs)) return outcomeOf(text, evaluation, ms > 0 ? elapsedMs : null)
     if (signal.aborted) return unknown('interrupted', `${text}: the wait was cancelled`)
-    await abortableDelay(Math.min(pollMs, Math.max(1, endMs - elapsedMs)), signal)
+    await abortableDelay(isProvisional ? pollMs : Math.min(pollMs, Math.max(1, endMs - elapsedMs)), signal)
   }
 }
 

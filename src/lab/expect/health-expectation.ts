@@ -25,6 +25,11 @@ export function evaluateHealth(run: CommandScope['run'], wanted: HealthState, { 
   return { holds, undecided: false, actual: `it is ${state}: ${why}` }
 }
 
+/** Whether the expectation is a claim on health that is true in this state. */
+export function holdsIn({ claim, not }: Expectation, state: HealthState): boolean {
+  return claim.kind === 'statement' && claim.statement.kind === 'health' && (claim.statement.state === state) !== not
+}
+
 /** A health state that lasts less than this is ignored, as it is in the health timeline. */
 const MIN_HEALTH_STATE_MS = 1_000
 

@@ -5,6 +5,7 @@ import type { CommandScope } from '../commands/command-context.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { counterClaimOf, FAILURE_COUNTERS } from './counter-claims.ts'
 import { healthStatesSinceMark } from './fact-reader.ts'
+import { holdsIn } from './health-expectation.ts'
 
 /** An election follows a failure after one or two timeouts, and after one more if the vote is split. */
 const TIMEOUTS_PER_ELECTION = 3
@@ -16,14 +17,18 @@ const TIMEOUTS_PER_ELECTION = 3
 export function watchRecentFault(scope: CommandScope, expectation: Expectation): () => boolean {
   const { run, session } = scope
   const { claim, time } = expectation
-  if (claim.kind !== 'comparison' || time?.kind === 'for' || time?.steadyMs !== undefined) return () => false
+  if (time?.kind === 'for' || time?.steadyMs !== undefined) return () => false
   const { health, clock } = run
   const changedNs = clock.nowNs() - health.sinceChangeMs * 1e6
   const isWithin = (ms: number): boolean => clock.speed > 0 && clock.nowNs() - changedNs < ms * 1e6
+  // Some faults show only after the probe has been answered: a full disk at the next write, a cut link once a failure detector notices.
+  const isHarmDue = (): boolean => isWithin(health.detectionMs) && isWorse(health.predicted.state, health.observed.state)
+  if (claim.kind !== 'comparison')
+    return () => isHarmDue() && holdsIn(expectation, 'healthy') && !holdsIn(expectation, health.predicted.state)
   // A state enters the ribbon a second after it began.
-  if (claim.fact.kind === 'ribbon') return () => isWithin(2 * health.detectionMs) && mayRibbonWorsen(scope)
-  // Once some node has answered again, the cluster has either kept its leader or replaced it.
-  if (claimsSameLeader(scope, expectation)) return () => isWithin(health.detectionMs) && health.pendingProbeStates.includes('unhealthy')
+  if (claim.fact.kind === 'ribbon') return () => isHarmDue() || (isWithin(2 * health.detectionMs) && mayRibbonWorsen(scope))
+  // Once a majority has answered again, the cluster has kept its leader or replaced it. A minority can still answer under a lease.
+  if (claimsSameLeader(scope, expectation)) return () => isHarmDue() || (isWithin(health.detectionMs) && health.lacksMajorityOfReplies)
   const counted = counterClaimOf(session, expectation)
   if (counted?.isUpperLimit !== true) return () => false
   if (FAILURE_COUNTERS.includes(counted.counter)) return () => run.load.running && isWithin(health.detectionMs)
