@@ -35,8 +35,8 @@ export interface PredictedHealth {
   readonly spare: number
   /** The reason for the predicted health, in at most ten words. */
   readonly why: string
-  /** Set where the state does not tell: `some` if an outage may spare some writes, and `none` if it spares none, though reads may work. */
-  readonly writes?: 'some' | 'none'
+  /** Set where the state does not tell which writes an outage spares: `all` if it hits only reads, and `none` even if reads may work. */
+  readonly writes?: 'all' | 'some' | 'none'
 }
 
 /** A timeout of the protocol that a delay between two nodes can exceed. */

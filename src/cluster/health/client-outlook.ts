@@ -195,7 +195,7 @@ function diskObstacle({ mode, cluster, settings, sync }: OutlookInput, view: Fau
   const why = blocked.length === 1 ? `the disk of ${blocked[0]} is ${faults}` : `the disks of ${abbreviateIds(blocked)} are ${faults}`
   if (awaited === undefined) return possible('degraded', why)
   const { state, writes } = mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !blocked.includes(id) })
-  if (state === 'unhealthy' && writes !== 'some') return noWrites(why)
+  if (state === 'unhealthy' && (writes ?? 'none') === 'none') return noWrites(why)
   const { leader } = mode.health.summarize(view.nodes, settings, view.helpers)
   const isLeaderBlocked = leader !== null && awaited !== 'quorum' && blocked.includes(leader)
   // A leader with a full or failing disk halts and is replaced. A slow one stays the leader.

@@ -62,6 +62,7 @@ export function predictDynamoHealth(view: FaultView): PredictedHealth {
   )
   const diverging = isDiverging(coordinators, links, options) ? '; diverging' : ''
   const failing = services.filter(({ failure }) => failure !== null)
+  const hitsOnlyReads = failing.every(({ failure }) => failure === 'no-read-quorum')
   const hindered = new Set(failing.map(({ coordinator }) => coordinator))
   const serving = entryNodes.filter((coordinator) => !hindered.has(coordinator))
   const share = (some: readonly Service[]): string => `${rangesOf(some).size}/${rangesOf(services).size} key ranges`
@@ -77,14 +78,16 @@ export function predictDynamoHealth(view: FaultView): PredictedHealth {
         : `${share(affected)} ${RANGE_PROBLEMS[worst]}${diverging}`
     // While some keys can be written and some can be read, the probe and the clients may well get their answers.
     const isPartial = writes === 'some' && offered.some(({ failure }) => failure === null || failure === 'no-data')
-    return { state: 'unhealthy', writes, uncertain: uncertain || isPartial, spare: 0, why }
+    return { state: 'unhealthy', writes: hitsOnlyReads ? 'all' : writes, uncertain: uncertain || isPartial, spare: 0, why }
   }
   const spare = services
     .filter(({ failure }) => failure === null)
     .reduce((least, { tolerance }) => Math.min(least, tolerance), Math.max(0, serving.length - 1))
   const margin = formatFaultTolerance(spare, 'broken')
-  if (failing.length > 0)
-    return { state: 'degraded', writes: 'some', uncertain, spare, why: `${whyHindered(services, hindered)}${diverging || `; ${margin}`}` }
+  if (failing.length > 0) {
+    const why = `${whyHindered(services, hindered)}${diverging || `; ${margin}`}`
+    return { state: 'degraded', writes: hitsOnlyReads ? 'all' : 'some', uncertain, spare, why }
+  }
   const lacking = services.filter(({ lacksCopies }) => lacksCopies)
   if (lacking.length > 0) return { state: 'degraded', uncertain, spare, why: `${share(lacking)} lack copies; ${margin}${diverging}` }
   const text =
