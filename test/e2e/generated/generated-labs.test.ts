@@ -1,0 +1,59 @@
+/** Runs a few generated labs with fixed seeds. The deep part `generated` takes new ones. */
+import { expect, test } from 'vitest'
+import type { LabPlan } from './arbitraries.ts'
+import { writeLab } from './lab-text.ts'
+import { violationsOf } from './properties.ts'
+import { runLabs } from './run-labs.ts'
+import { describeFinding, findingsOf } from './search.ts'
+
+const LIMIT_MS = 180_000
+const EMPTY: LabPlan = {
+  mode: 'raft',
+  nodes: 3,
+  seed: 1,
+  settings: {},
+  steps: [],
+  lastingFaults: [],
+  subjects: [],
+  earlyClaim: null,
+  isSaved: false,
+}
+
+async function violatedProperties(plans: readonly Partial<LabPlan>[]): Promise<string[][]> {
+  const runs = await runLabs(plans.map((plan, index) => writeLab(`plan-${index}`, { ...EMPTY, ...plan })))
+  return runs.map((run) => violationsOf(run).map(({ property }) => property))
+}
+
+test('the labs of fixed seeds have every property', { timeout: LIMIT_MS }, async () => {
+  expect((await findingsOf([3, 6])).map(describeFinding)).toEqual([])
+})
+
+test('a deliberate bug fails the lab, and all outputs agree on its violation', { timeout: LIMIT_MS }, async () => {
+  const steps = ['let old = leader', 'partition $old | rest', 'wait 2s', 'put a 2 as=c1', 'get a as=c2 via=$old']
+  const settings = { bug: 'local-reads', 'check-quorum': 'off' }
+  expect(await violatedProperties([{ settings, steps, isSaved: true }])).toEqual([['passes']])
+})
+
+const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
+  'a full disk shows only at the next write': { earlyClaim: { fault: 'disk n3 full', claim: 'not degraded' } },
+  'a cut link shows only when a failure detector notices it': {
+    mode: 'dynamo',
+    nodes: 4,
+    settings: { w: '3' },
+    earlyClaim: { fault: 'cut n1 -> n4', claim: 'healthy' },
+  },
+  'an isolated leader answers under its lease': {
+    settings: { reads: 'lease' },
+    earlyClaim: { fault: 'isolate leader', claim: 'leader = $leader' },
+  },
+  'slow disks do not hinder the reads of a large quorum': {
+    mode: 'dynamo',
+    settings: { r: '3', w: '1' },
+    lastingFaults: ['disk n1 n3 slow=4s'],
+  },
+}
+
+test('the causes of earlier findings are gone', { timeout: LIMIT_MS }, async () => {
+  const violated = await violatedProperties(Object.values(FOUND))
+  expect(Object.keys(FOUND).filter((_, index) => violated[index]?.length !== 0)).toEqual([])
+})

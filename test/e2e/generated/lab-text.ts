@@ -1,0 +1,72 @@
+/** Writes a plan as a lab file, and notes the lines whose answers the properties compare. */
+import { type LabPlan, nodeIds } from './arbitraries.ts'
+
+export interface GeneratedLab {
+  readonly name: string
+  readonly plan: LabPlan
+  readonly text: string
+  /** Line numbers in `text`. */
+  readonly lines: {
+    readonly status: number
+    readonly puts: readonly number[]
+    readonly gets: readonly number[]
+    /** The lines of `expect X` and `expect not X`. */
+    readonly opposites: readonly (readonly [number, number])[]
+    /** The early claim, and the same claim after the fault has had its effect. */
+    readonly claims: readonly [number, number] | null
+  }
+}
+
+/** Longer than the 2.5 s in which the probe shows a fault, and than the timeout of a request. */
+const SETTLE = 'wait 4s'
+/** Under a fault, Dynamo may serve only some keys through a node. */
+const KEYS_PER_NODE = { raft: 1, dynamo: 4 }
+const FIRST_VIA_CLIENT = 10
+/** Dynamo's final check `converged` waits for two rounds of anti-entropy. */
+const FIXED_SETTINGS = { raft: {}, dynamo: { 'anti-entropy-every': '1s' } }
+
+export function writeLab(name: string, plan: LabPlan): GeneratedLab {
+  const { mode, nodes, seed, settings, earlyClaim } = plan
+  // With a matrix, the run ends with the comparison table.
+  const frontMatter = Object.entries({ mode, matrix: mode, nodes, seed, limit: '10m', ...FIXED_SETTINGS[mode], ...settings })
+  const text = ['---', ...frontMatter.map(([key, value]) => `${key}: ${value}`), '---', `# ${name}`, '', '```lab']
+  const mustSucceed = (command: string): number => text.push(`> ${command}`)
+  const attempt = (command: string): number => text.push(`> ${command.replace(/ +/g, ' ')}`, '*') - 1
+  const recover = (): void => {
+    for (const command of ['recover', 'load stop', 'await all']) attempt(command)
+    mustSucceed('expect healthy')
+  }
+
+  mustSucceed('put a 1')
+  // The final check `locks` is `unknown` if every attempt to take a lock has failed.
+  if (mode === 'raft') mustSucceed('lock door for=1s')
+  for (const step of plan.steps) attempt(step)
+  recover()
+
+  // A full or failing disk halts its node only at a write, so the cluster has not settled before each node has had one.
+  const writes = nodeIds(nodes).map((id, index) => `put w${index} 1 via=${id} as=c${index + 3} timeout=500ms &`)
+  for (const command of [...plan.lastingFaults, ...writes, 'await all', SETTLE]) attempt(command)
+  // A slow disk delays that halt by its sync.
+  if (plan.lastingFaults.some((fault) => fault.endsWith('slow=4s'))) attempt(SETTLE)
+  const opposites = plan.subjects.map((x) => [attempt(`expect ${x} within 50ms`), attempt(`expect not ${x} within 50ms`)] as const)
+  const status = mustSucceed('status')
+  const vias = nodeIds(nodes).flatMap((id) => Array<string>(KEYS_PER_NODE[mode]).fill(id))
+  let client = FIRST_VIA_CLIENT
+  const gets = vias.map((id, index) => attempt(`get v${index} via=${id} as=c${client++} &`))
+  const puts = vias.map((id, index) => attempt(`put v${index} 1 via=${id} as=c${client++} &`))
+  attempt('await all')
+  recover()
+
+  let claims: readonly [number, number] | null = null
+  if (earlyClaim !== null) {
+    const names = mode === 'raft' ? ['let leader = leader', 'let term = term'] : []
+    for (const command of ['load start clients=2 rate=10/s mix=put:50,get:50', 'wait 1s', 'mark', 'wait 1s', ...names]) mustSucceed(command)
+    attempt(earlyClaim.fault)
+    const early = attempt(`expect ${earlyClaim.claim}`)
+    mustSucceed(SETTLE)
+    claims = [early, attempt(`expect ${earlyClaim.claim} within 50ms`)]
+    recover()
+  }
+  if (plan.isSaved) mustSucceed(`save saved/${name}.md`)
+  return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { status, puts, gets, opposites, claims } }
+}

@@ -1,0 +1,151 @@
+/** What must hold for every generated lab. Each property returns a description of each of its violations. */
+import { isDeepStrictEqual } from 'node:util'
+import { summariseVerdicts } from '../../../src/events/history-verdicts.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../../src/protocol/time.ts'
+import type { CommandResult } from '../../../src/report/result.ts'
+import type { LabRun, Suite } from './run-labs.ts'
+
+const commandsOf = (suite: Suite): CommandResult[] => suite.cases.flatMap(({ commands }) => commands)
+const commandAt = ({ suite }: LabRun, line: number): CommandResult | undefined => commandsOf(suite).find((each) => each.line === line)
+const succeeded = (result: CommandResult | undefined): boolean => result !== undefined && !/^(fail|unknown|refused)\b/.test(result.actual)
+const describe = ({ line, command, actual }: CommandResult): string => `line ${line}: ${command} → ${actual}`
+
+function differences(pairs: Readonly<Record<string, readonly [unknown, unknown]>>): string[] {
+  return Object.entries(pairs)
+    .filter(([, [actual, expected]]) => !isDeepStrictEqual(actual, expected))
+    .map(([name, [actual, expected]]) => `${name} is ${JSON.stringify(actual)}, and not ${JSON.stringify(expected)}`)
+}
+
+/** Nothing crashes or hangs, `recover` leads to `healthy`, and the mode's final checks pass. For Raft, these include `linearizable`. */
+function passes({ lab, suite }: LabRun): string[] {
+  const promised = lab.plan.mode === 'raft' ? 'linearizable' : 'nothing-lost'
+  return [
+    ...commandsOf(suite)
+      .filter((each) => !each.passed || (each.command === 'recover' && !succeeded(each)))
+      .map(describe),
+    ...suite.checks.filter(({ verdict }) => verdict !== 'valid').map(({ name, verdict, why }) => `${name} is ${verdict}: ${why}`),
+    ...suite.incidents.filter(({ explained }) => explained === null).map(({ text }) => text),
+    ...differences({
+      'the result': [suite.status, 'passed'],
+      [promised]: [suite.checks.find(({ name }) => name === promised)?.verdict, 'valid'],
+    }),
+  ]
+}
+
+/** A Raft follower that knows the leader refuses a put with via= at once. One that knows none is asked again until the timeout. */
+function isRedirect(result: CommandResult | undefined): boolean {
+  return result?.actual.startsWith('fail no-leader') === true && result.ms < DEFAULT_OPERATION_TIMEOUT_MS
+}
+
+/** Dynamo is also degraded while it serves every request, if some replicas are out of reach or hints wait. */
+function lacksCopies({ actual }: CommandResult): boolean {
+  const [, reached, wanted] = /^worst .*?(\d+)\/(\d+)/m.exec(actual) ?? []
+  return reached !== wanted || /^hints +[1-9]/m.test(actual)
+}
+
+/** The badge of a settled cluster agrees with the gets and puts that are then made through each node. */
+function badge(run: LabRun): string[] {
+  const { lines } = run.lab
+  const status = commandAt(run, lines.status)
+  if (status === undefined) return []
+  const state = /^observed +(\w+)/.exec(status.actual)?.[1] ?? ''
+  const [gets = 0, puts = 0] = [lines.gets, lines.puts].map((all) => all.filter((line) => succeeded(commandAt(run, line))).length)
+  const takesPuts = lines.puts.map((line) => commandAt(run, line)).every((each) => succeeded(each) || isRedirect(each))
+  const servesAll = gets === lines.gets.length && puts > 0 && takesPuts
+  const agrees: Record<string, boolean> = {
+    healthy: servesAll,
+    degraded: gets + puts > 0 && (!servesAll || lacksCopies(status)),
+    unhealthy: gets === 0 || puts === 0,
+  }
+  if (agrees[state] === true) return []
+  return [`${gets} gets and ${puts} puts of ${lines.gets.length} each succeeded after ${describe(status)}`]
+}
+
+/** In a settled cluster, `expect X` and `expect not X` do not both pass. */
+function opposites(run: LabRun): string[] {
+  const contradictions = run.lab.lines.opposites.filter((pair) => pair.every((line) => succeeded(commandAt(run, line))))
+  return contradictions.map(([line]) => `line ${line}: "${commandAt(run, line)?.command}" passed, and so did its opposite`)
+}
+
+/** A claim that a fault changed nothing, which is false once the fault has shown, fails at once or gets a warning that stops a strict lab. */
+function earlyClaim(run: LabRun): string[] {
+  const [early, late] = (run.lab.lines.claims ?? []).map((line) => commandAt(run, line))
+  if (early === undefined || late === undefined || !succeeded(early) || !late.actual.startsWith('fail')) return []
+  if (hasRecoveredDuring(run, early.command)) return []
+  // The warning `hidden-failure` concerns only the `*` below the claim.
+  const isWarned = run.suite.warnings?.some(({ code, line }) => line === early.line && code !== 'hidden-failure')
+  return isWarned ? [] : [`line ${early.line} passed without a warning, but then came ${describe(late)}`]
+}
+
+/** Health can come and go under a fault. A claim that has waited for its return was not made before the fault showed. */
+function hasRecoveredDuring({ events }: LabRun, command: string): boolean {
+  const sinceMark = events.slice(events.findLastIndex((event) => event.type === 'command' && event.text === 'mark'))
+  const untilAnswer = sinceMark.slice(
+    0,
+    sinceMark.findIndex((event) => event.type === 'answer' && event.command === command),
+  )
+  return (
+    /^expect (not )?(healthy|degraded|unhealthy)$/.test(command) &&
+    untilAnswer.some((event) => event.type === 'health' && event.which === 'observed' && event.state === 'healthy')
+  )
+}
+
+const CHECK_VERDICTS: Readonly<Record<number, string>> = { 0: 'valid', 1: 'invalid', 4: 'unknown' }
+const FINAL_READER = /^c9[0-7]$/
+/** The failures that are answers about the data. */
+const DATA_ERRORS = ['differs', 'not-a-number', 'held', 'not-held']
+
+/** The header, the comparison table, JSON and JUnit agree with `splitbrain check` of the history file, and with counts made from it. */
+function outputs({ lab, suite, junit, tableRow, events, history, checkExitCode }: LabRun): string[] {
+  const verdict = CHECK_VERDICTS[checkExitCode ?? -1]
+  const ofClients = history.filter(({ client }) => client !== undefined && !FINAL_READER.test(client))
+  const count = (type: string): number => ofClients.filter((event) => event.type === type).length
+  const served = count('ok') + ofClients.filter(({ type, error }) => type === 'fail' && DATA_ERRORS.includes(error ?? '')).length
+  const rows = events.findLast((event) => event.type === 'verdicts')?.rows ?? []
+  const header = summariseVerdicts({ verdicts: rows.filter(({ check }) => check === 'linearizable'), invariants: [] }).state
+  const testCases = junit?.children.filter(({ name }) => name === 'testcase') ?? []
+  const failedTests = testCases.filter(({ children }) => children.length > 0).map(({ attributes }) => attributes.name)
+  const isPromised = lab.plan.mode === 'raft'
+  return differences({
+    'the header': [{ broken: 'invalid', whole: 'valid' }[header as string] ?? 'unknown', verdict],
+    'the verdict in JSON': [suite.historyVerdicts?.find(({ name }) => name === 'linearizable')?.verdict, verdict],
+    'the operations in JSON': [suite.operations, { ok: count('ok'), fail: count('fail'), info: count('info') }],
+    'the requests in JSON': [`${suite.requests?.served}/${suite.requests?.total}`, `${served}/${count('invoke')}`],
+    'the result in the table': [tableRow[1], suite.status],
+    'the verdict in the table': [tableRow[2]?.split(', ').includes('linearizable'), verdict === 'valid'],
+    'the violation in the table': [tableRow[2]?.split(', ').includes('not linearizable'), verdict === 'invalid'],
+    'the requests in the table': [tableRow.at(-1), `${served}/${count('invoke')}`],
+    'the number of tests in JUnit': [testCases.length, suite.cases.length + suite.checks.length],
+    'the pass in JUnit': [failedTests.length === 0, suite.status === 'passed'],
+    'the violation in JUnit': [failedTests.includes('check linearizable'), isPromised && verdict !== 'valid'],
+  })
+}
+
+/** A saved session passes, with the same answers. */
+function savedSession({ suite, savedSuite }: LabRun): string[] {
+  const save = commandsOf(suite).find(({ command }) => command.startsWith('save '))
+  if (!succeeded(save)) return []
+  if (savedSuite === undefined) return ['the saved session did not run']
+  const inOrder = (each: Suite): CommandResult[] => commandsOf(each).sort((a, b) => a.line - b.line)
+  const again = inOrder(savedSuite)
+  const first = inOrder(suite).slice(0, -1)
+  const at = first.findIndex(({ command, actual }, index) => command !== again[index]?.command || actual !== again[index]?.actual)
+  const [before, after] = [first[at], again[at]].map((each) => each && describe(each))
+  return [
+    ...(at === -1 ? [] : [`${before}\nbecame ${after}`]),
+    ...differences({ 'the result of the saved session': [savedSuite.status, suite.status] }),
+  ]
+}
+
+const PROPERTIES = { passes, badge, opposites, earlyClaim, outputs, savedSession }
+
+export interface Violation {
+  readonly property: string
+  readonly details: readonly string[]
+}
+
+export function violationsOf(run: LabRun): Violation[] {
+  return Object.entries(PROPERTIES)
+    .map(([property, check]) => ({ property, details: check(run) }))
+    .filter(({ details }) => details.length > 0)
+}

@@ -1,0 +1,67 @@
+/** Runs generated labs through the built command on the simulated computer, and collects each of its outputs. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { LabEvent } from '../../../src/events/event-types.ts'
+import type { HistoryEvent } from '../../../src/history/event-types.ts'
+import type { SuiteResult } from '../../../src/report/result.ts'
+import { type Element, parseXml } from '../../report/xml-validator.ts'
+import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+import type { GeneratedLab } from './lab-text.ts'
+
+export type Suite = SuiteResult & { readonly status: string }
+
+export interface LabRun {
+  readonly lab: GeneratedLab
+  readonly suite: Suite
+  readonly junit: Element | undefined
+  /** The cells of the lab's row in the comparison table. */
+  readonly tableRow: readonly string[]
+  readonly events: readonly LabEvent[]
+  readonly history: readonly HistoryEvent[]
+  /** The exit code of `splitbrain check` on the history file. */
+  readonly checkExitCode: number | null
+  /** The run of the session that the lab saved. */
+  readonly savedSuite: Suite | undefined
+}
+
+/** A folder keeps only its newest twenty runs, and the properties read the files of each. */
+export const MAX_LABS_PER_COMMAND = 20
+
+export async function runLabs(labs: readonly GeneratedLab[]): Promise<LabRun[]> {
+  const dir = freshFolder()
+  for (const folder of ['labs', 'saved']) mkdirSync(join(dir, folder))
+  for (const { name, text } of labs) writeFileSync(join(dir, 'labs', `${name}.md`), text)
+  const { out, suites, junit } = await runFolder(dir, 'labs')
+  const runs: Omit<LabRun, 'savedSuite'>[] = []
+  for (const lab of labs) {
+    const file = `labs/${lab.name}.md`
+    const suite = suites.find((each) => each.file === file)
+    if (suite?.folder == null) throw new Error(`${file} did not run in ${dir}:\n${out}`)
+    const historyFile = join(suite.folder, 'history.jsonl')
+    const lines = out.split('\n')
+    runs.push({
+      lab,
+      suite,
+      junit: junit.children.find(({ attributes }) => attributes.file === file),
+      tableRow: lines[lines.lastIndexOf(file) + 2]?.split(/ {2,}/) ?? [],
+      events: readJsonLines(join(suite.folder, 'events.jsonl')),
+      history: readJsonLines(historyFile),
+      checkExitCode: (await runBuilt(['check', historyFile, '--model', 'kv'], '', dir)).code,
+    })
+  }
+  const saved = readdirSync(join(dir, 'saved')).length > 0 ? (await runFolder(dir, 'saved')).suites : []
+  if (process.env.SPLITBRAIN_KEEP_SCRATCH !== '1') rmSync(dir, { recursive: true })
+  return runs.map((run) => ({ ...run, savedSuite: saved.find(({ file }) => file === `saved/${run.lab.name}.md`) }))
+}
+
+async function runFolder(dir: string, folder: string): Promise<{ out: string; suites: Suite[]; junit: Element }> {
+  const [json, xml] = [join(dir, `${folder}.json`), join(dir, `${folder}.xml`)]
+  const { code, out, err } = await runBuilt(['run', `${folder}/`, '--simulated', '--json', json, '--junit', xml], '', dir)
+  if (![0, 1, 4].includes(code ?? -1)) throw new Error(`"run ${folder}/" ended with exit code ${code} in ${dir}:\n${err}\n${out}`)
+  return { out, suites: JSON.parse(readFileSync(json, 'utf8')).suites, junit: parseXml(readFileSync(xml, 'utf8')) }
+}
+
+function readJsonLines<T>(path: string): T[] {
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []
+  return lines.filter((line) => line !== '').map((line) => JSON.parse(line))
+}
