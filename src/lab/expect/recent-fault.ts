@@ -28,7 +28,8 @@ export function watchRecentFault(scope: CommandScope, expectation: Expectation):
   // A state enters the ribbon a second after it began.
   if (claim.fact.kind === 'ribbon') return () => isHarmDue() || (isWithin(2 * health.detectionMs) && mayRibbonWorsen(scope))
   // Once a majority has answered again, the cluster has kept its leader or replaced it. A minority can still answer under a lease.
-  if (claimsSameLeader(scope, expectation)) return () => isHarmDue() || (isWithin(health.detectionMs) && health.lacksMajorityOfReplies)
+  if (claimsSameLeader(scope, expectation))
+    return () => isWithin(health.detectionMs) && (health.lacksMajorityOfReplies || isWorse(health.predicted.state, health.probedState))
   const counted = counterClaimOf(session, expectation)
   if (counted?.isUpperLimit !== true) return () => false
   if (FAILURE_COUNTERS.includes(counted.counter)) return () => run.load.running && isWithin(health.detectionMs)
