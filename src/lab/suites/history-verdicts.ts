@@ -30,6 +30,7 @@ export async function judgeWholeHistory(
     const verdict = await judgeAgain(run, name, signal)
     if (verdict === null) continue
     verdicts.set(name, verdict.verdict)
+    run.checked.set(name, { atNs: run.clock.nowNs(), verdict })
     // The report draws the verdict and its proof from this event.
     run.events.emit('check', undefined, { name, verdict })
   }

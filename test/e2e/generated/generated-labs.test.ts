@@ -46,6 +46,7 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     settings: { reads: 'lease' },
     earlyClaim: { fault: 'isolate leader', claim: 'leader = $leader' },
   },
+  'the header shows a verdict that only the table asked for': { mode: 'dynamo', steps: ['put a 1 as=c1', 'put a 2 as=c2'] },
   'slow disks do not hinder the reads of a large quorum': {
     mode: 'dynamo',
     settings: { r: '3', w: '1' },

@@ -43,7 +43,7 @@ export async function runLabs(labs: readonly GeneratedLab[]): Promise<LabRun[]> 
       lab,
       suite,
       junit: junit.children.find(({ attributes }) => attributes.file === file),
-      tableRow: lines[lines.lastIndexOf(file) + 2]?.split(/ {2,}/) ?? [],
+      tableRow: lines[lines.lastIndexOf(`${file} (simulated)`) + 2]?.split(/ {2,}/) ?? [],
       events: readJsonLines(join(suite.folder, 'events.jsonl')),
       history: readJsonLines(historyFile),
       checkExitCode: (await runBuilt(['check', historyFile, '--model', 'kv'], '', dir)).code,
