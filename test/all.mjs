@@ -12,7 +12,7 @@ const LABS = [process.execPath, 'bin/splitbrain.js', 'run', 'labs']
 const UNIT_PROJECTS = ['--project=unit', '--project=mocked']
 const DEEP = { SPLITBRAIN_DEEP: '1' }
 /** The parts that take new seeds each time. Neither `npm test` nor a slice runs them. */
-const SEEDED_PARTS = ['seeds', 'search']
+const SEEDED_PARTS = ['seeds', 'search', 'generated']
 /** The parts that plain `npm test` leaves out. */
 const CI_PARTS = ['macos', 'simulated']
 const SEED = process.env.SPLITBRAIN_SEED || String(randomInt(1, 1_000_000_000))
