@@ -8,7 +8,7 @@ export interface LabPlan {
   readonly nodes: number
   readonly seed: number
   readonly settings: Readonly<Record<string, string>>
-  /** Commands of every kind, which run without a pause. */
+  /** Commands of every kind, which run without a pause. A step can have several lines. */
   readonly steps: readonly string[]
   /** Faults without random effects, under which the cluster settles. */
   readonly lastingFaults: readonly string[]
@@ -59,6 +59,7 @@ function vocabularyOf(mode: ModeName, count: number) {
   const ids = nodeIds(count)
   const isRaft = mode === 'raft'
   const id = oneOf(...ids)
+  const newcomer = `n${count + 1}`
   const node = isRaft ? fc.oneof(id, oneOf('leader', 'follower')) : id
   const several = fc.subarray(ids, { minLength: 1, maxLength: count - 1 }).map((some) => some.join(' '))
   const nodes = fc.oneof(node, several)
@@ -105,6 +106,8 @@ function vocabularyOf(mode: ModeName, count: number) {
     text`chaos start every=${oneOf('300ms', '1s')} hold=${oneOf('500ms', '2s')} keep=${oneOf('majority', 'none')}`,
     text`after ${duration} ${oneOf('kill', 'restart', 'isolate')} ${id}`,
     isRaft ? text`transfer ${id}` : text`set ${oneOf('r', 'w')}=${oneOf('1', '2', '3')}`,
+    // A Dynamo node that leaves while it is dead may take the only copy of a write with it.
+    oneOf(`join ${newcomer}`, ...(isRaft ? [`join ${newcomer}\nleave ${newcomer}`] : [])),
     oneOf('status', 'nodes', 'links', 'keys', 'peek a', 'metrics', 'mark', 'load stop', 'check nothing-lost'),
   )
   const subject = fc.oneof(

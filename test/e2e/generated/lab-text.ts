@@ -40,7 +40,7 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   mustSucceed('put a 1')
   // The final check `locks` is `unknown` if every attempt to take a lock has failed.
   if (mode === 'raft') mustSucceed('lock door for=1s')
-  for (const step of plan.steps) attempt(step)
+  for (const command of plan.steps.flatMap((step) => step.split('\n'))) attempt(command)
   recover()
 
   // A full or failing disk halts its node only at a write, so the cluster has not settled before each node has had one.

@@ -27,11 +27,11 @@ export interface LabRun {
 /** A folder keeps only its newest twenty runs, and the properties read the files of each. */
 export const MAX_LABS_PER_COMMAND = 20
 
-export async function runLabs(labs: readonly GeneratedLab[]): Promise<LabRun[]> {
+export async function runLabs(labs: readonly GeneratedLab[], timing = 1): Promise<LabRun[]> {
   const dir = freshFolder()
   for (const folder of ['labs', 'saved']) mkdirSync(join(dir, folder))
   for (const { name, text } of labs) writeFileSync(join(dir, 'labs', `${name}.md`), text)
-  const { out, suites, junit } = await runFolder(dir, 'labs')
+  const { out, suites, junit } = await runFolder(dir, 'labs', timing)
   const runs: Omit<LabRun, 'savedSuite'>[] = []
   for (const lab of labs) {
     const file = `labs/${lab.name}.md`
@@ -49,14 +49,15 @@ export async function runLabs(labs: readonly GeneratedLab[]): Promise<LabRun[]> 
       checkExitCode: (await runBuilt(['check', historyFile, '--model', 'kv'], '', dir)).code,
     })
   }
-  const saved = readdirSync(join(dir, 'saved')).length > 0 ? (await runFolder(dir, 'saved')).suites : []
+  const saved = readdirSync(join(dir, 'saved')).length > 0 ? (await runFolder(dir, 'saved', timing)).suites : []
   if (process.env.SPLITBRAIN_KEEP_SCRATCH !== '1') rmSync(dir, { recursive: true })
   return runs.map((run) => ({ ...run, savedSuite: saved.find(({ file }) => file === `saved/${run.lab.name}.md`) }))
 }
 
-async function runFolder(dir: string, folder: string): Promise<{ out: string; suites: Suite[]; junit: Element }> {
+async function runFolder(dir: string, folder: string, timing: number): Promise<{ out: string; suites: Suite[]; junit: Element }> {
   const [json, xml] = [join(dir, `${folder}.json`), join(dir, `${folder}.xml`)]
-  const { code, out, err } = await runBuilt(['run', `${folder}/`, '--simulated', '--json', json, '--junit', xml], '', dir)
+  const flags = ['--simulated', '--timing', String(timing), '--json', json, '--junit', xml]
+  const { code, out, err } = await runBuilt(['run', `${folder}/`, ...flags], '', dir)
   if (![0, 1, 4].includes(code ?? -1)) throw new Error(`"run ${folder}/" ended with exit code ${code} in ${dir}:\n${err}\n${out}`)
   return { out, suites: JSON.parse(readFileSync(json, 'utf8')).suites, junit: parseXml(readFileSync(xml, 'utf8')) }
 }

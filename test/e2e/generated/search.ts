@@ -7,6 +7,7 @@ import { runLabs } from './run-labs.ts'
 
 export interface Finding {
   readonly seed: number
+  readonly timing: number
   readonly violations: readonly Violation[]
   readonly labText: string
 }
@@ -17,31 +18,32 @@ const plansOf = (seed: number): fc.Arbitrary<LabPlan> => labPlans(seed % 2 === 0
 const parametersOf = (seed: number) => ({ seed, numRuns: 1, unbiased: true })
 
 /** Runs the labs of all the seeds in one command. */
-export async function findingsOf(seeds: readonly number[]): Promise<Finding[]> {
+export async function findingsOf(seeds: readonly number[], timing = 1): Promise<Finding[]> {
   const labs = seeds.flatMap((seed) => fc.sample(plansOf(seed), parametersOf(seed)).map((plan) => writeLab(`seed-${seed}`, plan)))
-  const runs = await runLabs(labs)
-  const all = runs.map((run, index) => ({ seed: seeds[index] as number, violations: violationsOf(run), labText: run.lab.text }))
+  const runs = await runLabs(labs, timing)
+  const all = runs.map((run, index) => ({ seed: seeds[index] as number, timing, violations: violationsOf(run), labText: run.lab.text }))
   return all.filter(({ violations }) => violations.length > 0)
 }
 
 /** Returns the smallest lab found within the time that violates the same property. */
 export async function shrink(finding: Finding, limitMs: number): Promise<Finding> {
-  const { seed } = finding
+  const { seed, timing } = finding
   const wanted = finding.violations[0]?.property
   const endMs = Date.now() + limitMs
   let smallest = finding
   const holds = fc.asyncProperty(plansOf(seed), async (plan) => {
     if (Date.now() > endMs) return true
     const lab = writeLab(`seed-${seed}`, plan)
-    const violations = (await runLabs([lab])).flatMap(violationsOf).filter(({ property }) => property === wanted)
-    if (violations.length > 0) smallest = { seed, violations, labText: lab.text }
+    const violations = (await runLabs([lab], timing)).flatMap(violationsOf).filter(({ property }) => property === wanted)
+    if (violations.length > 0) smallest = { seed, timing, violations, labText: lab.text }
     return violations.length === 0
   })
   await fc.check(holds, parametersOf(seed))
   return smallest
 }
 
-export function describeFinding({ seed, violations, labText }: Finding): string {
+export function describeFinding({ seed, timing, violations, labText }: Finding): string {
   const lines = violations.flatMap(({ property, details }) => details.map((detail) => `${property}: ${detail}`))
-  return `The lab of seed ${seed} violates a property. Save it as a file, and use "run FILE --simulated".\n${lines.join('\n')}\n\n${labText}`
+  const advice = `Save it as a file, and use "run FILE --simulated --timing ${timing}".`
+  return `The lab of seed ${seed} violates a property. ${advice}\n${lines.join('\n')}\n\n${labText}`
 }

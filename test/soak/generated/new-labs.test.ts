@@ -13,7 +13,7 @@ const batches = seeds
   .map((first) => ({ first, batch: seeds.filter((seed) => seed >= first && seed < first + MAX_LABS_PER_COMMAND) }))
 
 test.each(batches)('the labs from seed $first have every property', async ({ batch }) => {
-  const [first, ...others] = await findingsOf(batch)
+  const [first, ...others] = await findingsOf(batch, batch[0])
   const findings = first === undefined ? [] : [await shrink(first, SHRINK_MS), ...others]
   expect(findings.length, findings.map(describeFinding).join('\n')).toBe(0)
 })
