@@ -2,13 +2,13 @@
 import { bundledCourse } from '../course/bundled-course.ts'
 import type { Lab } from '../lab/lab.ts'
 import { openLabFor } from '../lab/open-lab.ts'
-import type { CallerSync } from '../simulated-lab/lock-step.ts'
+import type { CallerPing } from '../simulated-lab/lock-step.ts'
 import type { HostedLab } from '../simulated-lab/open-simulated.ts'
 import type { ThreadOpenOptions } from './lab-thread-messages.ts'
 
-export async function openHostedLab({ timing, ...request }: ThreadOpenOptions, sync: CallerSync): Promise<HostedLab> {
+export async function openHostedLab({ timing, ...request }: ThreadOpenOptions, ping: CallerPing): Promise<HostedLab> {
   if (timing === undefined) return onRealProcesses(await openLabFor({ ...request, course: bundledCourse }))
-  return (await import('../simulated-lab/open-simulated.ts')).openLockStepLab(request, timing, sync)
+  return (await import('../simulated-lab/open-simulated.ts')).openLockStepLab(request, timing, ping)
 }
 
 function onRealProcesses(lab: Lab): HostedLab {

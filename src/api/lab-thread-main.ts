@@ -21,7 +21,7 @@ interface OpenedLab extends HostedLab {
 
 const labs = new Map<number, OpenedLab>()
 const subscriptions = new Map<number, { readonly host: HostedLab; unsubscribe(): void }>()
-const pendingSyncs: (() => void)[] = []
+const pendingPings: (() => void)[] = []
 const namedLabs = new WeakSet<Lab>()
 const transactionNumbers = new WeakMap<object, number>()
 let transactionCount = 0
@@ -36,9 +36,9 @@ function post(message: FromLabThread): void {
   }
 }
 
-function syncWithCaller(): Promise<void> {
-  post({ type: 'sync' })
-  return new Promise((resolve) => pendingSyncs.push(resolve))
+function pingCaller(): Promise<void> {
+  post({ type: 'ping' })
+  return new Promise((resolve) => pendingPings.push(resolve))
 }
 
 /** Names the labs that only a listener keeps alive, since a test that failed before `close` would otherwise hang without a word. */
@@ -99,7 +99,7 @@ function transactionOf(lab: Lab, client: string): number {
 
 const methods: LabThreadMethods = {
   async open(id, options) {
-    const host = await openHostedLab(options, syncWithCaller)
+    const host = await openHostedLab(options, pingCaller)
     const { lab } = host
     const ending: OpenedLab['ending'] = { violated: null, undecided: [] }
     labs.set(id, { ...host, ending, postedWarnings: new Set(), backoff: seededRandom(`${lab.run.options.seed}/backoff`) })
@@ -185,4 +185,4 @@ async function answer({ id, method, args }: Call): Promise<void> {
   idleTimer.refresh()
 }
 
-parentPort?.on('message', (message: ToLabThread) => (message === 'synced' ? pendingSyncs.shift()?.() : answer(message)))
+parentPort?.on('message', (message: ToLabThread) => (message === 'pong' ? pendingPings.shift()?.() : answer(message)))

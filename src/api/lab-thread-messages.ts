@@ -52,12 +52,12 @@ export interface Call {
   readonly args: readonly unknown[]
 }
 
-/** `synced` answers the oldest unanswered `sync`. */
-export type ToLabThread = Call | 'synced'
+/** `pong` answers the oldest unanswered `ping`. */
+export type ToLabThread = Call | 'pong'
 
 export type FromLabThread =
   /** Asks the API to say when it has handled all earlier messages. */
-  | { readonly type: 'sync' }
+  | { readonly type: 'ping' }
   | { readonly type: 'returned'; readonly id: number; readonly value: unknown }
   /** Structured cloning drops an error's own properties, such as `code`, so they travel in `fields`. */
   | { readonly type: 'threw'; readonly id: number; readonly error: Error; readonly fields: object }

@@ -108,7 +108,7 @@ export class LabThread {
 
   #onMessage(message: FromLabThread): void {
     // Node runs all microtasks between two messages, so the caller has by now made the calls with which it reacts to the earlier ones.
-    if (message.type === 'sync') this.#worker.postMessage('synced' satisfies ToLabThread)
+    if (message.type === 'ping') this.#worker.postMessage('pong' satisfies ToLabThread)
     else if (message.type === 'event') this.#subscriptions.get(message.subscription)?.listener(message.event)
     else if (message.type === 'warning') this.#open.get(message.lab)?.verdict.onWarning(message.warning)
     else if (message.type === 'closed') {

@@ -19,7 +19,7 @@ export interface VerdictRow {
 }
 
 export interface VerdictScene {
-  /** Absent in simulated runs and in recordings of earlier versions. */
+  /** Absent in the runs of `sim` and in recordings of earlier versions. */
   readonly verdicts?: readonly VerdictRow[]
   /** Stands in for `verdicts` where that is absent: the latest `check` event of each check. */
   readonly recordedChecks?: readonly VerdictRow[]

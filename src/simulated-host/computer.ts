@@ -7,10 +7,10 @@ import { messageOf } from '../util/error-message.ts'
 import { createClocks } from './clocks.ts'
 import { EventLoop, TaskEnded } from './event-loop.ts'
 import { Files } from './files.ts'
+import { LoopRunner, type Pace } from './loop-runner.ts'
 import { Network } from './network.ts'
 import type { Members, Platform } from './platform.ts'
 import { type FindProgram, Processes } from './processes.ts'
-import { type Pace, Pump } from './pump.ts'
 import { createTimers } from './timers.ts'
 import { Timing } from './timing.ts'
 
@@ -45,7 +45,7 @@ export class Computer {
   readonly #options: ComputerOptions
   readonly #loop = new EventLoop()
   readonly #network: Network
-  readonly #pump: Pump
+  readonly #runner: LoopRunner
   readonly #failure = deferred<ComputerFailure>()
   #failed: ComputerFailure | null = null
   readonly #waiting = new Set<(failure: ComputerFailure) => void>()
@@ -83,7 +83,7 @@ export class Computer {
         randomInt: (min: number, max: number) => min + Math.floor((timing.randomWord() / 2 ** 32) * (max - min)),
       },
     }
-    this.#pump = new Pump(loop, platform, pace)
+    this.#runner = new LoopRunner(loop, platform, pace)
   }
 
   get nowMs(): number {
@@ -116,15 +116,15 @@ export class Computer {
 
   /** Waits for something real, such as input. Virtual time stands still meanwhile, so its speed cannot change the run. */
   waitOutside<T>(real: Promise<T>): Promise<T> {
-    const release = this.#pump.hold()
+    const release = this.#runner.hold()
     real.then(release, release)
     return new Promise((resolve) => this.#loop.after(0, () => resolve(real)))
   }
 
   /** Gives an unhandled rejection to the task that caused it. Returns false if no task of this computer did. */
   claimRejection(reason: unknown): boolean {
-    if (this.#pump.isInEvent) this.#loop.raise(reason)
-    return this.#pump.isInEvent || reason instanceof TaskEnded
+    if (this.#runner.isInEvent) this.#loop.raise(reason)
+    return this.#runner.isInEvent || reason instanceof TaskEnded
   }
 
   /** Returns a module of which only `members` are imitated. Calling any other member stops the computer. */
@@ -148,7 +148,7 @@ export class Computer {
 
   /** Ends all tasks, and closes their files. */
   stop(): void {
-    this.#pump.stop()
+    this.#runner.stop()
     this.#loop.end(this.#loop.main)
   }
 
@@ -165,7 +165,7 @@ export class Computer {
       computation.event = this.#loop.eventCount
       computation.reads = 0
     }
-    if (++computation.reads % READS_PER_LOOK !== 0 || !this.#pump.isInEvent) return
+    if (++computation.reads % READS_PER_LOOK !== 0 || !this.#runner.isInEvent) return
     const { platform, computeLimitMs } = this.#options
     if (computation.reads === READS_PER_LOOK) computation.sinceMs = platform.realNowMs()
     else if (platform.realNowMs() - computation.sinceMs > computeLimitMs) {

@@ -6,21 +6,21 @@ import type { Computer } from '../simulated-host/computer.ts'
 import { type Deferred, deferred } from '../util/deferred.ts'
 
 /** Resolves when the caller has handled all earlier messages, and the calls that it made meanwhile have arrived. */
-export type CallerSync = () => Promise<void>
+export type CallerPing = () => Promise<void>
 
 export class LockStep {
   readonly #computer: Computer
-  readonly #sync: CallerSync
+  readonly #ping: CallerPing
   /** The calls that have arrived while time stands still. They start together, in the order of their arrival. */
   readonly #queued: (() => void)[] = []
   #pendingCalls = 0
-  #pendingSyncs = 0
+  #pendingPings = 0
   /** Resolved to let virtual time pass again; null while it passes. */
   #hold: Deferred<void> | null = null
 
-  constructor(computer: Computer, sync: CallerSync) {
+  constructor(computer: Computer, ping: CallerPing) {
     this.#computer = computer
-    this.#sync = sync
+    this.#ping = ping
   }
 
   /** Runs one call on the computer. Rejects with ComputerFailure if the computer has to stop first. */
@@ -39,13 +39,13 @@ export class LockStep {
       this.#hold = deferred()
       void this.#computer.waitOutside(this.#hold.promise)
     }
-    this.#pendingSyncs++
+    this.#pendingPings++
     // A reply is sent from a microtask, so an immediate comes after it.
-    setImmediate(() => void this.#sync().then(() => this.#onSynced()))
+    setImmediate(() => void this.#ping().then(() => this.#onPong()))
   }
 
-  #onSynced(): void {
-    if (--this.#pendingSyncs > 0 || this.#pendingCalls === 0) return
+  #onPong(): void {
+    if (--this.#pendingPings > 0 || this.#pendingCalls === 0) return
     for (const start of this.#queued.splice(0)) start()
     this.#hold?.resolve()
     this.#hold = null

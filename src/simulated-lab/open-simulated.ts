@@ -8,9 +8,9 @@ import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_TIMING } from '../protocol/timing-seed.ts'
 import type { Simulation } from '../report/result.ts'
 import { type Computer, ComputerFailure } from '../simulated-host/computer.ts'
-import type { Pace } from '../simulated-host/pump.ts'
+import type { Pace } from '../simulated-host/loop-runner.ts'
 import { boot, type SimulatedLab } from './boot.ts'
-import { type CallerSync, LockStep } from './lock-step.ts'
+import { type CallerPing, LockStep } from './lock-step.ts'
 
 /** A lab, and what a caller in another thread needs of the computer that it runs on. */
 export interface HostedLab {
@@ -35,9 +35,9 @@ export async function openSimulatedLab(
 }
 
 /** Opens a lab whose virtual time passes only during calls of `run`. */
-export async function openLockStepLab(request: LabRequest, timing: number, sync: CallerSync): Promise<HostedLab> {
+export async function openLockStepLab(request: LabRequest, timing: number, ping: CallerPing): Promise<HostedLab> {
   const { computer, guest, folders, stop } = boot({ timing, pace: 'fast', patience: request.patience })
-  const lockStep = new LockStep(computer, sync)
+  const lockStep = new LockStep(computer, ping)
   const run = <T>(work: () => Promise<T>): Promise<T> => lockStep.run(work).catch((error: unknown) => Promise.reject(forCaller(error)))
   void computer.failure.then(() => folders.forEach(releaseRunFolder))
   try {

@@ -11,7 +11,7 @@ const MAX_LAG_US = 250_000
 
 export type Pace = 'fast' | 'real-time'
 
-export class Pump {
+export class LoopRunner {
   /** Whether an event of this computer, or one of its microtasks, runs now. */
   isInEvent = false
   readonly #loop: EventLoop
