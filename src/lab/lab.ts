@@ -14,7 +14,7 @@ import { messageOf } from '../util/error-message.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
 import { Semaphore } from '../util/io/semaphore.ts'
 import type { Answer, LabEvent } from './answer-types.ts'
-import { type DashboardEndpoint, openDashboardEndpoint } from './attach/dashboard-socket.ts'
+import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
 import type { CommandAuthor, CommandOrigin, CommandScope } from './commands/command-context.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
 import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './commands/command-outcome.ts'
@@ -95,8 +95,7 @@ export class Lab implements LabPort {
   static async open(options: RunOptions, startedAt?: bigint, signal?: AbortSignal): Promise<Lab> {
     const lab = new Lab(await Run.open(options, startedAt, signal))
     if (options.resumeFrom !== undefined) void lab.#resets.run(() => lab.run.resume())
-    // A dashboard is a real process, which cannot reach a simulated socket.
-    if (options.attach !== false && labComputer().simulation() === null) lab.#dashboard = await openDashboardEndpoint(lab)
+    if (options.attach !== false) lab.#dashboard = await labComputer().openDashboard(lab)
     return lab
   }
 

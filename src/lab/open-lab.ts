@@ -13,7 +13,7 @@ import type { SettingChange } from './language/command-ast.ts'
 import { nearestWord } from './language/spelling-suggestions.ts'
 import { loadRecordedRun, modeToResume, type RecordedRun } from './resume/recorded-run-loader.ts'
 import { settingsForResume } from './resume/resume-settings.ts'
-import { whyNotHere } from './run/host/lab-computer.ts'
+import { labComputer } from './run/host/lab-computer.ts'
 import { optionsFromSettings } from './run/options-from-settings.ts'
 import type { RunOptions } from './run/run-options.ts'
 import { UsageError } from './usage-error.ts'
@@ -44,7 +44,7 @@ export async function openLabFor(request: LabRequest): Promise<Lab> {
   const { resume, baseDir = process.cwd() } = request
   const recorded = resume === undefined ? undefined : await loadRecordedRun(baseDir, resume)
   const mode = await requireMode(request.mode ?? (recorded === undefined ? DEFAULT_MODE : modeToResume(recorded)))
-  const refusal = whyNotHere(mode)
+  const refusal = labComputer().whyNot(mode)
   if (refusal !== null) throw new UsageError(`${refusal}. Open it on real processes`)
   return Lab.open(runOptionsOf(request, recorded, mode))
 }

@@ -1,8 +1,10 @@
 /** Starts a simulated computer in this thread of Node, with the lab's code in it. */
+
 import { EventEmitter } from 'node:events'
 import * as fs from 'node:fs'
 import { CHECK_LIMITS } from '../lab/expect/checks/checker-thread.ts'
 import { realComputer } from '../lab/run/host/lab-computer.ts'
+import { whyNotSimulated } from '../protocol/machine-mode.ts'
 import { Computer } from '../simulated-host/computer.ts'
 import type { Pace } from '../simulated-host/loop-runner.ts'
 import type { Platform } from '../simulated-host/platform.ts'
@@ -77,6 +79,9 @@ export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab 
   const guest = chunks.run('chunk-guest.cjs') as Guest
   guest.setLabComputer({
     simulation: () => ({ timing, hash: computer.hash }),
+    whyNot: whyNotSimulated,
+    // A dashboard is a real process, which cannot reach a simulated socket.
+    openDashboard: async () => null,
     // The folder's name, its owner and the pruning of older ones need the real date and the real process.
     makeRunFolder: (base, seed) => {
       const folder = realComputer.makeRunFolder(base, seed)

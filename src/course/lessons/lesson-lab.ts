@@ -1,11 +1,14 @@
 /** Loads a lesson with its player and its lab, which share one computer. The screen is not part of it. */
+
 import { checkServersInstalled } from '../../drivers/registry.ts'
 import { Lab } from '../../lab/lab.ts'
-import { labComputer, simulationFlags, whyNotHere } from '../../lab/run/host/lab-computer.ts'
+import { labComputer } from '../../lab/run/host/lab-computer.ts'
 import type { RunOptions } from '../../lab/run/run-options.ts'
 import { expectsViolation } from '../../lab/suites/final-checks.ts'
 import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
+import { howToRunReal } from '../../lab/suites/simulated-suite.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import { bundledCourse } from '../bundled-course.ts'
 import { type nextLesson, readLesson } from './catalogue.ts'
 import { PACE_MS } from './duration-estimates.ts'
@@ -45,8 +48,8 @@ export async function prepareLesson({ file, mode, until: heading, saver, ...opti
   const until = heading === undefined ? null : findHeadingIndex(lesson, heading)
   const simulation = labComputer().simulation()
   const run = runOptionsForLab({ source, labRun }, { ...options, course: bundledCourse })
-  const refusal = whyNotHere(run.mode)
-  if (refusal !== null) throw new UsageError(`${source.file}: ${refusal}. Leave out --simulated`)
+  const refusal = labComputer().whyNot(run.mode)
+  if (refusal !== null) throw new UsageError(`${source.file}: ${refusal}. ${howToRunReal(source)}`)
   await checkServersInstalled(run)
   const player = new LessonPlayer({ source, labRun, run, until, paceMs: PACE_MS, ...saver })
   let opened: Lab | null = null

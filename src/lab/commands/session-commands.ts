@@ -6,6 +6,7 @@ import { checkCanStart } from '../../drivers/registry.ts'
 import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import { exitCodeLabel, exitOfRun, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
 import { failureSummary, incidentLine } from '../../report/formats/reporter-phrases.ts'
+import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
@@ -20,7 +21,7 @@ import { commandNameOfLine } from '../language/command-classification.ts'
 import { helpFor } from '../language/help-text.ts'
 import type { SessionToSave as SavedSession, SaveResult } from '../language/lab-file/session-export.ts'
 import { allSettings, checkSetting } from '../language/setting-parser.ts'
-import { labComputer, simulationFlags, whyNotHere } from '../run/host/lab-computer.ts'
+import { labComputer } from '../run/host/lab-computer.ts'
 import { mapPaths, optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
@@ -63,7 +64,7 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
     wanted === undefined
       ? options.mode
       : await loadMode(wanted).catch((error) => Promise.reject(error instanceof ModeLoadError ? new Refusal(error.message) : error))
-  const refusal = whyNotHere(mode)
+  const refusal = labComputer().whyNot(mode)
   if (refusal !== null) throw new Refusal(`${refusal}. Open it on real processes`)
   const isSame = source === undefined ? mode.source === undefined && mode.name === options.mode.name : mode.source?.path === source.path
   // If the mode is unchanged, keep its settings. For a user's protocol, drop any setting or bug variant that an edit has removed.

@@ -17,7 +17,7 @@ import { Refusal } from '../commands/command-outcome.ts'
 import type { Course, LabFileRequest } from '../injected-services.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-update.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
-import { whyNotHere } from '../run/host/lab-computer.ts'
+import { labComputer } from '../run/host/lab-computer.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
@@ -28,7 +28,7 @@ import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import type { LabTask, LabTaskOptions, LabTaskOutcome, PortableLabTask, SimulatedLabRunner } from './lab-task.ts'
 import { pathKindOf } from './markdown-files.ts'
 import { writeSuiteResult } from './result-files.ts'
-import { runSimulatedSuite } from './simulated-suite.ts'
+import { howToRunReal, runSimulatedSuite } from './simulated-suite.ts'
 import { runSuite } from './single-lab-runner.ts'
 import { loadTests } from './test-loader.ts'
 
@@ -130,8 +130,7 @@ function refuseUnsimulatable(sources: readonly LabSource[], request: RunLabsRequ
   const named = request.paths.map((path) => resolve(resolveLabPath(path)))
   for (const source of sources.filter((one) => isSimulated(one, request) && named.includes(resolve(one.file)))) {
     const reasons = source.lab.runs.map((labRun) => whyNotSimulated(modeOf(source, labRun)))
-    const advice = source.lab.simulated === true ? 'Remove "simulated" from its front matter' : 'Leave out --simulated'
-    if (!reasons.includes(null)) throw new UsageError(`${source.file}: ${reasons[0]}. ${advice}`)
+    if (!reasons.includes(null)) throw new UsageError(`${source.file}: ${reasons[0]}. ${howToRunReal(source)}`)
   }
 }
 
@@ -277,7 +276,7 @@ function runHere(
 ): Promise<LabTaskOutcome> {
   const { source, labRun, round } = task
   // Only a lab that a simulated one runs gets here with such a mode.
-  const refusal = whyNotHere(modeOf(source, labRun))
+  const refusal = labComputer().whyNot(modeOf(source, labRun))
   if (refusal !== null) throw new Refusal(`${source.file}: ${refusal}. Run it on real processes`)
   return runSuite({
     source,

@@ -4,6 +4,7 @@ import { whyNotSimulated } from '../../protocol/machine-mode.ts'
 import { handleOf } from '../../protocol/mode-handle.ts'
 import type { CaseResult, CheckResult, RunEvent, SuiteResult } from '../../report/result.ts'
 import type { RunOptions } from '../run/run-options.ts'
+import type { LabSource } from './lab-loader.ts'
 import { type LabTask, type LabTaskOptions, type LabTaskOutcome, type SimulatedLabRunner, unfinishedResult } from './lab-task.ts'
 
 export interface SimulatedSuite {
@@ -12,6 +13,11 @@ export interface SimulatedSuite {
   readonly run: RunOptions
   readonly timing: number
   readonly runner: SimulatedLabRunner
+}
+
+/** The advice for a lab that cannot be simulated. */
+export function howToRunReal({ lab }: LabSource): string {
+  return lab.simulated === true ? 'Remove "simulated" from its front matter' : 'Leave out --simulated'
 }
 
 export async function runSimulatedSuite(

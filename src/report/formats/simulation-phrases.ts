@@ -7,6 +7,11 @@ export function describeSimulation({ timing }: Simulation): string {
   return `simulated, timing ${timing}`
 }
 
+/** Returns the flags that repeat a simulated run, each after a space; empty for a real one. */
+export function simulationFlags(simulation: Pick<Simulation, 'timing'> | null): string {
+  return simulation === null ? '' : ` --simulated --timing ${simulation.timing}`
+}
+
 export function hasSimulated(suites: readonly SuiteResult[]): boolean {
   return suites.some(({ simulated }) => simulated !== undefined)
 }

@@ -26,6 +26,7 @@ import {
   withoutLog,
 } from './reporter-phrases.ts'
 import { describeExercised, earlierWordingNote, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
+import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
 
 const SUGGESTED_TIMINGS = 200
@@ -68,7 +69,8 @@ function suiteTitle({
   simulated,
   ...suite
 }: Pick<SuiteResult, 'file' | 'title' | 'mode' | 'configuration' | 'round' | 'simulated'>): string {
-  return `${file}  ${title}  [${runName(suite)}]${simulated === undefined ? (round > 1 ? `  round ${round}` : '') : `  simulated, timing ${simulated.timing}`}`
+  const ofRound = round > 1 ? `  round ${round}` : ''
+  return `${file}  ${title}  [${runName(suite)}]${simulated === undefined ? ofRound : `  ${describeSimulation(simulated)}`}`
 }
 
 function caseLine(result: CaseResult): string {

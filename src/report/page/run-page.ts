@@ -2,7 +2,7 @@
 
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { formatReportDuration } from '../formats/reporter-phrases.ts'
-import { describeSimulation } from '../formats/simulation-phrases.ts'
+import { describeSimulation, simulationFlags } from '../formats/simulation-phrases.ts'
 import type { ReportData } from '../recording/model.ts'
 import { simulationOf } from '../recording/recorded-simulation.ts'
 import { tablesOf } from '../run-tables.ts'
@@ -123,7 +123,7 @@ function commandBox(command: string): Html {
 function reproductionCommand({ result, story }: ReportData): string {
   if (result !== null) return result.reproduce
   const { mode, source, nodes, seed, bug, timing } = story.started
-  const simulated = timing === undefined ? '' : ` --simulated --timing ${timing}`
+  const simulated = simulationFlags(timing === undefined ? null : { timing })
   return `splitbrain --mode ${source === undefined ? mode : shellQuote(source)} --nodes ${nodes}${seed === null ? '' : ` --seed ${seed}`}${bug === 'none' ? '' : ` --bug ${bug}`}${simulated}`
 }
 

@@ -3,9 +3,9 @@
  * marks.
  */
 import { basename } from 'node:path'
-import { simulationFlags } from '../../../lab/run/host/lab-computer.ts'
 import { unexplainedIncidents } from '../../../report/exit-codes.ts'
 import { incidentLine } from '../../../report/formats/reporter-phrases.ts'
+import { simulationFlags } from '../../../report/formats/simulation-phrases.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
 import { type AnswerKey, todoOfRow } from '../answer-key.ts'
