@@ -22,9 +22,12 @@ export interface LabTaskOptions {
   readonly verbose?: boolean | undefined
 }
 
-export interface LabTask {
+export interface LabInMode {
   readonly source: LabSource
   readonly labRun: LabRun
+}
+
+export interface LabTask extends LabInMode {
   readonly round: number
 }
 

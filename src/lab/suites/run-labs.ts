@@ -7,7 +7,6 @@ import type { LoadedSchedule } from '../../modes/load-schedule.ts'
 import { packageVersion } from '../../package.ts'
 import { whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
-import { DEFAULT_TIMING, timingFrom } from '../../protocol/timing-seed.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
@@ -23,19 +22,18 @@ import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
 import { resolveLabPath } from './bundled-labs.ts'
 import { editTextFile } from './encoding-aware-file.ts'
-import { earlierFailureOf, failuresOf, isSameTest, type SeededTest, writeFailedTests } from './failed-tests.ts'
+import { failuresOf, isSameTest, type SeededTest, writeFailedTests } from './failed-tests.ts'
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
-import type { LabTask, LabTaskOptions, LabTaskOutcome, PortableLabTask, SimulatedLabRunner } from './lab-task.ts'
+import type { LabInMode, LabTask, LabTaskOptions, LabTaskOutcome, PortableLabTask } from './lab-task.ts'
 import { pathKindOf } from './markdown-files.ts'
 import { writeSuiteResult } from './result-files.ts'
+import { allTasks, isSimulated, type RoundOptions, type SuiteTask, subjectsOf, withSeeds } from './round-plan.ts'
 import { howToRunReal, runSimulatedSuite } from './simulated-suite.ts'
 import { runSuite } from './single-lab-runner.ts'
 import { loadTests } from './test-loader.ts'
 
-export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOptions {
+export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOptions, RoundOptions {
   readonly jobs: number
-  readonly repeat: number
-  readonly untilFail: boolean
   readonly bail: boolean
   /** Overrides the setting `bin` of the labs whose mode has it. A relative path starts at the working directory. */
   readonly bin?: string
@@ -49,38 +47,10 @@ export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOpt
   readonly course?: Course | undefined
   /** Whether to look for no schedule files. A lab's own command `run` must not load the protocol that such a file names. */
   readonly labsOnly?: boolean
-  /** Whether to run all labs on a simulated computer. A lab can also ask for that in its front matter. */
-  readonly simulated?: boolean | undefined
-  /** The timing of the first round on a simulated computer. Each further round takes the next one. */
-  readonly timing?: number | undefined
-  /** Absent within a lab, whose `run` stays on the same computer. */
-  readonly runSimulated?: SimulatedLabRunner
   /** Whether to store what did not pass, for `--failed`. */
   readonly recordsFailures?: boolean
-  /** A test among these runs with the seeds that failed, unless `seed` is given. Default: `failed`. */
-  readonly earlierFailures?: readonly SeededTest[]
   /** Receives what has not passed, before the first test and after the last. */
   readonly onFailures?: (failures: readonly SeededTest[]) => void
-}
-
-/** How often `--until-fail` repeats the labs at most, unless `--repeat` is given. */
-const MAX_ROUNDS = 10_000
-
-interface LabInMode {
-  readonly source: LabSource
-  readonly labRun: LabRun
-}
-
-type Subject = LabInMode | { readonly schedule: LoadedSchedule }
-
-type SuiteTask = Subject & {
-  readonly round: number
-  /** Overrides the lab's seed. */
-  readonly seed: string | null
-  /** Null on real processes. */
-  readonly timing: number | null
-  /** The total number of lab executions (one per lab, mode and repeat); null if they continue until a failure. */
-  readonly of: number | null
 }
 
 /** Runs the labs. Rejects up front with UsageError if a file does not parse, or with Refusal if a lab would run itself. */
@@ -121,10 +91,6 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
   }
 }
 
-function isSimulated({ lab }: LabSource, { simulated, runSimulated }: RunLabsRequest): boolean {
-  return runSimulated !== undefined && (simulated === true || lab.simulated === true)
-}
-
 /** A lab that was found in a folder is skipped instead, and so is one of a lab's modes if another can run. */
 function refuseUnsimulatable(sources: readonly LabSource[], request: RunLabsRequest): void {
   const named = request.paths.map((path) => resolve(resolveLabPath(path)))
@@ -146,18 +112,6 @@ function recordFailures(
   request.onFailures?.(failures)
   const unselected = (request.failed ?? []).filter((test) => !planned.some((other) => isSameTest(other, test)))
   return writeFailedTests([...failures, ...unselected], request.baseDir)
-}
-
-function subjectsOf(tests: readonly (LabSource | LoadedSchedule)[]): readonly Subject[] {
-  return tests.flatMap<Subject>((test) => ('lab' in test ? test.lab.runs.map((labRun) => ({ source: test, labRun })) : { schedule: test }))
-}
-
-function withSeeds(subject: Subject, { seed, timing, failed = [], earlierFailures = failed }: RunLabsRequest): SeededTest {
-  if ('schedule' in subject) return { file: subject.schedule.file, mode: subject.schedule.mode.name }
-  const { source, labRun } = subject
-  const test = { file: source.file, mode: labRun.mode, configuration: labRun.configuration?.name, labSeed: labRun.seed ?? undefined }
-  const earlier = earlierFailureOf(test, earlierFailures)
-  return { ...test, seeds: seed === null ? (earlier?.seeds ?? []) : [seed], timings: timing === undefined ? earlier?.timings : undefined }
 }
 
 export function runLabFile(
@@ -219,23 +173,6 @@ function hasAllAnswers({ file, lab }: LabSource, suites: readonly SuiteResult[])
   return lab.runs.every(
     ({ configuration }) => configuration === undefined || complete.some((suite) => suite.configuration === configuration.name),
   )
-}
-
-/** A test has at least one round for each of its seeds, and further rounds repeat them in turn. */
-function* allTasks(tests: readonly (LabSource | LoadedSchedule)[], request: RunLabsRequest): Generator<SuiteTask, undefined> {
-  const untilOneFails = request.untilFail && request.repeat <= 1
-  const suites = subjectsOf(tests).map((subject) => {
-    const { seeds = [], timings = [] } = withSeeds(subject, request)
-    const simulates = 'source' in subject && (isSimulated(subject.source, request) || timings.length > 0)
-    const timingOf = (round: number): number | null =>
-      simulates ? (timings[round - 1] ?? timingFrom((request.timing ?? DEFAULT_TIMING) + round - 1)) : null
-    return { subject, seeds, timingOf, rounds: Math.max(seeds.length, timings.length, untilOneFails ? MAX_ROUNDS : request.repeat) }
-  })
-  const of = untilOneFails ? null : suites.reduce((sum, { rounds }) => sum + rounds, 0)
-  for (let round = 1; suites.some(({ rounds }) => round <= rounds); round++)
-    for (const { subject, seeds, timingOf, rounds } of suites)
-      if (round <= rounds) yield { ...subject, round, of, seed: seeds[(round - 1) % seeds.length] ?? null, timing: timingOf(round) }
-  return undefined
 }
 
 async function runTask(
