@@ -24,7 +24,7 @@ export interface TestId {
 export interface SeededTest extends TestId {
   /** The seeds to run with. If there are none, as in the records of earlier versions, a lab takes its own seed or draws one. */
   readonly seeds?: readonly string[] | undefined
-  /** If it failed on a simulated computer, the timings to run with. */
+  /** If it failed on a simulated computer, the timing to run each of the seeds with. */
   readonly timings?: readonly number[] | undefined
   /** The seed that the lab's file fixes, if any. */
   readonly labSeed?: string | undefined
@@ -59,7 +59,8 @@ export function failuresOf(planned: readonly SeededTest[], suites: readonly Suit
     const failed = failedRounds.map(({ seed }) => seed)
     const timings = rounds.length === 0 ? test.timings : failedRounds.flatMap(({ simulated }) => simulated?.timing ?? [])
     const untried = (test.seeds ?? []).filter((seed) => !rounds.some((suite) => Number(suite.seed) === Number(seed)))
-    const seeds = [...new Set([...failed, ...untried])]
+    // A seed that failed with several timings stays once for each, because the two lists are read in pairs.
+    const seeds = timings?.length ? [...failed, ...untried] : [...new Set([...failed, ...untried])]
     return rounds.length > 0 && seeds.length === 0 ? [] : [{ ...test, seeds, timings: timings?.length ? timings : undefined }]
   })
 }

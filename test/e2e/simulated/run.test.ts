@@ -48,6 +48,17 @@ test("--repeat finds the guide's rare failure, and the printed command and --fai
   expect(again.suites.map(({ simulated }) => simulated)).toEqual([last.simulated])
 })
 
+test('--failed keeps each seed with its timing when one seed has failed with several', async () => {
+  const folder = folderWith({ 'a.md': lab('mode: raft\nnodes: 1', '> get a\nwrong') })
+  const pairsOf = ({ suites }) => suites.map(({ seed, simulated }) => `${seed}/${simulated.timing}`)
+  await run(folder, 'a.md', '--simulated', '--repeat', '2')
+  const record = join(folder, '.splitbrain/failed.json')
+  const [failure] = JSON.parse(readFileSync(record, 'utf8')).failed
+  writeFileSync(record, JSON.stringify({ failed: [{ ...failure, seeds: ['1', '1', '2'], timings: [1, 3, 4] }] }))
+  await run(folder, '--failed')
+  expect(pairsOf(await run(folder, '--failed'))).toEqual(['1/1', '1/3', '2/4'])
+})
+
 test('the timing after the greatest is 0, so that each can be repeated', async () => {
   const { suites } = await run(folderWith({ 'a.md': lab('mode: raft', '> put a 1') }), 'a.md', '--timing', '999999999999', '--repeat', '2')
   expect(suites.map(({ simulated }) => simulated.timing)).toEqual([999_999_999_999, 0])
