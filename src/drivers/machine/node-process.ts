@@ -13,7 +13,6 @@ import {
   type DiskFault,
   type FromChild,
   HALT_CODE,
-  type HostStatus,
   type NodeConfig,
   type ToChild,
 } from '../../runtime/process/ipc-messages.ts'
@@ -22,6 +21,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { describeExit } from '../../util/io/exit-status.ts'
 import { readFileTail } from '../../util/io/file-tail.ts'
+import type { ProcessUsage } from '../../util/io/procfs.ts'
 
 export interface NodeProcessOptions {
   readonly config: NodeConfig
@@ -68,9 +68,10 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
     this.#child = this.#spawn()
   }
 
-  /** The node measures itself, and sends the result with its status. A simulated process has no memory of its own to measure. */
-  override usage(): HostStatus | null {
-    return this.lastReport?.host?.rssBytes ? this.lastReport.host : null
+  /** The node measures itself, and sends the result with its status. */
+  override usage(): ProcessUsage | null {
+    const { rssBytes, cpuUs } = this.lastReport?.host ?? {}
+    return rssBytes === undefined || cpuUs === undefined ? null : { rssBytes, cpuUs }
   }
 
   /**

@@ -14,7 +14,7 @@ import { observeApplication } from './application-facts.ts'
 import { measureClockOffset } from './clock-offset.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
 import { countLoadConflicts, countOutcomes, countUnserved, latenciesNs } from './history-queries.ts'
-import { linkCounters, type MetricCounters, nodeCounters, sumCounter } from './metric-counters.ts'
+import { linkCounters, type MetricCounters, nodeCounters, sumCounter, USAGE_METRICS } from './metric-counters.ts'
 
 export type FactReader = () => Promise<readonly FactObservation[]>
 
@@ -49,8 +49,10 @@ async function observe(scope: CommandScope, fact: Exclude<Fact, { kind: 'mode' |
       return { of: `${fact.kind}(${fact.client ?? 'all'})`, value: outcomes(scope, fact.kind === 'acked' ? 'ok' : 'info', fact.client) }
     case 'count':
       return { of: fact.name, value: await count(scope, fact.name) }
-    case 'metric':
-      return { of: `metric(${fact.name})`, value: await metric(scope, fact.name) }
+    case 'metric': {
+      const [of, value] = [`metric(${fact.name})`, await metric(scope, fact.name)]
+      return value === null && USAGE_METRICS.includes(fact.name) ? { of, value, silent: 'no node has measured it' } : { of, value }
+    }
     case 'order': {
       const { order, text } = await orderOfEvents(scope, fact.first, fact.second)
       const of = `order(${fact.first}, ${fact.second})`

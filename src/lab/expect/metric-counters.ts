@@ -2,6 +2,9 @@
 import type { NetworkReport } from '../../network/types.ts'
 import type { HostStatus } from '../../runtime/process/ipc-messages.ts'
 
+/** The metrics that only a real process has. */
+export const USAGE_METRICS: readonly string[] = ['rss-bytes', 'cpu-us']
+
 export type MetricCounters = ReadonlyMap<string, number>
 
 /**
@@ -10,8 +13,6 @@ export type MetricCounters = ReadonlyMap<string, number>
  */
 export function nodeCounters(host: HostStatus | null, protocolCounters: Readonly<Record<string, number>> = {}): MetricCounters {
   const counters = flattenCounters('', { ...protocolCounters, ...host })
-  // No process has a size of zero, so this one runs where memory and processor time are not measured.
-  if (host?.rssBytes === 0) for (const name of ['rss-bytes', 'cpu-us']) counters.delete(name)
   if (host !== null)
     counters.set(
       'dropped',

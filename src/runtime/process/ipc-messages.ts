@@ -3,6 +3,7 @@
 import type { Control, EndpointId, MachineEvent, ProcessQuery } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
+import type { ProcessUsage } from '../../util/io/procfs.ts'
 import type { SharedClock } from '../../util/io/run-clock.ts'
 import type { CoreCounters } from '../node/counters.ts'
 
@@ -70,10 +71,8 @@ export type ToChild =
   /** Makes every later status report include the node's copy of this key. */
   | { readonly type: 'watch-key'; readonly key: string }
 
-/** Counters of a node's process, all since the start of this incarnation. */
-export interface HostStatus extends CoreCounters {
-  readonly rssBytes: number
-  readonly cpuUs: number
+/** Counters of a node's process, all since the start of this incarnation. A simulated process has no usage. */
+export interface HostStatus extends CoreCounters, Partial<ProcessUsage> {
   readonly syncs: number
   readonly syncP99Us: number
   readonly logBytes: number

@@ -9,7 +9,7 @@ import { incarnationSeed, seededRandom } from '../../protocol/random.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { Ed25519Signatures } from '../../util/io/ed25519-signatures.ts'
 import { crc32 } from '../../util/io/native-crc32.ts'
-import { residentBytes } from '../../util/io/procfs.ts'
+import { ownUsage } from '../../util/io/procfs.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
 import { afterSocketReads } from '../../util/io/udp-socket.ts'
@@ -262,12 +262,10 @@ export class NodeProgram {
 
   #hostStatus(core: NodeCore): HostStatus {
     const { dropped, ...counters } = core.counters
-    const cpu = process.cpuUsage()
     return {
       ...counters,
       dropped: { ...dropped, ...this.#endpoint?.dropped },
-      rssBytes: residentBytes(),
-      cpuUs: cpu.user + cpu.system,
+      ...ownUsage(),
       syncs: this.#disk?.syncs ?? 0,
       syncP99Us: this.#disk?.syncP99Us() ?? 0,
       logBytes: this.#disk?.bytes ?? 0,

@@ -85,6 +85,13 @@ export interface ProcessUsage {
   readonly cpuUs: number
 }
 
+/** Returns null if the system accounts no memory to this process. */
+export function ownUsage(): ProcessUsage | null {
+  const rssBytes = residentBytes()
+  const { user, system } = process.cpuUsage()
+  return rssBytes === 0 ? null : { rssBytes, cpuUs: user + system }
+}
+
 /** Linux reports processor time in ticks of 10 ms (USER_HZ). */
 const TICK_US = 10_000
 /** Bounds the cost of reading a program that forks without end. */

@@ -106,6 +106,15 @@ test('a part of Node that is not imitated is named, and leaves no verdict', asyn
   expect(suites[0].checks).toMatchObject([{ name: 'simulation', verdict: 'unknown', why: expect.stringContaining('node:child_process') }])
 })
 
+test.each(['metric(cpu-us) < 5', 'not metric(rss-bytes) > 5'])('"expect %s" has no verdict, since nothing measures it', async (claim) => {
+  const { code } = await run(
+    folderWith({ 'a.md': lab('mode: raft\nnodes: 1', `> put a 1\n> expect ${claim} within 100ms`) }),
+    'a.md',
+    '--simulated',
+  )
+  expect(code).toBe(4)
+})
+
 test('ctrl-C ends a busy run', async () => {
   const folder = folderWith({ 'a.md': lab('mode: raft\nlimit: 60m', '> load start rate=max\n> wait 50m') })
   const child = start(process.execPath, [COMMAND, 'run', 'a.md', '--simulated', '--reporter', 'verbose'], { cwd: folder })
