@@ -14,8 +14,9 @@ import { type FindProgram, Processes } from './processes.ts'
 import { createTimers } from './timers.ts'
 import { Timing } from './timing.ts'
 
-/** A computation is timed only once it has read the clock this often, since reading the real one is slow. */
-const READS_PER_LOOK = 16
+/** The real time between two measurements of a computation's memory, each of which costs a system call. */
+const MEASURE_EVERY_MS = 50
+const MAX_GROWTH_GB = 2
 
 export interface ComputerOptions {
   readonly seed: number
@@ -49,7 +50,7 @@ export class Computer {
   readonly #failure = deferred<ComputerFailure>()
   #failed: ComputerFailure | null = null
   readonly #waiting = new Set<(failure: ComputerFailure) => void>()
-  readonly #computation = { event: -1, reads: 0, sinceMs: 0 }
+  #computation = { event: -1, sinceMs: 0, measuredMs: 0, leastBytes: 0 }
 
   constructor(options: ComputerOptions) {
     this.#options = options
@@ -159,18 +160,25 @@ export class Computer {
     this.#failure.resolve(this.#failed)
   }
 
+  /** The code's own limits of time and memory never act, because its clock stands still and it sees no memory. */
   #limitComputation(): void {
-    const computation = this.#computation
-    if (computation.event !== this.#loop.eventCount) {
-      computation.event = this.#loop.eventCount
-      computation.reads = 0
-    }
-    if (++computation.reads % READS_PER_LOOK !== 0 || !this.#runner.isInEvent) return
+    if (!this.#runner.isInEvent) return
     const { platform, computeLimitMs } = this.#options
-    if (computation.reads === READS_PER_LOOK) computation.sinceMs = platform.realNowMs()
-    else if (platform.realNowMs() - computation.sinceMs > computeLimitMs) {
-      this.#fail(new ComputerFailure('compute-limit', `a check or another computation took over ${computeLimitMs / 1_000} s of real time`))
-      throw new TaskEnded()
-    }
+    const nowMs = platform.realNowMs()
+    const { eventCount: event } = this.#loop
+    if (this.#computation.event !== event)
+      this.#computation = { event, sinceMs: nowMs, measuredMs: nowMs, leastBytes: Number.POSITIVE_INFINITY }
+    const computation = this.#computation
+    if (nowMs - computation.measuredMs < MEASURE_EVERY_MS) return
+    const bytes = platform.residentBytes()
+    computation.measuredMs = nowMs
+    computation.leastBytes = Math.min(computation.leastBytes, bytes)
+    if (nowMs - computation.sinceMs > computeLimitMs) this.#endComputation(`${computeLimitMs / 1_000} s of real time`)
+    if (bytes - computation.leastBytes > MAX_GROWTH_GB * 2 ** 30) this.#endComputation(`${MAX_GROWTH_GB} GB of memory`)
+  }
+
+  #endComputation(limit: string): never {
+    this.#fail(new ComputerFailure('compute-limit', `a check or another computation took over ${limit}`))
+    throw new TaskEnded()
   }
 }

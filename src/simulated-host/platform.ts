@@ -22,6 +22,8 @@ export interface Platform {
   /** Runs a function after this much real time. */
   sleep(ms: number, run: () => void): void
   realNowMs(): number
+  /** The memory that the runtime uses, or 0 if it cannot tell. */
+  residentBytes(): number
   /** The members of `process` that do not depend on time or on the process, such as `env` and `cwd`. */
   readonly process: Members
   /** Receives what the main process writes to its standard streams. */

@@ -8,6 +8,7 @@ import { whyNotSimulated } from '../protocol/machine-mode.ts'
 import { Computer } from '../simulated-host/computer.ts'
 import type { Pace } from '../simulated-host/loop-runner.ts'
 import type { Platform } from '../simulated-host/platform.ts'
+import { residentBytes } from '../util/io/procfs.ts'
 import { ChunkInstances } from './chunk-instances.ts'
 import { moduleOn } from './node-modules.ts'
 
@@ -39,6 +40,7 @@ const platform: Platform = {
   nextTask: setImmediate,
   sleep: (ms, run) => setTimeout(run, ms),
   realNowMs: () => performance.now(),
+  residentBytes,
   process: {
     ...{ env: process.env, arch: process.arch, version: process.version, versions: process.versions, execPath: process.execPath },
     ...{ execArgv: [], features: { inspector: false }, cwd: () => process.cwd(), geteuid: process.geteuid },

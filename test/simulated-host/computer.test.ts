@@ -8,7 +8,7 @@ function computerWith(program = () => {}) {
   let realMs = 0
   const platform = {
     ...{ Emitter: EventEmitter, buffer: (content) => Buffer.from(content), fs, process: {}, writeOutput: () => {} },
-    ...{ nextTask: setImmediate, sleep: (ms, run) => setTimeout(run, ms), realNowMs: () => realMs++ },
+    ...{ nextTask: setImmediate, sleep: (ms, run) => setTimeout(run, ms), realNowMs: () => realMs++, residentBytes: () => 0 },
   }
   const findProgram = () => () => program(computer.globals)
   const computer = new Computer({ seed: 1, pace: 'fast', platform, findProgram, computeLimitMs: 100 })
