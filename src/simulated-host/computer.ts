@@ -57,7 +57,7 @@ export class Computer {
     const { seed, pace, platform, findProgram } = options
     const loop = this.#loop
     const timing = new Timing(loop, seed)
-    const files = new Files(loop, timing, platform)
+    const files = new Files(loop, timing, platform, (name, members) => this.partial(name, members))
     const timers = createTimers(loop, timing)
     const { hrtime, uptime, ...clocks } = createClocks(loop, () => this.#limitComputation())
     const onCrash = (cause: unknown): void => this.#fail(new ComputerFailure('crash', messageOf(cause), { cause }))

@@ -18,20 +18,24 @@ const COMPLETION_US = 50
 const STREAM_CHUNK_BYTES = 65_536
 const LAST_STANDARD_FD = 2
 
+/** Returns an object whose other members stop the computer when they are called. */
+type MakePartial = (name: string, members: Members) => Members
 type Done = (error: unknown, value?: unknown) => void
 
 export class Files {
   readonly #loop: EventLoop
   readonly #timing: Timing
   readonly #platform: Platform
+  readonly #partial: MakePartial
   /** For each open descriptor, the tasks that hold it, each with the function that releases it. */
   readonly #holders = new Map<number, Map<Task, () => void>>()
   readonly #outputs = new WeakMap<Task, number | null>()
 
-  constructor(loop: EventLoop, timing: Timing, platform: Platform) {
+  constructor(loop: EventLoop, timing: Timing, platform: Platform, partial: MakePartial) {
     this.#loop = loop
     this.#timing = timing
     this.#platform = platform
+    this.#partial = partial
   }
 
   /** Sends a child's standard streams to an open file of its parent, or with null to nowhere. */
@@ -83,13 +87,13 @@ export class Files {
       (name: string) =>
       (...args: unknown[]): Promise<unknown> =>
         this.#later(() => this.#call(name, [fd, ...args]))
-    return {
+    return this.#partial('FileHandle', {
       ...{ stat: method('fstat'), truncate: method('ftruncate'), chmod: method('fchmod'), chown: method('fchown') },
       writeFile: method('writeFile'),
       read: async (buffer: Uint8Array, ...range: unknown[]) => ({ buffer, bytesRead: await method('read')(buffer, ...range) }),
       write: async (buffer: Uint8Array, ...range: unknown[]) => ({ buffer, bytesWritten: await method('write')(buffer, ...range) }),
       close: () => this.#later(() => this.#close(fd)),
-    }
+    })
   }
 
   #call(name: string, args: readonly unknown[]): unknown {

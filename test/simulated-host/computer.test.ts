@@ -4,14 +4,14 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Computer } from '../../src/simulated-host/computer.ts'
 
 /** Returns a computer whose only program is `program`. Its real clock advances by a millisecond at each reading. */
-function computerWith(program = () => {}) {
+function computerWith(program = () => {}, residentBytes = () => 0) {
   let realMs = 0
   const platform = {
     ...{ Emitter: EventEmitter, buffer: (content) => Buffer.from(content), fs, process: {}, writeOutput: () => {} },
-    ...{ nextTask: setImmediate, sleep: (ms, run) => setTimeout(run, ms), realNowMs: () => realMs++, residentBytes: () => 0 },
+    ...{ nextTask: setImmediate, sleep: (ms, run) => setTimeout(run, ms), realNowMs: () => realMs++, residentBytes },
   }
   const findProgram = () => () => program(computer.globals)
-  const computer = new Computer({ seed: 1, pace: 'fast', platform, findProgram, computeLimitMs: 100 })
+  const computer = new Computer({ seed: 1, pace: 'fast', platform, findProgram, computeLimitMs: 1_000 })
   onTestFinished(() => computer.stop())
   return { computer, ...computer.globals, wait: computer.modules['timers/promises'].setTimeout }
 }
@@ -81,4 +81,19 @@ test('a member that is not imitated stops the computer, even if its caller catch
     } catch {}
   })
   await expect(run).rejects.toMatchObject({ code: 'not-imitated', message: expect.stringContaining('node:net.connect') })
+})
+
+test('a method of an open file that is not imitated is named', async () => {
+  const { computer } = computerWith()
+  const run = computer.run(async () => (await computer.modules['fs/promises'].open(import.meta.filename)).readLines())
+  await expect(run).rejects.toMatchObject({ code: 'not-imitated', message: expect.stringContaining('FileHandle.readLines') })
+})
+
+test('a computation whose memory grows stops the computer before its time is over', async () => {
+  let bytes = 0
+  const { computer, performance } = computerWith(undefined, () => bytes)
+  const run = computer.run(async () => {
+    for (; ; bytes += 1e7) performance.now()
+  })
+  await expect(run).rejects.toMatchObject({ code: 'compute-limit', message: expect.stringContaining('memory') })
 })
