@@ -9,6 +9,7 @@ import { execa } from 'execa'
 import { deepFiles, parseSlice, rotatingSlice, sliceOf } from './slices.mjs'
 
 const LABS = [process.execPath, 'bin/splitbrain.js', 'run', 'labs']
+const REAL_PROGRAMS = ['etcd', 'maelstrom', 'mongodb', 'nats', 'postgres', 'redis', 'redis-cluster']
 const UNIT_PROJECTS = ['--project=unit', '--project=mocked']
 const DEEP = { SPLITBRAIN_DEEP: '1' }
 /** The parts that take new seeds each time. Neither `npm test` nor a slice runs them. */
@@ -71,14 +72,14 @@ function vitest(name, args, env) {
 }
 
 /** A lab is skipped as a whole if its server is not installed. */
-function isSkipAllowed(file) {
+function isSkipAllowed({ file }) {
   const { SPLITBRAIN_REQUIRE_SERVERS, SPLITBRAIN_WITHOUT_MONGODB } = process.env
   return SPLITBRAIN_REQUIRE_SERVERS !== '1' || (SPLITBRAIN_WITHOUT_MONGODB === '1' && file.startsWith('labs/mongodb/'))
 }
 
 function readLabs({ suites }, maySkip = isSkipAllowed) {
-  const failures = suites.flatMap(({ file, status, cases }) => {
-    if (status === 'skipped') return maySkip(file) ? [] : [`${file} was skipped, which SPLITBRAIN_REQUIRE_SERVERS=1 forbids`]
+  const failures = suites.flatMap(({ file, mode, status, skipped, cases }) => {
+    if (status === 'skipped') return maySkip({ file, mode }) ? [] : [`${file} must run here, but was skipped: ${skipped}`]
     const failed = cases.filter((each) => each.status !== 'passed').map(({ line, heading }) => `${file}:${line} ${heading}`)
     const outdated = cases.flatMap(({ commands }) => commands).filter(({ earlierWording }) => earlierWording)
     failed.push(...outdated.map(({ line }) => `${file}:${line} quotes earlier wording`))
@@ -93,10 +94,10 @@ function labs(name, ...args) {
   return step(name, [...LABS, ...args, '--strict', '--jobs', '2', '--json'], { read: readLabs, env: { SPLITBRAIN_REQUIRE_SERVERS: '0' } })
 }
 
-/** Only the labs of real programs are skipped here. They run in the part `labs`. */
+/** Only the labs of real programs may be skipped here. They run in the part `labs`. */
 function simulatedLabs() {
   return step('simulated', [...LABS, '--simulated', '--strict', '--jobs', '2', '--json'], {
-    read: (result) => readLabs(result, () => true),
+    read: (result) => readLabs(result, ({ mode }) => REAL_PROGRAMS.includes(mode)),
   })
 }
 

@@ -95,7 +95,7 @@ test.each([
 test.each([
   ['30 s', "const text = 'x'.repeat(1e6)\nwhile (op.f === 'put') JSON.stringify(text)"],
   ['2 GB', "const all = []\nwhile (op.f === 'put') all.push(new Uint8Array(200_000).fill(1))"],
-])('a computation that takes over %s leaves no verdict', { tags: ['deep'], timeout: 120_000 }, async (limit, loop) => {
+])('a computation that takes over %s leaves no verdict', { tags: 'deep', timeout: 120_000 }, async (limit, loop) => {
   const protocol = readFileSync(join(ROOT, 'examples/register.ts'), 'utf8').replace('me.reply(', `${loop}\nme.reply(`)
   const { code, suites } = await run(folderWith({ 'a.ts': protocol, 'a.md': lab('mode: ./a.ts', '> put a 1') }), 'a.md', '--simulated')
   expect(code).toBe(4)
