@@ -47,6 +47,12 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     earlyClaim: { fault: 'isolate leader', claim: 'leader = $leader' },
   },
   'the header shows a verdict that only the table asked for': { mode: 'dynamo', steps: ['put a 1 as=c1', 'put a 2 as=c2'] },
+  'SWIM keeps a peer up behind a cut link': {
+    mode: 'dynamo',
+    nodes: 4,
+    settings: { r: '1', w: '3', quorum: 'strict', detector: 'swim' },
+    lastingFaults: ['cut n2 | n4'],
+  },
   'slow disks do not hinder the reads of a large quorum': {
     mode: 'dynamo',
     settings: { r: '3', w: '1' },

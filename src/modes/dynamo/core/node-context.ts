@@ -171,6 +171,8 @@ export interface PeerFailureDetector {
   /** Marks the peer as alive. Only replies count: a request from a peer does not prove that the peer can hear this node. */
   recordReply(peer: EndpointId): void
   readonly down: readonly EndpointId[]
+  /** The peers that do not answer this node, but count as up because other nodes hear them. */
+  readonly indirect: readonly EndpointId[]
   readonly allUp: boolean
 }
 

@@ -30,6 +30,8 @@ interface PeerState {
   /** Whether a check is scheduled. There is one timer per peer, however many requests are pending. */
   hasTimer: boolean
   down: boolean
+  /** Whether the peer counts as up only because other nodes hear it. */
+  isIndirect: boolean
   /** Number of replies from the peer so far. If it grows during an indirect (SWIM) probe, the probe's result is ignored. */
   replyCount: number
   flaps: number
@@ -53,6 +55,10 @@ export class LocalFailureDetector implements PeerFailureDetector {
     return [...this.#peers].filter(([, state]) => state.down).map(([peer]) => peer)
   }
 
+  get indirect(): readonly EndpointId[] {
+    return [...this.#peers].filter(([, state]) => state.isIndirect && !state.down).map(([peer]) => peer)
+  }
+
   get allUp(): boolean {
     return this.#downCount === 0
   }
@@ -74,6 +80,7 @@ export class LocalFailureDetector implements PeerFailureDetector {
     if (state === undefined) return
     state.waitingSinceUs = null
     state.replyCount++
+    state.isIndirect = false
     this.#markUp(peer, state, 'it answered')
   }
 
@@ -85,7 +92,15 @@ export class LocalFailureDetector implements PeerFailureDetector {
   #stateOf(peer: EndpointId): PeerState {
     const existing = this.#peers.get(peer)
     if (existing !== undefined) return existing
-    const state: PeerState = { waitingSinceUs: null, hasTimer: false, down: false, replyCount: 0, flaps: 0, flapsSinceUs: 0 }
+    const state: PeerState = {
+      waitingSinceUs: null,
+      hasTimer: false,
+      down: false,
+      isIndirect: false,
+      replyCount: 0,
+      flaps: 0,
+      flapsSinceUs: 0,
+    }
     this.#peers.set(peer, state)
     return state
   }
@@ -128,9 +143,17 @@ export class LocalFailureDetector implements PeerFailureDetector {
     const { replyCount } = state
     this.#probeIndirectly(peer, (asked, isAlive) => {
       if (state.replyCount !== replyCount) return
-      if (isAlive) this.#ctx.count('indirect-acks')
-      else this.#markDown(peer, state, asked === 0 ? 'no answer, and nobody to ask' : `no answer, nor to ${asked} others`)
+      if (isAlive) {
+        this.#ctx.count('indirect-acks')
+        this.#markIndirect(peer, state)
+      } else this.#markDown(peer, state, asked === 0 ? 'no answer, and nobody to ask' : `no answer, nor to ${asked} others`)
     })
+  }
+
+  /** Keeps pinging the peer, so that the mark goes as soon as the link works again. */
+  #markIndirect(peer: EndpointId, state: PeerState): void {
+    state.isIndirect = true
+    this.recordRequest(peer)
   }
 
   #markDown(peer: EndpointId, state: PeerState, why: string): void {
@@ -182,7 +205,9 @@ export class LocalFailureDetector implements PeerFailureDetector {
       ctx.call(peer, { type: 'ping' }, ctx.options.detectorUs, (pong) => {
         if (pong !== null || ctx.options.detector === 'local') return
         this.#probeIndirectly(peer, (_asked, isAlive) => {
-          if (isAlive) this.#markUp(peer, state, 'others hear it')
+          if (!isAlive || !state.down) return
+          this.#markUp(peer, state, 'others hear it')
+          this.#markIndirect(peer, state)
         })
       })
       this.#scheduleRecoveryPing(peer, state)

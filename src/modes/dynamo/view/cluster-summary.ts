@@ -120,16 +120,20 @@ function refillingNodesOf(statuses: readonly DynamoStatus[]): readonly EndpointI
 function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly DynamoStatus[], settings: Settings): StatusFact {
   const stopped = nodes.filter(({ state }) => state !== 'live').map(({ id }) => id)
   // Check each distinct view only once, since most nodes have the same ring and consider the same peers down.
-  const distinctViews = new Map(statuses.map((status) => [`${status.mapDigest} ${[...status.down].sort().join()}`, status]))
+  const distinctViews = new Map(statuses.map((status) => [`${status.mapDigest} ${unreachedBy(status).sort().join()}`, status]))
   let [minReached, all] = [Number.POSITIVE_INFINITY, 0]
-  for (const { history, down } of distinctViews.values()) {
-    const unavailable = new Set([...down, ...stopped])
-    for (const { replicas } of cachedRingViewOf(history, settings).groups) {
+  for (const status of distinctViews.values()) {
+    const unavailable = new Set([...unreachedBy(status), ...stopped])
+    for (const { replicas } of cachedRingViewOf(status.history, settings).groups) {
       const reached = replicas.filter((replica) => !unavailable.has(replica)).length
       if (reached < minReached) [minReached, all] = [reached, replicas.length]
     }
   }
   return { name: 'worst', value: `key range ${minReached}/${all} replicas`, ...(minReached < all ? { warn: true } : {}) }
+}
+
+function unreachedBy({ down, indirect = [], members }: DynamoStatus): EndpointId[] {
+  return [...down, ...indirect].filter((peer) => members.includes(peer))
 }
 
 function suspectedMembersOf(statuses: readonly DynamoStatus[]): readonly EndpointId[] {
@@ -172,6 +176,10 @@ function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly Endp
       kind: 'degraded',
       why: `${hasFallback ? 'fallback nodes' : 'no fallback node'} for ${describeDownNodes(statuses, unavailable)}${also}`,
     }
+  }
+  for (const status of statuses) {
+    const peers = unreachedBy(status)
+    if (peers.length > 0) return { kind: 'degraded', why: `${status.id} cannot reach ${abbreviateIds(peers)}, but others can` }
   }
   if (uncounted.length > 0) return { kind: 'degraded', why: `${counting} do not count ${abbreviateIds(uncounted)} yet: still syncing` }
   const waiting = new Map<EndpointId, number>()

@@ -70,6 +70,7 @@ function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoSt
     partitions: copies.partitions().length,
     hints: hintCounts(kernel),
     down: detector.down,
+    ...(kernel.options.detector === 'swim' && { indirect: detector.indirect }),
     incoming: transfers.incoming,
     uncounted: transfers.uncounted,
     outgoing: transfers.outgoing,

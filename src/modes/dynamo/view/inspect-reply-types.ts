@@ -27,6 +27,8 @@ export interface DynamoStatus {
   /** Number of pending hints by intended replica. Replicas without hints are omitted. */
   readonly hints: Readonly<Record<EndpointId, number>>
   readonly down: readonly EndpointId[]
+  /** The peers that only other nodes reach. Present with `detector=swim`. */
+  readonly indirect?: readonly EndpointId[]
   /** Number of partitions that the node replicates but has not fully received. */
   readonly incoming: number
   /** Number of partitions for which the node does not yet count towards a quorum. Absent in runs recorded by older program versions. */

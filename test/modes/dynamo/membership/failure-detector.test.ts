@@ -197,6 +197,14 @@ describe('indirect probes (SWIM)', () => {
     for (const id of ['n3', 'n4', 'n5']) expect(local.status(id).down).toEqual([])
   })
 
+  it('a peer that only others reach is reported, until the link works again', () => {
+    const swim = cutPair('swim')
+    expect(swim.status('n1').indirect).toEqual(['n2'])
+    swim.heal()
+    swim.wait(1_000)
+    expect(swim.status('n1').indirect).toEqual([])
+  })
+
   it('a dead peer is still detected, and marked up again when it returns', () => {
     const cluster = new DynamoCluster({ settings: { ...QUIET, detector: 'swim' } })
     cluster.kill('n2')
