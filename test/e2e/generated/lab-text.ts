@@ -42,15 +42,22 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   if (mode === 'raft') mustSucceed('lock door for=1s')
   for (const command of plan.steps.flatMap((step) => step.split('\n'))) attempt(command)
   recover()
+  // The badge speaks of all members, so a node that may have joined must be one of those that are asked.
+  const joins = plan.steps.some((step) => step.startsWith('join'))
+  const members = nodeIds(joins ? nodes + 1 : nodes)
+  if (joins) {
+    attempt(`join ${members.at(-1)}`)
+    mustSucceed('expect healthy')
+  }
 
   // A full or failing disk halts its node only at a write, so the cluster has not settled before each node has had one.
-  const writes = nodeIds(nodes).map((id, index) => `put w${index} 1 via=${id} as=c${index + 3} timeout=500ms &`)
+  const writes = members.map((id, index) => `put w${index} 1 via=${id} as=c${index + 3} timeout=500ms &`)
   for (const command of [...plan.lastingFaults, ...writes, 'await all', SETTLE]) attempt(command)
   // A slow disk delays that halt by its sync.
   if (plan.lastingFaults.some((fault) => fault.endsWith('slow=4s'))) attempt(SETTLE)
   const opposites = plan.subjects.map((x) => [attempt(`expect ${x} within 50ms`), attempt(`expect not ${x} within 50ms`)] as const)
   const status = mustSucceed('status')
-  const vias = nodeIds(nodes).flatMap((id) => Array<string>(KEYS_PER_NODE[mode]).fill(id))
+  const vias = members.flatMap((id) => Array<string>(KEYS_PER_NODE[mode]).fill(id))
   let client = FIRST_VIA_CLIENT
   const gets = vias.map((id, index) => attempt(`get v${index} via=${id} as=c${client++} &`))
   const puts = vias.map((id, index) => attempt(`put v${index} 1 via=${id} as=c${client++} &`))
