@@ -8,6 +8,7 @@ import { whyNotSimulated } from '../protocol/machine-mode.ts'
 import { Computer } from '../simulated-host/computer.ts'
 import type { Pace } from '../simulated-host/loop-runner.ts'
 import type { Platform } from '../simulated-host/platform.ts'
+import { claimedRejections } from '../util/io/claimed-rejections.ts'
 import { residentBytes } from '../util/io/procfs.ts'
 import { ChunkInstances } from './chunk-instances.ts'
 import { moduleOn } from './node-modules.ts'
@@ -52,9 +53,9 @@ const platform: Platform = {
 
 const running = new Set<Computer>()
 
-function onUnhandledRejection(reason: unknown): void {
-  if ([...running].some((computer) => computer.claimRejection(reason))) return
-  if (process.listenerCount('unhandledRejection') === 1) throw reason
+function onUnhandledRejection(reason: unknown, promise: Promise<unknown>): void {
+  if ([...running].some((computer) => computer.claimRejection(reason))) claimedRejections.add(promise)
+  else if (process.listenerCount('unhandledRejection') === 1) throw reason
 }
 
 /** A missing function would throw a TypeError, which a node would report as a fault of its protocol. */
@@ -75,7 +76,8 @@ export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab 
   const guestProcess = computer.globals.process as NodeJS.Process
   refuseOtherFunctions(guestProcess, computer)
   const chunks: ChunkInstances = new ChunkInstances(computer, (path) => moduleOn(computer, path))
-  if (!process.listeners('unhandledRejection').includes(onUnhandledRejection)) process.on('unhandledRejection', onUnhandledRejection)
+  if (!process.listeners('unhandledRejection').includes(onUnhandledRejection))
+    process.prependListener('unhandledRejection', onUnhandledRejection)
   running.add(computer)
   const folders: string[] = []
   const guest = chunks.run('chunk-guest.cjs') as Guest

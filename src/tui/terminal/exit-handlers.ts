@@ -1,4 +1,5 @@
 import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
+import { claimedRejections } from '../../util/io/claimed-rejections.ts'
 import type { ScreenHost } from '../render/screen-host.ts'
 import type { TtyTerminal } from './terminal.ts'
 
@@ -16,7 +17,7 @@ export async function withExitHandlers<T>(
     SIGTERM: () => screen.leave(SIGNAL_EXIT_CODES.SIGTERM),
     exit: () => terminal.stop(),
     uncaughtException: fail,
-    unhandledRejection: fail,
+    unhandledRejection: (reason: unknown, promise: Promise<unknown>) => claimedRejections.has(promise) || fail(reason),
   })
   for (const [event, handler] of handlers) process.on(event, handler)
   try {
