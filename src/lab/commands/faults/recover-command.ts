@@ -151,8 +151,9 @@ async function undoFaults(run: Run, { disks, liars }: ActiveFaults): Promise<voi
   run.plan.clearLinks()
   run.plan.clearHolds()
   await run.applyNetwork(faultRecord('recover'))
-  // Wait for each node with a disk fault to answer or exit, since it may be halting on a disk error right now.
-  await Promise.all(disks.map((id) => run.cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
+  // Wait for each node that has had a disk fault to answer or exit, since it may be halting on a disk error right now.
+  const mayHalt = processesOf(run).filter((id) => disks.includes(id) || run.damaged.has(id))
+  await Promise.all(mayHalt.map((id) => run.cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
 }
 
 /** Restarts the dead nodes. Returns the error of each that could not start, for example because its disk is corrupt. */
