@@ -8,7 +8,8 @@ import { LoadScheduler, type LoadSchedulerOptions } from './scheduler.ts'
 import { TransactionLoad } from './transaction-load.ts'
 
 const PACE_MS = 2
-const REPORT_MS = 200
+/** This divides the 500 ms of a throughput sample. Otherwise a steady load would seem to alternate between two rates. */
+const REPORT_MS = 100
 /** How long in-flight operations may still complete after the load stops. */
 const DRAIN_MS = 500
 /**
