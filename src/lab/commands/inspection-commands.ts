@@ -10,6 +10,7 @@ import { compareIds, PROBE } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import { type DisplayLabels, leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { ClusterSummary } from '../../protocol/mode.ts'
+import { VIRTUAL_TIME_NOTE } from '../../report/formats/simulation-phrases.ts'
 import { showValue } from '../../util/quoted-text.ts'
 import { isObject } from '../../util/schema.ts'
 import { type TextTableRow, tableLines } from '../../util/text-table.ts'
@@ -215,7 +216,8 @@ async function metrics({ run }: CommandScope): Promise<string[]> {
   const network = `shim: unknown senders ${strangers}, kernel drops ${kernelDrops ?? 'not reported'}, longest stall ${stallMs.toFixed(0)} ms`
   const hasUdpRelay = (run.mode.driver ?? 'machine') === 'machine'
   const links = [...linkCounters(report)].map(([name, count]): TextTableRow => ({ metric: name, all: count }))
-  return [...tableLines(rows, ['metric', ...run.cluster.ids]), ...tableLines(links, ['metric', 'all']), ...(hasUdpRelay ? [network] : [])]
+  const notes = [...(hasUdpRelay ? [network] : []), ...(labComputer().simulation() === null ? [] : [VIRTUAL_TIME_NOTE])]
+  return [...tableLines(rows, ['metric', ...run.cluster.ids]), ...tableLines(links, ['metric', 'all']), ...notes]
 }
 
 /** The explanation of an anomaly is wrapped to fit a terminal of 80 columns, with the indent that the screen adds. */

@@ -11,7 +11,7 @@ import { fitRow, justifyRow, type Style, type StyledRow, span, type Tone } from 
 import type { TopologyScene } from './topology/partition-side-labels.ts'
 import { topologyHint, topologyRows } from './topology/topology-diagram.ts'
 
-type SidebarScene = Pick<Scene, 'throughput' | 'faults'> & VerdictScene
+type SidebarScene = Pick<Scene, 'throughput' | 'faults' | 'timing'> & VerdictScene
 
 /** The charts are hidden until this many throughput samples contain at least one operation. */
 const MIN_CHART_SAMPLES = 4
@@ -50,18 +50,16 @@ function truncateSection(section: readonly StyledRow[], rows: number): readonly 
   return hidden < 2 ? section : [...section.slice(0, rows - 1), [span(`  and ${hidden} more`, 'dim')]]
 }
 
-function chartRows({ throughput }: SidebarScene, columns: number, height: number, style: Style): readonly StyledRow[] {
+function chartRows({ throughput, timing }: SidebarScene, columns: number, height: number, style: Style): readonly StyledRow[] {
   const newest = throughput.at(-1)
   const rates = throughput.map(opsPerSecond)
   const p99s = throughput.map(({ p99Ms }) => p99Ms)
   const cells = columns
   const head = (name: string, now: string, values: readonly SparkValue[], unit: string): StyledRow => {
     const max = peakValue(values.slice(-cells * 2))
-    return justifyRow(
-      [span(name, 'bold'), span(` ${now}`, 'accent')],
-      max > 0 ? [span(`highest ${unit === 'ms' ? `${formatLatencyMs(max)} ms` : max}`, 'dim')] : [],
-      columns,
-    )
+    const peak = max > 0 ? [span(`highest ${unit === 'ms' ? `${formatLatencyMs(max)} ms` : max}`, 'dim')] : []
+    // A peak on a simulated computer would read like the capacity of a real one.
+    return justifyRow([span(name, 'bold'), span(` ${now}`, 'accent')], timing === undefined ? peak : [span('virtual', 'dim')], columns)
   }
   const chart = (values: readonly SparkValue[], tone: Tone): readonly StyledRow[] =>
     sparkRows(values, cells, height, style).map((text) => [span(text, tone)])

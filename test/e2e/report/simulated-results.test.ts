@@ -87,6 +87,7 @@ describe('run --simulated --report', () => {
   test('the metrics have neither memory nor processor time', () => {
     const metrics = result.cases[0]?.commands.at(-1)?.actual
     expect(metrics).toContain('log-bytes')
+    expect(metrics).toContain('virtual')
     expect(metrics).not.toMatch(/rss-bytes|cpu-us/)
   })
 

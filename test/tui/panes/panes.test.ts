@@ -364,6 +364,7 @@ describe('the sidebar', () => {
     expect(rows).toContain('✓ at most one leader in each term')
     expect(rows).toContain('✗ log matching')
     expect(rows.length).toBeLessThanOrEqual(24)
+    expect(at({ ...busy, throughput, timing: 1 }).join()).not.toContain('highest')
     // A single command is too little activity for the throughput chart to appear.
     expect(at(busy).join()).not.toContain('throughput')
   })
