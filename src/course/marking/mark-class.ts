@@ -48,15 +48,22 @@ export async function markClass<Submission extends { readonly work: string }>(
   })
   const results = submissions.flatMap((submission) => marked.get(submission) ?? [])
   // A platform shows its output to the student, who must not see a hidden check.
-  const keyWarnings = single === undefined ? [...new Set(results.flatMap((result) => result.keyWarnings ?? []))] : []
+  const keyWarnings = single === undefined ? keyWarningsOf(results) : []
   return {
     rows: results.flatMap(({ rows }) => rows),
     students: submissions.length,
     alreadyMarked: inSlice.length - submissions.length,
-    warnings: [...warnings, ...keyWarnings.map((text) => `in the answer key, ${text}`)],
+    warnings: [...warnings, ...keyWarnings],
     code: signal.aborted ? exit.interrupted : combineExitCodes(results.map(exitCodeOf)),
     ms: performance.now() - startedMs,
   }
+}
+
+/** A check may give away its points only after a certain solution, so each warning names the first student whose run showed it. */
+function keyWarningsOf(results: readonly StudentMarked[]): string[] {
+  const texts = new Set(results.flatMap(({ keyWarnings = [] }) => keyWarnings))
+  const studentOf = (text: string): string | undefined => results.find(({ keyWarnings }) => keyWarnings?.includes(text))?.student
+  return [...texts].map((text) => `in the answer key, ${text} (seen in the run of ${studentOf(text)})`)
 }
 
 function exitCodeOf({ rows, hasUnsavedRun }: StudentMarked): number {

@@ -158,6 +158,20 @@ test('a simulated session writes its report, refuses real servers, and goes on',
   expect(out).toContain('run s.md --simulated --timing 7')
 })
 
+test('a check of the key that gives its points to a wrong solution is reported, with that student', async () => {
+  const paper = (solution) =>
+    `${lab('mode: raft\nnodes: 3\nchecks: none\nsimulated: true', '> let old = leader')}\`\`\`lab todo a\n${solution}\n\`\`\`\n\`\`\`lab check a points=2\n> expect leader != $old within 5s\n\`\`\`\n`
+  const folder = folderWith({
+    'key.md': paper('> kill leader'),
+    'class/ada.md': paper('> kill leader'),
+    'class/bob.md': paper('> kill all'),
+  })
+  const { out, err } = await runBuilt(['mark', 'class', '--key', 'key.md'], '', folder)
+  expect((out + err).split('\n').filter((line) => line.includes('$old') && line.includes('warning'))).toEqual([
+    expect.stringContaining('bob'),
+  ])
+})
+
 test('marking a class twice gives the same table', async () => {
   const paper = (solution) =>
     `---\nmode: raft\nnodes: 3\nchecks: none\nsimulated: true\n---\n# Key\n\`\`\`lab todo stop\n${solution}\n\`\`\`\n\`\`\`lab check stop points=2\n> expect unhealthy within 5s\n\`\`\`\n`
