@@ -166,7 +166,7 @@ test('a check of the key that gives its points to a wrong solution is reported, 
     'class/ada.md': paper('> kill leader'),
     'class/bob.md': paper('> kill all'),
   })
-  const { out, err } = await runBuilt(['mark', 'class', '--key', 'key.md'], '', folder)
+  const { out, err } = await runBuilt(['mark', 'class', '--key', 'key.md', '--csv', 'marks.csv'], '', folder)
   expect((out + err).split('\n').filter((line) => line.includes('$old') && line.includes('warning'))).toEqual([
     expect.stringContaining('bob'),
   ])

@@ -10,7 +10,7 @@ test.skipIf(pty === null)('the screen outlives a reset, which ends simulated pro
   onTestFinished(() => session.end())
   await session.sees(/healthy/)
   session.type('reset nodes=3\r')
-  await session.sees(/3\/3/)
+  await session.sees(/all 3 nodes/)
   session.type('quit\r')
   await session.sees(/left \d+/)
   expect(session.text()).toContain('left 0')
