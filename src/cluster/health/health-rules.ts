@@ -1,13 +1,15 @@
 /** Pure rules that derive the cluster's health from probe results and active faults. */
+
 import type { LinkRules } from '../../network/types.ts'
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, HealthConcern, HealthState, Mode, NodeView, PredictedHealth, Settings } from '../../protocol/mode.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import type { DiskFault } from '../../runtime/process/ipc-messages.ts'
 
 /** How long a probe reply counts as recent. It is longer than an election, so that a leader change is not an outage. */
-const ANSWER_WINDOW_MS = 2_000
+export const ANSWER_WINDOW_MS = 2_000
 /** If the faults explain it, this much silence of all nodes is an outage. The health timeline omits only shorter states. */
 const EXPECTED_OUTAGE_MS = 1_000
 /** Minimum interval between probes. Each costs about a dozen datagrams, which can overload many nodes on few cores. */
@@ -51,13 +53,15 @@ export function classifyHealth(view: ProbeView): ObservedHealth {
   const { nowMs, members, helpers, down = [], answeredMs, unproven = [], concern, previous } = view
   if (members.every((id) => down.includes(id))) return { state: 'unhealthy', why: 'no node is up' }
   const windowMs = answerWindowMs(members.length)
-  const isSilent = (id: EndpointId): boolean => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs
-  const silent = members.filter(isSilent)
+  const silenceMs = (id: EndpointId): number => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY)
+  const silent = members.filter((id) => silenceMs(id) > windowMs)
   if (answeredMs.size === 0) return { state: 'unhealthy', why: 'no answer through any node yet' }
   if (silent.length === members.length) return { state: 'unhealthy', why: `no answer through any node in ${Math.round(windowMs / 1000)} s` }
-  if (view.expectsOutage === true && members.every((id) => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > EXPECTED_OUTAGE_MS))
+  if (view.expectsOutage === true && members.every((id) => silenceMs(id) > EXPECTED_OUTAGE_MS))
     return { state: 'unhealthy', why: `no answer through any node in ${EXPECTED_OUTAGE_MS / 1000} s` }
-  const unreachable = helpers.filter(({ id, up }) => !up || isSilent(id))
+  // A proxy tries the nodes in turn. It can lose several probes to silent ones, and still answer a client within its longer timeout.
+  const proxyWindowMs = windowMs + (silent.length > 1 ? DEFAULT_OPERATION_TIMEOUT_MS : 0)
+  const unreachable = helpers.filter(({ id, up }) => !up || silenceMs(id) > proxyWindowMs)
   const [first] = unreachable
   if (first !== undefined) {
     const why = `${first.id} ${first.up ? 'does not answer' : 'is down'}`

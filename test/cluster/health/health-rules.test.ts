@@ -46,6 +46,19 @@ describe('observed health', () => {
     })
   })
 
+  test('a proxy gets more time while it has to try several silent nodes', () => {
+    const view = { nowMs: 10_000, members, helpers: [{ id: 'b0', up: true }], concern: { kind: 'none' }, previous: 'degraded' } as const
+    const stateAt = (ageMs) =>
+      classifyHealth({
+        ...view,
+        answeredMs: new Map([
+          ['n1', 10_000],
+          ['b0', 10_000 - ageMs],
+        ]),
+      }).state
+    expect([5_000, 5_001].map(stateAt)).toEqual(['degraded', 'unhealthy'])
+  })
+
   test('a second of silence is an outage only if the faults explain it', () => {
     const answeredMs = new Map(members.map((id) => [id, 10_000]))
     const view = { nowMs: 11_100, helpers: [], members, answeredMs, concern: { kind: 'none' }, previous: 'healthy' } as const

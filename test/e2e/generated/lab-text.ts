@@ -10,6 +10,8 @@ export interface GeneratedLab {
     readonly status: number
     readonly puts: readonly number[]
     readonly gets: readonly number[]
+    /** Gets without `via=`, if there is a load balancer. It sends them to each node in turn. */
+    readonly balanced: readonly number[]
     /** The lines of `expect X` and `expect not X`. */
     readonly opposites: readonly (readonly [number, number])[]
     /** The early claim, and the same claim after the fault has had its effect. */
@@ -61,6 +63,7 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   let client = FIRST_VIA_CLIENT
   const gets = vias.map((id, index) => attempt(`get v${index} via=${id} as=c${client++} &`))
   const puts = vias.map((id, index) => attempt(`put v${index} 1 via=${id} as=c${client++} &`))
+  const balanced = settings.coordination === 'server' ? members.map(() => attempt(`get v0 as=c${client++} &`)) : []
   attempt('await all')
   recover()
 
@@ -75,5 +78,5 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
     recover()
   }
   if (plan.isSaved) mustSucceed(`save saved/${name}.md`)
-  return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { status, puts, gets, opposites, claims } }
+  return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { status, puts, gets, balanced, opposites, claims } }
 }

@@ -1,5 +1,7 @@
 /** What must hold for every generated lab. Each property returns a description of each of its violations. */
+
 import { isDeepStrictEqual } from 'node:util'
+import { ANSWER_WINDOW_MS } from '../../../src/cluster/health/health-rules.ts'
 import { summariseVerdicts } from '../../../src/events/history-verdicts.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../../src/protocol/time.ts'
 import type { CommandResult } from '../../../src/report/result.ts'
@@ -55,7 +57,7 @@ function badge(run: LabRun): string[] {
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
     degraded: gets + puts > 0 && (!servesAll || lacksCopies(status)),
-    unhealthy: gets === 0 || puts === 0,
+    unhealthy: gets === 0 || puts === 0 || lines.balanced.some((line) => (commandAt(run, line)?.ms ?? 0) > ANSWER_WINDOW_MS),
   }
   if (agrees[state] === true) return []
   return [`${gets} gets and ${puts} puts of ${lines.gets.length} each succeeded after ${describe(status)}`]
