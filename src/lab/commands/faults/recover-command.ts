@@ -145,6 +145,8 @@ async function undoFaults(run: Run, { disks, liars }: ActiveFaults): Promise<voi
   for (const id of liars) run.setLie(id, null)
   run.cluster.setClock(processesOf(run), NO_CLOCK_FAULT)
   run.cluster.setDisk(processesOf(run), NO_DISK_FAULT)
+  // A fault that has begun may still wait for its node, as a `kill` behind a `restart` does.
+  await run.turns.runExclusive(processesOf(run), async () => {})
   await run.cluster.wake(inState(run, 'asleep'))
   run.undoStack.clear()
   run.plan.heal()
