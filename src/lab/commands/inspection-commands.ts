@@ -66,6 +66,8 @@ export async function executeInspection(scope: CommandScope, command: Inspection
 
 async function status({ run }: CommandScope): Promise<string[]> {
   await run.refresh()
+  // The reason of the health and the facts below it must come from the same statuses.
+  run.health.evaluate()
   const { observed, predicted } = run.health
   const faults = run.faults()
   const failed = run.views().filter((view) => view.state !== 'live').length
