@@ -23,7 +23,7 @@ import { dynamoLiveChecks } from './view/live-convergence-checks.ts'
 import { DynamoLiveInvariants } from './view/live-invariants.ts'
 import { dynamoCounters } from './view/metrics.ts'
 import { fetchAllKeys } from './view/node-queries.ts'
-import { placementOf } from './view/ring-from-statuses.ts'
+import { joinedNodesOf, placementOf } from './view/ring-from-statuses.ts'
 import { readableDynamoMessage } from './view/shown-state.ts'
 import { dynamoStatusRow, ringPictureOf } from './view/status-row.ts'
 
@@ -75,7 +75,13 @@ export const dynamo: MachineMode = {
     helpers: (given) => (parseDynamoOptions(given).coordination === 'server' ? [LOAD_BALANCER_ID] : []),
     replicasOf: placementOf,
   },
-  membership: { leaveProgress: (status) => asDynamoStatus(status)?.departure ?? null },
+  membership: {
+    leaveProgress: (status) => asDynamoStatus(status)?.departure ?? null,
+    current: (nodes) => {
+      const members = joinedNodesOf(nodes).map(({ id }) => id)
+      return { members, voters: members }
+    },
+  },
   health: {
     refillsAfterDiskLoss: true,
     probeKey: (turn) => `${PROBE_KEY}${turn % PROBE_KEYS}`,

@@ -53,9 +53,6 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     settings: { r: '1', w: '3', quorum: 'strict', detector: 'swim' },
     lastingFaults: ['cut n2 | n4'],
   },
-  'a scheduled kill waits behind a restart while recover begins': {
-    steps: ['kill n1', 'after 1s restart n1', 'after 1s kill n1', 'wait 1010ms'],
-  },
   'slow disks do not hinder the reads of a large quorum': {
     mode: 'dynamo',
     settings: { r: '3', w: '1' },

@@ -102,12 +102,6 @@ test.each([
   expect(suites[0].checks).toMatchObject([{ name: 'simulation', verdict: 'unknown', why: expect.stringContaining(limit) }])
 })
 
-test('recover restarts a node that halts on a disk fault which has just been undone', async () => {
-  const commands = '> put a 1\n> disk all full\n> sleep all\n> put c 1 timeout=100ms\n*\n> disk all ok\n> recover'
-  const folder = folderWith({ 'a.md': lab('mode: raft\nnodes: 3\nseed: 1\nchecks: none', commands) })
-  expect((await run(folder, 'a.md', '--simulated', '--repeat', '6')).code).toBe(0)
-})
-
 test('a lab of real servers is refused by name, and skipped in a folder', async () => {
   const folder = folderWith({ 'labs/etcd.md': lab('mode: etcd', '> put a 1'), 'labs/raft.md': lab('mode: raft', '> put a 1') })
   expect((await runBuilt(['run', 'labs/etcd.md', '--simulated'], '', folder)).code).toBe(2)

@@ -43,22 +43,23 @@ async function join(
 ): Promise<CommandOutcome> {
   const { run } = scope
   const node = resolveJoiningNode(scope, named)
-  // A node that is still handing off its data after `leave` has a running process. Rejoin that process instead of starting another.
-  const isDraining = run.leaving.isDraining(node)
+  // A process already runs if the node is still handing off its data after `leave`, or if an earlier join has not taken effect.
+  const isOutside = run.cluster.ids.includes(node) && run.mode.membership?.current?.(run.views())?.members.includes(node) === false
+  const hasProcess = isOutside || run.leaving.isDraining(node)
   const first = await run.turns.runExclusive([node], async () => {
-    if (!isDraining) refuseExistingNode(scope, node)
-    refuseInvalidClusterSize(scope, run.cluster.ids.length + (isDraining ? 0 : 1), `${node} cannot join`)
+    if (!hasProcess) refuseExistingNode(scope, node)
+    refuseInvalidClusterSize(scope, run.cluster.ids.length + (hasProcess ? 0 : 1), `${node} cannot join`)
     const seedId = seed === null ? findLiveNodeExcept(scope, [node]) : await seedNode(scope, await resolveOneNode(scope, seed, 'seed='))
     if (seedId === null) throw new Refusal('no running node can handle the join request. Restart or wake a node first')
     run.leaving.cancel(node, 'back')
-    if (!isDraining) await addNode(run, node)
+    if (!hasProcess) await addNode(run, node)
     return seedId
   })
   const { result, through } = await joinThrough(scope, node, first, seed === null ? MAX_SEEDS : 1, timeoutMs)
   if (result.outcome === 'ok') return joined(scope, node, `${node} joined through ${through}; undo: leave ${node}`)
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.
   if (result.outcome === 'info') return unconfirmedChange(scope, 'join', node, result)
-  if (!isDraining) await retireUnderLock(run, node)
+  if (!hasProcess) await retireUnderLock(run, node)
   return fail(errorCodeOf(result), errorReasonOf(scope, result))
 }
 

@@ -17,7 +17,7 @@ import {
   type RootsByNode,
 } from './convergence-criteria.ts'
 import { fetchDigests, fetchMerkleRoots, fetchRepairs, type PartitionRoot, type RepairReport } from './node-queries.ts'
-import { liveStatusesOf, type ReportedStatus, ringSeenBy } from './ring-from-statuses.ts'
+import { joinedNodesOf, liveStatusesOf, type ReportedStatus, ringSeenBy } from './ring-from-statuses.ts'
 import { plural, sanitizeForDisplay } from './text-format.ts'
 
 export const dynamoLiveChecks: readonly ModeCheck[] = [
@@ -57,7 +57,7 @@ interface ClusterSnapshot {
 
 /** Runs one convergence check. It looks at the nodes' statuses first, which is cheap, and only then fetches every key's digest. */
 async function runCheck(port: ClusterInspector, check: (cluster: ClusterSnapshot) => Judgement | Promise<Judgement>): Promise<Judgement> {
-  const nodes = await port.refresh()
+  const nodes = joinedNodesOf(await port.refresh())
   const reports = liveStatusesOf(nodes)
   const pending = findPendingWork(nodes, reports)
   if (pending !== null) return failure(pending)

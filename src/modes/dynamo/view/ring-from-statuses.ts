@@ -12,9 +12,16 @@ export interface ReportedStatus {
   readonly status: DynamoStatus
 }
 
-/** Returns the statuses of live nodes. Those of dead or paused nodes are stale and left out. */
+/** Leaves out a process whose join has not taken effect: it knows no ring, and no node has it in its own. */
+export function joinedNodesOf(nodes: readonly NodeView[]): readonly NodeView[] {
+  const isListed = (id: EndpointId): boolean =>
+    nodes.some(({ status, lastStatus }) => asDynamoStatus(status ?? lastStatus)?.members.includes(id))
+  return nodes.filter(({ id, status }) => asDynamoStatus(status)?.history !== '' || isListed(id))
+}
+
+/** Returns the statuses of live nodes that have joined. Those of dead or paused nodes are stale and left out. */
 export function liveStatusesOf(nodes: readonly NodeView[]): readonly ReportedStatus[] {
-  return nodes.flatMap(({ id, state, status }) => {
+  return joinedNodesOf(nodes).flatMap(({ id, state, status }) => {
     const parsed = state === 'live' ? asDynamoStatus(status) : null
     return parsed === null ? [] : [{ id, status: parsed }]
   })
