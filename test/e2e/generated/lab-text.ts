@@ -10,6 +10,8 @@ export interface GeneratedLab {
     readonly status: number
     readonly puts: readonly number[]
     readonly gets: readonly number[]
+    /** For each of a few keys, its gets through every node. */
+    readonly sameKeyGets: readonly (readonly number[])[]
     /** Gets without `via=`, if there is a load balancer. It sends them to each node in turn. */
     readonly balanced: readonly number[]
     /** The lines of `expect X` and `expect not X`. */
@@ -23,6 +25,7 @@ export interface GeneratedLab {
 const SETTLE = 'wait 4s'
 /** Under a fault, Dynamo may serve only some keys through a node. */
 const KEYS_PER_NODE = { raft: 1, dynamo: 4 }
+const SHARED_KEYS = { raft: [], dynamo: ['s1', 's2'] }
 const FIRST_VIA_CLIENT = 10
 /** Dynamo's final check `converged` waits for two rounds of anti-entropy. */
 const FIXED_SETTINGS = { raft: {}, dynamo: { 'anti-entropy-every': '1s' } }
@@ -63,6 +66,7 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   let client = FIRST_VIA_CLIENT
   const gets = vias.map((id, index) => attempt(`get v${index} via=${id} as=c${client++} &`))
   const puts = vias.map((id, index) => attempt(`put v${index} 1 via=${id} as=c${client++} &`))
+  const sameKeyGets = SHARED_KEYS[mode].map((key) => members.map((id) => attempt(`get ${key} via=${id} as=c${client++} &`)))
   const balanced = settings.coordination === 'server' ? members.map(() => attempt(`get v0 as=c${client++} &`)) : []
   attempt('await all')
   recover()
@@ -78,5 +82,5 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
     recover()
   }
   if (plan.isSaved) mustSucceed(`save saved/${name}.md`)
-  return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { status, puts, gets, balanced, opposites, claims } }
+  return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { status, puts, gets, sameKeyGets, balanced, opposites, claims } }
 }

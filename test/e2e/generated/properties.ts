@@ -54,10 +54,12 @@ function badge(run: LabRun): string[] {
   const [gets = 0, puts = 0] = [lines.gets, lines.puts].map((all) => all.filter((line) => succeeded(commandAt(run, line))).length)
   const takesPuts = lines.puts.map((line) => commandAt(run, line)).every((each) => succeeded(each) || isRedirect(each))
   const servesAll = gets === lines.gets.length && puts > 0 && takesPuts
+  const hasUnservedKey = lines.sameKeyGets.some((all) => all.every((line) => !succeeded(commandAt(run, line))))
+  const isBalancerSlow = lines.balanced.some((line) => (commandAt(run, line)?.ms ?? 0) > ANSWER_WINDOW_MS)
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
     degraded: gets + puts > 0 && (!servesAll || lacksCopies(status)),
-    unhealthy: gets === 0 || puts === 0 || lines.balanced.some((line) => (commandAt(run, line)?.ms ?? 0) > ANSWER_WINDOW_MS),
+    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerSlow,
   }
   if (agrees[state] === true) return []
   return [`${gets} gets and ${puts} puts of ${lines.gets.length} each succeeded after ${describe(status)}`]
