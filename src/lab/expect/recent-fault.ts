@@ -1,6 +1,8 @@
 /** Tells whether a claim about the time since the last `mark` holds only because the latest fault has not had its effect yet. */
+
 import { isWorse } from '../../cluster/health/client-outlook.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { counterClaimOf, FAILURE_COUNTERS } from './counter-claims.ts'
@@ -22,7 +24,9 @@ export function watchRecentFault(scope: CommandScope, expectation: Expectation):
   const changedNs = clock.nowNs() - health.sinceChangeMs * 1e6
   const isWithin = (ms: number): boolean => clock.speed > 0 && clock.nowNs() - changedNs < ms * 1e6
   // Some faults show only after the probe has been answered: a full disk at the next write, a cut link once a failure detector notices.
-  const isHarmDue = (): boolean => isWithin(health.detectionMs) && isWorse(health.predicted.state, health.observed.state)
+  // A slow disk shows only once a write has stopped waiting for it.
+  const diskMs = Math.min(DEFAULT_OPERATION_TIMEOUT_MS, Math.max(0, ...run.cluster.ids.map((id) => run.cluster.diskOf(id).slowMs)))
+  const isHarmDue = (): boolean => isWithin(health.detectionMs + diskMs) && isWorse(health.predicted.state, health.observed.state)
   if (claim.kind !== 'comparison')
     return () => isHarmDue() && holdsIn(expectation, 'healthy') && !holdsIn(expectation, health.predicted.state)
   // A state enters the ribbon a second after it began.

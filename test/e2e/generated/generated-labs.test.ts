@@ -53,6 +53,12 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     settings: { r: '1', w: '3', quorum: 'strict', detector: 'swim' },
     lastingFaults: ['cut n2 | n4'],
   },
+  'a slow disk shows only when a write gives up on it': {
+    mode: 'dynamo',
+    nodes: 5,
+    seed: 96388,
+    earlyClaim: { fault: 'disk n4 slow=4s', claim: 'healthy' },
+  },
   'slow disks do not hinder the reads of a large quorum': {
     mode: 'dynamo',
     settings: { r: '3', w: '1' },
