@@ -60,7 +60,8 @@ export function clientOutlookOf(input: OutlookInput): ClientOutlook {
   const links = clientLinkObstacle(input)
   const delay = delayObstacle(input, view)
   const quorum = base.writes === 'none' ? noWrites(base.why) : null
-  const obstacles = [links, clientLossObstacle(input), diskObstacle(input, view), delay, poorLinkObstacle(input, view), quorum].filter(
+  const disks = [diskObstacle(input, view), haltObstacle(input, view)]
+  const obstacles = [links, clientLossObstacle(input), ...disks, delay, poorLinkObstacle(input, view), quorum].filter(
     (obstacle) => obstacle !== null,
   )
   const worst = obstacles.reduce(worseOf, base)
@@ -201,6 +202,15 @@ function diskObstacle({ mode, cluster, settings, sync }: OutlookInput, view: Fau
   // A leader with a full or failing disk halts and is replaced. A slow one stays the leader.
   if (isLeaderBlocked && !cluster.diskOf(leader).full && !cluster.diskOf(leader).fail) return noWrites(why)
   return writes === 'some' || awaited === 'all' || isLeaderBlocked ? certain('degraded', why) : possible('degraded', why)
+}
+
+/** A node with a full or failing disk halts at its next write. It then serves no reads either. */
+function haltObstacle({ mode, cluster }: OutlookInput, view: FaultView): Obstacle | null {
+  if (!cluster.isImpaired || mode.health.awaitedSyncs === undefined) return null
+  const halting = view.members.filter((id) => view.isUp(id) && (cluster.diskOf(id).full || cluster.diskOf(id).fail))
+  if (halting.length === 0) return null
+  const { state } = mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !halting.includes(id) })
+  return state === 'unhealthy' ? possible(state, `the next write halts ${abbreviateIds(halting)}`) : null
 }
 
 /** Finds the first of the mode's timeouts that the delay between two nodes exceeds. */

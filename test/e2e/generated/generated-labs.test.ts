@@ -59,6 +59,11 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     seed: 96388,
     earlyClaim: { fault: 'disk n4 slow=4s', claim: 'healthy' },
   },
+  'failing disks end the reads too': {
+    mode: 'dynamo',
+    settings: { w: '1' },
+    earlyClaim: { fault: 'disk n1 n2 fail', claim: 'not unhealthy' },
+  },
   'slow disks do not hinder the reads of a large quorum': {
     mode: 'dynamo',
     settings: { r: '3', w: '1' },
