@@ -75,7 +75,7 @@ function opposites(run: LabRun): string[] {
 function earlyClaim(run: LabRun): string[] {
   const [early, late] = (run.lab.lines.claims ?? []).map((line) => commandAt(run, line))
   if (early === undefined || late === undefined || !succeeded(early) || !late.actual.startsWith('fail')) return []
-  if (hasRecoveredDuring(run, early.command)) return []
+  if (hasRecoveredDuring(run, early.command) || wasServedDuring(run, early)) return []
   // The warning `hidden-failure` concerns only the `*` below the claim.
   const isWarned = run.suite.warnings?.some(({ code, line }) => line === early.line && code !== 'hidden-failure')
   return isWarned ? [] : [`line ${early.line} passed without a warning, but then came ${describe(late)}`]
@@ -92,6 +92,15 @@ function hasRecoveredDuring({ events }: LabRun, command: string): boolean {
     /^expect (not )?(healthy|degraded|unhealthy)$/.test(command) &&
     untilAnswer.some((event) => event.type === 'health' && event.which === 'observed' && event.state === 'healthy')
   )
+}
+
+/** A fault may hit only a few keys. A limit on failures was not premature if it waited, and all operations begun meanwhile succeeded. */
+function wasServedDuring({ events, history }: LabRun, { command, ms }: CommandResult): boolean {
+  if (!/unserved-ops|unknown/.test(command) || ms < ANSWER_WINDOW_MS) return false
+  const toNs = events.findLast((event) => event.type === 'answer' && event.command === command)?.time ?? 0
+  const begun = history.filter(({ type, time }) => type === 'invoke' && time >= toNs - ms * 1e6 && time <= toNs)
+  const outcomes = begun.map(({ process, time }) => history.find((event) => event.process === process && event.time > time)?.type)
+  return outcomes.length > 0 && outcomes.every((type) => type === 'ok')
 }
 
 const CHECK_VERDICTS: Readonly<Record<number, string>> = { 0: 'valid', 1: 'invalid', 4: 'unknown' }
