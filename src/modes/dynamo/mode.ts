@@ -97,7 +97,12 @@ export const dynamo: MachineMode = {
       },
     ],
     // With `durability=one`, W replicas can acknowledge a write before the one that syncs it.
-    awaitedSyncs: (given) => (parseDynamoOptions(given).durability === 'all' ? 'quorum' : 'none'),
+    awaitedSyncs: (given) => {
+      const { durability, n, w } = parseDynamoOptions(given)
+      if (durability !== 'all') return 'none'
+      // No fallback node stands in for the coordinator, so with W = N it needs its own disk even in a sloppy quorum.
+      return w >= n ? 'all' : 'quorum'
+    },
     summarize: summarizeDynamoCluster,
   },
   data: { unsupported: UNSUPPORTED_OPERATIONS, recentKeys: fetchAllKeys, options: dataOptions, readSource: () => 'several' },

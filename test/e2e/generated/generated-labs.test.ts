@@ -64,6 +64,13 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     settings: { w: '1' },
     earlyClaim: { fault: 'disk n1 n2 fail', claim: 'not unhealthy' },
   },
+  'with W = N a coordinator needs its own disk': {
+    mode: 'dynamo',
+    nodes: 5,
+    seed: 24260,
+    settings: { r: '1', w: '3', strategy: '2', detector: 'swim' },
+    lastingFaults: ['disk n2 slow=4s'],
+  },
   'slow disks do not hinder the reads of a large quorum': {
     mode: 'dynamo',
     settings: { r: '3', w: '1' },
