@@ -59,8 +59,9 @@ export function classifyHealth(view: ProbeView): ObservedHealth {
   if (silent.length === members.length) return { state: 'unhealthy', why: `no answer through any node in ${Math.round(windowMs / 1000)} s` }
   if (view.expectsOutage === true && members.every((id) => silenceMs(id) > EXPECTED_OUTAGE_MS))
     return { state: 'unhealthy', why: `no answer through any node in ${EXPECTED_OUTAGE_MS / 1000} s` }
-  // A proxy tries the nodes in turn. It can lose several probes to silent ones, and still answer a client within its longer timeout.
-  const proxyWindowMs = windowMs + (silent.length > 1 ? DEFAULT_OPERATION_TIMEOUT_MS : 0)
+  // A proxy can lose several probes in a row to the nodes behind it, and still serve most clients.
+  const isHindered = (silent.length > 0 || concern.kind === 'degraded') && view.expectsOutage !== true
+  const proxyWindowMs = windowMs + (isHindered ? DEFAULT_OPERATION_TIMEOUT_MS : 0)
   const unreachable = helpers.filter(({ id, up }) => !up || silenceMs(id) > proxyWindowMs)
   const [first] = unreachable
   if (first !== undefined) {

@@ -59,6 +59,13 @@ describe('observed health', () => {
     expect([5_000, 5_001].map(stateAt)).toEqual(['degraded', 'unhealthy'])
   })
 
+  test('a proxy gets more time while the nodes report a problem, unless the faults allow no service', () => {
+    const answeredMs = new Map([...everyone, ['b0', 7_000] as const])
+    const concern = { kind: 'degraded', why: 'n1 cannot reach n2' } as const
+    const view = { nowMs: 10_000, members, helpers: [{ id: 'b0', up: true }], answeredMs, concern, previous: 'degraded' } as const
+    expect([false, true].map((expectsOutage) => classifyHealth({ ...view, expectsOutage }).state)).toEqual(['degraded', 'unhealthy'])
+  })
+
   test('a second of silence is an outage only if the faults explain it', () => {
     const answeredMs = new Map(members.map((id) => [id, 10_000]))
     const view = { nowMs: 11_100, helpers: [], members, answeredMs, concern: { kind: 'none' }, previous: 'healthy' } as const
