@@ -13,7 +13,7 @@ import { Guard, MAX_ITERATIONS } from './loop-and-sharing-guard.ts'
 import { ModuleRunner } from './modules/module-runner.ts'
 import { loadPackage } from './packages.ts'
 
-const MENTIONS_PROMISES = /\b(?:async|Promise|then|subtle)\b|promises|\$import\(/
+const MENTIONS_PROMISES = /\b(?:async|Promise|then|subtle)\b|promises|\$sb_import\(/
 /** The modules of Node whose functions keep nothing between calls. */
 const STATELESS_MODULES = /^(?:node:)?(?:assert|assert\/strict|buffer|crypto|path|url|util)$/
 /** The globals and modules that Node itself changes as it runs. A protocol gets stand-ins for them. */

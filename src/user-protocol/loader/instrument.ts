@@ -12,7 +12,10 @@ export interface Wrapping {
   readonly after: string
 }
 
-/** Returns the code with the checks inserted. It then needs the variables `$guard`, `$file` (its path), `$key` and `$console`. */
+/**
+ * Returns the code with the checks inserted. It then needs the variables of `userFileVariables`. All inserted names begin with `$sb_`, so
+ * that they do not collide with a user's, such as `$key`.
+ */
 export function instrument(code: string, tree: AnyNode): string {
   const wrappings: Wrapping[] = []
   const wrap = ({ start, end }: Pick<AnyNode, 'start' | 'end'>, before: string, after: string): void =>
@@ -21,27 +24,32 @@ export function instrument(code: string, tree: AnyNode): string {
     if (LOOP.test(node.type) && 'body' in node) {
       // Wrap the loop together with its labels, because `continue outer` needs the label directly on the loop.
       const labelled = ancestors[ancestors.findLastIndex(({ type }) => type !== 'LabeledStatement') + 1] ?? node
-      wrap(labelled, '{const $fuel=$guard.fuel;try{', `}catch($error){throw $guard.blame($error,$fuel,$file,${lineOf(node)})}}`)
-      wrap(node.body as AnyNode, '{if((--$guard.fuel&1023)===0)$guard.check();', '}')
+      wrap(
+        labelled,
+        '{const $sb_fuel=$sb_guard.fuel;try{',
+        `}catch($sb_error){throw $sb_guard.blame($sb_error,$sb_fuel,$sb_file,${lineOf(node)})}}`,
+      )
+      wrap(node.body as AnyNode, '{if((--$sb_guard.fuel&1023)===0)$sb_guard.check();', '}')
     }
     if (node.type === 'MemberExpression' && node.object.type === 'Identifier' && node.object.name === 'console')
-      wrap(node.object, '$console(', `,${lineOf(node)})`)
+      wrap(node.object, '$sb_console(', `,${lineOf(node)})`)
     const key = computedKeyOf(node, ancestors.at(-1))
-    if (key !== null && !(key.type === 'Literal' && typeof key.value === 'number')) wrap(key, '$key((', '))')
+    if (key !== null && !(key.type === 'Literal' && typeof key.value === 'number')) wrap(key, '$sb_key((', '))')
     // Freezing an object neither protects nor reveals its private fields, so their assignments and their class help the guard.
     const target = node.type === 'AssignmentExpression' ? node.left : node.type === 'UpdateExpression' ? node.argument : null
     if (target?.type === 'MemberExpression' && target.property.type === 'PrivateIdentifier')
-      wrap(target.object, ' $guard.owner((', `),"#${target.property.name}")`)
+      wrap(target.object, ' $sb_guard.owner((', `),"#${target.property.name}")`)
     if (node.type === 'ClassBody') {
       const fields = node.body.flatMap((one) =>
         one.type === 'PropertyDefinition' && one.key.type === 'PrivateIdentifier' ? one.key.name : [],
       )
-      const values = fields.map((name) => `#${name} in $o&&$o.#${name}`).join()
+      const values = fields.map((name) => `#${name} in $sb_o&&$sb_o.#${name}`).join()
       const start = node.start + 1
-      if (fields.length > 0) wrap({ start, end: start }, `static{$guard.isLoading&&$guard.privateFields.push($o=>[${values}])}`, '')
+      if (fields.length > 0)
+        wrap({ start, end: start }, `static{$sb_guard.isLoading&&$sb_guard.privateFields.push($sb_o=>[${values}])}`, '')
     }
   })
-  // Insert a flag `$earlyN` that records whether scope N was entered while the file was loading. If so, all nodes share that scope's
+  // Insert a flag `$sb_earlyN` that records whether scope N was entered while the file was loading. If so, all nodes share that scope's
   // variables.
   const { scopes, assignments } = analyseScopes(tree)
   const flags = new Map<Scope, string>()
@@ -49,17 +57,17 @@ export function instrument(code: string, tree: AnyNode): string {
     const range = guardedRangeOf(scope, code)
     const names = scope.parent === null ? scope.names : scope.captured
     if (range === null || names.size === 0) continue
-    const flag = `$early${flags.size}`
+    const flag = `$sb_early${flags.size}`
     flags.set(scope, flag)
     // In an import cycle, a hoisted function can run before the first statement of its file.
-    const declaration = `${scope.parent === null ? 'var' : 'const'} ${flag}=$guard.isLoading&&$guard.share(${[...names].map((name) => `()=>${name}`).join()});`
+    const declaration = `${scope.parent === null ? 'var' : 'const'} ${flag}=$sb_guard.isLoading&&$sb_guard.share(${[...names].map((name) => `()=>${name}`).join()});`
     if (range.form === 'statements') wrap({ start: range.start, end: range.start }, declaration, '')
     else if (range.form === 'statement') wrap(range, `{${declaration}`, '}')
     else wrap(range, `{${declaration}return(`, ')}')
   }
   for (const assignment of assignments) {
     const { node, name, scope } = assignment
-    if (isGuarded(assignment, code)) wrap(node, ` $guard.assigning(${flags.get(scope)},"${name}")(`, ')')
+    if (isGuarded(assignment, code)) wrap(node, ` $sb_guard.assigning(${flags.get(scope)},"${name}")(`, ')')
   }
   return applyWrappings(code, wrappings)
 }

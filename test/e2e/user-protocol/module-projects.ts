@@ -206,4 +206,11 @@ export const PROJECTS = [
       'old.cts': "import c = require('./c.cjs')\nexport = c + 1",
     },
   },
+  ...bothWays('variables whose names begin with a dollar sign', {
+    'app.js': `import one from './a.js'
+      const $key = 'a', $link = 2, $meta = 3, $import = 4, $import0 = 5, $guard = 6, $file = 7, $early0 = 8, $fuel = 9, $console = 10
+      export const result = [one, { a: 1 }[$key], $link, $meta, typeof import.meta.url, $import, $import0, $file, $early0, $console]
+      for (const $error of [1]) result.push($guard, $fuel, $error)`,
+    'a.js': 'const $default = 1\nexport default $default + 1',
+  }),
 ]

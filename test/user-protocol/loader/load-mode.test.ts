@@ -173,8 +173,8 @@ it('instrumented code computes the same result and keeps its line numbers', () =
     fc.property(statement, (body) => {
       const code = `let n=1;${body}`
       const changed = instrument(code, parse(code, { ecmaVersion: 'latest', locations: true }))
-      const $guard = Object.assign(new Guard(), { fuel: 1e6 })
-      expect(compileFunction(`${changed};return n`, ['$guard'])($guard)).toBe(compileFunction(`${code};return n`)())
+      const guard = Object.assign(new Guard(), { fuel: 1e6 })
+      expect(compileFunction(`${changed};return n`, ['$sb_guard'])(guard)).toBe(compileFunction(`${code};return n`)())
       expect(changed.split('\n').length).toBe(code.split('\n').length)
     }),
     { seed: 1, numRuns: 100 },

@@ -67,18 +67,18 @@ export class Declarations {
   #addDefault({ start, end, declaration }: Extract<AnyNode, { type: 'ExportDefaultDeclaration' }>): void {
     const isDeclaration = declaration.type === 'FunctionDeclaration' || declaration.type === 'ClassDeclaration'
     const name = isDeclaration ? declaration.id?.name : undefined
-    this.locals.set('default', name ?? '$default')
+    this.locals.set('default', name ?? '$sb_default')
     const endOf = (word: string): number => this.#skip(start, word)
     if (name !== undefined) this.edits.push({ start, end: declaration.start, text: ';' })
     else if (declaration.type === 'FunctionDeclaration') {
       // It stays a declaration, so that it is hoisted.
       const keywords = `${declaration.async ? 'async ' : ''}function${declaration.generator ? '*' : ''}`
-      this.edits.push({ start, end: endOf('('), text: `;${keywords} $default(` })
-      this.afterLink = "({}).constructor.defineProperty($default,'name',{value:'default'});"
+      this.edits.push({ start, end: endOf('('), text: `;${keywords} $sb_default(` })
+      this.afterLink = "({}).constructor.defineProperty($sb_default,'name',{value:'default'});"
     } else {
       // As the value of a property, an anonymous function or class gets the name `default`.
       const last = this.#code.charAt(end - 1) === ';' ? end - 1 : end
-      this.edits.push({ start, end: endOf('default'), text: ';const $default={default:' }, { start: last, end, text: '}.default;' })
+      this.edits.push({ start, end: endOf('default'), text: ';const $sb_default={default:' }, { start: last, end, text: '}.default;' })
     }
   }
 

@@ -32,6 +32,8 @@ export function esModuleFunction(code: string, tree: Program): ModuleFunction & 
   for (const statement of tree.body) declarations.add(statement)
   const { imports, bindings, locals, reexports, stars } = declarations
   const expressions = scanExpressions(tree)
+  // Users type these names in a debugger, so they get the longer prefix only if the file has such a name itself.
+  const prefix = /\$import\d/.test(code) ? '$sb_import' : '$import'
   const used = imports.map(() => new Set<string>())
   const edits = [...declarations.edits, ...expressions.edits]
   for (const [name, binding] of bindings) {
@@ -39,7 +41,7 @@ export function esModuleFunction(code: string, tree: Program): ModuleFunction & 
     for (const start of uses) {
       const use = expressions.identifiers.get(start)
       if (use === undefined) continue
-      edits.push({ start, end: use.end, text: referenceTo(binding, name, use.role) })
+      edits.push({ start, end: use.end, text: referenceTo(prefix, binding, name, use.role) })
       if (binding.imported !== null) used[binding.from]?.add(binding.imported)
     }
   }
@@ -50,10 +52,10 @@ export function esModuleFunction(code: string, tree: Program): ModuleFunction & 
   }
   const isConstant = (local: string): boolean => scope.set.get(local)?.references.some((use) => use.isWrite() && !use.init) !== true
   const getters = own.map(([exported, local]) => `[${JSON.stringify(exported)}]:()=>${local}`)
-  const link = `const[${imports.map((_, at) => `$import${at}`)}]=$link({${getters}});${declarations.afterLink}yield;`
+  const link = `const[${imports.map((_, at) => prefix + at)}]=$sb_link({${getters}});${declarations.afterLink}yield;`
   const usesCommonJs = scope.through.some(({ identifier }) => identifier.name === 'module' || identifier.name === 'exports')
   return {
-    code: `(${expressions.isAsync ? 'async ' : ''}function*($link){'use strict';${link}${applyEdits(code, edits)}\n})`,
+    code: `(${expressions.isAsync ? 'async ' : ''}function*($sb_link){'use strict';${link}${applyEdits(code, edits)}\n})`,
     imports: [...imports.map((one, at) => ({ ...one, usedNames: [...(used[at] ?? [])] })), ...expressions.imports],
     es: {
       isAsync: expressions.isAsync,
@@ -68,9 +70,9 @@ export function esModuleFunction(code: string, tree: Program): ModuleFunction & 
 /** A `first callee` begins a statement in a list of statements. */
 type IdentifierRole = 'value' | 'shorthand' | 'callee' | 'first callee'
 
-function referenceTo({ from, imported }: Binding, local: string, role: IdentifierRole): string {
+function referenceTo(prefix: string, { from, imported }: Binding, local: string, role: IdentifierRole): string {
   const member = imported === null ? '' : /^[a-z_$][\w$]*$/i.test(imported) ? `.${imported}` : `[${JSON.stringify(imported)}]`
-  const value = `$import${from}${member}`
+  const value = `${prefix}${from}${member}`
   if (role === 'value') return value
   if (role === 'shorthand') return `${local}:${value}`
   // The comma keeps `this` undefined. Without the semicolon, the parenthesis would continue the line above.
@@ -90,8 +92,8 @@ function scanExpressions(tree: Program) {
     const { start, end } = node
     isAsync ||= isTopLevelAwait(node, ancestors)
     hasMeta ||= isImportMeta(node)
-    if (isImportMeta(node)) edits.push({ start, end, text: ' $meta' })
-    if (node.type === 'ImportExpression') edits.push({ start, end: start, text: ' $' })
+    if (isImportMeta(node)) edits.push({ start, end, text: ' $sb_meta' })
+    if (node.type === 'ImportExpression') edits.push({ start, end: start, text: ' $sb_' })
     const isRequire = node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === 'require'
     const source = isRequire ? node.arguments[0] : node.type === 'ImportExpression' ? node.source : undefined
     if (source?.type === 'Literal')

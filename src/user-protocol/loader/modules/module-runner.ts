@@ -224,11 +224,11 @@ export class ModuleRunner {
     const scope = {
       // As under tsx, a user's ES module can also use the variables of CommonJS.
       ...(isOwn ? { ...userFileVariables(path, host, guard, printer), ...variables } : this.#packageGlobals),
-      $meta: new ImportMeta(path),
-      $import: (specifier: unknown) => this.#importDynamically(compiled, specifier),
+      $sb_meta: new ImportMeta(path),
+      $sb_import: (specifier: unknown) => this.#importDynamically(compiled, specifier),
     }
     // The proof that a user's file keeps no state outside the node does not follow these values.
-    if (isOwn) for (const value of [require.resolve, require, scope.$meta]) Object.freeze(value)
+    if (isOwn) for (const value of [require.resolve, require, scope.$sb_meta]) Object.freeze(value)
     const body = (code: string): string => `return ${code}${isOwn ? sourceMapComment(path, code) : ''}`
     const factory = host.compile(compiled, (code) => ({ path, parameters: Object.keys(scope), body: body(code) }))
     return { instance, moduleFunction: factory(...Object.values(scope)) as CallableFunction, variables }

@@ -14,11 +14,11 @@ export function userFileVariables(path: string, host: CodeHost, guard: Guard, pr
   const consoles: object[] = []
   return {
     ...host.fileGlobals(console),
-    $guard: guard,
-    $key: noteTableKey,
-    $file: path,
+    $sb_guard: guard,
+    $sb_key: noteTableKey,
+    $sb_file: path,
     // Returns a console that tags its output with the source line. If the user's code defines its own `console`, returns that.
-    $console: (named: unknown, line: number) => {
+    $sb_console: (named: unknown, line: number) => {
       if (named !== console) return named
       consoles[line] ??= printer.consoleAt(`${basename(path)}:${line}`)
       // A file may assign to `console.log` as it loads. It gets a copy then, since the console is frozen.
