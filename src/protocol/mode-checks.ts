@@ -25,6 +25,8 @@ export interface ModeOperation {
   readonly facts?: ResultFacts | undefined
   readonly begin: number
   readonly end: number
+  /** The position of the event that completed the operation, also with an unknown outcome. */
+  readonly completedAt?: number | undefined
 }
 
 export interface ModeCheck {

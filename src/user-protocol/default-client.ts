@@ -1,6 +1,8 @@
 /**
  * The client that is used if a user's protocol defines none. It is written as an ordinary role, so `explore` searches its behaviour too.
  */
+
+import { isFailure } from '../protocol/abandoned-result.ts'
 import { protocol } from '../protocol/public/index.ts'
 import type { ClientOptions, Id, Me, Op, Result, Role } from '../protocol/public/types.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
@@ -95,7 +97,7 @@ export function defaultClient({ route, delivery = 'at-most-once' }: ClientOption
       if (op?.id !== id) return
       // Ignore a refusal if a node that never answered may have applied the write. A cas conflict or `not-a-number` is no refusal but the
       // operation's real outcome.
-      const isRefusal = !result.ok && result.was === undefined && result.code !== 'not-a-number'
+      const isRefusal = isFailure(result) && result.was === undefined && result.code !== 'not-a-number'
       if (!isRefusal || !me.memory.inDoubt) finish(me, op, result)
     },
   })

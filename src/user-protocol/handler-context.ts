@@ -1,8 +1,10 @@
 /** Implements `me`, the object through which a handler of a user's protocol reads its state, sends messages and sets timers. */
 
+import { ABANDONED } from '../protocol/abandoned-result.ts'
 import { AssertionFailed } from '../protocol/assert.ts'
 import type { Data, Id, Me, Message, Op, Random, Result, Settings } from '../protocol/public/types.ts'
 import { signAs, verifySignature } from './handler-signatures.ts'
+import { setOwn } from './plain-data.ts'
 import type { Environment, ProcessState } from './process-state.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
 
@@ -136,6 +138,13 @@ export class StepMe implements Me {
   }
   get fail(): Me['fail'] {
     return (op, code, why) => this.#step.reply(op, { ok: false, code, ...(why !== undefined && { why }) })
+  }
+  get unknown(): Me['unknown'] {
+    return (op, why) => this.#step.reply(op, { ...ABANDONED, ...(why !== undefined && { why }) })
+  }
+  /** An object role may keep fields of its own on `me`, and one of them may have this name. */
+  set unknown(value: Me['unknown']) {
+    setOwn(this, 'unknown', value)
   }
   get reply(): Me['reply'] {
     return (op, result) => this.#step.reply(op, result)

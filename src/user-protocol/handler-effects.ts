@@ -195,6 +195,7 @@ function checkResult(given: Result, f: string | undefined): Result {
   if (result?.ok === false) {
     const { code, why = '', was = null } = result
     if (typeof code === 'string' && code !== '' && typeof why === 'string' && (was === null || typeof was === 'string')) return result
+    if (result.isUnknown) throw new ProtocolMistake(`me.unknown needs its reason as a string, as in me.unknown(op, error.message)`)
     throw new ProtocolMistake(`me.fail needs an error code as a string, as in me.fail(op, 'conflict')`)
   }
   if (result?.ok !== true)

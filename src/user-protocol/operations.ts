@@ -24,8 +24,8 @@ export function toOp({ f, key, value, via }: Omit<Operation, 'id' | 'timeoutUs'>
 
 export function toOperationResult({ id, f }: Operation, result: Result, program: Pick<Program, 'operations'>): OperationResult {
   if (!result.ok) {
-    const { ok: _, ...failure } = result
-    return { id, outcome: 'fail', attempts: 1, ...failure }
+    const { ok: _, isUnknown, ...failure } = result
+    return { id, outcome: isUnknown ? 'info' : 'fail', attempts: 1, ...failure }
   }
   const { value, note, facts } = result
   // The history records `facts`, and the prompt prints `note`.
@@ -41,10 +41,12 @@ export function toOperationResult({ id, f }: Operation, result: Result, program:
   return { ...success, value: value === null || typeof value === 'string' ? value : JSON.stringify(value) }
 }
 
-/** Returns an operation as a protocol's rules see it. `result` is null if the outcome is unknown. */
+/** Returns an operation as a protocol's rules see it. `result` is null if it got no answer. */
 export function toHistoryEntry(op: Op, result: Result | null, start: number, end: number): HistoryEntry {
   const { id: _id, seq: _seq, via: _via, ...request } = op
-  if (result === null) return { ...request, outcome: 'unknown', result: null, start, end: Number.POSITIVE_INFINITY }
+  const unknown = { outcome: 'unknown', result: null, start, end: Number.POSITIVE_INFINITY } as const
+  if (result === null) return { ...request, ...unknown }
+  if (!result.ok && result.isUnknown) return { ...request, ...unknown, code: result.code, abandonedAt: end }
   if (!result.ok) return { ...request, outcome: 'fail', result: null, code: result.code, start, end }
   const { value, note, facts } = result
   return { ...request, outcome: 'ok', result: value, ...(note !== undefined && { note }), ...(facts && { facts }), start, end }

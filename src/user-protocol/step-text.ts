@@ -59,7 +59,8 @@ export function formatOp({ f, key, value, expected, args }: Op): string {
 }
 
 export function formatResult(result: Result): string {
-  return result.ok ? `ok ${formatValue(result.value)}` : `failed, ${result.code}`
+  if (result.ok) return `ok ${formatValue(result.value)}`
+  return result.isUnknown ? `unknown, ${result.why ?? result.code}` : `failed, ${result.code}`
 }
 
 /** Formats a message of a step, whose type has lost the `$` that marks the default client's messages. */

@@ -2,6 +2,7 @@
 
 import type { OperationRequest } from '../../history/event-types.ts'
 import { READ, WRITE } from '../../models/id-workload.ts'
+import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { findModeCommand, type StructuredCommand } from '../../protocol/mode-commands.ts'
@@ -181,6 +182,10 @@ export function failureOutcome(mode: ReplySource, result: OperationResult, timeo
       code,
       `no answer in ${formatDuration(timeoutMs)}${waitsFor ? `: ${waitsFor}` : ''}${outcome === 'info' ? mayHappen : ''}`,
     )
+  if (outcome === 'info' && code === ABANDONED.code) {
+    const { why: given } = result
+    return { ...unknown(code, `${given ?? 'the protocol gave up'}${mayHappen}`), ...(given !== undefined && { quotes: [given] }) }
+  }
   // The reason of a failed cas quotes the stored value, which must not be reworded.
   if (was !== undefined) return { ...unsuccessful(code, why), ...(was !== null && { quotes: [was] }) }
   const reason = displayedReason(mode, why, code)

@@ -135,7 +135,7 @@ export interface HistoryEntry extends Request {
   readonly outcome: 'ok' | 'fail' | 'unknown'
   /** The value that the operation returned, if it succeeded. */
   readonly result: Data
-  /** The note of a successful operation, or the code of a failed one. */
+  /** The note of a successful operation, or the code of a failed one. After `me.unknown`, the code is `abandoned`. */
   readonly note?: string
   readonly code?: string
   /** The facts that a successful operation gave to `me.ok`. */
@@ -143,6 +143,8 @@ export interface HistoryEntry extends Request {
   readonly start: number
   /** When the operation ended, comparable with `start`; Infinity if its outcome is unknown. */
   readonly end: number
+  /** When the client learnt that `me.unknown` had ended the operation, comparable with `start`. Absent if it only timed out. */
+  readonly abandonedAt?: number
 }
 
 /** The faults that `sim` and `explore` inject. All are on by default, except `wipe`. */

@@ -45,10 +45,13 @@ export interface Op extends Request {
 /** How an operation was served, as data for the protocol's rules: `{ cache: 'n2', version: 3 }`. */
 export type Facts = { readonly [name: string]: string | number }
 
-/** A definite outcome. A failed operation must have had no effect. `was` is the value that a failed `cas` found. */
+/**
+ * An operation's outcome. A failed operation must have had no effect. `was` is the value that a failed `cas` found. `isUnknown` marks the
+ * result of `me.unknown`, which is no failure: the operation may still take effect.
+ */
 export type Result =
   | { readonly ok: true; readonly value: Data; readonly note?: string; readonly facts?: Facts }
-  | { readonly ok: false; readonly code: string; readonly why?: string; readonly was?: string | null }
+  | { readonly ok: false; readonly code: string; readonly why?: string; readonly was?: string | null; readonly isUnknown?: true }
 
 /** Seeded randomness: the same seed gives the same run. */
 export interface Random {
@@ -135,6 +138,8 @@ export interface Me<M extends Message = Message, S extends State = State> extend
   ok(op: Op | string, value?: Data, note?: string, facts?: Facts): void
   /** Ends an operation as failed: it had no effect, and never will. */
   fail(op: Op | string, code: string, why?: string): void
+  /** Abandons an operation: it may have taken effect, may do so later, or never. The client stops waiting, and does not try again. */
+  unknown(op: Op | string, why?: string): void
   /** Ends an operation with a result, such as that of `applyOp`. */
   reply(op: Op | string, result: Result): void
   /** Declines a request without executing it. The default client then tries the node `to`, or the next node if `to` is not given. */
@@ -177,8 +182,8 @@ export interface ObjectHandlers<M extends Message, S extends State, O, V extends
   /** Handles every message. It may be async. */
   receive?(object: O, message: M, from: Id, me: ObjectMe<M, S>): unknown
   /**
-   * Performs an operation. It may be async. Its result answers the client, unless `me.ok`, `me.fail`, `me.reply` or `me.redirect` has
-   * already done so.
+   * Performs an operation. It may be async. Its result answers the client, unless `me.ok`, `me.fail`, `me.unknown`, `me.reply` or
+   * `me.redirect` has already done so.
    */
   request?(object: O, op: Op, me: ObjectMe<M, S>): unknown
   /** Returns the object's state as plain data. It is called after every step, and its fields appear in the process's `memory`. */

@@ -1,4 +1,6 @@
 /** The operations that a user's protocol must serve after the faults: those of a new client, of the old ones, and those in flight. */
+
+import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import type { Id, Op } from '../../protocol/public/types.ts'
 import type { Random } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
@@ -168,9 +170,10 @@ export class FinalOperations {
       // Some requests fail even in a working system, such as acquiring a held lock, or a `cas` that finds another value.
       const mayFail = !isKeyValue(this.#program, request.f) || code === 'differs' || request.f === 'cas' || code === 'not-a-number'
       if (outcome === 'ok' || (outcome === 'fail' && acceptsRefusal && mayFail)) return null
-      if (phase.nowUs >= deadlineUs)
-        return `${`${request.f} ${request.key}`.trim()} still ${outcome === 'info' ? 'got no answer' : `failed with ${code}`}`
-      if (outcome === 'info') timeoutUs = Math.min(timeoutUs * 2, 8 * FIRST_TIMEOUT_US)
+      const isSilent = outcome === 'info' && code !== ABANDONED.code
+      const fate = isSilent ? 'got no answer' : outcome === 'info' ? 'ended as unknown' : `failed with ${code}`
+      if (phase.nowUs >= deadlineUs) return `${`${request.f} ${request.key}`.trim()} still ${fate}`
+      if (isSilent) timeoutUs = Math.min(timeoutUs * 2, 8 * FIRST_TIMEOUT_US)
       else phase.advance(4 * POLL_US)
     }
   }

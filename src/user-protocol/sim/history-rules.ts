@@ -32,7 +32,10 @@ export function checkHistory(
     if (why === null) continue
     // Find the shortest prefix of the history that fails with the same message. A rule meant for a whole run may fail on any prefix for
     // other reasons.
-    const ends = entries.flatMap(({ end }) => (Number.isFinite(end) ? [end] : [])).sort((a, b) => a - b)
+    const ends = entries
+      .map(answeredAt)
+      .filter(Number.isFinite)
+      .sort((a, b) => a - b)
     const failsAt = (length: number): boolean => complaintAt(name, rule, entries, ends[length - 1] ?? 0) === why
     const endMs = !failsAt(0) && failsAt(ends.length) ? ends[shortestFailingPrefix(ends.length, failsAt) - 1] : undefined
     throw new Violation(name, why, endMs === undefined ? undefined : endMs * 1000)
@@ -41,9 +44,12 @@ export function checkHistory(
   return result?.verdict.leftOut !== undefined && !history.some(({ type }) => type === 'ok') ? null : result
 }
 
+const answeredAt = ({ end, abandonedAt = end }: HistoryEntry): number => abandonedAt
+
 function complaintAt(name: string, rule: Rule<readonly HistoryEntry[]>, entries: readonly HistoryEntry[], ms: number): string | null {
   const pending = { outcome: 'unknown', result: null, end: Number.POSITIVE_INFINITY } as const
-  const prefix = entries.filter(({ start }) => start < ms).map((entry) => (entry.end > ms ? { ...entry, ...pending } : entry))
+  const asPending = ({ code: _code, abandonedAt: _at, ...entry }: HistoryEntry): HistoryEntry => ({ ...entry, ...pending })
+  const prefix = entries.filter(({ start }) => start < ms).map((entry) => (answeredAt(entry) > ms ? asPending(entry) : entry))
   try {
     return evaluateRule(name, rule, prefix)
   } catch {

@@ -1,4 +1,6 @@
 /** The clients' requests in a simulated run of a user's protocol, and their history as the protocol's own rules see it. */
+
+import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import type { HistoryEntry, Op, Result } from '../../protocol/public/types.ts'
 import type { Random } from '../../protocol/random.ts'
@@ -53,11 +55,14 @@ export class CustomWorkload implements Workload {
     this.#results.set(client, result)
   }
 
-  onResult(client: EndpointId, { outcome, value, was }: OperationResult): void {
+  onResult(client: EndpointId, { outcome, code, value, was }: OperationResult): void {
     const [newest, result] = [this.#newest.get(client), this.#results.get(client)]
-    if (newest === undefined || result === undefined || outcome === 'info') return
+    if (newest === undefined || result === undefined || (outcome === 'info' && code !== ABANDONED.code)) return
     const { op, at, startMs } = newest
-    this.entries[at] = { ...toHistoryEntry(op, result, startMs, this.#nowUs() / 1000), outcome }
+    this.entries[at] = {
+      ...toHistoryEntry(op, result, startMs, this.#nowUs() / 1000),
+      outcome: outcome === 'info' ? 'unknown' : outcome,
+    }
     if (outcome === 'ok' || was !== undefined) this.#lastSeen.set(op.key, was ?? value ?? op.value)
   }
 }

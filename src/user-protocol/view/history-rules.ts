@@ -1,5 +1,6 @@
 /** Judges a live run's history by a protocol's `history` rules. */
 
+import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import { HISTORY_CHECK, type Judge, type ModeCheck, type ModeOperation } from '../../protocol/mode-checks.ts'
 import type { HistoryEntry } from '../../protocol/public/types.ts'
 import { detailsInFacts } from '../../protocol/result-details.ts'
@@ -23,11 +24,11 @@ export function historyChecksOf(program: Program): ModeCheck[] {
 }
 
 export function toEntry(
-  { request, client, outcome, result, note, code, facts, begin, end }: ModeOperation,
+  { request, client, outcome, result, note, code, facts, begin, end, completedAt = end }: ModeOperation,
   program: Program,
 ): HistoryEntry {
   const op = toOp(request, client, 0, program)
-  if (outcome === 'info') return toHistoryEntry(op, null, begin, end)
+  if (outcome === 'info') return toHistoryEntry(op, code === ABANDONED.code ? ABANDONED : null, begin, completedAt)
   if (outcome === 'fail')
     return toHistoryEntry(op, { ok: false, code: code === 'differs' && op.f === 'cas' ? 'conflict' : (code ?? 'refused') }, begin, end)
   const own = detailsInFacts(facts)

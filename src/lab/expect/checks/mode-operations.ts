@@ -6,18 +6,19 @@ import type { ModeOperation, ModeRequest } from '../../../protocol/mode.ts'
 /** An operation that ends at or after the position `outcomesBefore` in the history is returned with an unknown outcome. */
 export function modeOperationsOf(history: EventColumns, outcomesBefore = history.length): readonly ModeOperation[] {
   const events = Array.from({ length: history.length }, (_, at) => history.eventAt(at))
+  const positions = new Map(events.map((event, at) => [event, at]))
   return pairOperations(events)
-    .map(toModeOperation)
+    .map((operation) => toModeOperation(operation, operation.completion === null ? undefined : positions.get(operation.completion)))
     .map((operation) => {
-      const { request, client, begin, end } = operation
-      return end < outcomesBefore || operation.outcome === 'info'
+      const { request, client, begin, completedAt = Number.POSITIVE_INFINITY } = operation
+      return completedAt < outcomesBefore
         ? operation
         : { request, client, outcome: 'info', result: undefined, begin, end: Number.POSITIVE_INFINITY }
     })
 }
 
-function toModeOperation({ f, key, invoke, completion, outcome, begin, end }: HistoryOperation): ModeOperation {
+function toModeOperation({ f, key, invoke, completion, outcome, begin, end }: HistoryOperation, completedAt?: number): ModeOperation {
   const request = { f, key: key ?? '', value: invoke.value as ModeRequest['value'] }
   const details = { result: completion?.value, note: completion?.facts?.note?.toString(), code: completion?.error }
-  return { request, client: invoke.client ?? '', outcome, ...details, facts: completion?.facts, begin, end }
+  return { request, client: invoke.client ?? '', outcome, ...details, facts: completion?.facts, begin, end, completedAt }
 }

@@ -1,4 +1,6 @@
 /** A cheap imitation of the recovery phase, on the fast engine. If it gets stuck, the simulator runs the real one. */
+
+import { isFailure } from '../../../protocol/abandoned-result.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'
 import type { RunRules } from '../engine/run-rules.ts'
@@ -38,8 +40,8 @@ export function completeOperation(run: GuidedRun, kind: RequestKind, random: Ran
     let mark = engine.cluster.lastMark
     while (mark !== null && mark.invocation.input.to !== client) mark = mark.previous
     if (mark?.result?.ok === true) return true
-    isAnswered = mark?.result?.ok === false
-    if (isAnswered) runUntil(run, FIRST_POLL_US)
+    isAnswered = isFailure(mark?.result)
+    if (mark?.result) runUntil(run, FIRST_POLL_US)
   }
   return isAnswered
 }
