@@ -32,9 +32,12 @@ export function readScript(path: string): string {
 
 const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '.tsx', '.jsx', '.cts', '.cjs', '.json']
 
-/** Returns the paths to try, in order, for a relative import: `./util` and `./util.js` may both mean `./util.ts`. */
-export function importCandidates(specifier: string): readonly string[] {
-  const asTypeScript = [specifier.replace(/\.([cm]?)js$/, '.$1ts'), specifier.replace(/\.jsx?$/, '.tsx')]
+/**
+ * Returns the paths to try, in order, for a relative import: `./util` and `./util.js` may both mean `./util.ts`. With `prefersTypeScript`
+ * that file comes before `./util.js`, which may be left from an earlier build.
+ */
+export function importCandidates(specifier: string, { prefersTypeScript = false } = {}): readonly string[] {
+  const asTypeScript = [specifier.replace(/\.([cm]?)js$/, '.$1ts'), specifier.replace(/\.jsx?$/, '.tsx')].filter((one) => one !== specifier)
   const implied = [specifier, `${specifier}/index`].flatMap((stem) => IMPLIED_EXTENSIONS.map((extension) => stem + extension))
-  return [specifier, ...asTypeScript, ...implied]
+  return prefersTypeScript ? [...asTypeScript, specifier, ...implied] : [specifier, ...asTypeScript, ...implied]
 }

@@ -213,4 +213,27 @@ export const PROJECTS = [
       for (const $error of [1]) result.push($guard, $fuel, $error)`,
     'a.js': 'const $default = 1\nexport default $default + 1',
   }),
+  ...[ESM, { 'package.json': '{}' }].map((manifest) => ({
+    name: `files left from a build, folders with a main, and an alias with the name of a module of Node, with ${manifest['package.json']}`,
+    files: {
+      ...manifest,
+      ...tsconfig({ baseUrl: 'src', paths: { '@/*': ['*'] } }),
+      'app.ts': `import { a } from './src/a.js'
+        import { a as aliased } from '@/a.js'
+        import { b } from '@/folder'
+        import { own } from 'constants'
+        import { sep } from 'path'
+        import required from './c.cjs'
+        export const result = [a, aliased, b, own, sep, required]`,
+      'src/a.ts': "export const a = 'new'",
+      'src/a.js': "export const a = 'old'",
+      'src/folder/package.json': JSON.stringify({ ...JSON.parse(manifest['package.json']), main: 'lib/b.ts' }),
+      'src/folder/lib/b.ts': "export const b = 'main'",
+      'src/folder/index.ts': "export const b = 'index'",
+      'src/constants.ts': 'export const own = 1',
+      'c.cjs': "module.exports = require('./d.cjs')",
+      'd.cjs': "module.exports = 'JavaScript'",
+      'd.cts': "export = 'TypeScript'",
+    },
+  })),
 ]

@@ -7,6 +7,7 @@ import { ModeLoadError } from '../../../protocol/mode-load-error.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { noteInputFile } from '../../../util/io/input-files.ts'
+import { isTypeScript } from '../../../util/io/transpiler/transpile.ts'
 import { displayPath, readScript } from '../../../util/io/user-script-files.ts'
 import type { CompiledModule, ModuleImport, UserModule } from '../compiled-protocol.ts'
 import { nameOf } from '../syntax-tree.ts'
@@ -62,11 +63,21 @@ export class ModuleGraph {
   }
 
   resolve(parent: string, { specifier, kind }: Request): ResolvedFile | null {
-    if (isBuiltin(specifier) || /^splitbrain(?:\/|$)/.test(specifier)) return null
-    const isInstalled = parent.includes(`${sep}node_modules${sep}`) && !Object.hasOwn(this.#tables.modules, parent)
+    if (/^(?:node:|splitbrain(?:\/|$))/.test(specifier)) return null
+    const isOwn = Object.hasOwn(this.#tables.modules, parent)
+    const isInstalled = parent.includes(`${sep}node_modules${sep}`) && !isOwn
     // tsx applies one tsconfig to a whole workspace, and TypeScript that of each file. Both are tried.
-    const tsconfigs = isInstalled || isPathSpecifier(specifier) ? [] : [parent, this.#entry].map((file) => this.project.tsconfigOf(file))
-    return resolveImport({ parent, specifier, kind, aliases: tsconfigs.flatMap((tsconfig) => tsconfig?.aliasesOf(specifier) ?? []) })
+    const tsconfigs = isInstalled ? [] : [parent, this.#entry].map((file) => this.project.tsconfigOf(file))
+    // In a linked package, the name of one of Node's modules is never an alias.
+    const hasAliases = !isPathSpecifier(specifier) && (isOwn || !isBuiltin(specifier))
+    return resolveImport({
+      parent,
+      specifier,
+      kind,
+      aliases: hasAliases ? tsconfigs.flatMap((tsconfig) => tsconfig?.aliasesOf(specifier) ?? []) : [],
+      prefersTypeScript: !isInstalled && (isTypeScript(parent) || tsconfigs[0]?.options.allowJs === true),
+      prefersMain: kind === 'require' || !this.#isDeclaredEs(parent),
+    })
   }
 
   #resolveAll(): void {

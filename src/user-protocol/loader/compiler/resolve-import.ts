@@ -1,12 +1,13 @@
 /** Finds the file that a specifier names: by Node's algorithms, with the aliases and the implied extensions of TypeScript. */
 
-import { realpathSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { dirname, isAbsolute, resolve } from 'node:path'
+import { readFileSync, realpathSync } from 'node:fs'
+import { createRequire, isBuiltin } from 'node:module'
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { moduleResolve } from 'import-meta-resolve'
 import { attempt } from '../../../util/attempt.ts'
 import { noteInputFile } from '../../../util/io/input-files.ts'
+import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import { importCandidates } from '../../../util/io/user-script-files.ts'
 import type { ImportKind } from '../compiled-protocol.ts'
 import { isFile } from './project-files.ts'
@@ -19,6 +20,10 @@ export interface ImportRequest {
   readonly kind: ImportKind
   /** The paths that a tsconfig offers for the specifier. */
   readonly aliases: readonly string[]
+  /** Whether `./a.js` means `./a.ts` even if both exist, as it does under tsx for an importer that TypeScript compiles. */
+  readonly prefersTypeScript: boolean
+  /** Whether the `main` of a folder comes before its index file, as it does for `require`. */
+  readonly prefersMain: boolean
 }
 
 export interface ResolvedFile {
@@ -32,19 +37,24 @@ export function isPathSpecifier(specifier: string): boolean {
   return /^(?:\.\.?(?:\/|$)|\/|file:)/.test(specifier)
 }
 
-/** Returns null if the specifier names no file. */
-export function resolveImport({ parent, specifier, kind, aliases }: ImportRequest): ResolvedFile | null {
+/** Returns null if the specifier names no file, or one of Node's modules. */
+export function resolveImport(request: ImportRequest): ResolvedFile | null {
+  const { parent, specifier, kind, aliases, prefersTypeScript } = request
   const byRequire = (): string | undefined => attempt(() => createRequire(parent).resolve(specifier))
   const byImport = (): string | undefined => resolveAsEsModule(parent, specifier)
   if (isPathSpecifier(specifier)) {
     const given = specifier.startsWith('file:') ? fileURLToPath(specifier) : resolve(dirname(parent), specifier)
     // `.` and `lib/` name a folder, even if a file of that name exists.
-    const byExtension = (): string | undefined => findFile(/(?:^|\/)\.{0,2}$/.test(specifier) ? `${given}/index` : given)
-    const path = kind === 'require' ? (byRequire() ?? byExtension()) : (byExtension() ?? byRequire())
+    const byExtension = (): string | undefined => findModule(/(?:^|\/)\.{0,2}$/.test(specifier) ? `${given}/` : given, request)
+    const path = kind === 'require' && !prefersTypeScript ? (byRequire() ?? byExtension()) : (byExtension() ?? byRequire())
     return path === undefined ? null : { path: realpathSync(path), isByName: false }
   }
-  const aliased = aliases.map(findFile).find((path) => path !== undefined)
-  if (aliased !== undefined) return { path: realpathSync(aliased), isByName: false }
+  // Under `baseUrl`, a file such as `crypto.ts` that imports `crypto` does not mean itself.
+  const aliased = aliases.map((alias) => findModule(alias, request)).find((path) => path !== undefined && path !== parent)
+  // Some projects map every name to `node_modules/*`. What that finds is still a package, and replaces none of Node's modules.
+  const isInstalled = aliased !== undefined && relative(dirname(parent), aliased).split(sep).includes('node_modules')
+  if (isBuiltin(specifier) && (aliased === undefined || isInstalled)) return null
+  if (aliased !== undefined) return { path: realpathSync(aliased), isByName: isInstalled }
   // A package may offer only one of the two conditions, and a compiler may have turned one kind of import into the other.
   const path = kind === 'require' ? (byRequire() ?? byImport()) : (byImport() ?? byRequire())
   if (path === undefined) noteMissingPackage(parent, specifier)
@@ -62,10 +72,15 @@ function resolveAsEsModule(parent: string, specifier: string): string | undefine
     return fileURLToPath(moduleResolve(specifier, pathToFileURL(parent), IMPORT_CONDITIONS, true))
   } catch (error) {
     // If only the file is missing, the error has its URL. It may lack its extension, or stand for a TypeScript file.
-    return error instanceof Error && 'url' in error ? findFile(fileURLToPath(String(error.url))) : undefined
+    return error instanceof Error && 'url' in error ? importCandidates(fileURLToPath(String(error.url))).find(isFile) : undefined
   }
 }
 
-function findFile(path: string): string | undefined {
-  return importCandidates(path).find(isFile)
+/** Finds the file that a path means: by its extension, or as the entry of a folder. A path that ends in a slash is a folder. */
+function findModule(path: string, request: ImportRequest): string | undefined {
+  const file = importCandidates(path.endsWith('/') ? `${path}index` : path, request).find(isFile)
+  if (file !== undefined && !(request.prefersMain && dirname(file) === resolve(path))) return file
+  const manifest = resolve(path, 'package.json')
+  const main = isFile(manifest) ? parseJsonObject(readFileSync(manifest, 'utf8'))?.main : undefined
+  return (typeof main === 'string' ? importCandidates(resolve(path, main)).find(isFile) : undefined) ?? file
 }
