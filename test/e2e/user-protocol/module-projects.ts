@@ -236,4 +236,38 @@ export const PROJECTS = [
       'd.cts': "export = 'TypeScript'",
     },
   })),
+  {
+    name: 'decorated classes that name each other',
+    files: {
+      'package.json': '{}',
+      ...tsconfig({ target: 'es2021', module: 'commonjs', experimentalDecorators: true, emitDecoratorMetadata: true }),
+      'app.ts': "import { User, Team } from './user'\nexport const result = [User.name, Team.name]",
+      'user.ts': `import { Profile, mark } from './profile'
+        export class User { @mark profile!: Profile; @mark team!: Team }
+        export class Team {}`,
+      'profile.ts': `import { User } from './user'
+        import * as users from './user'
+        export const mark = (...args: unknown[]) => {}
+        export class Profile { @mark user!: User; @mark join(user: User, team: users.Team): User { return user } }`,
+    },
+  },
+  {
+    name: 'import assertions',
+    files: {
+      'package.json': '{}',
+      'app.ts': "import a from './d.json' assert { type: 'json' }\nimport { b } from './b.js'\nexport const result = [a, b]",
+      'b.js': "export { default as b } from './d.json' assert { type: 'json' }\nimport assert from 'node:assert'\nassert(true)",
+      'd.json': '1',
+    },
+  },
+  {
+    name: 'class fields in JavaScript, beside comments that look like newer syntax, and in JSX',
+    files: {
+      ...ESM,
+      ...tsconfig({ target: 'es2020' }),
+      'app.ts': "import { a } from './a.js'\nimport { b } from './b.jsx'\nexport const result = [a, b]",
+      'a.js': '/*\n@file tuned using n = 3\n*/\nexport const a = Object.keys(new (class { role })())',
+      'b.jsx': 'export const b = Object.keys(new (class { role })())',
+    },
+  },
 ]

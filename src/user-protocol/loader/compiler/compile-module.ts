@@ -1,11 +1,10 @@
 /** Compiles one file, of the user or of a package. Its imports are listed, and not yet resolved. */
 import { compileFunction } from 'node:vm'
-import { type AnyNode, type Program, parse } from 'acorn'
-import type { TsConfigJson } from 'get-tsconfig'
+import type { AnyNode } from 'acorn'
 import { ModeLoadError } from '../../../protocol/mode-load-error.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { messageOf } from '../../../util/error-message.ts'
-import { isTypeScript, needsTranspiling, transpile } from '../../../util/io/transpiler/transpile.ts'
+import { isTypeScript } from '../../../util/io/transpiler/transpile.ts'
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { RESERVED_HANDLERS } from '../../definition-check.ts'
 import type { CompiledModule, ModuleImport, UserModule } from '../compiled-protocol.ts'
@@ -13,15 +12,7 @@ import { instrument } from '../instrument.ts'
 import { findOpaqueLine } from '../opaque-syntax.ts'
 import { lineOf, nameOf, walk } from '../syntax-tree.ts'
 import { commonJsFunction, esModuleFunction, hasModuleSyntax } from './module-function.ts'
-
-export interface SourceFile {
-  readonly path: string
-  readonly text: string
-  /** Whether its extension or its package.json makes the file an ES module, whatever its syntax. */
-  readonly isDeclaredEs: boolean
-  /** Returns the options of the file's tsconfig. It is called only if the file needs them. */
-  tsconfig(): TsConfigJson.CompilerOptions | undefined
-}
+import { packageScriptOf, parseAs, type SourceFile, userScriptOf } from './source-script.ts'
 
 /** Also matches inside comments and strings. That does no harm, because a module runs only when it is required. */
 const REQUIRE_CALL = /\brequire\(\s*(['"])([^'"\n]+)\1\s*\)/g
@@ -31,8 +22,7 @@ export function compileUserFile(file: SourceFile): UserModule {
   const { path } = file
   if (path.endsWith('.json')) return { ...compileJson(file), keys: [] }
   return withSyntaxErrors(path, () => {
-    const script = javaScriptOf(file, needsTranspiling(path, file.text))
-    const tree = parseAs('module', script)
+    const { script, tree } = userScriptOf(file)
     const guarded = instrument(script, tree)
     // The guards need strict mode, in which an assignment to a frozen object throws.
     const compiled =
@@ -58,7 +48,7 @@ export function compilePackageFile(file: SourceFile): CompiledModule {
   const { path } = file
   if (path.endsWith('.json')) return compileJson(file)
   return withSyntaxErrors(path, () => {
-    const script = javaScriptOf(file, needsTranspiling(path, ''))
+    const script = packageScriptOf(file)
     // V8 tells much faster than a parser in JavaScript that a file is CommonJS.
     if (file.isDeclaredEs || attempt(() => compileFunction(script)) === undefined) {
       const { es, ...compiled } = esModuleFunction(script, parseAs('module', script))
@@ -78,15 +68,6 @@ function compileJson({ path, text }: SourceFile): CompiledModule {
     throw new ModeLoadError(`${displayPath(path)} is not valid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`)
   }
   return { path, ...commonJsFunction(`module.exports=JSON.parse(${JSON.stringify(text)})`, null, { isStrict: true }) }
-}
-
-function javaScriptOf({ path, text, tsconfig }: SourceFile, isTranspiled: boolean): string {
-  const source = text.replace(/\r\n?/g, '\n').replace(/^#!.*/, '')
-  return isTranspiled ? transpile(path, source, tsconfig()) : source
-}
-
-function parseAs(sourceType: 'module' | 'script', code: string): Program {
-  return parse(code, { ecmaVersion: 'latest', sourceType, allowReturnOutsideFunction: true, locations: true, ranges: true })
 }
 
 function withSyntaxErrors<T>(path: string, compile: () => T): T {

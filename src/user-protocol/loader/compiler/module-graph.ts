@@ -11,9 +11,10 @@ import { isTypeScript } from '../../../util/io/transpiler/transpile.ts'
 import { displayPath, readScript } from '../../../util/io/user-script-files.ts'
 import type { CompiledModule, ModuleImport, UserModule } from '../compiled-protocol.ts'
 import { nameOf } from '../syntax-tree.ts'
-import { compilePackageFile, compileUserFile, type SourceFile } from './compile-module.ts'
+import { compilePackageFile, compileUserFile } from './compile-module.ts'
 import { ProjectFiles } from './project-files.ts'
 import { isPathSpecifier, type ResolvedFile, resolveImport } from './resolve-import.ts'
+import type { SourceFile } from './source-script.ts'
 
 export const SCRIPT = /\.(?:[cm]?[jt]s|[jt]sx)$/
 /** Size limit of a user's file, so that a data file imported by mistake does not stall the start. */

@@ -1,7 +1,8 @@
 /** Moves each token of a compiler's output back to its line in the source, so that stack traces and guards need no source map. */
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping'
-import { getLineInfo, parse, type Token, tokTypes } from 'acorn'
+import { getLineInfo, type Token, tokTypes } from 'acorn'
 import { partitionPoint } from '../../binary-search.ts'
+import { parseJavaScript } from './parse-javascript.ts'
 
 /** A line break after these words would end the statement (ECMAScript, automatic semicolon insertion). */
 const NO_BREAK_AFTER = /^(?:return|throw|yield|break|continue|async)$/
@@ -36,7 +37,7 @@ export function retainLines(code: string, sourceMap: string): string {
 function tokensOf(code: string, map: TraceMap): Token[] {
   const tokens: Token[] = []
   try {
-    parse(code, { ecmaVersion: 'latest', sourceType: 'module', allowReturnOutsideFunction: true, locations: true, onToken: tokens })
+    parseJavaScript(code, { sourceType: 'module', onToken: tokens })
   } catch (error) {
     // The compiler reports only errors of grammar, and not such as a name that is declared twice.
     if (!(error instanceof SyntaxError && 'pos' in error)) throw error

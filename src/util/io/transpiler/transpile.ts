@@ -9,8 +9,6 @@ import { retainLines } from './retain-lines.ts'
 
 /** Part of each cache key. Change it with the version of the compiler, and with any change to its output. */
 export const OUTPUT_VERSION = 'typescript 6.0.3, 1'
-/** A false match in a comment only costs a compilation. */
-const NEWER_SYNTAX = /^\s*@[\w$]|\busing\s+[\w$]+\s*=/m
 /** Up to these targets, TypeScript assigns class fields in the constructor, after the parameter properties. */
 const ASSIGNS_FIELDS = /^es(?:[356]|201\d|202[01])$/i
 /** The options of a tsconfig that change what a single file does. */
@@ -38,8 +36,9 @@ export function isTypeScript(path: string): boolean {
   return /\.(?:[cm]?ts|tsx)$/.test(path)
 }
 
-export function needsTranspiling(path: string, source: string): boolean {
-  return isTypeScript(path) || path.endsWith('.jsx') || NEWER_SYNTAX.test(source)
+/** Whether the file's extension alone shows that Node cannot run it. */
+export function needsTranspiling(path: string): boolean {
+  return isTypeScript(path) || path.endsWith('.jsx')
 }
 
 /** Throws SourceSyntaxError. The compiler is loaded only if the output is not cached. */
@@ -48,6 +47,8 @@ export function transpile(path: string, source: string, tsconfig: TsConfigJson.C
   const options = {
     useDefineForClassFields: !ASSIGNS_FIELDS.test(tsconfig.target ?? ''),
     ...given,
+    // The class fields of JavaScript follow the language, whatever the tsconfig says. Only the older decorators need assigned ones.
+    ...(!isTypeScript(path) && !tsconfig.experimentalDecorators && { useDefineForClassFields: true }),
     jsx: tsconfig.jsx?.startsWith('react-jsx') ? 'react-jsx' : 'react',
     // ES2022 is the newest target for which decorators and `using` are lowered.
     ...{ target: 'es2022', module: 'preserve', sourceMap: true, removeComments: true, newLine: 'lf' },
