@@ -39,6 +39,8 @@ export interface EsModuleInfo {
   readonly stars: readonly number[]
   /** Set if the default import of a CommonJS file with `__esModule` is its `default`, as in TypeScript's CommonJS output. */
   readonly honoursEsModuleMark?: true
+  /** Set if the module's own namespace has `__esModule`, as that of a TypeScript file has when it is compiled to CommonJS. */
+  readonly hasEsModuleMark?: true
   /** Set for a user's file that has `import` statements, but exports through `module.exports`. */
   readonly exportsAsCommonJs?: true
 }

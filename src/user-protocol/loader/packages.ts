@@ -5,6 +5,7 @@ import { ModeLoadError } from '../../protocol/mode-load-error.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { API_SPECIFIER, type ModuleImport } from './compiled-protocol.ts'
+import { IMPORTED_BY_NODE } from './modules/namespace.ts'
 
 /** Returns the package as `require` would give it to compiled code. Rejects with ModeLoadError. */
 export async function loadPackage(parent: string, { specifier, line, kind }: ModuleImport): Promise<object> {
@@ -37,7 +38,6 @@ function importFrom(parent: string, specifier: string): Promise<Namespace> {
 function toCommonJs(namespace: Namespace): object {
   if (namespace.default?.__esModule === true) return namespace.default
   // Merge in the default export's members, because Node does not detect every named export of a CommonJS package.
-  return Object.defineProperty({ ...(typeof namespace.default !== 'string' && namespace.default), ...namespace }, '__esModule', {
-    value: true,
-  })
+  const members = { ...(typeof namespace.default !== 'string' && namespace.default), ...namespace }
+  return Object.defineProperties(members, { __esModule: { value: true }, [IMPORTED_BY_NODE]: { value: true } })
 }

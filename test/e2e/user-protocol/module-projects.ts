@@ -270,4 +270,33 @@ export const PROJECTS = [
       'b.jsx': 'export const b = Object.keys(new (class { role })())',
     },
   },
+  {
+    name: 'import * of an exported instance and of an exported class',
+    files: {
+      'package.json': '{}',
+      'app.ts': `import * as store from './store'
+        import * as Ids from './ids'
+        export const result = [store.size(), Object.keys(store).sort(), Ids.first(), Object.keys(Ids)]`,
+      'store.js': 'class Store { rows = [1]; size() { return this.rows.length } }\nmodule.exports = new Store()',
+      'ids.js': 'module.exports = class { static first() { return 1 } }',
+    },
+  },
+  ...bothWays('the mark __esModule, which only require sees', {
+    'app.js': `import * as a from './a.js'
+      import required from './b.cjs'
+      export const result = ['__esModule' in a, required]`,
+    'a.js': 'export let count = 0\nexport default () => ++count',
+    'b.cjs': "const a = require('./a.js')\nmodule.exports = [a.__esModule, a.default(), a.count, a === require('./a.js')]",
+  }),
+  {
+    name: "default imports of Node's modules that are functions",
+    files: {
+      ...ESM,
+      'app.js': `import assert from 'node:assert'
+        import Emitter from 'events'
+        import crypto from 'node:crypto'
+        assert(true)
+        export const result = [new Emitter().listenerCount('a'), typeof crypto.randomUUID]`,
+    },
+  },
 ]

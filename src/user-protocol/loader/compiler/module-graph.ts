@@ -143,8 +143,8 @@ export class ModuleGraph {
   /** Outside a package of the type `module`, tsx and TypeScript compile `import` to `require`, and so honour `__esModule`. */
   #withInterop<Module extends CompiledModule>(module: Module): Module {
     const { path, es } = module
-
-    return es === undefined || this.#isDeclaredEs(path) ? module : { ...module, es: { ...es, honoursEsModuleMark: true } }
+    if (es === undefined || this.#isDeclaredEs(path)) return module
+    return { ...module, es: { ...es, honoursEsModuleMark: true, ...(isTypeScript(path) && { hasEsModuleMark: true }) } }
   }
 }
 

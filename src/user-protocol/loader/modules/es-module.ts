@@ -17,6 +17,7 @@ export class EsModule {
   readonly namespace: Namespace
   readonly #info: EsModuleInfo
   #body: Generator | AsyncGenerator | null = null
+  #required: Namespace | null = null
   #sources: readonly Source[] = []
   #state: State = { is: 'linked' }
   /** The names that the module's own statements export. They take precedence over those of `export *`. */
@@ -24,8 +25,17 @@ export class EsModule {
 
   constructor(info: EsModuleInfo, namespace: Namespace) {
     this.#info = info
-    // CommonJS that a compiler made from ES modules looks for this mark.
-    this.namespace = Object.defineProperty(namespace, '__esModule', { value: true, configurable: true })
+    this.namespace = info.hasEsModuleMark ? withEsModuleMark(namespace) : namespace
+  }
+
+  /** What `require` gives. It has the mark `__esModule`, which compiled CommonJS looks for, and which `import` does not see in Node. */
+  asRequired(emptyNamespace: () => Namespace): Namespace {
+    if (this.#info.hasEsModuleMark) return this.namespace
+    if (this.#required === null) {
+      this.#required = withEsModuleMark(emptyNamespace())
+      this.#updateRequired()
+    }
+    return this.#required
   }
 
   get hasStarted(): boolean {
@@ -99,6 +109,13 @@ export class EsModule {
   #finish(): undefined {
     this.#state = { is: 'evaluated' }
     for (const name of this.#info.constants) defineConstant(this.namespace, name, this.namespace[name])
+    this.#updateRequired()
+  }
+
+  #updateRequired(): void {
+    if (this.#required === null) return
+    for (const name of Object.keys(this.namespace)) forwardBinding(this.#required, name, this.namespace, name)
+    if (this.#state.is === 'evaluated') Object.freeze(this.#required)
   }
 
   #forwardNamed(): void {
@@ -108,4 +125,8 @@ export class EsModule {
       else forwardBinding(this.namespace, exported, view, imported)
     }
   }
+}
+
+function withEsModuleMark(namespace: Namespace): Namespace {
+  return Object.defineProperty(namespace, '__esModule', { value: true, configurable: true })
 }

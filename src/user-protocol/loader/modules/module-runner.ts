@@ -65,7 +65,8 @@ export class ModuleRunner {
       throw Object.assign(new ProtocolMistake(message), { code: 'ERR_REQUIRE_ASYNC_MODULE' })
     }
     for (const step of steps) step.run()
-    return exportsOf(instance)
+    const exported = exportsOf(instance)
+    return exported === instance.es?.namespace ? instance.es?.asRequired(() => this.#emptyNamespace()) : exported
   }
 
   /** Like `require`, but a top-level `await` may delay the result. Calls one of the two callbacks, at once if nothing waits. */
@@ -135,7 +136,7 @@ export class ModuleRunner {
         this.load(key, () => resolve(this.#instances.get(key)?.es?.namespace), reject)
       else {
         const view = this.#emptyNamespace()
-        viewCommonJs(view, this.#requireImport(path, imported), { names: null, honoursEsModuleMark: es?.honoursEsModuleMark === true })
+        viewCommonJs(view, this.#requireImport(path, imported), { ...imported, honoursEsModuleMark: es?.honoursEsModuleMark === true })
         resolve(view)
       }
     }

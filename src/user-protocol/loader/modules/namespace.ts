@@ -1,6 +1,10 @@
 /** The objects through which one module sees the exports of another. */
+import type { ImportKind } from '../compiled-protocol.ts'
 
 export type Namespace = Record<string, unknown>
+
+/** Marks the copy of a namespace that Node's own `import()` gave. Its `default` is the default export for every importer. */
+export const IMPORTED_BY_NODE = Symbol('imported by Node')
 
 /** `empty` is a new object of the context in which the modules run. */
 export function toNamespace(empty: object): Namespace {
@@ -24,6 +28,7 @@ export function forwardBinding(namespace: Namespace, name: string, source: Names
 }
 
 export interface CommonJsView {
+  readonly kind: ImportKind
   /** The wanted names, or null for all. */
   readonly names: readonly string[] | null
   /** Whether the importer would be compiled to CommonJS, and so sees later assignments and honours `__esModule`. */
@@ -31,13 +36,23 @@ export interface CommonJsView {
 }
 
 /** Fills the namespace with which an ES module sees a value of `module.exports`. */
-export function viewCommonJs(namespace: Namespace, exported: unknown, { names, honoursEsModuleMark }: CommonJsView): void {
+export function viewCommonJs(namespace: Namespace, exported: unknown, { kind, names, honoursEsModuleMark }: CommonJsView): void {
   const members: Namespace = Object(exported)
-  const wanted = names?.filter((name) => name in members) ?? (typeof exported === 'string' ? [] : Object.keys(members))
+  const isWhole = names === null && typeof exported !== 'string'
+  const wanted = isWhole ? Object.keys(members) : (names ?? []).filter((name) => name in members)
   for (const name of wanted) {
     if (honoursEsModuleMark) defineBinding(namespace, name, () => members[name])
     else forwardBinding(namespace, name, members, name)
   }
-  if (honoursEsModuleMark && members.__esModule === true) defineBinding(namespace, 'default', () => members.default)
+  if (isWhole && honoursEsModuleMark && kind === 'static') exposeMethods(namespace, members)
+  const hasOwnDefault = IMPORTED_BY_NODE in members || (honoursEsModuleMark && members.__esModule === true)
+  if (hasOwnDefault) defineBinding(namespace, 'default', () => members.default)
   else defineConstant(namespace, 'default', exported)
+}
+
+/** Under tsx, `import * as` also gives the methods of an exported instance, and the static methods of an exported class. */
+function exposeMethods(namespace: Namespace, members: Namespace): void {
+  Object.setPrototypeOf(namespace, Object.getPrototypeOf(members))
+  for (const name of Object.getOwnPropertyNames(members))
+    if (!Object.hasOwn(namespace, name)) Object.defineProperty(namespace, name, { get: () => members[name], configurable: true })
 }
