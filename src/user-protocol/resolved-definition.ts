@@ -13,6 +13,8 @@ export const UNSTATED_RULE = 'a rule of the protocol'
 export const KV_OPERATIONS: readonly string[] = ['get', 'put', 'del', 'cas', 'add', 'append']
 
 export interface Program {
+  /** Returns the instance for one start of the process. Present if the files read `process.pid` as they loaded, which a restart changes. */
+  loadedAt?(incarnation: number): Program
   readonly name: string
   readonly definition: Definition
   readonly locate: Locate

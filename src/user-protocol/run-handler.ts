@@ -38,7 +38,7 @@ export function handle(
   // A handler named after such a message also gets the runtime's calls, and may fail on those before the message is ever sent.
   const sent = event.kind === 'start' ? program.file?.reservedTypes.find(({ isSent }) => isSent) : undefined
   if (sent !== undefined && !hasObjectRole(program.definition)) throw new ProtocolMistake(`${sent.place}: ${reservedType(sent.type)}`)
-  const step = new Step(program, state, environment, object)
+  const step = new Step(program.loadedAt?.(environment.incarnation) ?? program, state, environment, object)
   const outer = setRunningEnvironment(environment)
   try {
     if (object === null) dispatch(step, event)

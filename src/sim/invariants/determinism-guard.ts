@@ -18,6 +18,10 @@ interface Replacement {
   readonly name: string
 }
 
+/** Node has `Temporal` from version 26. */
+const TEMPORAL_NOW: object = Reflect.get(globalThis, 'Temporal')?.Now ?? {}
+const TEMPORAL_READINGS = ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO']
+
 const REPLACED: readonly Replacement[] = [
   { owner: Math, name: 'random' },
   { owner: performance, name: 'now' },
@@ -25,6 +29,7 @@ const REPLACED: readonly Replacement[] = [
   { owner: crypto, name: 'randomUUID' },
   { owner: process, name: 'hrtime' },
   { owner: process, name: 'nextTick' },
+  ...TEMPORAL_READINGS.map((name) => ({ owner: TEMPORAL_NOW, name })),
   ...FORBIDDEN_FUNCTIONS.map((name) => ({ owner: globalThis, name })),
 ]
 

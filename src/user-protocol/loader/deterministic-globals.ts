@@ -8,7 +8,11 @@ import { ProtocolMistake } from '../protocol-errors.ts'
 import { branchingRandom, handlerSources, hasRandom, isInHandler, type Sources } from '../sources.ts'
 import { isInUserCall } from './loop-and-sharing-guard.ts'
 import { overlay } from './overlay.ts'
+import { mixIn } from './realm/members.ts'
+import { eventClasses, fileClass } from './seeded-events.ts'
 import { type SeededGlobals, seededGlobals } from './seeded-globals.ts'
+import { STRONG_REFERENCES } from './strong-references.ts'
+import { navigatorGlobals, PROCESS_MEMBERS, THREAD_MEMBERS } from './virtual-host.ts'
 
 const TIMER =
   "runs outside the simulator. In a handler, write me.after('name', ms) or me.every('name', ms), and add timers: { name(me) { … } }. " +
@@ -18,6 +22,7 @@ const NETWORK = 'bypasses the network of the lab. In a handler, write me.send(to
 const EXIT = "would end the lab. To halt this node, write me.assert(false, 'why')"
 
 const TIMERS = { setTimeout: TIMER, setInterval: TIMER, setImmediate: TIMER, clearTimeout: CANCEL, clearInterval: CANCEL }
+const CONNECTIONS = ['fetch', 'WebSocket', 'EventSource', 'BroadcastChannel'].filter((name) => name in globalThis)
 const PROCESS = { exit: EXIT, abort: EXIT, nextTick: TIMER }
 
 /** The time that a package reads outside a handler. The simulator's clocks start at it, so the time since loading is plausible. */
@@ -52,10 +57,13 @@ export const PACKAGE_SOURCES: Sources = {
   wallMs: () => (isInHandler() ? handlerSources.wallMs() : LOAD_TIME_MS),
 }
 
+/** The result is no arrow function, so that `new` throws the same error. */
 function refusal(call: string, why: string): () => never {
-  return Object.freeze(() => {
+  function refused(): never {
     throw new ProtocolMistake(`${call}() ${why}`)
-  })
+  }
+  Object.freeze(refused.prototype)
+  return Object.freeze(refused)
 }
 
 function refusals(prefix: string, reasons: Readonly<Record<string, string>>): Record<string, unknown> {
@@ -73,11 +81,30 @@ function cloneState(value: unknown, options?: Parameters<typeof structuredClone>
 
 const mathMembers = Object.getOwnPropertyNames(Math).map((name) => [name, Reflect.get(Math, name)])
 
+/** The environment stays real, since it is the user's input. Containers and some shells add the machine's name to it, though. */
+const ENVIRONMENT = new Proxy(process.env, {
+  get: (real, name) => (name === 'HOSTNAME' ? undefined : Reflect.get(real, name)),
+  set: (real, name, value) => Reflect.set(real, name, value),
+})
+
+/** The stand-ins that are the same for a user's files and for packages. Making an event is allowed outside a handler too. */
+const COMMON_GLOBALS = {
+  ...refusals('', { ...TIMERS, queueMicrotask: TIMER, ...Object.fromEntries(CONNECTIONS.map((name) => [name, NETWORK])) }),
+  ...eventClasses(PACKAGE_SOURCES.nowMs, refusal('AbortSignal.timeout', TIMER)),
+  File: fileClass(PACKAGE_SOURCES.wallMs),
+  ...STRONG_REFERENCES,
+  ...Object.fromEntries(Object.entries(navigatorGlobals()).map(([name, value]) => [name, Object.freeze(value)])),
+  // All nodes of a thread would share Node's Web Storage, so it is absent, as before Node 25.
+  Storage: undefined,
+  localStorage: undefined,
+  sessionStorage: undefined,
+}
+
 /** Returns the globals, and the members to replace in Node's modules. */
 function standInsFor(seeded: SeededGlobals) {
-  const processMembers = { ...refusals('process.', PROCESS), ...seeded.process }
+  const processMembers = mixIn({ ...refusals('process.', PROCESS), ...seeded.process, env: ENVIRONMENT }, PROCESS_MEMBERS)
   const globals = {
-    ...refusals('', { ...TIMERS, queueMicrotask: TIMER, fetch: NETWORK }),
+    ...COMMON_GLOBALS,
     Date: seeded.Date,
     // Math is a copy, since a proxy would slow down every call such as Math.max.
     Math: Object.freeze({ ...Object.fromEntries(mathMembers), random: seeded.random }),
@@ -88,7 +115,7 @@ function standInsFor(seeded: SeededGlobals) {
     process: overlay('process', () => process, processMembers),
   }
   const timers = refusals('', TIMERS)
-  const modules = { ...seeded.modules, process: processMembers, timers, 'timers/promises': timers }
+  const modules = { ...seeded.modules, process: processMembers, worker_threads: THREAD_MEMBERS, timers, 'timers/promises': timers }
   return { globals, modules: new Map<string, object>(Object.entries(modules)) }
 }
 
@@ -129,12 +156,12 @@ export function packageGlobalsWith(console: object): Readonly<Record<string, unk
 export function restrictPackage(specifier: string, loaded: object, importer: keyof typeof STAND_INS = 'package'): object {
   const members = STAND_INS[importer].modules.get(specifier.replace(/^node:/, ''))
   if (members === undefined) return loaded
-  const restricted: object = overlay(specifier, () => loaded, {
-    ...members,
+  const marks = {
     __esModule: true,
     get default() {
       return restricted
     },
-  })
+  }
+  const restricted: object = overlay(specifier, () => loaded, mixIn(marks, members))
   return restricted
 }

@@ -10,6 +10,7 @@ import { displayPath } from '../../util/io/user-script-files.ts'
 import { toMode } from '../mode.ts'
 import { type Locate, ProtocolMistake, packagePlaceOf } from '../protocol-errors.ts'
 import { type Program, type ProtocolFile, toProgram } from '../resolved-definition.ts'
+import { whileLoadingFor } from '../sources.ts'
 import { BuiltInSnapshot } from './built-in-snapshot.ts'
 import { type CompiledProtocol, hasObjectRole } from './compiled-protocol.ts'
 import { Printer } from './console-capture.ts'
@@ -43,17 +44,29 @@ export function evaluateMode(source: ModeSource, { write, note = () => {} }: Lis
     const first = toGuardedProgram(instance, added, compiled.name, lines)
     // Rename a protocol that has a built-in mode's name, or lookups by mode name would confuse the two.
     const name = compiled.reservedNames.includes(first.program.name) ? basename(source.path) : first.program.name
+    const instantiate = (owner: string, incarnation: number): Program => {
+      let hasReadPid = false
+      const process = {
+        id: owner,
+        get incarnation(): number {
+          hasReadPid = true
+          return incarnation
+        },
+      }
+      const before = added.length > 0 ? BuiltInSnapshot.take() : null
+      const another = whileLoadingFor(owner === 'rules' ? null : process, () => printer.muted(() => instances.run(source.path, owner)))
+      before?.restore()
+      const program = { ...toGuardedProgram(another, [], name, lines).program, name, file }
+      if (!hasReadPid || incarnation > 1) return program
+      const byIncarnation: Program[] = []
+      return { ...program, loadedAt: (start) => (byIncarnation[start] ??= start === 1 ? program : instantiate(owner, start)) }
+    }
     const file: ProtocolFile = {
       unproven: instances.unproven ?? first.mutable,
       reservedTypes: Object.entries(compiled.modules).flatMap(([path, { reservedTypes = [] }]) =>
         reservedTypes.map(({ line, ...literal }) => ({ ...literal, place: `${basename(path)}:${line}` })),
       ),
-      instantiate(owner) {
-        const before = added.length > 0 ? BuiltInSnapshot.take() : null
-        const another = printer.muted(() => instances.run(source.path, owner))
-        before?.restore()
-        return { ...toGuardedProgram(another, [], name, lines).program, name, file }
-      },
+      instantiate: (owner) => instantiate(owner, 1),
       openRealm(sources) {
         if (instances instanceof Instances)
           throw new ProtocolMistake(

@@ -11,7 +11,7 @@ const MAX_INT_RANGE = 2 ** 48 - 1
 /** The number of different values that one draw can have. */
 const DRAW_RANGE = 2 ** 32
 
-export function seededCrypto(random: () => number, defer: Defer) {
+export function seededCrypto(random: () => number, defer: Defer, wallMs: () => number = () => 0) {
   /** As in Node, `offset` and `size` count elements. */
   function randomFillSync<T extends Bytes>(target: T, offset = 0, size?: number): T {
     const bytes = bytesOf(target)
@@ -37,12 +37,10 @@ export function seededCrypto(random: () => number, defer: Defer) {
     return Math.min(max - 1, min + Math.floor(fraction * range))
   }
 
-  function randomUUID(): string {
+  function randomUUIDv7(): string {
     const bytes = randomBytes(16)
-    // RFC 9562 fixes the bits of the version (4) and of the variant.
-    bytes[6] = (bytes.readUInt8(6) & 0x0f) | 0x40
-    bytes[8] = (bytes.readUInt8(8) & 0x3f) | 0x80
-    return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+    bytes.writeUIntBE(wallMs(), 0, 6)
+    return formatUuid(bytes, 7)
   }
 
   function withOptionalCallback(draw: CallableFunction): (...args: unknown[]) => unknown {
@@ -57,13 +55,21 @@ export function seededCrypto(random: () => number, defer: Defer) {
 
   return {
     getRandomValues: <T extends ArrayBufferView>(view: T): T => randomFillSync(view),
-    randomUUID,
+    randomUUID: (): string => formatUuid(randomBytes(16), 4),
+    randomUUIDv7,
     randomFillSync,
     randomFill: withOptionalCallback(randomFillSync),
     randomBytes: withOptionalCallback(randomBytes),
     pseudoRandomBytes: withOptionalCallback(randomBytes),
     randomInt: withOptionalCallback(randomInt),
   }
+}
+
+/** RFC 9562 fixes the bits of the version and of the variant. */
+function formatUuid(bytes: Buffer, version: number): string {
+  bytes[6] = (bytes.readUInt8(6) & 0x0f) | (version << 4)
+  bytes[8] = (bytes.readUInt8(8) & 0x3f) | 0x80
+  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
 }
 
 function bytesOf(target: Bytes): Uint8Array {

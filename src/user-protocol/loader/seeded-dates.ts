@@ -1,7 +1,14 @@
-/** `Date` and `Intl.DateTimeFormat` on a node's wall clock. */
+/** `Date`, `Intl.DateTimeFormat` and `Temporal.Now` on a node's wall clock. */
 
 type Global = typeof globalThis
 type Format = Intl.DateTimeFormat
+
+/** The parts of `Temporal` that are needed here. Node has it from version 26. */
+interface TemporalNamespace {
+  readonly Now: { timeZoneId(): string }
+  readonly Instant: { fromEpochMilliseconds(ms: number): { toZonedDateTimeISO(zone: unknown): ZonedDateTime } }
+}
+type ZonedDateTime = Record<'toPlainDateTime' | 'toPlainDate' | 'toPlainTime', () => object>
 
 /** Returns a `Date` for which `now` is the present. */
 function dateOn(Base: DateConstructor, now: () => number, handler: ProxyHandler<DateConstructor> = {}): DateConstructor {
@@ -76,4 +83,30 @@ export function standInIntl(now: () => number): typeof Intl {
     return value === Real ? StandIn : value
   }
   return new Proxy<typeof Intl>(Intl, { get })
+}
+
+/** Returns a copy of a namespace in which `members` take the place of its own. */
+function copyWith(namespace: object, members: object): object {
+  return Object.assign(Object.create(Object.getPrototypeOf(namespace), Object.getOwnPropertyDescriptors(namespace)), members)
+}
+
+/** Returns the global `Temporal` of a context with `now` as the present, or nothing if Node lacks it. Its time zone is that of `Date`. */
+export function temporalGlobal(global: Global, now: () => number): { Temporal?: object } {
+  const real: TemporalNamespace | undefined = Reflect.get(global, 'Temporal')
+  if (real === undefined) return {}
+  const { Now, Instant } = real
+  const instant = () => Instant.fromEpochMilliseconds(now())
+  const zonedDateTimeISO = (zone: unknown = Now.timeZoneId()): ZonedDateTime => instant().toZonedDateTimeISO(zone)
+  const readings = {
+    instant,
+    zonedDateTimeISO,
+    plainDateTimeISO: (zone?: unknown) => zonedDateTimeISO(zone).toPlainDateTime(),
+    plainDateISO: (zone?: unknown) => zonedDateTimeISO(zone).toPlainDate(),
+    plainTimeISO: (zone?: unknown) => zonedDateTimeISO(zone).toPlainTime(),
+  }
+  const own = copyWith(Now, readings)
+  const Temporal = copyWith(real, { Now: own })
+  // In this context several processes share the copy. It is frozen, so that none can carry a value.
+  if (global === globalThis) for (const shared of [Temporal, own, ...Object.values(readings)]) Object.freeze(shared)
+  return { Temporal }
 }

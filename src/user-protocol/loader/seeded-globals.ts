@@ -4,8 +4,9 @@ import { handlerSources, runningProcess, type Sources } from '../sources.ts'
 import { overlay } from './overlay.ts'
 import { observerClass } from './performance-observer.ts'
 import { type Defer, seededCrypto } from './seeded-crypto.ts'
-import { setClockOf, standInDate, standInIntl } from './seeded-dates.ts'
+import { setClockOf, standInDate, standInIntl, temporalGlobal } from './seeded-dates.ts'
 import { monitorEventLoopDelay, seededPerformance, Timeline } from './seeded-performance.ts'
+import { OS_MEMBERS } from './virtual-host.ts'
 
 const NS_PER_MS = 1e6
 const NS_PER_SECOND = 1_000_000_000n
@@ -15,13 +16,13 @@ export interface SeededGlobals {
   readonly random: () => number
   readonly Date: DateConstructor
   readonly performance: object
-  /** Further globals: those of the performance timeline, and `Intl` in a shared context. */
+  /** Further globals: those of the performance timeline, `Temporal`, and `Intl` in a shared context. */
   readonly classes: Readonly<Record<string, unknown>>
   readonly crypto: object
   /** The members to replace in `process`. */
   readonly process: Pick<NodeJS.Process, 'hrtime' | 'uptime'>
   /** The members to replace in Node's modules. */
-  readonly modules: Readonly<Record<'crypto' | 'perf_hooks', Readonly<Record<string, unknown>>>>
+  readonly modules: Readonly<Record<'crypto' | 'os' | 'perf_hooks', Readonly<Record<string, unknown>>>>
 }
 
 /**
@@ -32,7 +33,7 @@ export function seededGlobals(sources: Sources, global: typeof globalThis = glob
   const random = (): number => sources.random()
   const now = (): number => Math.floor(sources.wallMs())
   const uptime = (): number => sources.nowMs() / 1000
-  const nodeCrypto = seededCrypto(random, defer)
+  const nodeCrypto = seededCrypto(random, defer, now)
   // Several processes may share these functions. They are frozen, so that none can carry a value.
   for (const shared of [random, now, uptime, ...Object.values(nodeCrypto)]) Object.freeze(shared)
   const webcrypto = overlay('crypto', () => crypto, { getRandomValues: nodeCrypto.getRandomValues, randomUUID: nodeCrypto.randomUUID })
@@ -46,11 +47,12 @@ export function seededGlobals(sources: Sources, global: typeof globalThis = glob
     random,
     Date: isShared ? standInDate(now) : setClockOf(global, now),
     performance: ownPerformance,
-    classes: { ...timingClasses, ...(isShared && 'Intl' in global && { Intl: standInIntl(now) }) },
+    classes: { ...timingClasses, ...temporalGlobal(global, now), ...(isShared && 'Intl' in global && { Intl: standInIntl(now) }) },
     crypto: webcrypto,
     process: { hrtime: seededHrtime(sources), uptime },
     modules: {
       crypto: { ...nodeCrypto, webcrypto },
+      os: { ...OS_MEMBERS, uptime },
       perf_hooks: { ...timingClasses, performance: ownPerformance, timerify, eventLoopUtilization, monitorEventLoopDelay },
     },
   }

@@ -1,6 +1,7 @@
 /** Node's event loop for one vm context, in virtual time. docs/internals/object-roles.md explains the design. */
 import { promisify } from 'node:util'
 import { type Context, Script } from 'node:vm'
+import { eventClasses } from '../seeded-events.ts'
 import { AsyncContext } from './event-loop-async-context.ts'
 import { createModules } from './event-loop-modules.ts'
 import { StepRunner } from './event-loop-steps.ts'
@@ -54,7 +55,7 @@ export function createEventLoop(context: Context, clock: { nowMs(): number }): E
     Object.defineProperty(functions[name], promisify.custom, { get: () => modules['timers/promises']?.[name] })
   }
   return {
-    globals: { ...functions, queueMicrotask: steps.queueMicrotask, AbortSignal: virtualAbortSignal(timers) },
+    globals: { ...functions, queueMicrotask: steps.queueMicrotask, ...eventGlobals(timers, () => clock.nowMs()) },
     modules,
     nextTick: steps.nextTick,
     run: (callback) => steps.run(callback),
@@ -64,12 +65,13 @@ export function createEventLoop(context: Context, clock: { nowMs(): number }): E
   }
 }
 
-function virtualAbortSignal(timers: Timers): typeof AbortSignal {
+function eventGlobals(timers: Timers, nowMs: () => number): Record<string, unknown> {
   const timeout = (ms: number): AbortSignal => {
-    const controller = new AbortController()
+    const controller = new (classes.AbortController as typeof AbortController)()
     const abort = (): void => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
     timers.set(abort, ms, [], false)
     return controller.signal
   }
-  return new Proxy(AbortSignal, { get: (target, key) => (key === 'timeout' ? timeout : Reflect.get(target, key)) })
+  const classes = eventClasses(nowMs, timeout)
+  return classes
 }

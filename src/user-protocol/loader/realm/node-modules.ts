@@ -1,7 +1,7 @@
 /** Node's own modules as a realm sees them. */
 import { EventEmitter } from 'node:events'
 import { createRequire } from 'node:module'
-import { cpus, totalmem } from 'node:os'
+import { OS_FOLDERS, THREAD_MEMBERS } from '../virtual-host.ts'
 import { withLocalResults } from './local-values.ts'
 import { forward, lazyMembers, mixIn } from './members.ts'
 import { diagnosticsFunctions } from './node-diagnostics.ts'
@@ -70,8 +70,7 @@ function replacedMembers(name: string, real: object, parts: RealmParts): object 
     case 'tty':
       return { isatty: () => false }
     case 'os':
-      // A seed cannot repeat the machine's load.
-      return { uptime: seeded.process.uptime, loadavg: () => [0, 0, 0], freemem: totalmem, cpus: idleProcessors }
+      return { ...withLocalResults(parts.global, name, { ...seeded.modules.os, ...OS_FOLDERS }) }
     case 'worker_threads':
       return mixIn(mainThread(), lazyMembers(['MessageChannel', 'MessagePort', 'BroadcastChannel', 'receiveMessageOnPort'], web.messaging))
     case 'module':
@@ -84,17 +83,10 @@ function replacedMembers(name: string, real: object, parts: RealmParts): object 
   }
 }
 
-const idleProcessors = (): object[] =>
-  cpus().map(({ model }) => ({ model, speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }))
-
-/** A seed must give the same result on each of the simulator's threads. */
 function mainThread(): object {
   const data = new Map<unknown, unknown>()
   return {
-    isMainThread: true,
-    threadId: 0,
-    parentPort: null,
-    workerData: null,
+    ...THREAD_MEMBERS,
     getEnvironmentData: (key: unknown) => data.get(key),
     setEnvironmentData: (key: unknown, value: unknown) => void data.set(key, value),
   }

@@ -1,6 +1,7 @@
 /** `process` in a realm. The environment and the arguments are empty and the figures constant, so that no shell changes a run. */
 import { EventEmitter } from 'node:events'
-import { lazily } from './members.ts'
+import { PROCESS_MEMBERS } from '../virtual-host.ts'
+import { forward, lazily } from './members.ts'
 import type { RealmParts } from './realm-parts.ts'
 import { EXIT, FILES, INTERNALS, refusal, TERMINAL } from './refusals.ts'
 
@@ -18,7 +19,6 @@ export function createProcess({ global, loop, seeded, require }: RealmParts): ob
     global.console.log(String(text).trimEnd())
     return true
   }
-  const memoryUsage = () => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0, arrayBuffers: 0 })
   const members = Object.assign(new EventEmitter(), seeded.process, {
     [Symbol.toStringTag]: 'process',
     version,
@@ -33,8 +33,6 @@ export function createProcess({ global, loop, seeded, require }: RealmParts): ob
     binding,
     title: 'node',
     argv0: 'node',
-    pid: 1,
-    ppid: 0,
     env: {},
     argv: [],
     execArgv: [],
@@ -43,9 +41,6 @@ export function createProcess({ global, loop, seeded, require }: RealmParts): ob
     emitWarning: write,
     nextTick: loop.nextTick,
     umask: () => 0o022,
-    memoryUsage: Object.assign(memoryUsage, { rss: () => 0 }),
-    cpuUsage: () => ({ user: 0, system: 0 }),
-    resourceUsage: () => Object.fromEntries(Object.keys(process.resourceUsage()).map((key) => [key, 0])),
     getActiveResourcesInfo: () => [],
     setSourceMapsEnabled: () => undefined,
     getBuiltinModule: (name: string) => process.getBuiltinModule(name) && require(execPath, name),
@@ -54,6 +49,7 @@ export function createProcess({ global, loop, seeded, require }: RealmParts): ob
     kill: refusal('process.kill', EXIT),
     chdir: refusal('process.chdir', FILES),
   })
+  for (const name of Object.keys(PROCESS_MEMBERS)) forward(members, PROCESS_MEMBERS, name)
   lazily(members, 'stdin', () => {
     const { Readable } = require('', 'stream') as typeof import('node:stream')
     return Object.assign(new Readable({ read: refusal('process.stdin.read', TERMINAL) }), { fd: 0 })

@@ -10,7 +10,7 @@ interface Message {
 }
 
 export function createMessaging({ global }: RealmParts) {
-  const { setImmediate, structuredClone } = global
+  const { setImmediate, structuredClone, Event, MessageEvent } = global
   const inboxes = new WeakMap<object, Message[]>()
 
   class Endpoint extends EventTarget {

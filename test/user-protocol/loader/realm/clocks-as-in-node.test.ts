@@ -19,6 +19,26 @@ const IN_BOTH_ROLES: readonly Program[] = [
       one instanceof Intl.DateTimeFormat, one.constructor === Intl.DateTimeFormat, new Intl.NumberFormat('en').format(1000)])`,
   ],
   [
+    'Temporal.Now, where Node has it',
+    `if (typeof Temporal === 'undefined') return 'absent'
+    const { Now } = Temporal, zoned = Now.zonedDateTimeISO('Asia/Tokyo')
+    return [Math.abs(Now.instant().epochMilliseconds - Date.now()) < 60_000, Now.instant() instanceof Temporal.Instant, zoned.timeZoneId,
+      Now.timeZoneId(), Now.zonedDateTimeISO().timeZoneId, Now.plainDateISO('UTC').year === new Date().getUTCFullYear(), String(Now),
+      [Now.plainDateTimeISO(), Now.plainTimeISO()].map((one) => one[Symbol.toStringTag]), Object.keys(Now)]`,
+  ],
+  [
+    'events and their subclasses',
+    `class Tick extends Event { constructor() { super('tick', { cancelable: true }) } }
+    const target = new EventTarget(), seen = [], controller = new AbortController()
+    target.addEventListener('tick', (event) => seen.push(event instanceof Tick, event instanceof Event, event.cancelable))
+    target.dispatchEvent(new Tick())
+    controller.signal.onabort = (event) => seen.push(event.type, event instanceof Event, controller.signal.reason)
+    controller.abort('why')
+    return [seen, new Event('a').constructor === Event, new Tick().constructor === Tick, new Event('a') instanceof Tick, Event.name,
+      Event.AT_TARGET, new CustomEvent('a', { detail: 1 }).detail, new MessageEvent('a', { data: 2 }) instanceof Event,
+      controller instanceof AbortController, controller.signal instanceof AbortSignal, Object.keys(controller.signal)]`,
+  ],
+  [
     'marks and measures',
     `const { performance: same, PerformanceMark, PerformanceEntry } = require('perf_hooks')
     const mark = performance.mark('b', { startTime: 30, detail: { a: [1] } })
@@ -68,6 +88,18 @@ describe('the timeline of an object role', () => {
     ],
     ['a replaced Date.now', 'const { now } = Date; Date.now = () => 5; const read = Date.now(); Date.now = now; return read'],
   ])
+
+  it('an event keeps the time at which it was made', async () => {
+    const body = `const events = [], controller = new AbortController(), { port1, port2 } = new MessageChannel()
+      const keep = (event) => events.push([event, me.now])
+      for (const signal of [controller.signal, AbortSignal.any([controller.signal]), AbortSignal.timeout(20)]) signal.onabort = keep
+      port2.onmessage = keep
+      await sleep(10)
+      controller.abort(); port1.postMessage(1); keep(new Event('a'))
+      await sleep(500)
+      return events.map(([event, madeAt]) => event.timeStamp - madeAt)`
+    expect(await resultInRole(body)).toEqual([0, 0, 0, 0, 0])
+  })
 
   it("measures on the node's clock", async () => {
     const body = `const start = me.now; performance.mark('a'); await sleep(500)

@@ -12,7 +12,7 @@ describe('web streams and bodies in an object role', () => {
   itMatchesNode(
     withHelpers({
       "Node's globals are present": `return ${JSON.stringify(Object.getOwnPropertyNames(globalThis))}
-        .filter((name) => /^(?!Performance)[A-Z]|^(navigator|crypto|fetch)$/.test(name) && !/^VITEST/.test(name) && !(name in globalThis))`,
+        .filter((name) => /^(?!Performance|Storage)[A-Z]|^(navigator|crypto|fetch)$/.test(name) && !/^VITEST/.test(name) && !(name in globalThis))`,
       'promises look native': `return String(Promise.prototype.then).includes('[native code]')`,
       'modules and globals have the same classes': `return [
         Object.entries(require('stream/web')).every(([name, value]) => value !== undefined && value === globalThis[name]),
