@@ -125,7 +125,10 @@ const isRole = (value: unknown): value is Role => isPlainObject(value) && value.
 
 const callable = must('a function', (value) => typeof value === 'function')
 const immediate = must('a function that is not async', (value) => typeof value === 'function' && value.constructor.name === 'Function')
-const objectHandlers = fields({ create: callable, receive: callable, request: callable, show: immediate, row: immediate }, 'create')
+const objectHandlers = fields(
+  { create: callable, receive: callable, serve: callable, accept: callable, request: callable, show: immediate, row: immediate },
+  'create',
+)
 
 const role: Check = (value, keys) => {
   if (!isRole(value)) refuse(keys, `must be a role, not ${show(value)}. Write p.role({ disk: {}, memory: {} }, { …handlers })`)

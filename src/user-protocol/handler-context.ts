@@ -4,7 +4,6 @@ import { ABANDONED } from '../protocol/abandoned-result.ts'
 import { AssertionFailed } from '../protocol/assert.ts'
 import type { Data, Id, Me, Message, Op, Random, Result, Settings } from '../protocol/public/types.ts'
 import { signAs, verifySignature } from './handler-signatures.ts'
-import { setOwn } from './plain-data.ts'
 import type { Environment, ProcessState } from './process-state.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
 
@@ -144,7 +143,7 @@ export class StepMe implements Me {
   }
   /** An object role may keep fields of its own on `me`, and one of them may have this name. */
   set unknown(value: Me['unknown']) {
-    setOwn(this, 'unknown', value)
+    Object.defineProperty(this, 'unknown', { value, writable: true, enumerable: true, configurable: true })
   }
   get reply(): Me['reply'] {
     return (op, result) => this.#step.reply(op, result)

@@ -53,7 +53,7 @@ export class Step implements StepActions {
   }
 
   get handlers(): AnyHandlers {
-    return this.#roleOf(this.environment.id).handlers as AnyHandlers
+    return this.roleOf(this.environment.id).handlers as AnyHandlers
   }
 
   close(): void {
@@ -73,7 +73,7 @@ export class Step implements StepActions {
     if (typeof type !== 'string') throw new ProtocolMistake(`a message needs a receiver and a type: me.send('n1', { type: 'ping' })`)
     const receivers: readonly Id[] = Array.isArray(to) ? to : [to]
     for (const id of receivers) {
-      const { handlers, holdsObject } = this.#roleOf(id)
+      const { handlers, holdsObject } = this.roleOf(id)
       if (holdsObject && type !== '$request') {
         if (Object.hasOwn(handlers, 'receive')) continue
         throw new ProtocolMistake(`${id} has no handler for "${type}". Add receive(object, message, from, me) to its role`)
@@ -86,7 +86,7 @@ export class Step implements StepActions {
           : suggest(type, Object.keys(handlers), `Add ${type}(me, message, from) to its role`)
       throw new ProtocolMistake(`${id} has no handler for "${type}". ${advice}`)
     }
-    this.#post(receivers, message, waits)
+    this.post(receivers, message, waits)
   }
 
   setTimer(name: string, ms: number, repeats: boolean, data: Data): void {
@@ -120,7 +120,7 @@ export class Step implements StepActions {
       throw new ProtocolMistake(
         'me.redirect works only with the default client. To redirect your own client, send it a message with me.send',
       )
-    if (to !== null && to !== '') this.#roleOf(to)
+    if (to !== null && to !== '') this.roleOf(to)
     const session = this.state.durable.sessions[client]
     const attempt = this.request?.id === id ? this.request.attempt : session?.id === id ? session.attempt : null
     this.#answer(client, { type: '$redirect', id, attempt, to: to || null })
@@ -136,10 +136,11 @@ export class Step implements StepActions {
 
   #answer(client: Id, answer: Exclude<RuntimeMessage, { type: '$request' }>): void {
     this.object?.onAnswer(answer.id)
-    if (recordAnswer(this.state.durable.sessions, client, answer)) this.#post([client], copyPlain(answer, 'the answer'), true)
+    if (recordAnswer(this.state.durable.sessions, client, answer)) this.post([client], copyPlain(answer, 'the answer'), true)
   }
 
-  #post(receivers: readonly Id[], message: Message, waits: boolean): void {
+  /** Sends a message that has been copied, without checking that its receivers handle it. */
+  post(receivers: readonly Id[], message: Message, waits: boolean): void {
     this.#count('message', message, receivers.length)
     for (const to of receivers) this.effects.sends.push({ to, message, waits })
   }
@@ -166,7 +167,7 @@ export class Step implements StepActions {
     throw new ProtocolMistake(`there is no timer "${name}". ${advice}`)
   }
 
-  #roleOf(id: Id): Role {
+  roleOf(id: Id): Role {
     const { helpers } = this.program
     const { nodes } = this.environment
     const exists = typeof id === 'string' && (nodes.includes(id) || helpers.includes(id) || isClientId(id))

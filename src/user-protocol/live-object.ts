@@ -9,6 +9,10 @@ import { ProtocolMistake } from './protocol-errors.ts'
 import type { Containers, Realm } from './realm.ts'
 import { roleOf } from './resolved-definition.ts'
 import { handlerSources } from './sources.ts'
+import { Calls } from './transport/calls.ts'
+import { Connections } from './transport/connections.ts'
+import { Endpoint } from './transport/endpoint.ts'
+import { type CallReply, type CallRequest, type ConnectionMessage, type ConnectMessage, kindOfMessage } from './transport/messages.ts'
 
 /** Bounds the memory of a process whose `create` never ends. */
 const MAX_WAITING_INPUTS = 10_000
@@ -20,11 +24,14 @@ interface Started {
   readonly realm: Realm
   readonly handlers: Handlers
   readonly me: ObjectMe
+  readonly endpoint: Endpoint
+  readonly calls: Calls
+  readonly connections: Connections
 }
 
 /** A message or a request, as a call of its handler. */
 interface ObjectInput {
-  readonly handler: 'receive' | 'request'
+  readonly handler: 'receive' | 'request' | 'serve' | 'accept'
   call(started: Started, object: unknown): void
 }
 
@@ -35,7 +42,6 @@ export class LiveObject implements ObjectRunner {
   /** The requests without an answer, by id. A retry after a redirect has the same id, but is another entry. */
   readonly #unanswered = new Map<string, Op>()
   #started: Started | null = null
-  #step: Step | null = null
   /** Null until `create` has ended. */
   #created: { readonly object: unknown } | null = null
   #shownFields: readonly string[] = []
@@ -55,9 +61,13 @@ export class LiveObject implements ObjectRunner {
     assert(program.file !== undefined, "an object role comes from a user's file")
     const realm = program.file.openRealm(handlerSources)
     const handlers = roleOf({ ...program, definition: realm.definition }, environment.id)?.handlers as Handlers
-    const me = new ObjectMe(step, realm)
-    this.#started = { realm, handlers, me }
+    const endpoint = new Endpoint(realm, step)
+    const calls = new Calls(endpoint)
+    const connections = new Connections(endpoint)
+    const me = new ObjectMe(step, realm, calls, connections)
+    this.#started = { realm, handlers, me, endpoint, calls, connections }
     this.#enter(step, 'create')
+    connections.announceRestart()
     realm.loop.run(() =>
       whenResolved(handlers.create(me), (object) => {
         this.#created = { object }
@@ -67,14 +77,23 @@ export class LiveObject implements ObjectRunner {
   }
 
   receive(step: Step, message: Message, from: Id): void {
-    this.#accept(step, {
-      handler: 'receive',
-      call: ({ handlers, realm, me }, object) => void handlers.receive?.(object, realm.adopt(message), from, me),
-    })
+    const kind = kindOfMessage(step.program.definition, message)
+    if (kind === 'own')
+      this.#queue(step, 'receive', ({ handlers, realm, me }, object) => handlers.receive?.(object, realm.adopt(message), from, me))
+    else if (kind === 'call')
+      this.#queue(step, 'serve', ({ handlers, calls, me }, object) =>
+        calls.onRequest(message as CallRequest, from, (request) => handlers.serve?.(object, request, from, me)),
+      )
+    else if (kind === 'connect')
+      this.#queue(step, 'accept', ({ handlers, connections, me }, object) =>
+        connections.onConnect(message as ConnectMessage, from, (connection) => handlers.accept?.(object, connection, from, me)),
+      )
+    else if (kind === 'reply') this.#runAtOnce(step, `reply from ${from}`, ({ calls }) => calls.onReply(message as CallReply, from))
+    else this.#runAtOnce(step, `connection with ${from}`, ({ connections }) => connections.receive(message as ConnectionMessage, from))
   }
 
   request(step: Step, op: Op): void {
-    this.#accept(step, { handler: 'request', call: (started, object) => this.#perform(started, object, op) })
+    this.#queue(step, 'request', (started, object) => this.#perform(started, object, op))
   }
 
   fire(step: Step, timer: string): void {
@@ -86,13 +105,13 @@ export class LiveObject implements ObjectRunner {
     this.#unanswered.delete(id)
   }
 
-  #perform({ handlers, realm, me }: Started, object: unknown, op: Op): void {
+  #perform({ handlers, realm, me, endpoint }: Started, object: unknown, op: Op): void {
     if (handlers.request === undefined) return
     const entry = this.#unanswered.get(op.id) ?? { ...op }
     this.#unanswered.set(op.id, entry)
     whenResolved(handlers.request(object, realm.adopt(op), me), (value) => {
-      const step = this.#step
-      if (step === null || this.#unanswered.get(op.id) !== entry) return
+      const { step } = endpoint
+      if (this.#unanswered.get(op.id) !== entry) return
       // A wrong result is an error of `request`, even if a timer or a message began this step.
       const { running } = step
       this.#enter(step, 'request')
@@ -101,8 +120,15 @@ export class LiveObject implements ObjectRunner {
     })
   }
 
-  #accept(step: Step, input: ObjectInput): void {
-    if (this.#waiting.push(input) > MAX_WAITING_INPUTS)
+  /** Takes a message that does not need the object, so that `create` can await a call or a connection. */
+  #runAtOnce(step: Step, name: string, take: (started: Started) => void): void {
+    const started = this.#enter(step, 'create', name)
+    started.realm.loop.run(() => take(started))
+    this.#finish(step)
+  }
+
+  #queue(step: Step, handler: ObjectInput['handler'], call: ObjectInput['call']): void {
+    if (this.#waiting.push({ handler, call }) > MAX_WAITING_INPUTS)
       throw new ProtocolMistake(
         `${MAX_WAITING_INPUTS} messages are queued, because create() has not returned. Make create() return the object without waiting for a message`,
       )
@@ -112,7 +138,7 @@ export class LiveObject implements ObjectRunner {
   /** Points `me` at the step, and names the code that runs next for error messages. */
   #enter(step: Step, handler: keyof Handlers, name = `handler ${handler}`): Started {
     assert(this.#started !== null, 'a process starts before its first input')
-    this.#step = step
+    this.#started.endpoint.step = step
     this.#started.me.moveTo(step)
     step.running = { name, handler: step.handlers[handler] as object }
     return this.#started

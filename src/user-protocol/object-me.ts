@@ -2,14 +2,21 @@
 import type { Id, Random, Settings } from '../protocol/public/types.ts'
 import { type StepActions, StepMe } from './handler-context.ts'
 import type { Realm } from './realm.ts'
+import type { Calls } from './transport/calls.ts'
+import type { Connections } from './transport/connections.ts'
 
 export class ObjectMe extends StepMe {
+  /** These two are fields, because an adapter may assign functions of its own to these names. */
+  call: Calls['call']
+  connect: Connections['connect']
   readonly #realm: Realm
   /** The realm's version of each of the engine's objects, so that reading one twice gives the same object. */
   readonly #versions = new WeakMap<object, object>()
 
-  constructor(actions: StepActions, realm: Realm) {
+  constructor(actions: StepActions, realm: Realm, calls: Calls, connections: Connections) {
     super(actions)
+    this.call = (to, message, options) => calls.call(to, message, options)
+    this.connect = (to, options) => connections.connect(to, options)
     this.#realm = realm
   }
 

@@ -4,7 +4,7 @@ import type { Control, Input, Operation, OperationResult } from '../../src/proto
 import type { Definition, Role } from '../../src/protocol/public/types.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
 import { RoleMachine } from '../../src/user-protocol/machine.ts'
-import { roleOf, toProgram } from '../../src/user-protocol/resolved-definition.ts'
+import { type Program, roleOf, toProgram } from '../../src/user-protocol/resolved-definition.ts'
 
 interface Packet {
   readonly from: string
@@ -14,7 +14,10 @@ interface Packet {
 
 /** Starts a protocol's state machines with instant disks and a network that delivers only when the test asks. */
 export function startMachines(definition: Definition) {
-  const program = toProgram(definition, 'mine')
+  return startProgram(toProgram(definition, 'mine'))
+}
+
+export function startProgram(program: Program) {
   const nodes = nodeIds(program.nodeCount)
   const settings = Object.fromEntries(Object.entries(program.settings).map(([name, spec]) => [name, spec.default]))
   const machines = new Map<string, RoleMachine>()

@@ -1,4 +1,5 @@
 /** The public types for a protocol's processes: state, messages, operations and handlers. */
+import type { CallOptions, Connection, ConnectOptions } from './transport-types.ts'
 
 /** A process id. `n1` is a node, `c1` a client, and any other letter marks an auxiliary (helper) process such as `v0`. */
 export type Id = string
@@ -173,14 +174,23 @@ export type Handlers<M extends Message, S extends State> = {
 } & { readonly [T in M['type']]?: (me: Me<M, S>, message: Extract<M, { readonly type: T }>, from: Id) => void }
 
 /** The `me` of an object role. It stays valid until the process crashes, also in callbacks. For timers, use `setTimeout`. */
-export type ObjectMe<M extends Message = Message, S extends State = State> = Omit<Me<M, S>, 'after' | 'every' | 'cancel' | 'op'>
+export type ObjectMe<M extends Message = Message, S extends State = State> = Omit<Me<M, S>, 'after' | 'every' | 'cancel' | 'op'> & {
+  /** Calls `serve` of another object role, at most once. Resolves to its result. Rejects with its error, or with the code `ETIMEDOUT`. */
+  call<Reply = unknown>(to: Id, message: M, options?: CallOptions): Promise<Reply>
+  /** Opens an ordered connection to another object role, whose `accept` gets the other end. */
+  connect(to: Id, options?: ConnectOptions): Connection
+}
 
 /** The handlers of a role that holds a live object of type `O`, which may use classes, promises and Node's timers. */
 export interface ObjectHandlers<M extends Message, S extends State, O, V extends object> {
   /** Builds the object at each start, with `disk` recovered. If it is async, messages and requests wait for it. */
   create(me: ObjectMe<M, S>): O | Promise<O>
-  /** Handles every message. It may be async. */
+  /** Handles every message of `me.send`. It may be async. */
   receive?(object: O, message: M, from: Id, me: ObjectMe<M, S>): unknown
+  /** Answers a `me.call`. It may be async. Its result or its error goes to the caller. */
+  serve?(object: O, message: M, from: Id, me: ObjectMe<M, S>): unknown
+  /** Takes this end of a connection that `from` opened with `me.connect`. Add the listeners at once, since messages do not wait for them. */
+  accept?(object: O, connection: Connection, from: Id, me: ObjectMe<M, S>): unknown
   /**
    * Performs an operation. It may be async. Its result answers the client, unless `me.ok`, `me.fail`, `me.unknown`, `me.reply` or
    * `me.redirect` has already done so.

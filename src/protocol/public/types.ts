@@ -47,6 +47,7 @@ import type {
 export type * from './checking-types.ts'
 export type * from './process-types.ts'
 export type * from './prompt-types.ts'
+export type * from './transport-types.ts'
 
 export interface ClientOptions {
   /** Chooses the node to which the client first sends an operation. Default: the node that answered last. */

@@ -4,6 +4,7 @@ import { SourceIndex } from '../../sim/schedule/source-index.ts'
 import { RESERVED_HANDLERS } from '../definition-check.ts'
 import { type ProcessEvent, RESEND_TIMER } from '../process-state.ts'
 import { isClientId, type Program, roleOf } from '../resolved-definition.ts'
+import { kindOfMessage } from '../transport/messages.ts'
 
 /** Has no source if the role lacks the handler, or is the default client. */
 export function sourceOfHandler(program: Program, id: Id, event: ProcessEvent): { readonly source?: string } {
@@ -37,7 +38,10 @@ function handlerOf({ definition }: Program, role: Role, event: ProcessEvent): un
     case 'message': {
       const { type } = event.message
       if (type === '$request') return handlers.request
-      if (role.holdsObject) return handlers.receive
+      if (role.holdsObject) {
+        const byKind = { own: handlers.receive, call: handlers.serve, connect: handlers.accept, reply: undefined, connection: undefined }
+        return byKind[kindOfMessage(definition, event.message)]
+      }
       return Object.hasOwn(handlers, type) && !RESERVED_HANDLERS.includes(type) ? handlers[type] : undefined
     }
   }
