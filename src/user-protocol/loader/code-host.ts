@@ -24,12 +24,21 @@ export interface CodeHost {
   compileImport(parent: string, imported: ModuleImport): string | undefined
   /** Loads what has no compiled form, such as one of Node's modules, or throws. */
   loadUncompiled(parent: string, imported: ModuleImport): unknown
+  /** `import.meta.resolve` in the module with the URL `parent`. */
+  resolveUrl(specifier: string, parent: string): string
   readonly Promise: PromiseConstructor
   /** Returns the empty object that a module's exports start as. */
   createExports(): object
 }
 
 const functions = new WeakMap<object, ModuleFunction>()
+
+let resolver: typeof import('import-meta-resolve') | undefined
+
+/** Makes `resolveUrl` work in Splitbrain's own context. Loading the resolver for all protocols would slow down the start of every process. */
+export async function loadResolver(): Promise<void> {
+  resolver ??= await import('import-meta-resolve')
+}
 
 /** `onShared` is told of each file that Node loads, and that all instances in this thread therefore share. */
 export function ownContext(userFiles: object, onShared: (specifier: string) => void): CodeHost {
@@ -54,6 +63,7 @@ export function ownContext(userFiles: object, onShared: (specifier: string) => v
       onShared(specifier)
       return loaded
     },
+    resolveUrl: (specifier, parent) => (resolver as NonNullable<typeof resolver>).resolve(specifier, parent),
     Promise,
     createExports: () => ({}),
   }

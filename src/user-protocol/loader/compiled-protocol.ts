@@ -60,6 +60,8 @@ export type ImportKind = 'static' | 'require' | 'dynamic'
 
 export interface ModuleImport {
   readonly specifier: string
+  /** The query of a static import, such as `?v=2`. It is not part of `specifier`. */
+  readonly query?: string
   readonly kind: ImportKind
   /** 0 if the specifier was computed at run time. */
   readonly line: number
@@ -72,6 +74,12 @@ export interface ModuleImport {
 }
 
 export const API_SPECIFIER = 'splitbrain/protocol'
+
+/** The specifier of an `import` is a URL, so a path may have a query. Node makes one instance of an ES module for each query. */
+export function splitQuery(specifier: string): { readonly name: string; readonly query: string } {
+  const [, name = specifier, query = ''] = /^((?:[./]|file:).*?)(\?.*)$/.exec(specifier) ?? []
+  return { name, query }
+}
 
 export function hasObjectRole({ modules }: CompiledProtocol): boolean {
   return Object.values(modules).some(({ roleKinds }) => roleKinds?.includes('objectRole'))

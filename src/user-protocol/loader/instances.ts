@@ -5,7 +5,7 @@ import * as api from '../../protocol/public/index.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { watchBuiltIn } from './built-in-snapshot.ts'
 import { BuiltInTags, interceptTags } from './built-in-tags.ts'
-import { type CodeHost, ownContext } from './code-host.ts'
+import { type CodeHost, loadResolver, ownContext } from './code-host.ts'
 import { API_SPECIFIER, type CompiledProtocol, type ModuleImport } from './compiled-protocol.ts'
 import type { Printer } from './console-capture.ts'
 import { packageGlobalsWith, restrictPackage, whileNodeLoads, withFixedRandom } from './deterministic-globals.ts'
@@ -68,6 +68,8 @@ export class Instances implements InstanceFactory {
   /** Loads with Node what cannot run from compiled code. Call it before `run`, which is synchronous. Rejects with ModeLoadError. */
   async prepare(): Promise<void> {
     if (this.#hasPackages) interceptTags(Object.values(packageGlobalsWith(console)))
+    const { modules, packages } = this.#compiled
+    if (Object.values({ ...modules, ...packages }).some(({ code }) => code.includes('$sb_meta'))) await loadResolver()
     const trialTags = new BuiltInTags()
     const trial = this.#runner(new Guard())
     const problemOf = (key: string): string | null => {
@@ -79,7 +81,7 @@ export class Instances implements InstanceFactory {
       }
     }
     // Watching every built-in object would slow down each seed, so only those that the user's files name are added.
-    const names = new Set(Object.values(this.#compiled.modules).flatMap(({ code }) => code.match(/\w+/g) ?? []))
+    const names = new Set(Object.values(modules).flatMap(({ code }) => code.match(/\w+/g) ?? []))
     for (const name of names)
       if (Object.hasOwn(globalThis, name) && !CHANGING.test(name)) watchBuiltIn(name, Reflect.get(globalThis, name), names)
     for (const [file, one] of this.#imports) {

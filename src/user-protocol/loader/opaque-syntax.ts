@@ -19,10 +19,17 @@ export function findOpaqueLine(code: string, tree: AnyNode): number | null {
     ...scopes.filter((scope) => scope.captured.size > 0 && guardedRangeOf(scope, code) === null),
     ...assignments.filter((assignment) => !isGuarded(assignment, code)),
   ].map(({ node }) => node)
-  walk(tree, (node) => {
-    if (isOpaque(node)) opaque.push(node)
+  walk(tree, (node, ancestors) => {
+    if (isOpaque(node) || reachesModules(node, ancestors.at(-1))) opaque.push(node)
   })
   return opaque.reduce<number | null>((first, node) => Math.min(first ?? lineOf(node), lineOf(node)), null)
+}
+
+/** Through `require.cache` and `require.main`, code can change what other files export. */
+function reachesModules(node: AnyNode, parent: AnyNode | undefined): boolean {
+  if (node.type !== 'Identifier' || node.name !== 'require') return false
+  if (parent?.type === 'MemberExpression') return parent.computed || nameOf(parent.property) !== 'resolve'
+  return parent?.type !== 'CallExpression' || parent.callee !== node
 }
 
 function isOpaque(node: AnyNode): boolean {

@@ -299,4 +299,44 @@ export const PROJECTS = [
         export const result = [new Emitter().listenerCount('a'), typeof crypto.randomUUID]`,
     },
   },
+  ...bothWays('the usual tests for the main program', {
+    'app.js': `import { realpathSync } from 'node:fs'
+      import { fileURLToPath, pathToFileURL } from 'node:url'
+      import required from './a.cjs'
+      export const result = [import.meta.url === pathToFileURL(process.argv[1]).href,
+        realpathSync(process.argv[1]) === realpathSync(fileURLToPath(import.meta.url)), required]`,
+    'a.cjs': "module.exports = [require('./b.cjs'), module.children.length]",
+    'b.cjs': "module.exports = [require.main === module, module.parent.filename.endsWith('a.cjs'), module.path === __dirname]",
+  }),
+  {
+    name: 'require.cache',
+    files: {
+      'package.json': '{}',
+      'app.ts': `import './plain-state'
+        const cache = require.cache
+        const again = (path: string) => { const first = require(path); delete cache[path]; return [first === require(path), path in cache] }
+        const [js, ts] = [require.resolve('./plain-state'), require.resolve('./state')]
+        export const result = [require('./plain-state').n, require('./state').n, again(js), again(ts), require(js) === require(js)]
+        cache[js] = { exports: 'replaced', loaded: true } as never
+        result.push(require('./plain-state'))`,
+      'plain-state.js': 'exports.n = 1',
+      'state.ts': 'export const n: number = 2',
+    },
+  },
+  ...bothWays('imports with a query', {
+    'app.js': `import * as plain from './a.js'
+      import * as first from './a.js?v=1'
+      const [same, second] = [await import('./a.js?v=1'), await import(\`./a.js?v=\${2}\`)]
+      export const result = [plain.state === first.state, same === first, second.state === first.state, second.url.slice(-8)]`,
+    'a.js': 'export const state = {}, url = import.meta.url',
+  }),
+  {
+    name: 'import.meta.resolve',
+    files: {
+      ...ESM,
+      'app.js': `const { resolve } = import.meta
+        export const result = ['node:fs', 'fs', './gone.js', 'only-import'].map((name) => resolve(name))`,
+      ...installed('only-import', { exports: { import: './i.mjs' } }, { 'i.mjs': '' }),
+    },
+  },
 ]

@@ -1,6 +1,6 @@
 /** Reads the `import` and `export` statements of an ES module. */
 import type { AnyNode } from 'acorn'
-import type { EsModuleInfo, ModuleImport } from '../compiled-protocol.ts'
+import { type EsModuleInfo, type ModuleImport, splitQuery } from '../compiled-protocol.ts'
 import { lineOf, nameOf } from '../syntax-tree.ts'
 
 export interface Edit {
@@ -61,7 +61,8 @@ export class Declarations {
     }
     if (!node.source) return
     const listed = names.every((name) => name !== null) ? names : null
-    this.imports.push({ specifier: String(node.source.value), kind: 'static', line: lineOf(node), names: listed })
+    const { name: specifier, query } = splitQuery(String(node.source.value))
+    this.imports.push({ specifier, ...(query !== '' && { query }), kind: 'static', line: lineOf(node), names: listed })
   }
 
   #addDefault({ start, end, declaration }: Extract<AnyNode, { type: 'ExportDefaultDeclaration' }>): void {

@@ -4,7 +4,7 @@
  */
 import type { AnyNode, Program } from 'acorn'
 import { analyze, type Scope } from 'eslint-scope'
-import type { CompiledModule, EsModuleInfo, ModuleImport } from '../compiled-protocol.ts'
+import { type CompiledModule, type EsModuleInfo, type ModuleImport, splitQuery } from '../compiled-protocol.ts'
 import { isFunction, lineOf, walk } from '../syntax-tree.ts'
 import { type Binding, Declarations, type Edit } from './module-declarations.ts'
 
@@ -96,8 +96,10 @@ function scanExpressions(tree: Program) {
     if (node.type === 'ImportExpression') edits.push({ start, end: start, text: ' $sb_' })
     const isRequire = node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === 'require'
     const source = isRequire ? node.arguments[0] : node.type === 'ImportExpression' ? node.source : undefined
-    if (source?.type === 'Literal')
-      imports.push({ specifier: String(source.value), kind: isRequire ? 'require' : 'dynamic', line: lineOf(node), names: null })
+    if (source?.type === 'Literal') {
+      const specifier = isRequire ? String(source.value) : splitQuery(String(source.value)).name
+      imports.push({ specifier, kind: isRequire ? 'require' : 'dynamic', line: lineOf(node), names: null })
+    }
     if (node.type === 'ExpressionStatement' && /^(?:Program|BlockStatement|StaticBlock|SwitchCase)$/.test(parent?.type ?? ''))
       statementStarts.add(start)
     if (node.type !== 'Identifier' || parent === undefined || parent.type.endsWith('Specifier')) return

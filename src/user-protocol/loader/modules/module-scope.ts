@@ -1,5 +1,4 @@
 /** The variables that a compiled file finds around it: its globals, `import()` and `import.meta`, and for a user's file the guards. */
-import { createRequire } from 'node:module'
 import { basename, dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { noteTableKey } from '../../change-tracker.ts'
@@ -31,19 +30,17 @@ export function userFileVariables(path: string, host: CodeHost, guard: Guard, pr
 export class ImportMeta {
   readonly filename: string
   readonly dirname: string
+  readonly resolve: (specifier: string) => string
+  readonly #query: string
 
-  constructor(path: string) {
+  constructor(path: string, query: string, host: CodeHost) {
+    this.#query = query
+    this.resolve = Object.freeze((specifier: string) => host.resolveUrl(specifier, this.url))
     this.filename = path
     this.dirname = dirname(path)
   }
 
   get url(): string {
-    return pathToFileURL(this.filename).href
-  }
-
-  resolve(specifier: string): string {
-    return specifier.startsWith('.')
-      ? new URL(specifier, this.url).href
-      : pathToFileURL(createRequire(this.filename).resolve(specifier)).href
+    return pathToFileURL(this.filename).href + this.#query
   }
 }

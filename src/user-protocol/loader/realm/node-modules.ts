@@ -1,6 +1,5 @@
 /** Node's own modules as a realm sees them. */
 import { EventEmitter } from 'node:events'
-import { createRequire } from 'node:module'
 import { OS_FOLDERS, THREAD_MEMBERS } from '../virtual-host.ts'
 import { withLocalResults } from './local-values.ts'
 import { forward, lazyMembers, mixIn } from './members.ts'
@@ -45,7 +44,7 @@ export function createNodeModule(name: string, parts: RealmParts): unknown {
 }
 
 function replacedMembers(name: string, real: object, parts: RealmParts): object | undefined {
-  const { seeded, require } = parts
+  const { seeded } = parts
   const web = webApis(parts)
   switch (name) {
     case 'fs':
@@ -74,10 +73,7 @@ function replacedMembers(name: string, real: object, parts: RealmParts): object 
     case 'worker_threads':
       return mixIn(mainThread(), lazyMembers(['MessageChannel', 'MessagePort', 'BroadcastChannel', 'receiveMessageOnPort'], web.messaging))
     case 'module':
-      return {
-        createRequire: (file: string | URL) =>
-          Object.assign((specifier: string) => require(pathOf(file), specifier), { resolve: createRequire(file).resolve }),
-      }
+      return { createRequire: (file: string | URL) => parts.createRequire(pathOf(file)) }
     default:
       return Reflect.get(seeded.modules, name)
   }

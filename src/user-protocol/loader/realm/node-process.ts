@@ -1,5 +1,6 @@
-/** `process` in a realm. The environment and the arguments are empty and the figures constant, so that no shell changes a run. */
+/** `process` in a realm. The environment is empty, and the arguments and the figures are constant, so that no shell changes a run. */
 import { EventEmitter } from 'node:events'
+import { MAIN_FILE } from '../modules/commonjs-module.ts'
 import { PROCESS_MEMBERS } from '../virtual-host.ts'
 import { forward, lazily } from './members.ts'
 import type { RealmParts } from './realm-parts.ts'
@@ -34,7 +35,7 @@ export function createProcess({ global, loop, seeded, require }: RealmParts): ob
     title: 'node',
     argv0: 'node',
     env: {},
-    argv: [],
+    argv: [execPath, MAIN_FILE],
     execArgv: [],
     stdout: Object.assign(new EventEmitter(), { fd: 1, write }),
     stderr: Object.assign(new EventEmitter(), { fd: 2, write }),

@@ -47,8 +47,9 @@ function probe(syscall: 'access' | 'stat' | 'lstat'): (file: unknown, options?: 
   }
 }
 
-/** Packages resolve the temporary folder as they load, long before they use it. */
+/** Packages resolve the temporary folder as they load, long before they use it. A script resolves its path to test whether it is the main program. */
 function realpathSync(file: unknown, options: never): unknown {
+  if (/\.[cm]?[jt]sx?$/.test(String(file))) return fs.realpathSync(pathOf(file), options)
   return file === tmpdir() ? file : restricted<never>('realpathSync', fs.realpathSync)(file, options)
 }
 

@@ -1,6 +1,7 @@
 /** A realm: a `node:vm` context with its own globals, event loop and instances of packages. */
 import { isBuiltin } from 'node:module'
 import { constants, createContext, Script } from 'node:vm'
+import { resolve } from 'import-meta-resolve'
 import { ProtocolMistake, Refusal } from '../../protocol-errors.ts'
 import type { Sources } from '../../sources.ts'
 import { BuiltInTags, interceptTagsIn } from '../built-in-tags.ts'
@@ -28,6 +29,7 @@ export class RealmHost implements CodeHost {
   /** Without DONT_CONTEXTIFY, each use of a global would call an interceptor in C++. */
   readonly global = createContext(constants.DONT_CONTEXTIFY, { microtaskMode: 'afterEvaluate' }) as Global
   readonly Promise = this.global.Promise
+  readonly resolveUrl = resolve
   readonly tags = new BuiltInTags()
   readonly #parts: RealmParts
   readonly #graph: ModuleGraph
@@ -44,7 +46,14 @@ export class RealmHost implements CodeHost {
     }
     interceptTagsIn(global)
     const seeded = seededGlobals(sources, global, (callback) => global.setImmediate(callback))
-    this.#parts = { global, loop: this.loop, seeded, console, require: (parent, specifier) => this.modules.requireFrom(parent, specifier) }
+    this.#parts = {
+      global,
+      loop: this.loop,
+      seeded,
+      console,
+      require: (parent, specifier) => this.modules.requireFrom(parent, specifier),
+      createRequire: (parent) => this.modules.createRequire(parent),
+    }
     installGlobals(this.#parts)
     installLanguageGlobals(global, seeded)
     cloneWebValuesIn(global)

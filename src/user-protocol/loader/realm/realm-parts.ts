@@ -9,4 +9,5 @@ export interface RealmParts {
   readonly seeded: SeededGlobals
   readonly console: object
   require(parent: string, specifier: string): unknown
+  createRequire(parent: string): object
 }
