@@ -1,7 +1,7 @@
 /** Compares two states of a process. */
 import { isOp } from '../user-protocol/step-text.ts'
 import type { Json } from '../util/exact-json.ts'
-import { showBytes } from '../util/io/bytes.ts'
+import { describeBytes, isBytes } from '../util/io/bytes.ts'
 import type { StateChange } from './step-types.ts'
 
 /** Returns a copy as JSON would store it. A byte array becomes a short description. */
@@ -10,7 +10,9 @@ export function toPlainData(value: unknown): Json {
 }
 
 function replace(this: Record<string, unknown>, key: string, item: unknown): unknown {
-  return typeof item === 'bigint' ? String(item) : showBytes.call(this, key, item)
+  // `item` has been through a Buffer's `toJSON`.
+  const original = this[key]
+  return isBytes(original) ? describeBytes(original) : typeof item === 'bigint' ? String(item) : item
 }
 
 /** Returns the innermost values that differ. A client's operation counts as one value. */

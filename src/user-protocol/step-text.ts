@@ -4,11 +4,12 @@ import type { EmittedEvent, Id, Message, Op, Result } from '../protocol/public/t
 import { INVOKE_VERB, timerCause } from '../protocol/step-phrases.ts'
 import type { Json } from '../util/exact-json.ts'
 import { groupBy } from '../util/group-by.ts'
-import { formatBytes, isBytes } from '../util/io/bytes.ts'
+import { describeBytes, isBytes } from '../util/io/bytes.ts'
 import { isObject } from '../util/schema.ts'
 import { ellipsize } from '../util/text-width.ts'
 import type { RuntimeMessage } from './default-client.ts'
 import { type ProcessEvent, type ProcessState, RESEND_TIMER } from './process-state.ts'
+import { isData } from './transport/messages.ts'
 
 const MAX_VALUE_WIDTH = 200
 
@@ -76,6 +77,7 @@ function formatMessage(message: Message): string {
   // A run folder records most messages without their bodies.
   if (runtime.type === '$request' && 'op' in message) return `request ${formatValue(runtime.op)}`
   if (runtime.type === '$reply' && 'result' in message) return `reply <${runtime.id} ${formatResult(runtime.result)}>`
+  if (isData(message)) return `data ${formatValue(message.data)} (${message.connection} #${message.seq})`
   const { type, ...fields } = message
   return `${type.replace('$', '')}${Object.keys(fields).length === 0 ? '' : ` ${formatValue(fields)}`}`
 }
@@ -86,13 +88,20 @@ export function formatValue(value: unknown): string {
 
 /** Items beyond `MAX_VALUE_WIDTH` would be cut off anyway, so they are not formatted. */
 function spell(value: unknown): string {
+  if (typeof value === 'string') return quote(value)
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'absent'
   if (Array.isArray(value)) return `[${value.slice(0, MAX_VALUE_WIDTH).map(spell).join(', ')}]`
   // Quoted, so that a message reads the same as its copy in a recorded step, where the bytes are already text.
-  if (isBytes(value)) return spell(formatBytes(value))
+  if (isBytes(value)) return spell(describeBytes(value))
   if (isOp(value)) return `<${value.id} ${formatOp(value)}>`
   const fields = Object.entries(value).slice(0, MAX_VALUE_WIDTH)
   return `{${fields.map(([name, item]) => `${name}: ${spell(item)}`).join(', ')}}`
+}
+
+/** JSON inside a text, or inside the description of bytes, gets single quotes, so that its own quotes need no backslashes. */
+function quote(text: string): string {
+  const quoted = JSON.stringify(text)
+  return /^[[{(][^']*$/.test(text) && text.includes('"') ? `'${quoted.slice(1, -1).replaceAll('\\"', '"')}'` : quoted
 }
 
 export function isOp(value: object): value is Op {

@@ -1,7 +1,7 @@
 /** Copies a process's state for a step: bounded in size, and sharing its unchanged parts with the previous copy. */
 
 import type { Json } from '../../util/exact-json.ts'
-import { formatBytes, isBytes } from '../../util/io/bytes.ts'
+import { describeBytes, isBytes } from '../../util/io/bytes.ts'
 
 const MAX_TEXT_LENGTH = 240
 const MAX_VALUES = 10_000
@@ -20,7 +20,7 @@ function copy(value: unknown, previous: Json | undefined, budget: { values: numb
   if (typeof value === 'boolean') return value
   if (typeof value === 'bigint') return String(value)
   if (typeof value !== 'object' || value === null) return null
-  if (isBytes(value)) return formatBytes(value)
+  if (isBytes(value)) return describeBytes(value)
   if (depth >= MAX_DEPTH) return LEFT_OUT
   return Array.isArray(value) ? copyList(value, previous, budget, depth + 1) : copyFields(value, previous, budget, depth + 1)
 }

@@ -5,6 +5,7 @@ import type { Id } from '../../protocol/public/types.ts'
 import type { Json } from '../../util/exact-json.ts'
 import type { Effects, ProcessEvent, ProcessState } from '../run-handler.ts'
 import { formatCause, formatOutput, visibleState } from '../step-text.ts'
+import { isAcknowledgement } from '../transport/messages.ts'
 
 const INDENT = '    '
 
@@ -12,7 +13,7 @@ export class StepRows {
   readonly #addRow: (text: string) => void
   /** The trace text of the last step that changed no state, by process and cause, so that its repeats can be left out. */
   readonly #lastIdle = new Map<string, string>()
-  #open: { readonly cause: string; readonly kind: string; readonly before: Json } | null = null
+  #open: { readonly cause: string; readonly kind: string; readonly before: Json; readonly isRoutine: boolean } | null = null
   #printed: string[] = []
 
   constructor(addRow: (text: string) => void) {
@@ -22,7 +23,8 @@ export class StepRows {
   begin(id: Id, event: ProcessEvent, state: ProcessState): void {
     const kind = event.kind === 'message' ? `${event.from} ${event.message.type}` : event.kind === 'timer' ? event.name : event.kind
     const before = toPlainData(visibleState(state))
-    this.#open = { cause: `${id} ${formatCause(event)}`, kind: `${id} ${kind}`, before }
+    const isRoutine = event.kind === 'message' ? isAcknowledgement(event.message) : kind === 'start' || kind === 'invoke'
+    this.#open = { cause: `${id} ${formatCause(event)}`, kind: `${id} ${kind}`, before, isRoutine }
   }
 
   print(line: string): void {
@@ -31,19 +33,20 @@ export class StepRows {
 
   /**
    * Adds a finished step to the trace, but skips a repeated step that changed no state, like a heartbeat. If `state` is null, no changes
-   * are listed.
+   * are listed. A connection's acknowledgements are left out, unless one has an effect.
    */
   end(state: ProcessState | null, effects: Effects): void {
     if (this.#open === null) return
-    const { cause, kind, before } = this.#open
+    const { cause, kind, before, isRoutine } = this.#open
     this.#open = null
     const changes = state === null ? [] : formatChanges(stateChanges(before, toPlainData(visibleState(state))))
-    const details = [...this.#printed.splice(0), ...[...changes, ...formatOutput(effects)].map((line) => INDENT + line)]
+    const sends = effects.sends.filter(({ message }) => !isAcknowledgement(message))
+    const details = [...this.#printed.splice(0), ...[...changes, ...formatOutput({ ...effects, sends })].map((line) => INDENT + line)]
     const text = [cause, ...details].join('\n')
     const isIdle = changes.length === 0
     if (isIdle && this.#lastIdle.get(kind) === text) return
     this.#lastIdle.set(kind, isIdle ? text : '')
-    if (details.length > 0 || !/ (start|invoke)$/.test(kind)) for (const row of [cause, ...details]) this.#addRow(row)
+    if (details.length > 0 || !isRoutine) for (const row of [cause, ...details]) this.#addRow(row)
   }
 
   /** Adds the unfinished step's cause to the trace, after its handler threw. */

@@ -44,6 +44,20 @@ const CONNECTION_TYPES: ReadonlySet<string> = new Set(
   '$connect $accept $open $data $ping $pong $close $ack $reset $restart $restart-ack'.split(' '),
 )
 
+/** Whether a message is a connection's segment with the user's data. In a recorded step, its type has lost the `$`. */
+export function isData(message: Message): message is Extract<ChannelMessage, { type: '$data' }> {
+  return /^\$?data$/.test(message.type) && /^data,connection,seq(?:,ack)?$/.test(fieldsOf(message))
+}
+
+export function isAcknowledgement(message: Message): boolean {
+  return message.type === '$ack' && fieldsOf(message) === 'connection,ack'
+}
+
+const fieldsOf = (message: Message): string =>
+  Object.keys(message)
+    .filter((name) => name !== 'type')
+    .join()
+
 export type MessageKind = 'call' | 'reply' | 'connect' | 'connection' | 'own'
 
 /** A protocol without `serve` or `accept` has no such messages, so it may use their types and fields for its own. */

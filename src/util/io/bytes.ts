@@ -2,6 +2,10 @@
 
 /** Longer arrays are shown by their first bytes and a checksum. */
 const MAX_SHOWN_BYTES = 12
+const MIN_TEXT_BYTES = 4
+const MAX_SHOWN_TEXT = 120
+/** Control and format characters, line separators, and the character that replaces invalid UTF-8. */
+const UNPRINTABLE = /[\p{C}\p{Zl}\p{Zp}\uFFFD]/gu
 /** The parameters of the 32-bit FNV-1a hash. */
 const FNV_OFFSET = 0x811c9dc5
 const FNV_PRIME = 0x01000193
@@ -23,8 +27,22 @@ export function formatBytes(bytes: Uint8Array): string {
   const size = bytes.length === 1 ? '1 byte' : `${bytes.length} bytes`
   const head = Buffer.from(bytes.subarray(0, MAX_SHOWN_BYTES)).toString('hex')
   if (bytes.length <= MAX_SHOWN_BYTES) return `(${size} ${head})`
-  const checksum = bytes.reduce((hash, byte) => Math.imul(hash ^ byte, FNV_PRIME), FNV_OFFSET)
-  return `(${size} ${head}… #${(checksum >>> 0).toString(16)})`
+  return `(${size} ${head}… #${checksumOf(bytes)})`
+}
+
+/** Like `formatBytes`, for a trace. Bytes that are mostly text, such as JSON after a short header, give `(5 bytes: hello)`. */
+export function describeBytes(bytes: Uint8Array): string {
+  const isCut = bytes.length > MAX_SHOWN_TEXT
+  const text = Buffer.from(bytes.subarray(0, MAX_SHOWN_TEXT)).toString()
+  const others = text.replace(/[\t\n\r]/g, '').match(UNPRINTABLE)?.length ?? 0
+  // A few binary bytes are often all printable by chance, so a short array must have fewer others.
+  if (others > (Math.min(bytes.length, MAX_SHOWN_TEXT) - MIN_TEXT_BYTES) / 4) return formatBytes(bytes)
+  const shown = text.replace(UNPRINTABLE, '·')
+  return `(${bytes.length} bytes: ${shown}${isCut ? '…' : ''}${isCut || shown !== text ? ` #${checksumOf(bytes)}` : ''})`
+}
+
+function checksumOf(bytes: Uint8Array): string {
+  return (bytes.reduce((hash, byte) => Math.imul(hash ^ byte, FNV_PRIME), FNV_OFFSET) >>> 0).toString(16)
 }
 
 /** A replacer for `JSON.stringify` that formats byte arrays. It reads the holder, since `item` has been through a Buffer's `toJSON`. */
