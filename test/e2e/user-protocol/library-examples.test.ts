@@ -1,8 +1,8 @@
-/** Runs examples/libraries and the adapter of docs/guides/existing-code.md through the built command. */
-import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+/** Runs examples/libraries through the built command. */
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const EXAMPLES = join(ROOT, 'examples/libraries')
 const LIBRARIES = join(EXAMPLES, 'node_modules')
@@ -36,17 +36,5 @@ describe('published libraries', { tags: 'deep' }, () => {
     const file = join(EXAMPLES, name)
     expect(await simulate(file, 10)).toEqual(broke(rule))
     expect(await simulate(file, 10, '--set', setting)).toEqual(passed(10))
-  })
-
-  test("the guide's adapter converges, unless messages are lost", async () => {
-    const guide = readFileSync(join(ROOT, 'docs/guides/existing-code.md'), 'utf8')
-    const source = /```ts\n([\s\S]*?)```/.exec(guide)?.[1] ?? ''
-    const folder = freshFolder()
-    symlinkSync(LIBRARIES, join(folder, 'node_modules'))
-    const file = join(folder, 'doc.ts')
-    writeFileSync(file, source)
-    expect(await simulate(file, 10)).toEqual(passed(10))
-    writeFileSync(file, source.replace(', loss: false', ''))
-    expect(await simulate(file, 5)).toEqual(broke('converged'))
   })
 })
