@@ -18,7 +18,8 @@ function isUserFile(url: string): boolean {
 export const resolve: ResolveHook = (specifier, context, next) => {
   const { parentURL = '' } = context
   if (!isUserFile(parentURL) || !/^\.\.?(?:\/|$)/.test(specifier)) return next(specifier, context)
-  const found = importCandidates(specifier).find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
+  const candidates = importCandidates(specifier, { prefersTypeScript: /\.m?ts$/.test(parentURL) })
+  const found = candidates.find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
   if (found !== undefined) return next(found, context)
   const parent = fileURLToPath(parentURL)
   const line =

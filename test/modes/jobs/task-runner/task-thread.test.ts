@@ -36,6 +36,7 @@ test('user code may use relative imports in JavaScript and TypeScript style', as
     'package.json': '{ "type": "commonjs" }',
     'lib/index.ts': "import type { Pair } from './types'\nexport const pair = (word: string): Pair => [word, 1]",
     'lib/split.ts': "import config from '../config.json'\nexport const split = (line: string) => line.split(config.blank)",
+    'lib/split.js': "throw new Error('left from an earlier build')",
     'config.json': '{ "blank": " " }',
     'count.js': REDUCE,
     'typed.ts': `import { pair } from './lib'\nimport { split } from './lib/split.js'\nexport { reduce } from './count.js'
