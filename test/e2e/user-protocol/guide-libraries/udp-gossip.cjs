@@ -12,7 +12,7 @@ exports.Gossip = class Gossip {
     const spread = () => {
       const text = JSON.stringify([...this.items])
       socket.send(text, port, peers[0])
-      socket.send(Buffer.from(`##${text}##`), 2, text.length, port, peers[1], () => undefined)
+      socket.send(Buffer.from(`##${text}##`), 2, text.length, String(port), peers[1], () => undefined)
     }
     socket.bind(port, () => setInterval(spread, 300))
   }
