@@ -1,4 +1,5 @@
 /** Reads a schedule file, and loads the mode that it names. */
+import { usesProtocolApi } from '../protocol/machine-mode.ts'
 import { defaultSettings } from '../sim/runner/scenario.ts'
 import { readScheduleFile } from '../sim/schedule/saved-schedule.ts'
 import { type ParsedScheduleFile, ScheduleFileError } from '../sim/schedule/schedule-file.ts'
@@ -32,10 +33,14 @@ export async function loadSchedule(fileOrFolder: string, overrides: ScheduleOver
     throw new ScheduleFileError(
       `${file}: unknown bug "${bug}" for ${mode.name} mode. To run without a deliberate bug, write "bug none" in the file`,
     )
-  const loaded = { ...parsed, file, mode, bug, namesFile: isModePath(parsed.mode) }
-  const { changes } = parsed.schedule
-  if (changes?.settings === undefined) return loaded
-  // A setting that the protocol has gained since the file was saved takes its default.
-  const settings = { ...defaultSettings(mode), ...changes.settings }
-  return { ...loaded, schedule: { ...parsed.schedule, changes: { ...changes, settings } } }
+  const { settings } = parsed.schedule.changes ?? {}
+  const changes = {
+    // A file without this line is from before the rules changed.
+    ...(usesProtocolApi(mode) && { livenessRules: 1 as const }),
+    ...parsed.schedule.changes,
+    // A setting that the protocol has gained since the file was saved takes its default.
+    ...(settings !== undefined && { settings: { ...defaultSettings(mode), ...settings } }),
+  }
+  const schedule = Object.keys(changes).length === 0 ? parsed.schedule : { ...parsed.schedule, changes }
+  return { ...parsed, schedule, file, mode, bug, namesFile: isModePath(parsed.mode) }
 }

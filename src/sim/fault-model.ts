@@ -15,6 +15,8 @@ export interface TimingBounds {
   readonly delayUs: number
   /** How long a message to a process that stays up may be pending. It is finite if the network loses nothing. */
   readonly pendingUs: number
+  /** How long a server may be down, and for how long a link may lose all that is sent on it. */
+  readonly outageUs: number
 }
 
 export interface FaultModel extends TimingBounds {
@@ -39,6 +41,7 @@ export const ASYNCHRONOUS: FaultModel = {
   stallUs: Number.POSITIVE_INFINITY,
   delayUs: 3 * SECOND,
   pendingUs: Number.POSITIVE_INFINITY,
+  outageUs: Number.POSITIVE_INFINITY,
   duplicates: true,
   takesAnyConfiguration: true,
   // A checker that wants every key read takes a key's last read for the final one, which only the recovery phase makes.

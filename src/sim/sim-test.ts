@@ -12,9 +12,11 @@ import type { InvariantChecker, SimNodeView } from './invariants/invariant-check
 import type { StepDigest } from './invariants/replay-check.ts'
 import type { LastingFaultLimits, LastingFaults } from './liveness/lasting-faults.ts'
 import type { WorldView } from './nemesis/fault-injector.ts'
+import type { LongFaultPlan } from './nemesis/long-faults.ts'
 import type { ClientRequest, ScriptedFault, SendRequest } from './nemesis/scripted-fault.ts'
 import type { RefusalLog } from './runner/refusal-log.ts'
 import type { Scenario, ScenarioChanges } from './runner/scenario.ts'
+import type { SeedScope } from './runner/seed-scope.ts'
 import type { SimEndpoint } from './world/endpoint.ts'
 import type { World, WorldObserver } from './world/world.ts'
 
@@ -51,6 +53,8 @@ export interface RecoveryPhase {
   /** Blocks these directed links until `heal`. */
   cut(links: readonly (readonly [from: EndpointId, to: EndpointId])[]): void
   heal(): void
+  /** Ends all faults, except these, which are injected if they are not active. */
+  endFaults(lasting: LastingFaults | null): void
   faultView(): FaultView
 }
 
@@ -127,6 +131,10 @@ export interface SimTest extends Partial<ProcessViews> {
   checkSafety?(): void
   /** Called after the step `Scenario.exploredAfter`. */
   beginSearchedSteps?(): void
+  /** Called when the short faults are over. Returns the long ones that follow, or null. */
+  drawLongFaults?(): LongFaultPlan | null
+  /** What the run has left untested, given how long its longest fault lasted. That is null if it had no random faults. */
+  scopeOf?(longestFaultUs: number | null): SeedScope
   /** If absent, no fault outlasts the fault phase. */
   readonly progress?: ProgressCheck | undefined
   /** Called at the moment at which the fault phase ends. */

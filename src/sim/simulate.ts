@@ -137,6 +137,7 @@ function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTes
     ...(whyUndecided !== null && { whyUndecided }),
     ...(refusal !== null && { refusal }),
     ...(notes.length > 0 && { notes }),
+    ...(test.scopeOf !== undefined && { scope: test.scopeOf(run.longestFaultUs) }),
     traceHash: trace.hash(),
     stats: run.stats(),
   }

@@ -232,6 +232,12 @@ const quorum: Check = must(
   (value) => value === 'majority' || typeof value === 'function' || (Number.isInteger(value) && Number(value) >= 1),
 )
 
+const faultLength = must(
+  'a number of milliseconds from 1 to 3600000 (an hour)',
+  (value) => typeof value === 'number' && value >= 1 && value <= 3_600_000,
+)
+const allOrSome = must('true, false or an array of operations', (value) => typeof value === 'boolean' || Array.isArray(value))
+
 const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
   kind: text,
   name: text,
@@ -259,9 +265,12 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
   checks: listOf(oneOf(BUILT_IN_CHECKS)),
   history: rules,
   workload: synchronous,
-  faults: fields({ crash: flag, pause: flag, partition: flag, loss: flag, duplicate: flag, clock: flag, wipe: flag, liars: synchronous }),
-  recovers: (value, keys) => (isPlainObject(value) ? fields({ oldClients: flag }) : flag)(value, keys),
-  progress: fields({ quorum, partialPartitions: flag }, 'quorum'),
+  faults: fields({
+    ...{ crash: flag, pause: flag, partition: flag, loss: flag, duplicate: flag, clock: flag, wipe: flag },
+    ...{ long: flag, longestMs: faultLength, liars: synchronous },
+  }),
+  recovers: (value, keys) => (isPlainObject(value) ? fields({ oldClients: flag, mustAnswer: allOrSome }) : flag)(value, keys),
+  progress: fields({ quorum, partialPartitions: flag, except: listOf(text), eachOperation: flag }, 'quorum'),
   probe: (value, keys) => (value === false ? undefined : request(value, keys)),
   view: synchronous,
   summary: synchronous,
@@ -303,6 +312,14 @@ function checkRoles({ roles, nodes, client = {}, operations = ['put', 'get'] }: 
     )
 }
 
+/** Checks that `recovers` and `progress` fit together, and name operations that exist. */
+function checkLiveness({ recovers, progress, operations = ['put', 'get'] }: Definition): void {
+  if (progress !== undefined && recovers === false) refuse(['progress'], 'conflicts with recovers: false. Remove one of them')
+  const names = listOf(oneOf(Array.isArray(operations) ? operations : Object.keys(operations)))
+  names(progress?.except ?? [], ['progress', 'except'])
+  if (typeof recovers === 'object' && Array.isArray(recovers.mustAnswer)) names(recovers.mustAnswer, ['recovers', 'mustAnswer'])
+}
+
 /** Validates a user's protocol definition. Throws ProtocolMistake if it is wrong. */
 export function checkDefinition(definition: Definition, locate: Locate): void {
   if (!isPlainObject(definition) || isRole(definition))
@@ -310,8 +327,7 @@ export function checkDefinition(definition: Definition, locate: Locate): void {
   try {
     fields(DEFINITION, 'roles')(definition, [])
     checkRoles(definition)
-    if (definition.progress !== undefined && definition.recovers === false)
-      refuse(['progress'], 'conflicts with recovers: false. Remove one of them')
+    checkLiveness(definition)
   } catch (error) {
     if (!(error instanceof WrongDefinition)) throw error
     const place = locate(error.subject)

@@ -61,6 +61,7 @@ export interface HandlerObserver {
   /** Gets each line that the handler prints. Omitted if nobody reads them. */
   printed?(line: string): void
   readonly onRefusal?: ((refusal: StepRefusal) => void) | undefined
+  readonly onClockRead?: () => void
   /** Called after each handler. The handler's changes are durable once the log is synced to position `upTo`; null if they already are. */
   after(effects: Effects, upTo: number | null, output: Output): void
 }
@@ -200,8 +201,23 @@ export class RoleMachine implements Machine {
     const { incarnation, lostDisk } = this.#start
     const nowMs = nowUs / 1000
     const reachable = this.#reachable
-    const onRefusal = this.observer?.onRefusal
-    const environment = { id, nodes, settings, bug, random, lie, signatures, incarnation, lostDisk, nowMs, wallMs, reachable, onRefusal }
+    const { onRefusal, onClockRead } = this.observer ?? {}
+    const environment = {
+      id,
+      nodes,
+      settings,
+      bug,
+      random,
+      lie,
+      signatures,
+      incarnation,
+      lostDisk,
+      nowMs,
+      wallMs,
+      reachable,
+      onRefusal,
+      onClockRead,
+    }
     this.observer?.before(event)
     const effects = this.#process.handle(event, environment, (changes) => {
       if (isFlood)

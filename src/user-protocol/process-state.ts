@@ -61,7 +61,7 @@ export interface Environment {
   /** Default: the simulator's stand-in. */
   readonly signatures?: Signatures | undefined
   /** Called when a handler reads `me.now` or `me.wall`. */
-  onClockRead?(): void
+  readonly onClockRead?: (() => void) | undefined
   /** The nodes that a client may use. Default: all. */
   readonly reachable?: readonly Id[] | null
 }

@@ -29,7 +29,9 @@ export default p.define({
   }),
   guarantees: { calendar },
   sometimes,
-  progress: { quorum: 1 },
+  recovers: { mustAnswer: true },
+  // A meeting needs both of its replicas.
+  progress: { quorum: 1, except: ['meet'] },
   scenarios,
   bugs: {
     'no-rollback': { breaks: 'a replica executes writes in log order, not in order of arrival', caughtBy: 'calendar' },

@@ -159,6 +159,10 @@ export interface Faults {
   readonly clock?: boolean
   /** Whether to restart processes with an empty disk. */
   readonly wipe?: boolean
+  /** Whether some seeds end with a crash, pause or partition that outlasts the timeouts of the code. Without them, faults last seconds. */
+  readonly long?: boolean
+  /** How long a crash, pause or partition may last in `sim`, from 1 ms to an hour. Default: 125,000, which outlasts a timer of two minutes. */
+  readonly longestMs?: number
   /** Returns how many nodes `sim` may make lie in a run, each with any of `Definition.lies`. Default: none. */
   liars?(nodes: number): number
 }
@@ -169,6 +173,10 @@ export interface Progress {
   readonly quorum: 'majority' | number | ((nodes: number, settings: Settings) => number)
   /** Whether another node may keep some of its links, as when it sends but hears nothing. If false, it has all or none. Default true. */
   readonly partialPartitions?: boolean
+  /** The operations that may need more nodes than the quorum. */
+  readonly except?: readonly string[]
+  /** Whether the quorum must serve each kind of operation. If false, the reads of keys and any one write are enough. Default true. */
+  readonly eachOperation?: boolean
 }
 
 /** Default limits on the state-space search of the `explore` command. Command-line flags override them. */

@@ -1,10 +1,12 @@
 /** The report that `sim --json` writes for a range of seeds, and the table that combines the reports of a split CI run. */
 
 import { alignColumns } from '../../util/aligned-columns.ts'
+import { groupBy } from '../../util/group-by.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { plural } from '../../util/plural.ts'
 import { boolean, fields, list, number, oneOf, optional, text } from '../../util/schema.ts'
 import { formatRefusals, type SeedRefusal, type SeedRemarks } from '../runner/seed-remarks.ts'
+import { formatScope, mergeScopes, SEED_SCOPE_FIELDS } from '../runner/seed-scope.ts'
 import type { SeedRangeSummary } from '../runner/seed-worker-pool.ts'
 import type { SearchCounts } from '../search/search-types.ts'
 import type { SituationCount } from './situation-coverage.ts'
@@ -69,6 +71,7 @@ export const isSimReport = fields<SimReport>({
   repeated: optional(number),
   refusals: optional(list(fields<SeedRefusal>({ seed: number, why: text, caught: boolean }))),
   notes: optional(list(text)),
+  ...SEED_SCOPE_FIELDS,
   coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
   search: optional(
     fields<SearchReport>({
@@ -137,6 +140,9 @@ export function simTable(reports: readonly SimReport[]): readonly string[] {
     ...alignColumns([['mode', 'seeds', 'run', 'valid', 'invalid', 'undecided', 'thin'], ...rows, ['all', '', ...counts]]),
     ...findings,
     ...reports.flatMap(formatRefusals),
+    ...[...groupBy(reports, ({ mode }) => mode)].flatMap(([mode, parts]) =>
+      formatScope(mergeScopes(parts)).map((line) => `${mode}: ${line}`),
+    ),
     ...reports.flatMap((report) => {
       const why = whyNoVerdict(report)
       return why === null ? [] : [`the search of ${report.mode} has no verdict, because ${why}`]

@@ -8,6 +8,7 @@ import { plural } from '../../util/plural.ts'
 import { parseSeed } from '../../util/seed-range.ts'
 import { explainRule } from '../invariants/rule-meanings.ts'
 import { formatRefusals, formatRepeated } from '../runner/seed-remarks.ts'
+import { formatScope } from '../runner/seed-scope.ts'
 import type { SearchCounts } from '../search/search-types.ts'
 import { runSearch, type SearchOptions, type SearchSummary } from '../search/search-workers.ts'
 import { shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
@@ -69,6 +70,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
     print(`sim: ${plural(counts.steps, 'step')}; ${recovered} runs and seeds had a recovery phase`)
     if (counts.undecided.length > 0 && counts.remarks.refusals === undefined)
       print(`sim: the checkers reached no verdict for the seeds ${counts.undecided.slice(0, 10).join(' ')}`)
+    for (const line of formatScope(counts.remarks)) print(`sim: ${line}`)
     if (why !== null) print(`sim: no verdict, because ${why}`)
     else print(`sim: no violation found${isInterrupted ? ' so far' : ''}. This is not a proof: a longer search may find one`)
     if (args.out !== undefined || args.save !== undefined) print('sim: nothing was saved')

@@ -11,6 +11,7 @@ import { describeFailure, explainRule } from '../invariants/rule-meanings.ts'
 import { explainStuckSeed } from '../liveness/stall-explanation.ts'
 import { defaultSettings } from '../runner/scenario.ts'
 import { formatRefusals, formatRepeated } from '../runner/seed-remarks.ts'
+import { formatScope } from '../runner/seed-scope.ts'
 import { runSeeds, type SeedRangeSummary } from '../runner/seed-worker-pool.ts'
 import { namesOwnScenario } from '../schedule/directed-schedule.ts'
 import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
@@ -128,7 +129,8 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const { coverage } = simReport
   if (coverage !== undefined) for (const line of coverageTable(mode.name, coverage, summary.done)) print(line)
   const { remarks, done } = summary
-  for (const line of [...formatRefusals(remarks), ...formatRepeated(remarks, done), ...formatSummary(summary)]) print(line)
+  const scope = summary.invalid.length === 0 ? formatScope(remarks).map((line) => `sim: ${line}`) : []
+  for (const line of [...formatRefusals(remarks), ...formatRepeated(remarks, done), ...scope, ...formatSummary(summary)]) print(line)
   if (simExitCode(summary) === exit.unknown) explainThinSeeds(args, summary)
   if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
   // A refused seed stops early, so it cannot show that a situation never occurs.
@@ -165,6 +167,7 @@ function traceSeed(options: SimOptions, print: (line: string) => void): number {
     if (meaning !== null) print(meaning)
   }
   for (const note of result.notes ?? []) print(`note: ${note}`)
+  if (violation === undefined) for (const line of formatScope(result.scope ?? {})) print(line)
   if (result.whyUndecided !== undefined) print(result.whyUndecided)
   print(
     `seed ${seed} ${verdict}: ${scenario}; ${stats.opsOk} ok, ${stats.opsInfo} unknown, ${formatCounters(stats.marks)}; trace ${traceHash}`,

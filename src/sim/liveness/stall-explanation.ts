@@ -54,7 +54,7 @@ function describeCause({ mode, bug, schedule }: ScheduleInMode, critical: Critic
   if (critical.kind === 'start')
     return `no step is the cause: none of ${futures} from the initial state recovers, so the protocol gets stuck without any earlier fault`
   if (critical.kind === 'range')
-    return `perhaps one of the steps ${critical.after + 1} to ${critical.upTo}. The search for the exact step ran out of time. Shrink the run with --minimise to make it faster`
+    return `perhaps ${critical.after + 1 === critical.upTo ? `step ${critical.upTo}` : `one of the steps ${critical.after + 1} to ${critical.upTo}`}. The search for the exact step ran out of time. It is faster on a shorter run`
   const { step, lost } = critical
   const described = new DescribedRun({ mode, bug, ...schedule })
   described.run.apply(schedule.choices.slice(0, Math.max(0, step - 1)))

@@ -12,6 +12,7 @@ export type FaultAction =
   | { readonly does: 'cut' | 'mend' | 'hold'; readonly from: EndpointId; readonly to: EndpointId }
   | { readonly does: 'slow-link'; readonly from: EndpointId; readonly to: EndpointId; readonly extraUs: number }
   | { readonly does: 'release' }
+  | { readonly does: 'heal' }
   | { readonly does: 'lie'; readonly node: EndpointId; readonly how: string | null }
   | { readonly does: 'network'; readonly profile: NetworkProfile }
   | { readonly does: 'slow-disk'; readonly node: EndpointId; readonly extraUs: number }
@@ -50,6 +51,7 @@ export function applyFaultAction(world: World, action: FaultAction): void {
   else if (action.does === 'hold') network.hold(action.from, action.to)
   else if (action.does === 'slow-link') network.slow(action.from, action.to, action.extraUs)
   else if (action.does === 'release') world.releaseHeld()
+  else if (action.does === 'heal') world.healNetwork()
   else if (action.does === 'network') network.setProfile(action.profile)
   else if (action.does === 'kill' || action.does === 'power-cut') world.crash(node, action.does === 'power-cut')
   else if (action.does === 'wipe') world.wipe(node)
@@ -84,6 +86,8 @@ function describeAction(action: FaultAction): string | null {
       return `${action.does} ${action.node}`
     case 'release':
       return 'release what was held'
+    case 'heal':
+      return 'heal the network'
     case 'network':
       return `network: loss ${action.profile.loss}, doubled ${action.profile.duplicate}, up to ${action.profile.jitterUs / MS} ms late`
     case 'slow-disk':

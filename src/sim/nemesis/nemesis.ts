@@ -69,6 +69,8 @@ export class Nemesis {
   /** Nodes that have left the cluster and must not be restarted, each with the incarnation that was stopped. */
   readonly #removed = new Map<EndpointId, number>()
   #isStopped = false
+  /** Counts the calls of `stop`. A step that was scheduled before one is skipped. */
+  #stops = 0
   /** The latest multi-step fault. */
   #script: FaultScript | null = null
   readonly counts = Object.fromEntries([...ALL_FAULTS, 'scripted'].map((name) => [name, 0])) as Record<FaultName | 'scripted', number>
@@ -110,13 +112,49 @@ export class Nemesis {
   }
 
   start(): void {
+    this.#isStopped = false
     for (const script of this.#modeFaults.scripts) if (script.atStart) this.#beginAfter(0, () => this.#runScript('scripted', script.play))
-    this.#scheduleNext()
+    this.#scheduleNext(this.#scenario.faultEveryUs)
+    const { longestFaultUs } = this.#scenario
+    if (longestFaultUs === undefined) return
+    this.#after(longestFaultUs, () => {
+      this.suspend()
+      const stops = this.#stops
+      this.#injector.after(longestFaultUs, () => {
+        if (stops !== this.#stops) return
+        this.resume(null)
+        this.start()
+      })
+    })
+  }
+
+  /** Undoes all faults, and injects none until `resume`. */
+  suspend(): void {
+    this.#injector.beginFault()
+    this.#world.log('all faults pause')
+    this.stop()
+    this.#injector.apply({ does: 'heal' })
+  }
+
+  /** Restores the seed's network. With a mean interval, random faults occur again too. */
+  resume(everyUs: number | null): void {
+    this.#injector.beginFault()
+    this.#injector.apply({ does: 'network', profile: this.#scenario.network })
+    if (everyUs === null) return
+    this.#isStopped = false
+    this.#scheduleNext(everyUs)
+  }
+
+  /** Counts and logs a fault that the caller has injected. */
+  countFault(text: string): void {
+    this.#count('scripted', text)
   }
 
   /** Stops injecting faults, and undoes the process, clock, disk and setting faults, and all lies. The nodes in `except` stay down or paused. */
   stop(except: readonly EndpointId[] = []): void {
     this.#isStopped = true
+    this.#stops++
+    this.#script = null
     const injector = this.#injector
     for (const node of this.#servers) {
       injector.skewClock(node.id, 1, 0)
@@ -131,11 +169,11 @@ export class Nemesis {
     for (const { name } of this.#world.liveSettings) this.#restoreSetting(name, this.#servers)
   }
 
-  #scheduleNext(): void {
-    const wait = Math.ceil(-Math.log(1 - this.#random.next()) * this.#scenario.faultEveryUs)
+  #scheduleNext(everyUs: number): void {
+    const wait = Math.ceil(-Math.log(1 - this.#random.next()) * everyUs)
     this.#beginAfter(Math.max(MS, wait), () => {
       this.#random.pick(this.#weightedFaults)()
-      this.#scheduleNext()
+      this.#scheduleNext(everyUs)
     })
   }
 
@@ -175,10 +213,11 @@ export class Nemesis {
     this.#after(this.#random.between(5 * MS, this.#scenario.faultHoldUs), undo)
   }
 
-  /** Schedules a step, which is skipped if the fault phase has ended by then. */
+  /** Schedules a step, which is skipped if the faults have been stopped by then. */
   #after(us: number, step: () => void): void {
+    const stops = this.#stops
     this.#injector.after(us, () => {
-      if (!this.#isStopped) step()
+      if (!this.#isStopped && stops === this.#stops) step()
     })
   }
 

@@ -89,6 +89,10 @@ export interface Scenario {
   readonly faultPhaseUs: number
   /** Upper limit on the length of the fault phase, which is extended while too few operations have succeeded. */
   readonly maxFaultPhaseUs: number
+  /** If the fault phase is longer than this, all faults end after each such time, and stay away for as long. */
+  readonly longestFaultUs?: number
+  /** For a protocol of the public API. 1: recovery waits for 30 s and any one write, so that an older schedule file keeps its result. */
+  readonly livenessRules?: 1 | 2
   readonly timerLateUs: number
   readonly thinkUs: number
   readonly timeoutUs: number

@@ -1,6 +1,8 @@
-/** What a range of seeds or a search reports beside its verdicts: refusals, notes, and how many seeds ran twice. */
+/** What a range of seeds or a search reports beside its verdicts: refusals, notes, the scope, and how many seeds ran twice. */
+
 import { plural } from '../../util/plural.ts'
 import { describeRefusal, type RunRefusal } from './refusal-log.ts'
+import { mergeScopes, type SeedScope } from './seed-scope.ts'
 
 /** The limit on each list. A refusal's text names its node and handler, so one cause may have many texts. */
 const MAX_LISTED = 10
@@ -11,7 +13,7 @@ export interface SeedRefusal extends RunRefusal {
 }
 
 /** A member is absent if there is nothing to say. */
-export interface SeedRemarks {
+export interface SeedRemarks extends SeedScope {
   /** The number of seeds that ran a second time, to check that they are deterministic. Only for a protocol with an object role. */
   readonly repeated?: number
   /** The first seed of each different refusal. These seeds have the verdict `unknown`. */
@@ -27,10 +29,12 @@ export interface RemarkedSeed {
   readonly notes?: readonly string[]
   /** Whether the seed ran twice. Absent if guards make the code deterministic. */
   readonly isRepeated?: boolean
+  readonly scope?: SeedScope
 }
 
-export function remarksOf({ seed, isRepeated, refusal, notes }: RemarkedSeed): SeedRemarks {
+export function remarksOf({ seed, isRepeated, refusal, notes, scope }: RemarkedSeed): SeedRemarks {
   return {
+    ...scope,
     ...(isRepeated !== undefined && { repeated: Number(isRepeated) }),
     ...(refusal !== undefined && { refusals: [{ seed, ...refusal }] }),
     ...(notes !== undefined && { notes }),
@@ -45,6 +49,7 @@ export function mergeRemarks(first: SeedRemarks, second: SeedRemarks): SeedRemar
     ...((first.repeated ?? second.repeated) !== undefined && { repeated: (first.repeated ?? 0) + (second.repeated ?? 0) }),
     ...(refusals.length > 0 && { refusals }),
     ...(notes.length > 0 && { notes }),
+    ...mergeScopes([first, second]),
   }
 }
 

@@ -111,7 +111,7 @@ function inOrder(actions: readonly FaultAction[]): string[] {
 function isUndo(action: FaultAction): boolean {
   if (action.does === 'lie') return action.how === null
   if ('extraUs' in action) return action.extraUs === 0
-  return action.does === 'clock' ? action.rate === 1 : ['restart', 'wake', 'mend', 'release'].includes(action.does)
+  return action.does === 'clock' ? action.rate === 1 : ['restart', 'wake', 'mend', 'release', 'heal'].includes(action.does)
 }
 
 class Sampler implements WorldObserver {

@@ -19,7 +19,9 @@ import {
 import type { RecordedAction } from '../nemesis/fault-actions.ts'
 import { FaultInjector } from '../nemesis/fault-injector.ts'
 import { formatLinks, type Link } from '../nemesis/links.ts'
+import { type LoadPace, runLongFaults } from '../nemesis/long-faults.ts'
 import { Nemesis } from '../nemesis/nemesis.ts'
+import { longestOutageUs } from '../nemesis/outage-length.ts'
 import { ADMIN_CLIENT, type SendRequest } from '../nemesis/scripted-fault.ts'
 import { type ClientRequest, type DirectedPhase, FRESH_CLIENT, type RecoveryPhase, type RunAccess, type SimTest } from '../sim-test.ts'
 import { MAX_WAKE_US, type SimEndpoint } from '../world/endpoint.ts'
@@ -79,7 +81,9 @@ export class SimRun implements RecoveryPhase {
   readonly #clients = new Map<EndpointId, SimClientState>()
   readonly #outcomes = { ok: 0, fail: 0, info: 0 }
   #isLoadRunning = true
-  #recoveryAtUs: number
+  #pace: LoadPace
+  /** When the random faults ended; null if the run has none, or while they last. */
+  #faultsEndedUs: number | null = null
   readonly #situations = new Set<string>()
   #operations = 0
   #oldClients: readonly SimClientState[] = []
@@ -91,7 +95,7 @@ export class SimRun implements RecoveryPhase {
     this.#skipsFaultPhase = skipsFaultPhase
     const { scenario, checker } = test
     this.#test = test
-    this.#recoveryAtUs = scenario.faultPhaseUs
+    this.#pace = { thinkUs: scenario.thinkUs, patientUntilUs: 0 }
     this.#random = seededRandom(`${scenario.seed}/clients`)
     this.#adminRandom = seededRandom(`${scenario.seed}/members`)
     const access: RunAccess = {
@@ -135,6 +139,12 @@ export class SimRun implements RecoveryPhase {
 
   get faultActions(): readonly RecordedAction[] {
     return this.#injector.actions
+  }
+
+  /** How long the longest of the random faults lasted; null if the run has none. */
+  get longestFaultUs(): number | null {
+    if (this.#skipsFaultPhase || this.#test.direct !== undefined) return null
+    return longestOutageUs(this.faultActions, this.#faultsEndedUs ?? this.nowUs)
   }
 
   get history(): readonly HistoryEvent[] {
@@ -281,11 +291,17 @@ export class SimRun implements RecoveryPhase {
     }
     for (const id of scenario.clients) this.#scheduleRequest(this.#client(id))
     this.#nemesis.start()
-    this.#world.runUntil(this.#recoveryAtUs)
-    while (this.#outcomes.ok < wantedOkOps && this.nowUs < scenario.maxFaultPhaseUs) {
-      this.#recoveryAtUs = this.nowUs + SECOND
-      this.#world.runUntil(this.#recoveryAtUs)
+    this.#world.runUntil(scenario.faultPhaseUs)
+    while (this.#outcomes.ok < wantedOkOps && this.nowUs < scenario.maxFaultPhaseUs) this.advance(SECOND)
+    const plan = this.#test.drawLongFaults?.() ?? null
+    if (plan !== null) {
+      const hasSucceeded = (): boolean => this.#outcomes.ok > 0
+      const setPace = (pace: LoadPace): void => {
+        this.#pace = pace
+      }
+      runLongFaults({ world: this.#world, injector: this.#injector, nemesis: this.#nemesis, scenario, hasSucceeded, setPace }, plan)
     }
+    this.#faultsEndedUs = this.nowUs
     this.okUnderFaults = this.#outcomes.ok
   }
 
@@ -308,19 +324,19 @@ export class SimRun implements RecoveryPhase {
     this.#oldClients = [...this.#clients.values()].filter(({ id }) => id !== ADMIN_CLIENT && id !== FRESH_CLIENT)
     this.#test.onFaultsEnd?.()
     this.#injector.stop()
-    this.#endFaults(lasting)
+    this.endFaults(lasting)
     this.#world.runUntil(this.nowUs + TRAILING_LOAD_US)
     this.#isLoadRunning = false
     if (lasting !== null) {
       this.#test.progress?.check(this, lasting)
-      this.#endFaults(null)
+      this.endFaults(null)
       // The nodes that have just restarted must read their disks before a check looks at them.
       this.advance(POLL_US)
     }
     this.#test.checkRecovery(this)
   }
 
-  #endFaults(lasting: LastingFaults | null): void {
+  endFaults(lasting: LastingFaults | null): void {
     this.#world.log(lasting === null ? 'peace: every fault is over' : describeLastingFaults(lasting))
     this.#nemesis.stop([...(lasting?.down ?? []), ...(lasting?.asleep ?? [])])
     this.#world.healNetwork()
@@ -363,10 +379,12 @@ export class SimRun implements RecoveryPhase {
   }
 
   #scheduleRequest(client: SimClientState): void {
-    const { thinkUs, timeoutUs } = this.#test.scenario
-    this.#world.at(this.nowUs + this.#random.between(1, thinkUs * 2), () => {
+    const { clients, timeoutUs } = this.#test.scenario
+    this.#world.at(this.nowUs + this.#random.between(1, this.#pace.thinkUs * 2), () => {
       // Send only if the client is idle. A scripted fault may have given it a request, whose completion will schedule the next one.
-      if (this.#isLoadRunning && client.pending === null) this.#send(client, this.#test.workload.next(client.id, this.#random), timeoutUs)
+      if (!this.#isLoadRunning || client.pending !== null) return
+      const patienceUs = client.id === clients[0] ? Math.max(0, this.#pace.patientUntilUs - this.nowUs) : 0
+      this.#send(client, this.#test.workload.next(client.id, this.#random), timeoutUs + patienceUs)
     })
   }
 

@@ -41,11 +41,12 @@ export interface HeldDatagram {
   readonly bytes: Uint8Array
 }
 
-/** A held link queues its datagrams until it is released. Datagrams beyond this many per link are lost. */
+/** A held link queues its datagrams until it is released. Datagrams beyond this many per link are lost, unless the network is lossless. */
 const MAX_HELD_PER_LINK = 64
 
 export class SimNetwork {
   readonly #random: Random
+  readonly #maxHeld: number
   #profile: NetworkProfile
   readonly #cut = new LinkMap<number>()
   readonly #extraDelayUs = new LinkMap<number>()
@@ -55,8 +56,9 @@ export class SimNetwork {
   /** Returns true to drop a datagram. Hand-written scenarios set this hook to lose specific messages. */
   shouldDrop: (from: EndpointId, to: EndpointId, bytes: Uint8Array) => boolean = () => false
 
-  constructor(random: Random, profile: NetworkProfile) {
+  constructor(random: Random, profile: NetworkProfile, isLossless = false) {
     this.#random = random
+    this.#maxHeld = isLossless ? Number.POSITIVE_INFINITY : MAX_HELD_PER_LINK
     this.#profile = profile
   }
 
@@ -67,7 +69,7 @@ export class SimNetwork {
     if (profile.loss > 0 && this.#random.chance(profile.loss)) return []
     const count = this.#heldCount.get(from, to)
     if (count !== undefined) {
-      if (count < MAX_HELD_PER_LINK) {
+      if (count < this.#maxHeld) {
         this.#heldCount.set(from, to, count + 1)
         this.#held.push({ from, to, bytes })
       }

@@ -5,7 +5,7 @@ import type { EndpointId, InspectQuery, Machine, Operation, OperationResult, Str
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { NodeView, SettingSpec } from '../../protocol/mode.ts'
 import { incarnationSeed, type Random, randomFrom, seededRandom } from '../../protocol/random.ts'
-import { MS } from '../../protocol/time.ts'
+import { MS, minutesBegun } from '../../protocol/time.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
 import { Heap } from '../../util/heap.ts'
 import type { InvariantChecker, SimNodeView } from '../invariants/invariant-checker.ts'
@@ -92,7 +92,7 @@ export interface WorldStats {
   powerCuts: number
 }
 
-/** Limit on events per run, so that a node in an endless loop cannot hang the simulator. No correct run comes near it. */
+/** Limit on events per virtual minute, so that a node in an endless loop cannot hang the simulator. No correct run comes near it. */
 const MAX_EVENTS = 3_000_000
 
 export class World implements SimEnvironment {
@@ -127,7 +127,7 @@ export class World implements SimEnvironment {
     const { scenario } = options
     this.#traceWriter = new TraceWriter({ ...options, now: () => this.#nowUs })
     this.#random = seededRandom(`${scenario.seed}/world`)
-    this.network = new SimNetwork(seededRandom(`${scenario.seed}/network`), scenario.network)
+    this.network = new SimNetwork(seededRandom(`${scenario.seed}/network`), scenario.network, scenario.lossless)
     // A datagram's header has 32 bits for the run id.
     this.#runId = (scenario.seed + 1) >>> 0
     this.#nodeIds = new Set([...scenario.nodes, ...scenario.spares])
@@ -158,7 +158,7 @@ export class World implements SimEnvironment {
       if (done()) return true
       const event = this.#heap.pop()
       assert(event !== undefined, 'the event queue is not empty')
-      assert(++this.#events < MAX_EVENTS, `a run has fewer than ${MAX_EVENTS} events`)
+      assert(++this.#events < MAX_EVENTS * minutesBegun(this.#nowUs), `a run has fewer than ${MAX_EVENTS} events`)
       this.#nowUs = event.at
       event.item()
       this.endEvent()

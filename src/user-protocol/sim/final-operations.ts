@@ -1,180 +1,219 @@
 /** The operations that a user's protocol must serve after the faults: those of a new client, of the old ones, and those in flight. */
 
-import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import type { Id, Op } from '../../protocol/public/types.ts'
-import type { Random } from '../../protocol/random.ts'
-import { MS, SECOND } from '../../protocol/time.ts'
-import { classifyCuts, describeLastingFaults, type LastingFaults } from '../../sim/liveness/lasting-faults.ts'
-import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase } from '../../sim/sim-test.ts'
-import { isKeyValue, type Program } from '../resolved-definition.ts'
+import { SECOND } from '../../protocol/time.ts'
+import type { Stall } from '../../sim/invariants/invariant-checker.ts'
+import type { LastingFaults } from '../../sim/liveness/lasting-faults.ts'
+import type { Scenario } from '../../sim/runner/scenario.ts'
+import { FRESH_CLIENT } from '../../sim/sim-test.ts'
+import type { Program } from '../resolved-definition.ts'
 import { formatOp } from '../step-text.ts'
+import { FIRST_TIMEOUT_US, type FinalPhase, FinalRequests, type NextRequest, POLL_US, type Unanswered } from './final-requests.ts'
 import type { ObservedCluster } from './observed-cluster.ts'
-import { mayPin } from './scenario.ts'
+import { mayWait, mustAnswer } from './operation-rules.ts'
+import { QuorumOperations } from './quorum-operations.ts'
+import { RECOVERY_US, type WaitLimits } from './recovery-wait.ts'
+import { DEFAULT_LONGEST_FAULT_US, longestFaultUs } from './scenario.ts'
 import type { CustomWorkload } from './workload.ts'
 
-/** The time allowed after the faults for a protocol to answer requests again and to satisfy its `atEnd` rules. */
-export const RECOVERY_US = 30 * SECOND
-export const POLL_US = 50 * MS
-const FIRST_TIMEOUT_US = SECOND
-const MAX_FINAL_READS = 8
 /** How long the operations in flight get before the new client begins. Some protocols complete them only with a later write. */
 const HEAD_START_US = 2 * SECOND
-const AFTER_FAULTS = `${RECOVERY_US / SECOND} s after the last fault`
 const ADVICE = 'If the protocol need not recover from these faults, set recovers: false in define(), or allow fewer faults in "faults"'
 
-export type FinalPhase = Pick<RecoveryPhase, 'nowUs' | 'oldClients' | 'advance' | 'settle' | 'tryRequest' | 'giveUp'>
 export type OperationsInFlight = Pick<ObservedCluster, 'removeDeadlines' | 'isInFlight' | 'hasReply'>
 
-interface RetryOptions {
-  readonly client?: Id
-  /** Whether a failure that a working system gives too counts as an answer. Default true. */
-  readonly acceptsRefusal?: boolean
-}
-
 export class FinalOperations {
+  /** The operations that got no answer after the faults, and need none. */
+  readonly notServed = new Map<string, Unanswered>()
+  /** The operations that must be answered, but that the workload did not send. Null until `checkEach` has run. */
+  notSent: string[] | null = null
   readonly #program: Program
-  readonly #workload: CustomWorkload
+  readonly #requests: FinalRequests
   readonly #cluster: OperationsInFlight
-  readonly #random: Random
-  /** How long an operation may go without success. */
-  readonly #limitUs: number
+  readonly #judgesEach: boolean
   /** The operations that were in flight when the faults ended, and that must be answered. */
   #inFlight: readonly Op[] = []
-  /** The length of the history when the fault phase ended. */
+  /** The length of the history when the fault phase ended, and when the last lasting fault did. */
   #earlierEntries = 0
+  #entriesUnderFaults = 0
 
-  constructor(program: Program, workload: CustomWorkload, cluster: OperationsInFlight, random: Random, limitUs = RECOVERY_US) {
+  constructor(program: Program, workload: CustomWorkload, cluster: OperationsInFlight, scenario: Scenario, limits: WaitLimits) {
     this.#program = program
-    this.#workload = workload
+    this.#requests = new FinalRequests(program, workload, scenario.seed, limits)
     this.#cluster = cluster
-    this.#random = random
-    this.#limitUs = limitUs
+    this.#judgesEach = scenario.livenessRules !== 1
   }
 
   /** Only `at-least-once` promises an answer to each operation. An `at-most-once` write is lost for good if its node crashes. */
   onFaultsEnd(): void {
     const { client = {}, recovers } = this.#program.definition
-    this.#earlierEntries = this.#workload.entries.length
+    this.#earlierEntries = this.#requests.entries.length
     if (recovers !== false && !('kind' in client) && client.delivery === 'at-least-once') this.#inFlight = this.#cluster.removeDeadlines()
+  }
+
+  /** Returns why the quorum does not serve a new client while the faults last, or null. */
+  checkProgress(phase: FinalPhase, faults: LastingFaults): Stall | null {
+    const judgesEach = this.#judgesEach && this.#program.definition.progress?.eachOperation !== false
+    return new QuorumOperations(this.#program, this.#requests, phase, faults).check(judgesEach)
   }
 
   /** Returns why the protocol has not recovered, or null. */
   check(phase: FinalPhase): string | null {
-    if (this.#inFlight.length === 0) phase.settle(RECOVERY_US, 'after the last fault')
-    else this.#awaitInFlight(phase, HEAD_START_US)
+    const requests = this.#requests
+    this.#entriesUnderFaults = requests.entries.length
+    if (this.#inFlight.length === 0) this.#settle(phase)
+    else {
+      const endUs = phase.nowUs + HEAD_START_US
+      while (this.#waitingInFlight().length > 0 && phase.nowUs < endUs) phase.advance(POLL_US)
+    }
+    // The new client reads the keys before anything overwrites them, writes, and reads again.
+    const reads = requests.readsOfKeysSince(0)
+    const readAgain = (): NextRequest[] => (reads.length > 0 ? reads : requests.readsOfKeysSince(0)).slice(0, 1)
     if (this.#program.definition.recovers === false) {
-      for (const next of this.#newClientRequests()) if (phase.tryRequest(next(), FIRST_TIMEOUT_US).outcome === 'info') break
+      const isAnswered = (next: NextRequest): boolean => phase.tryRequest(next(), FIRST_TIMEOUT_US).outcome !== 'info'
+      if ([...reads, () => requests.drawWrite(FRESH_CLIENT)].every(isAnswered)) readAgain().every(isAnswered)
       return null
     }
-    const stalled = this.#checkNewClient(phase, this.#newClientRequests()) ?? this.#checkInFlight(phase)
-    const written = this.#workload.entries.length
+    const stalled =
+      this.#checkReads(phase, reads) ??
+      explainStall(this.#write(phase, FRESH_CLIENT)) ??
+      this.#checkReads(phase, readAgain()) ??
+      this.#checkInFlight(phase)
+    const written = requests.entries.length
     // A check of the history needs a read after a write in order to judge it.
-    return stalled ?? this.#checkOldClients(phase) ?? this.#checkNewClient(phase, this.#readsOfKeysSince(written))
+    return stalled ?? this.#checkOldClients(phase) ?? this.#checkReads(phase, requests.readsOfKeysSince(written))
   }
 
-  /** Returns why the quorum does not serve a new client while the faults last, or null. */
-  checkProgress(phase: FinalPhase, faults: LastingFaults): string | null {
-    const { quorum } = faults
-    for (const next of this.#newClientRequests()) {
-      let attempts = 0
-      // The default client keeps to a node that answers, even if it only refuses. So every second attempt names a node of the quorum.
-      const redirected = (): ClientRequest => {
-        const request = next()
-        const isAimed = request.via === undefined ? attempts++ % 2 === 1 && mayPin(this.#program) : !quorum.includes(request.via)
-        return isAimed ? { ...request, via: this.#random.pick(quorum) } : request
-      }
-      const stalled = this.#retry(phase, redirected)
-      if (stalled === null) continue
-      const isPartial = classifyCuts(faults).partial.length > 0
-      const advice = `If the protocol does not guarantee this, raise progress.quorum${isPartial ? ', or set partialPartitions: false' : ''}`
-      return `${RECOVERY_US / SECOND} s after ${describeLastingFaults(faults)}, ${stalled}. ${advice}`
+  /**
+   * Sends each operation that has had no answer since the faults, and returns why one of them breaks `recovers`, or null. Call it last: a
+   * request that rightly waits may stay in a queue of the protocol, and so keep another rule from coming true.
+   */
+  checkEach(phase: FinalPhase): string | null {
+    if (!this.#judgesEach || this.#program.definition.recovers === false) return null
+    const requests = this.#requests
+    const written = requests.entries.length
+    const required = mustAnswer(this.#program)
+    this.notSent = []
+    for (const f of requests.unansweredSince(this.#entriesUnderFaults)) {
+      const client = requests.senderOf(f, phase)
+      if (client === undefined && required.includes(f)) this.notSent.push(f)
+      const stalled = client === undefined ? null : this.#send(phase, f, client)
+      if (stalled !== null && required.includes(f)) return explainUnanswered(stalled)
+    }
+    return this.#checkReads(phase, requests.readsOfKeysSince(written))
+  }
+
+  /** Sends requests until one succeeds, and returns null. Otherwise returns for how long it tried. */
+  tryAnything(phase: FinalPhase): string | null {
+    return this.#requests.retry(phase, () => this.#requests.draw(FRESH_CLIENT), { acceptsRefusal: false })?.waited ?? null
+  }
+
+  /** An operation that began during a long fault may have a timeout as long as that fault. */
+  #settle(phase: FinalPhase): void {
+    const patienceUs = this.#judgesEach ? Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program)) : 0
+    phase.settle(RECOVERY_US + patienceUs, 'after the last fault')
+  }
+
+  #checkReads(phase: FinalPhase, reads: readonly NextRequest[]): string | null {
+    for (const next of reads) {
+      const stalled = this.#requests.retry(phase, next)
+      if (stalled !== null) return explainStall(stalled)
     }
     return null
   }
 
-  /** Sends requests until one succeeds, or the time is over. */
-  tryAnything(phase: FinalPhase): void {
-    this.#retry(phase, () => this.#workload.draw(FRESH_CLIENT, this.#random), { acceptsRefusal: false })
+  /** Repeats one operation until it is answered, unless it is known not to be. */
+  #send(phase: FinalPhase, f: string, client: Id): Unanswered | null {
+    const isForRemark = !mustAnswer(this.#program).includes(f)
+    const stalled = this.notServed.get(f) ?? this.#requests.retry(phase, this.#requests.ofKind(f, client), { client, isForRemark })
+    if (stalled !== null && isForRemark) this.notServed.set(f, stalled)
+    return stalled
   }
 
-  /** Reads the keys before anything overwrites them, writes, and reads again. */
-  *#newClientRequests(): Generator<() => ClientRequest> {
-    const reads = this.#readsOfKeysSince(0)
-    yield* reads
-    yield () => this.#drawWrite(FRESH_CLIENT)
-    // If no key was used before, the key to read is known only after the write.
-    yield* (reads.length > 0 ? reads : this.#readsOfKeysSince(0)).slice(0, 1)
+  /** Whether a correct protocol may leave all these operations without an answer. */
+  #mayWait(kinds: readonly string[]): boolean {
+    return this.#judgesEach && kinds.every((f) => mayWait(this.#program, f))
   }
 
-  #readsOfKeysSince(entry: number): (() => ClientRequest)[] {
-    const used = this.#workload.entries.slice(entry).flatMap(({ f, key = '' }) => (isKeyValue(this.#program, f) ? [key] : []))
-    const keys = 'get' in this.#program.operations ? [...new Set(used)].slice(-MAX_FINAL_READS) : []
-    return keys.map((key) => () => ({ f: 'get', key, value: null }))
+  /** Whether the new client gets no answer to this operation. */
+  #isUnserved(phase: FinalPhase, f: string): boolean {
+    return this.#requests.senderOf(f, phase) === FRESH_CLIENT && this.#send(phase, f, FRESH_CLIENT) !== null
   }
 
-  #checkNewClient(phase: FinalPhase, requests: Iterable<() => ClientRequest>): string | null {
-    for (const next of requests) {
-      const stalled = this.#retry(phase, next)
-      if (stalled !== null) return `${AFTER_FAULTS}, ${stalled}. ${ADVICE}`
+  /** Lets the client write. If it drew only operations that may wait, it tries the others. */
+  #write(phase: FinalPhase, client: Id): Unanswered | null {
+    const requests = this.#requests
+    const first = requests.retry(phase, () => requests.drawWrite(client), { client })
+    if (first === null || !this.#mayWait(first.kinds)) return first
+    for (const f of Object.keys(this.#program.operations)) {
+      if (!requests.isWrite(f) || first.kinds.includes(f) || requests.senderOf(f, phase) !== FRESH_CLIENT) continue
+      const stalled = requests.retry(phase, requests.ofKind(f, client), { client })
+      if (stalled === null || !this.#mayWait(stalled.kinds)) return stalled
     }
-    return null
+    return first
   }
 
-  #drawWrite(client: Id): ClientRequest {
-    const drawn = Array.from({ length: 8 }, () => this.#workload.draw(client, this.#random))
-    return drawn.find(({ f }) => this.#isWrite(f)) ?? this.#workload.draw(client, this.#random)
+  /** An old client may wait as the new one does. If the new one is served, it may just have come when a lease ended. */
+  #writeAsOldClient(phase: FinalPhase, client: Id): Unanswered | null {
+    const startUs = phase.nowUs
+    const stalled = this.#write(phase, client)
+    if (stalled === null || !this.#mayWait(stalled.kinds)) return stalled
+    const served = stalled.kinds.find((f) => !this.#isUnserved(phase, f))
+    if (served === undefined) return null
+    return this.#requests.retry(phase, this.#requests.ofKind(served, client), { client, atLeastUs: 2 * (phase.nowUs - startUs) })
   }
 
-  #isWrite(f: string): boolean {
-    return this.#program.operations[f]?.readOnly !== true
-  }
-
-  /** Returns an operation that no node has answered within this time. */
-  #awaitInFlight(phase: FinalPhase, withinUs: number): Op | undefined {
-    const deadlineUs = phase.nowUs + withinUs
-    for (;;) {
-      const waiting = this.#inFlight.find((op) => this.#cluster.isInFlight(op) && !this.#cluster.hasReply(op))
-      if (waiting === undefined || phase.nowUs >= deadlineUs) return waiting
-      phase.advance(POLL_US)
-    }
+  #waitingInFlight(): Op[] {
+    return this.#inFlight.filter((op) => this.#cluster.isInFlight(op) && !this.#cluster.hasReply(op))
   }
 
   #checkInFlight(phase: FinalPhase): string | null {
-    const stuck = this.#awaitInFlight(phase, this.#limitUs)
-    if (stuck !== undefined)
-      return `${AFTER_FAULTS}, ${stuck.client} still resends ${formatOp(stuck)} and gets no answer, though a new client is served. With at-least-once delivery, a repeated request must be answered too`
+    const wait = this.#requests.beginWait(phase)
+    while (this.#waitingInFlight().length > 0 && !wait.isOver) phase.advance(wait.pollUs(POLL_US))
+    const waited = wait.text
+    for (const op of this.#waitingInFlight()) {
+      if (this.#mayWait([op.f]) && (this.#isUnserved(phase, op.f) || !this.#waitingInFlight().includes(op))) continue
+      return (
+        this.#explainForAll(phase, [op.f]) ??
+        `${waited} after the last fault, ${op.client} still resends ${formatOp(op)} and gets no answer, though a new client is served. With at-least-once delivery, a repeated request must be answered too`
+      )
+    }
     for (const op of this.#inFlight) if (this.#cluster.isInFlight(op)) phase.giveUp(op.client)
-    phase.settle(RECOVERY_US, 'after the last fault')
+    this.#settle(phase)
     return null
   }
 
   #checkOldClients(phase: FinalPhase): string | null {
     const { recovers } = this.#program.definition
     if (typeof recovers === 'object' && recovers.oldClients === false) return null
-    const later = this.#workload.entries.slice(this.#earlierEntries)
-    const served = new Set(later.filter(({ f, outcome }) => outcome === 'ok' && this.#isWrite(f)).map(({ client }) => client))
+    const later = this.#requests.entries.slice(this.#earlierEntries)
+    const served = new Set(later.filter(({ f, outcome }) => outcome === 'ok' && this.#requests.isWrite(f)).map(({ client }) => client))
     for (const client of phase.oldClients) {
-      const stalled = served.has(client) ? null : this.#retry(phase, () => this.#drawWrite(client), { client })
-      if (stalled !== null)
-        return `${AFTER_FAULTS}, ${client}'s ${stalled}, though a new client is served. Look for outdated state that the nodes keep about ${client}, or that ${client} keeps about the nodes. If this is intended, set recovers: { oldClients: false }`
+      const stalled = served.has(client) ? null : this.#writeAsOldClient(phase, client)
+      if (stalled === null) continue
+      return (
+        this.#explainForAll(phase, stalled.kinds) ??
+        `${stalled.waited} after the last fault, ${client}'s ${stalled.text}, though a new client is served. Look for outdated state that the nodes keep about ${client}, or that ${client} keeps about the nodes. If this is intended, set recovers: { oldClients: false }`
+      )
     }
     return null
   }
 
-  /** Sends new requests until one succeeds, and returns null. At the deadline, returns what became of the last one. */
-  #retry(phase: FinalPhase, next: () => ClientRequest, { client, acceptsRefusal = true }: RetryOptions = {}): string | null {
-    const deadlineUs = phase.nowUs + this.#limitUs
-    for (let timeoutUs = FIRST_TIMEOUT_US; ; ) {
-      const request = next()
-      const { outcome, code } = phase.tryRequest(request, timeoutUs, client)
-      // Some requests fail even in a working system, such as acquiring a held lock, or a `cas` that finds another value.
-      const mayFail = !isKeyValue(this.#program, request.f) || code === 'differs' || request.f === 'cas' || code === 'not-a-number'
-      if (outcome === 'ok' || (outcome === 'fail' && acceptsRefusal && mayFail)) return null
-      const isSilent = outcome === 'info' && code !== ABANDONED.code
-      const fate = isSilent ? 'got no answer' : outcome === 'info' ? 'ended as unknown' : `failed with ${code}`
-      if (phase.nowUs >= deadlineUs) return `${`${request.f} ${request.key}`.trim()} still ${fate}`
-      if (isSilent) timeoutUs = Math.min(timeoutUs * 2, 8 * FIRST_TIMEOUT_US)
-      else phase.advance(4 * POLL_US)
+  /** If the new client gets no answer to one of these operations either, no state about an old client is to blame. */
+  #explainForAll(phase: FinalPhase, kinds: readonly string[]): string | null {
+    for (const f of kinds) {
+      if (this.#mayWait([f]) || !this.#requests.unansweredSince(this.#entriesUnderFaults).includes(f)) continue
+      const stalled = this.#requests.senderOf(f, phase) === FRESH_CLIENT ? this.#send(phase, f, FRESH_CLIENT) : null
+      if (stalled !== null) return `${stalled.waited} after the last fault, ${stalled.text}, from any client. ${ADVICE}`
     }
+    return null
   }
+}
+
+function explainStall(stalled: Unanswered | null): string | null {
+  return stalled === null ? null : `${stalled.waited} after the last fault, ${stalled.text}. ${ADVICE}`
+}
+
+function explainUnanswered({ waited, text, kinds }: Unanswered): string {
+  return `${waited} after the last fault, ${text}, from any client. If ${kinds[0]} may wait as a lock does, leave it out of recovers.mustAnswer`
 }

@@ -6,6 +6,7 @@ import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { EmittedEvent, HistoryEntry, Id, Op, Result, Role, Run, TraceEvent, World } from '../../protocol/public/types.ts'
 import { reached, type Situation } from '../../protocol/situations.ts'
 import { PRINT_VERB } from '../../protocol/step-phrases.ts'
+import { minutesBegun } from '../../protocol/time.ts'
 import { createNoopChecker, type InvariantChecker, Violation } from '../../sim/invariants/invariant-checker.ts'
 import { hashData, type StepDigest } from '../../sim/invariants/replay-check.ts'
 import { RefusalLog } from '../../sim/runner/refusal-log.ts'
@@ -25,8 +26,9 @@ import { sourceOfHandler } from './handler-source.ts'
 import { StepRows } from './handler-trace-rows.ts'
 import { MessageFilters } from './message-filters.ts'
 import { MOMENTS } from './scripted-faults.ts'
+import { TimeUse } from './time-use.ts'
 
-/** Limit on handler calls per run, to end a run whose messages multiply without bound. A correct protocol needs far fewer. */
+/** Limit on handler calls per virtual minute, to end a run whose messages multiply without bound. A correct protocol needs far fewer. */
 const MAX_STEPS = 300_000
 /** Faults are aimed at rare handlers. A handler is rare if it has at most this share of the run's steps, or at most `RARE_COUNT` calls. */
 const RARE_SHARE = 0.04
@@ -71,6 +73,7 @@ export class ObservedCluster {
   /** A digest of each handler call. Kept only if the protocol has an object role. */
   readonly stepDigests: StepDigest[] | undefined
   readonly refusals = new RefusalLog()
+  readonly time = new TimeUse()
   /** See `SimOverrides.refusalsAreMistakes`. Set it before the run. */
   refusalsAreMistakes = false
   /** The value of the lie's setting for each node that lies or has lied. */
@@ -170,6 +173,11 @@ export class ObservedCluster {
     return state
   }
 
+  /** The handler calls so far. */
+  get steps(): number {
+    return this.#counters.steps
+  }
+
   get events(): readonly EmittedEvent[] {
     return this.#trace.flatMap(({ emitted }) => emitted ?? [])
   }
@@ -225,6 +233,7 @@ export class ObservedCluster {
     let handler = ''
     machine.observer = {
       onRefusal: this.refusalsAreMistakes ? undefined : this.refusals.add,
+      onClockRead: this.time.onClockRead,
       before: (event) => {
         handler = handlerName(event)
         if (event.kind === 'invoke') this.operations.push({ op: event.op })
@@ -246,6 +255,7 @@ export class ObservedCluster {
       after: (effects, upTo, output) => {
         this.refusals.stopIfRefused()
         const { state } = machine
+        this.time.noteTimers(id, state.timers)
         this.stepDigests?.push({
           atUs: this.#run?.now() ?? 0,
           process: id,
@@ -319,11 +329,12 @@ export class ObservedCluster {
   #countStep(handler: string): boolean {
     const count = (this.#handlerCounts.get(handler) ?? 0) + 1
     this.#handlerCounts.set(handler, count)
-    if (++this.#counters.steps <= MAX_STEPS) return count <= Math.max(RARE_COUNT, this.#counters.steps * RARE_SHARE)
+    const maxSteps = MAX_STEPS * minutesBegun(this.#run?.now() ?? 0)
+    if (++this.#counters.steps <= maxSteps) return count <= Math.max(RARE_COUNT, this.#counters.steps * RARE_SHARE)
     const [busiest] = [...this.#handlerCounts].reduce((most, entry) => (entry[1] > most[1] ? entry : most))
     throw new Violation(
       'too many steps',
-      `handlers ran ${MAX_STEPS} times, most often ${busiest}. Look for messages that trigger each other in an endless loop`,
+      `handlers ran ${maxSteps} times, most often ${busiest}. Look for messages that trigger each other in an endless loop`,
     )
   }
 

@@ -4,7 +4,7 @@ import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { Faults } from '../../protocol/public/types.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
-import { MS } from '../../protocol/time.ts'
+import { MS, SECOND } from '../../protocol/time.ts'
 import type { FaultModel } from '../../sim/fault-model.ts'
 import type { FaultName, Scenario } from '../../sim/runner/scenario.ts'
 import { FAULT_FREE_NETWORK, type NetworkProfile } from '../../sim/world/network.ts'
@@ -12,7 +12,7 @@ import type { Program } from '../resolved-definition.ts'
 import type { SeedConfiguration } from './configuration.ts'
 import { drawLiars } from './liars.ts'
 
-export type AllowedFaults = Required<Omit<Faults, 'liars'>>
+export type AllowedFaults = Required<Omit<Faults, 'liars' | 'long' | 'longestMs'>>
 
 export interface CustomScenario extends Scenario {
   readonly keys: readonly string[]
@@ -23,6 +23,18 @@ export interface CustomScenario extends Scenario {
 export function allowedFaults({ definition: { faults = {} } }: Program): AllowedFaults {
   const { crash = true, pause = true, partition = true, loss = true, duplicate = true, clock = true, wipe = false } = faults
   return { crash, pause, partition, loss, duplicate, clock, wipe }
+}
+
+/** A little more than two minutes, so that a timer of that length fires. */
+export const DEFAULT_LONGEST_FAULT_US = 125 * SECOND
+/** The limits of one short fault, and of the phase in which they may follow one another without a gap. */
+export const LONGEST_SHORT_FAULT_US = 4 * SECOND
+export const LONGEST_SHORT_PHASE_US = 11 * SECOND
+
+/** Returns for how long a process or a link may be out of service. */
+export function longestFaultUs({ definition: { faults: { long = true, longestMs } = {} } }: Program): number {
+  const limitUs = longestMs === undefined ? DEFAULT_LONGEST_FAULT_US : Math.ceil(longestMs * MS)
+  return long ? limitUs : Math.min(limitUs, LONGEST_SHORT_PHASE_US)
 }
 
 /**
@@ -61,6 +73,9 @@ const PACES = [
 ] as const
 const PACE_DESCRIPTIONS = { burst: 'a short burst of operations', churn: 'frequent short faults', outages: 'long outages' }
 
+/** The nemesis draws the length of a fault from this time up. */
+const MIN_HOLD_US = 5 * MS
+
 /** Roughly how many operations the clients issue while faults are injected. It bounds the cost of simulating and checking a seed. */
 const OPERATIONS_PER_SEED = 90
 
@@ -76,6 +91,7 @@ export function drawScenario(mode: MachineMode, program: Program, seed: number, 
   const pace = random.pick(PACES)
   const drawUs = ([low, high]: readonly [number, number]): number => random.between(low, high) * MS
   const faultPhaseUs = drawUs(pace.phase)
+  const longestUs = longestFaultUs(program)
   const clientCount = Object.keys(program.operations).length === 0 ? 0 : random.between(2, 5)
   return {
     seed,
@@ -96,11 +112,13 @@ export function drawScenario(mode: MachineMode, program: Program, seed: number, 
     stopLeaverChance: 0,
     wipes: allowed.wipe ? Math.max(1, Math.floor((size - 1) / 2)) : 0,
     faultEveryUs: drawUs(pace.every),
-    faultHoldUs: drawUs(pace.hold),
+    faultHoldUs: Math.min(drawUs(pace.hold), Math.max(MIN_HOLD_US, longestUs)),
+    ...(longestUs < LONGEST_SHORT_PHASE_US && { longestFaultUs: longestUs }),
     keepMajority: random.chance(0.6),
     liveSettingValues: {},
     faultPhaseUs,
     maxFaultPhaseUs: clientCount === 0 ? faultPhaseUs : pace.waitMs * MS,
+    livenessRules: 2,
     timerLateUs: random.pick([0, 200, 2 * MS]),
     thinkUs: Math.ceil((faultPhaseUs * Math.max(1, clientCount)) / OPERATIONS_PER_SEED),
     timeoutUs: random.pick(pace.timeouts) * MS,
@@ -120,12 +138,17 @@ export function faultModelOf(program: Program, scenario: Scenario): FaultModel {
   const allowed = allowedFaults(program)
   const { pause, partition, loss, duplicate } = allowed
   const { history = {}, guarantees = {}, workload, lies = {} } = program.definition
-  const delayUs = (pause || partition || loss ? 4000 : 600) * MS
+  const outageUs = longestFaultUs(program)
+  // A message waits for the whole of a long pause, and of a long partition that loses nothing.
+  const waitsLong = program.definition.faults?.long !== false && (pause || (partition && !loss))
+  const shortDelayUs = Math.min(outageUs, pause || partition || loss ? LONGEST_SHORT_FAULT_US : 0)
+  const delayUs = Math.max(600 * MS, waitsLong ? outageUs : shortDelayUs)
   return {
-    timerLateUs: pause ? Number.POSITIVE_INFINITY : 2 * MS,
-    stallUs: pause ? Number.POSITIVE_INFINITY : 10 * MS,
+    timerLateUs: Math.max(2 * MS, pause ? outageUs : 0),
+    stallUs: Math.max(10 * MS, pause ? outageUs : 0),
     delayUs,
     pendingUs: loss ? Number.POSITIVE_INFINITY : delayUs,
+    outageUs,
     duplicates: duplicate,
     faults: Object.entries(NEEDS).flatMap(([name, needs]) => (needs.every((need) => allowed[need]) ? [name as FaultName] : [])),
     liars: () => ({ nodes: drawLiars(program, scenario), lies: Object.keys(lies) }),

@@ -5,15 +5,16 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { MachineTimer } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
-import { seededRandom } from '../../protocol/random.ts'
 import { reached } from '../../protocol/situations.ts'
-import { SECOND } from '../../protocol/time.ts'
+import { MS } from '../../protocol/time.ts'
 import type { FaultModel } from '../../sim/fault-model.ts'
 import type { HistoryCheckResult } from '../../sim/invariants/history-checks.ts'
 import { type InvariantChecker, Stall, Violation } from '../../sim/invariants/invariant-checker.ts'
+import type { LongFaultPlan } from '../../sim/nemesis/long-faults.ts'
 import type { ScriptedFault } from '../../sim/nemesis/scripted-fault.ts'
 import type { RefusalLog } from '../../sim/runner/refusal-log.ts'
 import { defaultSettings, type ScenarioChanges } from '../../sim/runner/scenario.ts'
+import { mergeScopes, type SeedScope } from '../../sim/runner/seed-scope.ts'
 import type { DirectedPhase, OutgoingMessage, ProgressCheck, RecoveryPhase, RunAccess, SimTest } from '../../sim/sim-test.ts'
 import { simulate } from '../../sim/simulate.ts'
 import type { SimOverrides, Simulation } from '../../sim/simulation.ts'
@@ -27,13 +28,24 @@ import { hasObjectRole, ownInstance, type Program } from '../resolved-definition
 import { firstBrokenRule } from '../rules-and-workload.ts'
 import { configureSeed } from './configuration.ts'
 import { runScenario, type ScriptFailure } from './directed-script.ts'
-import { FinalOperations, POLL_US, RECOVERY_US } from './final-operations.ts'
+import { FinalOperations } from './final-operations.ts'
+import { POLL_US } from './final-requests.ts'
 import { checkHistory } from './history-rules.ts'
 import { drawLiarFaults } from './liars.ts'
+import { drawLongFaults } from './long-fault-plan.ts'
 import { ObservedCluster, situationsOf, validVerdictSituation } from './observed-cluster.ts'
 import { progressLimits } from './progress-limits.ts'
+import { RECOVERY_US, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
 import { evaluateRules } from './rule-statuses.ts'
-import { allowedFaults, type CustomScenario, drawScenario, faultModelOf } from './scenario.ts'
+import {
+  allowedFaults,
+  type CustomScenario,
+  DEFAULT_LONGEST_FAULT_US,
+  drawScenario,
+  faultModelOf,
+  LONGEST_SHORT_PHASE_US,
+  longestFaultUs,
+} from './scenario.ts'
 import { drawScriptedFaults } from './scripted-faults.ts'
 import { ProtocolSearch } from './search/guided-search.ts'
 import { ProtocolShrinkEngine } from './shrinking/shrink-engine.ts'
@@ -98,7 +110,12 @@ class CustomSimTest implements SimTest {
   /** Whether this run has no faults, and only tests that the protocol answers at all. */
   readonly #isControl: boolean
   readonly #restoreBuiltIns: (() => string | null) | undefined
+  readonly #waitLimits: WaitLimits = { baseUs: RECOVERY_US, backOffUs: () => this.#backOffUs(), steps: () => this.#cluster.steps }
   #run: RunAccess | null = null
+  #hasLongFaults = false
+  #faultsEndedUs = 0
+  /** For how long no operation succeeded, in a run without faults. */
+  #silence: string | null = null
   /** A violated guarantee or a failure to recover. It is reported after the history check, since a wrong answer is often the cause. */
   #deferred: Violation | null = null
   /** Why the final operations did not succeed. */
@@ -136,7 +153,7 @@ class CustomSimTest implements SimTest {
     this.#cluster = new ObservedCluster(mode, program, this.scenario, (client, result) => this.workload.onEnded(client, result))
     this.#cluster.refusalsAreMistakes = overrides.refusalsAreMistakes === true
     this.checker = this.#cluster.checker
-    this.#finalOperations = new FinalOperations(program, this.workload, this.#cluster, seededRandom(`${seed}/recovery`))
+    this.#finalOperations = new FinalOperations(program, this.workload, this.#cluster, this.scenario, this.#waitLimits)
   }
 
   get description(): string {
@@ -147,6 +164,7 @@ class CustomSimTest implements SimTest {
     return [
       plural(nodes.length, 'node'),
       directed === undefined ? `${plural(clients.length, 'client')}, ${preset}` : `scenario ${directed}`,
+      ...(this.#hasLongFaults ? ['then a long fault'] : []),
       ...(changed.length === 0 ? [] : [`with the settings ${changed.join(', ')}`]),
     ].join(', ')
   }
@@ -197,8 +215,8 @@ class CustomSimTest implements SimTest {
       // An edited schedule may name a quorum that the protocol cannot rely on.
       const { isUp } = phase.faultView()
       const counted = faults.quorum.filter((id) => isUp(id) && limits.isTrusted?.(id))
-      const why = counted.length < limits.quorumSize(this.scenario.nodes.length) ? null : this.#finalOperations.checkProgress(phase, faults)
-      if (why !== null) this.#noProgress = new Stall('progress', why, phase.nowUs)
+      if (counted.length >= limits.quorumSize(this.scenario.nodes.length))
+        this.#noProgress = this.#finalOperations.checkProgress(phase, faults)
     }
     return { ...limits, check }
   }
@@ -223,13 +241,41 @@ class CustomSimTest implements SimTest {
     if (this.scenario.sendsToSelf === true) this.#cluster.sendToSelf()
   }
 
+  drawLongFaults(): LongFaultPlan | null {
+    const plan = drawLongFaults(this.#program, this.scenario.seed, this.#cluster.time)
+    this.#hasLongFaults = plan !== null
+    return plan
+  }
+
+  scopeOf(longestFaultUs: number | null): SeedScope {
+    const { notServed, notSent } = this.#finalOperations
+    const { recovers } = this.#program.definition
+    const { crash, pause, partition } = allowedFaults(this.#program)
+    const timersNotOutlasted = this.#cluster.time.timers(hasObjectRole(this.#program.definition))
+    return mergeScopes([
+      longestFaultUs !== null && (crash || pause || partition)
+        ? { longestFaultMs: Math.floor(longestFaultUs / MS), timersNotOutlasted }
+        : {},
+      {
+        notServed: [...notServed].map(([f, { code }]) => ({
+          f,
+          seeds: 1,
+          firstSeed: this.scenario.seed,
+          ...(code !== undefined && { code }),
+        })),
+      },
+      notSent !== null && typeof recovers === 'object' && Array.isArray(recovers.mustAnswer) ? { notSent } : {},
+    ])
+  }
+
   onFaultsEnd(): void {
+    this.#faultsEndedUs = this.#run?.now() ?? 0
     this.#finalOperations.onFaultsEnd()
   }
 
   checkRecovery(phase: RecoveryPhase): void {
     if (this.#isControl) {
-      this.#finalOperations.tryAnything(phase)
+      this.#silence = this.#finalOperations.tryAnything(phase)
       return
     }
     const stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations.check(phase)
@@ -239,7 +285,23 @@ class CustomSimTest implements SimTest {
     if (unmet !== null) throw this.#brokenGuarantee('safety') ?? unmet
     if (this.scenario.clients.length > 0 && !this.#hasSucceeded) this.#requireAnswersWithoutFaults()
     const stall = stalled === null ? this.#awaitEndRules(phase) : (this.#brokenGuarantee('liveness') ?? new Stall('recovers', stalled))
-    this.#deferred = this.#brokenGuarantee('safety') ?? stall ?? this.#noProgress
+    this.#deferred = this.#brokenGuarantee('safety') ?? stall ?? this.#checkEachOperation(phase) ?? this.#noProgress
+  }
+
+  #checkEachOperation(phase: RecoveryPhase): Violation | null {
+    this.#stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations.checkEach(phase)
+    return this.#stalled === null ? null : new Stall('recovers', this.#stalled)
+  }
+
+  /**
+   * A timer shows how long the code may wait, unless it is too long for any fault to matter. Code that polls the clock shows nothing, but
+   * its back-off has at most doubled the time that the faults lasted.
+   */
+  #backOffUs(): number {
+    if (this.scenario.livenessRules === 1) return 0
+    const faultsUs = this.#faultsEndedUs > LONGEST_SHORT_PHASE_US ? this.#faultsEndedUs : 0
+    const maxTimerUs = Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program), 2 * faultsUs)
+    return Math.max(faultsUs, ...this.#cluster.time.longTimersUs(maxTimerUs))
   }
 
   checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
@@ -251,7 +313,7 @@ class CustomSimTest implements SimTest {
       return result
     }
     if (this.#hasSucceeded) return null
-    const why = `no operation succeeded in ${RECOVERY_US / SECOND} s, even without faults. ${adviceOnAnswering(this.#program)}`
+    const why = `no operation succeeded in ${this.#silence}, even without faults. ${adviceOnAnswering(this.#program)}`
     throw new Violation(ANSWERS_AT_ALL, why)
   }
 
@@ -286,7 +348,7 @@ class CustomSimTest implements SimTest {
   }
 
   #requireAnswersWithoutFaults(): void {
-    const { seed, nodes, settings } = this.scenario
+    const { seed, nodes, settings, livenessRules = 2 } = this.scenario
     const { refusalsAreMistakes } = this.#cluster
     const drawTest: Simulation['drawTest'] = (mode, _, changes) =>
       new CustomSimTest(mode, this.#program, seed, changes, { refusalsAreMistakes }, true)
@@ -295,7 +357,7 @@ class CustomSimTest implements SimTest {
       seed,
       bug: this.#run?.bug ?? 'none',
       skipsFaultPhase: true,
-      changes: { nodes, settings, network: FAULT_FREE_NETWORK },
+      changes: { nodes, settings, livenessRules, network: FAULT_FREE_NETWORK },
     })
     this.refusals.first ??= refusal
     this.refusals.stopIfRefused()
@@ -303,13 +365,13 @@ class CustomSimTest implements SimTest {
   }
 
   #awaitEndRules(phase: RecoveryPhase): Violation | null {
-    const deadlineUs = phase.nowUs + RECOVERY_US
+    const wait = new RecoveryWait(phase, this.#waitLimits)
     for (;;) {
       const rule = firstBrokenRule(this.#program.definition.atEnd, this.#cluster.world)
       const broken = rule === null ? this.#brokenGuarantee('liveness') : new Violation(rule.name, rule.why)
       if (broken === null) return null
-      if (phase.nowUs >= deadlineUs) return new Stall(broken.invariant, `${RECOVERY_US / SECOND} s after the last fault: ${broken.message}`)
-      phase.advance(POLL_US)
+      if (wait.isOver) return new Stall(broken.invariant, `${wait.text} after the last fault: ${broken.message}`)
+      phase.advance(wait.pollUs(POLL_US))
     }
   }
 }

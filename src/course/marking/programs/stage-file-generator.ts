@@ -26,7 +26,10 @@ export function copySubmission(folder: string, { provided }: Exercise, path: str
   return join(folder, name)
 }
 
-/** Writes the protocol file for stage `index` (from 0) and returns its path. The teacher's rules must be in the submission's folder. */
+/**
+ * Writes the protocol file for stage `index` (from 0) and returns its path. The teacher's rules must be in the submission's folder. A stage
+ * has long faults, and demands progress of each operation, only if its rules ask for that, so that a key from before them keeps its marks.
+ */
 export function writeStageFile(folder: string, submission: string, { stages }: Exercise, index: number): string {
   const [rulesFile = '', at] = stages[index]?.origin ?? []
   const file = join(folder, `stage+${index + 1}.mjs`)
@@ -37,6 +40,7 @@ if (submission.default?.kind !== 'protocol')
   throw new Error(${JSON.stringify(`${basename(submission)} exports no protocol. End it with: export default p.define({ … })`)})
 const { kind, roles, client, resendMs, settings, bugs } = submission.default
 const { rules } = stages[${at}]
+const { faults, progress, recovers } = rules
 
 export default {
   kind,
@@ -45,6 +49,8 @@ export default {
   resendMs,
   bugs,
   ...rules,
+  faults: { long: faults?.longestMs !== undefined, ...faults },
+  progress: progress && { eachOperation: (progress.except ?? recovers?.mustAnswer) !== undefined, ...progress },
   roles: { ...roles, ...rules.roles },
   settings: { ...settings, ...rules.settings },
 }

@@ -89,6 +89,7 @@ const STALE_FIRST = 0.4
 export function continueRun(walk: Walk, process: number, family: Family | undefined): void {
   const { random } = walk
   const { nodes, servers } = walk.run.scope
+  walk.run.beginFaults()
   if (random.chance(LIE_FIRST)) lie(walk)
   const size = nodes.length > SMALL_CLUSTER ? 'large' : 'small'
   walk.lagging = 0

@@ -4,8 +4,9 @@ import { isFailure } from '../../../protocol/abandoned-result.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'
 import type { RunRules } from '../engine/run-rules.ts'
-import type { Packet } from '../engine/types.ts'
-import { RECOVERY_US } from '../final-operations.ts'
+import { NEVER, type Packet } from '../engine/types.ts'
+import { mustAnswer } from '../operation-rules.ts'
+import { RECOVERY_US } from '../recovery-wait.ts'
 import { HEALED } from './network.ts'
 import type { RequestKind } from './requests.ts'
 import type { GuidedRun } from './run.ts'
@@ -49,11 +50,14 @@ export function completeOperation(run: GuidedRun, kind: RequestKind, random: Ran
 /** Ends all faults, except that the nodes in `down` are killed or stay down. Returns false if the cluster seems stuck. */
 export function recover(run: GuidedRun, rules: RunRules, down: readonly number[], random: Random): boolean {
   const { engine, scope } = run
-  const { client = {}, recovers } = engine.setup.program.definition
+  const { program } = engine.setup
+  const { client = {}, recovers, progress } = program.definition
   endFaults(run, down)
   const mustAnswerAll = down.length === 0 && !('kind' in client) && client.delivery === 'at-least-once'
   const inFlight = scope.clients.flatMap((each) => engine.process(each).invocation ?? []).filter(({ request }) => request.via === undefined)
-  const serves = completeOperation(run, 'read', random) && completeOperation(run, 'write', random)
+  const required = mustAnswer(program).filter((f) => down.length === 0 || progress?.except?.includes(f) !== true)
+  const kinds: RequestKind[] = ['read', 'write', ...required.map((f) => ({ f }))]
+  const serves = kinds.every((kind) => completeOperation(run, kind, random))
   const hasEnded = (): boolean => inFlight.every((invocation) => engine.process(invocation.input.to).invocation !== invocation)
   if (recovers !== false && (!serves || (mustAnswerAll && !runUntil(run, RECOVERY_US / 4, hasEnded)))) return false
   if (down.length > 0) return true
@@ -67,6 +71,7 @@ export function recover(run: GuidedRun, rules: RunRules, down: readonly number[]
 function endFaults(run: GuidedRun, down: readonly number[]): void {
   const { network } = run.state
   network.faults = HEALED
+  run.state.faultsUntilUs = NEVER
   // As after any schedule, the pending messages are lost if they may be.
   network.ready = run.scope.faults.loss ? [] : [...network.held, ...network.ready]
   network.held = []

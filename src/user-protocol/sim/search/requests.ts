@@ -20,8 +20,8 @@ const SEQS_PER_CLIENT = 8
 const DEFAULT_KEYS = ['x', 'y']
 
 type Access = 'read' | 'write' | 'any'
-/** A class of operations, or one variant of one operation that writes. Both numbers wrap around, and the weights do not apply. */
-export type RequestKind = Access | { readonly operation: number; readonly variant: number }
+/** A class of operations, one by its name, or one variant of one operation that writes. Both numbers wrap around, and the weights do not apply. */
+export type RequestKind = Access | { readonly f: string } | { readonly operation: number; readonly variant: number }
 /** The requests of each operation. */
 type Pool = Readonly<Record<Access, readonly (readonly ClientRequest[])[]>>
 
@@ -82,6 +82,7 @@ export class Requests {
 
 function select(pool: Pool, kind: RequestKind, random: Random): ClientRequest {
   if (typeof kind === 'string') return random.pick(random.pick(pool[kind]))
+  if ('f' in kind) return random.pick(pool.any.find(([first]) => first?.f === kind.f) ?? random.pick(pool.any))
   const operations = [...new Set(pool.write)]
   const variants = operations[kind.operation % operations.length] as readonly ClientRequest[]
   return variants[kind.variant % variants.length] as ClientRequest

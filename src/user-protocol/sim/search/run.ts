@@ -26,6 +26,8 @@ export interface RunState {
   lostDisks: LostDisks
   /** The node whose clock drifts. */
   drift: { readonly node: Id; readonly untilUs: number } | null
+  /** The time until which the run may have faults. All of them lie within the length of one, so no combination exceeds the model. */
+  faultsUntilUs: number
   /** The length of the run, without routine steps such as heartbeats. */
   cost: number
   operations: number
@@ -38,9 +40,9 @@ export interface RunState {
 }
 
 export function copyRunState(state: RunState): RunState {
-  const { lostDisks, drift, cost, operations, answered, hasWritten, crashes, wipes } = state
+  const { lostDisks, drift, faultsUntilUs, cost, operations, answered, hasWritten, crashes, wipes } = state
   const cluster = copyCluster(state.cluster)
-  return { cluster, network: state.network.copy(), lostDisks, drift, cost, operations, answered, hasWritten, crashes, wipes }
+  return { cluster, network: state.network.copy(), lostDisks, drift, faultsUntilUs, cost, operations, answered, hasWritten, crashes, wipes }
 }
 
 /** Called after each step, with its process as it was before, and the message if it was a delivery. */
@@ -69,6 +71,7 @@ export class GuidedRun {
       network,
       lostDisks: new LostDisks(),
       drift: null,
+      faultsUntilUs: NEVER,
       cost: 0,
       operations: 0,
       answered: 0,
@@ -92,12 +95,18 @@ export class GuidedRun {
     this.engine.cluster = this.state.cluster
   }
 
+  /** Call before the first move that may be a fault. */
+  beginFaults(): void {
+    const { state } = this
+    state.faultsUntilUs = Math.min(state.faultsUntilUs, state.cluster.nowUs + this.scope.model.outageUs - MARGIN_US)
+  }
+
   idOf(process: number): Id {
     return this.engine.setup.ids[process] as Id
   }
 
   isTooOld({ sentUs }: Packet): boolean {
-    return this.state.cluster.nowUs + STEP_US - sentUs > this.scope.model.delayUs
+    return this.state.cluster.nowUs + STEP_US - sentUs > this.scope.maxAgeUs
   }
 
   /** Returns what the receiver would do with the message in the next step; null if it cannot arrive now. */
@@ -125,7 +134,7 @@ export class GuidedRun {
     const { network, drift } = this.state
     const first = this.#earliest(this.#punctual, this.engine.process(process).deadlineUs) ?? process
     const atUs = Math.max(this.state.cluster.nowUs, this.engine.process(first).deadlineUs)
-    if (atUs === NEVER) return
+    if (atUs >= this.state.faultsUntilUs) return
     const oldest = this.scope.faults.loss ? undefined : network.oldest()
     if (oldest !== undefined && oldest.sentUs + this.scope.model.pendingUs - MARGIN_US < atUs) {
       network.remove(oldest)

@@ -8,7 +8,7 @@ import type { SimulatedMode } from '../../../sim/simulation.ts'
 import type { Program } from '../../resolved-definition.ts'
 import type { Engine } from '../engine/engine.ts'
 import { type EngineStart, startEngine } from '../engine/start-engine.ts'
-import { type AllowedFaults, allowedFaults, faultModelOf } from '../scenario.ts'
+import { type AllowedFaults, allowedFaults, faultModelOf, LONGEST_SHORT_FAULT_US } from '../scenario.ts'
 import { Requests } from './requests.ts'
 
 /** Seeds have two to five clients. Only busy ones add states, unless they run the user's code. */
@@ -35,6 +35,8 @@ export interface Scope {
   readonly scenario: Scenario
   readonly faults: AllowedFaults
   readonly model: FaultModel
+  /** An older message is lost. */
+  readonly maxAgeUs: number
   readonly liars: { readonly nodes: readonly Id[]; readonly lies: readonly string[] }
   readonly requests: Requests
   readonly clientPolicy: ClientPolicy
@@ -59,6 +61,7 @@ export function drawScope(mode: SimulatedMode, program: Program, bug: string, ra
   }
   const { scenario } = run.test
   const model = faultModelOf(program, scenario)
+  const hasLongTimer = run.world.servers.some(({ id }) => run.namedTimers(id).some(({ dueUs }) => dueUs > LONGEST_SHORT_FAULT_US))
   const hasOwnClient = program.client === program.definition.client
   const processes = [...engine.setup.ids.keys()]
   const servers = processes.slice(0, run.world.servers.length)
@@ -68,6 +71,8 @@ export function drawScope(mode: SimulatedMode, program: Program, bug: string, ra
     scenario,
     faults: allowedFaults(program),
     model,
+    // The moves were tuned on short timers, with messages of at most this age.
+    maxAgeUs: hasLongTimer || !allowedFaults(program).loss ? model.delayUs : Math.min(model.delayUs, LONGEST_SHORT_FAULT_US),
     liars: model.liars?.() ?? { nodes: [], lies: [] },
     requests: new Requests(engine, random),
     clientPolicy: random.pick([SHORT_TIMEOUTS, LONG_TIMEOUTS, hasOwnClient ? LONG_TIMEOUTS : SHORT_TIMEOUTS]),

@@ -12,7 +12,8 @@ import type { Engine } from '../engine/engine.ts'
 import { copyProcess } from '../engine/snapshots.ts'
 import { updateDeadline } from '../engine/turn.ts'
 import { type EngineChoice, type HistoryMark, NEVER, type Packet, type Process, toArray } from '../engine/types.ts'
-import type { FinalPhase, OperationsInFlight } from '../final-operations.ts'
+import type { OperationsInFlight } from '../final-operations.ts'
+import type { FinalPhase } from '../final-requests.ts'
 import { CustomWorkload } from '../workload.ts'
 import type { TrialCluster } from './trial-cluster.ts'
 
@@ -79,6 +80,10 @@ export class EnginePhase implements FinalPhase, OperationsInFlight {
     else if (!isUp) this.advance(timeoutUs)
     this.#runUntil(this.nowUs + timeoutUs + SECOND, () => this.#engine.process(index).invocation === null)
     return this.#results.get(client) ?? TIMED_OUT
+  }
+
+  isBusy(client: Id): boolean {
+    return this.#process(client).invocation !== null
   }
 
   giveUp(client: Id): void {

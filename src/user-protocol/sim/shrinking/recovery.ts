@@ -1,9 +1,10 @@
 /** The recovery phase on the fast engine. It makes the simulator's final operations, so that the same rule fails, but it waits less. */
-import { seededRandom } from '../../../protocol/random.ts'
 import type { LastingFaults } from '../../../sim/liveness/lasting-faults.ts'
 import { TRAILING_LOAD_US } from '../../../sim/runner/sim-run.ts'
 import type { Packet } from '../engine/types.ts'
-import { FinalOperations, POLL_US } from '../final-operations.ts'
+import { FinalOperations } from '../final-operations.ts'
+import { POLL_US } from '../final-requests.ts'
+import { fixedLimits } from '../recovery-wait.ts'
 import { EnginePhase } from './engine-phase.ts'
 import type { TrialCluster } from './trial-cluster.ts'
 
@@ -11,7 +12,7 @@ import type { TrialCluster } from './trial-cluster.ts'
 export function recover(cluster: TrialCluster, inFlight: readonly Packet[], lasting: LastingFaults | null, waitUs: number): string | null {
   const { engine, rules, scenario } = cluster
   const phase = new EnginePhase(cluster, inFlight)
-  const final = new FinalOperations(engine.setup.program, phase.workload, phase, seededRandom(`${scenario.seed}/recovery`), waitUs)
+  const final = new FinalOperations(engine.setup.program, phase.workload, phase, scenario, fixedLimits(waitUs))
   final.onFaultsEnd()
   phase.endFaults(lasting)
   phase.advance(TRAILING_LOAD_US)
@@ -20,7 +21,9 @@ export function recover(cluster: TrialCluster, inFlight: readonly Packet[], last
   const isStalled = scenario.clients.length > 0 && final.check(phase) !== null
   const hasSucceeded = phase.workload.entries.some(({ outcome }) => outcome === 'ok')
   const unmet = isStalled && hasSucceeded ? rules.brokenGuarantee('liveness') : awaitEndRules(cluster, phase, waitUs)
-  return unmet ?? (isStalled ? 'recovers' : lacksProgress ? 'progress' : null)
+  if (unmet !== null) return unmet
+  if (isStalled || (scenario.clients.length > 0 && final.checkEach(phase) !== null)) return 'recovers'
+  return lacksProgress ? 'progress' : null
 }
 
 function awaitEndRules({ engine, rules }: TrialCluster, phase: EnginePhase, waitUs: number): string | null {

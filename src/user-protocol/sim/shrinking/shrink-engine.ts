@@ -8,7 +8,7 @@ import { FRESH_CLIENT } from '../../../sim/sim-test.ts'
 import type { SimulatedMode } from '../../../sim/simulation.ts'
 import type { Program } from '../../resolved-definition.ts'
 import type { EngineStart } from '../engine/start-engine.ts'
-import { RECOVERY_US } from '../final-operations.ts'
+import { RECOVERY_US } from '../recovery-wait.ts'
 import { EngineRun } from './engine-run.ts'
 import { TrialCluster } from './trial-cluster.ts'
 

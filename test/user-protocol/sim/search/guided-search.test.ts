@@ -112,9 +112,13 @@ describe('the fault model', () => {
     expect(await refusalOf({ [fault]: true }, choices)).toBeNull()
   })
 
+  test('the simulator confirms a delay of five seconds only with long faults', async () => {
+    expect(await refusalOf({ pause: true, loss: true, long: false }, [...allTicks, ping])).toContain('does not allow this deliver')
+    expect(await refusalOf({ pause: true, loss: true }, [...allTicks, ping])).toBeNull()
+  })
+
   test.each<[string, Choice[], string]>([
     ['a second lost disk', [...wipe('n1'), ...wipe('n2')], 'does not allow this wipe'],
-    ['a delay of five seconds', [...allTicks, ping], 'does not allow this deliver'],
     ['an endless drift', [drift, ...allTicks], 'drifts for too long'],
     ['a lie', [{ does: 'lie', node: 'n1', how: 'any' }], 'does not allow this lie'],
     ['a message that was never sent', [ping], 'has sent no ping'],

@@ -1,0 +1,84 @@
+/** What valid seeds did not test: timers that no fault outlasted, and operations that were not served. Neither changes a verdict. */
+import { groupBy } from '../../util/group-by.ts'
+import { plural } from '../../util/plural.ts'
+import { fields, list, number, optional, text } from '../../util/schema.ts'
+
+const MAX_TIMERS = 10
+const MAX_PRINTED_TIMERS = 3
+
+export interface TimerLength {
+  readonly name: string
+  readonly ms: number
+  /** A process that set it. */
+  readonly node: string
+}
+
+export interface UnservedOperation {
+  readonly f: string
+  /** In how many seeds no client got an answer after the faults, and the first of them. */
+  readonly seeds: number
+  readonly firstSeed: number
+  /** The code with which its last request ended there, unless that timed out. */
+  readonly code?: string | undefined
+}
+
+/** Only the seeds of a protocol of the public API have a scope. An empty list is absent, unless noted. */
+export interface SeedScope {
+  /** The longest time for which a fault kept a process or a link out of service. */
+  readonly longestFaultMs?: number
+  /** The timers that are at least that long, the longest first. */
+  readonly timersNotOutlasted?: readonly TimerLength[]
+  readonly notServed?: readonly UnservedOperation[]
+  /** The operations in a list `recovers.mustAnswer` that the workload never sent. Present, even if empty, once a seed has checked that list. */
+  readonly notSent?: readonly string[]
+}
+
+export const SEED_SCOPE_FIELDS = {
+  longestFaultMs: optional(number),
+  timersNotOutlasted: optional(list(fields<TimerLength>({ name: text, ms: number, node: text }))),
+  notServed: optional(list(fields<UnservedOperation>({ f: text, seeds: number, firstSeed: number, code: optional(text) }))),
+  notSent: optional(list(text)),
+}
+
+export function mergeScopes(scopes: readonly SeedScope[]): SeedScope {
+  const faultsMs = scopes.flatMap(({ longestFaultMs }) => longestFaultMs ?? [])
+  const longestFaultMs = Math.max(0, ...faultsMs)
+  const timers = scopes
+    .flatMap(({ timersNotOutlasted = [] }) => timersNotOutlasted)
+    .filter(({ ms }) => ms >= longestFaultMs)
+    .sort((a, b) => b.ms - a.ms)
+  const timersNotOutlasted = [...groupBy(timers, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1)).slice(0, MAX_TIMERS)
+  const unserved = scopes.flatMap(({ notServed = [] }) => notServed)
+  const notServed = [...groupBy(unserved, ({ f }) => f).values()].map((parts) => ({
+    ...parts.reduce((first, part) => (part.firstSeed < first.firstSeed ? part : first)),
+    seeds: parts.reduce((sum, { seeds }) => sum + seeds, 0),
+  }))
+  const [someNotSent, ...otherNotSent] = scopes.flatMap(({ notSent }) => (notSent === undefined ? [] : [notSent]))
+  return {
+    ...(faultsMs.length > 0 && { longestFaultMs }),
+    ...(timersNotOutlasted.length > 0 && { timersNotOutlasted }),
+    ...(notServed.length > 0 && { notServed }),
+    ...(someNotSent !== undefined && { notSent: someNotSent.filter((f) => otherNotSent.every((others) => others.includes(f))) }),
+  }
+}
+
+export function formatScope({ longestFaultMs = 0, timersNotOutlasted = [], notServed = [], notSent = [] }: SeedScope): string[] {
+  const lines = notServed.map(({ f, seeds, firstSeed, code }) => {
+    const fate = code === undefined ? 'gets no answer, from any client' : `ends with ${code}, for every client`
+    const advice = `If it must be answered, set recovers: { mustAnswer: ['${f}'] }`
+    return `not served: after the faults of ${plural(seeds, 'seed')} (first: ${firstSeed}), ${f} ${fate}. ${advice}`
+  })
+  if (notSent.length > 0) lines.push(`not tested: recovers.mustAnswer names ${notSent.join(', ')}, which the workload never sent`)
+  if (timersNotOutlasted.length === 0) return lines
+  const names = timersNotOutlasted.slice(0, MAX_PRINTED_TIMERS).map(({ name, ms, node }) => `${name} (${formatMs(ms)}, on ${node})`)
+  const more = timersNotOutlasted.length - names.length
+  const timers = `${names.length === 1 ? 'timer' : 'timers'} ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+  return [
+    ...lines,
+    `not tested: no fault outlasted the ${timers}. The longest lasted ${formatMs(longestFaultMs)}. Run more seeds, or raise faults.longestMs`,
+  ]
+}
+
+function formatMs(ms: number): string {
+  return ms < 1000 ? `${Math.round(ms)} ms` : `${Number((ms / 1000).toFixed(1))} s`
+}

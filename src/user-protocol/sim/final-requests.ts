@@ -1,0 +1,149 @@
+/** Draws the requests of the recovery phase from the protocol's workload, and repeats each until it is answered. */
+import { ABANDONED } from '../../protocol/abandoned-result.ts'
+import type { HistoryEntry, Id } from '../../protocol/public/types.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import { MS, SECOND } from '../../protocol/time.ts'
+import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase } from '../../sim/sim-test.ts'
+import { isKeyValue, type Program } from '../resolved-definition.ts'
+import { RecoveryWait, type WaitLimits } from './recovery-wait.ts'
+import type { CustomWorkload } from './workload.ts'
+
+export const POLL_US = 50 * MS
+export const FIRST_TIMEOUT_US = SECOND
+const MAX_FINAL_READS = 8
+/** How often the workload is sampled for a write, for the operations that it sends at all, and for one that it is known to send. */
+const DRAWS = { write: 8, kinds: 60, oneKind: 2000 }
+/** The requests of one operation recur after this many, so that two waits for it try the same keys. */
+const VARIANTS = 4
+
+export type FinalPhase = Pick<
+  RecoveryPhase,
+  'nowUs' | 'oldClients' | 'advance' | 'settle' | 'tryRequest' | 'giveUp' | 'isBusy' | 'endFaults'
+>
+
+export type NextRequest = () => ClientRequest
+
+export interface RetryOptions {
+  readonly client?: Id
+  /** Whether a failure that a working system gives too counts as an answer. Default true. */
+  readonly acceptsRefusal?: boolean
+  /** Whether no violation depends on the result. See `RecoveryWait.isOverForRemark`. */
+  readonly isForRemark?: boolean
+  readonly atLeastUs?: number
+}
+
+/** Why a series of requests was given up. */
+export interface Unanswered {
+  /** The operations of the series. */
+  readonly kinds: readonly string[]
+  /** What became of the last request, such as `put x still got no answer`. */
+  readonly text: string
+  /** Its code, if it did not time out. */
+  readonly code?: string
+  /** How long the series lasted, such as `30 s`. */
+  readonly waited: string
+  readonly endUs: number
+}
+
+export class FinalRequests {
+  readonly random: Random
+  readonly #program: Program
+  readonly #workload: CustomWorkload
+  readonly #seed: number
+  readonly #limits: WaitLimits
+  #sampledKinds: Set<string> | null = null
+
+  constructor(program: Program, workload: CustomWorkload, seed: number, limits: WaitLimits) {
+    this.random = seededRandom(`${seed}/recovery`)
+    this.#program = program
+    this.#workload = workload
+    this.#seed = seed
+    this.#limits = limits
+  }
+
+  get entries(): readonly HistoryEntry[] {
+    return this.#workload.entries
+  }
+
+  draw(client: Id): ClientRequest {
+    return this.#workload.draw(client, this.random)
+  }
+
+  drawWrite(client: Id): ClientRequest {
+    const drawn = Array.from({ length: DRAWS.write }, () => this.draw(client))
+    return drawn.find(({ f }) => this.isWrite(f)) ?? this.draw(client)
+  }
+
+  isWrite(f: string): boolean {
+    return this.#program.operations[f]?.readOnly !== true
+  }
+
+  readsOfKeysSince(entry: number): NextRequest[] {
+    const used = this.entries.slice(entry).flatMap(({ f, key = '' }) => (isKeyValue(this.#program, f) ? [key] : []))
+    const keys = 'get' in this.#program.operations ? [...new Set(used)].slice(-MAX_FINAL_READS) : []
+    return keys.map((key) => () => ({ f: 'get', key, value: null }))
+  }
+
+  /** Returns the operations of which no request has been answered since this entry of the history. */
+  unansweredSince(entry: number): string[] {
+    const answered = this.entries.slice(entry).filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'fail' && this.#mayFail(f)))
+    return Object.keys(this.#program.operations).filter((name) => !answered.some(({ f }) => f === name))
+  }
+
+  /**
+   * Returns an idle client that the workload gives this operation, preferably the new one. A workload may reserve an operation for one
+   * client, such as a single writer, or leave it out.
+   */
+  senderOf(f: string, phase: FinalPhase): Id | undefined {
+    if (this.#sampledKinds === null) {
+      const random = seededRandom(`${this.#seed}/kinds`)
+      this.#sampledKinds = new Set(Array.from({ length: DRAWS.kinds }, () => this.#workload.draw(FRESH_CLIENT, random).f))
+    }
+    if (this.#sampledKinds.has(f)) return FRESH_CLIENT
+    return phase.oldClients.find((id) => !phase.isBusy(id) && this.entries.some((entry) => entry.client === id && entry.f === f))
+  }
+
+  /** Returns a series of requests of one operation. It yields another operation only if the workload has stopped sending this one. */
+  ofKind(f: string, client: Id): NextRequest {
+    let count = 0
+    return () => {
+      const random = seededRandom(`${this.#seed}/kinds/${f}/${count++ % VARIANTS}`)
+      for (let left = DRAWS.oneKind; ; left--) {
+        const request = this.#workload.draw(client, random)
+        if (request.f === f || left === 0) return request
+      }
+    }
+  }
+
+  beginWait(phase: FinalPhase): RecoveryWait {
+    return new RecoveryWait(phase, this.#limits)
+  }
+
+  /** Sends new requests until one is answered, and returns null; or until the wait is over. */
+  retry(phase: FinalPhase, next: NextRequest, options: RetryOptions = {}): Unanswered | null {
+    const { client, acceptsRefusal = true, isForRemark = false, atLeastUs = 0 } = options
+    const wait = this.beginWait(phase)
+    const kinds = new Set<string>()
+    for (let timeoutUs = FIRST_TIMEOUT_US; ; ) {
+      const request = next()
+      const { outcome, code = '' } = phase.tryRequest(request, timeoutUs, client)
+      const mayFail = this.#mayFail(request.f) || code === 'differs' || code === 'not-a-number'
+      if (outcome === 'ok' || (outcome === 'fail' && acceptsRefusal && mayFail)) return null
+      kinds.add(request.f)
+      const isSilent = outcome === 'info' && code !== ABANDONED.code
+      if ((isForRemark ? wait.isOverForRemark : wait.isOver) && wait.waitedUs >= atLeastUs) {
+        const fate = isSilent ? 'got no answer' : outcome === 'info' ? 'ended as unknown' : `failed with ${code}`
+        const text = `${`${request.f} ${request.key}`.trim()} still ${fate}`
+        return { kinds: [...kinds], text, waited: wait.text, endUs: phase.nowUs, ...(!isSilent && { code }) }
+      }
+      // An operation may itself wait for some of the code's timeouts.
+      if (isSilent) timeoutUs = Math.min(timeoutUs * 2, 8 * FIRST_TIMEOUT_US + 4 * this.#limits.backOffUs())
+      else phase.advance(wait.pollUs(4 * POLL_US))
+    }
+  }
+
+  /** Some requests fail even in a working system, such as acquiring a held lock, or a `cas` that finds another value. */
+  #mayFail(f: string): boolean {
+    return !isKeyValue(this.#program, f) || f === 'cas'
+  }
+}

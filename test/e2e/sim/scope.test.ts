@@ -1,0 +1,59 @@
+/** Tests long faults and the rules for each kind of operation through the built command, and what stored files keep. */
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+
+const folder = freshFolder()
+cpSync(join(ROOT, 'test/fixtures/protocols'), folder, { recursive: true })
+const read = (name: string): string => readFileSync(join(folder, name), 'utf8')
+const write = (name: string, text: string): void => writeFileSync(join(folder, name), text)
+const run = (line: string) => runBuilt(line.split(' '), '', folder)
+
+test('a failover without fencing fails with a production timeout, and its schedule repeats that', async () => {
+  expect((await run('sim --mode ./long-timeout.js --seeds 3 --minimise --save two.schedule')).code).toBe(1)
+  expect((await run('sim --schedule two.schedule')).code).toBe(1)
+})
+
+test('a timer that no fault outlasted is named, also when shards are joined, and changes no exit code', async () => {
+  for (const shard of [1, 2]) {
+    const { code, out } = await run(
+      `sim --mode ./long-timeout.js --set timeout=300000 --seeds 1..4 --shard ${shard}/2 --json ${shard}.json`,
+    )
+    expect([code, out]).toEqual([0, expect.stringContaining('300 s')])
+    expect(JSON.parse(read(`${shard}.json`)).timersNotOutlasted).toContainEqual({ name: 'timeout', ms: 300_000, node: 'n2' })
+  }
+  expect(await run('join 1.json 2.json')).toMatchObject({ code: 0, out: expect.stringContaining('300 s') })
+})
+
+test('an operation without an answer is named, and fails only if it must be answered', async () => {
+  const { code, out } = await run('sim --mode ./never-answers.ts --seeds 1..2 --jobs 1 --json never.json')
+  expect([code, out]).toEqual([0, expect.stringContaining('census')])
+  expect(JSON.parse(read('never.json')).notServed).toMatchObject([{ f: 'census', firstSeed: 1 }])
+  write('must.ts', read('never-answers.ts').replace('operations:', 'recovers: { mustAnswer: true }, operations:'))
+  expect((await run('sim --mode ./must.ts --seeds 1 --trace')).code).toBe(1)
+})
+
+test('an operation that needs all nodes breaks progress, but not in a schedule or under a key from before that rule', async () => {
+  expect((await run('sim --mode ./waits-for-all.ts --seeds 17 --minimise --save all.schedule')).code).toBe(1)
+  expect((await run('sim --schedule all.schedule')).code).toBe(1)
+  write('earlier.schedule', read('all.schedule').replace('start livenessRules 2\n', ''))
+  expect((await run('sim --schedule earlier.schedule')).code).toBe(0)
+
+  const rules = (progress: string): string => `{ nodes: 3, operations: { hello: {}, census: {} }, progress: { quorum: 2, ${progress} } }`
+  const stages = ['', 'eachOperation: true'].map((more, at) => `{ name: 's${at}', points: 1, seeds: 17, rules: ${rules(more)} }`)
+  mkdirSync(join(folder, 'key'))
+  write('key/rules.ts', `export const stages = [${stages}]`)
+  expect((await run('sim --mode ./waits-for-all.ts --key key --stage 1 --seeds 17')).code).toBe(0)
+  expect((await run('sim --mode ./waits-for-all.ts --key key --stage 2 --seeds 17')).code).toBe(1)
+})
+
+test('a stage has long faults only if its key asks for them', async () => {
+  const rules = (faults: string): string =>
+    `{ nodes: 2, operations: ['put'], checks: [], faults: { ${faults} }, always: { one: (w) => w.all().filter((n) => n.memory.isPrimary).length < 2 } }`
+  mkdirSync(join(folder, 'long'))
+  const stages = ['', 'long: true'].map((faults, at) => `{ name: 's${at}', points: 1, seeds: 3, rules: ${rules(faults)} }`)
+  write('long/rules.ts', `export const stages = [${stages}]`)
+  expect((await run('sim --mode ./long-timeout.js --key long --stage 1 --seeds 3')).code).toBe(0)
+  expect((await run('sim --mode ./long-timeout.js --key long --stage 2 --seeds 3')).code).toBe(1)
+})
