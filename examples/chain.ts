@@ -67,6 +67,7 @@ const node = p.role(state, {
 export default p.define({
   roles: { n: node },
   bugs: { 'read-anywhere': 'a read returns only writes that the tail has' },
+  recovers: { mustAnswer: true },
   always: {
     'no node is ahead of its predecessor': (world) =>
       world.all(node).every(({ disk }, i, chain) => disk.applied <= (chain[i - 1]?.disk.applied ?? Number.POSITIVE_INFINITY)),

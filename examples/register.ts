@@ -13,4 +13,5 @@ const server = p.role(state, {
 export default p.define({
   roles: { n1: server },
   operations: ['get', 'put', 'cas'],
+  recovers: { mustAnswer: true },
 })

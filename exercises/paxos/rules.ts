@@ -113,7 +113,7 @@ function workload(duels: boolean): NonNullable<Definition['workload']> {
 }
 
 const NO_FAULTS = { loss: false, duplicate: false, crash: false, pause: false, partition: false, clock: false, wipe: false }
-const NETWORK = { ...NO_FAULTS, loss: true, duplicate: true, pause: true, partition: true }
+const NETWORK = { ...NO_FAULTS, loss: true, duplicate: true, pause: true, partition: true, long: true }
 
 const oneProposer = {
   nodes: 3,
@@ -123,7 +123,7 @@ const oneProposer = {
   workload: workload(false),
   probe: false,
   faults: NO_FAULTS,
-  recovers: true,
+  recovers: { mustAnswer: true },
   checks: [],
   history: { 'all clients learn the same value': agreement, 'the chosen value was proposed': validity },
   always: { 'an answer is a chosen value': answersAreChosen, 'a ballot has promises and one value': proposalsAreSound },

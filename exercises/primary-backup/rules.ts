@@ -112,7 +112,7 @@ function takesOver(w: World) {
 }
 
 const NETWORK = { loss: true, duplicate: true, crash: false, pause: false, partition: false, clock: false, wipe: false }
-const EVERYTHING = { ...NETWORK, crash: true, pause: true, partition: true, clock: true }
+const EVERYTHING = { ...NETWORK, crash: true, pause: true, partition: true, clock: true, long: true }
 
 const oneServer = {
   nodes: 2,
@@ -126,7 +126,7 @@ const oneServer = {
   // A probe's reads would fill the log, and raise alarms of their own.
   probe: false,
   faults: NETWORK,
-  recovers: true,
+  recovers: { mustAnswer: true },
   checks: ['linearizable'],
   always: { 'an operation is logged once': loggedOnce, 'an answered operation is logged': (w) => answersAreLogged(w, false) },
   atEnd: { 'clients get answers': someAnswer },

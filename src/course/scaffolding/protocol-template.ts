@@ -64,6 +64,7 @@ export default p.define({
   roles: { n1: primary, n2: backup },
   client: { route: (op) => (op.f === 'get' ? 'n2' : 'n1') },
   bugs: { '${TEMPLATE_BUG}': 'a write is answered only when the backup has it' },
+  recovers: { mustAnswer: true }, // once the faults have ended, every kind of operation must get an answer
 
   // The clients' history is checked for linearizability. A rule of your own is checked after every step.
   always: {

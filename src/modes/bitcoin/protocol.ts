@@ -41,6 +41,7 @@ export default p.define({
   bugs,
   sometimes,
   // One miner is enough, but would often need longer for a confirmation than the simulator waits.
+  recovers: { mustAnswer: true },
   progress: { quorum: 'majority' },
   scenarios,
   configure: (random) => ({ nodes: random.between(3, 5), settings: { difficulty: 8, hashrate: random.pick([4, 8, 16]) } }),

@@ -65,6 +65,7 @@ export default p.define({
   }),
   guarantees: { cell },
   sometimes,
+  recovers: { mustAnswer: true },
   progress: { quorum: 1 },
   scenarios,
   bugs: {

@@ -65,6 +65,7 @@ export default p.define({
   guarantees,
   always,
   sometimes,
+  recovers: { mustAnswer: true },
   scenarios,
   bugs: {
     'adopt-unasked': { breaks: 'a node accepts a new successor only after that successor has answered it', caughtBy: INVARIANT },

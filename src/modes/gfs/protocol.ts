@@ -44,6 +44,7 @@ export default p.define({
   guarantees: { records },
   always,
   sometimes,
+  recovers: { mustAnswer: true },
   scenarios,
   bugs: {
     'no-version': { breaks: 'a replica with an old version counts as absent', caughtBy: 'records' },

@@ -37,6 +37,7 @@ export default p.define({
   // A cache may serve a stale value, so the history need not be linearizable.
   checks: [],
   guarantees,
+  recovers: { mustAnswer: true },
   progress: { quorum: 1 },
   scenarios,
   bugs: {

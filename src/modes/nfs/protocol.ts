@@ -52,6 +52,7 @@ export default p.define({
     },
   }),
   guarantees: { 'close-to-open': closeToOpen },
+  recovers: { mustAnswer: true },
   scenarios,
   bugs: {
     'same-verifier': { breaks: 'the write verifier must change with each restart, so that clients notice the restart', caughtBy },

@@ -60,6 +60,7 @@ export default protocol<Message>().define({
     'trust-state': { breaks: 'a state copied from another replica must match the hash of its checkpoint', caughtBy: 'agreement' },
   },
   faults: { liars: maxFaulty },
+  recovers: { mustAnswer: true },
   progress: { quorum: (nodes) => nodes - maxFaulty(nodes) },
   configure: (random) => ({
     nodes: random.pick([4, 4, 4, 4, 4, 5, 7]),
