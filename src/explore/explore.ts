@@ -80,7 +80,7 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
   for (const planned of planSearches(program, flags, start)) {
     // After a violation, the remaining searches only look for a shorter trace.
     const depth = failed === undefined ? planned.depth : lengthOf(failed) - 1
-    if (failed !== undefined && (depth < 1 || failed.search.counterexample?.violation.kind === 'mistake')) break
+    if (failed !== undefined && (depth < 1 || failed.search.counterexample?.violation.kind !== 'rule')) break
     const bounds: Bounds = { ...planned, depth }
     say('bounds', `${describeBounds(bounds)}${failed === undefined ? '' : ', for a shorter trace'}`)
     const startMs = performance.now()
@@ -89,7 +89,8 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
     say('', `${formatCount(result.search.table.size)} states in ${seconds} s; ${describeEnd(result, bounds)}`)
     // State outside the node makes a pass and a failing trace equally meaningless. A mistake in the trace is more precise, though.
     const builtIn = restoreBuiltIns?.() ?? null
-    const isMistaken = result.search.counterexample?.violation.kind === 'mistake' || result.stoppedBy !== null
+    const kind = result.search.counterexample?.violation.kind
+    const isMistaken = kind === 'mistake' || kind === 'limit' || result.stoppedBy !== null
     const hidden =
       builtIn !== null ? outsideVariable(builtIn) : isMistaken ? null : findHiddenState(program, result.search.space.processes.calls)
     if (hidden !== null) {
@@ -97,7 +98,8 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
       return { code: exit.failed, failure: null }
     }
     results.push(result)
-    if (result.search.counterexample !== null) failed = result
+    if (kind === 'limit' && failed !== undefined) break
+    if (kind !== undefined) failed = result
     if (result.stoppedBy !== null) break
   }
   for (const note of notesOf(program, results)) say('note', note)
@@ -121,6 +123,10 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
       '',
     ]
     for (const line of lines) request.print(line)
+    if (violation.kind === 'limit') {
+      say('unknown', `the search cannot go on: ${violation.why}`)
+      return { code: exit.unknown, failure: null }
+    }
     if (violation.kind === 'rule') say('broken', `${violation.name}: ${violation.why}`)
     else say('mistake', violation.why)
     return { code: exit.failed, failure: { ...counterexample, ids, nodes, sharesClock, steps: described, start } }

@@ -123,8 +123,8 @@ export class Search {
     const rule = this.#rule === null ? 'the workload or a check of the history' : `the rule "${this.#rule}"`
     const name = running === null ? rule : `a handler of ${processes.ids[running.from.process]}`
     const violation: Violation = {
-      kind: 'mistake',
-      name: 'mistake',
+      kind: 'limit',
+      name: 'limit',
       why: `${name} did not return within ${seconds} s. Look for an endless loop`,
     }
     const last = running && { ...running, to: running.from, sends: [], events: [], ended: null, elapsedMs: 0, isIdle: false, violation }

@@ -1,4 +1,5 @@
 /** Derives exit codes from results and errors. */
+import { isLimit } from '../user-protocol/protocol-errors.ts'
 import { type ExitCode, exit } from '../util/exit-code-table.ts'
 import type { CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from './result.ts'
 import { selectionWarningsOf } from './run-warnings.ts'
@@ -76,6 +77,8 @@ const USAGE_ERROR_CODES: readonly unknown[] = ['usage', 'bad-history', 'unknown-
 
 export function exitOfError(error: unknown): ExitCode {
   const code = error instanceof Error && 'code' in error ? error.code : null
+  // A protocol whose files reach a limit as they load is not wrong for that.
+  if (error instanceof Error && isLimit(error.cause)) return exit.unknown
   if (USAGE_ERROR_CODES.includes(code)) return exit.usage
   return code === 'invariant' ? exit.failed : exit.environment
 }

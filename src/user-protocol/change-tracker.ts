@@ -164,6 +164,7 @@ class Branch implements ProxyHandler<Container> {
   }
 
   get(raw: Container, name: Key | symbol): unknown {
+    if (name === IS_TRACKED) return IS_TRACKED
     const value =
       this.#journal.reader === null || Object.hasOwn(raw, name) ? raw[name as Key] : Reflect.get(this.#prototype(), name, this.proxy)
     const noted = tableKey
@@ -341,4 +342,11 @@ class Branch implements ProxyHandler<Container> {
     const path = this.#path()
     if (path !== null) this.#journal.changes.push(['splice', path, start, removed, inserted])
   }
+}
+
+const IS_TRACKED = Symbol('is tracked')
+
+/** Whether a proxy is a part of `me.disk` or `me.memory`. */
+export function isTracked(proxy: object): boolean {
+  return Reflect.get(proxy, IS_TRACKED) === IS_TRACKED
 }

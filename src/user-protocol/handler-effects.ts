@@ -7,7 +7,7 @@ import { RESERVED_HANDLERS } from './definition-check.ts'
 import { type StepActions, StepMe } from './handler-context.ts'
 import { copyJson, copyPlain, encodedSize, isPlainObject } from './plain-data.ts'
 import { abandonOperation, type Effects, type Environment, type ProcessState } from './process-state.ts'
-import { ProtocolMistake, reservedType, suggest } from './protocol-errors.ts'
+import { LimitReached, ProtocolMistake, reservedType, suggest } from './protocol-errors.ts'
 import { isClientId, isKeyValue, type Program, roleOf } from './resolved-definition.ts'
 import { recordAnswer } from './write-deduplication.ts'
 
@@ -153,7 +153,7 @@ export class Step implements StepActions {
     }
     this.#bytes += bytes
     if (this.effects.sends.length + this.effects.events.length + copies > MAX_EFFECTS || this.#bytes > MAX_EFFECT_BYTES)
-      throw new ProtocolMistake(
+      throw new LimitReached(
         `a handler may produce at most ${MAX_EFFECTS} messages and events, and 64 MB in total. Look for an endless loop, or send the rest from a timer`,
       )
   }

@@ -31,6 +31,28 @@ export class Refusal extends ProtocolMistake {
   }
 }
 
+/** Code was stopped at a limit of Splitbrain, such as that on iterations. It might have ended, so the run has no verdict. */
+export class LimitReached extends ProtocolMistake {
+  override readonly name = 'LimitReached'
+  /** The message of the mistake that takes this error's place if the code proves to be endless. */
+  readonly ifEndless: string
+  readonly isBelowPackage: boolean
+
+  constructor(message: string, ifEndless = message) {
+    const limit = Error.stackTraceLimit
+    Error.stackTraceLimit = REFUSAL_STACK_FRAMES
+    super(message)
+    Error.stackTraceLimit = limit
+    this.ifEndless = ifEndless
+    this.isBelowPackage = isBelowPackage(this)
+  }
+}
+
+/** Whether an error is a LimitReached, or was made from one, as by `explainError`. */
+export function isLimit(error: unknown): boolean {
+  return error instanceof LimitReached || (error instanceof ProtocolMistake && isLimit(error.cause))
+}
+
 /** A refusal that a step of an object role met. */
 export interface StepRefusal {
   /** One line with the user's file and line, the node, and the reason. */
@@ -92,6 +114,15 @@ function framesOf(error: unknown): { readonly text: string; readonly file: strin
     const [, file, line] = FRAME.exec(text) ?? []
     return file === undefined || line === undefined ? [] : [{ text, file, line }]
   })
+}
+
+/** Whether a package had called the user's code in which the error was made. */
+function isBelowPackage(error: unknown): boolean {
+  const files = framesOf(error)
+    .map(({ file }) => file)
+    .filter((file) => !/^node:/.test(file))
+  const entry = files.findIndex((file, at) => file.startsWith(OWN_FOLDER) && files[at - 1]?.startsWith(OWN_FOLDER) === false)
+  return files.slice(0, entry).some((file) => !file.startsWith(OWN_FOLDER) && /[/\\]node_modules[/\\]/.test(file))
 }
 
 /** Returns a text such as ` (at lodash/map.js:12)` if the error was thrown in a package, and otherwise an empty one. */

@@ -5,6 +5,7 @@ import type { EmittedEvent, Op, Result } from '../../protocol/public/types.ts'
 import { DISK, type InternedState, MEMORY } from '../../user-protocol/interned/state.ts'
 import { copyOf } from '../../user-protocol/interned/values.ts'
 import type { Timer } from '../../user-protocol/process-state.ts'
+import { isLimit } from '../../user-protocol/protocol-errors.ts'
 import { messageOf } from '../../util/error-message.ts'
 import type { Envelope } from './network.ts'
 
@@ -50,8 +51,8 @@ export type Action =
   | { readonly kind: 'crash'; readonly loses: 'memory' | 'unsynced' | 'disk' }
 
 export interface Violation {
-  /** `rule` if a rule or assertion was violated; `mistake` if the user's code threw or misused the API. */
-  readonly kind: 'rule' | 'mistake'
+  /** `rule` if a rule or assertion was violated; `mistake` if the user's code threw or misused the API; `limit` if it may only be slow. */
+  readonly kind: 'rule' | 'mistake' | 'limit'
   readonly name: string
   readonly why: string
 }
@@ -79,5 +80,6 @@ export function diskAndMemoryOf({ state }: Local): { readonly disk: object; read
 /** Converts an error thrown by the user's code to a violation. No location is added, since the error's message already has one. */
 export function violationOf(error: unknown): Violation {
   const why = messageOf(error)
+  if (isLimit(error)) return { kind: 'limit', name: 'limit', why }
   return error instanceof AssertionFailed ? { kind: 'rule', name: 'assertion', why } : { kind: 'mistake', name: 'mistake', why }
 }

@@ -1,9 +1,8 @@
 /** Inserts the checks of `Guard` (endless loops, shared variables) into a user's JavaScript, without changing line numbers. */
 import type { AnyNode } from 'acorn'
+import { LOOP, markEndlessCode, withLabels } from './endless-syntax.ts'
 import { analyseScopes, guardedRangeOf, isGuarded, type Scope } from './scopes.ts'
 import { lineOf, walk } from './syntax-tree.ts'
-
-export const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/
 
 export interface Wrapping {
   readonly start: number
@@ -20,12 +19,11 @@ export function instrument(code: string, tree: AnyNode): string {
   const wrappings: Wrapping[] = []
   const wrap = ({ start, end }: Pick<AnyNode, 'start' | 'end'>, before: string, after: string): void =>
     void wrappings.push({ start, end, before, after })
+  markEndlessCode(code, tree, wrap, { proofs: '$sb_guard.proofs', file: '$sb_file' })
   walk(tree, (node, ancestors) => {
     if (LOOP.test(node.type) && 'body' in node) {
-      // Wrap the loop together with its labels, because `continue outer` needs the label directly on the loop.
-      const labelled = ancestors[ancestors.findLastIndex(({ type }) => type !== 'LabeledStatement') + 1] ?? node
       wrap(
-        labelled,
+        withLabels(node, ancestors),
         '{const $sb_fuel=$sb_guard.fuel;try{',
         `}catch($sb_error){throw $sb_guard.blame($sb_error,$sb_fuel,$sb_file,${lineOf(node)})}}`,
       )

@@ -1,7 +1,8 @@
-/** Run-time checks inserted into a user's code: they stop endless loops, and changes to variables outside the node. */
+/** Run-time checks inserted into a user's code: they stop long loops, and changes to variables outside the node. */
 import { types } from 'node:util'
 import { IS_INSPECTOR_OPEN } from '../../util/io/inspector-state.ts'
 import { KEEP_STATE_INSIDE, outsideVariable, ProtocolMistake } from '../protocol-errors.ts'
+import { conclude, ENDLESS_PROOFS, placeAt, reachedLimit, reachLimit, swapFindings } from './endless-proof.ts'
 import { refusingPromises } from './promise-watch.ts'
 
 /**
@@ -38,6 +39,7 @@ export class Guard {
   /** The number of loop iterations that the current call of a user's function may still run. */
   fuel = 0
   isLoading = true
+  readonly proofs = ENDLESS_PROOFS
   /** Getters for the variables created while the user's files loaded. Their values are frozen after loading. */
   readonly shared: (() => unknown)[] = []
   /** For each class with private fields, a function that returns their values in an object. */
@@ -52,7 +54,7 @@ export class Guard {
   #isInCall = false
   #loopingSinceMs: number | null = null
   #usageBefore: ReturnType<typeof usage> | null = null
-  #overrun: { readonly error: Error; readonly fuel: number; isBlamed: boolean } | null = null
+  #overrun: { readonly fuel: number; isBlamed: boolean } | null = null
 
   /** Calls a user's function with a fresh budget of loop iterations. A nested call shares it, unless `sharesBudget` is false. */
   call(target: CallableFunction, self: unknown, args: readonly unknown[], maxIterations: number, sharesBudget = true): unknown {
@@ -64,13 +66,25 @@ export class Guard {
     this.#overrun = null
     this.#isInCall = sharesBudget
     callDepth++
+    const outer = swapFindings(null)
     try {
-      return this.packageScope === null ? this.#apply(target, self, args) : this.packageScope(() => this.#apply(target, self, args))
+      const result = this.packageScope === null ? this.#apply(target, self, args) : this.packageScope(() => this.#apply(target, self, args))
+      const limit = reachedLimit()
+      if (limit === null) return result
+      // The code has caught the error, so its result is not what it would be without the limit.
+      ENDLESS_PROOFS.catches()
+      throw limit
     } catch (error) {
-      throw this.isLoading ? error : explainFrozen(error)
+      const limit = reachedLimit()
+      if (limit === null) throw this.isLoading ? error : explainFrozen(error)
+      // The packages of a plain role are not instrumented, so a `catch` in one goes unnoticed.
+      if (error !== limit || (this.packageScope !== null && limit.isBelowPackage)) ENDLESS_PROOFS.catches()
+      throw conclude(limit)
     } finally {
+      swapFindings(outer)
       callDepth--
       this.#isInCall = false
+      this.#overrun = null
     }
   }
 
@@ -79,27 +93,23 @@ export class Guard {
   }
 
   check(): void {
-    if (this.#overrun === null) {
-      if (this.fuel > 0 && !this.#isOverdue()) return
-      const rounds = (this.#budget - this.fuel).toLocaleString('en-US')
-      const advice = 'Check its condition. To wait, return, and continue in a timer or in the handler of a message'
-      const error = new ProtocolMistake(`this loop does not end: it was stopped after ${rounds} iterations. ${advice}`)
-      this.#overrun = { error, fuel: this.fuel, isBlamed: false }
-    }
+    if (this.#overrun === null && this.fuel > 0 && !this.#isOverdue()) return
+    this.#overrun ??= { fuel: this.fuel, isBlamed: false }
+    const limit = reachLimit(`${(this.#budget - this.#overrun.fuel).toLocaleString('en-US')} iterations`)
     // Make the next iteration of any loop throw again, in case the user's code catches this error.
     this.fuel = 1
-    throw this.#overrun.error
+    throw limit
   }
 
   /**
-   * Called by each loop that an error passes through. Gives an endless-loop error the line of the innermost loop that ran over half the
+   * Called by each loop that an error passes through. Gives the error of a limit the line of the innermost loop that ran over half the
    * iterations.
    */
   blame(error: unknown, fuelAtEntry: number, file: string, line: number): unknown {
     const overrun = this.#overrun
-    if (overrun === null || error !== overrun.error || overrun.isBlamed) return error
+    if (overrun === null || error !== reachedLimit() || overrun.isBlamed) return error
     overrun.isBlamed = fuelAtEntry - overrun.fuel > (this.#budget - overrun.fuel) / 2
-    if (overrun.isBlamed) overrun.error.stack = `${overrun.error}\n    at ${file}:${line}:1`
+    if (overrun.isBlamed) placeAt(error as Error, file, line)
     return error
   }
 

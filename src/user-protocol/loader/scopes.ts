@@ -92,7 +92,7 @@ function functionScopeOf(scope: Scope): Scope {
 }
 
 /** Returns the variables that a pattern such as `{ a, b: [c] }` declares or assigns. */
-function namesIn(pattern: AnyNode | null | undefined): string[] {
+export function namesIn(pattern: AnyNode | null | undefined): string[] {
   switch (pattern?.type) {
     case 'Identifier':
       return [pattern.name]

@@ -12,7 +12,7 @@ import type { JsonObject } from '../../util/exact-json.ts'
 import { parseLie } from '../lies.ts'
 import { toModeRequest } from '../mode.ts'
 import { copyJson } from '../plain-data.ts'
-import { explainError, ProtocolMistake, suggest } from '../protocol-errors.ts'
+import { explainError, isLimit, ProtocolMistake, suggest } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
 import type { MessageFilter } from './message-filters.ts'
 import type { ObservedCluster } from './observed-cluster.ts'
@@ -49,7 +49,7 @@ export function runScenario(name: string, scenario: Scenario, context: ScriptCon
   } catch (error) {
     if (runner.failure === null) {
       const own = error instanceof Violation ? error : explainError(error, `in the scenario "${name}"`)
-      if (!context.hasBug) throw own
+      if (!context.hasBug || isLimit(own)) throw own
       context.phase.world.log(`the scenario ends early: ${own.message}`)
       failure = { error: own, isAssertion: ![Violation, ProtocolMistake, TypeError].some((kind) => error instanceof kind) }
     }

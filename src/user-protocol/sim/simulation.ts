@@ -20,10 +20,11 @@ import { simulate } from '../../sim/simulate.ts'
 import type { SimOverrides, Simulation } from '../../sim/simulation.ts'
 import type { SimEndpoint } from '../../sim/world/endpoint.ts'
 import { FAULT_FREE_NETWORK } from '../../sim/world/network.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { plural } from '../../util/plural.ts'
 import { evaluateGuarantee, type GuaranteePart } from '../guarantees.ts'
 import { programOf } from '../mode.ts'
-import { outsideVariable, ProtocolMistake } from '../protocol-errors.ts'
+import { isLimit, outsideVariable, ProtocolMistake } from '../protocol-errors.ts'
 import { hasObjectRole, ownInstance, type Program } from '../resolved-definition.ts'
 import { firstBrokenRule } from '../rules-and-workload.ts'
 import { configureSeed } from './configuration.ts'
@@ -181,6 +182,7 @@ class CustomSimTest implements SimTest {
   explainError(thrown: unknown): unknown {
     this.#cluster.abort()
     const error = this.#builtInMistake() ?? thrown
+    if (isLimit(error)) this.refusals.first ??= { why: messageOf(error), caught: false }
     return error instanceof ProtocolMistake ? new Violation('mistake', error.message) : error
   }
 

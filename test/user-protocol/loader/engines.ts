@@ -20,8 +20,8 @@ export async function enginesFor(files: Readonly<Record<string, string>>) {
     sim(seed: number, isTraced = false) {
       const rows: string[] = []
       const onRow = (row: string): void => void rows.push(row)
-      const { verdict, violation, stats } = simulate({ mode: simulated, seed, ...(isTraced && { onRow }) })
-      return { outcome: violation === undefined ? verdict : `${violation.invariant}: ${violation.why}`, rows, stats }
+      const { verdict, violation, refusal, stats } = simulate({ mode: simulated, seed, ...(isTraced && { onRow }) })
+      return { outcome: violation === undefined ? verdict : `${violation.invariant}: ${violation.why}`, refusal, rows, stats }
     },
     async explore(flags: BoundFlags = {}) {
       const lines: string[] = []

@@ -5,6 +5,7 @@ import { Worker } from 'node:worker_threads'
 import { BRACKETS_LEGEND, formatSteps } from '../../../events/step-text.ts'
 import { loadSimulatedMode } from '../../../modes/load-simulation.ts'
 import { simExitCode } from '../../../sim/cli/sim-command.ts'
+import { describeRefusal } from '../../../sim/runner/refusal-log.ts'
 import { describeSchedule, MAX_OUTCOMES } from '../../../sim/schedule/saved-schedule.ts'
 import { scheduleOfSeed } from '../../../sim/schedule/seed-schedule.ts'
 import { shrinkSchedule } from '../../../sim/shrinking/schedule-shrinker.ts'
@@ -65,10 +66,11 @@ async function runSeeds(): Promise<StageReport> {
   for (let seed = 1; seed <= job.seeds; seed++) {
     Atomics.store(current, 0, seed)
     report({ kind: 'seed', seed })
-    const { verdict, violation, stats } = simulate({ mode, seed })
+    const { verdict, violation, refusal, stats } = simulate({ mode, seed })
     for (const name of stats.situations) unseen.delete(name)
     if (violation !== undefined)
       return { kind: 'failed', seed, cause: 'violation', why: `broke "${violation.invariant}": ${violation.why}` }
+    if (refusal !== undefined) return { kind: 'failed', seed, why: `no verdict, because ${describeRefusal(refusal)}` }
     if (verdict === 'unknown') return { kind: 'failed', seed, why: 'a checker could not decide whether the history is correct' }
     if (verdict === 'thin') thin.push(seed)
     if (simExitCode({ done: job.seeds, invalid: [], unknown: [], thin }) !== 0)

@@ -1,5 +1,6 @@
 /** Runs the microtasks of a vm context, and finds its unhandled rejections synchronously. See docs/internals/object-roles.md. */
 import { type Context, Script } from 'node:vm'
+import { ENDLESS_PROOFS } from '../endless-proof.ts'
 import { realmScript } from './realm-script.ts'
 import type trackHandlers from './scripts/promises.ts'
 import type { PromiseFunctions, Rejection } from './scripts/promises.ts'
@@ -12,17 +13,22 @@ const loadTracker = realmScript<typeof trackHandlers>('promises', promisesScript
 
 export interface ContextPromises extends PromiseFunctions {
   drain(): void
-  /** Returns the first rejection since the last call that still has no handler. */
-  takeUnhandled(): Rejection | undefined
+  /** Returns the rejections since the last call that still have no handler. */
+  takeUnhandled(): Rejection[]
+}
+
+/** V8's own handlers, as those of `finally` and `Promise.all`, only pass a rejection on. Unlike a bound function, they have no name. */
+function noteCatch(handler: CallableFunction): void {
+  if (!ENDLESS_PROOFS.isRunning() && !(handler.name === '' && String(handler).includes('[native code]'))) ENDLESS_PROOFS.catches()
 }
 
 export function trackPromises(context: Context, countIteration: () => void): ContextPromises {
   const rejections: Rejection[] = []
-  const functions = loadTracker(context)(rejections, countIteration)
+  const functions = loadTracker(context)(rejections, countIteration, noteCatch)
   return {
     ...functions,
     drain: () => EMPTY_SCRIPT.runInContext(context),
-    takeUnhandled: () => rejections.splice(0).find(({ promise }) => !functions.isHandled(promise)),
+    takeUnhandled: () => rejections.splice(0).filter(({ promise }) => !functions.isHandled(promise)),
   }
 }
 

@@ -1,6 +1,9 @@
 /** Runs one step in a vm context: a callback, and then its ticks, microtasks and immediates in Node's order. */
+import { EventEmitter } from 'node:events'
 import type { Context } from 'node:vm'
+import { AssertionFailed } from '../../../protocol/assert.ts'
 import { ProtocolMistake, Refusal } from '../../protocol-errors.ts'
+import { ENDLESS_PROOFS, reachedLimit, reachLimit } from '../endless-proof.ts'
 import { CHECK_EVERY, Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
 import { checkCallback } from './check-callback.ts'
 import type { AsyncContext } from './event-loop-async-context.ts'
@@ -9,12 +12,10 @@ import type { Immediate, Timeout, Timers } from './event-loop-timers.ts'
 
 /** Limit on the promises, ticks and timers made in one step. It is lower than the limit on iterations, since each takes memory. */
 const MAX_JOBS = 250_000
+const MAX_LATE_REACTIONS = 100
 /** Code may poll with setImmediate until a message arrives. After this many rounds the rest waits for a timer, so that time can pass. */
 const MAX_IMMEDIATE_ROUNDS = 100
 
-const ENDLESS_JOBS =
-  `this loop does not end: it was stopped after ${MAX_JOBS.toLocaleString('en-US')} promises and callbacks in one step. ` +
-  'To wait for a message or for time to pass, use setTimeout'
 const HOST_PROMISE =
   'this code calls an asynchronous function of Node that would finish outside the simulation. Use a synchronous function or events instead'
 
@@ -29,6 +30,7 @@ function isNodeLoadingItself(): boolean {
 
 export class StepRunner implements PromiseListener {
   readonly immediates = new Map<Immediate, () => void>()
+  readonly events = new EventEmitter()
   readonly #promises: ContextPromises
   readonly #timers: Timers
   readonly #asyncContext: AsyncContext
@@ -37,24 +39,42 @@ export class StepRunner implements PromiseListener {
   readonly #hostPromises: Promise<unknown>[] = []
   #immediateTimer: Timeout | null = null
   #failure: { readonly error: unknown } | null = null
+  /** The error that a listener of `events` is handling. */
+  #uncaught: { readonly error: unknown } | null = null
+  /** Whether the error of a limit has left the code without being handled. */
+  #isLimitUncaught = false
+  #lateReactions = 0
   #jobs = 0
   #isRunning = false
 
   constructor(context: Context, timers: Timers, asyncContext: AsyncContext) {
     this.#asyncContext = asyncContext
     this.#timers = timers
-    this.#promises = trackPromises(context, this.countIteration)
+    this.#promises = trackPromises(context, this.#countReaction)
   }
 
   /** After a failure every call throws, so code that catches the error still comes to an end. */
   readonly countIteration = (): void => {
     if (!this.#isRunning) return
-    if (--this.#guard.fuel % CHECK_EVERY === 0) this.#attempt(this.#checkGuard)
-    if (this.#jobs > MAX_JOBS) this.#failure ??= { error: new ProtocolMistake(ENDLESS_JOBS) }
+    // An error that is thrown again cuts short the code that might have caught the first one.
+    if (this.#failure !== null) ENDLESS_PROOFS.catches()
+    else if (--this.#guard.fuel % CHECK_EVERY === 0) this.#checkGuard()
+    if (this.#jobs > MAX_JOBS) this.#failure ??= { error: reachLimit(`${MAX_JOBS.toLocaleString('en-US')} promises and callbacks`) }
     if (this.#failure !== null) throw this.#failure.error
   }
 
-  readonly #checkGuard = (): void => this.#guard.check()
+  /** After a limit a few more handlers may be attached, which shows whether one would catch an exception of the stopped code. */
+  readonly #countReaction = (): void => {
+    if (reachedLimit() === null || ++this.#lateReactions > MAX_LATE_REACTIONS) this.countIteration()
+  }
+
+  #checkGuard(): void {
+    try {
+      this.#guard.check()
+    } catch (error) {
+      this.#failure = { error }
+    }
+  }
 
   /** Checks and counts a callback that is about to be queued. */
   admit(callback: unknown): CallableFunction {
@@ -97,6 +117,8 @@ export class StepRunner implements PromiseListener {
     process.nextTick = this.nextTick
     this.#isRunning = true
     this.#jobs = 0
+    this.#lateReactions = 0
+    this.#isLimitUncaught = false
     try {
       return this.#guard.call(this.#step, this, [callback], MAX_ITERATIONS.rule) as T
     } finally {
@@ -116,6 +138,7 @@ export class StepRunner implements PromiseListener {
       result = callback()
     })
     this.#runImmediates()
+    if (!this.#isLimitUncaught) ENDLESS_PROOFS.catches()
     if (this.#failure !== null) throw this.#failure.error
     return result
   }
@@ -140,9 +163,9 @@ export class StepRunner implements PromiseListener {
       this.#asyncContext.clear()
       this.#promises.enqueue(this.#runTicks)
       this.#promises.drain()
+      if (this.#ticks.length > 0) continue
+      for (const { reason, promise } of this.#promises.takeUnhandled()) this.#onUncaught(reason, promise)
     }
-    const rejection = this.#promises.takeUnhandled()
-    if (rejection !== undefined) this.#failure ??= { error: rejection.reason }
   }
 
   readonly #runTicks = (): void => {
@@ -154,7 +177,40 @@ export class StepRunner implements PromiseListener {
     try {
       if (this.#failure === null) task()
     } catch (error) {
-      this.#failure ??= { error }
+      this.#onUncaught(error)
     }
+  }
+
+  /** As in Node, a listener of `process` takes an exception or the rejection of `promise`. Splitbrain's own errors always fail the step. */
+  #onUncaught(error: unknown, promise?: Promise<unknown>): void {
+    const { events } = this
+    const event = promise !== undefined && events.listenerCount('unhandledRejection') > 0 ? 'unhandledRejection' : 'uncaughtException'
+    const hasListener = events.listenerCount(event) > 0
+    if (error === reachedLimit() && !hasListener) this.#isLimitUncaught = true
+    if (!hasListener || error instanceof ProtocolMistake || error instanceof AssertionFailed) {
+      this.#failure ??= { error }
+      return
+    }
+    const origin = promise === undefined ? 'uncaughtException' : 'unhandledRejection'
+    const emit = (): void => {
+      this.#uncaught = { error }
+      try {
+        events.emit(event, error, event === 'unhandledRejection' ? promise : origin)
+      } catch (thrown) {
+        if (event === 'unhandledRejection') this.#onUncaught(thrown)
+        else this.#failure ??= { error: thrown }
+      } finally {
+        this.#uncaught = null
+      }
+    }
+    // An exception arrives within a microtask, and a rejection outside one. See `#runTask`.
+    if (promise === undefined) emit()
+    else this.#ticks.push(emit)
+  }
+
+  rethrowUncaught(): void {
+    if (this.#uncaught === null) return
+    this.#failure ??= this.#uncaught
+    throw this.#uncaught.error
   }
 }

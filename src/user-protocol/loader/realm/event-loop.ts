@@ -1,6 +1,8 @@
 /** Node's event loop for one vm context, in virtual time. docs/internals/object-roles.md explains the design. */
+import type { EventEmitter } from 'node:events'
 import { promisify } from 'node:util'
 import { type Context, Script } from 'node:vm'
+import { ENDLESS_PROOFS } from '../endless-proof.ts'
 import { eventClasses } from '../seeded-events.ts'
 import { AsyncContext } from './event-loop-async-context.ts'
 import { createModules } from './event-loop-modules.ts'
@@ -20,6 +22,10 @@ export interface EventLoop {
   pendingTimers(): readonly PendingTimer[]
   /** Performs the step of a timer, if it is pending. */
   fire(name: string): void
+  /** The emitter of `process`. Its listeners for `uncaughtException` and `unhandledRejection` keep a step from failing. */
+  readonly events: EventEmitter
+  /** Throws the error that those listeners are handling, if any. A listener that exits has not survived it. */
+  rethrowUncaught(): void
   /** Throws if the step has run for too long. */
   countIteration(): void
 }
@@ -33,7 +39,7 @@ export function createEventLoop(context: Context, clock: { nowMs(): number }): E
   const asyncContext = new AsyncContext()
   const timers = new Timers(() => clock.nowMs(), asyncContext)
   const steps = new StepRunner(context, timers, asyncContext)
-  DECLARE_COUNTER.runInContext(context)(steps.countIteration)
+  DECLARE_COUNTER.runInContext(context)(Object.assign(steps.countIteration, { proofs: ENDLESS_PROOFS }))
   const functions = {
     setTimeout: (callback: unknown, ms?: unknown, ...args: unknown[]) => timers.set(steps.admit(callback), ms, args, false),
     setInterval: (callback: unknown, ms?: unknown, ...args: unknown[]) => timers.set(steps.admit(callback), ms, args, true),
@@ -58,6 +64,8 @@ export function createEventLoop(context: Context, clock: { nowMs(): number }): E
     globals: { ...functions, queueMicrotask: steps.queueMicrotask, ...eventGlobals(timers, () => clock.nowMs()) },
     modules,
     nextTick: steps.nextTick,
+    events: steps.events,
+    rethrowUncaught: () => steps.rethrowUncaught(),
     run: (callback) => steps.run(callback),
     pendingTimers: () => timers.pending(),
     fire: (name) => steps.run(() => timers.fire(name)),

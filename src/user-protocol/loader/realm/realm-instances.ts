@@ -5,18 +5,29 @@ import { type CompiledProtocol, hasObjectRole } from '../compiled-protocol.ts'
 import { ModuleGraph } from '../compiler/module-graph.ts'
 import type { Printer } from '../console-capture.ts'
 import { globalsWith, PACKAGE_SOURCES, withFixedRandom } from '../deterministic-globals.ts'
+import { placeAt, reachedLimit } from '../endless-proof.ts'
 import { exportedValues, type Instance, type InstanceFactory } from '../instances.ts'
-import { Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
+import { CHECK_EVERY, Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
 import { countedCode } from './count-iterations.ts'
 import { RealmHost } from './realm-host.ts'
 
 const MAX_LOAD_TIMERS = 1000
 
-/** Checks nothing: the variables of an object role's modules belong to its node, and the event loop stops endless loops. */
+/** Checks nothing: the variables of an object role's modules belong to its node, and the event loop stops long loops. */
 class IdleGuard extends Guard {
   override isLoading = false
+  #blamed: unknown
 
   override check(): void {}
+
+  /** Gives the error of the event loop's limit the line of the innermost loop that ran for long. */
+  override blame(error: unknown, fuelAtEntry: number, file: string, line: number): unknown {
+    const limit = reachedLimit()
+    if (limit === null || error !== limit || limit === this.#blamed || fuelAtEntry - this.fuel < CHECK_EVERY) return error
+    this.#blamed = limit
+    placeAt(limit, file, line)
+    return limit
+  }
 }
 
 export class RealmInstances implements InstanceFactory {

@@ -1,5 +1,7 @@
 /** The guided search of a protocol with plain state: a series of epochs on the fast engine, whose candidates the simulator confirms. */
+
 import { type Random, seededRandom } from '../../../protocol/random.ts'
+import { mergeRemarks, remarksOf } from '../../../sim/runner/seed-remarks.ts'
 import { ScheduleRun } from '../../../sim/schedule/schedule-run.ts'
 import { confirm } from '../../../sim/search/confirmation.ts'
 import { type Finding, type GuidedSearch, type SearchCounts, SIMULATOR_WORK } from '../../../sim/search/search-types.ts'
@@ -114,6 +116,10 @@ export class ProtocolSearch implements GuidedSearch {
     this.#counts.steps += steps
     this.#counts.replayed++
     if (violation !== null) return { violation, seed, schedule: { seed, changes, choices: run.choices } }
+    if (run.refusal !== null) {
+      this.#counts.remarks = mergeRemarks(this.#counts.remarks, remarksOf({ seed, refusal: run.refusal }))
+      this.#counts.undecided.push(seed)
+    }
     const cost = SIMULATOR_WORK.start + SIMULATOR_WORK.step * Math.max(steps, messages)
     const { count = 0, work = 0 } = this.#replays.get(suspect) ?? {}
     this.#replays.set(suspect, { count: count + 1, work: work + cost })

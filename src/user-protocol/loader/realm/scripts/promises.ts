@@ -21,8 +21,9 @@ export interface PromiseFunctions {
 type Handler = ((value: unknown) => unknown) | null | undefined
 
 const Native = Promise
-const LocalFunction = Function
-const isLocal = (handler: object): boolean => handler instanceof LocalFunction
+const inheritsFrom = Object.prototype.isPrototypeOf
+const localFunctions = Function.prototype
+const isLocal = (handler: object): boolean => inheritsFrom.call(localFunctions, handler)
 
 class Identity {
   constructor(target: object) {
@@ -52,11 +53,19 @@ function setConstructor(owner: object, value: unknown): void {
   Reflect.defineProperty(owner, 'constructor', { value, writable: true, configurable: true })
 }
 
-export default function trackHandlers(rejections: Rejection[], countIteration: () => void): PromiseFunctions {
+export default function trackHandlers(
+  rejections: Rejection[],
+  countIteration: () => void,
+  noteCatch: (handler: CallableFunction) => void,
+): PromiseFunctions {
   const { prototype, resolve } = Native
   const { then } = prototype
   const resolved = Native.resolve()
   let ignored: unknown = null
+  const catching = (handler: (reason: unknown) => unknown) => (reason: unknown) => {
+    noteCatch(handler)
+    return handler(reason)
+  }
   Object.defineProperty(prototype, 'constructor', {
     get() {
       if (this !== ignored) Handled.add(this)
@@ -69,7 +78,7 @@ export default function trackHandlers(rejections: Rejection[], countIteration: (
   // biome-ignore lint/suspicious/noThenProperty: this is the method of real promises.
   prototype.then = function (this: object, onFulfilled, onRejected) {
     countIteration()
-    return then.call(Handled.add(this), local(onFulfilled), local(onRejected))
+    return then.call(Handled.add(this), local(onFulfilled), typeof onRejected === 'function' ? catching(onRejected) : onRejected)
   } as typeof then
   Native.resolve = function (this: unknown, value: unknown) {
     ignored = value
