@@ -4,8 +4,8 @@ import { setOwn } from '../../plain-data.ts'
 
 export type Global = typeof globalThis
 
-/** The classes whose instances Node's modules and `me` hand to a realm. Functions stay distinct, for the event loop. */
-const CROSSING_CLASSES = ['Object', 'Array', 'ArrayBuffer', 'DataView', 'Error', 'TypeError', 'RangeError'] as const
+/** The classes whose instances Node's modules and `me` hand to a realm. */
+const CROSSING_CLASSES = ['Object', 'Function', 'Array', 'ArrayBuffer', 'DataView', 'Error', 'TypeError', 'RangeError'] as const
 const TYPED_ARRAYS = Object.getOwnPropertyNames(globalThis).filter((name) => /^(?:Big)?(?:Int|Uint|Float)\d+(?:Clamped)?Array$/.test(name))
 const isInstance = Function.prototype[Symbol.hasInstance]
 

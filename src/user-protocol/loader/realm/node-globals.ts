@@ -1,9 +1,9 @@
 /** Gives a new context, which has only JavaScript's own globals, those of Node. */
-
+import { Console } from 'node:console'
 import { STRONG_REFERENCES } from '../strong-references.ts'
 import { navigatorGlobals } from '../virtual-host.ts'
 import { acceptForeignInstances } from './foreign-values.ts'
-import { forward, mixIn } from './members.ts'
+import { forward, mixIn, subclass } from './members.ts'
 import { createProcess } from './node-process.ts'
 import type { RealmParts } from './realm-parts.ts'
 import { NETWORK, refusal, THREADS } from './refusals.ts'
@@ -14,6 +14,9 @@ import { installWebAssembly } from './web-assembly.ts'
 const SHARED: readonly string[] = `Buffer TextEncoder TextDecoder URL URLSearchParams atob btoa EventTarget DOMException
   QuotaExceededError URLPattern`.split(/\s+/)
 const REFUSED = { fetch: NETWORK, WebSocket: NETWORK }
+
+/** Node's timers of a console read the real clock. They print nothing, like those of the global console. */
+const SeededConsole = subclass(Console, { time() {}, timeLog() {}, timeEnd() {} })
 
 export function installGlobals(parts: RealmParts): void {
   const { global, loop, seeded, console } = parts
@@ -28,7 +31,7 @@ export function installGlobals(parts: RealmParts): void {
   global.Math.random = seeded.random
   Object.assign(global, loop.globals, STRONG_REFERENCES, navigatorGlobals(), {
     global,
-    console: { ...console },
+    console: { ...console, Console: SeededConsole },
     process: createProcess(parts),
     Date: seeded.Date,
     performance: seeded.performance,

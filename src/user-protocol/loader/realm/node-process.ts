@@ -16,11 +16,20 @@ function binding(name: string): object {
 
 export function createProcess({ global, loop, seeded, require }: RealmParts): object {
   const { version, versions, platform, arch, release, features, config, execPath, cwd } = process
-  const write = (text: unknown): boolean => {
-    global.console.log(String(text).trimEnd())
+  const print = (text: unknown): void => global.console.log(String(text instanceof Uint8Array ? Buffer.from(text) : text).trimEnd())
+  const write = (text: unknown, ...options: unknown[]): boolean => {
+    print(text)
+    const callback = options.at(-1)
+    if (typeof callback === 'function') loop.nextTick(callback, null)
     return true
   }
-  const members = Object.assign(new EventEmitter(), seeded.process, {
+  // Node's `pipe` ends every stream but the real standard ones, so `end` must leave this one open.
+  const output = (fd: number): object => Object.assign(new EventEmitter(), { fd, writable: true, write, end: () => undefined })
+  const exiting = (name: string) => (): never => {
+    loop.rethrowUncaught()
+    return refusal(`process.${name}`, EXIT)()
+  }
+  const members = Object.assign(loop.events, seeded.process, {
     [Symbol.toStringTag]: 'process',
     version,
     versions,
@@ -37,17 +46,17 @@ export function createProcess({ global, loop, seeded, require }: RealmParts): ob
     env: {},
     argv: [execPath, MAIN_FILE],
     execArgv: [],
-    stdout: Object.assign(new EventEmitter(), { fd: 1, write }),
-    stderr: Object.assign(new EventEmitter(), { fd: 2, write }),
-    emitWarning: write,
+    stdout: output(1),
+    stderr: output(2),
+    emitWarning: print,
     nextTick: loop.nextTick,
     umask: () => 0o022,
     getActiveResourcesInfo: () => [],
     setSourceMapsEnabled: () => undefined,
     getBuiltinModule: (name: string) => process.getBuiltinModule(name) && require(execPath, name),
-    exit: refusal('process.exit', EXIT),
-    abort: refusal('process.abort', EXIT),
-    kill: refusal('process.kill', EXIT),
+    exit: exiting('exit'),
+    abort: exiting('abort'),
+    kill: exiting('kill'),
     chdir: refusal('process.chdir', FILES),
   })
   for (const name of Object.keys(PROCESS_MEMBERS)) forward(members, PROCESS_MEMBERS, name)

@@ -7,7 +7,7 @@ export const THREADS = 'needs another thread or process, which would make the si
 export const THREAD_POOL =
   "finishes on one of Node's threads, which would make the simulation nondeterministic. Use a synchronous function instead"
 export const OWN_RANDOMNESS =
-  "uses OpenSSL's random numbers, which a seed cannot repeat. Use crypto.subtle.generateKey, or import a fixed key"
+  "uses OpenSSL's random numbers, which a seed cannot repeat. Use crypto.subtle, an Ed25519 key of generateKeyPairSync, or a fixed value"
 export const INTERNALS = "uses Node's internals, which reach outside the simulation. Use a version of the library that does not need them"
 export const TERMINAL = 'uses the real terminal. Give the node its input with a message'
 export const WHOLE_PROCESS = 'would change the process that all nodes share. Leave this call out in the simulation'

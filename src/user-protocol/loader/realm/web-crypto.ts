@@ -2,8 +2,8 @@
 import crypto from 'node:crypto'
 import { overlay } from '../overlay.ts'
 import { lazily, withCallback } from './members.ts'
+import { keyFunctions, repeatableSign } from './node-crypto-keys.ts'
 import type { RealmParts } from './realm-parts.ts'
-import { OWN_RANDOMNESS, refusalsOf } from './refusals.ts'
 import { type CryptoKey, isCryptoKey, materialOf, type RandomBytes } from './web-crypto/crypto-key.ts'
 import { createSubtle } from './web-crypto/subtle.ts'
 
@@ -33,9 +33,9 @@ export function cryptoFunctions(parts: RealmParts, webcrypto: object): object {
   const from = (key: CryptoKey): unknown => (isCryptoKey(key) ? materialOf(key) : crypto.KeyObject.from(key as never))
   return {
     ...parts.seeded.modules.crypto,
-    ...refusalsOf('crypto', crypto, OWN_RANDOMNESS, /^generate(?:Key|KeyPair|Prime)$/),
+    ...keyFunctions(parts),
     ...Object.fromEntries(derivations.map((name) => [name, withCallback(parts, Reflect.get(crypto, `${name}Sync`))])),
-    sign: optionalCallback(crypto.sign),
+    sign: optionalCallback(repeatableSign),
     verify: optionalCallback(crypto.verify),
     diffieHellman: optionalCallback(crypto.diffieHellman),
     KeyObject: new Proxy(crypto.KeyObject, { get: (target, key) => (key === 'from' ? from : Reflect.get(target, key)) }),
