@@ -13,7 +13,7 @@ export interface Limits {
   /** Limit on the resident memory of the whole process. */
   readonly memoryBytes: number
   readonly signal?: AbortSignal
-  /** How long one time slice of the search may take before the protocol's code is reported as an endless loop. */
+  /** How long one time slice of the search may take before the protocol's code is given up. */
   readonly watchdogMs?: number
   onProgress?(search: Search): void
 }
@@ -26,10 +26,11 @@ export interface SearchResult {
 }
 
 const SLICE_MS = 50
-const WATCHDOG_MS = 5000
+/** Its share MIN_LOOP_CPU_SHARE exceeds the CPU limit of a user's call, whose guard names the line and tells if the loop is endless. */
+const WATCHDOG_MS = 15_000
 /** Extra time per stored state before an endless loop is reported, since rehashing the state table is slow on a busy machine. */
 const WATCHDOG_MS_PER_STATE = 0.002
-const MIN_LOOP_CPU_SHARE = 0.2
+const MIN_LOOP_CPU_SHARE = 0.4
 /** The search stops at this share of V8's heap limit. V8 aborts at the limit, and growing a large Map needs spare room. */
 const MAX_HEAP_SHARE = 0.7
 
