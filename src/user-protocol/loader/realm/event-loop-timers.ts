@@ -1,13 +1,6 @@
 /** Node's `Timeout` and `Immediate` objects in virtual time. The engine decides when a timer fires. */
 import type { AsyncContext } from './event-loop-async-context.ts'
-
-export interface PendingTimer {
-  /** The callback's name, numbered if it is in use. It has no delay or running counter, which would change when a run is shrunk. */
-  readonly name: string
-  readonly atMs: number
-  readonly ms: number
-  readonly repeats: boolean
-}
+import type { PendingTimer } from './event-loop-types.ts'
 
 /** Node replaces a longer delay with 1 ms. */
 const MAX_DELAY_MS = 2 ** 31 - 1

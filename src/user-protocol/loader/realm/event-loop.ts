@@ -1,5 +1,4 @@
 /** Node's event loop for one vm context, in virtual time. docs/internals/object-roles.md explains the design. */
-import type { EventEmitter } from 'node:events'
 import { promisify } from 'node:util'
 import { type Context, Script } from 'node:vm'
 import { ENDLESS_PROOFS } from '../endless-proof.ts'
@@ -7,28 +6,10 @@ import { eventClasses } from '../seeded-events.ts'
 import { AsyncContext } from './event-loop-async-context.ts'
 import { createModules } from './event-loop-modules.ts'
 import { StepRunner } from './event-loop-steps.ts'
-import { Immediate, type PendingTimer, Timers } from './event-loop-timers.ts'
+import { Immediate, Timers } from './event-loop-timers.ts'
+import type { EventLoop } from './event-loop-types.ts'
 
-export type { PendingTimer }
-
-export interface EventLoop {
-  readonly globals: Readonly<Record<string, unknown>>
-  /** Replacements for Node's modules, by name without `node:`. Each is made when it is first read. */
-  readonly modules: Readonly<Record<string, unknown>>
-  nextTick(callback: unknown, ...args: readonly unknown[]): void
-  /** Performs one step, and throws its first exception or unhandled rejection. Inside a step it only calls the callback. */
-  run<T>(callback: () => T): T
-  /** The timers in firing order. The array is the same while nothing changes, and an entry is replaced when its timer is armed again. */
-  pendingTimers(): readonly PendingTimer[]
-  /** Performs the step of a timer, if it is pending. */
-  fire(name: string): void
-  /** The emitter of `process`. Its listeners for `uncaughtException` and `unhandledRejection` keep a step from failing. */
-  readonly events: EventEmitter
-  /** Throws the error that those listeners are handling, if any. A listener that exits has not survived it. */
-  rethrowUncaught(): void
-  /** Throws if the step has run for too long. */
-  countIteration(): void
-}
+export type { EventLoop }
 
 /** The name of `countIteration` in the context. It is a lexical variable, because reading a property of a vm global is much slower. */
 export const COUNT_ITERATION = '$countIteration'
