@@ -94,6 +94,9 @@ function repeatSeed(options: SimOptions, stepDigests: readonly StepDigest[], fir
     { steps: test.stepDigests ?? [], brokenRule: second.violation?.invariant },
   )
   if (difference === null) return null
+  const refusal = test.refusals?.unseeded ?? null
+  const { violation: _, ...undecided } = first
+  if (refusal !== null) return { ...undecided, verdict: 'unknown', refusal, whyUndecided: describeRefusal(refusal) }
   const violation = toViolation({ error: difference }, stepDigests.at(-1)?.atUs ?? 0, new SimTrace(null, false))
   return { ...first, verdict: 'invalid', violation }
 }

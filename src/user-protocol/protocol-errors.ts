@@ -21,6 +21,8 @@ export class Refusal extends ProtocolMistake {
   override readonly name = 'Refusal'
   /** Whether a package caught it and then finished loading, as feature detection does. */
   isFeatureDetection = false
+  /** Whether it was not thrown, but only marks a call whose result the seed cannot repeat. */
+  isUnseededCall = false
 
   constructor(message: string) {
     const limit = Error.stackTraceLimit
@@ -29,6 +31,11 @@ export class Refusal extends ProtocolMistake {
     Error.stackTraceLimit = limit
     collected?.push(this)
   }
+}
+
+/** Records a call whose result the seed cannot repeat. It costs the verdict only if two runs of the seed then differ. */
+export function noteUnseededCall(message: string): void {
+  new Refusal(message).isUnseededCall = true
 }
 
 /** Code was stopped at a limit of Splitbrain, such as that on iterations. It might have ended, so the run has no verdict. */
@@ -58,7 +65,7 @@ export interface StepRefusal {
   /** One line with the user's file and line, the node, and the reason. */
   readonly why: string
   /** `caught` includes code that throws another error in its place. */
-  readonly handling: 'uncaught' | 'caught' | 'feature-detection'
+  readonly handling: 'uncaught' | 'caught' | 'feature-detection' | 'unseeded'
 }
 
 /** Calls `work`, and adds the refusals that it meets to `refusals`, whether or not it catches them. */

@@ -83,8 +83,12 @@ function dispatchWithRefusals(step: Step, event: ProcessEvent): void {
     throw error
   } finally {
     if (uncaught !== undefined) report(uncaught, 'uncaught')
-    for (const refusal of refusals) if (refusal !== uncaught) report(refusal, refusal.isFeatureDetection ? 'feature-detection' : 'caught')
+    for (const refusal of refusals) if (refusal !== uncaught) report(refusal, handlingOf(refusal))
   }
+}
+
+function handlingOf({ isUnseededCall, isFeatureDetection }: Refusal): StepRefusal['handling'] {
+  return isUnseededCall ? 'unseeded' : isFeatureDetection ? 'feature-detection' : 'caught'
 }
 
 function dispatch(step: Step, event: ProcessEvent): void {

@@ -11,11 +11,14 @@ export interface RunRefusal {
 export class RefusalLog {
   /** The first refusal that leaves the run without a verdict. */
   first: RunRefusal | null = null
+  /** The first call whose result the seed cannot repeat. It explains a difference between two runs. */
+  unseeded: RunRefusal | null = null
   /** The refusals that packages caught while they loaded, by their reason. Every start of a node repeats them. */
   readonly #notes = new Set<string>()
 
   readonly add = ({ why, handling }: StepRefusal): void => {
     if (handling === 'feature-detection') this.#notes.add(`a package caught this refusal while it loaded: ${why}`)
+    else if (handling === 'unseeded') this.unseeded ??= { why, caught: false }
     else this.first ??= { why, caught: handling === 'caught' }
   }
 

@@ -48,8 +48,7 @@ const REFUSED_IN_BOTH = words('fetch WebSocket EventSource Storage localStorage 
 const REFUSED: Readonly<Record<Place['role'], readonly string[]>> = {
   plain: words('setTimeout setInterval setImmediate clearTimeout clearInterval queueMicrotask BroadcastChannel AbortSignal.timeout'),
   object: words(`Performance PerformanceObserverEntryList PerformanceResourceTiming Atomics.wait Atomics.waitAsync
-    require('os').setPriority require('crypto').generatePrime require('crypto').generateKeyPair require('crypto').generateKey
-    require('crypto').generatePrimeSync require('crypto').publicEncrypt require('crypto').encapsulate require('crypto').generateKeyPairSync`),
+    require('os').setPriority require('crypto').generatePrime require('crypto').generateKeyPair require('crypto').generateKey`),
 }
 
 const worker = new Worker("require('node:worker_threads').parentPort.postMessage(Object.getOwnPropertyNames(globalThis))", { eval: true })

@@ -2,7 +2,7 @@
 import crypto from 'node:crypto'
 import { overlay } from '../overlay.ts'
 import { lazily, withCallback } from './members.ts'
-import { keyFunctions, repeatableSign } from './node-crypto-keys.ts'
+import { keyFunctions, notedSign } from './node-crypto-keys.ts'
 import type { RealmParts } from './realm-parts.ts'
 import { type CryptoKey, isCryptoKey, materialOf, type RandomBytes } from './web-crypto/crypto-key.ts'
 import { createSubtle } from './web-crypto/subtle.ts'
@@ -35,7 +35,7 @@ export function cryptoFunctions(parts: RealmParts, webcrypto: object): object {
     ...parts.seeded.modules.crypto,
     ...keyFunctions(parts),
     ...Object.fromEntries(derivations.map((name) => [name, withCallback(parts, Reflect.get(crypto, `${name}Sync`))])),
-    sign: optionalCallback(repeatableSign),
+    sign: optionalCallback(notedSign),
     verify: optionalCallback(crypto.verify),
     diffieHellman: optionalCallback(crypto.diffieHellman),
     KeyObject: new Proxy(crypto.KeyObject, { get: (target, key) => (key === 'from' ? from : Reflect.get(target, key)) }),

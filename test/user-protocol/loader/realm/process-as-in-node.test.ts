@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { enginesFor } from '../engines.ts'
 import { itMatchesNode, resultInRole } from './same-as-node.ts'
 
 describe('process and console in an object role', () => {
@@ -61,6 +62,23 @@ describe('the keys of node:crypto in an object role', () => {
         crypto.generateKeySync('aes', { length: 128 }).symmetricKeySize]`,
     ],
   ])
+
+  it.each([
+    ["crypto.createECDH('prime256v1').generateKeys('hex')", 'unknown'],
+    [
+      "crypto.sign('sha256', Buffer.of(1), crypto.generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey).toString('hex')",
+      'unknown',
+    ],
+    ["typeof crypto.createECDH('prime256v1').generateKeys('hex')", 'valid'],
+  ])('a run that emits %s is %s', async (value, verdict) => {
+    const { sim } = await enginesFor({
+      'a.ts': `import { protocol } from 'splitbrain/protocol'; import crypto from 'node:crypto'
+        const p = protocol(), create = (me) => me.emit('key', { value: ${value} })
+        export default p.define({ roles: { n1: p.objectRole({}, { create, request: () => null }) }, operations: [] })`,
+    })
+    const { outcome, refusal } = sim(1)
+    expect([outcome, refusal?.why.split(': ')[0]]).toEqual([verdict, verdict === 'valid' ? undefined : 'a.ts:2'])
+  })
 
   it('they repeat with the seed', async () => {
     const body = `${KEYS} return [...pairs.map(({ publicKey }) => publicKey), crypto.generateKeySync('hmac', { length: 64 })].map((key) => key.export({ format: 'jwk' }))`

@@ -81,11 +81,6 @@ describe('real input and output in an object role', () => {
     ["process.binding('fs').open()", "process.binding('fs').open"],
     ["process.stdin.on('error', () => {}).read()", 'process.stdin.read'],
     ["require('crypto').generateKeyPair('ed25519', () => {})", 'crypto.generateKeyPair'],
-    ["require('crypto').createECDH('prime256v1').generateKeys()", 'crypto.createECDH().generateKeys'],
-    [
-      "require('crypto').sign('sha256', Buffer.of(1), require('crypto').generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey)",
-      'crypto.sign',
-    ],
     ["require('zlib').createBrotliCompress().on('error', () => {}).flush()", 'zlib.BrotliCompress.flush'],
   ])('refuses %s', (code, name) => {
     expect(refusedIn(code)).toEqual([name])
