@@ -2,6 +2,7 @@
 
 import { isClient } from '../protocol/endpoint-ids.ts'
 import { SYNC_CAUSE } from '../protocol/step-phrases.ts'
+import { SECOND } from '../protocol/time.ts'
 import { formatNamedMessage, formatValue } from '../user-protocol/step-text.ts'
 import { groupBy } from '../util/group-by.ts'
 import { chopToWidth, printable, wrapWords } from '../util/text-width.ts'
@@ -9,6 +10,7 @@ import type { MessageName, StateChange, Step } from './step-types.ts'
 
 export const TEXT_WIDTH = 80
 export const BRACKETS_LEGEND = 'A message to a receiver in (brackets) does not arrive in this trace.'
+const LONG_GAP_US = 2 * SECOND
 const MAX_CHANGES = 8
 const DETAIL_INDENT = 7
 const CONTINUATION_INDENT = 9
@@ -36,9 +38,18 @@ export function formatSteps(steps: readonly Step[], { width = TEXT_WIDTH, foldsR
     if (originals.has(step) && originals.has(shown[at - 1] as Step)) groups.at(-1)?.push(step)
     else groups.push([step])
   }
+  const previous = new Map(steps.map((step, at) => [step, steps[at - 1]]))
   return groups.flatMap((group) =>
-    group.length > 1 ? formatRetries(group, originals, width) : group.flatMap((step) => formatStep(step, { width, arrives })),
+    group.length > 1
+      ? formatRetries(group, originals, width)
+      : group.flatMap((step) => [...formatGap(previous.get(step), step), ...formatStep(step, { width, arrives })]),
   )
+}
+
+/** A schedule has no step for a long fault, so only the time that passes shows one. */
+function formatGap(previous: Step | undefined, { atUs }: Step): string[] {
+  const gapUs = atUs - (previous?.atUs ?? atUs)
+  return gapUs < LONG_GAP_US ? [] : [`     (${Math.round(gapUs / SECOND)} s later)`]
 }
 
 /**

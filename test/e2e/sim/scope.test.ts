@@ -11,7 +11,8 @@ const write = (name: string, text: string): void => writeFileSync(join(folder, n
 const run = (line: string) => runBuilt(line.split(' '), '', folder)
 
 test('a failover without fencing fails with a production timeout, and its schedule repeats that', async () => {
-  expect((await run('sim --mode ./long-timeout.js --seeds 3 --minimise --save two.schedule')).code).toBe(1)
+  const { code, out } = await run('sim --mode ./long-timeout.js --seeds 3 --minimise --save two.schedule')
+  expect([code, out]).toEqual([1, expect.stringContaining('15 s')])
   expect((await run('sim --schedule two.schedule')).code).toBe(1)
 })
 
