@@ -22,7 +22,7 @@ export interface StepTextOptions {
 }
 
 interface RunTextOptions extends Pick<StepTextOptions, 'width'> {
-  /** Whether consecutive steps that only repeat a client's earlier retries share one line. */
+  /** Whether consecutive steps that only repeat earlier retries of a client, or timers of a server, share one line. */
   readonly foldsRetries?: boolean
 }
 
@@ -47,8 +47,9 @@ export function formatSteps(steps: readonly Step[], { width = TEXT_WIDTH, foldsR
 }
 
 /** A schedule has no step for a long fault, so only the time that passes shows one. */
-function formatGap(previous: Step | undefined, { atUs }: Step): string[] {
-  const gapUs = atUs - (previous?.atUs ?? atUs)
+function formatGap(previous: Step | undefined, { atUs, kind }: Step): string[] {
+  // The time of the recovery phase is that of its end.
+  const gapUs = kind === 'recover' ? 0 : atUs - (previous?.atUs ?? atUs)
   return gapUs < LONG_GAP_US ? [] : [`     (${Math.round(gapUs / SECOND)} s later)`]
 }
 
@@ -57,27 +58,35 @@ function formatGap(previous: Step | undefined, { atUs }: Step): string[] {
  * since the run's result comes from it.
  */
 function findRepeatedRetries(steps: readonly Step[], options: StepTextOptions): Map<Step, number> {
-  const retries = steps.slice(0, -1).filter((step) => retryingClient(step) !== undefined)
+  const retries = steps.slice(0, -1).filter((step) => repeatingProcess(step) !== undefined)
   const alike = groupBy(retries, (step) =>
     JSON.stringify([step.text, step.message?.body, step.sent.map(({ body }) => body), stepDetails(step, options)]),
   )
   return new Map([...alike.values()].flatMap(([first, ...later]) => later.map((step) => [step, first?.number ?? 0] as const)))
 }
 
-/** Returns the client whose timer sends a message in this step, or whose message arrives, if the step shows no other effect. */
-function retryingClient({ kind, process, message, changes, notes, sent }: Step): string | undefined {
+/** Returns the process whose timer fires in this step, or the client whose message arrives, if the step shows no other effect than messages. */
+function repeatingProcess({ kind, process, message, changes, notes, sent }: Step): string | undefined {
   if (changes.length > 0 || notes.length > 0) return undefined
-  const parties = kind === 'timer' && sent.length > 0 ? [process] : kind === 'deliver' ? [message?.from, message?.to] : []
+  if (kind === 'timer' && process !== null && (sent.length > 0 || !isClient(process))) return process
+  const parties = kind === 'deliver' ? [message?.from, message?.to] : []
   return parties.find((id): id is string => typeof id === 'string' && isClient(id))
 }
 
 function formatRetries(group: readonly Step[], originals: ReadonlyMap<Step, number>, width: number): string[] {
   const range = `${String(group[0]?.number).padStart(3)}-${group.at(-1)?.number}. `
-  const clients = [...new Set(group.map(retryingClient))].join(', ')
+  const processes = [...new Set(group.flatMap((step) => repeatingProcess(step) ?? []))]
+  const spanUs = (group.at(-1)?.atUs ?? 0) - (group[0]?.atUs ?? 0)
+  const span = spanUs < LONG_GAP_US ? '' : `, over ${Math.round(spanUs / SECOND)} s`
   const repeats = [...groupBy(group, (step) => originals.get(step))].map(
     ([number, { length }]) => `step ${number} (${length === 1 ? 'once' : `${length} times`})`,
   )
-  return hang(range, `retries of ${clients} repeat ${repeats.join(', ')}`, CONTINUATION_INDENT, width)
+  return hang(
+    range,
+    `${processes.every(isClient) ? 'retries' : 'timers'} of ${processes.join(', ')} repeat ${repeats.join(', ')}${span}`,
+    CONTINUATION_INDENT,
+    width,
+  )
 }
 
 /** Formats one step: its number and sentence, and its details below them. Control characters are escaped. */

@@ -16,6 +16,12 @@ test('a failover without fencing fails with a production timeout, and its schedu
   expect((await run('sim --schedule two.schedule')).code).toBe(1)
 })
 
+test('the heartbeats of a long partition share one line of its trace', async () => {
+  write('no-pause.js', read('long-timeout.js').replace('checks: [],', 'checks: [], faults: { pause: false, crash: false },'))
+  const { code, out } = await run('sim --mode ./no-pause.js --seeds 3 --minimise --minimise-time 3s')
+  expect([code, out]).toEqual([1, expect.stringMatching(/\d+-\d+\. .*n1/)])
+})
+
 test('a timer that no fault outlasted is named, also when shards are joined, and changes no exit code', async () => {
   for (const shard of [1, 2]) {
     const { code, out } = await run(
