@@ -28,7 +28,8 @@ export function markEndlessCode(code: string, tree: AnyNode, wrap: Wrap, names: 
   const { proofs, file } = names
   const source = new Source(code, tree)
   walk(tree, (node, ancestors) => {
-    if (node.type === 'CatchClause') wrap({ start: node.body.start + 1, end: node.body.start + 1 }, `${proofs}.catches();`, '')
+    // Code may run the text of a function where `proofs` does not exist, so this mark must not throw.
+    if (node.type === 'CatchClause') wrap({ start: node.body.start + 1, end: node.body.start + 1 }, `try{${proofs}.catches()}catch{}`, '')
     const call = isFunction(node) ? selfSchedulingCall(node, ancestors, source) : null
     if (call !== null) wrap(call, ` ${proofs}.spins(${file},${lineOf(call)})(`, ')')
     const claim = CONDITIONAL_LOOP.test(node.type) ? claimOf(node as Loop, ancestors, source) : null

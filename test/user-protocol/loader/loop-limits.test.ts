@@ -56,6 +56,10 @@ describe('in a plain role', () => {
     "for (let i = 0; i < N; i++) me.send('n1', { type: 'request' + 1 }) }, request1() {",
   ])('%s may end', async (body) => expect(await judge('plain', body)).toBe(NO_VERDICT))
 
+  it('the text of a function with a catch still runs', async () => {
+    expect(await judge('plain', "Function('(' + (() => { try { null.x } catch {} }) + ')()')()")).toBe('valid')
+  })
+
   it('a package may catch the exception that ends a loop', async () => {
     const library = '(work) => { try { work() } catch (error) { if (!(error instanceof RangeError)) throw error } }'
     expect(await judge('plain', 'let i = 0; run(() => { for (;;) stopAt(i++) })', library)).toBe(NO_VERDICT)
