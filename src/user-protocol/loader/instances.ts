@@ -9,6 +9,7 @@ import { type CodeHost, loadResolver, ownContext } from './code-host.ts'
 import { API_SPECIFIER, type CompiledProtocol, type ModuleImport } from './compiled-protocol.ts'
 import type { Printer } from './console-capture.ts'
 import { packageGlobalsWith, restrictPackage, whileNodeLoads, withFixedRandom } from './deterministic-globals.ts'
+import { hideInsertionsIn } from './function-text.ts'
 import { Guard, MAX_ITERATIONS } from './loop-and-sharing-guard.ts'
 import { ModuleRunner } from './modules/module-runner.ts'
 import { loadPackage } from './packages.ts'
@@ -68,6 +69,7 @@ export class Instances implements InstanceFactory {
   /** Loads with Node what cannot run from compiled code. Call it before `run`, which is synchronous. Rejects with ModeLoadError. */
   async prepare(): Promise<void> {
     if (this.#hasPackages) interceptTags(Object.values(packageGlobalsWith(console)))
+    hideInsertionsIn(globalThis)
     const { modules, packages } = this.#compiled
     if (Object.values({ ...modules, ...packages }).some(({ code }) => code.includes('$sb_meta'))) await loadResolver()
     const trialTags = new BuiltInTags()

@@ -1,6 +1,7 @@
 /** Inserts the checks of `Guard` (endless loops, shared variables) into a user's JavaScript, without changing line numbers. */
 import type { AnyNode } from 'acorn'
 import { LOOP, markEndlessCode, withLabels } from './endless-syntax.ts'
+import { marked } from './function-text.ts'
 import { analyseScopes, guardedRangeOf, isGuarded, type Scope } from './scopes.ts'
 import { lineOf, walk } from './syntax-tree.ts'
 
@@ -59,7 +60,7 @@ export function instrument(code: string, tree: AnyNode): string {
     flags.set(scope, flag)
     // In an import cycle, a hoisted function can run before the first statement of its file.
     const declaration = `${scope.parent === null ? 'var' : 'const'} ${flag}=$sb_guard.isLoading&&$sb_guard.share(${[...names].map((name) => `()=>${name}`).join()});`
-    if (range.form === 'statements') wrap({ start: range.start, end: range.start }, declaration, '')
+    if (range.form === 'statements') wrap({ start: range.start, end: range.start }, `;${declaration}`, '')
     else if (range.form === 'statement') wrap(range, `{${declaration}`, '}')
     else wrap(range, `{${declaration}return(`, ')}')
   }
@@ -87,7 +88,7 @@ export function applyWrappings(code: string, wrappings: readonly Wrapping[]): st
   let result = ''
   let copied = 0
   const insert = (at: number, text: string): void => {
-    result += code.slice(copied, at) + text
+    result += code.slice(copied, at) + marked(text)
     copied = at
   }
   const closeUpTo = (at: number): void => {

@@ -3,21 +3,25 @@ import { basename } from 'node:path'
 import { types } from 'node:util'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import type { CompiledProtocol } from './compiled-protocol.ts'
+import { withoutInsertions } from './function-text.ts'
 
 export class SourceLines {
   readonly #modules: CompiledProtocol['modules']
+  /** The path and the code of each file, without the guards. */
+  readonly #texts: readonly (readonly [string, string])[]
   readonly #byFunctionText = new Map<string, string | undefined>()
 
   constructor(modules: CompiledProtocol['modules']) {
     this.#modules = modules
+    this.#texts = Object.entries(modules).map(([path, { code }]) => [path, withoutInsertions(code)])
   }
 
   /** Returns a function's file and line by searching the compiled code for its text; undefined if the user did not write it. */
   ofFunction(target: unknown): string | undefined {
     if (typeof target !== 'function') return undefined
-    const text = Function.prototype.toString.call(target)
+    const text = withoutInsertions(Function.prototype.toString.call(target))
     if (!this.#byFunctionText.has(text)) {
-      const [path, { code = '' } = {}] = Object.entries(this.#modules).find(([, module]) => module.code.includes(text)) ?? []
+      const [path, code = ''] = this.#texts.find(([, candidate]) => candidate.includes(text)) ?? []
       this.#byFunctionText.set(text, path && `${basename(path)}:${code.slice(0, code.indexOf(text)).split('\n').length}`)
     }
     return this.#byFunctionText.get(text)

@@ -9,6 +9,7 @@ import { loadMode } from '../../../src/modes/load-mode.ts'
 import type { MachineMode } from '../../../src/protocol/machine-mode.ts'
 import { handleOf } from '../../../src/protocol/mode-handle.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
+import { withoutInsertions } from '../../../src/user-protocol/loader/function-text.ts'
 import { instrument } from '../../../src/user-protocol/loader/instrument.ts'
 import { Guard } from '../../../src/user-protocol/loader/loop-and-sharing-guard.ts'
 import { programOf } from '../../../src/user-protocol/mode.ts'
@@ -175,6 +176,7 @@ it('instrumented code computes the same result and keeps its line numbers', () =
       const changed = instrument(code, parse(code, { ecmaVersion: 'latest', locations: true }))
       const guard = Object.assign(new Guard(), { fuel: 1e6 })
       expect(compileFunction(`${changed};return n`, ['$sb_guard'])(guard)).toBe(compileFunction(`${code};return n`)())
+      expect(withoutInsertions(changed)).toBe(code)
       expect(changed.split('\n').length).toBe(code.split('\n').length)
     }),
     { seed: 1, numRuns: 100 },

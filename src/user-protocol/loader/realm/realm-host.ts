@@ -8,6 +8,7 @@ import { BuiltInTags, interceptTagsIn } from '../built-in-tags.ts'
 import type { CodeHost, FunctionSource, ModuleFunction } from '../code-host.ts'
 import { API_SPECIFIER, type CompiledModule, type ModuleImport } from '../compiled-protocol.ts'
 import type { ModuleGraph } from '../compiler/module-graph.ts'
+import { hideInsertionsIn } from '../function-text.ts'
 import { API } from '../instances.ts'
 import { ModuleRunner, type RunnerOptions } from '../modules/module-runner.ts'
 import { seededGlobals } from '../seeded-globals.ts'
@@ -45,6 +46,7 @@ export class RealmHost implements CodeHost {
       fire: (name) => this.tags.during(() => loop.fire(name)),
     }
     interceptTagsIn(global)
+    hideInsertionsIn(global)
     const seeded = seededGlobals(sources, global, (callback) => global.setImmediate(callback))
     this.#parts = {
       global,
