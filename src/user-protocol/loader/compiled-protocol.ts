@@ -1,3 +1,5 @@
+import { basename } from 'node:path'
+
 /** A protocol's files after compilation. As JSON text, this is `ModeSource.compiled`. It goes to workers and node processes, and is not stored. */
 export interface CompiledProtocol {
   /** The mode's default name, used if the protocol's definition gives none. */
@@ -50,6 +52,8 @@ export interface UserModule extends CompiledModule {
   readonly keys: readonly { readonly path: readonly string[]; readonly line: number }[]
   /** Which of the API's functions `role` and `objectRole` the file calls. */
   readonly roleKinds?: readonly string[]
+  /** Whether sloppy code uses the global object without naming it, so that each node needs one of its own. */
+  readonly usesGlobalObject?: boolean
   /** The first line that might keep state where no guard sees it. */
   readonly opaqueLine?: number | null
   /** The object literals whose `type` is the name of a special handler. `isSent` if one is the argument of `send` or `sendNow`. */
@@ -83,4 +87,14 @@ export function splitQuery(specifier: string): { readonly name: string; readonly
 
 export function hasObjectRole({ modules }: CompiledProtocol): boolean {
   return Object.values(modules).some(({ roleKinds }) => roleKinds?.includes('objectRole'))
+}
+
+/** Names what makes the protocol run in realms, or returns null if it runs in Splitbrain's own context. */
+export function reasonForRealm(compiled: CompiledProtocol): string | null {
+  const { modules, packages } = compiled
+  // Only a realm can run promise callbacks to their end within a synchronous call.
+  if (hasObjectRole(compiled)) return 'an object role'
+  if (Object.values({ ...modules, ...packages }).some(({ es }) => es?.isAsync)) return 'a top-level await'
+  const sloppy = Object.values(modules).find(({ usesGlobalObject }) => usesGlobalObject)
+  return sloppy === undefined ? null : `the global object of ${basename(sloppy.path)}`
 }

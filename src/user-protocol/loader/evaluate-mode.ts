@@ -12,7 +12,7 @@ import { type Locate, ProtocolMistake, packagePlaceOf } from '../protocol-errors
 import { type Program, type ProtocolFile, toProgram } from '../resolved-definition.ts'
 import { whileLoadingFor } from '../sources.ts'
 import { BuiltInSnapshot } from './built-in-snapshot.ts'
-import { type CompiledProtocol, hasObjectRole } from './compiled-protocol.ts'
+import { type CompiledProtocol, reasonForRealm } from './compiled-protocol.ts'
 import { Printer } from './console-capture.ts'
 import { type Instance, Instances } from './instances.ts'
 import { freezeShared, guardFunctions } from './limit-loops-and-freeze-shared-values.ts'
@@ -107,7 +107,7 @@ async function evaluate<T>(
 ): Promise<T> {
   const { modules } = compiled
   const instances = await prepareInstances(source.path, compiled, output)
-  const lines = new SourceLines(instances instanceof Instances ? modules : instances.modules)
+  const lines = new SourceLines(modules)
   try {
     return use(instances, lines)
   } catch (error) {
@@ -121,8 +121,7 @@ async function evaluate<T>(
 }
 
 async function prepareInstances(entry: string, compiled: CompiledProtocol, { printer, note }: Output): Promise<Instances | RealmInstances> {
-  // Only a realm can run promise callbacks to their end within a synchronous call.
-  if (hasObjectRole(compiled) || Object.values({ ...compiled.modules, ...compiled.packages }).some(({ es }) => es?.isAsync)) {
+  if (reasonForRealm(compiled) !== null) {
     // Realms need the compiler, which would slow down the start of every other protocol's processes.
     const { RealmInstances } = await import('./realm/realm-instances.ts')
     return new RealmInstances(entry, compiled, printer)

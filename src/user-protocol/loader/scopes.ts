@@ -1,5 +1,5 @@
 /**
- * Finds the variables that a function shares with the code around it. Assumes strict mode, where function declarations are block-scoped.
+ * Finds the variables that a function shares with the code around it. A function declaration counts as block-scoped, also in sloppy mode.
  */
 import type { AnyNode } from 'acorn'
 import { childrenOf, isFunction } from './syntax-tree.ts'
@@ -71,15 +71,20 @@ export interface GuardedRange {
 
 /** Returns null for a scope that has no place for a declaration, such as that of a `switch`. */
 export function guardedRangeOf({ node }: Scope, code: string): GuardedRange | null {
-  if (node.type === 'Program') return { form: 'statements', start: 0, end: code.length }
+  if (node.type === 'Program') return { form: 'statements', start: endOfDirectives(node) ?? 0, end: code.length }
   const body = node.type === 'BlockStatement' ? node : 'body' in node && !Array.isArray(node.body) ? node.body : null
   if (body === null || body === undefined) return null
   if (node.type.startsWith('For')) return { form: 'statement', start: body.start, end: body.end }
-  if (body.type === 'BlockStatement') return { form: 'statements', start: body.start + 1, end: body.end }
+  if (body.type === 'BlockStatement') return { form: 'statements', start: endOfDirectives(body) ?? body.start + 1, end: body.end }
   // The range of an arrow's expression leaves out its parentheses, so begin at the arrow.
   const from = (isFunction(node) ? node.params.at(-1)?.end : undefined) ?? node.start
   const arrow = /^[\s,)]*=>/.exec(code.slice(from, body.start))
   return arrow === null ? null : { form: 'expression', start: from + arrow[0].length, end: node.end }
+}
+
+/** A directive such as "use strict" has an effect only before all other statements. */
+function endOfDirectives({ body }: { readonly body: readonly AnyNode[] }): number | undefined {
+  return body.findLast((statement) => 'directive' in statement)?.end
 }
 
 export function isGuarded({ node, scope }: OuterAssignment, code: string): boolean {

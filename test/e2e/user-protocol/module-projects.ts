@@ -339,4 +339,37 @@ export const PROJECTS = [
       ...installed('only-import', { exports: { import: './i.mjs' } }, { 'i.mjs': '' }),
     },
   },
+  ...bothWays('the text of a function', {
+    'app.js': `function total(numbers) { let sum = 0; for (const at in numbers) sum += numbers[at]; return sum }
+      const counter = (n) => () => n++
+      const later = async (n) => 1/[n][n - 1]
+      class Cell { #value = 0; set(value) { this.#value = value; console.log(value) } }
+      export const result = [new Function('return ' + total)()([1, 2]), [total, counter, counter(0), later, Cell].map(String),
+        Function.prototype.toString.call(total), String(Function.prototype.toString).includes('[native code]')]`,
+  }),
+  {
+    name: 'sloppy mode',
+    files: {
+      'app.cjs': `var package = 010, text = '\\101', frozen = Object.freeze({ a: 1 })
+        with ({ inner: 2 }) var seen = inner
+        function aliased(a, a2, a2) { arguments[0] = 3; return [a, typeof arguments.callee, typeof this.length] }
+        function strict(a) { 'use strict'; arguments[0] = 4; return [a, (() => a)(), typeof this] }
+        if (seen) { function hoisted() { return 5 } }
+        frozen.a = 2
+        exports.result = [package, text, seen, aliased.call('ab', 0), strict(0), hoisted(), frozen.a, this === exports, require('./b.cjs')]`,
+      'b.cjs': "/* licence */ 'use strict'\nvar code\ntry { leak = 1 } catch (error) { code = error.name }\nmodule.exports = code",
+    },
+  },
+  {
+    name: 'implicit globals',
+    files: {
+      'app.js': "import './a.cjs'\nexport const result = [total, key, globalThis.i]",
+      'a.cjs': 'total = 0\nfor (i = 0; i < 3; i++) total += i\nfor (key in { a: 1 });',
+      ...ESM,
+    },
+  },
+  {
+    name: 'the global object as this',
+    files: { 'app.cjs': 'function root() { return this }\nroot().shared = 1\nexports.result = [shared, root() === globalThis]' },
+  },
 ]

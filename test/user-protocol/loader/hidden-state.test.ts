@@ -67,6 +67,7 @@ describe('state that no guard sees', () => {
     'const when = new Date(0); const next = () => when.setTime(when.getTime() + 1)',
     'const key = {}, counts = new WeakMap([[key, { n: 0 }]]); const next = () => ++counts.get(key).n',
     'const next = [].push.bind([], 0)',
+    'const next = () => (require.main.count = (require.main.count ?? 0) + 1)',
     'class C { next() { return ++C.prototype.n } }; C.prototype.n = 0; const next = () => new C().next()',
   ])('belongs to one incarnation, and gets no pass from explore: %s', async (top) => {
     const { sim, explore } = await load(top, "me.assert(next() === 1, 'first')", "me.assert(next() === me.memory.ticks + 1, 'own')")
@@ -85,6 +86,37 @@ describe('state that no guard sees', () => {
     const { sim, explore } = await load("import { twice } from 'cache'", "me.assert(twice(2) === 4, 'twice')")
     expect(sim(1).outcome).toBe('valid')
     expect(await explore()).toMatchObject({ code: 0, text: expect.stringContaining('assumes that the package cache keeps no state') })
+  })
+})
+
+describe('a file in sloppy mode', () => {
+  const withFile = (text: string, start: string, tick?: string) =>
+    enginesFor({ 'a.ts': twoNodes("import { next } from './old.cjs'", start, tick), 'old.cjs': text })
+
+  it.each([
+    'state.n++',
+    "state['n'] = 1",
+    'delete state.n',
+    '({ a: state.n } = { a: 1 })',
+    'for (state.n in { a: 1 });',
+    'Object.create(state).n = 1',
+    'exports.count = 1',
+    'leak = state.n = 1',
+  ])('cannot change a value outside the node without notice: %s', async (change) => {
+    const { sim } = await withFile(`var state = { n: 0 }\nexports.next = function () { ${change} }`, 'next()')
+    expect(sim(1).outcome).toMatch(/^mistake: old\.cjs:2: .*a variable outside the node/)
+  })
+
+  it.each([
+    'count = 0; exports.next = function () { return ++count }',
+    'function add() { return this.count = (this.count || 0) + 1 }; exports.next = function () { return add() }',
+  ])('keeps a global within one incarnation, and gets no pass from explore: %s', async (text) => {
+    const { sim, explore } = await withFile(text, "me.assert(next() === 1, 'first')", "me.assert(next() === me.memory.ticks + 1, 'own')")
+    const runs = [1, 2].map((seed) => sim(seed))
+    expect(runs.map(({ outcome }) => outcome)).toEqual(['valid', 'valid'])
+    expect(runs.some(({ stats }) => stats.crashes > 0)).toBe(true)
+    expect(await explore()).toMatchObject({ code: 1 })
+    expect('count' in globalThis).toBe(false)
   })
 })
 

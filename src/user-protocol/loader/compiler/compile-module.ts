@@ -1,6 +1,6 @@
 /** Compiles one file, of the user or of a package. Its imports are listed, and not yet resolved. */
 import { compileFunction } from 'node:vm'
-import type { AnyNode } from 'acorn'
+import type { AnyNode, Program } from 'acorn'
 import { ModeLoadError } from '../../../protocol/mode-load-error.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { messageOf } from '../../../util/error-message.ts'
@@ -12,6 +12,7 @@ import { instrument } from '../instrument.ts'
 import { findOpaqueLine } from '../opaque-syntax.ts'
 import { lineOf, nameOf, walk } from '../syntax-tree.ts'
 import { commonJsFunction, esModuleFunction, hasModuleSyntax } from './module-function.ts'
+import { startsStrictMode, usesGlobalObject, withCheckedWrites } from './sloppy-mode.ts'
 import { packageScriptOf, parseAs, type SourceFile, userScriptOf } from './source-script.ts'
 
 /** Also matches inside comments and strings. That does no harm, because a module runs only when it is required. */
@@ -23,12 +24,8 @@ export function compileUserFile(file: SourceFile): UserModule {
   if (path.endsWith('.json')) return { ...compileJson(file), keys: [] }
   return withSyntaxErrors(path, () => {
     const { script, tree } = userScriptOf(file)
-    const guarded = instrument(script, tree)
-    // The guards need strict mode, in which an assignment to a frozen object throws.
-    const compiled =
-      file.isDeclaredEs || hasModuleSyntax(tree)
-        ? esModuleFunction(guarded, parseAs('module', guarded))
-        : commonJsFunction(guarded, parseAs('module', guarded), { isStrict: true })
+    const isEs = file.isDeclaredEs || hasModuleSyntax(tree)
+    const compiled = isEs ? guardedEsModule(script, tree) : guardedCommonJs(script, tree)
     // Decorator metadata refers to imported names that may be types.
     const mayUseTypes = script.includes('__metadata(')
     return {
@@ -41,6 +38,18 @@ export function compileUserFile(file: SourceFile): UserModule {
       roleKinds: roleKindsOf(tree),
     }
   })
+}
+
+function guardedEsModule(script: string, tree: Program): Omit<CompiledModule, 'path'> {
+  const guarded = instrument(script, tree)
+  return esModuleFunction(guarded, parseAs('module', guarded))
+}
+
+function guardedCommonJs(script: string, tree: Program): Omit<UserModule, 'path' | 'keys'> {
+  const isStrict = startsStrictMode(tree)
+  const instrumented = instrument(script, tree)
+  const guarded = isStrict ? instrumented : withCheckedWrites(instrumented, parseAs('script', instrumented))
+  return { ...commonJsFunction(guarded, parseAs('script', guarded), { isStrict }), usesGlobalObject: !isStrict && usesGlobalObject(tree) }
 }
 
 /** Throws ModeLoadError if the file is invalid. */

@@ -23,7 +23,7 @@ export interface Script {
 /** Throws SyntaxError. A JavaScript file goes through TypeScript only if it has a decorator or `using`. */
 export function userScriptOf(file: SourceFile): Script {
   const source = sourceOf(file)
-  const tree = needsTranspiling(file.path) ? null : parseUnlessNewer(source)
+  const tree = needsTranspiling(file.path) ? null : parseUnlessNewer(source, file)
   if (tree !== null) return { script: source, tree }
   const script = transpiled(file)
   return { script, tree: parseAs('module', script) }
@@ -47,9 +47,9 @@ function transpiled(file: SourceFile): string {
 }
 
 /** Returns null if the code has a decorator, at which the parser stops, or `using`, which it reads and Node 20 does not. */
-function parseUnlessNewer(source: string): Program | null {
+function parseUnlessNewer(source: string, { isDeclaredEs }: SourceFile): Program | null {
   try {
-    const tree = parseAs('module', source)
+    const tree = isDeclaredEs ? parseAs('module', source) : parseModuleOrScript(source)
     let hasUsing = false
     walk(tree, (node) => {
       hasUsing ||= node.type === 'VariableDeclaration' && node.kind.endsWith('using')
@@ -58,6 +58,19 @@ function parseUnlessNewer(source: string): Program | null {
   } catch (error) {
     if (source.charAt(offsetOf(error)) === '@') return null
     throw error
+  }
+}
+
+/** Only a script may have the syntax of sloppy mode, such as `with`. If the code is neither, the error is that of the longer attempt. */
+function parseModuleOrScript(source: string): Program {
+  try {
+    return parseAs('module', source)
+  } catch (asModule) {
+    try {
+      return parseAs('script', source)
+    } catch (asScript) {
+      throw offsetOf(asScript) > offsetOf(asModule) ? asScript : asModule
+    }
   }
 }
 

@@ -16,6 +16,8 @@ export function userFileVariables(path: string, host: CodeHost, guard: Guard, pr
     $sb_guard: guard,
     $sb_key: noteTableKey,
     $sb_file: path,
+    // Only the instances of plain roles have frozen values, and only after loading.
+    $sb_writable: (owner: unknown) => (guard.frozen.size > 0 && isReadOnly(owner, guard) ? withStrictWrites(owner) : owner),
     // Returns a console that tags its output with the source line. If the user's code defines its own `console`, returns that.
     $sb_console: (named: unknown, line: number) => {
       if (named !== console) return named
@@ -24,6 +26,25 @@ export function userFileVariables(path: string, host: CodeHost, guard: Guard, pr
       return guard.isLoading ? { ...consoles[line] } : consoles[line]
     },
   }
+}
+
+/** An object also cannot take a property that it inherits from a frozen one. */
+function isReadOnly(value: unknown, { frozen }: Guard): value is object {
+  return Object(value) === value && (!Object.isExtensible(value) || frozen.has(Object.getPrototypeOf(value)))
+}
+
+/** Returns a stand-in through which sloppy code changes `owner` as strict code does: a change that fails throws a TypeError. */
+function withStrictWrites(owner: object): object {
+  const members = owner as Record<PropertyKey, unknown>
+  const handler: ProxyHandler<object> = {
+    get: (_, key) => members[key],
+    set(_, key, value) {
+      members[key] = value
+      return true
+    },
+    deleteProperty: (_, key) => delete members[key],
+  }
+  return new Proxy({}, handler)
 }
 
 /** `import.meta`. Few files read its URL, so that is computed on demand. */

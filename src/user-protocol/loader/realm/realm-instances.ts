@@ -1,14 +1,13 @@
-/** Makes the instances of a protocol that has an object role or a top-level `await`. Each runs in a realm of its own. */
+/** Makes the instances of a protocol that needs realms, as an object role does. Each runs in a realm of its own. */
 import { ProtocolMistake } from '../../protocol-errors.ts'
 import type { Sources } from '../../sources.ts'
-import { type CompiledProtocol, hasObjectRole } from '../compiled-protocol.ts'
+import { type CompiledProtocol, reasonForRealm } from '../compiled-protocol.ts'
 import { ModuleGraph } from '../compiler/module-graph.ts'
 import type { Printer } from '../console-capture.ts'
 import { globalsWith, PACKAGE_SOURCES, withFixedRandom } from '../deterministic-globals.ts'
 import { placeAt, reachedLimit } from '../endless-proof.ts'
 import { exportedValues, type Instance, type InstanceFactory } from '../instances.ts'
 import { CHECK_EVERY, Guard, MAX_ITERATIONS } from '../loop-and-sharing-guard.ts'
-import { countedCode } from './count-iterations.ts'
 import { RealmHost } from './realm-host.ts'
 
 const MAX_LOAD_TIMERS = 1000
@@ -31,7 +30,7 @@ class IdleGuard extends Guard {
 }
 
 export class RealmInstances implements InstanceFactory {
-  readonly unproven: string
+  readonly unproven: string | null
   readonly #compiled: CompiledProtocol
   readonly #printer: Printer
   readonly #graph: ModuleGraph
@@ -40,13 +39,7 @@ export class RealmInstances implements InstanceFactory {
     this.#compiled = compiled
     this.#printer = printer
     this.#graph = new ModuleGraph(entry, compiled)
-    this.unproven = hasObjectRole(compiled) ? 'an object role' : 'a top-level await'
-  }
-
-  /** The user's files with the code that runs in a realm, in which the text of a function can be found. */
-  get modules(): CompiledProtocol['modules'] {
-    const entries = Object.entries(this.#compiled.modules)
-    return Object.fromEntries(entries.map(([path, module]) => [path, { ...module, code: countedCode(module) }]))
+    this.unproven = reasonForRealm(compiled)
   }
 
   /** Makes an instance for rules, the workload and plain roles. Its event loop runs only while the files load. */
