@@ -24,7 +24,7 @@ test.for([
   ['tdtdtdtd', '1 2 3-7 8'],
   ['tdtdxxtdn', '1 2 3-4 5 6 7-8 9'],
   ['tdtn', '1 2 3 4'],
-  ['nnnnn', '1 2 3 4 5'],
+  ['nnnnn', '1 2-4 5'],
 ] as const)('the steps %s are printed as %s', ([letters, numbers]) => {
   expect(numbersOf(letters)).toBe(numbers)
 })
