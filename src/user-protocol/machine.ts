@@ -19,11 +19,12 @@ import type { Id, Message, Random, Result, Role, Settings } from '../protocol/pu
 import type { Signatures } from '../protocol/signatures.ts'
 import { Fifo } from '../util/fifo-queue.ts'
 import { ClientQueue } from './client-queue.ts'
+import { CycleWatch } from './cycle-watch.ts'
 import { DurableState } from './durable-state.ts'
 import type { Lie } from './lies.ts'
 import { LiveObject } from './live-object.ts'
 import { copyPlain } from './plain-data.ts'
-import { ProtocolMistake, type StepRefusal } from './protocol-errors.ts'
+import { LimitReached, ProtocolMistake, type StepRefusal } from './protocol-errors.ts'
 import { ownInstance, type Program, roleOf } from './resolved-definition.ts'
 import { abandonOperation, type Effects, initialState, type ProcessEvent, type ProcessState } from './run-handler.ts'
 import { timerName } from './step-text.ts'
@@ -100,8 +101,12 @@ export class RoleMachine implements Machine {
     for (const input of inputs) this.#receive(input, turn)
     if (this.#queue.deadlineUs <= nowUs) this.#endOperation(turn, null)
     const limit = MAX_IMMEDIATE_HANDLERS + this.#loopback.ready.length
-    for (let count = 0, event = this.#nextEvent(nowUs); event !== null; event = this.#nextEvent(nowUs))
-      this.#run(event, turn, ++count > limit)
+    let flood: CycleWatch | undefined
+    for (let count = 0, event = this.#nextEvent(nowUs); event !== null; event = this.#nextEvent(nowUs)) {
+      if (++count > limit) flood ??= new CycleWatch()
+      flood?.note(this.#options.id, event, this.role.holdsObject ? null : this.#state)
+      this.#run(event, turn, flood?.result)
+    }
     turn.output.deadlineUs = Math.min(this.#queue.deadlineUs, this.#firstTimer()?.atUs ?? Number.POSITIVE_INFINITY)
     return turn.output
   }
@@ -195,7 +200,7 @@ export class RoleMachine implements Machine {
     return first
   }
 
-  #run(event: ProcessEvent, turn: Turn, isFlood = false): Effects {
+  #run(event: ProcessEvent, turn: Turn, flood: CycleWatch['result'] = 'watching'): Effects {
     const { id, nodes, settings, bug, random, lie, signatures } = this.#options
     const { nowUs, wallMs, output } = turn
     const { incarnation, lostDisk } = this.#start
@@ -220,8 +225,8 @@ export class RoleMachine implements Machine {
     }
     this.observer?.before(event)
     const effects = this.#process.handle(event, environment, (changes) => {
-      if (isFlood)
-        throw new ProtocolMistake(
+      if (flood !== 'watching')
+        throw new (flood === 'endless' ? ProtocolMistake : LimitReached)(
           `${MAX_IMMEDIATE_HANDLERS} handlers ran with no time passing, which looks like an endless loop. Set timers to at least 1 ms, or stop ${id} from sending to itself forever`,
         )
       this.#durable.store(changes, output)

@@ -24,8 +24,10 @@ export interface LongFaultRound {
 
 export interface LongFaultPlan {
   readonly rounds: readonly LongFaultRound[]
-  /** The budget of all rounds, in turns of nodes or in datagrams. It shortens the faults of a protocol with very frequent timers. */
+  /** The budget of all rounds, in steps or in datagrams. It shortens the faults of a protocol with very frequent timers. */
   readonly maxSteps: number
+  /** The steps of the run so far. */
+  stepCount(): number
   readonly random: Random
 }
 
@@ -52,9 +54,9 @@ const SHORT_FAULTS_PER_ROUND = 5
 const CALM_SHARE = 0.25
 
 /** The last fault is still active when this returns. */
-export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, random }: LongFaultPlan): void {
+export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, stepCount, random }: LongFaultPlan): void {
   const { world, nemesis, scenario } = host
-  const steps = (): number => Math.max(world.stats.steps, world.stats.messages)
+  const steps = (): number => Math.max(stepCount(), world.stats.messages)
   const lastStep = steps() + maxSteps
   for (const round of rounds) {
     if (steps() >= lastStep) return

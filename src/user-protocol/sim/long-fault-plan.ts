@@ -3,8 +3,8 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import type { LongFaultPlan, LongFaultRound } from '../../sim/nemesis/long-faults.ts'
 import type { Program } from '../resolved-definition.ts'
+import type { ObservedCluster } from './observed-cluster.ts'
 import { allowedFaults, DEFAULT_LONGEST_FAULT_US, LONGEST_SHORT_FAULT_US, longestFaultUs } from './scenario.ts'
-import type { TimeUse } from './time-use.ts'
 
 /**
  * Every n-th seed has long faults, so that even ten seeds have one. Code with a long timer needs them most. Code that reads a clock or
@@ -16,7 +16,8 @@ const FIRST_SEED = 3
 const MAX_STEPS = 80_000
 const SECOND_ROUND_CHANCE = 0.3
 
-export function drawLongFaults(program: Program, seed: number, time: TimeUse): LongFaultPlan | null {
+export function drawLongFaults(program: Program, seed: number, cluster: ObservedCluster): LongFaultPlan | null {
+  const { time } = cluster
   const { long = true, longestMs } = program.definition.faults ?? {}
   const longestUs = longestFaultUs(program)
   const kinds = kindsOf(program)
@@ -38,7 +39,7 @@ export function drawLongFaults(program: Program, seed: number, time: TimeUse): L
   // The longest fault also outlasts the timeouts that begin only when another one has fired, and those that no timer shows.
   const rounds = [drawRound((seed - FIRST_SEED) % PERIODS.clock === 0 ? longestUs : drawLengthUs(random, timersUs, longestUs))]
   if (random.chance(SECOND_ROUND_CHANCE)) rounds.push(drawRound(drawLengthUs(random, timersUs, longestUs)))
-  return { rounds, random, maxSteps: MAX_STEPS * Math.max(1, longestUs / DEFAULT_LONGEST_FAULT_US) }
+  return { rounds, random, stepCount: () => cluster.steps, maxSteps: MAX_STEPS * Math.max(1, longestUs / DEFAULT_LONGEST_FAULT_US) }
 }
 
 /** Returns the kinds that the protocol allows, each repeated by its weight. */

@@ -12,11 +12,12 @@ import { hashData, type StepDigest } from '../../sim/invariants/replay-check.ts'
 import { RefusalLog } from '../../sim/runner/refusal-log.ts'
 import type { Scenario } from '../../sim/runner/scenario.ts'
 import type { OutgoingMessage, RunAccess } from '../../sim/sim-test.ts'
+import { CycleWatch } from '../cycle-watch.ts'
 import { DurableState } from '../durable-state.ts'
 import { GUARANTEE_PARTS, type GuaranteePart } from '../guarantees.ts'
 import { HONEST, lieSetting } from '../lies.ts'
 import { RoleMachine } from '../machine.ts'
-import { callExplained } from '../protocol-errors.ts'
+import { callExplained, LimitReached } from '../protocol-errors.ts'
 import { hasObjectRole, isClientId, type Program, roleOf } from '../resolved-definition.ts'
 import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../rules-and-workload.ts'
 import { type Effects, initialState, type ProcessEvent, type ProcessState } from '../run-handler.ts'
@@ -30,6 +31,8 @@ import { TimeUse } from './time-use.ts'
 
 /** Limit on handler calls per virtual minute, to end a run whose messages multiply without bound. A correct protocol needs far fewer. */
 const MAX_STEPS = 300_000
+/** While the messages between servers are watched for a cycle, so many other steps may occur. */
+const MAX_OTHER_STEPS = 40
 /** Faults are aimed at rare handlers. A handler is rare if it has at most this share of the run's steps, or at most `RARE_COUNT` calls. */
 const RARE_SHARE = 0.04
 const RARE_COUNT = 4
@@ -96,6 +99,8 @@ export class ObservedCluster {
   /** Every emitted event and crash, in order. `emitted` is null for a crash. */
   #trace: { readonly emitted: EmittedEvent | null; readonly traced: TraceEvent }[] = []
   #events = new EmittedEvents()
+  /** Set once the run has made too many steps. */
+  #flood: { readonly watch: CycleWatch; otherSteps: number } | null = null
   #run: RunAccess | null = null
   #rows: StepRows | null = null
 
@@ -236,6 +241,7 @@ export class ObservedCluster {
       onClockRead: this.time.onClockRead,
       before: (event) => {
         handler = handlerName(event)
+        this.#limitSteps(id, event, machine.state)
         if (event.kind === 'invoke') this.operations.push({ op: event.op })
         const { op } = machine.state
         if (op !== null && handler === '$reply' && 'message' in event && (event.message as { id?: unknown }).id === op.id)
@@ -325,17 +331,27 @@ export class ObservedCluster {
     return hasWritten
   }
 
-  /** Counts a handler call, and returns whether that handler has run only rarely. Throws Violation beyond MAX_STEPS. */
+  /** Counts a handler call, and returns whether that handler has run only rarely. */
   #countStep(handler: string): boolean {
     const count = (this.#handlerCounts.get(handler) ?? 0) + 1
     this.#handlerCounts.set(handler, count)
+    return count <= Math.max(RARE_COUNT, ++this.#counters.steps * RARE_SHARE)
+  }
+
+  /** Ends a run beyond MAX_STEPS. That is a violation only if its messages repeat without any change of state. */
+  #limitSteps(id: Id, event: ProcessEvent, state: ProcessState): void {
     const maxSteps = MAX_STEPS * minutesBegun(this.#run?.now() ?? 0)
-    if (++this.#counters.steps <= maxSteps) return count <= Math.max(RARE_COUNT, this.#counters.steps * RARE_SHARE)
+    if (this.#flood === null && this.#counters.steps < maxSteps) return
+    this.#flood ??= { watch: new CycleWatch(), otherSteps: 0 }
+    const { watch } = this.#flood
+    if (event.kind === 'message' && !isClientId(id) && !isClientId(event.from))
+      watch.note(id, event, hasObjectRole(this.#program.definition) ? null : state)
+    // Frequent timers and requests make many steps too, but are no loop.
+    else if (++this.#flood.otherSteps > MAX_OTHER_STEPS) watch.note(id, event, null)
+    if (watch.result === 'watching') return
     const [busiest] = [...this.#handlerCounts].reduce((most, entry) => (entry[1] > most[1] ? entry : most))
-    throw new Violation(
-      'too many steps',
-      `handlers ran ${maxSteps} times, most often ${busiest}. Look for messages that trigger each other in an endless loop`,
-    )
+    const why = `handlers ran ${maxSteps} times, most often ${busiest}. Look for messages that trigger each other in an endless loop`
+    throw watch.result === 'endless' ? new Violation('too many steps', why) : new LimitReached(why)
   }
 
   #checkRules(): void {

@@ -244,7 +244,7 @@ class CustomSimTest implements SimTest {
   }
 
   drawLongFaults(): LongFaultPlan | null {
-    const plan = drawLongFaults(this.#program, this.scenario.seed, this.#cluster.time)
+    const plan = drawLongFaults(this.#program, this.scenario.seed, this.#cluster)
     this.#hasLongFaults = plan !== null
     return plan
   }
