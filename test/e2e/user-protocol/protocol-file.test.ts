@@ -63,3 +63,12 @@ test("a restarted node keeps its cluster's version of the protocol file, and res
     await lab
   }
 })
+
+test('a file in sloppy mode runs, and its change to a value outside the node is reported', async () => {
+  const protocol = register({ top: "import { run } from './old.cjs'", start: 'run()' })
+  const exitCodeWith = async (body: string) => {
+    const old = `var table = {}\nexports.run = function () { for (i = 0; i < 010; i++) ${body} }`
+    return (await cliIn(folderWith({ 'mine.ts': protocol, 'old.cjs': old }))('sim --mode ./mine.ts --seeds 1')).exitCode
+  }
+  expect([await exitCodeWith('with (table) last = i'), await exitCodeWith('table.last = i')]).toEqual([0, 1])
+})
