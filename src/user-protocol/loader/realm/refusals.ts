@@ -1,7 +1,8 @@
 /** Stand-ins for the parts of Node that reach outside a node. They throw when called, because libraries import more than they use. */
 import { Refusal } from '../../protocol-errors.ts'
 
-export const NETWORK = 'uses the real network. Give the library a transport that calls me.send'
+export const NETWORK =
+  'uses the real network. Give the library a transport that calls me.send, me.call or me.connect (docs/guides/transports.md)'
 export const FILES = 'uses real files. Give the library a storage that keeps its data in me.disk'
 export const THREADS = 'needs another thread or process, which would make the simulation nondeterministic. Run the work in the node itself'
 export const THREAD_POOL =
