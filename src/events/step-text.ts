@@ -41,7 +41,7 @@ export function formatSteps(steps: readonly Step[], { width = TEXT_WIDTH, foldsR
   const previous = new Map(steps.map((step, at) => [step, steps[at - 1]]))
   return groups.flatMap((group) =>
     group.length > 1
-      ? formatRetries(group, originals, width)
+      ? formatRetries(group, originals, previous.get(group[0] as Step), width)
       : group.flatMap((step) => [...formatGap(previous.get(step), step), ...formatStep(step, { width, arrives })]),
   )
 }
@@ -73,10 +73,10 @@ function repeatingProcess({ kind, process, message, changes, notes, sent }: Step
   return parties.find((id): id is string => typeof id === 'string' && isClient(id))
 }
 
-function formatRetries(group: readonly Step[], originals: ReadonlyMap<Step, number>, width: number): string[] {
+function formatRetries(group: readonly Step[], originals: ReadonlyMap<Step, number>, previous: Step | undefined, width: number): string[] {
   const range = `${String(group[0]?.number).padStart(3)}-${group.at(-1)?.number}. `
   const processes = [...new Set(group.flatMap((step) => repeatingProcess(step) ?? []))]
-  const spanUs = (group.at(-1)?.atUs ?? 0) - (group[0]?.atUs ?? 0)
+  const spanUs = (group.at(-1)?.atUs ?? 0) - (previous?.atUs ?? 0)
   const span = spanUs < LONG_GAP_US ? '' : `, over ${Math.round(spanUs / SECOND)} s`
   const repeats = [...groupBy(group, (step) => originals.get(step))].map(
     ([number, { length }]) => `step ${number} (${length === 1 ? 'once' : `${length} times`})`,

@@ -32,3 +32,11 @@ test.for([
 test('retries are folded only on request', () => {
   expect(numbersOf('tdtdt', false)).toBe('1 2 3 4 5')
 })
+
+test.for([
+  [1, '(6 s later)'],
+  [2, 'over 6 s'],
+] as const)('a gap before the step at %i is shown, also if that step is folded', ([gapAt, text]) => {
+  const steps = stepsOf('xnnnx').map((step, at) => ({ ...step, atUs: at < gapAt ? 0 : 6_000_000 }))
+  expect(formatSteps(steps, { foldsRetries: true }).filter((line) => line.includes('6 s'))).toEqual([expect.stringContaining(text)])
+})
