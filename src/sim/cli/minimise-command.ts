@@ -9,7 +9,7 @@ import { plural } from '../../util/plural.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
 import { formatRefusals } from '../runner/seed-remarks.ts'
 import { noScheduleMessage, scheduleOfDirectedScenario } from '../schedule/directed-schedule.ts'
-import { describeSchedule, MAX_OUTCOMES } from '../schedule/saved-schedule.ts'
+import { describeSchedule } from '../schedule/saved-schedule.ts'
 import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
 import { DEFAULT_LIMIT_MS, type ScheduleShrinkOptions, type ShrunkSchedule, shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
 import { drawSimTest } from '../simulation.ts'
@@ -59,14 +59,11 @@ export function printShrunk(args: SaveArgs, shrunk: ShrunkSchedule, limitMs = DE
   const { mode, bug, print } = args
   const { seed, changes } = schedule
   if (ended !== 'finished') print(NOT_FULLY_SHRUNK)
-  if (steps > MAX_OUTCOMES) print(`(the ${steps} steps are too many to print)`)
-  else {
-    const described = describeSchedule({ mode, bug, schedule })
-    const omitted = steps - MAX_PRINTED_STEPS
-    const shown = omitted > 0 ? described.steps.slice(omitted) : [...described.starts, ...described.steps]
-    for (const line of [BRACKETS_LEGEND, '', ...(omitted > 0 ? [`(${plural(omitted, 'earlier step')} left out)`] : [])]) print(line)
-    for (const line of formatSteps(shown, { foldsRetries: true })) print(line)
-  }
+  const omitted = Math.max(0, steps - MAX_PRINTED_STEPS)
+  const described = describeSchedule({ mode, bug, schedule }, MAX_PRINTED_STEPS)
+  const shown = omitted > 0 ? described.steps.slice(-MAX_PRINTED_STEPS) : [...described.starts, ...described.steps]
+  for (const line of [BRACKETS_LEGEND, '', ...(omitted > 0 ? [`(${plural(omitted, 'earlier step')} left out)`] : [])]) print(line)
+  for (const line of formatSteps(shown, { foldsRetries: true })) print(line)
   print('')
   print(`${violation.invariant}: ${violation.why}`)
   if (violation.isStall && ended !== 'aborted') for (const line of formatStall(explainStall({ mode, bug, schedule }))) print(line)

@@ -42,22 +42,20 @@ export interface DescribedSchedule {
   readonly violation: SimViolation | null
 }
 
-export function describeSchedule({ mode, bug, schedule }: ScheduleInMode): DescribedSchedule {
+/** Of a long schedule, it keeps at least the last `keptSteps`, and at most twice as many. */
+export function describeSchedule({ mode, bug, schedule }: ScheduleInMode, keptSteps = Number.POSITIVE_INFINITY): DescribedSchedule {
   const described = new DescribedRun({ mode, bug, ...schedule })
-  for (const choice of schedule.choices) described.step(choice)
+  for (const choice of schedule.choices) {
+    described.step(choice)
+    if (described.steps.length > 2 * keptSteps) described.steps.splice(0, keptSteps)
+  }
   return { starts: described.starts, steps: described.steps, violation: described.run.judge() }
 }
 
 /** Returns the last steps of a failing schedule, for a run folder; null if it violates no rule. */
 export function scheduleSteps({ mode, bug = 'none', schedule }: ScheduleInMode, shrunkFrom?: number): SavedSteps | null {
-  const described = new DescribedRun({ mode, bug, ...schedule })
-  for (const choice of schedule.choices) {
-    described.step(choice)
-    if (described.steps.length > 2 * MAX_SAVED_STEPS) described.steps.splice(0, MAX_SAVED_STEPS)
-  }
-  const violation = described.run.judge()
+  const { starts, steps, violation } = describeSchedule({ mode, bug, schedule }, MAX_SAVED_STEPS)
   if (violation === null) return null
-  const { starts, steps } = described
   const meaning = ruleMeaning(mode, violation.invariant)
   return {
     ...{ version: 1, starts, steps, ...(shrunkFrom !== undefined && { shrunkFrom }), ...causeOfBug(mode, bug) },
