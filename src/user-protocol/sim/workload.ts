@@ -45,6 +45,9 @@ export class CustomWorkload implements Workload {
   }
 
   onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void {
+    // The requests of a schedule were not drawn here, and the recovery phase must not use their unique values again.
+    for (const [, owner = '', serial] of JSON.stringify(request).matchAll(/\b(c\d+)-([1-9]\d{0,8})/g))
+      this.#serials.set(owner, Math.max(Number(serial), this.#serials.get(owner) ?? 0))
     const op = toOp(request, client, 0, this.#program)
     this.#newest.set(client, { op, at: this.entries.length, startMs: nowUs / 1000 })
     this.entries.push(toHistoryEntry(op, null, nowUs / 1000, Number.POSITIVE_INFINITY))

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { mergeScopes } from '../../../src/sim/runner/seed-scope.ts'
 import { ScheduleRun } from '../../../src/sim/schedule/schedule-run.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
-import { simulated } from './protocols.ts'
+import { simulated, singleServer } from './protocols.ts'
 
 /** In seed 71, an old client of `neverAnswers` draws only `census`. */
 async function seeds(definition: Definition, count: number) {
@@ -133,6 +133,15 @@ describe('recovers', () => {
     const workload = ({ client }) => ({ f: client === 'c1' ? 'census' : 'hello' })
     const { results } = await seeds(neverAnswers({ workload, recovers: { oldClients: false, mustAnswer: true } }), 4)
     expect(results.some(({ violation }) => violation?.invariant === 'recovers')).toBe(true)
+  })
+
+  test("does not use the unique values of a schedule's requests again", async () => {
+    const workload = ({ unique }) => ({ f: 'put', key: 'x', value: unique })
+    const history = { unique: (ops) => new Set(ops.map(({ value }) => value)).size === ops.length }
+    const run = new ScheduleRun({ mode: await simulated(singleServer({ operations: ['put'], checks: [], workload, history })), seed: 1 })
+    const invoke = { does: 'invoke', client: 'c1', request: { f: 'put', key: 'x', value: 'c1-1' }, timeoutUs: 1000 } as const
+    run.apply([invoke, { does: 'recover' }])
+    expect(run.judge()).toBeNull()
   })
 
   test('names a required operation that the workload never sends', async () => {
