@@ -1,5 +1,5 @@
 /**
- * Faults that outlast production timeouts. They follow the short faults of a seed, in rounds: a time without faults, in which the cluster
+ * Faults that outlast production timeouts. They follow the short faults of a seed, in rounds: a time without outages, in which the cluster
  * forms, and then one crash, pause or partition that lasts for the rest of the round.
  */
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -13,13 +13,13 @@ import type { Nemesis } from './nemesis.ts'
 
 export interface LongFaultRound {
   readonly kind: 'crash' | 'pause' | 'partition'
-  /** The time without faults before the fault. */
+  /** The time without outages before the fault. */
   readonly calmUs: number
   readonly lengthUs: number
   /** Whether a few of the seed's short faults occur during the long one. */
   readonly hasShortFaults: boolean
-  /** Whether one client waits for its answer until the round ends, so that it sees an answer which a long timeout causes. */
-  readonly hasPatientClient: boolean
+  /** How many clients wait for their answers until the fault ends, and so see an answer that a long timeout causes. */
+  readonly patientClients: number
 }
 
 export interface LongFaultPlan {
@@ -34,7 +34,8 @@ export interface LongFaultPlan {
 export interface LoadPace {
   /** The mean time between two operations of a client. */
   readonly thinkUs: number
-  /** Until then, the operations of the first client do not time out. */
+  /** The operations of these clients do not time out until `patientUntilUs`. */
+  readonly patient: readonly EndpointId[]
   readonly patientUntilUs: number
 }
 
@@ -48,9 +49,9 @@ export interface LongFaultHost {
 }
 
 /** Roughly how many operations and short faults a round has. */
-const OPERATIONS_PER_ROUND = 30
+const OPERATIONS_PER_ROUND = 90
 const SHORT_FAULTS_PER_ROUND = 5
-/** The share of the budget that one time without faults may take. */
+/** The share of the budget that one time without outages may take. */
 const CALM_SHARE = 0.25
 
 /** The last fault is still active when this returns. */
@@ -62,18 +63,21 @@ export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, stepCount
     if (steps() >= lastStep) return
     const { calmUs, lengthUs } = round
     const thinkUs = Math.ceil(((calmUs + lengthUs) * scenario.clients.length) / OPERATIONS_PER_ROUND)
-    const setPace = (us: number): void => host.setPace({ thinkUs, patientUntilUs: round.hasPatientClient ? world.now() + us : 0 })
+    const patient = scenario.clients.slice(0, round.patientClients)
+    const setPace = (us: number): void => host.setPace({ thinkUs, patient, patientUntilUs: world.now() + us })
     const lastCalmStep = steps() + CALM_SHARE * maxSteps
     const isCalmOver = (): boolean => steps() >= lastCalmStep
     nemesis.suspend()
-    setPace(calmUs)
+    setPace(calmUs + lengthUs)
     world.runUntil(world.now() + Math.min(calmUs, SECOND))
+    // Lost and late messages make timeouts fire too.
+    nemesis.resume(null)
     world.runUntil(world.now() + Math.max(0, calmUs - SECOND), isCalmOver)
     // Code that polls the clock may need longer for its first election than any of its timers shows.
     if (scenario.clients.length > 0 && !host.hasSucceeded())
       world.runUntil(world.now() + lengthUs, () => host.hasSucceeded() || isCalmOver())
     setPace(lengthUs)
-    nemesis.resume(round.hasShortFaults ? lengthUs / SHORT_FAULTS_PER_ROUND : null)
+    if (round.hasShortFaults) nemesis.resume(lengthUs / SHORT_FAULTS_PER_ROUND)
     nemesis.countFault(`long fault, for up to ${Math.ceil(lengthUs / SECOND)} s: ${inject(host, round.kind, random)}`)
     world.runUntil(world.now() + lengthUs, () => steps() >= lastStep)
   }

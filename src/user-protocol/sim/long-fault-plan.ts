@@ -14,6 +14,8 @@ const PERIODS = { longTimer: 3, clock: 6, shortTimer: 24 }
 const FIRST_SEED = 3
 /** The budget for faults of the default length. It lets five nodes tick every 10 ms, or exchange heartbeats every 20 ms. */
 const MAX_STEPS = 80_000
+/** Mostly all clients are patient, since the writes that others give up would overwrite the evidence. */
+const PATIENT_CLIENTS = [0, 1, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]
 const SECOND_ROUND_CHANCE = 0.3
 
 export function drawLongFaults(program: Program, seed: number, cluster: ObservedCluster): LongFaultPlan | null {
@@ -34,7 +36,7 @@ export function drawLongFaults(program: Program, seed: number, cluster: Observed
     calmUs: longestMs === undefined ? Math.min(longestUs, SECOND + random.between(0, 3 * Math.max(0, ...timersUs))) : longestUs,
     lengthUs,
     hasShortFaults: random.chance(0.3),
-    hasPatientClient: random.chance(0.5),
+    patientClients: random.pick(PATIENT_CLIENTS),
   })
   // The longest fault also outlasts the timeouts that begin only when another one has fired, and those that no timer shows.
   const rounds = [drawRound((seed - FIRST_SEED) % PERIODS.clock === 0 ? longestUs : drawLengthUs(random, timersUs, longestUs))]
