@@ -1,7 +1,7 @@
 /** Checks a protocol's definition at run time, because no type checker has seen the file. */
 import { isHelper, isNode } from '../protocol/endpoint-ids.ts'
 import { HISTORY_CHECK, INVARIANTS_CHECK } from '../protocol/mode-checks.ts'
-import type { Definition, Guarantee, Role } from '../protocol/public/types.ts'
+import type { Definition, Guarantee, Recovers, Role } from '../protocol/public/types.ts'
 import { copyPlain, isPlainObject } from './plain-data.ts'
 import { type Locate, ProtocolMistake, suggest } from './protocol-errors.ts'
 
@@ -232,7 +232,7 @@ const quorum: Check = must(
   (value) => value === 'majority' || typeof value === 'function' || (Number.isInteger(value) && Number(value) >= 1),
 )
 
-const faultLength = must(
+const upToAnHour = must(
   'a number of milliseconds from 1 to 3600000 (an hour)',
   (value) => typeof value === 'number' && value >= 1 && value <= 3_600_000,
 )
@@ -267,9 +267,13 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
   workload: synchronous,
   faults: fields({
     ...{ crash: flag, pause: flag, partition: flag, loss: flag, duplicate: flag, clock: flag, wipe: flag },
-    ...{ long: flag, longestMs: faultLength, liars: synchronous },
+    ...{ long: flag, longestMs: upToAnHour, liars: synchronous },
   }),
-  recovers: (value, keys) => (isPlainObject(value) ? fields({ oldClients: flag, mustAnswer: allOrSome }) : flag)(value, keys),
+  recovers: (value, keys) =>
+    (isPlainObject(value) ? fields({ oldClients: flag, mustAnswer: allOrSome, mayWait: listOf(text), withinMs: upToAnHour }) : flag)(
+      value,
+      keys,
+    ),
   progress: fields({ quorum, partialPartitions: flag, except: listOf(text), eachOperation: flag }, 'quorum'),
   probe: (value, keys) => (value === false ? undefined : request(value, keys)),
   view: synchronous,
@@ -317,7 +321,12 @@ function checkLiveness({ recovers, progress, operations = ['put', 'get'] }: Defi
   if (progress !== undefined && recovers === false) refuse(['progress'], 'conflicts with recovers: false. Remove one of them')
   const names = listOf(oneOf(Array.isArray(operations) ? operations : Object.keys(operations)))
   names(progress?.except ?? [], ['progress', 'except'])
-  if (typeof recovers === 'object' && Array.isArray(recovers.mustAnswer)) names(recovers.mustAnswer, ['recovers', 'mustAnswer'])
+  const { mustAnswer, mayWait = [] }: Recovers = typeof recovers === 'object' ? recovers : {}
+  const required: Keys = Array.isArray(mustAnswer) ? mustAnswer : []
+  names(required, ['recovers', 'mustAnswer'])
+  names(mayWait, ['recovers', 'mayWait'])
+  const both = mayWait.find((f) => required.includes(f))
+  if (both !== undefined) refuse(['recovers', 'mayWait'], `names ${both}, which mustAnswer names too. Remove it from one of them`)
 }
 
 /** Validates a user's protocol definition. Throws ProtocolMistake if it is wrong. */

@@ -46,7 +46,7 @@ export function addSimFlags(command: Command): void {
       'search this long (such as 60s) for a run that breaks a rule, then shorten that run; add --seeds N to repeat an earlier search',
       parseTime,
     )
-    .option('--bug <name>', 'switch on this deliberate bug', 'none')
+    .option('--bug <name>', 'switch on this deliberate bug, and stop at the first seed that fails', 'none')
     .option('--nodes <count>', 'how many nodes to simulate; only with a protocol file', parseNodeCount)
     .option('--scenario <name>', 'run this scripted scenario of a protocol in every seed')
     .option('--out <folder>', 'save the first failing seed, or the only seed, for replay, report and debug')

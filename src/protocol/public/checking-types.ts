@@ -167,6 +167,18 @@ export interface Faults {
   liars?(nodes: number): number
 }
 
+/** What a protocol must serve once all faults have ended. By default, reads of the keys and one write of each client. */
+export interface Recovers {
+  /** If false, a client that lived through the faults may be refused for good. */
+  readonly oldClients?: boolean
+  /** The operations that must each be answered, or true for all that the workload sends. The summary only names another one. */
+  readonly mustAnswer?: boolean | readonly string[]
+  /** The operations that may rightly get no answer, as when they wait for a lock. */
+  readonly mayWait?: readonly string[]
+  /** How long each request and the `atEnd` rules get, before long timers and faults extend that. Default 30,000. */
+  readonly withinMs?: number
+}
+
 /** Under which lasting faults a protocol must serve. Some seeds of `sim` heal only a quorum at first, and demand answers from it. */
 export interface Progress {
   /** How many nodes the protocol needs, whichever they are. Helper processes are always healed. */

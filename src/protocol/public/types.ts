@@ -12,6 +12,7 @@ import type {
   HistoryEntry,
   NetworkMessage,
   Progress,
+  Recovers,
   Rule,
   Scenario,
   World,
@@ -114,12 +115,8 @@ export interface Definition<M extends Message = Message> {
   /** Generates a client's next request in `sim`, `explore` and `load`. `unique` is a text that no other request has. */
   workload?(context: WorkloadContext): Request & { readonly via?: Id }
   readonly faults?: Faults
-  /**
-   * Whether operations must succeed again once all faults have ended. Default true. With
-   * `oldClients: false`, a client that lived through the faults may be refused for good. `mustAnswer` names the operations that
-   * never wait as a lock does, or is true for all that the workload sends. Another one that gets no answer is only named in the summary.
-   */
-  readonly recovers?: boolean | { readonly oldClients?: boolean; readonly mustAnswer?: boolean | readonly string[] }
+  /** Whether operations must succeed again once all faults have ended. Default true. */
+  readonly recovers?: boolean | Recovers
   /** How many nodes are enough for operations to succeed, while the others stay faulty. Default: all. */
   readonly progress?: Progress
   /** The request used to test whether the system works, or false for none. It must change nothing. Default: `get`, if supported. */

@@ -46,6 +46,7 @@ export interface SimCommandArgs extends SaveArgs {
   readonly workerFile?: string
 }
 
+const MAX_UNKNOWN_SHARE = 0.75
 const MAX_SEEDS = 10_000_000
 /** A seed with too few successful operations proves nothing. If more than this fraction of seeds are like that, the result is undecided. */
 const MAX_VACUOUS_SHARE = 0.05
@@ -129,7 +130,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const { coverage } = simReport
   if (coverage !== undefined) for (const line of coverageTable(mode.name, coverage, summary.done)) print(line)
   const { remarks, done } = summary
-  const scope = summary.invalid.length === 0 ? formatScope(remarks).map((line) => `sim: ${line}`) : []
+  const scope = summary.invalid.length === 0 ? [...formatScope(remarks), ...formatUnknownShare(summary)].map((line) => `sim: ${line}`) : []
   for (const line of [...formatRefusals(remarks), ...formatRepeated(remarks, done), ...scope, ...formatSummary(summary)]) print(line)
   if (simExitCode(summary) === exit.unknown) explainThinSeeds(args, summary)
   if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
@@ -206,6 +207,13 @@ function explainThinSeeds(args: SimCommandArgs, { thin: [first] }: SeedRangeSumm
   if (first === undefined) return
   args.print('sim: a seed marked "thin" proves nothing, because too few operations succeeded, or no read succeeded')
   args.print(`see one: ${commandHint(`${replayCommandLine(args, first)} --trace`)}`)
+}
+
+/** Checks learn little from an operation whose outcome is unknown. */
+function formatUnknownShare({ totals: { opsOk, opsFail, opsInfo } }: SeedRangeSummary): string[] {
+  const all = opsOk + opsFail + opsInfo
+  if (opsInfo <= MAX_UNKNOWN_SHARE * all) return []
+  return [`little tested: ${opsInfo} of ${all} operations ended as unknown. Let the workload send more that are answered within a second`]
 }
 
 function formatSummary({ done, valid, invalid, thin, unknown, seconds, totals }: SeedRangeSummary): string[] {

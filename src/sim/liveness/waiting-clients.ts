@@ -1,5 +1,7 @@
 /** Finds the clients that a stuck run does not serve. */
+
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import { MS } from '../../protocol/time.ts'
 import { formatValue } from '../../user-protocol/step-text.ts'
 import { groupBy } from '../../util/group-by.ts'
@@ -22,7 +24,7 @@ export function waitingClients(history: readonly HistoryEvent[], endUs: number):
     if (first === undefined || newest === undefined || last === undefined) return []
     if (last.type !== 'invoke' && usOf(last) < endUs - WINDOW_US) return []
     const operation = [newest.f, newest.key, newest.value === null ? '' : formatValue(newest.value)].filter(Boolean).join(' ')
-    const end = last.type === 'fail' ? `fails with ${last.error}` : 'gets no answer'
+    const end = last.type === 'fail' ? `fails with ${last.error}` : last.error === ABANDONED.code ? 'ends as unknown' : 'gets no answer'
     const from = `${Math.round(usOf(first) / MS)} ms`
     const span = tries.length === 1 ? ` since ${from}` : `. None of its ${tries.length} operations since ${from} has succeeded`
     return [{ client, text: `${client}: ${operation} ${end}${span}` }]

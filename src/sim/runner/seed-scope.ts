@@ -75,7 +75,7 @@ export function formatScope({ longestFaultMs = 0, timersNotOutlasted = [], notSe
   const timers = `${names.length === 1 ? 'timer' : 'timers'} ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`
   return [
     ...lines,
-    `not tested: no fault outlasted the ${timers}. The longest lasted ${formatMs(longestFaultMs)}. Run more seeds, or raise faults.longestMs`,
+    `not tested: no fault outlasted the ${timers}. The longest lasted ${formatMs(longestFaultMs)}. Run more seeds, or allow longer faults with faults.long and faults.longestMs`,
   ]
 }
 

@@ -10,7 +10,7 @@ import type { Program } from '../resolved-definition.ts'
 import { formatOp } from '../step-text.ts'
 import { FIRST_TIMEOUT_US, type FinalPhase, FinalRequests, type NextRequest, POLL_US, type Unanswered } from './final-requests.ts'
 import type { ObservedCluster } from './observed-cluster.ts'
-import { mayWait, mustAnswer } from './operation-rules.ts'
+import { mayWait, mightWait, mustAnswer } from './operation-rules.ts'
 import { QuorumOperations } from './quorum-operations.ts'
 import { RECOVERY_US, type WaitLimits } from './recovery-wait.ts'
 import { DEFAULT_LONGEST_FAULT_US, longestFaultUs } from './scenario.ts'
@@ -18,7 +18,8 @@ import type { CustomWorkload } from './workload.ts'
 
 /** How long the operations in flight get before the new client begins. Some protocols complete them only with a later write. */
 const HEAD_START_US = 2 * SECOND
-const ADVICE = 'If the protocol need not recover from these faults, set recovers: false in define(), or allow fewer faults in "faults"'
+const ADVICE =
+  'If the protocol need not recover from these faults, set recovers: false in define(), or allow fewer faults in "faults". If it is only slow, set recovers.withinMs'
 
 export type OperationsInFlight = Pick<ObservedCluster, 'removeDeadlines' | 'isInFlight' | 'hasReply'>
 
@@ -76,7 +77,7 @@ export class FinalOperations {
     }
     const stalled =
       this.#checkReads(phase, reads) ??
-      explainStall(this.#write(phase, FRESH_CLIENT)) ??
+      this.#explainStall(this.#write(phase, FRESH_CLIENT)) ??
       this.#checkReads(phase, readAgain()) ??
       this.#checkInFlight(phase)
     const written = requests.entries.length
@@ -108,16 +109,16 @@ export class FinalOperations {
     return this.#requests.retry(phase, () => this.#requests.draw(FRESH_CLIENT), { acceptsRefusal: false })?.waited ?? null
   }
 
-  /** An operation that began during a long fault may have a timeout as long as that fault. */
+  /** An operation may have a timeout as long as a long fault and the time before it. */
   #settle(phase: FinalPhase): void {
-    const patienceUs = this.#judgesEach ? Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program)) : 0
+    const patienceUs = this.#judgesEach ? 2 * Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program)) : 0
     phase.settle(RECOVERY_US + patienceUs, 'after the last fault')
   }
 
   #checkReads(phase: FinalPhase, reads: readonly NextRequest[]): string | null {
     for (const next of reads) {
       const stalled = this.#requests.retry(phase, next)
-      if (stalled !== null) return explainStall(stalled)
+      if (stalled !== null) return this.#explainStall(stalled)
     }
     return null
   }
@@ -130,9 +131,19 @@ export class FinalOperations {
     return stalled
   }
 
+  #explainStall(stalled: Unanswered | null): string | null {
+    return stalled === null
+      ? null
+      : `${stalled.waited} after the last fault, ${stalled.text}. ${ADVICE}${this.#adviceOnWaiting(stalled.kinds)}`
+  }
+
+  #adviceOnWaiting(kinds: readonly string[]): string {
+    return this.#mightWait(kinds) ? `. If ${kinds.at(-1)} may wait as a lock does, add it to recovers.mayWait` : ''
+  }
+
   /** Whether a correct protocol may leave all these operations without an answer. */
-  #mayWait(kinds: readonly string[]): boolean {
-    return this.#judgesEach && kinds.every((f) => mayWait(this.#program, f))
+  #mightWait(kinds: readonly string[]): boolean {
+    return this.#judgesEach && kinds.every((f) => mightWait(this.#program, f))
   }
 
   /** Whether the new client gets no answer to this operation. */
@@ -140,24 +151,28 @@ export class FinalOperations {
     return this.#requests.senderOf(f, phase) === FRESH_CLIENT && this.#send(phase, f, FRESH_CLIENT) !== null
   }
 
-  /** Lets the client write. If it drew only operations that may wait, it tries the others. */
+  /** Lets the client write. If it drew only operations that might wait, it tries the others, and then another client may. */
   #write(phase: FinalPhase, client: Id): Unanswered | null {
     const requests = this.#requests
     const first = requests.retry(phase, () => requests.drawWrite(client), { client })
-    if (first === null || !this.#mayWait(first.kinds)) return first
+    if (first === null || !this.#mightWait(first.kinds)) return first
+    let unexcused = first.kinds.every((f) => mayWait(this.#program, f)) ? null : first
     for (const f of Object.keys(this.#program.operations)) {
-      if (!requests.isWrite(f) || first.kinds.includes(f) || requests.senderOf(f, phase) !== FRESH_CLIENT) continue
-      const stalled = requests.retry(phase, requests.ofKind(f, client), { client })
-      if (stalled === null || !this.#mayWait(stalled.kinds)) return stalled
+      const sender = requests.isWrite(f) && !first.kinds.includes(f) ? requests.senderOf(f, phase) : undefined
+      if (sender === undefined) continue
+      const from = sender === FRESH_CLIENT ? client : sender
+      const stalled = requests.retry(phase, requests.ofKind(f, from), { client: from })
+      if (stalled === null || !this.#mightWait(stalled.kinds)) return stalled
+      if (!mayWait(this.#program, f)) unexcused ??= stalled
     }
-    return first
+    return unexcused
   }
 
   /** An old client may wait as the new one does. If the new one is served, it may just have come when a lease ended. */
   #writeAsOldClient(phase: FinalPhase, client: Id): Unanswered | null {
     const startUs = phase.nowUs
     const stalled = this.#write(phase, client)
-    if (stalled === null || !this.#mayWait(stalled.kinds)) return stalled
+    if (stalled === null || !this.#mightWait(stalled.kinds)) return stalled
     const served = stalled.kinds.find((f) => !this.#isUnserved(phase, f))
     if (served === undefined) return null
     return this.#requests.retry(phase, this.#requests.ofKind(served, client), { client, atLeastUs: 2 * (phase.nowUs - startUs) })
@@ -172,10 +187,11 @@ export class FinalOperations {
     while (this.#waitingInFlight().length > 0 && !wait.isOver) phase.advance(wait.pollUs(POLL_US))
     const waited = wait.text
     for (const op of this.#waitingInFlight()) {
-      if (this.#mayWait([op.f]) && (this.#isUnserved(phase, op.f) || !this.#waitingInFlight().includes(op))) continue
+      if (mayWait(this.#program, op.f)) continue
+      if (this.#mightWait([op.f]) && (this.#isUnserved(phase, op.f) || !this.#waitingInFlight().includes(op))) continue
       return (
         this.#explainForAll(phase, [op.f]) ??
-        `${waited} after the last fault, ${op.client} still resends ${formatOp(op)} and gets no answer, though a new client is served. With at-least-once delivery, a repeated request must be answered too`
+        `${waited} after the last fault, ${op.client} still resends ${formatOp(op)} and gets no answer, though a new client is served. With at-least-once delivery, a repeated request must be answered too${this.#adviceOnWaiting([op.f])}`
       )
     }
     for (const op of this.#inFlight) if (this.#cluster.isInFlight(op)) phase.giveUp(op.client)
@@ -193,7 +209,7 @@ export class FinalOperations {
       if (stalled === null) continue
       return (
         this.#explainForAll(phase, stalled.kinds) ??
-        `${stalled.waited} after the last fault, ${client}'s ${stalled.text}, though a new client is served. Look for outdated state that the nodes keep about ${client}, or that ${client} keeps about the nodes. If this is intended, set recovers: { oldClients: false }`
+        `${stalled.waited} after the last fault, ${client}'s ${stalled.text}, though a new client is served. Look for outdated state that the nodes keep about ${client}, or that ${client} keeps about the nodes. If this is intended, set recovers: { oldClients: false }${this.#adviceOnWaiting(stalled.kinds)}`
       )
     }
     return null
@@ -202,7 +218,7 @@ export class FinalOperations {
   /** If the new client gets no answer to one of these operations either, no state about an old client is to blame. */
   #explainForAll(phase: FinalPhase, kinds: readonly string[]): string | null {
     for (const f of kinds) {
-      if (this.#mayWait([f]) || !this.#requests.unansweredSince(this.#entriesUnderFaults).includes(f)) continue
+      if (this.#mightWait([f]) || !this.#requests.unansweredSince(this.#entriesUnderFaults).includes(f)) continue
       const stalled = this.#requests.senderOf(f, phase) === FRESH_CLIENT ? this.#send(phase, f, FRESH_CLIENT) : null
       if (stalled !== null) return `${stalled.waited} after the last fault, ${stalled.text}, from any client. ${ADVICE}`
     }
@@ -210,10 +226,6 @@ export class FinalOperations {
   }
 }
 
-function explainStall(stalled: Unanswered | null): string | null {
-  return stalled === null ? null : `${stalled.waited} after the last fault, ${stalled.text}. ${ADVICE}`
-}
-
 function explainUnanswered({ waited, text, kinds }: Unanswered): string {
-  return `${waited} after the last fault, ${text}, from any client. If ${kinds[0]} may wait as a lock does, leave it out of recovers.mustAnswer`
+  return `${waited} after the last fault, ${text}, from any client. If ${kinds[0]} may wait as a lock does, name it in recovers.mayWait, and not in recovers.mustAnswer`
 }

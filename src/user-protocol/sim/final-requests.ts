@@ -5,7 +5,7 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase } from '../../sim/sim-test.ts'
 import { isKeyValue, type Program } from '../resolved-definition.ts'
-import { RecoveryWait, type WaitLimits } from './recovery-wait.ts'
+import { RECOVERY_US, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
 import type { CustomWorkload } from './workload.ts'
 
 export const POLL_US = 50 * MS
@@ -137,7 +137,8 @@ export class FinalRequests {
         return { kinds: [...kinds], text, waited: wait.text, endUs: phase.nowUs, ...(!isSilent && { code }) }
       }
       // An operation may itself wait for some of the code's timeouts.
-      if (isSilent) timeoutUs = Math.min(timeoutUs * 2, 8 * FIRST_TIMEOUT_US + 4 * this.#limits.backOffUs())
+      if (isSilent)
+        timeoutUs = Math.min(timeoutUs * 2, 8 * FIRST_TIMEOUT_US + Math.max(this.#limits.baseUs - RECOVERY_US, 4 * wait.longestIdleUs))
       else phase.advance(wait.pollUs(4 * POLL_US))
     }
   }

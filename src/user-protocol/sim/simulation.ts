@@ -35,8 +35,9 @@ import { checkHistory } from './history-rules.ts'
 import { drawLiarFaults } from './liars.ts'
 import { drawLongFaults } from './long-fault-plan.ts'
 import { ObservedCluster, situationsOf, validVerdictSituation } from './observed-cluster.ts'
+import { mayWait, recoveryUs } from './operation-rules.ts'
 import { progressLimits } from './progress-limits.ts'
-import { RECOVERY_US, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
+import { type IdleTimes, NEVER_IDLE, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
 import { evaluateRules } from './rule-statuses.ts'
 import {
   allowedFaults,
@@ -111,7 +112,7 @@ class CustomSimTest implements SimTest {
   /** Whether this run has no faults, and only tests that the protocol answers at all. */
   readonly #isControl: boolean
   readonly #restoreBuiltIns: (() => string | null) | undefined
-  readonly #waitLimits: WaitLimits = { baseUs: RECOVERY_US, backOffUs: () => this.#backOffUs(), steps: () => this.#cluster.steps }
+  readonly #waitLimits: WaitLimits
   #run: RunAccess | null = null
   #hasLongFaults = false
   #faultsEndedUs = 0
@@ -154,6 +155,7 @@ class CustomSimTest implements SimTest {
     this.#cluster = new ObservedCluster(mode, program, this.scenario, (client, result) => this.workload.onEnded(client, result))
     this.#cluster.refusalsAreMistakes = overrides.refusalsAreMistakes === true
     this.checker = this.#cluster.checker
+    this.#waitLimits = { baseUs: recoveryUs(program), idleTimes: () => this.#idleTimes(), steps: () => this.#cluster.steps }
     this.#finalOperations = new FinalOperations(program, this.workload, this.#cluster, this.scenario, this.#waitLimits)
   }
 
@@ -259,12 +261,14 @@ class CustomSimTest implements SimTest {
         ? { longestFaultMs: Math.floor(longestFaultUs / MS), timersNotOutlasted }
         : {},
       {
-        notServed: [...notServed].map(([f, { code }]) => ({
-          f,
-          seeds: 1,
-          firstSeed: this.scenario.seed,
-          ...(code !== undefined && { code }),
-        })),
+        notServed: [...notServed]
+          .filter(([f]) => !mayWait(this.#program, f))
+          .map(([f, { code }]) => ({
+            f,
+            seeds: 1,
+            firstSeed: this.scenario.seed,
+            ...(code !== undefined && { code }),
+          })),
       },
       notSent !== null && typeof recovers === 'object' && Array.isArray(recovers.mustAnswer) ? { notSent } : {},
     ])
@@ -295,15 +299,14 @@ class CustomSimTest implements SimTest {
     return this.#stalled === null ? null : new Stall('recovers', this.#stalled)
   }
 
-  /**
-   * A timer shows how long the code may wait, unless it is too long for any fault to matter. Code that polls the clock shows nothing, but
-   * its back-off has at most doubled the time that the faults lasted.
-   */
-  #backOffUs(): number {
-    if (this.scenario.livenessRules === 1) return 0
+  /** A timer that is too long for any fault to matter, such as the expiry of a cache, does not count. */
+  #idleTimes(): IdleTimes {
+    if (this.scenario.livenessRules === 1) return NEVER_IDLE
+    const { time } = this.#cluster
     const faultsUs = this.#faultsEndedUs > LONGEST_SHORT_PHASE_US ? this.#faultsEndedUs : 0
-    const maxTimerUs = Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program), 2 * faultsUs)
-    return Math.max(faultsUs, ...this.#cluster.time.longTimersUs(maxTimerUs))
+    const limitUs = Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program))
+    const timerUs = Math.max(0, ...time.longTimersUs(Math.max(limitUs, 2 * faultsUs)))
+    return { timerUs, faultsUs, clockUs: time.hasReadClock ? limitUs : 0 }
   }
 
   checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {

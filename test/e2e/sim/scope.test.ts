@@ -41,6 +41,22 @@ test('an operation without an answer is named, and fails only if it must be answ
   expect((await run('sim --mode ./must.ts --seeds 1 --trace')).code).toBe(1)
 })
 
+test('a pass says if most operations ended as unknown', async () => {
+  write(
+    'rare.ts',
+    read('never-answers.ts')
+      .replace('|| me.incarnation === 1', '')
+      .replace(
+        'operations:',
+        "workload: ({ random }) => ({ f: random.chance(0.03) ? 'hello' : 'census' }), recovers: { mayWait: ['census'] }, operations:",
+      ),
+  )
+  expect(await run('sim --mode ./rare.ts --seeds 1..2 --jobs 1')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/\d+ of \d+ operations/),
+  })
+})
+
 test('an operation that needs all nodes breaks progress, but not in a schedule or under a key from before that rule', async () => {
   expect((await run('sim --mode ./waits-for-all.ts --seeds 17 --minimise --save all.schedule')).code).toBe(1)
   expect((await run('sim --schedule all.schedule')).code).toBe(1)

@@ -129,6 +129,20 @@ describe('recovers', () => {
     expect(scope.notServed?.map(({ f }) => f)).toEqual(['lock'])
   })
 
+  test('passes a lock that nobody releases only with mayWait, and names that option', async () => {
+    const definition = lock(Number.POSITIVE_INFINITY, { lock: {} })
+    expect((await seeds(definition, 0)).results[0]?.violation?.why).toContain('recovers.mayWait')
+    const allowed = { ...definition, recovers: { mustAnswer: true, mayWait: ['lock'] } }
+    expect((await seeds(allowed, 1)).results.map(({ verdict }) => verdict)).toEqual(['valid', 'valid'])
+    expect(await withoutThirdNode(allowed)).toEqual([])
+  })
+
+  test('passes if the new client can only wait, and another one writes', async () => {
+    const workload = ({ client }) => ({ f: client === 'c1' ? 'hello' : 'census' })
+    const { results } = await seeds(neverAnswers({ workload }), 2)
+    expect(results.filter(({ verdict }) => verdict !== 'valid')).toEqual([])
+  })
+
   test('sends an operation from the one client that the workload gives it to', async () => {
     const workload = ({ client }) => ({ f: client === 'c1' ? 'census' : 'hello' })
     const { results } = await seeds(neverAnswers({ workload, recovers: { oldClients: false, mustAnswer: true } }), 4)
@@ -153,6 +167,7 @@ describe('recovers', () => {
 test.each<[Partial<Definition>, RegExp]>([
   [{ recovers: { mustAnswer: ['censsus'] } }, /recovers\.mustAnswer.*census/],
   [{ progress: { quorum: 1, except: ['meet'] } }, /progress\.except.*meet/],
+  [{ recovers: { mustAnswer: ['census'], mayWait: ['census'] } }, /recovers\.mayWait.*census/],
   [{ faults: { longestMs: 0 } }, /faults\.longestMs/],
   [{ faults: { longestMs: 1e9 } }, /faults\.longestMs/],
 ])('%j is refused', (changes, message) => {

@@ -180,6 +180,38 @@ describe('recovery', () => {
     expect(results.some(({ scenario }) => scenario.includes('long fault'))).toBe(true)
   })
 
+  /** A server that is ready some time after its start, by its clock or by a count of ticks or periods. */
+  async function startsSlowly(isReady: (me) => boolean, timers: Record<string, number>, changes: Partial<Definition> = {}) {
+    const p = protocol()
+    const handlers = Object.keys(timers).map((name) => [
+      name,
+      (me) => void Object.assign(me.memory, { [name]: (me.memory[name] ?? 0) + 1 }),
+    ])
+    const server = p.role(
+      { memory: {} },
+      {
+        start: (me) => Object.entries(timers).forEach(([name, ms]) => void me.every(name, ms)),
+        timers: Object.fromEntries(handlers),
+        request: (me, op) => (isReady(me) ? me.ok(op) : undefined),
+      },
+    )
+    const run = new ScheduleRun({ mode: await simulated(p.define({ roles: { n1: server }, operations: ['put'], ...changes })), seed: 1 })
+    run.apply([{ does: 'recover' }])
+    return run.judge()
+  }
+
+  test('waits for a polled clock, for many periods of a timer beside a heartbeat, and for withinMs', async () => {
+    expect(await startsSlowly((me) => me.now > 120_000, {})).toBeNull()
+    expect(await startsSlowly((me) => me.memory.sync >= 5, { sync: 60_000, beat: 10 })).toBeNull()
+    const counted = (me) => me.memory.tick > 600
+    expect(await startsSlowly(counted, { tick: 100 })).not.toBeNull()
+    expect(await startsSlowly(counted, { tick: 100 }, { recovers: { withinMs: 90_000 } })).toBeNull()
+  })
+
+  test('says if a limit on steps ended its wait', async () => {
+    expect((await startsSlowly((me) => me.now > 200_000, { beat: 2 }))?.why).toMatch(/steps.*recovers\.withinMs/)
+  })
+
   test('keeps its 30 s for a schedule under the earlier rules', async () => {
     const mode = await simulated(withBackOff(40_000, false))
     const brokenRule = (livenessRules: 1 | 2) => {
