@@ -22,7 +22,7 @@ export class Endpoint {
   readonly realm: Realm
   /** The step that the process is taking. */
   step: Step
-  /** Those of the event loop, since the user's code may replace the globals. */
+  /** The timer functions of the event loop, since the user's code may replace the globals. */
   readonly #timers: TimerFunctions
   readonly #counts = new Map<Id, number>()
 
