@@ -21,6 +21,8 @@ export interface ConnectionContext {
   addressOf(client: EndpointId, member: EndpointId, port: string): Promise<Address>
   /** Resolves when the servers have taken over all changed settings. */
   settingsApplied(): Promise<void>
+  /** Is awaited after an operator's command, which may have changed the primary. */
+  afterCommand?(): Promise<void>
 }
 
 /** The pause after a failed attempt to connect, which keeps a load from spinning on a dead node. */
@@ -82,7 +84,7 @@ export class ServerConnection implements ClientConnection {
     const { system } = this.#context
     const { f, key, value, via, timeoutUs } = operation
     const command = system.commands !== undefined && Object.hasOwn(system.commands, f) ? system.commands[f] : undefined
-    if (command !== undefined) return runCommand(() => command(operation), current.signal)
+    if (command !== undefined) return runCommand(() => command(operation).finally(this.#context.afterCommand), current.signal)
     if (system.connect === undefined) return { outcome: 'fail', code: 'unsupported', why: 'this service has no client program' }
     if (this.#pinned === null) {
       if (isTooLarge(key, value)) return { outcome: 'fail', code: 'too-large', why: 'a key is at most 256 bytes and a value 64 kB' }

@@ -101,6 +101,7 @@ export class ServerDriver implements Driver {
       isLinked: (a, b) => relay.isLinked(a, b),
       addressOf: async (client, member, port) => ({ port: host.portOf(member, port), host: await relay.route(client, member) }),
       settingsApplied: () => this.#settingsApplied,
+      afterCommand: () => relay.updateRoles(),
     }
     const workload = options.mode.data?.http
     const http =
@@ -182,6 +183,10 @@ export class ServerDriver implements Driver {
           watchdog: context.watchdog,
           address: this.#clientAddressOf(id),
           openFronts: () => relay.openFronts(id),
+          checkFronts: () => relay.checkFronts(id),
+          // A process tree takes a moment to die, in which the relay would accept calls that the server refuses.
+          onKill: () => void relay.closeFronts(id),
+          onStatus: () => void relay.updateRoles(),
           onLeadership: (status) => this.#onLeadership(id, status),
           onExit: (exit) => {
             void relay.closeFronts(id)

@@ -23,7 +23,7 @@ export interface ServerProcessOptions {
   readonly start: StartInfo
   readonly system: Pick<
     ServerSystem,
-    'prepare' | 'command' | 'isReady' | 'answersPeers' | 'onReady' | 'status' | 'inspect' | 'readyTimeoutMs' | 'stopSignal'
+    'prepare' | 'command' | 'isReady' | 'answersPeers' | 'isListening' | 'onReady' | 'status' | 'inspect' | 'readyTimeoutMs' | 'stopSignal'
   >
   /** Set if `prepare` waits for the rest of the cluster. The supervisor then does not wait for the program; the owner awaits `ready`. */
   readonly isDeferred?: boolean
@@ -40,6 +40,12 @@ export interface ServerProcessOptions {
   readonly address: string | undefined
   /** Makes the relay accept calls to the member. */
   openFronts(): Promise<void>
+  /** Called before the spawn in place of `openFronts`, if that has to wait for the server. */
+  checkFronts?(): Promise<void>
+  /** Called before the lab kills the server. */
+  onKill?(): void
+  /** Called when the server has become live, and after each status that it reports. */
+  onStatus?(): void
   /** Called when the member begins to claim leadership, or claims it in a new term. */
   onLeadership(status: MemberStatus): void
   onExit(exit: NodeExit): void
@@ -148,14 +154,18 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     return this.#options.filterOutput?.(output) ?? output
   }
 
-  get #defersFronts(): boolean {
-    return this.#options.start.isClusterStart && this.#options.system.answersPeers !== undefined
+  /** What must hold before the relay accepts calls to the member; null if it accepts them from the spawn on. */
+  get #frontsCondition(): { readonly what: string; test(): boolean | Promise<boolean> } | null {
+    const { id, start, system } = this.#options
+    if (start.isClusterStart && system.answersPeers !== undefined)
+      return { what: 'it to answer its peers', test: () => system.answersPeers?.(id) ?? true }
+    return system.isListening === undefined ? null : { what: 'it to be ready', test: () => system.isListening?.(id) ?? true }
   }
 
   async #spawn(): Promise<RunningProgram> {
-    const { id, start, system, runner, openFronts } = this.#options
+    const { id, start, system, runner, openFronts, checkFronts } = this.#options
     const { signal: aborted } = this.#starting
-    if (!this.#defersFronts) await unlessAborted(openFronts(), aborted)
+    await unlessAborted(this.#frontsCondition === null ? openFronts() : checkFronts?.(), aborted)
     await unlessAborted(system.prepare?.(id, start), aborted)
     aborted.throwIfAborted()
     const program = await runner.start(id, system.command(id, start), { ...this.#options.program, isWanted: () => !aborted.aborted })
@@ -170,9 +180,11 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     const { id, start, system, openFronts } = this.#options
     const { signal: aborted } = this.#starting
     const timeoutMs = system.readyTimeoutMs ?? READY_TIMEOUT_MS
+    const condition = this.#frontsCondition
     try {
-      if (this.#defersFronts) {
-        await pollUntil('it to answer its peers', () => system.answersPeers?.(id) ?? true, timeoutMs, aborted)
+      if (condition !== null) {
+        await pollUntil(condition.what, condition.test, timeoutMs, aborted)
+        aborted.throwIfAborted()
         await openFronts()
       }
       await pollUntil(this.#options.readyText?.() ?? 'it to be ready', () => system.isReady(id, start), timeoutMs, aborted)
@@ -180,9 +192,11 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
       if (!start.isClusterStart) await unlessAborted(this.#readStatus(), aborted)
       aborted.throwIfAborted()
     } catch (error) {
-      throw aborted.aborted ? aborted.reason : new NodeDidNotStart(id, withLogTail(messageOf(error), this.#output()))
+      if (aborted.aborted) throw aborted.reason
+      throw error instanceof EnvironmentFailure ? error : new NodeDidNotStart(id, withLogTail(messageOf(error), this.#output()))
     }
     this.state = 'live'
+    this.#options.onStatus?.()
     this.#statusTimer = setInterval(() => void this.#queryStatus(), STATUS_INTERVAL_MS).unref()
     void this.#queryStatus()
   }
@@ -202,12 +216,13 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
   }
 
   async #readStatus(): Promise<void> {
-    const { id, system, address, onLeadership } = this.#options
+    const { id, system, address, onLeadership, onStatus } = this.#options
     try {
       const status = { ...(address !== undefined && { address }), ...(await withTimeout(system.status(id), STATUS_TIMEOUT_MS)) }
       const before = this.lastReport?.status
       this.lastReport = { status, host: null, atMs: performance.now(), copy: null }
       if (leads(status) && (!leads(before) || before?.term !== status.term)) onLeadership(status)
+      onStatus?.()
     } catch {
       // The previous status stays, and its age shows that the server does not answer.
     }
@@ -215,6 +230,7 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
 
   protected override markKilled(): void {
     super.markKilled()
+    this.#options.onKill?.()
     this.abortStart(new NodeDidNotStart(this.#options.id, KILLED.why))
   }
 

@@ -203,6 +203,11 @@ export interface ServerSystem {
    * For a server that listens long before it answers, and whose peers would wait for it.
    */
   answersPeers?(id: EndpointId): Promise<boolean>
+  /**
+   * Whether the started process has opened its port; polled. If this is given, the relay refuses calls to the member until then, as the
+   * kernel would. Otherwise it accepts them from the spawn on, and resets those that the member refuses.
+   */
+  isListening?(id: EndpointId): Promise<boolean>
   /** Runs after each start of a member, once it is ready. */
   onReady?(id: EndpointId, start: StartInfo): Promise<void>
   /** Runs once when all members are ready: creates tables, or waits for a leader or for replication. */

@@ -1,6 +1,9 @@
 /** Waits for servers in ways that always end, even if a query to a stopped server never returns. */
+import { once } from 'node:events'
+import { connect } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { messageOf } from '../../util/error-message.ts'
+import type { Address } from './types.ts'
 
 const POLL_INTERVAL_MS = 20
 
@@ -24,6 +27,17 @@ export function withTimeout<T>(work: Promise<T>, timeoutMs: number): Promise<T> 
     const timer = setTimeout(() => reject(new WaitTimeout(`no answer within ${Math.round(timeoutMs)} ms`)), timeoutMs)
     work.then(resolve, reject).finally(() => clearTimeout(timer))
   })
+}
+
+/** Whether a server listens at the address. The connection is closed without a request. */
+export function acceptsConnections(address: Address): Promise<boolean> {
+  const socket = connect(address)
+  return once(socket, 'connect')
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy())
 }
 
 /** Calls `test` until it returns true; an exception counts as false. Rejects with WaitTimeout, or with the reason of the aborted signal. */

@@ -67,6 +67,8 @@ export class TcpRelay implements Network {
   readonly #lookup = new CallerLookup(this.#pids, this.#clientPids)
   /** Keyed `host:port`. */
   readonly #listeners = new Map<string, RelayListener>()
+  /** The listeners whose target passes from member to member. */
+  readonly #roles = new Map<RelayListener, Role>()
   /** Keyed `from>to`. */
   readonly #links = new Map<string, StreamLink>()
   readonly #connections = new Set<RelayedConnection>()
@@ -78,6 +80,7 @@ export class TcpRelay implements Network {
   readonly #warnedAbout = new Set<EndpointId>()
   readonly #heldUnknown = new WeakSet<RelayedConnection>()
   #onFaultChange: ((isFaulty: boolean) => Promise<void>) | null = null
+  #onFailure: (error: Error) => void = () => {}
   #isFaulty = false
   #hasHadFault = false
   #unknownCallers = 0
@@ -141,18 +144,26 @@ export class TcpRelay implements Network {
   }
 
   /**
-   * Accepts connections on the member's front and pair addresses. Call it before each spawn: it rejects with EnvironmentFailure if an
-   * installed service holds one of the ports on all addresses, and would be reached in place of the member.
+   * Accepts connections on all addresses that lead to the member. Call it, or `checkFronts`, before each spawn: both reject with
+   * EnvironmentFailure if an installed service holds one of the ports on all addresses, and would be reached in place of the member.
    */
   openFronts(id: EndpointId): Promise<void> {
     this.#member(id).isOpen = true
-    return this.#updateListeners(({ to }) => to === id)
+    return this.#updateListenersOf(id)
   }
 
-  /** Refuses new connections to a member that has exited. Its open connections end by themselves, behind their queued bytes. */
+  /** Tests that the member's front can be opened, and leaves it as it was. */
+  async checkFronts(id: EndpointId): Promise<void> {
+    for (const listener of [...this.#listeners.values()].filter(({ from, to }) => from === null && to === id)) {
+      await listener.setOpen(true)
+      await this.#updateListener(listener)
+    }
+  }
+
+  /** Refuses new connections to a member that is dying or dead. Its open connections end by themselves, behind their queued bytes. */
   closeFronts(id: EndpointId): Promise<void> {
     this.#member(id).isOpen = false
-    return this.#updateListeners(({ to }) => to === id)
+    return this.#updateListenersOf(id).catch(this.#onFailure)
   }
 
   /** Opens the pair address at which `from`, a member or client, reaches all ports of `to`, and returns it. It lasts for the run. */
@@ -171,12 +182,19 @@ export class TcpRelay implements Network {
 
   /**
    * Opens an address at which a user's program reaches whichever member has a role, and returns it. A connection stays with its member.
-   * The address never refuses: it resets a connection that the member refuses.
+   * The address refuses connections while all members with the role would. Call `updateRoles` when the role may have passed on.
    */
   async routeByRole(from: EndpointId, role: Role, port: number): Promise<string> {
     const host = this.addresses.pair(from, role.name)
-    await this.#openForProgram(this.#addListener({ host, port }, from, role.name, role.choose), from, role.members)
+    const listener = this.#addListener({ host, port }, from, role.name, role.choose)
+    this.#roles.set(listener, role)
+    await this.#openForProgram(listener, from, role.members)
     return host
+  }
+
+  /** Opens or closes each role's addresses according to its present members. An address that cannot be opened fails the run. */
+  updateRoles(): Promise<void> {
+    return this.#updateListeners((listener) => this.#roles.has(listener)).catch(this.#onFailure)
   }
 
   /** Whether no cut separates the two endpoints, in either direction. */
@@ -231,8 +249,8 @@ export class TcpRelay implements Network {
     return { records: records.filter(isBetweenEndpoints), lost }
   }
 
-  onFailure(): void {
-    // The relay has no thread of its own that could fail.
+  onFailure(listener: (error: Error) => void): void {
+    this.#onFailure = listener
   }
 
   /** Resets all connections, and frees the run's addresses. */
@@ -288,15 +306,19 @@ export class TcpRelay implements Network {
     await Promise.all([...this.#listeners.values()].filter(isAffected).map((listener) => this.#updateListener(listener)))
   }
 
-  /** `disconnect` closes a pair address, so that its caller is refused and knows that nothing was sent. */
+  #updateListenersOf(id: EndpointId): Promise<void> {
+    return this.#updateListeners((listener) => listener.to === id || this.#roles.has(listener))
+  }
+
+  /** `disconnect` closes a caller's own addresses, so that it is refused and knows that nothing was sent. */
   #updateListener(listener: RelayListener): Promise<void> {
-    const { from, to } = listener
-    const isDisconnected = this.#links.get(`${from}>${to}`)?.rules.reset === true
-    const isServing = this.#members.get(to)?.isOpen !== false && !isDisconnected
+    const targets = this.#roles.get(listener)?.members() ?? [listener.to]
+    const isDisconnected = (to: EndpointId): boolean => this.#links.get(`${listener.from}>${to}`)?.rules.reset === true
+    const isServing = targets.some((to) => this.#member(to).isOpen && !isDisconnected(to))
     const path = this.packetLoss.paths.get(listener)
     if (path === undefined) return listener.setOpen(!this.#isClosed && isServing)
     // The refusal of a dead server does not cross a cut.
-    const isSilent = this.packetLoss.drops(path.from, to)
+    const isSilent = targets.every((to) => this.packetLoss.drops(path.from, to))
     return this.packetLoss.changeListener(() => listener.setOpen(!this.#isClosed && (isServing || isSilent)))
   }
 

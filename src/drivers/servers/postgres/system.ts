@@ -5,6 +5,7 @@ import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import { Semaphore } from '../../../util/io/semaphore.ts'
 import { switchover } from '../switchover.ts'
 import type { ClientContext, MemberStatus, Outcome, ServerHost, ServerSystem, Session } from '../types.ts'
+import { acceptsConnections } from '../waiting.ts'
 import { AdminConnections } from './admin-connections.ts'
 import { CLIENT_ROLE, Connection, PORT_NAME } from './connection.ts'
 import { DataFolders } from './data-folders.ts'
@@ -107,13 +108,14 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
         if (!isClusterStart) operator.requireCopies()
       }
       if (isEmpty && !isPrimary) {
-        const canCopy = async (): Promise<boolean> => hasSchema && (await isReady(operator.primary))
+        const canCopy = async (): Promise<boolean> => hasSchema && host.isLive(operator.primary) && (await isReady(operator.primary))
         await host.waitUntil(`the primary ${operator.primary}, from which ${id} must copy its data`, canCopy)
       }
       if (isEmpty) await operator.fill(id)
       await folders.configure(id, operator.upstreamOf(id))
     },
     command: (id) => folders.serverCommand(id),
+    isListening: (id) => acceptsConnections(host.real(id, PORT_NAME)),
     isReady,
     async onReady(id) {
       if (hasSchema || id !== operator.primary) return

@@ -18,6 +18,7 @@ import type {
   Session,
   StartInfo,
 } from '../types.ts'
+import { acceptsConnections } from '../waiting.ts'
 import { FAST_PERIODS, liveParameters, sentinelConfig, serverConfig } from './config.ts'
 import { RedisConnection } from './connection.ts'
 import { redisEnvironment } from './environment.ts'
@@ -87,6 +88,10 @@ export class RedisSystem implements ServerSystem {
   command(id: EndpointId): Command {
     const flags = isNode(id) ? liveParameters(this.#options).flatMap(([name, value]) => [`--${name}`, value]) : ['--sentinel']
     return { argv: [this.#program, `${this.#host.dirOf(id)}/${CONFIG_FILE}`, ...flags] }
+  }
+
+  isListening(id: EndpointId): Promise<boolean> {
+    return acceptsConnections(this.#realAddressOf(id))
   }
 
   async isReady(id: EndpointId): Promise<boolean> {
@@ -231,6 +236,10 @@ export class RedisSystem implements ServerSystem {
   }
 
   #open(id: EndpointId, timeoutMs: number): Promise<RedisConnection> {
-    return RedisConnection.open(this.#host.real(id, isNode(id) ? 'redis' : 'sentinel'), this.#host.password, timeoutMs)
+    return RedisConnection.open(this.#realAddressOf(id), this.#host.password, timeoutMs)
+  }
+
+  #realAddressOf(id: EndpointId): Address {
+    return this.#host.real(id, isNode(id) ? 'redis' : 'sentinel')
   }
 }

@@ -114,7 +114,7 @@ describeWith('postgres', 'switchover of PostgreSQL', () => {
     await expect(serverOf(pool)).rejects.toThrow()
     await must('heal')
     await must('kill n1')
-    await expect(serverOf(pool)).rejects.toThrow()
+    await expect(serverOf(pool)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
     expect(await lab.do('switchover')).toMatchObject({ status: 'fail', text: expect.stringContaining('no primary is running') })
     await must('promote n3')
     expect(await serverOf(pool)).toBe('n3')

@@ -7,6 +7,7 @@ import { MAX_TRACE_RECORDS, SegmentTrace } from '../../../../src/network/tcp/seg
 import { RETRANSMIT_MS, StreamLink } from '../../../../src/network/tcp/stream-link.ts'
 import { OPEN_LINK } from '../../../../src/network/types.ts'
 import { seededRandom } from '../../../../src/protocol/random.ts'
+import { EnvironmentFailure } from '../../../../src/util/io/environment-errors.ts'
 import { openRelay, startToyServer, until } from '../../../network/tcp/relay-harness.ts'
 
 const describeOnLinux = describe.runIf(process.platform === 'linux')
@@ -186,6 +187,47 @@ describeOnLinux('the TCP relay', () => {
     await until(() => expect(callers.map(({ ending }) => ending)).toEqual(['ECONNREFUSED', 'ECONNREFUSED', 'ECONNREFUSED']))
     await relay.openFronts('n1')
     expect((await connected('n2', 'n1'))[1].ending).toBe(null)
+  })
+
+  it("refuses at a role's address while its member is dead or disconnected, and follows the role", async () => {
+    const { relay, port, dial, accepted, change } = await openRelay()
+    let to = 'n1'
+    const writer = await relay.routeByRole('c1', { name: 'writer', members: () => [to], choose: () => ({ to, port }) }, port)
+    const attempt = (): Promise<unknown> =>
+      once(dial(writer).socket, 'connect').then(
+        () => 'connected',
+        ({ code }) => code,
+      )
+    await relay.closeFronts('n1')
+    expect(await attempt()).toBe('ECONNREFUSED')
+    await Promise.all([relay.openFronts('n1'), relay.closeFronts('n1'), relay.checkFronts('n1')])
+    expect(await attempt()).toBe('ECONNREFUSED')
+    await Promise.all([relay.closeFronts('n1'), relay.openFronts('n1')])
+    expect(await attempt()).toBe('connected')
+    await relay.closeFronts('n1')
+    to = 'n2'
+    await relay.updateRoles()
+    expect(await attempt()).toBe('connected')
+    await until(() => expect(accepted.n2).toHaveLength(1))
+    await change((plan) => plan.disconnect(['c1'], ['n2']))
+    expect(await attempt()).toBe('ECONNREFUSED')
+    await change((plan) => plan.heal())
+    expect(await attempt()).toBe('connected')
+  })
+
+  it("fails if another program has taken a role's address while it was closed", async () => {
+    const { relay, port } = await openRelay()
+    const failures: Error[] = []
+    relay.onFailure((error) => failures.push(error))
+    let to = 'n1'
+    const host = await relay.routeByRole('c1', { name: 'writer', members: () => [to], choose: () => ({ to, port }) }, port)
+    await relay.closeFronts('n1')
+    const other = createServer()
+    await listen(other, { host, port })
+    onTestFinished(() => void other.close())
+    to = 'n2'
+    await relay.updateRoles()
+    expect(failures).toEqual([expect.any(EnvironmentFailure)])
   })
 
   it('resets the caller of a member that is not listening yet', async () => {
