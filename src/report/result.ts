@@ -4,6 +4,7 @@
  */
 import type { Verdict } from '../checkers/checker.ts'
 import type { LabEvent } from '../events/event-types.ts'
+import type { ResultFacts } from '../protocol/machine.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Exercised } from './exercised.ts'
 import type { LabWarning } from './warning.ts'
@@ -20,11 +21,35 @@ export interface CommandResult {
   readonly actual: string
   /** The verdicts of the checks that the command ran. Absent in the results of earlier versions. */
   readonly verdicts?: readonly NamedVerdict[]
+  /** The structured part of an answer that did not pass. For `expect recovered` it is an `UnservedRequest`. */
+  readonly facts?: ResultFacts
+  /** Set if the command only prepares the test, and did not pass: the lab's reason why there is no verdict then. */
+  readonly unprepared?: string
   /** Set if the answer matched only in the wording of an earlier version. `run --update` rewrites such a line. */
   readonly earlierWording?: true
   /** How many milliseconds later the command started than the lab scheduled with `at`. Zero if it was on time or had no `at`. */
   readonly lateMs: number
   readonly ms: number
+}
+
+/** The request that failed an `expect recovered`. */
+export type UnservedRequest = {
+  /** `waiting`: it had no answer yet when the time was over. */
+  readonly state: 'waiting' | 'failed'
+  readonly client: string
+  /** Such as `POST /orders/100000007` or `put k1`. */
+  readonly request: string
+  /** The id of a write over HTTP. */
+  readonly id?: string
+  readonly beginNs: number
+  /** When it failed, or when the lab stopped waiting for it. */
+  readonly endNs: number
+  /** The rest is known only of a request that failed. */
+  readonly node?: string
+  /** Such as `timeout` or `http-503`. */
+  readonly error?: string
+  /** The start of the answer's text. */
+  readonly answer?: string
 }
 
 export interface Stall {
@@ -92,18 +117,29 @@ export interface HealthSpan {
   readonly ms: number
 }
 
-/** The time in which writes through the application failed or took over a second. */
+/** A write may spend up to `ns` within this period before it counts as late. */
+export interface Allowance {
+  /** `usual`: the application needs this time without a fault. */
+  readonly cause: 'warm-up' | 'usual' | 'slow-link'
+  readonly fromNs: number
+  readonly toNs: number
+  readonly ns: number
+}
+
+/** The time in which writes through the application failed or were over a second late. */
 export interface UserOutage {
   readonly ms: number
   readonly writes: number
   /** The writes that were not acknowledged. */
   readonly failed: number
-  /** The acknowledged writes that took over a second. */
+  /** The acknowledged writes that were over a second late. */
   readonly slow: number
   /** Whether a write succeeded after the last outage. */
   readonly hasEnded: boolean
   /** How many of the `failed` writes got an answer that may mean success. Absent if none did. */
   readonly unclear?: number
+  /** The slowness that is no outage. Absent if there was none. */
+  readonly allowances?: readonly Allowance[]
   /** How long the primary itself took no writes meanwhile. Absent if the servers have no single primary. */
   readonly databaseMs?: number
 }

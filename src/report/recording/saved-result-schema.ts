@@ -4,6 +4,7 @@ import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
 import type { Exercised, StruckFault } from '../exercised.ts'
 import type {
+  Allowance,
   CaseResult,
   CheckResult,
   CommandResult,
@@ -30,6 +31,8 @@ const command = fields<CommandResult>({
   expected: nullable(text),
   actual: text,
   verdicts: optional(list(namedVerdict)),
+  facts: optional(isObject),
+  unprepared: optional(text),
   earlierWording: optional(boolean),
   lateMs: number,
   ms: number,
@@ -71,6 +74,8 @@ const verdictFields = {
   anomalies: optional(list(text)),
 }
 const check = fields<CheckResult>({ ...verdictFields, name: text, passed: boolean, excused: optional(boolean) })
+
+const allowance = fields<Allowance>({ cause: oneOf('warm-up', 'usual', 'slow-link'), fromNs: number, toNs: number, ns: number })
 
 const exercised = fields<Exercised>({
   faults: list(fields<StruckFault>({ command: text, count: number })),
@@ -118,6 +123,7 @@ export const isSavedResult = fields<SavedResult>({
       slow: number,
       hasEnded: boolean,
       unclear: optional(number),
+      allowances: optional(list(allowance)),
       databaseMs: optional(number),
     }),
   ),
