@@ -142,13 +142,13 @@ async function applicationOf(flags: RunFlags): Promise<Pick<RunLabsRequest, 'app
   const overrides = [...given, ...settingsIn({ 'app-dir': app === undefined ? undefined : process.cwd() })]
   const described = appFile === undefined ? [] : (await import('../../lab/suites/app-file.ts')).readAppFile(appFile)
   return {
-    appSettings: [...described.filter(({ name }) => !overrides.some((override) => override.name === name)), ...overrides],
+    appSettings: [...described, ...overrides.map((override) => ({ ...override, isOption: true }))],
     appFlags: [...settingsIn({ 'app-file': appFile }), ...given].map(({ name, value }) => ` --${name} ${shellQuote(value)}`).join(''),
   }
 }
 
-function settingsIn(values: Readonly<Record<string, string | undefined>>): SettingChange[] {
-  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [{ name, value }]))
+function settingsIn(values: Readonly<Record<string, string | readonly string[] | undefined>>): SettingChange[] {
+  return Object.entries(values).flatMap(([name, given = []]) => [given].flat().map((value) => ({ name, value })))
 }
 
 async function listOnly(context: CliContext, request: RunLabsRequest, humanOutput: TextOutput, names: boolean): Promise<number> {

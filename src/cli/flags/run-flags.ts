@@ -29,7 +29,7 @@ export interface RunFlags extends FolderFlag, SimulatedFlags {
   readonly app?: string
   readonly appFile?: string
   readonly appCopies?: string
-  readonly appEnv?: string
+  readonly appEnv?: readonly string[]
   readonly appWrite?: string
   readonly appRead?: string
   readonly appRestart?: string
@@ -97,7 +97,7 @@ export function addRunFlags(command: Command): void {
     .option('--app <command>', 'the command that starts your application in the current folder; replaces the application of each lab')
     .option('--app-file <file>', 'a YAML file that describes your application; the other --app options override it')
     .option('--app-copies <count>', 'how many copies of the application run')
-    .option('--app-env <variables>', 'extra environment variables of the application: "POOL=5 MODE=test"')
+    .option('--app-env <variables>', 'extra environment variables of the application: "POOL=5 MODE=test" (repeatable)', collect)
     .option('--app-write <request>', 'the HTTP request that writes: "POST /orders/{id}"')
     .option('--app-read <request>', 'the HTTP request that lists the written ids: "GET /orders"')
     .addOption(

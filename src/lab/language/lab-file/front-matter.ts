@@ -4,6 +4,7 @@ import { isMap, isScalar, isSeq, LineCounter, type Node, type Pair, parseDocumen
 import { DEFAULT_MODE } from '../../../modes/default-mode.ts'
 import { isModePath } from '../../../modes/mode-path.ts'
 import { appSettingName, appSettingsOf } from '../../../protocol/application/app-description.ts'
+import { type AppOverride, resolveOverrides } from '../../../protocol/application/app-overrides.ts'
 import { AppSpecError, isAppSetting, NEEDS_REAL_SERVERS } from '../../../protocol/application/app-spec.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { durationLimitError, parseDuration } from '../../../util/units.ts'
@@ -39,7 +40,7 @@ export interface FrontMatterContext {
   /** Looks up a user's protocol by path, or an on-demand mode by name. If omitted, the lab may name neither, so it can execute no user code. */
   readonly protocolAt?: ProtocolLookup
   /** The settings of an application, from the command line. They override the front matter in modes with real servers. */
-  readonly appSettings?: readonly SettingChange[] | undefined
+  readonly appSettings?: readonly AppOverride[] | undefined
   readonly overrides?: ConfigurationOverrides | undefined
   /** Selects runs by the name of their configuration or mode. The others are not validated. */
   readonly selects?: (name: string) => boolean
@@ -274,7 +275,7 @@ function runOf(
   modes: readonly Mode[],
   firstLine: number,
   report: ProblemReporter,
-  appSettings: readonly SettingChange[],
+  appSettings: readonly AppOverride[],
 ): FrontMatter['runs'][number] {
   const { mode, configuration } = run
   const settings = allSettings(mode, modes).filter(({ name }) => name !== 'mode')
@@ -294,7 +295,11 @@ function runOf(
   if (modeSection !== undefined && !isMap(modeSection.node))
     report(modeSection.line, `the field "${mode.name}" must list settings of that mode, as in {NAME: VALUE}`)
   if (modeSection !== undefined && isMap(modeSection.node)) for (const entry of entriesOf(modeSection.node, lineAt)) addSetting(entry)
-  if (mode.driver !== undefined) given.push(...appSettings.filter(({ name }) => settings.some((setting) => setting.name === name)))
+  if (mode.driver !== undefined) {
+    const described = Object.fromEntries(settings.map(({ name, defaultValue }) => [name, defaultValue]))
+    for (const { name, value } of given) described[name] = value
+    given.push(...resolveOverrides(described, appSettings).filter(({ name }) => name in described))
+  }
   // A single setting outranks a preset, so the lab's own values must go for the configuration's preset to take effect.
   const ofPreset = presetSettingNames(mode, configuration?.settings ?? [])
   given = given.filter(({ name }) => !ofPreset.includes(name))
