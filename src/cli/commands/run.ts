@@ -157,7 +157,7 @@ async function listOnly(context: CliContext, request: RunLabsRequest, humanOutpu
     hasWarning = true
     request.note?.(text)
   }
-  const all = await context.modules.listLabs({ ...request, note })
+  const all = await context.modules.listLabs({ ...request, note, isListing: names })
   const labs = ciSliceOf(all, request.shard)
   if (all.length === 0) throw new UsageError(noLabsMessage(request))
   printLines(humanOutput, names ? formatLabList(labs) : [`${plural(labs.length, 'lab')} parsed, no errors`])

@@ -37,7 +37,7 @@ export interface LabSource {
   readonly warnings?: readonly LabWarning[]
 }
 
-export interface LabSelection extends Pick<LabContext, 'appSettings' | 'overrides'>, TestFilter {
+export interface LabSelection extends Pick<LabContext, 'appSettings' | 'isListing' | 'overrides'>, TestFilter {
   /** Files, folders, or names of bundled labs. `-` stands for the text in `stdin`. */
   readonly paths: readonly string[]
   readonly stdin: string | null
@@ -88,7 +88,7 @@ async function parseForSelection(
   selection: LabSelection,
   loader: LabProtocols,
 ): Promise<Omit<ParsedFile, keyof LabFile>> {
-  const context = { ...labContext, appSettings: selection.appSettings }
+  const context = { ...labContext, appSettings: selection.appSettings, isListing: selection.isListing }
   const asWritten = await loader.parseLab(text, file, context)
   const overrides = overridesFor(selection, file)
   if (asWritten.parsed.ok || overrides === undefined || selection.update === true) return asWritten
@@ -105,6 +105,7 @@ async function configureLabs(labs: readonly LabSource[], selection: LabSelection
     const { parsed, protocols } = await loader.parseLab(text, file, {
       ...labContext,
       appSettings: selection.appSettings,
+      isListing: selection.isListing,
       overrides: overridesFor(selection, file),
       selects: (name) => selectsRun(selection, file, lab.title, name),
     })

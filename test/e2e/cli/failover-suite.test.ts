@@ -11,6 +11,11 @@ it('finds the bundled suites by name, and refuses them without a whole descripti
   for (const flags of [[], APP.slice(0, 4)]) expect((await runBuilt(['run', 'failovers/redis', ...flags])).code).toBe(2)
 })
 
+it('lists the labs without an application', async () => {
+  const { code, out } = await runBuilt(['run', 'failovers/redis', '--list', '--exclude', '**/1-crash.md'])
+  expect([code, out.includes('0-no-fault'), out.includes('1-crash')]).toEqual([0, true, false])
+})
+
 it('copies the labs with a description that they accept, and overwrites nothing', async () => {
   const dir = freshFolder()
   expect((await runBuilt(['new', '--failovers', 'own'], '', dir)).code).toBe(0)

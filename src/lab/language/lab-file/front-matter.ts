@@ -41,6 +41,8 @@ export interface FrontMatterContext {
   readonly protocolAt?: ProtocolLookup
   /** The settings of an application, from the command line. They override the front matter in modes with real servers. */
   readonly appSettings?: readonly AppOverride[] | undefined
+  /** Whether the lab is only listed, so that one which tests any application needs no description of it. */
+  readonly isListing?: boolean | undefined
   readonly overrides?: ConfigurationOverrides | undefined
   /** Selects runs by the name of their configuration or mode. The others are not validated. */
   readonly selects?: (name: string) => boolean
@@ -52,6 +54,12 @@ export const DEFAULT_LIMIT_MS = 120_000
 const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict', 'prerequisite', 'simulated', 'cure', 'matrix']
 /** The value of `app` in a lab that tests whichever application the command line describes. */
 const REQUIRED_APP = 'required'
+/** What such a lab needs to know. The values stand in for the user's while the lab is only listed. */
+const EXAMPLE_APP: readonly AppOverride[] = [
+  { name: 'app', value: 'npm start' },
+  { name: 'app-write', value: 'POST /orders/{id}' },
+  { name: 'app-read', value: 'GET /orders' },
+]
 export const DESCRIBE_THE_APP =
   'this lab tests your application. Add --app "npm start" --app-write "POST /orders/{id}" --app-read "GET /orders", or --app-file app.yaml'
 
@@ -80,8 +88,9 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
   // The application's requests decide which commands and checks exist, so the blocks cannot be read if its description is wrong.
   const app = chosen.some(({ driver }) => driver !== undefined) ? entries.find(({ key }) => key === 'app') : undefined
   if (app !== undefined && appEntries(app, lineAt, report).length === 0) return null
-  const isDescribed = ['app', 'app-write', 'app-read'].every((needed) => appSettings.some(({ name }) => name === needed))
-  if (app !== undefined && scalarText(app.node) === REQUIRED_APP && !isDescribed) {
+  const needed = app !== undefined && scalarText(app.node) === REQUIRED_APP ? EXAMPLE_APP : []
+  const missing = needed.filter((example) => !appSettings.some(({ name }) => name === example.name))
+  if (app !== undefined && missing.length > 0 && context.isListing !== true) {
     report(app.line, DESCRIBE_THE_APP)
     return null
   }
@@ -103,7 +112,7 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     simulated: flagAt(ownKeys, 'simulated', report),
     cure: textAt(ownKeys, 'cure', report),
     modes: chosen.map(({ name }) => name),
-    runs: planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, report, appSettings)),
+    runs: planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, report, [...missing, ...appSettings])),
   }
 }
 
