@@ -9,5 +9,7 @@ write: POST /orders/{id}
 read: GET /orders
 # If the write only adds a job to a queue, and the read lists the finished jobs:
 # worker: true
+# If the application cannot take 100 writes a second:
+# rate: 10/s
 # If a supervisor restarts the application after a crash:
 # restart: always

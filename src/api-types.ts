@@ -93,6 +93,8 @@ export interface AppOptions {
   readonly worker?: boolean
   /** The recovery point objective, such as `1s`: a failover may lose the writes of this long before it. */
   readonly rpo?: string
+  /** The writes a second, such as `10/s`, in place of the rate of every load. */
+  readonly rate?: string
 }
 
 export interface AppRequest {

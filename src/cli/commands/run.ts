@@ -130,13 +130,14 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
 }
 
 async function applicationOf(flags: RunFlags): Promise<Pick<RunLabsRequest, 'appSettings' | 'appFlags'>> {
-  const { app, appFile, appCopies, appEnv, appWrite, appRead, appRestart } = flags
+  const { app, appFile, appCopies, appEnv, appWrite, appRead, appRate, appRestart } = flags
   const given = settingsIn({
     app,
     'app-copies': appCopies,
     'app-env': appEnv,
     'app-write': appWrite,
     'app-read': appRead,
+    'app-rate': appRate,
     'app-restart': appRestart,
   })
   const overrides = [...given, ...settingsIn({ 'app-dir': app === undefined ? undefined : process.cwd() })]

@@ -3,6 +3,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { parseOpsRate } from '../../util/units.ts'
 import { parseCiSliceFlag, parseJobCount, parseNodeCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
 import { addFolderFlag, type FolderFlag } from './shared-flags.ts'
 import { addSimulatedFlags, type SimulatedFlags } from './simulated-flags.ts'
@@ -32,6 +33,7 @@ export interface RunFlags extends FolderFlag, SimulatedFlags {
   readonly appEnv?: readonly string[]
   readonly appWrite?: string
   readonly appRead?: string
+  readonly appRate?: string
   readonly appRestart?: string
   readonly json?: string
   readonly junit?: string
@@ -39,6 +41,11 @@ export interface RunFlags extends FolderFlag, SimulatedFlags {
   readonly check?: true
   readonly update?: true
   readonly list?: true
+}
+
+function checkRate(text: string): string {
+  if (text === 'auto' || parseOpsRate(text) !== null) return text
+  throw new InvalidArgumentError('expected a rate like 10/s, or max.')
 }
 
 function collect(value: string, earlier: readonly string[] = []): readonly string[] {
@@ -100,6 +107,7 @@ export function addRunFlags(command: Command): void {
     .option('--app-env <variables>', 'extra environment variables of the application: "POOL=5 MODE=test" (repeatable)', collect)
     .option('--app-write <request>', 'the HTTP request that writes: "POST /orders/{id}"')
     .option('--app-read <request>', 'the HTTP request that lists the written ids: "GET /orders"')
+    .option('--app-rate <rate>', "the writes a second, in place of the rate of each lab's load: 10/s", checkRate)
     .addOption(
       new Option('--app-restart <policy>', 'always: restart the application after a crash, as a supervisor would').choices([
         'no',

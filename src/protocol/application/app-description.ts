@@ -4,7 +4,23 @@ import { nearestWord } from '../../util/nearest-word.ts'
 import { AppSpecError, appSpecOf } from './app-spec.ts'
 import { isRecord } from './json-path.ts'
 
-const KEYS = ['start', 'setup', 'copies', 'dir', 'needs', 'install', 'env', 'ready', 'within', 'write', 'read', 'restart', 'worker', 'rpo']
+const KEYS = [
+  'start',
+  'setup',
+  'copies',
+  'dir',
+  'needs',
+  'install',
+  'env',
+  'ready',
+  'within',
+  'write',
+  'read',
+  'restart',
+  'worker',
+  'rpo',
+  'rate',
+]
 
 /** Returns the name of the setting that holds a key of `app`. */
 export function appSettingName(key: string): string {

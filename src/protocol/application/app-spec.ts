@@ -3,7 +3,7 @@
  * `reset` and `save` treat it like any other setting. `app-description.ts` converts the nested form of files and the API.
  */
 
-import { parseDuration } from '../../util/units.ts'
+import { parseDuration, parseOpsRate } from '../../util/units.ts'
 import type { EndpointId } from '../machine.ts'
 import type { HttpRequestTemplate, ReadDescription, SettingSpec, Settings } from '../mode.ts'
 import { RequestError } from './answer-statements.ts'
@@ -33,6 +33,8 @@ export interface AppSpec {
   readonly hasWorker: boolean | undefined
   /** The recovery point objective: a failover may lose the writes of this long before it. Null if it may lose none. */
   readonly rpoMs: number | null
+  /** The writes a second that replace the rate of every load; 0 for no limit. Null if each load keeps its own. */
+  readonly ratePerSecond: number | null
   readonly write: HttpRequestTemplate | null
   readonly read: ReadDescription | null
 }
@@ -93,6 +95,7 @@ export const APP_SETTINGS: readonly SettingSpec[] = [
   },
   textSetting('app-write', 'the HTTP request that writes, such as "POST /orders/{id}"'),
   textSetting('app-read', 'the HTTP request that lists the written ids, such as "GET /orders"'),
+  textSetting('app-rate', 'the writes a second, such as 10/s, in place of the rate of every "load start"; auto keeps those rates', 'auto'),
   {
     name: 'app-restart',
     kind: 'choice',
@@ -161,6 +164,7 @@ export function appSpecOf(settings: Settings): AppSpec | null {
     isSupervised: readChoice('restart', settings) === 'always',
     hasWorker: worker === 'auto' ? undefined : worker === 'true',
     rpoMs: readRpo(settings['app-rpo'] ?? NONE),
+    ratePerSecond: readRate(settings['app-rate'] ?? 'auto'),
     write: readRequest('write', parseWrite, settings['app-write'] ?? NONE),
     read: readRequest('read', parseRead, settings['app-read'] ?? NONE),
   }
@@ -178,6 +182,12 @@ function readRpo(text: string): number | null {
   const ms = parseDuration(text)
   if (ms === null && text !== NONE) throw new AppSpecError(`app-rpo takes a duration like 1s, or none, not "${text}"`, 'rpo')
   return ms
+}
+
+function readRate(text: string): number | null {
+  const rate = parseOpsRate(text)
+  if (rate === null && text !== 'auto') throw new AppSpecError(`app-rate takes a rate like 10/s, max or auto, not "${text}"`, 'rate')
+  return rate
 }
 
 function isTextMap(value: unknown): value is Readonly<Record<string, string>> {

@@ -1,6 +1,7 @@
 /** Executes `chaos` and `load`, which start and stop background fault injection and the load generator. */
 
 import { firstUnusedInteger } from '../../../history/unused-integer.ts'
+import { appSpecOf } from '../../../protocol/application/app-spec.ts'
 import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { plural } from '../../../util/plural.ts'
@@ -65,12 +66,13 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     const failure = await (await import('../transactions/load-accounts.ts')).openAccounts(run, change.keys, timeoutMs)
     if (failure !== null) return failure
   }
+  const appRate = run.mode.data?.http?.isApplication === true ? appSpecOf(run.settings)?.ratePerSecond : null
   await run.startLoad({
     ...(transactions !== undefined && { transactions }),
     ...(isDriverLoad && { firstValue: firstUnusedInteger(run.history.settle()) }),
     clients: Array.from({ length: change.clients }, (_, i) => `l${i + 1}`),
     keys: change.keys,
-    rate: change.ratePerSecond,
+    rate: appRate ?? change.ratePerSecond,
     mix,
     spread: { hot: change.hot, zipf: change.spread === 'zipf' },
     timeoutMs,
