@@ -69,8 +69,8 @@ export interface NoVerdict extends Error {
 }
 
 export interface AppOptions {
-  /** A command line for `sh -c`, or a program and its arguments. */
-  readonly start: string | readonly string[]
+  /** A command line for `sh -c`, or a program and its arguments; or several of these by name, such as `web` and `worker`. */
+  readonly start: string | readonly string[] | Readonly<Record<string, string | readonly string[]>>
   /** Runs once to its end before the first copy starts, such as a migration. */
   readonly setup?: string | readonly string[]
   /** The number of copies `a1`, `a2`, …: at most 9. Default 1. */

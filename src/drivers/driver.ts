@@ -111,6 +111,8 @@ export interface Driver {
   environment?(caller: EndpointId): Promise<Readonly<Record<string, string>>>
   /** Runs a shell line with the client's `environment`. Resolves when the shell and all its descendants have ended. */
   runScript?(request: ScriptRequest): Promise<ScriptExit>
+  /** Starts a crashed command of an application's copy again. Resolves to false if the copy has ended or restarted since the crash. */
+  restartCommand?(id: EndpointId, command: string): Promise<boolean>
   /** Lets the connections that the lab's own process makes to advertised addresses count as those of `caller`. */
   addInProcessCaller?(caller: EndpointId): void
   /** Set if a cut drops the TCP packets of users' programs: see `PacketLoss`. */

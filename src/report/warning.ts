@@ -19,6 +19,7 @@ export type WarningCode =
   | 'unknown-tag'
   | 'skipped-file'
   | 'unknown-option'
+  | 'unwatched-process'
 
 export interface LabWarning {
   readonly code: WarningCode

@@ -37,6 +37,7 @@ export async function measureDirectStart(options: HostOptions, createSystem: Cre
     },
     setProcess: ignore,
     setClientProcess: ignore,
+    addClientProcess: () => ignore,
     isLinked: () => true,
     shortConnections: { addToolRun: () => ignore },
   }

@@ -154,6 +154,10 @@ export class ServerDriver implements Driver {
     return runClientScript(this.#host.runner, this.network, request, await this.environment(request.client))
   }
 
+  restartCommand(id: EndpointId, command: string): Promise<boolean> {
+    return this.application.restartCommand(id, command)
+  }
+
   addInProcessCaller(caller: EndpointId): void {
     this.network.addInProcessCaller(caller)
   }

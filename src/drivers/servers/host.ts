@@ -181,6 +181,12 @@ export class Host implements ServerHost {
     supervisor.emit({ type: 'node', time: nowNs(), node: id, event })
   }
 
+  /** Reports the crash of one command of a copy of the application, whose other commands go on. */
+  emitCommandCrash(id: EndpointId, command: string, why: string): void {
+    const { supervisor, nowNs } = this.#resources
+    supervisor.emit({ type: 'exit', time: nowNs(), node: id, reason: 'crashed', why, command })
+  }
+
   get #resources(): HostResources {
     assert(this.#connected !== null, 'a system uses addresses, folders and tools only once its members are starting')
     return this.#connected

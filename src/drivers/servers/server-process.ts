@@ -7,27 +7,26 @@ import type { EndpointId, ProcessQuery } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { describeExit } from '../../util/io/exit-status.ts'
-import {
-  lastLinesOf,
-  type ProgramExit,
-  type ProgramRunner,
-  type RunningProgram,
-  type StartOptions,
-  withLogTail,
-} from './process/program-runner.ts'
+import { lastLinesOf, type ProgramExit, type ProgramRunner, type RunningProgram, withLogTail } from './process/program-runner.ts'
 import type { MemberStatus, ServerSystem, StartInfo } from './types.ts'
 import { pollUntil, unlessAborted, withTimeout } from './waiting.ts'
+
+/** Starts a member that is not a single command of a server. */
+interface Launcher {
+  /** `isWanted` returns false once the member has been killed, or has ended. */
+  launch(isWanted: () => boolean): Promise<RunningProgram>
+}
 
 export interface ServerProcessOptions {
   readonly id: EndpointId
   readonly start: StartInfo
   readonly system: Pick<
     ServerSystem,
-    'prepare' | 'command' | 'isReady' | 'answersPeers' | 'isListening' | 'onReady' | 'status' | 'inspect' | 'readyTimeoutMs' | 'stopSignal'
-  >
+    'prepare' | 'isReady' | 'answersPeers' | 'isListening' | 'onReady' | 'status' | 'inspect' | 'readyTimeoutMs' | 'stopSignal'
+  > &
+    (Pick<ServerSystem, 'command'> | Launcher)
   /** Set if `prepare` waits for the rest of the cluster. The supervisor then does not wait for the program; the owner awaits `ready`. */
   readonly isDeferred?: boolean
-  readonly program?: Pick<StartOptions, 'isApplication' | 'onOutput'>
   /** Is applied to the program's output before any of it is quoted. */
   filterOutput?(output: string): string
   /** Completes "timed out waiting for …". */
@@ -77,7 +76,7 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     super(options.onExit)
     this.#options = options
     // A kill also ends the member's tools, which may run before its server does.
-    const trees = () => options.runner.programsOf(options.id).map(({ tree }) => tree)
+    const trees = () => [this.#program, ...options.runner.programsOf(options.id)].flatMap((program) => program?.tree ?? [])
     this.target = {
       stop: async () => {
         const pids = (await this.#program?.tree.stop()) ?? []
@@ -168,7 +167,8 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     await unlessAborted(this.#frontsCondition === null ? openFronts() : checkFronts?.(), aborted)
     await unlessAborted(system.prepare?.(id, start), aborted)
     aborted.throwIfAborted()
-    const program = await runner.start(id, system.command(id, start), { ...this.#options.program, isWanted: () => !aborted.aborted })
+    const isWanted = (): boolean => !aborted.aborted
+    const program = await ('launch' in system ? system.launch(isWanted) : runner.start(id, system.command(id, start), { isWanted }))
     this.#program = program
     this.pid = program.pid
     if (this.isKilled) void program.tree.kill()
@@ -243,7 +243,7 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
 
   #onProgramExit(exit: ProgramExit): void {
     const hint = exit.code === 0 ? ' (a server must stay in the foreground)' : ''
-    const explained = this.#options.explainExit?.({ ...exit, output: this.#output() }, this.state === 'starting')
+    const explained = this.#options.explainExit?.(exit, this.state === 'starting')
     const report = explained ?? withLogTail(`it ended with ${describeExit(exit)}${hint}`, exit.output)
     this.abortStart(new NodeDidNotStart(this.#options.id, report))
     // The supervisor quotes this reason for a start that has failed, so it then includes the log.

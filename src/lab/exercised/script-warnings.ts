@@ -1,4 +1,7 @@
 /** Finds what the text of a lab cannot test, without running it. */
+import { appSpecOf } from '../../protocol/application/app-spec.ts'
+import { hasUnwatchedJob } from '../../protocol/application/background-jobs.ts'
+import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import { formatDuration } from '../../util/units.ts'
 import type { LabBlock, LabRun } from '../language/lab-file/lab-file-types.ts'
@@ -7,6 +10,14 @@ export function scriptWarnings({ parts }: LabRun): LabWarning[] {
   const blocks = parts.filter((part): part is LabBlock => part.kind === 'lab')
   const hasCommand = blocks.some(({ steps }) => steps.some(({ command }) => command.name !== 'nothing'))
   return hasCommand ? blocks.flatMap(lateCommands) : [{ code: 'empty-lab', message: 'this lab has no command. Write each one after "> "' }]
+}
+
+export function applicationWarnings({ driver }: Mode, settings: Settings): LabWarning[] {
+  const commands = driver === undefined ? [] : (appSpecOf(settings)?.commands ?? [])
+  if (!commands.some(({ line }) => line !== null && hasUnwatchedJob(line))) return []
+  const message =
+    'the application starts a process with "&", and the lab would not see its crash. Name each command: start: { web: node server.js, worker: node worker.js }'
+  return [{ code: 'unwatched-process', message }]
 }
 
 /** Finds each `at` whose time the waits before it have already passed. */

@@ -1,4 +1,4 @@
-/** Starts a crashed copy of the application again, as systemd or Docker would. */
+/** Starts a crashed copy of the application again, or only its crashed command if it has several, as systemd or Docker would. */
 import type { Fault } from '../../history/event-types.ts'
 import { appIds, appSpecOf } from '../../protocol/application/app-spec.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -31,7 +31,8 @@ export class AppSupervisor {
   }
 
   /** Keeps starting the copy until it runs, a command has taken it over, or the run ends. */
-  async onExit(id: EndpointId): Promise<void> {
+  async onExit(id: EndpointId, command?: string): Promise<void> {
+    if (command !== undefined) return this.#restartCommand(id, command)
     const run = this.#run
     if (!isSupervised(run, id) || this.#restarting.has(id)) return
     this.#restarting.add(id)
@@ -42,7 +43,19 @@ export class AppSupervisor {
 
   #needsRestart(id: EndpointId): boolean {
     const run = this.#run
-    return !run.ending.aborted && hasCrashed(run, id) && run.processViews().some((view) => view.id === id && view.state === 'dead')
+    return !run.ending.aborted && hasCrashed(run, id) && this.#stateOf(id) === 'dead'
+  }
+
+  #stateOf(id: EndpointId): string | undefined {
+    return this.#run.processViews().find((view) => view.id === id)?.state
+  }
+
+  /** The other commands keep running, since a restart would also cure their mistakes, such as a pool of dead connections. */
+  async #restartCommand(id: EndpointId, command: string): Promise<void> {
+    const run = this.#run
+    do await run.clock.delay(RESTART_DELAY_MS, run.ending)
+    while (!run.ending.aborted && this.#stateOf(id) === 'asleep')
+    if (!run.ending.aborted && (await run.driver.restartCommand?.(id, command))) this.#record(id, `the command "${command}" of ${id}`)
   }
 
   async #restart(id: EndpointId): Promise<boolean> {
@@ -53,8 +66,12 @@ export class AppSupervisor {
       // Many applications cannot start while their database is down. The copy's log has the reason.
       return false
     }
-    run.recordFault({ kind: 'restart', nodes: [id], text: `restart ${id}` })
-    run.events.emit('note', `${id} was started again after its crash`)
+    this.#record(id, id)
     return true
+  }
+
+  #record(id: EndpointId, subject: string): void {
+    this.#run.recordFault({ kind: 'restart', nodes: [id], text: `restart ${id}` })
+    this.#run.events.emit('note', `${subject} was started again after its crash`)
   }
 }

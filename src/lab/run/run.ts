@@ -416,7 +416,7 @@ export class Run implements RunPort {
     if (this.#components === null && this.options.resumeFrom !== undefined)
       this.damaged.set(event.node, 'it started with the disk of an earlier run, which may be damaged')
     this.recordFault({ kind: 'exit', nodes: [event.node], text: `${event.node} ${event.reason}` })
-    void this.#supervisor.onExit(event.node)
+    void this.#supervisor.onExit(event.node, event.command)
   }
 
   #onHealthEvent(event: HealthEvent): void {

@@ -9,7 +9,7 @@ import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, Simulation, SuiteResult } from '../../report/result.ts'
 import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
-import { scriptWarnings } from '../exercised/script-warnings.ts'
+import { applicationWarnings, scriptWarnings } from '../exercised/script-warnings.ts'
 import { countCrashes, rpoTest, tallyWrites } from '../expect/application-facts.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
@@ -62,6 +62,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   const warnings = warningsOfFile(file, [
     ...(source.warnings ?? []),
     ...scriptWarnings(labRun),
+    ...applicationWarnings(run.mode, run.settings),
     ...input.warnings,
     ...blocks.flatMap((block) => block.warnings),
   ])

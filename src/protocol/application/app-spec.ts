@@ -7,12 +7,23 @@ import { parseDuration, parseOpsRate } from '../../util/units.ts'
 import type { EndpointId } from '../machine.ts'
 import type { HttpRequestTemplate, ReadDescription, SettingSpec, Settings } from '../mode.ts'
 import { RequestError } from './answer-statements.ts'
+import { withWatchedJobs } from './background-jobs.ts'
 import { parseRead, parseWrite } from './http-requests.ts'
 import { isRecord, parseJson } from './json-path.ts'
 
-export interface AppSpec {
+/** One of the programs of a copy, such as its web server or its worker. */
+export interface AppCommand {
+  /** Null if `start` is a single command without a name. */
+  readonly name: string | null
+  /** The command line as the user wrote it; null for a list. */
+  readonly line: string | null
   /** The program and its arguments. A command line has become `sh -c LINE`. */
   readonly argv: readonly string[]
+}
+
+export interface AppSpec {
+  /** At least one. */
+  readonly commands: readonly AppCommand[]
   /** Runs once to its end before the first copy starts, such as a migration. */
   readonly setup: readonly string[] | null
   /** The working directory. */
@@ -27,7 +38,7 @@ export interface AppSpec {
   readonly ready: string
   /** How long a copy may take to become ready. */
   readonly withinMs: number
-  /** Whether a copy that ends by itself is started again. */
+  /** Whether a command that ends by itself is started again. */
   readonly isSupervised: boolean
   /** Whether the write only adds a job, and the read lists the finished jobs. Undefined if the user has not said. */
   readonly hasWorker: boolean | undefined
@@ -52,6 +63,7 @@ export class AppSpecError extends Error {
 export const MAX_APP_COPIES = 9
 const NONE = 'none'
 export const MAX_APP_START_MS = 600_000
+const COMMAND_NAME = /^[A-Za-z][\w-]{0,31}$/
 const VARIABLE_NAME = /^[A-Za-z_]\w*$/
 
 function textSetting(name: string, help: string, defaultValue = NONE): SettingSpec {
@@ -59,7 +71,7 @@ function textSetting(name: string, help: string, defaultValue = NONE): SettingSp
 }
 
 export const APP_SETTINGS: readonly SettingSpec[] = [
-  textSetting('app', 'the command that starts your application, such as "npm start"'),
+  textSetting('app', 'the command that starts your application, such as "npm start", or a JSON object of named commands'),
   {
     name: 'app-copies',
     kind: 'count',
@@ -152,8 +164,8 @@ export function appSpecOf(settings: Settings): AppSpec | null {
     throw new AppSpecError(`app-ready must be port, none or a path such as /health, not "${ready}"`, 'ready')
   const worker = readChoice('worker', settings) ?? 'auto'
   return {
-    argv: readCommand('start', app),
-    setup: setup === NONE ? null : readCommand('setup', setup),
+    commands: readCommands(app),
+    setup: setup === NONE ? null : readArgv(listOrLine(setup), 'setup', 'app-setup'),
     dir: dir === 'auto' ? '.' : dir,
     needs: needs === NONE ? null : needs,
     install: install === NONE ? null : install,
@@ -195,14 +207,41 @@ function isTextMap(value: unknown): value is Readonly<Record<string, string>> {
 }
 
 /** A JSON list runs without a shell. Any other text is a command line, also one that begins with the shell's `[`. */
-function readCommand(key: 'start' | 'setup', text: string): readonly string[] {
-  const name = key === 'start' ? 'app' : 'app-setup'
+function listOrLine(text: string): unknown {
   const list = parseJson(text)
-  const argv: unknown[] = Array.isArray(list) ? list : ['/bin/sh', '-c', text]
-  if (text === '' || argv.length === 0 || argv[0] === '')
-    throw new AppSpecError(`${name} is empty. Give a command, such as "npm run ${key}"`, key)
+  return Array.isArray(list) ? list : text
+}
+
+/** A JSON object names several commands. */
+function readCommands(text: string): readonly AppCommand[] {
+  const named = parseJson(text)
+  if (!isRecord(named)) return [readCommand(null, listOrLine(text))]
+  const names = Object.keys(named)
+  const wrong = names.find((name) => !COMMAND_NAME.test(name))
+  if (names.length > 0 && wrong === undefined) return names.map((name) => readCommand(name, named[name]))
+  const problem = wrong === undefined ? 'app is empty' : `${JSON.stringify(wrong)} cannot be the name of a command`
+  throw new AppSpecError(
+    `${problem}. Name each command with one short word, as in start: { web: node server.js, worker: node worker.js }. A text with { or [ needs quotes`,
+    'start',
+  )
+}
+
+function readCommand(name: string | null, given: unknown): AppCommand {
+  const line = typeof given === 'string' ? given : null
+  return {
+    name,
+    line,
+    argv: readArgv(line === null ? given : withWatchedJobs(line), 'start', name === null ? 'app' : `the command "${name}"`),
+  }
+}
+
+/** `label` names the command in an error. */
+function readArgv(given: unknown, key: 'start' | 'setup', label: string): readonly string[] {
+  const argv: unknown[] = Array.isArray(given) ? given : ['/bin/sh', '-c', given]
+  if (given === '' || given === null || argv.length === 0 || argv[0] === '')
+    throw new AppSpecError(`${label} is empty. Give a command, such as "npm run ${key}"`, key)
   if (argv.every((word) => typeof word === 'string' && !word.includes('\0'))) return argv as string[]
-  throw new AppSpecError(`${name} must be a command line, or a list of strings without NUL characters`, key)
+  throw new AppSpecError(`${label} must be a command line, or a list of strings without NUL characters`, key)
 }
 
 function readEnvironment(text: string): Readonly<Record<string, string>> {

@@ -32,12 +32,30 @@ describe('the description of an application', () => {
     const lab = parse(`app:\n${KEYS}`.replaceAll('\n', '\r\n'))
     expect(lab.ok && appSpecOf(lab.lab.runs[0]?.settings ?? {})).toEqual(appSpecOf(fromApi))
     expect(readApp(readYaml(KEYS))).toEqual(fromApi)
-    expect(appSpecOf(fromApi)).toMatchObject({ argv: start, copies: 2, env: { POOL: '5' }, write: { body: write.body } })
+    expect(appSpecOf(fromApi)).toMatchObject({
+      commands: [{ name: null, argv: start }],
+      copies: 2,
+      env: { POOL: '5' },
+      write: { body: write.body },
+    })
   })
 
   it.each(['npm start', '[ -f x ] && ./x', 'A="“b” – c"  ./run --x=1', '{ ./a; ./b; }'])('gives the command line %s to a shell', (line) => {
-    expect(appSpecOf(appSettingsOf(line))?.argv).toEqual(['/bin/sh', '-c', line])
+    expect(appSpecOf(appSettingsOf(line))?.commands).toMatchObject([{ argv: ['/bin/sh', '-c', line] }])
   })
+
+  it('names several commands', () => {
+    const settings = readApp(readYaml('start: { web: node server.js, mail-worker: [node, worker.js, 2] }'))
+    expect(appSpecOf(settings)?.commands).toMatchObject([
+      { name: 'web', argv: ['/bin/sh', '-c', 'node server.js'] },
+      { name: 'mail-worker', argv: ['node', 'worker.js', '2'] },
+    ])
+  })
+
+  it.each([{}, { 'two words': 'x' }, { web: '' }, { web: null }, { web: [] }, { web: { start: 'x' } }, { web: [['x']] }])(
+    'refuses the commands %j',
+    (start) => expect(() => appSettingsOf({ start })).toThrow(expect.objectContaining({ key: 'start' })),
+  )
 
   it.each([
     ['app:\n  start: x\n  copie: 2', 5, 'Did you mean copies?'],

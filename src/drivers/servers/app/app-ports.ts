@@ -32,9 +32,9 @@ export async function findListener(port: number): Promise<Address | null> {
   return null
 }
 
-/** Returns the TCP ports on which a copy and its descendants listen. */
-export async function listeningPorts(copy: ProcessOf): Promise<number[]> {
-  const { byInode } = readSocketOwners([copy])
+/** Returns the TCP ports on which the programs of a copy and their descendants listen. */
+export async function listeningPorts(programs: readonly ProcessOf[]): Promise<number[]> {
+  const { byInode } = readSocketOwners(programs)
   const rows = await readSocketTable().catch(() => [])
   return [...new Set(rows.flatMap(({ state, inode, local }) => (state === 'listening' && byInode.has(inode) ? [local.port] : [])))]
 }

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { NodeExit } from '../../../cluster/process/supervised-process.ts'
-import { type AppSpec, appIds, appSpecOf } from '../../../protocol/application/app-spec.ts'
+import { type AppCommand, type AppSpec, appIds, appSpecOf } from '../../../protocol/application/app-spec.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { deferred } from '../../../util/deferred.ts'
@@ -17,10 +17,9 @@ import type { Address, Environment, MemberStatus } from '../types.ts'
 import { withTimeout } from '../waiting.ts'
 import { AppOutput } from './app-output.ts'
 import { checkPath, chooseAppPorts, findListener, listeningPorts } from './app-ports.ts'
+import { CommandGroup } from './command-group.ts'
+import { explainExit } from './exit-explanation.ts'
 
-/** The line with which Node.js, Python, Java, Go and Rust report an uncaught error. */
-const ERROR_LINE = /^(?:[\w.]*(?:[Ee]rror|Exception)(?: \[\w+\])?:|psycopg2?\.errors\.|Exception in thread|panic:|thread .* panicked)/
-const MAX_ERROR_CHARACTERS = 200
 /** How long before the end of its time to start the lab looks for other ports of a copy. */
 const LAST_LOOK_MS = 1_000
 
@@ -52,6 +51,9 @@ export class Application {
   readonly #options: ApplicationOptions
   readonly #addresses = new Map<EndpointId, Address>()
   readonly #processes = new Map<EndpointId, ServerProcess>()
+  readonly #groups = new Map<EndpointId, CommandGroup>()
+  /** The running copies that are not ready, because the command that listens has crashed. */
+  readonly #unready = new Set<EndpointId>()
   readonly #serversReady = deferred<void>()
   #hasBegun = false
 
@@ -70,7 +72,7 @@ export class Application {
 
   /** Whether the copy is ready, and neither dead nor asleep. */
   isLive(id: EndpointId): boolean {
-    return this.#processes.get(id)?.state === 'live'
+    return this.#processes.get(id)?.state === 'live' && !this.#unready.has(id)
   }
 
   /** Returns the handle of a copy's next incarnation. The first one waits for `start`. */
@@ -82,6 +84,24 @@ export class Application {
     const output = new AppOutput(host.password, show, () => show(`(more output is left out here; type "stderr ${id}" to see its end)`))
     let env: Environment = {}
     let lookAtMs = 0
+    let isWanted = (): boolean => true
+    const explain = (command: AppCommand | null, exit: ProgramExit, isStarting: boolean): string =>
+      explainExit(command?.name ?? null, { ...exit, output: printableOutput(exit.output, host.password) }, isStarting)
+    const group = new CommandGroup({
+      commands: spec.commands,
+      start: ({ name, argv }, keep) => {
+        const onOutput = (chunk: Buffer): void => {
+          keep(chunk)
+          output.add(chunk, performance.now())
+        }
+        return runner.start(id, { argv, cwd: resolve(spec.dir), env }, { isApplication: true, label: name, isWanted, onOutput })
+      },
+      outlives: (command, exit) => {
+        const goesOn = spec.isSupervised && spec.commands.length > 1 && process.state !== 'starting' && isWanted()
+        if (goesOn) this.#onCommandCrash(id, spec, command.name ?? '', explain(command, exit, false))
+        return goesOn
+      },
+    })
     const process: ServerProcess = new ServerProcess({
       id,
       runner,
@@ -89,10 +109,9 @@ export class Application {
       isDeferred: !this.#hasBegun,
       watchdog: host.watchdog,
       address: undefined,
-      program: { isApplication: true, onOutput: (chunk) => output.add(chunk, performance.now()) },
       filterOutput: (text) => printableOutput(text, host.password),
       readyText: () => readyTextOf(spec, this.addressOf(id).port),
-      explainExit,
+      explainExit: (exit, isStarting) => explain(group.endedBy, exit, isStarting),
       system: {
         readyTimeoutMs: spec.withinMs,
         prepare: async () => {
@@ -100,23 +119,44 @@ export class Application {
           env = await this.#environmentOf(id, spec)
           lookAtMs = performance.now() + spec.withinMs - LAST_LOOK_MS
         },
-        command: () => ({ argv: spec.argv, cwd: resolve(spec.dir), env }),
+        launch: (isStillWanted) => {
+          isWanted = isStillWanted
+          return group.start()
+        },
         isReady: async () => {
           if (await this.#isReady(id, spec)) return true
           // Reading /proc is slow, and only the message at the time limit needs it.
-          if (process.pid === undefined || performance.now() < lookAtMs) return false
-          const ports = await listeningPorts([id, process.pid])
+          if (performance.now() < lookAtMs) return false
+          const ports = await listeningPorts(runner.programsOf(id).map(({ pid }) => [id, pid]))
           if (ports.length === 0 || ports.includes(this.addressOf(id).port)) return false
           throw new Error(`it listens on port ${ports.join(' and ')} instead`)
         },
-        status: async () => this.#statusOf(id, spec),
+        status: async () => {
+          if (this.#unready.has(id)) await this.#checkReadiness(id, spec)
+          return this.#statusOf(id, spec)
+        },
       },
       openFronts: async () => {},
       onLeadership: () => {},
       onExit,
     })
     this.#processes.set(id, process)
+    this.#groups.set(id, group)
+    this.#unready.delete(id)
     return process
+  }
+
+  /** See `Driver.restartCommand`. */
+  async restartCommand(id: EndpointId, command: string): Promise<boolean> {
+    const group = this.#groups.get(id)
+    if (group === undefined || this.#processes.get(id)?.state !== 'live') return false
+    try {
+      return await group.restart(command)
+    } catch {
+      // The program has gone missing. The copy then ends, and its next start reports the reason.
+      await group.tree.kill()
+      return false
+    }
   }
 
   /** Starts all copies, and resolves when they are ready. Rejects with NodeDidNotStart or EnvironmentFailure. */
@@ -165,6 +205,16 @@ export class Application {
     return true
   }
 
+  #onCommandCrash(id: EndpointId, spec: AppSpec, command: string, why: string): void {
+    this.#options.host.emitCommandCrash(id, command, why)
+    void this.#checkReadiness(id, spec)
+  }
+
+  async #checkReadiness(id: EndpointId, spec: AppSpec): Promise<void> {
+    if (await this.#isReady(id, spec).catch(() => false)) this.#unready.delete(id)
+    else this.#unready.add(id)
+  }
+
   #statusOf(id: EndpointId, { ready }: AppSpec): MemberStatus {
     const { host, port } = this.addressOf(id)
     return { role: 'app', isLeader: false, ...(ready !== 'none' && { address: `${host.includes(':') ? `[${host}]` : host}:${port}` }) }
@@ -174,13 +224,4 @@ export class Application {
 function readyTextOf({ ready }: AppSpec, port: number): string {
   if (ready !== 'port') return `the application to answer GET ${ready} on port ${port}, which is in the variable PORT`
   return `the application to listen on port ${port}, which is in the variable PORT (if it does not listen, set app-ready to none)`
-}
-
-function explainExit(exit: ProgramExit, isStarting: boolean): string {
-  const when = isStarting ? 'before it was ready' : 'by itself'
-  const hint = exit.code === 0 ? ' (it must stay in the foreground)' : ''
-  // A runtime may print hundreds of lines after the error itself, such as a stack or the fields of an object.
-  const error = exit.output.split('\n').findLast((line) => ERROR_LINE.test(line.slice(0, MAX_ERROR_CHARACTERS)))
-  const quoted = error === undefined || exit.code === 0 ? '' : `, after "${error.slice(0, MAX_ERROR_CHARACTERS).trim()}"`
-  return withLogTail(`the application ended ${when}, with ${describeExit(exit)}${hint}${quoted}`, exit.output)
 }

@@ -14,6 +14,7 @@ import { describeExit } from '../../../util/io/exit-status.ts'
 import { type DataFolders, isOpenToAll } from '../data-folders.ts'
 import { findProgram } from '../program-lookup.ts'
 import type { Command, CommandResult, RunOptions } from '../types.ts'
+import { LineLabeller } from './line-labeller.ts'
 import { ProcessTree, tagPrefix } from './process-tree.ts'
 import type { RunCleaner } from './run-cleaner.ts'
 
@@ -25,7 +26,7 @@ export interface ProgramExit extends CommandResult {
 
 export interface RunningProgram {
   readonly pid: number
-  readonly tree: ProcessTree
+  readonly tree: Pick<ProcessTree, 'stop' | 'resume' | 'kill' | 'killNow'>
   /** Resolves when the program and all its descendants have ended. Never rejects. */
   readonly exited: Promise<ProgramExit>
   /** Returns the end of the output so far. */
@@ -38,6 +39,8 @@ export interface StartOptions {
   readonly isClient?: boolean
   /** Whether it is the user's application. That runs as the lab's own user too, and may listen on any address. */
   readonly isApplication?: boolean
+  /** Goes before each line in the log and for `onOutput`, to tell the program from others of the same id. */
+  readonly label?: string | null
   /** Called before the spawn. The start is cancelled if it returns false. */
   isWanted?(): boolean
   onOutput?(chunk: Buffer): void
@@ -49,7 +52,7 @@ export interface ProgramRunnerOptions extends Pick<LauncherContext, 'start' | 'p
   readonly folders: DataFolders
   readonly cleaner: RunCleaner
   /** Is told which program's connections count as a member's or client's, and when tools run. */
-  readonly relay: Pick<TcpRelay, 'setProcess' | 'setClientProcess'> & {
+  readonly relay: Pick<TcpRelay, 'setProcess' | 'addClientProcess'> & {
     readonly shortConnections: Pick<TcpRelay['shortConnections'], 'addToolRun'>
   }
 }
@@ -106,7 +109,15 @@ export class ProgramRunner {
   async start(
     id: EndpointId,
     command: Command,
-    { isQuery = false, isClient = false, isApplication = false, isWanted = () => true, onOutput, onStdout }: StartOptions = {},
+    {
+      isQuery = false,
+      isClient = false,
+      isApplication = false,
+      label = null,
+      isWanted = () => true,
+      onOutput,
+      onStdout,
+    }: StartOptions = {},
   ): Promise<RunningProgram> {
     const { start, prefix, watchdog, folders, cleaner } = this.#options
     // Queries run several times a second, and searching /proc for a tag of each would hold up the relay.
@@ -133,21 +144,27 @@ export class ProgramRunner {
     }
     watchdog.addGroup(pid)
     if (!isQuery) cleaner.add(pid)
-    if (isApplication) this.#options.relay.setClientProcess(id, pid)
-    else if (!isQuery && !isClient && !this.#mainPids.has(id)) this.#setMainPid(id, pid)
+    const forget = isApplication ? this.#options.relay.addClientProcess(id, pid) : null
+    if (!isApplication && !isQuery && !isClient && !this.#mainPids.has(id)) this.#setMainPid(id, pid)
     // A killed descendant may leave shared memory too, as the server that `initdb` runs does.
     const tree = new ProcessTree(pid, tag, (killed) => cleaner.add(killed))
     const tails = { stdout: '', output: '' }
     const streams = [child.stdout, child.stderr].flatMap((stream) => stream ?? [])
-    for (const stream of streams) {
+    const log = (chunk: Buffer): void => {
+      if (chunk.length === 0) return
+      if (!isClient) this.#logOf(id).append(chunk)
+      onOutput?.(chunk)
+    }
+    const labellers = label === null ? [] : streams.map(() => new LineLabeller(label))
+    for (const [at, stream] of streams.entries()) {
       const decoder = new StringDecoder()
+      const labeller = labellers[at]
       stream.on('data', (chunk: Buffer) => {
         const text = decoder.write(chunk)
         tails.output = (tails.output + text).slice(-MAX_OUTPUT_CHARACTERS)
         if (stream === child.stdout) tails.stdout = (tails.stdout + text).slice(-MAX_OUTPUT_CHARACTERS)
         if (isQuery) return
-        if (!isClient) this.#logOf(id).append(chunk)
-        onOutput?.(chunk)
+        log(labeller === undefined ? chunk : Buffer.from(labeller.add(text)))
         if (stream === child.stdout) onStdout?.(chunk)
         stream.pause()
         setTimeout(() => stream.resume(), READ_PAUSE_MS)
@@ -157,10 +174,11 @@ export class ProgramRunner {
     const finish = async (code: number | null, signal: NodeJS.Signals | null): Promise<ProgramExit> => {
       await tree.kill()
       watchdog.removeGroup(pid)
-      if (isApplication) this.#options.relay.setClientProcess(id, null)
+      forget?.()
       if (this.#mainPids.get(id) === pid) this.#setMainPid(id, null)
       await Promise.race([drained, pause(DRAIN_TIMEOUT_MS, undefined, { ref: false })])
       for (const stream of streams) stream.destroy()
+      for (const labeller of labellers) log(Buffer.from(labeller.flush()))
       this.#running.delete(program)
       return { code, signal, ...tails }
     }

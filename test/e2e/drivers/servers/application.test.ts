@@ -118,29 +118,35 @@ no answer
     expect(await leftAfter(() => [...living().values()], 5_000)).toEqual([])
   })
 
-  it('is not waited for after ctrl-c', async () => {
-    const { env, living } = mark()
-    const dir = folderWith({ 'lab.md': labOf('mode: etcd\nnodes: 1\napp: { start: touch started; sleep 600, within: 10m }', '> status') })
-    const lab = start(process.execPath, [COMMAND, 'run', 'lab.md'], { cwd: dir, env })
-    await vi.waitFor(() => expect(existsSync(join(dir, 'started'))).toBe(true), { timeout: 60_000 })
-    lab.kill('SIGINT')
-    await vi.waitFor(() => expect(lab.exitCode).toBe(130), { timeout: 60_000 })
-    expect(await leftAfter(() => [...living().values()], 5_000)).toEqual([])
-  })
+  it.each(['touch started; sleep 600', '{ web: sleep 600, worker: touch started; sleep 600 }'])(
+    'is not waited for after ctrl-c: %s',
+    async (command) => {
+      const { env, living } = mark()
+      const dir = folderWith({ 'lab.md': labOf(`mode: etcd\nnodes: 1\napp: { start: ${command}, within: 10m }`, '> status') })
+      const lab = start(process.execPath, [COMMAND, 'run', 'lab.md'], { cwd: dir, env })
+      await vi.waitFor(() => expect(existsSync(join(dir, 'started'))).toBe(true), { timeout: 60_000 })
+      lab.kill('SIGINT')
+      await vi.waitFor(() => expect(lab.exitCode).toBe(130), { timeout: 60_000 })
+      expect(await leftAfter(() => [...living().values()], 5_000)).toEqual([])
+    },
+  )
 
-  it('ends with its daemons, although it sleeps, when the lab is killed', async () => {
-    const { env, living } = mark()
-    const lab = start(process.execPath, [COMMAND, ...ETCD, '--app', `${DAEMON}node app.mjs`], { cwd: folderWith({}), env })
-    let out = ''
-    lab.stdout.on('data', (chunk: Buffer) => {
-      out += chunk
-    })
-    lab.stdin.write('sleep a1\n')
-    await vi.waitFor(() => expect(out).toContain('wake a1'), { timeout: 60_000 })
-    expect([...living().values()]).toContain('sleep 600')
-    lab.kill('SIGKILL')
-    expect(await leftAfter(() => [...living().values()], 10_000)).toEqual([])
-  })
+  it.each([`${DAEMON}node app.mjs`, JSON.stringify({ worker: `${DAEMON}sleep 600`, web: 'node app.mjs' })])(
+    'ends with its daemons, although it sleeps, when the lab is killed: %s',
+    async (app) => {
+      const { env, living } = mark()
+      const lab = start(process.execPath, [COMMAND, ...ETCD, '--app', app], { cwd: folderWith({}), env })
+      let out = ''
+      lab.stdout.on('data', (chunk: Buffer) => {
+        out += chunk
+      })
+      lab.stdin.write('sleep a1\n')
+      await vi.waitFor(() => expect(out).toContain('wake a1'), { timeout: 60_000 })
+      expect([...living().values()]).toContain('sleep 600')
+      lab.kill('SIGKILL')
+      expect(await leftAfter(() => [...living().values()], 10_000)).toEqual([])
+    },
+  )
 
   it('never runs from a submission that is marked', async () => {
     const exercise = (front: string, answer: string): string =>

@@ -1,6 +1,6 @@
 /** Tests stalled workers, supervised restarts, `app-rpo` and the bounds on an application through the built command. */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { describeWith } from '../../../servers.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
@@ -10,17 +10,31 @@ const READ = { request: 'GET /orders', within: '300ms' }
 const WRITE = '> write timeout=20s'
 const DEEP = { tags: 'deep' }
 const bug = (name) => `> exec echo ${name} > orders.txt.bug`
+/** Notes its pid, and crashes once for each file `crash`. */
+const WORKER = `import fs from 'node:fs'
+fs.appendFileSync('worker.pids', process.pid + '\\n')
+console.log('working')
+setInterval(() => {
+  if (!fs.existsSync('crash')) return
+  fs.rmSync('crash')
+  throw new Error('no job')
+}, 20)`
+const NAMED = { web: 'echo $$ >> web.pids; exec node app.mjs', worker: ['node', 'worker.mjs'] }
+const CRASH_WORKER = ['> exec touch crash', '> expect crashes = 1 within 20s']
+const awaitStarts = (name, count) => `> exec until [ "$(cat ${name}.pids | wc -l)" -ge ${count} ]; do sleep 0.05; done`
 
 async function runLab(keys, steps, mode = './mine.yaml') {
   const dir = freshFolder()
   const app = JSON.stringify({ start: 'node app.mjs', write: 'POST /orders/{id}', read: READ, ...keys })
   copyFileSync(join(ROOT, 'test/fixtures/orders-app.mjs'), join(dir, 'app.mjs'))
+  writeFileSync(join(dir, 'worker.mjs'), WORKER)
   writeFileSync(join(dir, 'mine.yaml'), SERVICE)
   writeFileSync(join(dir, 'lab.md'), `---\nmode: ${mode}\napp: ${app}\n---\n~~~lab\n${steps.join('\n')}\n~~~\n`)
   const { code, out, err } = await runBuilt(['run', 'lab.md', '--json', 'result.json'], '', dir)
   expect(code, err).not.toBe(2)
   const [suite] = JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites
-  return { code, out, suite, verdicts: Object.fromEntries(suite.checks.map(({ name, verdict }) => [name, verdict])) }
+  const linesOf = (file) => readFileSync(resolve(dir, file), 'utf8').trim().split('\n')
+  return { code, out, suite, linesOf, verdicts: Object.fromEntries(suite.checks.map(({ name, verdict }) => [name, verdict])) }
 }
 
 describe.runIf(process.platform === 'linux').concurrent('an application', () => {
@@ -75,6 +89,50 @@ describe.runIf(process.platform === 'linux').concurrent('an application', () => 
     ])
     expect([code, suite.incidents], out).toMatchObject([1, [{ lastFault: 'isolate a1', explained: null }]])
     expect(out.match(/^ *Node\.js v/gm), out).toHaveLength(1)
+  })
+})
+
+describe.runIf(process.platform === 'linux').concurrent('an application with several commands', () => {
+  it('fails by the crash of its worker, and labels the lines of its log', async () => {
+    const { code, out, suite, linesOf } = await runLab({ start: NAMED }, [WRITE, ...CRASH_WORKER])
+    const incidents = [{ kind: 'death', explained: null, text: expect.stringMatching(/"worker".*"Error: no job".*worker\.mjs/s) }]
+    expect([code, suite.crashes, suite.incidents], out).toMatchObject([1, 1, incidents])
+    expect(linesOf(join(suite.folder, 'nodes/a1.log'))).toEqual(expect.arrayContaining(['worker | working', 'worker | Error: no job']))
+  })
+
+  it('restarts only the command that has crashed', DEEP, async () => {
+    const steps = [
+      WRITE,
+      ...CRASH_WORKER,
+      awaitStarts('worker', 2),
+      '> exec wc -l < web.pids',
+      '1',
+      bug('crash'),
+      WRITE,
+      'unknown *',
+      bug('none'),
+    ]
+    const recovery = ['> load start rate=100/s', '> expect recovered within 30s', '> load stop', '> exec wc -l < worker.pids', '2']
+    const { code, out, suite } = await runLab({ start: NAMED, restart: 'always' }, [...steps, ...recovery])
+    expect([code, suite.crashes], out).toEqual([0, 2])
+  })
+
+  it.each(['no', 'always'])('sleeps, wakes and dies as a whole, with restart: %s', DEEP, async (restart) => {
+    const count = (state) => `> exec for pid in $(cat *.pids); do cat /proc/$pid/status 2>&1; done | grep '^State:.[${state}]' | wc -l`
+    const steps = [WRITE, awaitStarts('worker', 1), '> sleep a1', count('T'), '2', '> wake a1', count('RSD'), '2']
+    const { code, out, suite } = await runLab({ start: NAMED, restart }, [...steps, '> kill a1', count('RSDT'), '0', '> restart a1', WRITE])
+    expect([code, suite.crashes], out).toEqual([0, 0])
+  })
+
+  it('fails by the crash of a background process', DEEP, async () => {
+    const { code, out, suite } = await runLab({ start: 'node worker.mjs & node app.mjs' }, [WRITE, ...CRASH_WORKER])
+    const incidents = [{ text: expect.stringMatching(/exit code 1.*"Error: no job"/) }]
+    expect([code, suite.crashes, suite.incidents, suite.warnings], out).toMatchObject([1, 1, incidents, undefined])
+  })
+
+  it('warns of a background process that it cannot watch', DEEP, async () => {
+    const { code, out, suite } = await runLab({ start: 'node worker.mjs | cat & node app.mjs' }, [WRITE])
+    expect([code, suite.warnings], out).toMatchObject([0, [{ code: 'unwatched-process' }]])
   })
 })
 
