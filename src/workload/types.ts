@@ -94,10 +94,16 @@ export interface LoadOptions {
   readonly onFailure: (error: Error) => void
 }
 
+/** A longer wait for the operations that are in flight when a load stops. */
+export interface Drain {
+  readonly ms: number
+  readonly signal: AbortSignal
+}
+
 export interface LoadGenerator {
   /** Restricts the nodes that this client may contact; null allows all. */
   setReachable(client: EndpointId, nodes: readonly EndpointId[] | null): void
   set(name: string, value: string): void
   /** Stops issuing operations, waits up to half a second for those in flight, and resolves to the final report. */
-  stop(): Promise<LoadReport>
+  stop(drain?: Drain): Promise<LoadReport>
 }

@@ -40,7 +40,7 @@ export async function runFinalChecks(
   if (modeChecks) {
     // The recovery would hide what the lab's last fault does to a rule.
     if (!signal.aborted) await lab.always.catchUp()
-    if (run.load.running) await lab.typeAs('lab', 'load stop')
+    if (run.load.running) await lab.execute(lab.parse('load stop'), { author: 'lab', signal })
     // A deliberate bug may never become healthy, so skip the recovery check unless there are faults to undo.
     const hasFaults = run.chaos !== null || run.faults().length > 0
     onCheck('termination', 0, 1 + checksInUse(run).length)

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { settleAll } from '../../util/settle-all.ts'
 import { type ClientConnection, type ConnectionOptions, operationOf } from '../client-connection.ts'
-import type { LoadGenerator, LoadOptions, LoadReport, OperationSource } from '../types.ts'
+import type { Drain, LoadGenerator, LoadOptions, LoadReport, OperationSource } from '../types.ts'
 import { LoadScheduler, type LoadSchedulerOptions } from './scheduler.ts'
 import { TransactionLoad } from './transaction-load.ts'
 
@@ -65,8 +65,9 @@ export class RunningLoad implements LoadGenerator {
     for (const connection of this.#connections.values()) connection.set(name, value)
   }
 
-  async stop(): Promise<LoadReport> {
+  async stop(drain?: Drain): Promise<LoadReport> {
     this.#scheduler.drain()
+    if (drain !== undefined) await this.#waitUntilIdle(drain.ms, drain.signal)
     const wantedMs = [...this.#connections.values()].map(({ drainMs = 0 }) => drainMs)
     await this.#endOperations(Math.max(DRAIN_MS, ...wantedMs))
     for (const read of this.#transactions?.finalReads() ?? []) {
@@ -107,9 +108,9 @@ export class RunningLoad implements LoadGenerator {
     await this.#waitUntilIdle(GIVE_UP_MS)
   }
 
-  async #waitUntilIdle(withinMs: number): Promise<void> {
+  async #waitUntilIdle(withinMs: number, signal?: AbortSignal): Promise<void> {
     const { clock } = this.#options
     const end = clock.nowMs() + withinMs
-    while (this.#scheduler.isBusy && clock.nowMs() < end) await pause(PACE_MS)
+    while (this.#scheduler.isBusy && clock.nowMs() < end && signal?.aborted !== true) await pause(PACE_MS)
   }
 }

@@ -5,6 +5,7 @@ import { appSpecOf } from '../../../protocol/application/app-spec.ts'
 import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { plural } from '../../../util/plural.ts'
+import type { Drain } from '../../../workload/types.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import type { ActiveChaos } from '../../run/run-interface.ts'
@@ -12,6 +13,9 @@ import type { CommandScope } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused } from '../command-outcome.ts'
 import { ChaosPlanner, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, ChaosRunner } from './chaos-runner.ts'
+
+/** How long `load stop` waits for a write over HTTP whose own timeout is longer still. */
+const MAX_HTTP_DRAIN_MS = 30_000
 
 export async function executeChaos(
   scope: CommandScope,
@@ -55,7 +59,7 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
   const { run } = scope
   const { change } = command
   if (change.kind === 'stop') {
-    const { ok: done, fail: failed, info, latency } = await run.load.stop()
+    const { ok: done, fail: failed, info, latency } = await run.load.stop(drainOf(scope))
     return ok(`${done} ok, ${failed} fail, ${info} unknown; p50 ${latency.p50Ms.toFixed(1)} ms, p99 ${latency.p99Ms.toFixed(1)} ms`)
   }
   const isDriverLoad = run.mode.load?.clients !== undefined
@@ -82,6 +86,12 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
   return ok(
     `${change.clients} clients${isDriverLoad || run.mode.load?.hasOwnWorkload === true ? '' : ` on ${change.keys} keys`}; undo: load stop`,
   )
+}
+
+/** A write over HTTP that is given up counts as hung, so it first gets its whole timeout. */
+function drainOf({ run, session, signal }: CommandScope): Drain | undefined {
+  if (run.mode.data?.http === undefined) return undefined
+  return { ms: MAX_HTTP_DRAIN_MS * session.patience, signal: AbortSignal.any([signal, run.ending]) }
 }
 
 /** Registers the load that has just started as background work, which succeeds with its first acknowledged operation. */

@@ -3,7 +3,7 @@
 import type { FinishedOperation } from '../../../cluster/health/operation-evidence.ts'
 import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
+import type { Drain, LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
 import { Refusal } from '../../commands/command-outcome.ts'
 import { pairLoadEvents } from './operation-reports.ts'
 
@@ -85,16 +85,16 @@ export class LoadRunner {
   }
 
   /** Stops the load and resolves to its totals. Concurrent callers get the same report. */
-  async stop(): Promise<LoadReport> {
+  async stop(drain?: Drain): Promise<LoadReport> {
     if (this.#active === null) throw new Refusal('no load is running')
-    this.#ending ??= this.#end(this.#active)
+    this.#ending ??= this.#end(this.#active, drain)
     return this.#ending
   }
 
-  async #end(active: Promise<ActiveLoad>): Promise<LoadReport> {
+  async #end(active: Promise<ActiveLoad>, drain: Drain | undefined): Promise<LoadReport> {
     try {
       const { load, source } = await active
-      return await load.stop().finally(() => source.close())
+      return await load.stop(drain).finally(() => source.close())
     } finally {
       this.#active = null
       this.#ending = null
