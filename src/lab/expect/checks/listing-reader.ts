@@ -11,7 +11,8 @@ import type { Run } from '../../run/run.ts'
 import { progressOf } from './application-memory.ts'
 import { announceWait } from './final-reads.ts'
 
-const READ_TIMEOUT_MS = 5_000
+/** The first limit frees a read that went to a dead connection. Once a read has taken half of it, the run's later reads get the second. */
+const READ_TIMEOUT_MS = { first: 5_000, slow: 25_000 } as const
 const POLL_MS = 300
 /** How long a read is repeated while no server answers it; the shorter time applies under a fault or a load. */
 const UNANSWERED_MS = { quiet: 15_000, disturbed: 5_000 } as const
@@ -30,8 +31,13 @@ export interface Round {
 const unchangedSince = new WeakMap<Run, { readonly state: string; readonly ms: number }>()
 /** The result of each run's last test write, so that a second check of the same state needs none. */
 const lastTestWrites = new WeakMap<Run, { readonly state: string; readonly hasGrown: boolean }>()
+/** The runs in which a read has taken half of its first limit. */
+const hasSlowReads = new WeakSet<Run>()
+
+const SLOW_READ_ADVICE = 'If the read is only slow, run with --patience 3, or give a faster "request:" or a "command:" under "read:"'
 
 export function describeFailure(server: EndpointId, { code, why = 'no answer' }: OperationResult): string {
+  if (code === 'timeout') return `${why}. ${SLOW_READ_ADVICE}`
   return code?.startsWith('http-') === true ? `${server} answers ${code.slice('http-'.length)} (${why})` : why
 }
 
@@ -132,7 +138,7 @@ export class Reader {
     const { clock, ending, options } = this.#run
     announceWait(this.#run, 'a test write, which shows whether the read lists everything')
     const client = await this.#run.client(finalReadClients[0] ?? '')
-    const request = { f: WRITE, key: '', value: null, about: 'own', via, timeoutMs: READ_TIMEOUT_MS * options.patience } as const
+    const request = { f: WRITE, key: '', value: null, about: 'own', via, timeoutMs: READ_TIMEOUT_MS.slow * options.patience } as const
     const { outcome, data } = await client.invoke(request, { recorded: false, until: ending })
     // Without `success`, the test write must also show that the usual answer means success.
     if (outcome === 'fail' || (outcome === 'info' && this.#workload.write.success === null)) return false
@@ -224,7 +230,9 @@ export class Reader {
   async #read(via: EndpointId, key: string, reader: number, recorded: boolean): Promise<OperationResult> {
     const run = this.#run
     const client = await run.client(finalReadClients[reader % finalReadClients.length] ?? '')
-    const timeoutMs = READ_TIMEOUT_MS * run.options.patience
-    return client.invoke({ f: READ, key, value: null, about: 'own', via, timeoutMs }, { recorded, until: run.ending })
+    const timeoutMs = READ_TIMEOUT_MS[hasSlowReads.has(run) ? 'slow' : 'first'] * run.options.patience
+    const result = await client.invoke({ f: READ, key, value: null, about: 'own', via, timeoutMs }, { recorded, until: run.ending })
+    if (result.endNs - result.startNs > (READ_TIMEOUT_MS.first / 2) * 1e6) hasSlowReads.add(run)
+    return result
   }
 }
