@@ -44,7 +44,9 @@ export function doubtAboutAbsence(facts: ListingFacts, evidence: Evidence, lists
   if (!listsOthers && !evidence.isSuccessKnown)
     return `it lists none (${facts.answer ?? 'no id'}), so the writes may have failed, or other digits may stand directly next to the ids. Under "write:", add a line such as success: { status: 200, text: saved }`
   if (evidence.isComplete) return null
-  return 'the answer may be one page of several. Under "read:", add "pages: none" if it lists everything, or else a line such as "pages: { number: page }"'
+  const ids = facts.inferred === undefined ? '' : ` and "ids: '${facts.inferred}'"`
+  const paging = `name the first page in the request, as in ?page=1, and add "pages: { number: page }"${ids}`
+  return `the answer may be one page of several. Under "read:", add "pages: none" if it lists everything. Otherwise ${paging}`
 }
 
 /** Returns why the records of a read cannot be counted, or null. */
