@@ -22,6 +22,13 @@ function containsNodeId(part: unknown): boolean {
   return Object.entries(part).some(([field, value]) => field !== 'key' && (field !== 'text' || isOperand) && containsNodeId(value))
 }
 
+/** Whether the command is `expect recovered`, without `not`. */
+export function demandsRecovery(command: ParsedCommand): boolean {
+  if (command.name !== 'expect') return false
+  const { not, claim } = command.expectation
+  return !not && claim.kind === 'statement' && claim.statement.kind === 'recovered'
+}
+
 /** Whether the command is a `let` that binds a variable to the leader. `leadName` is the mode's name for that role. */
 export function bindsLeader(command: ParsedCommand, leadName: string): boolean {
   if (command.name !== 'let') return false

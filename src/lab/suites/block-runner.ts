@@ -4,6 +4,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, isEnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import type { Lab } from '../lab.ts'
+import { demandsRecovery } from '../language/command-ast-queries.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
 import { emitSample } from '../run/recording/event-emitters.ts'
 import type { CountBaseline } from '../session.ts'
@@ -41,7 +42,22 @@ export class BlockRunner {
   async run(block: BlockState, shouldContinue: () => boolean): Promise<void> {
     await this.begin(block)
     await this.perform(block, block.block.steps, shouldContinue)
+    await this.#judgeLoadIfUnprepared(block)
     this.end(block)
+  }
+
+  /**
+   * A step may be unable to prepare its fault because the requests already hang, as they do behind an exhausted pool. The final checks
+   * would miss that, so the block's next `expect recovered` still runs, after all faults are undone.
+   */
+  async #judgeLoadIfUnprepared(block: BlockState): Promise<void> {
+    const { lab, signal } = this.#options
+    const { unpreparedStep } = block
+    if (unpreparedStep === null || !lab.run.load.running || signal.aborted) return
+    const next = block.block.steps.find(({ line, command }) => line > unpreparedStep.line && demandsRecovery(command))
+    if (next === undefined || next.expected.length > 0) return
+    const { status } = await lab.execute(lab.parse('recover'), { author: 'lab', signal })
+    if (status === 'ok') await this.#runStep(block, next)
   }
 
   /** Starts a block's counters. An exercise's `check` block counts from the start of the `todo` block that it tests. */

@@ -28,6 +28,7 @@ export class BlockState {
   #why: string | null = null
   #commands: CommandResult[] = []
   #failedCommand: CommandResult | null = null
+  #unpreparedStep: LabStep | null = null
   #events: readonly LabEvent[] = []
   #startNs: number | null = null
   #endNs: number | null = null
@@ -45,6 +46,11 @@ export class BlockState {
 
   get wrong(): boolean {
     return this.#status === 'failed' || this.#status === 'unknown' || this.#status === 'environment'
+  }
+
+  /** The step that only prepares the test and could not, as long as nothing worse has happened in the block. */
+  get unpreparedStep(): LabStep | null {
+    return this.#unpreparedStep
   }
 
   /** Whether the host or the lab itself failed, as opposed to a command. */
@@ -80,13 +86,16 @@ export class BlockState {
 
   /** Records a command's result. `cut` means that the run was being stopped, so the answer is not judged. */
   judge(step: LabStep, comparison: Comparison, timing: Pick<CommandResult, 'ms' | 'lateMs'>, cut: boolean): CommandResult {
-    const { line, command } = step
+    const { line, command, unprepared } = step
     const { answer, lines, outcome } = comparison
     const { name } = innermostCommand(command)
     const isVerdict = VERDICT_COMMANDS.includes(name)
-    const isRewriting =
-      this.#rule === 'rewrite' && outcome !== 'forgotten-prompt' && !((isVerdict || name === 'run') && outcome === 'mismatch')
+    const mustHold = isVerdict || name === 'run' || unprepared !== undefined
+    const isRewriting = this.#rule === 'rewrite' && outcome !== 'forgotten-prompt' && !(mustHold && outcome === 'mismatch')
     const passed = !cut && (isRewriting || 'warning' in comparison)
+    // A violation that a checker found counts even in a step that only prepares the test.
+    const isViolation = answer.verdicts?.some(({ verdict }) => verdict === 'invalid') === true
+    const isUnprepared = unprepared !== undefined && !passed && !cut && !isViolation
     if (isRewriting && !cut) this.answers.push({ line, isExpected: outcome === 'match', patterns: expectedLinesOf(comparison) })
     if (!cut && 'warning' in comparison && comparison.warning !== null) this.warnings.push({ ...comparison.warning, file: this.file, line })
     if (isRewriting && !cut && outcome === 'mismatch' && answer.status === 'refused') {
@@ -101,14 +110,24 @@ export class BlockState {
       actual: lines.join('\n'),
       ...(outcome === 'earlier-wording' && !isRewriting && { earlierWording: true }),
       ...(!passed && { verdicts: answer.verdicts ?? [] }),
+      ...(!passed && answer.facts !== undefined && { facts: answer.facts }),
+      ...(isUnprepared && { unprepared }),
       ...timing,
     }
     this.#commands.push(result)
     if (passed || cut || 'warning' in comparison) return result
-    if (!this.wrong) this.#failedCommand = result
+    if (isUnprepared) {
+      if (this.wrong) return result
+      this.fail('unknown', `no verdict: ${unprepared}`)
+      this.#failedCommand = result
+      this.#unpreparedStep = step
+      return result
+    }
     const note = answer.note === undefined || answer.status === 'ok' ? '' : `; note: ${answer.note}`
     // If `expect` or `check` answers `unknown`, the block's status is `unknown`, not `failed`.
-    this.fail(answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed', `${command.text}: ${comparison.why}${note}`)
+    const status = answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed'
+    if (this.#wouldRecord(status)) this.#failedCommand = result
+    this.fail(status, `${command.text}: ${comparison.why}${note}`)
     return result
   }
 
@@ -117,9 +136,15 @@ export class BlockState {
     this.#why = why
   }
 
-  /** Marks the block as not passed. Only the first failure is recorded. */
+  /** Only the first failure is recorded, except that a definite one replaces a step that could not prepare the test. */
+  #wouldRecord(status: CaseStatus): boolean {
+    return !this.wrong || (this.#unpreparedStep !== null && status !== 'unknown')
+  }
+
+  /** Marks the block as not passed. */
   fail(status: 'failed' | 'unknown' | 'environment', why: string): void {
-    if (this.wrong) return
+    if (!this.#wouldRecord(status)) return
+    this.#unpreparedStep = null
     this.#status = status
     this.#why = why
   }

@@ -440,3 +440,20 @@ it('a comment describes the command below it; one with "you:" leaves that comman
     'a.md:6: this task for the student has no command below it. Add the command that solves the task',
   ])
 })
+
+describe('a step that only prepares the test', () => {
+  const MARK = '> # no verdict if this fails'
+
+  it('takes its reason from the comment above it', () => {
+    const { runs } = lab(front('mode: raft') + block('> # First.', `${MARK}: n1 runs`, '> kill n1', '> kill n2'))
+    const steps = runs[0]?.parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
+    expect(steps?.map(({ says, unprepared }) => [says, unprepared])).toEqual([
+      ['First.', 'n1 runs'],
+      [undefined, undefined],
+    ])
+  })
+
+  it.each([[[`${MARK}:`, '> kill n1']], [['> kill n1', `${MARK}: n1 runs`]]])('needs a reason and a command: %j', (lines) => {
+    expect(problems(front('mode: raft') + block(...lines))).toHaveLength(1)
+  })
+})

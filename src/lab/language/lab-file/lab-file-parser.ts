@@ -185,11 +185,12 @@ interface StepComment {
   readonly words: string
   readonly yours: boolean
   readonly view?: ViewName
+  readonly unprepared?: string
 }
 
 /**
- * Parses a comment line in a lab block. `# you: …` is a student's task, and `# view: log` selects a view. Any other text is appended to the
- * comment so far.
+ * Parses a comment line in a lab block. `# you: …` is a student's task, `# view: log` selects a view, and `# no verdict if this fails: …`
+ * marks a step that only prepares the test. Any other text is appended to the comment so far.
  */
 function parseStepComment(source: string, line: number, before: StepComment | null, modes: readonly Mode[]): StepComment | null {
   const words = source.replace(/^[\s#]+/, '').trim()
@@ -197,15 +198,22 @@ function parseStepComment(source: string, line: number, before: StepComment | nu
   const current = before ?? { line, words: '', yours: false }
   const view = parseViewDirective(words, modes)
   if (view !== null) return { ...current, view }
+  const preparation = /^no verdict if this fails(?::\s*(.*))?$/i.exec(words)
+  if (preparation !== null) return { ...current, unprepared: preparation[1] ?? '' }
   const task = /^you:\s*/i.exec(words)
   if (task !== null) return { ...current, line, words: words.slice(task[0].length), yours: true }
   return { ...current, words: `${current.words} ${words}`.trimStart() }
 }
 
-function commentFields(pendingComment: StepComment | null): Pick<LabStep, 'says' | 'yours' | 'view'> {
+function commentFields(pendingComment: StepComment | null): Pick<LabStep, 'says' | 'yours' | 'view' | 'unprepared'> {
   if (pendingComment === null) return {}
-  const { words, yours, view } = pendingComment
-  return { ...((words !== '' || yours) && { says: words }), ...(yours && { yours }), ...(view !== undefined && { view }) }
+  const { words, yours, view, unprepared } = pendingComment
+  return {
+    ...((words !== '' || yours) && { says: words }),
+    ...(yours && { yours }),
+    ...(view !== undefined && { view }),
+    ...(unprepared !== undefined && { unprepared }),
+  }
 }
 
 const MAX_POINTS = 1000
@@ -306,12 +314,16 @@ class BlockParser {
         pendingComment = parseStepComment(source, line, pendingComment, this.#context.modes)
         continue
       }
+      if (pendingComment?.unprepared === '')
+        this.#report(line, 'the comment above this command needs a reason, as in "# no verdict if this fails: no standby took over"')
       this.#trackEffects(parsed.command)
       steps.push({ line, command: parsed.command, expected: expected.map(({ text }) => text), ...commentFields(pendingComment) })
       pendingComment = null
     }
     if (pendingComment?.yours === true)
       this.#report(pendingComment.line, 'this task for the student has no command below it. Add the command that solves the task')
+    if (pendingComment?.unprepared !== undefined)
+      this.#report(pendingComment.line, '"no verdict if this fails" has no command below it. Put it above the command that it is about')
     if (raw.length === 0 && stray.length === 0 && !mayBeEmpty)
       this.#report(fence.line, 'this lab block holds no command; commands begin with "> "')
     return steps

@@ -89,6 +89,8 @@ export interface LabStep {
   /** Set if the student must enter this command during `play`; `says` then describes the task. */
   readonly yours?: true
   readonly view?: ViewName
+  /** Set if the command only prepares the test: why the lab has no verdict if it fails. */
+  readonly unprepared?: string
 }
 
 export interface LabProblem {
