@@ -2,18 +2,17 @@
 import type { ListedWrite } from '../../checkers/application/listed-writes.ts'
 import { WRITE } from '../../models/id-workload.ts'
 import { appIds, appSpecOf } from '../../protocol/application/app-spec.ts'
-import { OutageTracker, SLOW_NS } from '../../report/outage.ts'
+import { OutageTracker, type Span } from '../../report/outage.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import type { FactObservation } from '../commands/subject-reader.ts'
 import type { ApplicationFactName } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
+import { allowancesOf, type TimedWrite } from './allowances.ts'
 
 export interface WriteTally {
   readonly tracker: OutageTracker
   /** The writes whose client stopped waiting. */
   readonly timedOut: number
-  /** The writes that have waited for over a second, and still do. */
-  readonly overdue: number
   readonly unclear: number
   /** Every write that began before this time has ended. */
   readonly endedUpToNs: number
@@ -22,28 +21,46 @@ export interface WriteTally {
 /** Tallies the writes that were under way at `sinceNs` or later. */
 export function tallyWrites(run: Run, sinceNs = 0): WriteTally {
   const history = run.history.events()
-  const tracker = new OutageTracker()
+  const writes: TimedWrite[] = []
   const open = new Map<number, number>()
+  const faultsNs = run.history.recorder.faults().map(({ time }) => time)
+  const administration = run.mode.commands?.flatMap(({ kind, name }) => (kind === 'administration' ? [name] : [])) ?? []
   let [timedOut, unclear] = [0, 0]
   for (let at = 0; at < history.length; at++) {
-    if (history.fAt(at) !== WRITE) continue
-    const [type, process, time] = [history.typeAt(at), history.processAt(at), history.timeAt(at)]
+    const [f, type, process, time] = [history.fAt(at), history.typeAt(at), history.processAt(at), history.timeAt(at)]
+    // A switchover disturbs the writes as a fault does, but is recorded as an operation.
+    if (type === 'invoke' && administration.includes(f)) faultsNs.push(time)
+    if (f !== WRITE) continue
     if (type === 'invoke') {
-      open.set(process, Math.max(time, sinceNs))
+      open.set(process, time)
       continue
     }
-    const beginNs = open.get(process) ?? time
+    writes.push({ fromNs: open.get(process) ?? time, toNs: time, outcome: type === 'ok' ? 'acknowledged' : 'failed' })
     open.delete(process)
-    if (time < sinceNs) continue
-    tracker.add(beginNs, time, type === 'ok')
-    const failure = type === 'ok' ? undefined : history.eventAt(at)
+    const failure = type === 'ok' || time < sinceNs ? undefined : history.eventAt(at)
     if (failure?.error === 'timeout') timedOut++
     if (failure?.facts?.unclear !== undefined) unclear++
   }
   const endNs = Math.min(run.history.recorder.completeUpToNs, run.clock.nowNs())
-  const overdue = [...open.values()].filter((beginNs) => endNs - beginNs > SLOW_NS)
-  for (const beginNs of overdue) tracker.add(beginNs, endNs, false)
-  return { tracker, timedOut, overdue: overdue.length, unclear, endedUpToNs: Math.min(endNs, ...open.values()) }
+  for (const fromNs of open.values()) writes.push({ fromNs, toNs: endNs, outcome: 'open' })
+  faultsNs.sort((a, b) => a - b)
+  const tracker = new OutageTracker(allowancesOf(writes, { faultsNs, slowLinks: run.applicationLinks.slow }))
+  for (const { toNs, outcome, ...write } of writes) {
+    const fromNs = Math.max(write.fromNs, sinceNs)
+    if (toNs >= sinceNs && (outcome !== 'open' || tracker.isLate({ fromNs, toNs }))) tracker.add(fromNs, toNs, outcome === 'acknowledged')
+  }
+  return { tracker, timedOut, unclear, endedUpToNs: Math.min(endNs, ...[...open.values()].map((ns) => Math.max(ns, sinceNs))) }
+}
+
+/** Returns the periods in which the primary took no writes, or a hold kept the application from it; undefined without a primary. */
+export function databaseOutages({ driver: { primaryRecord }, applicationLinks }: Run): readonly Span[] | undefined {
+  if (primaryRecord === undefined) return undefined
+  // A hold ends for the application when another server takes over.
+  const held = applicationLinks.held.map(({ fromNs, toNs }) => {
+    const failover = primaryRecord.failovers.find((each) => each.toNs > fromNs)
+    return { fromNs, toNs: Math.min(toNs, failover?.toNs ?? toNs) }
+  })
+  return [...primaryRecord.outages, ...held]
 }
 
 export function countCrashes({ history, settings }: Run, sinceNs = 0): number {

@@ -32,6 +32,7 @@ import { reportInitialLogs } from '../resume/initial-logs.ts'
 import { resumeRun } from '../resume/resume-run.ts'
 import { describeActiveFaults } from './active-faults.ts'
 import { AppSupervisor } from './app-supervisor.ts'
+import { ApplicationLinks } from './application-links.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
 import { labComputer } from './host/lab-computer.ts'
@@ -81,6 +82,7 @@ export class Run implements RunPort {
   judged = false
   chaos: ActiveChaos | null = null
   readonly turns = new KeyedMutex()
+  readonly applicationLinks = new ApplicationLinks(this)
   readonly undoStack = new UndoStack()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)
@@ -254,6 +256,7 @@ export class Run implements RunPort {
   async applyNetwork(fault: Fault): Promise<void> {
     const atNs = await this.network.apply(this.plan.takeUpdates())
     this.history.recorder.fault(fault, atNs)
+    this.applicationLinks.note(atNs)
     await this.#openComponents.clients.reach()
     await this.load.reach((id) => this.plan.reachableFrom(id, this.cluster.ids))
     this.health.onFaultsChanged()

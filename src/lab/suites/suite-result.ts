@@ -10,8 +10,8 @@ import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, Simulation, SuiteRe
 import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { applicationWarnings, scriptWarnings } from '../exercised/script-warnings.ts'
-import { countCrashes, rpoTest, tallyWrites } from '../expect/application-facts.ts'
-import type { ParsedCommand } from '../language/command-ast.ts'
+import { countCrashes, databaseOutages, rpoTest, tallyWrites } from '../expect/application-facts.ts'
+import { demandsRecovery } from '../language/command-ast-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { formatConfiguration } from '../language/lab-file/matrix.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
@@ -128,20 +128,20 @@ export function healthTimelineOf({ run }: { readonly run: Run }, fromNs: number)
 export function applicationResultOf({ run }: { readonly run: Run }): ApplicationResult {
   if (run.mode.driver === undefined || !hasApp(run.settings)) return {}
   const crashes = countCrashes(run)
-  const { tracker, timedOut, overdue, unclear } = tallyWrites(run)
+  const { tracker, timedOut, unclear } = tallyWrites(run)
   const outage = run.mode.data?.http?.isApplication === true ? tracker.summary() : undefined
   if (outage === undefined) return { crashes }
-  const primary = run.driver.primaryRecord
+  const ofDatabase = databaseOutages(run)
   const writes = listedWrites(run.history.events())
   const missing = writes.filter(isLost)
   const withinRpo = missing.filter(rpoTest(run)).length
   return {
     crashes,
-    outage: { ...outage, ...(unclear > 0 && { unclear }), ...(primary && { databaseMs: tracker.overlapMs(primary.outages) }) },
+    outage: { ...outage, ...(unclear > 0 && { unclear }), ...(ofDatabase && { databaseMs: tracker.overlapMs(ofDatabase) }) },
     writeCounts: {
       lost: missing.length - withinRpo,
       doubled: writes.filter(({ count }) => count > 1).length,
-      hung: timedOut + overdue,
+      hung: timedOut,
       ...(withinRpo > 0 && { withinRpo }),
     },
   }
@@ -155,10 +155,4 @@ function recoveryOf({ parts }: LabRun, cases: readonly CaseResult[]): Pick<Suite
   // A step with an expected answer may pass by expecting the failure.
   const held = cases.flatMap(({ commands }) => commands.filter(({ passed, expected }) => passed && (expected ?? 'ok') === 'ok'))
   return { recovered: steps.every((step) => held.some(({ line }) => line === step.line)) ? 'yes' : 'unknown' }
-}
-
-function demandsRecovery(command: ParsedCommand): boolean {
-  if (command.name !== 'expect') return false
-  const { not, claim } = command.expectation
-  return !not && claim.kind === 'statement' && claim.statement.kind === 'recovered'
 }

@@ -72,7 +72,8 @@ export async function readRecording(
   const { windows, left, violationsLeft } = chooseWindows(moments, endNs, budget.windows, budget.violationWindows)
   const explained = await explainRealRun({ story, result, judgements }, eventsIn(files.events, { lines: 0 }), operations())
   const saved = await readSavedSteps(folder, unread)
-  const users = appCopies.length === 0 ? undefined : await readUsers(operations(), appCopies, budget.changes)
+  const tracker = new OutageTracker(result?.outage?.allowances)
+  const users = appCopies.length === 0 ? undefined : await readUsers(tracker, operations(), appCopies, budget.changes)
   return {
     name: basename(folder),
     endNs,
@@ -95,8 +96,12 @@ export async function readRecording(
   }
 }
 
-async function readUsers(operations: OperationBatches, copies: readonly string[], maxPeriods: number): Promise<ReportData['users']> {
-  const tracker = new OutageTracker()
+async function readUsers(
+  tracker: OutageTracker,
+  operations: OperationBatches,
+  copies: readonly string[],
+  maxPeriods: number,
+): Promise<ReportData['users']> {
   for await (const batch of operations)
     for (const { asked, node, beginNs, endNs, outcome } of batch)
       if (asked.startsWith(WRITE) && endNs !== null && copies.includes(node ?? '')) tracker.add(beginNs, endNs, outcome === 'ok')
