@@ -145,7 +145,10 @@ export class Run implements RunPort {
     const onUnwritable = (error: Error): void => this.#fail(error)
     this.history = new HistoryLog(this.folder.history, { nowNs, onFull, onUnwritable, limit: options.historyEvents })
     this.#stalls = new StallReporter(this.events, this.ending)
-    const stopStalls = watchStalls((stall) => this.#onStall(stall))
+    const stopStalls = watchStalls(
+      (stall) => this.#onStall(stall),
+      () => this.clock.speed,
+    )
     this.#closers.push(
       () => options.holdFolder === true || releaseRunFolder(this.folder.path),
       () => this.events.close(),
@@ -433,7 +436,7 @@ export class Run implements RunPort {
   }
 
   #onStall(stall: ThreadStall): void {
-    this.#stalls.onLabStall(stall, this.clock.speed)
+    this.#stalls.onLabStall(stall)
     if (!stall.stopped && stall.ms >= LONG_STALL_MS) this.#components?.cluster.lowerNodePriority()
   }
 

@@ -107,10 +107,13 @@ class SuiteRunner {
     const { signal, source, run } = this.#options
     let lab: Lab | null = null
     let suspendedMs = 0
-    const stopWatching = watchStalls(({ ms, stopped }) => {
-      // In slow motion, the rest of the suspension is already part of the lag.
-      if (stopped) suspendedMs += ms * (lab?.run.clock.speed ?? 1)
-    })
+    const stopWatching = watchStalls(
+      ({ stopped, labMs }) => {
+        // In slow motion, the rest of the suspension is already part of the lag.
+        if (stopped) suspendedMs += labMs
+      },
+      () => lab?.run.clock.speed ?? 1,
+    )
     this.#startLimit(
       source.lab.limitMs * run.patience,
       () => (this.#resetCheckStartMs ?? performance.now()) - this.#resetCheckMs - startedMs - suspendedMs - (lab?.lagMs ?? 0),

@@ -8,7 +8,7 @@ test('a pause of all processes is one line, but a longer stall of one node is st
   const reporter = new StallReporter({ emit }, new AbortController().signal)
   reporter.onNodeStall('n1', 30_056)
   process.emit('SIGCONT')
-  reporter.onLabStall({ ms: 30_000, stopped: true })
+  reporter.onLabStall({ ms: 30_000, stopped: true, labMs: 0 })
   reporter.onNodeStall('n2', 29_980)
   reporter.onNodeStall('n3', 45_000)
   await expect.poll(() => emit.mock.calls.map(([, , { where }]) => where)).toEqual(['lab', 'n3'])

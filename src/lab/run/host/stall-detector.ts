@@ -13,10 +13,14 @@ export interface ThreadStall {
   readonly ms: number
   /** Whether the process or the whole computer was suspended. */
   readonly stopped: boolean
+  /** The lab time that passed meanwhile. */
+  readonly labMs: number
 }
 
 /** When the last suspension ended. All labs in a process share one SIGCONT listener, because Node warns about more than ten. */
 let continuedMs = Number.NEGATIVE_INFINITY
+/** When the listener last ran. On a busy host that may be long after the suspension ended. */
+let signalledMs = Number.NEGATIVE_INFINITY
 let listening = false
 
 export function wasContinuedWithin(ms: number): boolean {
@@ -39,17 +43,21 @@ export async function withoutStallReport<T>(work: () => Promise<T>): Promise<T> 
   }
 }
 
-/** Reports each stall of this thread after it ends. Returns a function that stops watching. */
-export function watchStalls(onStall: (stall: ThreadStall) => void): () => void {
+/** Reports each stall of this thread after it ends. `readSpeed` gives the speed of lab time. Returns a function that stops watching. */
+export function watchStalls(onStall: (stall: ThreadStall) => void, readSpeed: () => number = () => 1): () => void {
   if (!listening) {
     listening = true
     process.on('SIGCONT', () => {
-      continuedMs = performance.now()
+      signalledMs = performance.now()
+      continuedMs = signalledMs
     })
   }
   let expectedMs = performance.now() + TICK_MS
   let cpuMs = usedCpuMs()
   let immediate: NodeJS.Immediate | undefined
+  let previous = { ms: 0, reportedMs: Number.NEGATIVE_INFINITY }
+  /** Whether the last tick ended a suspension whose signal has not come. */
+  let lacksSignal = false
   const timer = setInterval(() => {
     const nowMs = performance.now()
     const ownMs = Math.max(0, Math.min(nowMs, ownWork.endMs) - Math.max(expectedMs, ownWork.startMs))
@@ -57,9 +65,22 @@ export function watchStalls(onStall: (stall: ThreadStall) => void): () => void {
     expectedMs = nowMs + TICK_MS
     const cpuBeforeMs = cpuMs
     cpuMs = usedCpuMs()
-    if (ms >= MIN_UNSIGNALLED_PAUSE_MS && cpuMs - cpuBeforeMs < ms * MAX_CPU_SHARE_IN_PAUSE) continuedMs = nowMs
+    const previousLacksSignal = lacksSignal
+    lacksSignal = false
+    if (ms <= STALL_MS) return
+    const wasIdle = ms >= MIN_UNSIGNALLED_PAUSE_MS && cpuMs - cpuBeforeMs < ms * MAX_CPU_SHARE_IN_PAUSE
+    if (wasIdle) continuedMs = nowMs
+    // The speed is read now, because a clock that ctrl-Z stopped may run again by the time of the report.
+    const labMs = ms * readSpeed()
     // Defer the report until it is known whether the process was suspended: Node delivers SIGCONT only after it has run the timers.
-    if (ms > STALL_MS) immediate = setImmediate(() => onStall({ ms, stopped: wasContinuedWithin(performance.now() - nowMs + ms) }))
+    immediate = setImmediate(() => {
+      // A signal that the previous stall explains counts again only after a longer wait, since that wait is the likelier suspension.
+      const isExplained = previousLacksSignal || signalledMs <= previous.reportedMs
+      const hasSignal = signalledMs - (nowMs - ms) >= (isExplained ? previous.ms : 0)
+      previous = { ms, reportedMs: performance.now() }
+      lacksSignal = wasIdle && !hasSignal
+      onStall({ ms, stopped: wasIdle || hasSignal, labMs })
+    })
   }, TICK_MS)
   return () => {
     clearInterval(timer)

@@ -16,10 +16,10 @@ export class StallReporter {
     this.#ending = ending
   }
 
-  onLabStall({ ms, stopped }: ThreadStall, speed = 1): void {
+  onLabStall({ ms, stopped, labMs }: ThreadStall): void {
     if (stopped) this.#lastPauseMs = ms
     const text = stopped ? `the lab or your computer was suspended for ${(ms / 1000).toFixed(1)} s` : formatStall(ms, 'the lab')
-    this.#events.emit('stall', text, { where: 'lab', ms, ...(stopped && { stopped, labMs: ms * speed }) })
+    this.#events.emit('stall', text, { where: 'lab', ms, ...(stopped && { stopped, labMs }) })
   }
 
   onNodeStall(node: EndpointId, ms: number): void {
