@@ -115,10 +115,12 @@ export class FinalOperations {
     phase.settle(RECOVERY_US + patienceUs, 'after the last fault')
   }
 
+  /** Reads that may wait are still sent, since the history needs those that are answered. */
   #checkReads(phase: FinalPhase, reads: readonly NextRequest[]): string | null {
+    const isForRemark = mayWait(this.#program, 'get')
     for (const next of reads) {
-      const stalled = this.#requests.retry(phase, next)
-      if (stalled !== null) return this.#explainStall(stalled)
+      const stalled = this.#requests.retry(phase, next, { isForRemark })
+      if (stalled !== null && !isForRemark) return this.#explainStall(stalled)
     }
     return null
   }
@@ -173,7 +175,7 @@ export class FinalOperations {
     const startUs = phase.nowUs
     const stalled = this.#write(phase, client)
     if (stalled === null || !this.#mightWait(stalled.kinds)) return stalled
-    const served = stalled.kinds.find((f) => !this.#isUnserved(phase, f))
+    const served = stalled.kinds.find((f) => !mayWait(this.#program, f) && !this.#isUnserved(phase, f))
     if (served === undefined) return null
     return this.#requests.retry(phase, this.#requests.ofKind(served, client), { client, atLeastUs: 2 * (phase.nowUs - startUs) })
   }

@@ -27,7 +27,9 @@ export class QuorumOperations {
   check(judgesEach: boolean): Stall | null {
     const requests = this.#requests
     const firstEntry = requests.entries.length
-    const readsOfKeys = (): NextRequest[] => (this.#except.includes('get') ? [] : requests.readsOfKeysSince(0))
+    // A `get` that may wait is left to `#checkOperation`, which finds out whether the faults are the cause.
+    const skipsReads = this.#except.includes('get') || mayWait(this.#program, 'get')
+    const readsOfKeys = (): NextRequest[] => (skipsReads ? [] : requests.readsOfKeysSince(0))
     const reads = readsOfKeys()
     // If no key was used before, the key to read is known only after the write.
     const stalled =

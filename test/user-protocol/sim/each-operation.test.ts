@@ -70,6 +70,14 @@ function lock(leaseMs: number, operations: Definition['operations']): Definition
   return p.define({ roles: { n: server }, nodes: 3, client, operations, progress: { quorum: 2 } })
 }
 
+/** A store whose `get` waits until a value exists, and whose writes all delete. */
+function blockingReads(changes: Partial<Definition> = {}): Definition {
+  const p = protocol()
+  const server = p.role({}, { request: (me, op) => (op.f === 'get' ? undefined : me.ok(op)) })
+  const client = { route: () => 'n1' }
+  return p.define({ roles: { n: server }, nodes: 3, client, operations: ['get', 'del'], checks: [], progress: { quorum: 2 }, ...changes })
+}
+
 describe('progress', () => {
   test.each<Partial<Definition>>([
     {},
@@ -87,6 +95,15 @@ describe('progress', () => {
     { progress: { quorum: 2, eachOperation: false }, operations: { hello: {}, census: { readOnly: true } } },
   ])('holds with %j', async (changes) => {
     expect(await withoutThirdNode(waitsForAll(changes))).toEqual([])
+  })
+
+  test('is broken by a get that may wait, if only the faults keep it waiting', async () => {
+    const p = protocol()
+    const server = p.role({}, { request: (me, op) => me.ok(op, null) })
+    const client = { route: ({ f }) => (f === 'get' ? 'n3' : 'n1') }
+    const rules = { checks: [], progress: { quorum: 2 }, recovers: { mayWait: ['get'] } }
+    const violations = await withoutThirdNode(p.define({ roles: { n: server }, nodes: 3, client, operations: ['get', 'del'], ...rules }))
+    expect(violations.map(({ invariant }) => invariant)).toEqual(Array(6).fill('progress'))
   })
 
   test('waits for an operation that gives a silent node a minute', async () => {
@@ -134,6 +151,13 @@ describe('recovers', () => {
     expect((await seeds(definition, 0)).results[0]?.violation?.why).toContain('recovers.mayWait')
     const allowed = { ...definition, recovers: { mustAnswer: true, mayWait: ['lock'] } }
     expect((await seeds(allowed, 1)).results.map(({ verdict }) => verdict)).toEqual(['valid', 'valid'])
+    expect(await withoutThirdNode(allowed)).toEqual([])
+  })
+
+  test('passes a get that is never answered only with mayWait', async () => {
+    expect((await seeds(blockingReads(), 0)).results[0]?.violation?.invariant).toBe('recovers')
+    const allowed = blockingReads({ recovers: { mustAnswer: true, mayWait: ['get'] } })
+    expect((await seeds(allowed, 2)).results.flatMap(({ violation }) => violation ?? [])).toEqual([])
     expect(await withoutThirdNode(allowed)).toEqual([])
   })
 
