@@ -14,12 +14,12 @@ import type { Nemesis } from './nemesis.ts'
 export interface LongFaultRound {
   readonly kind: 'crash' | 'pause' | 'partition'
   /** The time without outages before the fault. */
-  readonly calmUs: number
+  readonly gapUs: number
   readonly lengthUs: number
   /** Whether a few of the seed's short faults occur during the long one. */
   readonly hasShortFaults: boolean
   /** How many clients wait for their answers until the fault ends, and so see an answer that a long timeout causes. */
-  readonly patientClients: number
+  readonly blockingClientCount: number
 }
 
 export interface LongFaultPlan {
@@ -34,9 +34,9 @@ export interface LongFaultPlan {
 export interface LoadPace {
   /** The mean time between two operations of a client. */
   readonly thinkUs: number
-  /** The operations of these clients do not time out until `patientUntilUs`. */
-  readonly patient: readonly EndpointId[]
-  readonly patientUntilUs: number
+  /** The operations of these clients do not time out until `noTimeoutUntilUs`. */
+  readonly blockingClients: readonly EndpointId[]
+  readonly noTimeoutUntilUs: number
 }
 
 export interface LongFaultHost {
@@ -52,7 +52,7 @@ export interface LongFaultHost {
 const OPERATIONS_PER_ROUND = 90
 const SHORT_FAULTS_PER_ROUND = 5
 /** The share of the budget that one time without outages may take. */
-const CALM_SHARE = 0.25
+const GAP_SHARE = 0.25
 
 /** The last fault is still active when this returns. */
 export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, stepCount, random }: LongFaultPlan): void {
@@ -61,21 +61,21 @@ export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, stepCount
   const lastStep = steps() + maxSteps
   for (const round of rounds) {
     if (steps() >= lastStep) return
-    const { calmUs, lengthUs } = round
-    const thinkUs = Math.ceil(((calmUs + lengthUs) * scenario.clients.length) / OPERATIONS_PER_ROUND)
-    const patient = scenario.clients.slice(0, round.patientClients)
-    const setPace = (us: number): void => host.setPace({ thinkUs, patient, patientUntilUs: world.now() + us })
-    const lastCalmStep = steps() + CALM_SHARE * maxSteps
-    const isCalmOver = (): boolean => steps() >= lastCalmStep
+    const { gapUs, lengthUs } = round
+    const thinkUs = Math.ceil(((gapUs + lengthUs) * scenario.clients.length) / OPERATIONS_PER_ROUND)
+    const blockingClients = scenario.clients.slice(0, round.blockingClientCount)
+    const setPace = (us: number): void => host.setPace({ thinkUs, blockingClients, noTimeoutUntilUs: world.now() + us })
+    const lastGapStep = steps() + GAP_SHARE * maxSteps
+    const isGapOver = (): boolean => steps() >= lastGapStep
     nemesis.suspend()
-    setPace(calmUs + lengthUs)
-    world.runUntil(world.now() + Math.min(calmUs, SECOND))
+    setPace(gapUs + lengthUs)
+    world.runUntil(world.now() + Math.min(gapUs, SECOND))
     // Lost and late messages make timeouts fire too.
     nemesis.resume(null)
-    world.runUntil(world.now() + Math.max(0, calmUs - SECOND), isCalmOver)
+    world.runUntil(world.now() + Math.max(0, gapUs - SECOND), isGapOver)
     // Code that polls the clock may need longer for its first election than any of its timers shows.
     if (scenario.clients.length > 0 && !host.hasSucceeded())
-      world.runUntil(world.now() + lengthUs, () => host.hasSucceeded() || isCalmOver())
+      world.runUntil(world.now() + lengthUs, () => host.hasSucceeded() || isGapOver())
     setPace(lengthUs)
     if (round.hasShortFaults) nemesis.resume(lengthUs / SHORT_FAULTS_PER_ROUND)
     nemesis.countFault(`long fault, for up to ${Math.ceil(lengthUs / SECOND)} s: ${inject(host, round.kind, random)}`)

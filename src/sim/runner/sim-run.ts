@@ -95,7 +95,7 @@ export class SimRun implements RecoveryPhase {
     this.#skipsFaultPhase = skipsFaultPhase
     const { scenario, checker } = test
     this.#test = test
-    this.#pace = { thinkUs: scenario.thinkUs, patient: [], patientUntilUs: 0 }
+    this.#pace = { thinkUs: scenario.thinkUs, blockingClients: [], noTimeoutUntilUs: 0 }
     this.#random = seededRandom(`${scenario.seed}/clients`)
     this.#adminRandom = seededRandom(`${scenario.seed}/members`)
     const access: RunAccess = {
@@ -383,8 +383,8 @@ export class SimRun implements RecoveryPhase {
     this.#world.at(this.nowUs + this.#random.between(1, this.#pace.thinkUs * 2), () => {
       // Send only if the client is idle. A scripted fault may have given it a request, whose completion will schedule the next one.
       if (!this.#isLoadRunning || client.pending !== null) return
-      const patienceUs = this.#pace.patient.includes(client.id) ? Math.max(0, this.#pace.patientUntilUs - this.nowUs) : 0
-      this.#send(client, this.#test.workload.next(client.id, this.#random), timeoutUs + patienceUs)
+      const extraTimeoutUs = this.#pace.blockingClients.includes(client.id) ? Math.max(0, this.#pace.noTimeoutUntilUs - this.nowUs) : 0
+      this.#send(client, this.#test.workload.next(client.id, this.#random), timeoutUs + extraTimeoutUs)
     })
   }
 

@@ -10,7 +10,7 @@ import type { Program } from '../resolved-definition.ts'
 import { formatOp } from '../step-text.ts'
 import { FIRST_TIMEOUT_US, type FinalPhase, FinalRequests, type NextRequest, POLL_US, type Unanswered } from './final-requests.ts'
 import type { ObservedCluster } from './observed-cluster.ts'
-import { mayWait, mightWait, mustAnswer } from './operation-rules.ts'
+import { isWaitingPlausible, mayWait, mustAnswer } from './operation-rules.ts'
 import { QuorumOperations } from './quorum-operations.ts'
 import { RECOVERY_US, type WaitLimits } from './recovery-wait.ts'
 import { DEFAULT_LONGEST_FAULT_US, longestFaultUs } from './scenario.ts'
@@ -111,8 +111,8 @@ export class FinalOperations {
 
   /** An operation may have a timeout as long as a long fault and the time before it. */
   #settle(phase: FinalPhase): void {
-    const patienceUs = this.#judgesEach ? 2 * Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program)) : 0
-    phase.settle(RECOVERY_US + patienceUs, 'after the last fault')
+    const extraTimeoutUs = this.#judgesEach ? 2 * Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program)) : 0
+    phase.settle(RECOVERY_US + extraTimeoutUs, 'after the last fault')
   }
 
   /** Reads that may wait are still sent, since the history needs those that are answered. */
@@ -140,12 +140,12 @@ export class FinalOperations {
   }
 
   #adviceOnWaiting(kinds: readonly string[]): string {
-    return this.#mightWait(kinds) ? `. If ${kinds.at(-1)} may wait as a lock does, add it to recovers.mayWait` : ''
+    return this.#isWaitingPlausible(kinds) ? `. If ${kinds.at(-1)} may wait as a lock does, add it to recovers.mayWait` : ''
   }
 
   /** Whether a correct protocol may leave all these operations without an answer. */
-  #mightWait(kinds: readonly string[]): boolean {
-    return this.#judgesEach && kinds.every((f) => mightWait(this.#program, f))
+  #isWaitingPlausible(kinds: readonly string[]): boolean {
+    return this.#judgesEach && kinds.every((f) => isWaitingPlausible(this.#program, f))
   }
 
   /** Whether the new client gets no answer to this operation. */
@@ -157,14 +157,14 @@ export class FinalOperations {
   #write(phase: FinalPhase, client: Id): Unanswered | null {
     const requests = this.#requests
     const first = requests.retry(phase, () => requests.drawWrite(client), { client })
-    if (first === null || !this.#mightWait(first.kinds)) return first
+    if (first === null || !this.#isWaitingPlausible(first.kinds)) return first
     let unexcused = first.kinds.every((f) => mayWait(this.#program, f)) ? null : first
     for (const f of Object.keys(this.#program.operations)) {
       const sender = requests.isWrite(f) && !first.kinds.includes(f) ? requests.senderOf(f, phase) : undefined
       if (sender === undefined) continue
       const from = sender === FRESH_CLIENT ? client : sender
       const stalled = requests.retry(phase, requests.ofKind(f, from), { client: from })
-      if (stalled === null || !this.#mightWait(stalled.kinds)) return stalled
+      if (stalled === null || !this.#isWaitingPlausible(stalled.kinds)) return stalled
       if (!mayWait(this.#program, f)) unexcused ??= stalled
     }
     return unexcused
@@ -174,7 +174,7 @@ export class FinalOperations {
   #writeAsOldClient(phase: FinalPhase, client: Id): Unanswered | null {
     const startUs = phase.nowUs
     const stalled = this.#write(phase, client)
-    if (stalled === null || !this.#mightWait(stalled.kinds)) return stalled
+    if (stalled === null || !this.#isWaitingPlausible(stalled.kinds)) return stalled
     const served = stalled.kinds.find((f) => !mayWait(this.#program, f) && !this.#isUnserved(phase, f))
     if (served === undefined) return null
     return this.#requests.retry(phase, this.#requests.ofKind(served, client), { client, atLeastUs: 2 * (phase.nowUs - startUs) })
@@ -190,7 +190,7 @@ export class FinalOperations {
     const waited = wait.text
     for (const op of this.#waitingInFlight()) {
       if (mayWait(this.#program, op.f)) continue
-      if (this.#mightWait([op.f]) && (this.#isUnserved(phase, op.f) || !this.#waitingInFlight().includes(op))) continue
+      if (this.#isWaitingPlausible([op.f]) && (this.#isUnserved(phase, op.f) || !this.#waitingInFlight().includes(op))) continue
       return (
         this.#explainForAll(phase, [op.f]) ??
         `${waited} after the last fault, ${op.client} still resends ${formatOp(op)} and gets no answer, though a new client is served. With at-least-once delivery, a repeated request must be answered too${this.#adviceOnWaiting([op.f])}`
@@ -220,7 +220,7 @@ export class FinalOperations {
   /** If the new client gets no answer to one of these operations either, no state about an old client is to blame. */
   #explainForAll(phase: FinalPhase, kinds: readonly string[]): string | null {
     for (const f of kinds) {
-      if (this.#mightWait([f]) || !this.#requests.unansweredSince(this.#entriesUnderFaults).includes(f)) continue
+      if (this.#isWaitingPlausible([f]) || !this.#requests.unansweredSince(this.#entriesUnderFaults).includes(f)) continue
       const stalled = this.#requests.senderOf(f, phase) === FRESH_CLIENT ? this.#send(phase, f, FRESH_CLIENT) : null
       if (stalled !== null) return `${stalled.waited} after the last fault, ${stalled.text}, from any client. ${ADVICE}`
     }

@@ -14,8 +14,8 @@ const PERIODS = { longTimer: 3, clock: 6, shortTimer: 24 }
 const FIRST_SEED = 3
 /** The budget for faults of the default length. It lets five nodes tick every 10 ms, or exchange heartbeats every 20 ms. */
 const MAX_STEPS = 80_000
-/** Mostly all clients are patient, since the writes that others give up would overwrite the evidence. */
-const PATIENT_CLIENTS = [0, 1, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]
+/** Usually all clients block, since the later writes of a client that times out would overwrite the evidence. */
+const BLOCKING_CLIENT_COUNTS = [0, 1, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]
 const SECOND_ROUND_CHANCE = 0.3
 
 export function drawLongFaults(program: Program, seed: number, cluster: ObservedCluster): LongFaultPlan | null {
@@ -32,11 +32,11 @@ export function drawLongFaults(program: Program, seed: number, cluster: Observed
   const random = seededRandom(`${seed}/long faults`)
   const drawRound = (lengthUs: number): LongFaultRound => ({
     kind: random.pick(kinds),
-    // Under the user's own bound, the calm must let any shorter timer start again. Otherwise two faults would act as one.
-    calmUs: longestMs === undefined ? Math.min(longestUs, SECOND + random.between(0, 3 * Math.max(0, ...timersUs))) : longestUs,
+    // Under the user's own bound, the gap between faults must let any shorter timer start again. Otherwise two faults would act as one.
+    gapUs: longestMs === undefined ? Math.min(longestUs, SECOND + random.between(0, 3 * Math.max(0, ...timersUs))) : longestUs,
     lengthUs,
     hasShortFaults: random.chance(0.3),
-    patientClients: random.pick(PATIENT_CLIENTS),
+    blockingClientCount: random.pick(BLOCKING_CLIENT_COUNTS),
   })
   // The longest fault also outlasts the timeouts that begin only when another one has fired, and those that no timer shows.
   const rounds = [drawRound((seed - FIRST_SEED) % PERIODS.clock === 0 ? longestUs : drawLengthUs(random, timersUs, longestUs))]

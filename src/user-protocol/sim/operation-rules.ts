@@ -20,6 +20,6 @@ export function mayWait({ definition: { recovers } }: Program, f: string): boole
 }
 
 /** Whether nothing rules out that the operation rightly waits. */
-export function mightWait(program: Program, f: string): boolean {
+export function isWaitingPlausible(program: Program, f: string): boolean {
   return mayWait(program, f) || (!isKeyValue(program, f) && !mustAnswer(program).includes(f))
 }

@@ -4,7 +4,7 @@ import { classifyCuts, describeLastingFaults, type LastingFaults } from '../../s
 import { FRESH_CLIENT } from '../../sim/sim-test.ts'
 import type { Program } from '../resolved-definition.ts'
 import type { FinalPhase, FinalRequests, NextRequest, Unanswered } from './final-requests.ts'
-import { mayWait, mightWait, mustAnswer } from './operation-rules.ts'
+import { isWaitingPlausible, mayWait, mustAnswer } from './operation-rules.ts'
 import { mayPin } from './scenario.ts'
 
 export class QuorumOperations {
@@ -62,7 +62,7 @@ export class QuorumOperations {
     let stalled = hasExceptions ? null : this.#firstUnanswered([() => requests.drawWrite(FRESH_CLIENT)])
     if (!hasExceptions && (stalled === null || !judgesEach)) return stalled
     for (const f of writes()) {
-      if (stalled?.kinds.every((kind) => mightWait(this.#program, kind)) === false) break
+      if (stalled?.kinds.every((kind) => isWaitingPlausible(this.#program, kind)) === false) break
       if (stalled?.kinds.includes(f)) continue
       const next = this.#firstUnanswered([requests.ofKind(f, FRESH_CLIENT)])
       if (next === null) return null
