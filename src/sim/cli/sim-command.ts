@@ -130,7 +130,8 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const { coverage } = simReport
   if (coverage !== undefined) for (const line of coverageTable(mode.name, coverage, summary.done)) print(line)
   const { remarks, done } = summary
-  const scope = summary.invalid.length === 0 ? [...formatScope(remarks), ...formatUnknownShare(summary)].map((line) => `sim: ${line}`) : []
+  const scope =
+    summary.invalid.length === 0 ? [...formatScope(remarks), ...formatUnknownShare(mode, summary.totals)].map((line) => `sim: ${line}`) : []
   for (const line of [...formatRefusals(remarks), ...formatRepeated(remarks, done), ...scope, ...formatSummary(summary)]) print(line)
   if (simExitCode(summary) === exit.unknown) explainThinSeeds(args, summary)
   if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
@@ -210,10 +211,14 @@ function explainThinSeeds(args: SimCommandArgs, { thin: [first] }: SeedRangeSumm
 }
 
 /** Checks learn little from an operation whose outcome is unknown. */
-function formatUnknownShare({ totals: { opsOk, opsFail, opsInfo } }: SeedRangeSummary): string[] {
+export function formatUnknownShare(
+  mode: Pick<SimulatedMode, 'source'>,
+  { opsOk, opsFail, opsInfo }: Record<'opsOk' | 'opsFail' | 'opsInfo', number>,
+): string[] {
   const all = opsOk + opsFail + opsInfo
   if (opsInfo <= MAX_UNKNOWN_SHARE * all) return []
-  return [`little tested: ${opsInfo} of ${all} operations ended as unknown. Let the workload send more that are answered within a second`]
+  const advice = mode.source === undefined ? 'Run more seeds' : 'Let the workload send more that are answered within a second'
+  return [`little tested: ${opsInfo} of ${all} operations ended as unknown. ${advice}`]
 }
 
 function formatSummary({ done, valid, invalid, thin, unknown, seconds, totals }: SeedRangeSummary): string[] {

@@ -53,7 +53,7 @@ test('a pass says if most operations ended as unknown', async () => {
   )
   expect(await run('sim --mode ./rare.ts --seeds 1..2 --jobs 1')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/\d+ of \d+ operations/),
+    out: expect.stringMatching(/\d+ of \d+ operations.*workload/),
   })
 })
 
