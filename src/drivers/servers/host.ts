@@ -39,7 +39,7 @@ export class Host implements ServerHost {
   readonly nodes: readonly EndpointId[]
   readonly helpers: readonly EndpointId[]
   readonly runId: number
-  readonly password = randomBytes(16).toString('hex')
+  readonly password: string
   settings: Settings
   readonly #processes = new Map<EndpointId, ServerProcess>()
   /** Resolves the waits for members that have not been spawned yet. */
@@ -47,7 +47,8 @@ export class Host implements ServerHost {
   readonly #ending = new AbortController()
   #connected: HostResources | null = null
 
-  constructor({ mode, nodes, settings, runId }: HostOptions) {
+  constructor({ mode, nodes, settings, runId }: HostOptions, password = randomBytes(16).toString('hex')) {
+    this.password = password
     this.mode = mode
     this.nodes = initialNodeIds(mode, nodes, settings)
     this.helpers = (mode.topology?.helpers?.(settings) ?? []).filter((id) => !isAppCopy(id))
@@ -109,6 +110,12 @@ export class Host implements ServerHost {
   end(reason: unknown): void {
     this.#ending.abort(reason)
     for (const process of this.#processes.values()) process.abortStart(this.ending.reason)
+  }
+
+  /** Ends each member in its system's own way, and then all other programs. */
+  async shutDownMembers(): Promise<void> {
+    await Promise.all([...this.#processes.values()].map((process) => process.shutDown()))
+    await this.runner.close()
   }
 
   findProgram(spec: ProgramSpec): string {
