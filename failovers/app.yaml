@@ -11,5 +11,7 @@ read: GET /orders
 # worker: true
 # If the application cannot take 100 writes a second:
 # rate: 10/s
+# If the application needs both stores. Each suite breaks one of them:
+# stores: [postgres, redis]
 # If a supervisor restarts the application after a crash:
 # restart: always

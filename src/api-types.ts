@@ -79,6 +79,8 @@ export interface AppOptions {
   readonly dir?: string
   /** Further variables. `{NAME}` in a value stands for a variable that the lab sets, such as `{DATABASE_URL}`. */
   readonly env?: Readonly<Record<string, string | number>>
+  /** The stores that the application needs. Each that the mode does not run is one server without faults. */
+  readonly stores?: readonly ('postgres' | 'redis')[]
   /** `port` (the default): PORT accepts a connection. A path such as `/health`: GET succeeds. `none`: it does not listen. */
   readonly ready?: string
   /** How long a copy may take to become ready. Default `30s`. */

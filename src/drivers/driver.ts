@@ -107,6 +107,8 @@ export interface Driver {
   readonly password?: string
   /** Returns the addresses at which outside programs reach the nodes. For faults, their connections count as those of `client`. */
   accessPoints?(client: EndpointId): Promise<readonly AccessPoint[]>
+  /** The single servers that run for the application beside the nodes. No fault reaches them. */
+  readonly otherStores?: readonly { readonly name: string; readonly clientCommand: string | undefined }[]
   /** Returns the variables that tell an application the nodes' addresses and password. For faults, it counts as `caller` there. */
   environment?(caller: EndpointId): Promise<Readonly<Record<string, string>>>
   /** Runs a shell line with the client's `environment`. Resolves when the shell and all its descendants have ended. */

@@ -2,21 +2,7 @@
 import { assert } from '../protocol/assert.ts'
 import type { Driver, DriverOptions } from './driver.ts'
 import { MachineDriver } from './machine/driver.ts'
-import type { CreateSystem } from './servers/types.ts'
-
-/** The systems of real servers by `Mode.driver`. They all run on the driver in `servers/`. */
-export const SERVER_SYSTEMS: Readonly<Record<string, () => Promise<CreateSystem>>> = {
-  etcd: async () => {
-    const { EtcdSystem } = await import('./servers/etcd/system.ts')
-    return (host) => new EtcdSystem(host)
-  },
-  redis: async () => {
-    const { RedisSystem } = await import('./servers/redis/system.ts')
-    return (host) => new RedisSystem(host)
-  },
-  service: async () => (await import('./servers/service/system.ts')).createServiceSystem,
-  postgres: async () => (await import('./servers/postgres/system.ts')).createPostgresSystem,
-}
+import { SERVER_SYSTEMS } from './servers/systems.ts'
 
 /** Rejects with EnvironmentFailure if the nodes clearly cannot start, so that `reset` can refuse before it ends the running cluster. */
 export async function checkCanStart(options: Pick<DriverOptions, 'mode' | 'nodes' | 'settings'>): Promise<void> {

@@ -1,5 +1,5 @@
 /** Measures what the lab adds to the start of real servers: the built CLI's time to its first write, against the same servers without it. */
-import { SERVER_SYSTEMS } from '../../drivers/registry.ts'
+import { SERVER_SYSTEMS } from '../../drivers/servers/systems.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import { assert } from '../../protocol/assert.ts'

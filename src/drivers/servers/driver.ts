@@ -16,6 +16,7 @@ import type { LoadPlan, OperationSource } from '../../workload/types.ts'
 import type { AccessPoint, Driver, DriverOptions, ScriptExit, ScriptRequest, VerdictCaveat } from '../driver.ts'
 import { checkAppNeeds } from './app/app-needs.ts'
 import { Application, checkAppFolder } from './app/application.ts'
+import { describeOtherStores, type OtherStore } from './app/other-store.ts'
 import { PrimaryWatch } from './app/primary-watch.ts'
 import { BypassWatch } from './bypass-watch.ts'
 import { CallerEnvironments } from './caller-environment.ts'
@@ -38,7 +39,9 @@ const FIRST_STATUS_TIMEOUT_MS = 1_000
 /** Rejects with EnvironmentFailure if a program of the system is missing. It starts nothing, and creates no file. */
 export async function checkServersCanStart(options: Omit<HostOptions, 'runId'>, createSystem: CreateSystem): Promise<void> {
   requireLinuxForServers()
-  await createSystem(new Host({ ...options, runId: 0 }))
+  const host = new Host({ ...options, runId: 0 })
+  await createSystem(host)
+  await describeOtherStores(host)
   checkAppFolder(options.settings)
   checkAppNeeds(options.settings)
 }
@@ -47,13 +50,14 @@ export async function openServerDriver(options: DriverOptions, createSystem: Cre
   requireLinuxForServers()
   const host = new Host(options)
   const system = await createSystem(host)
+  const otherStores = await describeOtherStores(host)
   const relay = await TcpRelay.open({
     seed: options.seed,
     nowMs: () => options.clock.nowNs() / 1e6,
     onWarning: (text) => warn(host, text),
   })
   try {
-    return new ServerDriver(options, host, system, relay, await addMembers(relay, host, system))
+    return new ServerDriver(options, host, system, relay, await addMembers(relay, host, system), otherStores)
   } catch (error) {
     await relay.close()
     throw error
@@ -63,6 +67,7 @@ export async function openServerDriver(options: DriverOptions, createSystem: Cre
 export class ServerDriver implements Driver {
   readonly network: TcpRelay
   readonly application: Application
+  readonly otherStores: readonly OtherStore[]
   readonly createOperationSources?: (plan: LoadPlan) => readonly OperationSource[]
   primaryRecord: PrimaryWatch | undefined
   readonly #http: HttpClients | undefined
@@ -78,8 +83,16 @@ export class ServerDriver implements Driver {
   #settingsApplied: Promise<void> = Promise.resolve()
   #isClusterStart = true
 
-  constructor(options: DriverOptions, host: Host, system: ServerSystem, relay: TcpRelay, ports: HostResources['ports']) {
+  constructor(
+    options: DriverOptions,
+    host: Host,
+    system: ServerSystem,
+    relay: TcpRelay,
+    ports: HostResources['ports'],
+    otherStores: readonly OtherStore[],
+  ) {
     this.network = relay
+    this.otherStores = otherStores
     this.#options = options
     this.#host = host
     this.#system = system
@@ -145,9 +158,10 @@ export class ServerDriver implements Driver {
     return [...(await Promise.all(this.#host.members.map(pointsOf))).flat(), ...(await this.#environments.writerPoint(client))]
   }
 
-  environment(caller: EndpointId): Promise<Environment> {
+  async environment(caller: EndpointId): Promise<Environment> {
     this.network.packetLoss.addCaller(caller)
-    return this.#environments.variables(caller)
+    const others = await Promise.all(this.otherStores.map((store) => store.environment()))
+    return Object.assign({}, ...others, await this.#environments.variables(caller))
   }
 
   async runScript(request: ScriptRequest): Promise<ScriptExit> {
@@ -176,6 +190,9 @@ export class ServerDriver implements Driver {
       nowNs: () => clock.nowNs(),
     })
     return {
+      prepare: async () => {
+        await Promise.all(this.otherStores.map((store) => store.start(context, (text) => warn(host, text))))
+      },
       spawn: ({ id }, onExit) => {
         if (this.application.ids.includes(id)) return this.application.spawn(id, runner, onExit)
         const isClusterStart = this.#isClusterStart
@@ -217,8 +234,7 @@ export class ServerDriver implements Driver {
         host.end(new Error('the run has ended'))
         this.primaryRecord?.stop()
         await this.application.stop()
-        await Promise.all([...host.processes.values()].map((process) => process.shutDown()))
-        await runner.close()
+        await Promise.all([host.shutDownMembers(), ...this.otherStores.map((store) => store.close())])
       },
     }
   }
@@ -251,8 +267,9 @@ export class ServerDriver implements Driver {
     const found = await this.#bypasses.look()
     // Traffic beside the relay matters only if a fault should have stopped it.
     const bypass = this.network.hasHadFault ? found : null
-    const notes = [bypass?.text, deposed && text, this.packetLoss.failure].filter(Boolean)
-    return notes.length === 0 ? null : { voidsValid: bypass?.voidsValid === true, text: notes.join('; ') }
+    const storeFailures = this.otherStores.flatMap(({ failure }) => failure ?? [])
+    const notes = [bypass?.text, ...storeFailures, deposed && text, this.packetLoss.failure].filter(Boolean)
+    return notes.length === 0 ? null : { voidsValid: bypass?.voidsValid === true || storeFailures.length > 0, text: notes.join('; ') }
   }
 
   async close(): Promise<void> {

@@ -90,6 +90,7 @@ async function accessLines({ driver, cluster }: CommandScope['run']): Promise<st
     `connect   connections to these addresses get the network faults of client ${FIRST_CLIENT}`,
     ...points.map(({ node, address, command }) => `${node.padEnd(9)} ${address}${command === undefined ? '' : `  ${command}`}`),
     ...points.flatMap(({ leadsTo }) => (leadsTo === undefined ? [] : [`          new connections to writer go to ${leadsTo}`])),
+    ...(driver.otherStores ?? []).map(({ name, clientCommand = '' }) => `${name.padEnd(9)} ${clientCommand}  (one server without faults)`),
     ...(driver.password === undefined ? [] : [`password  ${driver.password}`]),
     ...cluster.helperViews().flatMap(({ id, status }) => {
       const address = isAppCopy(id) && isObject(status) ? status.address : undefined

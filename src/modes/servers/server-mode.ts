@@ -19,7 +19,7 @@ type Overrides = Partial<Pick<Mode, 'source' | 'presets' | 'operations' | 'comma
 
 export interface ServerModeSpec extends Overrides {
   readonly name: string
-  /** The entry in `drivers/registry.ts`. Default: `name`. */
+  /** The entry in `drivers/servers/systems.ts`. Default: `name`. */
   readonly driver?: string
   /** What the setting `bin` names, such as `the etcd program`. If omitted, the mode has no such setting. */
   readonly program?: string

@@ -12,6 +12,7 @@ const KEYS = [
   'needs',
   'install',
   'env',
+  'stores',
   'ready',
   'within',
   'write',
@@ -49,7 +50,10 @@ export function appSettingsOf(description: unknown): Record<string, string> {
 
 function textOf(key: string, value: unknown): string {
   if (typeof value !== 'object') return String(value).trim()
-  if (key !== 'start' && !(key === 'setup' ? Array.isArray(value) : isRecord(value) && ['env', 'write', 'read'].includes(key)))
+  if (
+    key !== 'start' &&
+    !(key === 'setup' || key === 'stores' ? Array.isArray(value) : isRecord(value) && ['env', 'write', 'read'].includes(key))
+  )
     throw new AppSpecError(`app.${key} cannot be a ${Array.isArray(value) ? 'list' : 'map'}. A text with { or [ needs quotes`, key)
   return JSON.stringify(value, (_, item: unknown) => (typeof item === 'number' || typeof item === 'boolean' ? String(item) : item))
 }

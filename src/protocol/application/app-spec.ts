@@ -10,6 +10,7 @@ import { RequestError } from './answer-statements.ts'
 import { withWatchedJobs } from './background-jobs.ts'
 import { parseRead, parseWrite } from './http-requests.ts'
 import { isRecord, parseJson } from './json-path.ts'
+import { STORES, type Store } from './stores.ts'
 
 /** One of the programs of a copy, such as its web server or its worker. */
 export interface AppCommand {
@@ -34,6 +35,8 @@ export interface AppSpec {
   readonly install: string | null
   readonly copies: number
   readonly env: Readonly<Record<string, string>>
+  /** The stores that the user has named. `otherStoresOf` adds those that `env` refers to. */
+  readonly stores: readonly Store[]
   /** `port`: PORT accepts a connection. `none`: the application does not listen. A path: GET is answered with a 2xx status. */
   readonly ready: string
   /** How long a copy may take to become ready. */
@@ -92,6 +95,10 @@ export const APP_SETTINGS: readonly SettingSpec[] = [
   textSetting('app-needs', 'a required file or folder, such as node_modules/pg; if it is missing, the lab is skipped'),
   textSetting('app-install', 'the command to suggest if the path in app-needs is missing, such as "npm ci"'),
   textSetting('app-env', 'environment variables of the application: "POOL=5 MODE=test", or a JSON object'),
+  textSetting(
+    'app-stores',
+    'the stores that the application needs, such as postgres,redis; each that the mode does not run is one server without faults',
+  ),
   textSetting(
     'app-ready',
     'how to check that the application is ready: port (connect to PORT), a URL path such as /health, or none',
@@ -171,6 +178,7 @@ export function appSpecOf(settings: Settings): AppSpec | null {
     install: install === NONE ? null : install,
     copies: appIds(settings).length,
     env: readEnvironment(settings['app-env'] ?? NONE),
+    stores: readStores(settings['app-stores'] ?? NONE),
     ready,
     withinMs: Number.parseFloat(settings['app-within'] ?? '30000ms'),
     isSupervised: readChoice('restart', settings) === 'always',
@@ -188,6 +196,18 @@ function readChoice(key: string, settings: Settings): string | undefined {
   const choices = APP_SETTINGS.find((setting) => setting.name === name)?.choices ?? []
   if (value === undefined || choices.includes(value)) return value
   throw new AppSpecError(`${name} must be ${choices.join(' or ')}, not "${value}"`, key)
+}
+
+/** Takes a JSON list, or names with commas or spaces between them. */
+function readStores(text: string): readonly Store[] {
+  const given = text === NONE ? [] : listOrLine(text)
+  const names: readonly unknown[] = Array.isArray(given) ? given : text.split(/[\s,]+/)
+  const wrong = names.find((name) => !STORES.some((store) => store === name))
+  if (wrong === undefined) return STORES.filter((store) => names.includes(store))
+  throw new AppSpecError(
+    `app-stores takes ${STORES.join(' and ')}, not ${JSON.stringify(wrong)}. In a file: stores: [postgres, redis]`,
+    'stores',
+  )
 }
 
 function readRpo(text: string): number | null {

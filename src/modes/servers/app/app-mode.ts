@@ -1,6 +1,7 @@
 /** Adds the user's application to a mode with real servers: its settings, and its copies as helper processes. */
 
 import { APP_SETTINGS, AppSpecError, appIds, appSpecOf, hasApp } from '../../../protocol/application/app-spec.ts'
+import { findUnsuppliedVariable } from '../../../protocol/application/stores.ts'
 import type { HelperKind, Mode, Settings } from '../../../protocol/mode.ts'
 import { withHttpWorkload } from '../http-mode.ts'
 
@@ -12,7 +13,7 @@ export function withApplication(mode: Mode, defaults: Settings = {}): Mode {
   return {
     ...mode,
     settings: [...mode.settings, ...APP_SETTINGS.map((spec) => ({ ...spec, defaultValue: defaults[spec.name] ?? spec.defaultValue }))],
-    validateSettings: (settings, nodes) => mode.validateSettings?.(settings, nodes) ?? findAppProblem(settings, defaults),
+    validateSettings: (settings, nodes) => mode.validateSettings?.(settings, nodes) ?? findAppProblem(settings, defaults, mode.driver),
     forSettings(settings) {
       const { write = null, read = null, copies = 1, hasWorker } = appSpecOf(settings) ?? {}
       return write === null
@@ -32,13 +33,15 @@ export function withApplication(mode: Mode, defaults: Settings = {}): Mode {
   }
 }
 
-function findAppProblem(settings: Settings, defaults: Settings): string | null {
+function findAppProblem(settings: Settings, defaults: Settings, driver: string | undefined): string | null {
   if (!hasApp(settings) && !hasApp(defaults) && settings['app-dir'] === 'auto') {
-    const stray = ['app-write', 'app-read', 'app-env'].find((name) => settings[name] !== 'none')
+    const stray = ['app-write', 'app-read', 'app-env', 'app-stores'].find((name) => (settings[name] ?? 'none') !== 'none')
     return stray === undefined ? null : `${stray} needs the setting "app", which is the command that starts your application`
   }
   try {
-    const { write = null, read = null, ready } = appSpecOf(settings) ?? {}
+    const { write = null, read = null, ready, env = {} } = appSpecOf(settings) ?? {}
+    const unsupplied = findUnsuppliedVariable(env, driver)
+    if (unsupplied !== null) return unsupplied
     if (write === null) return read === null ? null : 'app-read needs the setting app-write, such as "POST /orders/{id}"'
     return ready === 'none'
       ? 'app-write sends HTTP requests, so app-ready cannot be none. Set app-ready to "port", or to a path such as /health'
