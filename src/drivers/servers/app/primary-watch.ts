@@ -24,12 +24,18 @@ interface GrowingSpan {
   toNs: number
 }
 
+interface PendingWrite {
+  readonly beginNs: number
+  /** When another server became the primary, unless an outage had begun by then. */
+  replacedNs?: number
+}
+
 export class PrimaryWatch implements PrimaryRecord {
   readonly outages: GrowingSpan[] = []
   readonly failovers: GrowingSpan[] = []
   readonly #servers: WatchedServers
-  /** The servers to which a write is under way. */
-  readonly #writing = new Set<EndpointId>()
+  /** The writes that are under way, by server. */
+  readonly #writing = new Map<EndpointId, PendingWrite>()
   /** The replaced primaries that have taken writes ever since. */
   readonly #deposed = new Map<EndpointId, GrowingSpan>()
   #primary: EndpointId
@@ -70,14 +76,19 @@ export class PrimaryWatch implements PrimaryRecord {
     const failover = { fromNs: this.#acknowledgedNs, toNs: this.#unreachableNs ?? nowNs }
     this.failovers.push(failover)
     if (this.#unreachableNs === null) this.#deposed.set(this.#primary, failover)
+    const write = this.#writing.get(this.#primary)
+    if (write !== undefined && this.#outage === null) write.replacedNs ??= nowNs
     this.#primary = successor
     this.#unreachableNs = null
   }
 
   async #write(id: EndpointId, beginNs: number): Promise<void> {
-    this.#writing.add(id)
+    const write: PendingWrite = { beginNs }
+    this.#writing.set(id, write)
     const isAcknowledged = await this.#servers.write(id, SLOW_NS / 1e6).catch(() => false)
     this.#writing.delete(id)
+    // A switchover pauses the old primary's writes, and refuses them only when its successor already takes writes.
+    if (!isAcknowledged && write.replacedNs !== undefined) return void this.outages.push({ fromNs: beginNs, toNs: write.replacedNs })
     if (id !== this.#primary || this.#unreachableNs !== null) return
     if (!isAcknowledged) return this.#beginOutage(beginNs)
     this.#acknowledgedNs = this.#servers.nowNs()
