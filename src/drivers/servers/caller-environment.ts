@@ -9,7 +9,7 @@ import { fillPlaceholders } from '../../util/placeholders.ts'
 import type { AccessPoint } from '../driver.ts'
 import type { Host } from './host.ts'
 import { newestLeader } from './switchover.ts'
-import type { Address, CallerAddresses, Environment, ServerSystem } from './types.ts'
+import type { Address, CallerAddresses, Environment, MemberStatus, ServerSystem } from './types.ts'
 
 export class CallerEnvironments {
   readonly #host: Host
@@ -82,7 +82,8 @@ export class CallerEnvironments {
   /** Returns the running followers, or the writer if there is none. */
   #readers(): readonly EndpointId[] {
     const { writer } = this
-    const followers = this.#servers.filter((id) => id !== writer && this.#host.statusOf(id)?.isLeader === false)
+    const follows = (status: MemberStatus | null): boolean => status?.isLeader === false && status.deposed !== true
+    const followers = this.#servers.filter((id) => id !== writer && follows(this.#host.statusOf(id)))
     return followers.length > 0 ? followers : [writer]
   }
 

@@ -55,6 +55,7 @@ export async function openServerDriver(options: DriverOptions, createSystem: Cre
     seed: options.seed,
     nowMs: () => options.clock.nowNs() / 1e6,
     onWarning: (text) => warn(host, text),
+    observe: (to, connection) => system.observe?.(to, connection),
   })
   try {
     return new ServerDriver(options, host, system, relay, await addMembers(relay, host, system), otherStores)

@@ -2,8 +2,10 @@
  * Defines `ServerSystem`, which describes one kind of real server (etcd, Redis, PostgreSQL, a user's service) to the server driver, and
  * `ServerHost`, the driver's services for such a system. A "member" is a node (n1) or a helper process (the Sentinel s1).
  */
+
 import type { LauncherContext } from '../../cluster/node-handle.ts'
 import type { ServerStatus } from '../../modes/servers/server-status.ts'
+import type { ConnectionObserver, ServerSide } from '../../network/tcp/relayed-connection.ts'
 import type { EndpointId, MachineEvent, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 
@@ -235,6 +237,8 @@ export interface ServerSystem {
    * Omitted if the system has no client.
    */
   connect?(client: ClientContext, node: EndpointId): Promise<Session>
+  /** Is offered each connection of a client or an application to a member, when the relay has accepted it. */
+  observe?(id: EndpointId, connection: ServerSide): ConnectionObserver
   /** Answers an operation such as `commit` for a client that has no open transaction; null if the operation needs none. */
   refuseWithoutTransaction?(operation: Operation): Outcome | null
   /** Returns a shell command that connects the system's usual client, such as `psql`, to the address. `status` prints it. */

@@ -12,7 +12,7 @@ export interface ServerStatus {
   readonly term?: number | null
   /** The position in the replicated log: a Raft index, a replication offset or a WAL position. */
   readonly offset?: number | null
-  /** Set on a server that still takes itself for the leader, although the cluster is known to have replaced it. */
+  /** Set on a replaced leader that does not follow its successor. Usually it still takes itself for the leader. */
   readonly deposed?: boolean
   /** The `host:port` at which the server listens for clients. */
   readonly address?: string

@@ -1,8 +1,19 @@
 /** A TCP connection through the relay: the caller's socket, the relay's own connection to the server, and a queue in each direction. */
+import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { connectionKey, readSocketTable, type SocketAddress } from './socket-table.ts'
 import { reset, StreamDirection } from './stream-direction.ts'
 import type { StreamLink } from './stream-link.ts'
+
+/** Sees the bytes of a connection at the server's end. */
+export interface ConnectionObserver {
+  onSent(bytes: Buffer): void
+  onReceived(bytes: Buffer): void
+  onClosed(): void
+}
+
+/** What an observer, which knows the server's protocol, may do to a connection without the caller's notice. */
+export type ServerSide = Pick<RelayedConnection, 'isCut' | 'hold' | 'release' | 'detach' | 'redial' | 'close'>
 
 export interface ConnectionRoute {
   /** The link from the caller to the server. */
@@ -17,6 +28,7 @@ export interface ConnectionRoute {
   /** Called with the local port of the relay's connection to the server. */
   onDialed(port: number): void
   onClosed(connection: RelayedConnection): void
+  observe(connection: ServerSide): ConnectionObserver | undefined
 }
 
 /** Closes the waiting connections whose callers have given up, so that their requests never reach a server. */
@@ -34,6 +46,7 @@ export class RelayedConnection {
   readonly #toServer: StreamDirection
   readonly #toCaller: StreamDirection
   readonly #acceptedMs: number
+  readonly #observer: ConnectionObserver | undefined
   #server: Socket | null = null
   #isClosed = false
 
@@ -42,13 +55,18 @@ export class RelayedConnection {
     this.route = route
     this.#caller = caller
     this.#acceptedMs = route.nowMs()
-    this.#toServer = new StreamDirection(route.forward, route.backward, route.nowMs)
+    this.#observer = route.observe(this)
+    this.#toServer = new StreamDirection(route.forward, route.backward, route.nowMs, (bytes) => this.#observer?.onSent(bytes))
     this.#toCaller = new StreamDirection(route.backward, route.forward, route.nowMs)
     this.#toServer.readFrom(caller)
     this.#toCaller.writeTo(caller)
     caller.on('end', () => this.#onCallerLeft())
     caller.on('error', () => this.#onCallerLeft())
     caller.on('close', () => this.#onSocketClosed())
+  }
+
+  get isCut(): boolean {
+    return this.#toServer.isCut
   }
 
   get heldChunks(): number {
@@ -81,7 +99,7 @@ export class RelayedConnection {
       return
     }
     // A real `connect` hangs during a cut, so the server learns of the connection only after the heal.
-    if (this.#server === null && !this.#toServer.isCut) this.#dial()
+    if (this.#server === null && !this.isCut) this.#dial()
     this.#toServer.flush()
     this.#toCaller.flush()
   }
@@ -93,23 +111,65 @@ export class RelayedConnection {
     for (const direction of [this.#toServer, this.#toCaller]) direction.discard()
     reset(this.#caller)
     if (this.#server !== null) reset(this.#server)
+    this.#observer?.onClosed()
     this.route.onClosed(this)
   }
 
-  #dial(): void {
-    const { forward, server: address, source, nowMs } = this.route
+  /** Keeps the caller's bytes from the server until `release`. */
+  hold(): void {
+    this.#toServer.writeTo(null)
+  }
+
+  release(): void {
+    this.#toServer.writeTo(this.#server)
+  }
+
+  /** Hands over the server's socket of a held connection. The caller sees nothing more of it, not even its end. Call `redial` next. */
+  detach(): Socket {
+    const server = this.#server as Socket
+    this.#toCaller.forgetSource()
+    for (const event of ['data', 'end', 'error', 'close']) server.removeAllListeners(event)
+    return server.on('error', () => {})
+  }
+
+  /**
+   * Replaces the detached socket with a new connection to the server, which `prepare` may use first. The bytes that it returns precede the
+   * server's next ones, since a client may take data on an idle connection for an error.
+   */
+  async redial(prepare: (server: Socket) => Promise<Buffer>): Promise<void> {
+    if (this.#isClosed) return
+    this.#server?.destroy()
+    const server = this.#connect().on('error', () => {})
+    await Promise.race([once(server, 'connect'), once(server, 'close')])
+    const preface = await prepare(server)
+    server.once('data', () => server.emit('data', preface))
+    this.#readFrom(server)
+  }
+
+  #connect(): Socket {
+    const { server: address, source, onDialed } = this.route
     const server = connect({ ...address, localAddress: source, allowHalfOpen: true, noDelay: true })
     this.#server = server
+    return server.once('connect', () => onDialed(server.localPort ?? 0))
+  }
+
+  #readFrom(server: Socket): void {
+    server.on('close', () => this.#onSocketClosed())
+    this.#toCaller.readFrom(server)
+    if (this.#observer !== undefined) server.on('data', this.#observer.onReceived)
+  }
+
+  #dial(): void {
+    const { forward, nowMs } = this.route
+    const server = this.#connect()
     const onRefused = (): void => forward.recordDrop('connect', 'unmapped', nowMs())
     server.once('error', onRefused)
     server.once('connect', () => {
       server.off('error', onRefused)
-      this.route.onDialed(server.localPort ?? 0)
       forward.recordPassed('connect', 0, this.#acceptedMs, nowMs())
       this.#toServer.writeTo(server)
     })
-    server.on('close', () => this.#onSocketClosed())
-    this.#toCaller.readFrom(server)
+    this.#readFrom(server)
   }
 
   /** Forgets a connection of which the server has not learned yet. */

@@ -25,6 +25,7 @@ export class StreamDirection {
   readonly #link: StreamLink
   readonly #reverse: StreamLink
   readonly #nowMs: () => number
+  readonly #onWrite: (bytes: Buffer) => void
   #source: Socket | null = null
   #sink: Socket | null = null
   #queue = new Fifo<Segment>()
@@ -35,11 +36,13 @@ export class StreamDirection {
   /** The next piece's turn on a rate-limited link. */
   #turn: { readonly bytes: number; readonly atMs: number; readonly rateVersion: number } | null = null
   #timer: NodeJS.Timeout | undefined
+  readonly #onSinkChange = (): void => this.flush()
 
-  constructor(link: StreamLink, reverse: StreamLink, nowMs: () => number) {
+  constructor(link: StreamLink, reverse: StreamLink, nowMs: () => number, onWrite: (bytes: Buffer) => void = () => {}) {
     this.#link = link
     this.#reverse = reverse
     this.#nowMs = nowMs
+    this.#onWrite = onWrite
   }
 
   /** A cut of either link stops both directions, because TCP sends nothing more without acknowledgements. */
@@ -63,10 +66,19 @@ export class StreamDirection {
     source.resume()
   }
 
-  writeTo(sink: Socket): void {
-    this.#sink = sink
+  /** Stops pausing and resuming the source. The caller removes the listeners. */
+  forgetSource(): void {
+    this.#source = null
+  }
+
+  /** Without a sink, the bytes wait in the queue. */
+  writeTo(sink: Socket | null): void {
     // A sink that closes never drains, and the source must not stay paused for it.
-    for (const event of ['drain', 'close']) sink.on(event, () => this.flush())
+    for (const event of ['drain', 'close']) {
+      this.#sink?.off(event, this.#onSinkChange)
+      sink?.on(event, this.#onSinkChange)
+    }
+    this.#sink = sink
     this.flush()
   }
 
@@ -101,9 +113,14 @@ export class StreamDirection {
       this.#enqueue('data', bytes)
       return
     }
-    if (!sink.write(bytes) && sink.writableNeedDrain) source.pause()
+    if (!this.#write(sink, bytes) && sink.writableNeedDrain) source.pause()
     const nowMs = this.#nowMs()
     this.#link.recordPassed('data', bytes.length, nowMs, nowMs)
+  }
+
+  #write(sink: Socket, bytes: Buffer): boolean {
+    this.#onWrite(bytes)
+    return sink.write(bytes)
   }
 
   #enqueue(type: Segment['type'], bytes: Buffer): void {
@@ -132,7 +149,7 @@ export class StreamDirection {
       const piece = segment.bytes.subarray(0, turn?.bytes)
       this.#remove(segment, piece.length)
       this.#link.recordPassed(segment.type, piece.length, segment.arrivedMs, nowMs)
-      if (segment.type === 'data') sink.write(piece)
+      if (segment.type === 'data') this.#write(sink, piece)
       else if (segment.type === 'close') sink.end()
       else resetAfterWrites(sink)
     }

@@ -13,7 +13,7 @@ import { type BypassResult, checkBypass } from './bypass-check.ts'
 import { CallerLookup } from './caller-lookup.ts'
 import { PacketLoss } from './packet-loss.ts'
 import { RelayListener } from './relay-listener.ts'
-import { forgetAbandoned, RelayedConnection } from './relayed-connection.ts'
+import { type ConnectionObserver, forgetAbandoned, RelayedConnection, type ServerSide } from './relayed-connection.ts'
 import { RunAddresses } from './run-addresses.ts'
 import { SegmentTrace } from './segment-trace.ts'
 import { ShortConnections } from './short-connections.ts'
@@ -33,6 +33,8 @@ export interface TcpRelayOptions {
   nowMs(): number
   /** Takes a sentence for the user when the relay holds an unknown caller, or has too many connections. */
   onWarning?(text: string): void
+  /** Is offered each new connection to a member, except those of other members. */
+  observe?(to: EndpointId, connection: ServerSide): ConnectionObserver | undefined
 }
 
 /** The member and port to which a new connection goes. */
@@ -373,6 +375,7 @@ export class TcpRelay implements Network {
       outlivesCaller: from === UNKNOWN,
       nowMs: this.#options.nowMs,
       onDialed: (localPort) => this.shortConnections.addRelaySource({ host: source, port: localPort }),
+      observe: (observed) => (this.#members.has(from) ? undefined : this.#options.observe?.(to, observed)),
       onClosed: (closed) => {
         this.#connections.delete(closed)
         this.packetLoss.paths.delete(closed)

@@ -9,6 +9,7 @@ import { ADMIN_ROLE, DATABASE, PORT_NAME } from './connection.ts'
 
 /** The server's data, within the member's folder. Backup and rewind copy all of it, so settings of one member are kept outside. */
 const DATA = 'pgdata'
+const STANDBY_SIGNAL = `${DATA}/standby.signal`
 const MEMBER_CONFIG = 'member.conf'
 
 const SHARED_CONFIG = `
@@ -76,19 +77,28 @@ export class DataFolders {
     await this.#erase(id)
     const options = ['-X', 'stream', '-c', 'fast', '--no-sync', '--no-slot', '-w', '-d', this.#connectionString(id, source)]
     await this.#host.run(id, this.#command('pg_basebackup', id, options))
-    await this.#finishStandby(id)
+    await this.makeStandby(id)
   }
 
   /** Undoes the stopped server's changes since its history forked from that of `source`, and makes it a standby. */
-  async rewind(id: EndpointId, source: EndpointId): Promise<void> {
+  async rewind(id: EndpointId, source: EndpointId, { wasPrimary = false } = {}): Promise<void> {
     this.#incomplete.add(id)
+    // pg_rewind first runs crash recovery in single-user mode, which refuses to start as a standby.
+    if (wasPrimary) await rm(join(this.#host.dirOf(id), STANDBY_SIGNAL), { force: true })
     await this.#host.run(id, this.#command('pg_rewind', id, ['--no-sync', '--source-server', this.#connectionString(id, source)]))
-    await this.#finishStandby(id)
+    await this.makeStandby(id)
+  }
+
+  /** Makes the stopped server start as a standby, with the data that it has. */
+  async makeStandby(id: EndpointId): Promise<void> {
+    await this.#host.writeFile(id, STANDBY_SIGNAL, '')
+    this.#fenced.delete(id)
+    this.#incomplete.delete(id)
   }
 
   /**
-   * From the next `configure` on, the server's transactions are read-only by default. A session can override that, so its commits also
-   * wait for `successor`, and are never acknowledged without it. Null lifts the fence, as new data do.
+   * From the next `configure` on, the server's transactions are read-only by default, and its commits wait for `successor`. This covers
+   * the sessions that the relay cannot hold. Null lifts the fence, as new data do.
    */
   fence(id: EndpointId, successor: EndpointId | null): void {
     if (successor === null) this.#fenced.delete(id)
@@ -129,12 +139,6 @@ export class DataFolders {
       argv: [join(this.#programFolder, program), '-D', join(this.#host.dirOf(id), DATA), ...options],
       env: { PGPASSWORD: this.#host.password, LC_ALL: 'C' },
     }
-  }
-
-  async #finishStandby(id: EndpointId): Promise<void> {
-    await this.#host.writeFile(id, `${DATA}/standby.signal`, '')
-    this.#fenced.delete(id)
-    this.#incomplete.delete(id)
   }
 
   #erase(id: EndpointId): Promise<void> {

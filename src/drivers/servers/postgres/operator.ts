@@ -6,7 +6,8 @@ import type { Outcome, ServerHost } from '../types.ts'
 import type { AdminConnections } from './admin-connections.ts'
 import { PORT_NAME } from './connection.ts'
 import type { DataFolders } from './data-folders.ts'
-import { drainWrites, endSessions } from './fence.ts'
+import type { ClientSessions } from './demotion/client-sessions.ts'
+import { drainWrites, endSessions } from './demotion/fence.ts'
 import { hasReplayedLocalWal, type ReplicationState, readState } from './replication-state.ts'
 
 const PROMOTE_TIMEOUT_MS = 20_000
@@ -20,10 +21,13 @@ export class Operator {
   readonly #host: ServerHost
   readonly #admin: AdminConnections
   readonly #folders: DataFolders
+  readonly #sessions: ClientSessions
   #primary: EndpointId
   #newestTimeline = 1
   /** The servers that cannot follow the primary until they rejoin, such as old primaries. */
   readonly #diverged = new Set<EndpointId>()
+  /** The old primaries that run as standbys without an upstream, until they rejoin. */
+  readonly #demoted = new Set<EndpointId>()
   /** The servers whose data pg_rewind cannot repair, so that they need a base backup. */
   readonly #needsCopy = new Set<EndpointId>()
   /** The servers that have not loaded their latest configuration. */
@@ -33,10 +37,11 @@ export class Operator {
   /** The standbys that replay their WAL without `apply-delay` during a promotion, since only that reveals where it ends. */
   readonly #undelayed = new Set<EndpointId>()
 
-  constructor(host: ServerHost, admin: AdminConnections, folders: DataFolders) {
+  constructor(host: ServerHost, admin: AdminConnections, folders: DataFolders, sessions: ClientSessions) {
     this.#host = host
     this.#admin = admin
     this.#folders = folders
+    this.#sessions = sessions
     this.#primary = host.nodes[0] as EndpointId
   }
 
@@ -52,6 +57,10 @@ export class Operator {
 
   hasDiverged(id: EndpointId): boolean {
     return this.#diverged.has(id)
+  }
+
+  isDemoted(id: EndpointId): boolean {
+    return this.#demoted.has(id)
   }
 
   /** Fills the empty folder of a server. A wiped primary starts a new database, which has nothing in common with the others' data. */
@@ -117,33 +126,22 @@ export class Operator {
     return { outcome: 'ok', node: this.#primary, note: `${warning}to restore replication, type: ${rejoins.join(', ')}` }
   }
 
-  /** Fences the primary, waits until the standby `to` has all of its WAL, and promotes that standby. */
+  /** Hands the primary's role to the standby `to` without losing a write, and restarts the old primary as a standby. */
   async switchOver(to: EndpointId): Promise<Outcome> {
     const [host, from] = [this.#host, this.#primary]
     const following = this.#others().filter((id) => !this.#diverged.has(id))
     try {
-      this.#folders.fence(from, to)
-      await this.reconfigure()
-      // `reconfigure` passes over a server that fails to reload, and this one must not.
-      await this.reload(from)
-      await drainWrites(host, this.#admin, from)
-      const { position } = await readState(this.#admin, from)
-      const hasAll = async (): Promise<boolean> => (await readState(this.#admin, to)).position >= position
-      if (!(await becomesTrue(host, hasAll, CATCH_UP_TIMEOUT_MS)))
-        return refuse(`${to} did not catch up in time; ${from} stays the primary`)
+      if (!(await this.#stopWrites(from, to))) return refuse(`${to} did not catch up in time; ${from} stays the primary`)
+      if (parsePostgresOptions(host.settings).demote === 'read-only') await this.#demote(from)
       const promotion = await this.promote(to)
       if (promotion.outcome !== 'ok') return promotion
+      if (!this.#demoted.has(from)) await this.#replace(from)
     } finally {
-      if (this.#primary === from) {
-        this.#folders.fence(from, null)
-        await this.reconfigure()
-      }
+      this.#sessions.release()
+      if (this.#primary === from) await this.#resumeWrites()
     }
-    const staysUp = parsePostgresOptions(host.settings).demote === 'read-only'
-    if (!staysUp) await endSessions(this.#admin, from)
     // Even a read-only primary writes some WAL, so another standby may have got ahead of the new primary.
-    const stale = [...(staysUp ? [] : [from]), ...following.filter((id) => this.#diverged.has(id))]
-    for (const id of stale) if (host.isLinked(id, to)) await this.#rebuild(id)
+    for (const id of following) if (this.#diverged.has(id) && host.isLinked(id, to)) await this.#rebuild(id)
     const note = this.#diverged.has(from)
       ? `${from} is read-only and keeps its sessions; to restore replication, type: rejoin ${from}`
       : `${from} is a standby`
@@ -163,10 +161,7 @@ export class Operator {
   async repair(): Promise<readonly string[]> {
     const rejoined: EndpointId[] = []
     if (!this.#host.isLive(this.#primary)) return []
-    if (!(await readState(this.#admin, this.#primary)).isPrimary) {
-      await this.#admin.query(this.#primary, 'SELECT pg_promote(false)')
-      await this.#awaitPromotion()
-    }
+    await this.#finishPromotion()
     for (const id of this.#others()) {
       if (!this.#diverged.has(id) && (await this.#follows(id))) continue
       await this.#rebuild(id)
@@ -181,6 +176,45 @@ export class Operator {
     const sql = `SELECT 1 FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = '${kind}'`
     const count = this.#others().length
     await this.#host.waitUntil('the standbys to stream', async () => (await this.#admin.query(this.#primary, sql)).length >= count)
+  }
+
+  /** Fences the primary and holds its sessions. Returns whether the standby `to` has received all of its WAL in time. */
+  async #stopWrites(from: EndpointId, to: EndpointId): Promise<boolean> {
+    // The next checkpoint, during which the clients wait, then has little to do.
+    await this.#admin.query(from, 'CHECKPOINT', CHECKPOINT_TIMEOUT_MS)
+    this.#folders.fence(from, to)
+    await this.reconfigure()
+    // `reconfigure` passes over a server that fails to reload, and this one must not.
+    await this.reload(from)
+    await drainWrites(this.#host, this.#admin, this.#sessions, from)
+    const { position } = await readState(this.#admin, from)
+    const hasAll = async (): Promise<boolean> => (await readState(this.#admin, to)).position >= position
+    return becomesTrue(this.#host, hasAll, CATCH_UP_TIMEOUT_MS)
+  }
+
+  /** Makes the primary writable again after a switchover that has failed. */
+  async #resumeWrites(): Promise<void> {
+    this.#folders.fence(this.#primary, null)
+    await this.reconfigure()
+    if (this.#demoted.delete(this.#primary)) await this.#finishPromotion()
+  }
+
+  /** Restarts the primary as a standby that follows nobody. Its clients keep their connections, and their held requests go on. */
+  async #demote(id: EndpointId): Promise<void> {
+    await this.#sessions.carryOver(async () => {
+      await endSessions(this.#admin, id)
+      await this.#host.restart(id, async () => {
+        await this.#folders.makeStandby(id)
+        this.#demoted.add(id)
+      })
+    })
+    this.#sessions.release()
+  }
+
+  /** Ends the sessions of the old primary, and restarts it as a standby of the new one. */
+  async #replace(id: EndpointId): Promise<void> {
+    await endSessions(this.#admin, id)
+    if (this.#host.isLinked(id, this.#primary)) await this.#rebuild(id)
   }
 
   /**
@@ -226,6 +260,13 @@ export class Operator {
     await this.#awaitPromotion()
   }
 
+  /** Promotes the primary if it runs as a standby. */
+  async #finishPromotion(): Promise<void> {
+    if ((await readState(this.#admin, this.#primary)).isPrimary) return
+    await this.#admin.query(this.#primary, 'SELECT pg_promote(false)')
+    await this.#awaitPromotion()
+  }
+
   async #awaitPromotion(): Promise<void> {
     const read = (): Promise<ReplicationState> => readState(this.#admin, this.#primary)
     await this.#host.waitUntil(`${this.#primary} to finish its promotion`, async () => (await read()).isPrimary, PROMOTE_TIMEOUT_MS)
@@ -249,7 +290,7 @@ export class Operator {
     await this.#admin.query(this.#primary, 'CHECKPOINT', CHECKPOINT_TIMEOUT_MS)
     try {
       await this.#host.restart(id, async () => {
-        await this.#folders.rewind(id, this.#primary)
+        await this.#folders.rewind(id, this.#primary, { wasPrimary: this.#demoted.delete(id) })
         this.#diverged.delete(id)
       })
     } catch {
@@ -261,6 +302,7 @@ export class Operator {
 
   async #copy(id: EndpointId): Promise<void> {
     this.#requireCopy(id)
+    this.#demoted.delete(id)
     await this.#folders.copy(id, this.#primary)
     this.#diverged.delete(id)
     this.#needsCopy.delete(id)
@@ -292,7 +334,7 @@ export class Operator {
   }
 
   async #readStandbys(): Promise<ReadonlyMap<EndpointId, ReplicationState>> {
-    const running = this.#others().filter((id) => this.#host.isLive(id))
+    const running = this.#others().filter((id) => this.#host.isLive(id) && !this.#demoted.has(id))
     const states = await Promise.all(running.map(async (id) => [id, await readState(this.#admin, id)] as const))
     return new Map(states.filter(([, { isPrimary }]) => !isPrimary))
   }

@@ -9,6 +9,7 @@ import { acceptsConnections } from '../waiting.ts'
 import { AdminConnections } from './admin-connections.ts'
 import { CLIENT_ROLE, Connection, PORT_NAME } from './connection.ts'
 import { DataFolders } from './data-folders.ts'
+import { ClientSessions } from './demotion/client-sessions.ts'
 import { postgresEnvironment } from './environment.ts'
 import { type ClientTransaction, readOpenTransactions } from './open-transactions.ts'
 import { Operator } from './operator.ts'
@@ -29,7 +30,8 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
   const { database } = parsePostgresOptions(host.settings)
   const admin = new AdminConnections(host)
   const folders = new DataFolders(host)
-  const operator = new Operator(host, admin, folders)
+  const sessions = new ClientSessions(host.password)
+  const operator = new Operator(host, admin, folders, sessions)
   // The operator's tasks run one after the other, since several clients can give commands at once.
   const operatorLock = new Semaphore(1)
   const latestTransactions = new Map<EndpointId, ClientTransaction>()
@@ -48,7 +50,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
     return {
       role: isPrimary ? 'primary' : 'standby',
       isLeader: isPrimary,
-      deposed: isPrimary && id !== operator.primary,
+      deposed: isPrimary ? id !== operator.primary : operator.isDemoted(id),
       term: timeline,
       offset: position,
       problem,
@@ -72,7 +74,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
       ? isolationOf(operation, host.settings) !== 'serializable'
       : READ_OPERATIONS.includes(operation.f)
     if (!suitsStandby || parsePostgresOptions(host.settings).reads === 'primary') return operator.primary
-    const standbys = reachable.filter((node) => host.isLive(node) && host.statusOf(node)?.isLeader === false)
+    const standbys = reachable.filter((node) => host.isLive(node) && host.statusOf(node)?.isLeader === false && !operator.isDemoted(node))
     // The number in a client's id spreads the clients over the standbys, and keeps each with one.
     return standbys[Number(id.slice(1)) % standbys.length] ?? operator.primary
   }
@@ -127,6 +129,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
     probe,
     route,
     connect,
+    observe: (id, connection) => sessions.observe(id, connection),
     refuseWithoutTransaction,
     inspect: async (id, about) => (about === TRANSACTIONS_QUERY.about ? readOpenTransactions(admin, id, latestTransactions) : null),
     readOperations: READ_OPERATIONS,
