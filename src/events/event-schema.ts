@@ -159,7 +159,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
   block: fields({ file: text, line: number, heading: text, status: oneOf('begun', 'passed', 'failed', 'unknown', 'skipped') }),
   health: fields({ which: oneOf('observed', 'predicted'), state: health, why: text, fromNs: optional(number) }),
   fault: fields({ command: optional(text), beganNs: optional(number) }),
-  undone: fields({ command: optional(text), beganNs: optional(number) }),
+  undone: fields({ command: optional(text), beganNs: optional(number), restartsLive: optional(boolean) }),
   command: fields({ author: text }),
   answer: fields({ command: text, author: text, answer: nullable(answer), sinceNs: optional(number) }),
 }

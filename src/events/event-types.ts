@@ -233,8 +233,8 @@ type NoticeEvent =
       readonly why: string
       readonly fromNs?: number
     }
-  /** A fault was injected or undone. `command` names the actual nodes: `kill n3` for `kill leader`. */
-  | { readonly type: 'fault' | 'undone'; readonly command?: string; readonly beganNs?: number }
+  /** A fault was injected or undone. `command` names the actual nodes: `kill n3` for `kill leader`. `restartsLive` marks the restart of a running node. */
+  | { readonly type: 'fault' | 'undone'; readonly command?: string; readonly beganNs?: number; readonly restartsLive?: boolean }
   /** A command was issued. `scripted` is set if it came from a lab file instead of the user. */
   | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean }
   /** A command was answered. `sinceNs` is the time at which the command was issued. */

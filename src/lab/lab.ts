@@ -259,7 +259,7 @@ export class Lab implements LabPort {
         if (change === 'fault' || restartsLive) this.#tally.struck(run, resolved)
         else this.#tally.update(run)
       }
-      run.events.emit(change, text, { command: resolved, beganNs })
+      run.events.emit(change, text, { command: resolved, beganNs, ...(restartsLive && { restartsLive }) })
     }
     return done
   }

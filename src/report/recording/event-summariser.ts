@@ -145,7 +145,8 @@ export class EventSummariser {
     }
   }
 
-  #mark({ time: atNs, type: kind, command, text: given }: EventOf<'fault' | 'undone'>): void {
+  #mark({ time: atNs, type, command, text: given, restartsLive }: EventOf<'fault' | 'undone'>): void {
+    const kind = restartsLive === true ? 'fault' : type
     // Every lab ends with `recover`, also one that broke nothing.
     if (kind === 'undone' && this.#faults === 0 && command === 'recover') return
     if (kind === 'fault') this.#faults += 1
@@ -167,6 +168,8 @@ export class EventSummariser {
     const entry = this.#unanswered.get(`${sinceNs} ${command}`)
     if (entry === undefined || answer === null) return
     this.#unanswered.delete(`${sinceNs} ${command}`)
+    // A switchover leaves nothing to undo, so it has no event of a fault.
+    if (answer.status === 'ok' && /^switchover\b/.test(command)) this.#mark({ type: 'fault', time: atNs, command })
     entry.line = { ...entry.line, answer: { atNs, text: formatRecordedAnswer(command, answer) } }
   }
 }
