@@ -4,6 +4,7 @@
  */
 
 import type { LauncherContext, NodeLauncher } from '../cluster/node-handle.ts'
+import type { LinkUsage } from '../network/tcp/link-usage.ts'
 import type { Network, TransitReport } from '../network/types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
@@ -59,6 +60,34 @@ export interface PrimaryRecord {
   readonly outages: readonly Span[]
   /** One span for each replaced primary: from its last write as the primary, until it could take no more. */
   readonly failovers: readonly Span[]
+}
+
+/** How the copies of the application use one node. */
+export interface ServerUse extends LinkUsage {
+  readonly id: EndpointId
+  readonly isPrimary: boolean
+  /** Whether another node has replaced it as the primary. */
+  readonly wasPrimary: boolean
+  /** Whether it cannot answer the application, because it is dead, asleep or cut off. */
+  readonly isSilent: boolean
+}
+
+export interface LogLine {
+  /** Nanoseconds since the run began. */
+  readonly time: number
+  readonly copy: EndpointId
+  readonly text: string
+  /** The text without its numbers, which repetitions of a message share. */
+  readonly shape: string
+  /** Whether the line has one of the usual words of an error message. */
+  readonly isError: boolean
+}
+
+/** What the driver has seen of the application, apart from its answers. */
+export interface ApplicationRecord {
+  servers(): Promise<readonly ServerUse[]>
+  /** Returns a sample of its output, without secrets. */
+  log(): readonly LogLine[]
 }
 
 /** A shell line that runs as a client. */
@@ -121,6 +150,8 @@ export interface Driver {
   readonly packetLoss?: { readonly caveat: string | null; awaitRetransmissions(signal: AbortSignal): Promise<void> }
   /** Set if an application writes to servers that have one primary. */
   readonly primaryRecord?: PrimaryRecord | undefined
+  /** Set if the run has an application. */
+  readonly applicationRecord?: ApplicationRecord | undefined
   /** Waits until the final reads may begin. Resolves to null, or to the reason if the nodes have not settled in time. */
   settle?(signal: AbortSignal): Promise<string | null>
   /** Called before each verdict. Resolves to null if the faults have reached all traffic, as far as the driver can tell. */

@@ -13,7 +13,16 @@ import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/
 import { requireLinuxForServers } from '../../util/io/macos.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection } from '../../workload/client-connection.ts'
 import type { LoadPlan, OperationSource } from '../../workload/types.ts'
-import type { AccessPoint, Driver, DriverOptions, ScriptExit, ScriptRequest, VerdictCaveat } from '../driver.ts'
+import type {
+  AccessPoint,
+  ApplicationRecord,
+  Driver,
+  DriverOptions,
+  ScriptExit,
+  ScriptRequest,
+  ServerUse,
+  VerdictCaveat,
+} from '../driver.ts'
 import { checkAppNeeds } from './app/app-needs.ts'
 import { Application, checkAppFolder } from './app/application.ts'
 import { describeOtherStores, type OtherStore } from './app/other-store.ts'
@@ -146,6 +155,11 @@ export class ServerDriver implements Driver {
 
   get password(): string {
     return this.#host.password
+  }
+
+  get applicationRecord(): ApplicationRecord | undefined {
+    if (this.application.spec === null) return undefined
+    return { servers: () => Promise.all(this.nodes.map((id) => this.#useOf(id))), log: () => this.application.logLines() }
   }
 
   async accessPoints(client: EndpointId): Promise<readonly AccessPoint[]> {
@@ -305,6 +319,14 @@ export class ServerDriver implements Driver {
       write: async (id, timeoutMs) => (await system.probe(id, timeoutMs)).outcome === 'ok',
       nowNs: () => this.#options.clock.nowNs(),
     })
+  }
+
+  async #useOf(id: EndpointId): Promise<ServerUse> {
+    const copies = this.application.ids
+    const isPrimary = id === this.#environments.writer
+    const wasPrimary = !isPrimary && this.primaryRecord?.replaced.has(id) === true
+    const isSilent = !this.#host.isLive(id) || copies.some((copy) => !this.network.isLinked(copy, id))
+    return { id, isPrimary, wasPrimary, isSilent, ...(await this.network.usage(copies, id)) }
   }
 
   #onLeadership(id: EndpointId, { term, deposed }: MemberStatus): void {

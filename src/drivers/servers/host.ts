@@ -183,6 +183,10 @@ export class Host implements ServerHost {
     return this.#resources.supervisor.restart(id, whileStopped)
   }
 
+  nowNs(): number {
+    return this.#resources.nowNs()
+  }
+
   emit(id: EndpointId, event: MachineEvent): void {
     const { supervisor, nowNs } = this.#resources
     supervisor.emit({ type: 'node', time: nowNs(), node: id, event })

@@ -33,11 +33,15 @@ export interface ConnectionRoute {
 
 /** Closes the waiting connections whose callers have given up, so that their requests never reach a server. */
 export async function forgetAbandoned(connections: readonly RelayedConnection[]): Promise<void> {
-  const waiting = connections.filter(({ isWaiting }) => isWaiting)
-  const rows = waiting.length === 0 ? null : await readSocketTable().catch(() => null)
-  if (rows === null) return
+  for (const connection of await findAbandoned(connections.filter(({ isWaiting }) => isWaiting))) connection.onCallerLeft()
+}
+
+/** Returns the connections whose callers no longer hold their sockets. A close does not arrive while packets are dropped. */
+export async function findAbandoned(connections: readonly RelayedConnection[]): Promise<readonly RelayedConnection[]> {
+  const rows = connections.length === 0 ? null : await readSocketTable().catch(() => null)
+  if (rows === null) return []
   const open = new Set(rows.filter(({ inode }) => inode !== 0).map(({ local, remote }) => connectionKey(local, remote)))
-  for (const connection of waiting) connection.checkCaller(open)
+  return connections.filter(({ callerKey }) => !open.has(callerKey))
 }
 
 export class RelayedConnection {
@@ -60,8 +64,8 @@ export class RelayedConnection {
     this.#toCaller = new StreamDirection(route.backward, route.forward, route.nowMs)
     this.#toServer.readFrom(caller)
     this.#toCaller.writeTo(caller)
-    caller.on('end', () => this.#onCallerLeft())
-    caller.on('error', () => this.#onCallerLeft())
+    caller.on('end', () => this.onCallerLeft())
+    caller.on('error', () => this.onCallerLeft())
     caller.on('close', () => this.#onSocketClosed())
   }
 
@@ -83,11 +87,10 @@ export class RelayedConnection {
     return this.#server === null
   }
 
-  /** Looks for the caller among the keys of the sockets that a process holds. Its close does not arrive while packets are dropped. */
-  checkCaller(openSockets: ReadonlySet<string>): void {
+  /** The key of the caller's own socket in the kernel's table. */
+  get callerKey(): string {
     const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = this.#caller
-    const key = connectionKey({ host: remoteAddress, port: remotePort }, { host: localAddress, port: localPort })
-    if (!openSockets.has(key)) this.#onCallerLeft()
+    return connectionKey({ host: remoteAddress, port: remotePort }, { host: localAddress, port: localPort })
   }
 
   /** Acts on the current rules of the two links. */
@@ -173,7 +176,7 @@ export class RelayedConnection {
   }
 
   /** Forgets a connection of which the server has not learned yet. */
-  #onCallerLeft(): void {
+  onCallerLeft(): void {
     if (this.#server !== null || this.route.outlivesCaller || this.#isClosed) return
     this.route.forward.recordDrop('connect', 'cut', this.route.nowMs())
     this.close()

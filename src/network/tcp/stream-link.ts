@@ -21,6 +21,8 @@ export class StreamLink extends LinkStatistics {
   #rules: LinkRules = OPEN_LINK
   /** Counts the changes of the rate limit. A change voids the times that `reserve` has returned. */
   rateVersion = 0
+  /** When each type of segment last passed; 0 if none has. */
+  readonly lastPassedMs: Record<SegmentType, number> = { connect: 0, data: 0, close: 0, reset: 0 }
   #busyUntilMs = 0
 
   constructor(from: EndpointId, to: EndpointId, seed: string, trace: SegmentTrace) {
@@ -72,6 +74,7 @@ export class StreamLink extends LinkStatistics {
 
   recordPassed(type: SegmentType, bytes: number, arrivedMs: number, nowMs: number): void {
     this.countPassed(bytes)
+    this.lastPassedMs[type] = nowMs
     if (type === 'data') this.delays.add(nowMs - arrivedMs)
     this.#trace.push(this, type, bytes, 'passed', arrivedMs, nowMs)
   }

@@ -11,6 +11,7 @@ import type { DelaySample } from '../delay-sampler.ts'
 import { type FateCounts, type LinkUpdate, type Network, type NetworkReport, OPEN_LINK, type TraceRecord } from '../types.ts'
 import { type BypassResult, checkBypass } from './bypass-check.ts'
 import { CallerLookup } from './caller-lookup.ts'
+import { type LinkUsage, measureUsage } from './link-usage.ts'
 import { PacketLoss } from './packet-loss.ts'
 import { RelayListener } from './relay-listener.ts'
 import { type ConnectionObserver, forgetAbandoned, RelayedConnection, type ServerSide } from './relayed-connection.ts'
@@ -202,6 +203,15 @@ export class TcpRelay implements Network {
   /** Whether no cut separates the two endpoints, in either direction. */
   isLinked(a: EndpointId, b: EndpointId): boolean {
     return [`${a}>${b}`, `${b}>${a}`].every((name) => this.#links.get(name)?.rules.cut !== true)
+  }
+
+  /** Describes the callers' traffic with a member. An unidentified caller may be one of them. */
+  usage(callers: readonly EndpointId[], member: EndpointId): Promise<LinkUsage> {
+    const links = (name: (caller: EndpointId) => string): StreamLink[] =>
+      [...callers, UNKNOWN].flatMap((caller) => this.#links.get(name(caller)) ?? [])
+    const forward = links((caller) => `${caller}>${member}`)
+    const backward = links((caller) => `${member}>${caller}`)
+    return measureUsage(forward, backward, this.#connections)
   }
 
   /** Looks for traffic that does not pass the relay, and for members that listen outside 127.0.0.0/8. Calls must not overlap. */

@@ -13,14 +13,16 @@ export class AppOutput {
   readonly #password: string
   readonly #show: (line: string) => void
   readonly #onOverflow: () => void
+  readonly #onLine: (line: string) => void
   readonly #decoder = new StringDecoder()
   #pending = ''
   #tokens = BURST_LINES
   #refilledAtMs: number | null = null
   #isOverflowing = false
 
-  /** `onOverflow` is called when lines begin to be left out, and again only after a quiet period. */
-  constructor(password: string, show: (line: string) => void, onOverflow: () => void) {
+  /** `onOverflow` is called when lines begin to be left out, and again only after a quiet period. `onLine` gets every line, unmasked. */
+  constructor(password: string, show: (line: string) => void, onOverflow: () => void, onLine: (line: string) => void = () => {}) {
+    this.#onLine = onLine
     this.#password = password
     this.#show = show
     this.#onOverflow = onOverflow
@@ -34,10 +36,11 @@ export class AppOutput {
     this.#pending = (lines.pop() ?? '').slice(0, MAX_PENDING_CHARACTERS)
     for (const line of lines) {
       if (line.trim() === '') continue
+      this.#onLine(line.slice(0, MAX_PENDING_CHARACTERS))
       if (this.#tokens < 1) {
         if (!this.#isOverflowing) this.#onOverflow()
         this.#isOverflowing = true
-        return
+        continue
       }
       this.#tokens--
       const text = printableOutput(line.slice(0, MAX_PENDING_CHARACTERS), this.#password).trimEnd()

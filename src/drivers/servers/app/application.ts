@@ -1,4 +1,5 @@
 /** Runs the copies of the user's application as helper processes of the server driver. They start once the servers are ready. */
+
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { NodeExit } from '../../../cluster/process/supervised-process.ts'
@@ -9,6 +10,7 @@ import { deferred } from '../../../util/deferred.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../../util/io/environment-errors.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
 import { printableOutput } from '../../../util/io/program-output.ts'
+import type { LogLine } from '../../driver.ts'
 import { fillEnvironment } from '../caller-environment.ts'
 import type { Host } from '../host.ts'
 import { type ProgramExit, type ProgramRunner, withLogTail } from '../process/program-runner.ts'
@@ -19,6 +21,7 @@ import { AppOutput } from './app-output.ts'
 import { checkPath, chooseAppPorts, findListener, listeningPorts } from './app-ports.ts'
 import { CommandGroup } from './command-group.ts'
 import { explainExit } from './exit-explanation.ts'
+import { TimedLog } from './timed-log.ts'
 
 /** How long before the end of its time to start the lab looks for other ports of a copy. */
 const LAST_LOOK_MS = 1_000
@@ -55,6 +58,7 @@ export class Application {
   /** The running copies that are not ready, because the command that listens has crashed. */
   readonly #unready = new Set<EndpointId>()
   readonly #serversReady = deferred<void>()
+  readonly #log = new TimedLog()
   #hasBegun = false
 
   constructor(options: ApplicationOptions) {
@@ -81,7 +85,8 @@ export class Application {
     if (spec === null) throw new RangeError('this run has no application')
     const { host } = this.#options
     const show = (text: string): void => host.emit(id, { type: 'output', text })
-    const output = new AppOutput(host.password, show, () => show(`(more output is left out here; type "stderr ${id}" to see its end)`))
+    const onOverflow = (): void => show(`(more output is left out here; type "stderr ${id}" to see its end)`)
+    const output = new AppOutput(host.password, show, onOverflow, (line) => this.#log.add(id, line, host.nowNs()))
     let env: Environment = {}
     let lookAtMs = 0
     let isWanted = (): boolean => true
@@ -170,6 +175,11 @@ export class Application {
     this.#serversReady.resolve()
     await Promise.all([...this.#processes.values()].map(({ ready }) => ready))
     this.startMs = performance.now() - beginMs
+  }
+
+  /** The lines are masked only now, since a secret may be printed before the lab learns it. */
+  logLines(): readonly LogLine[] {
+    return this.#log.lines.map((line) => ({ ...line, text: printableOutput(line.text, this.#options.host.password) }))
   }
 
   /** Kills all copies. They end before the servers do, so that none crashes because the run ends. */

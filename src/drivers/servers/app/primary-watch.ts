@@ -33,6 +33,7 @@ interface PendingWrite {
 export class PrimaryWatch implements PrimaryRecord {
   readonly outages: GrowingSpan[] = []
   readonly failovers: GrowingSpan[] = []
+  readonly replaced = new Set<EndpointId>()
   readonly #servers: WatchedServers
   /** The writes that are under way, by server. */
   readonly #writing = new Map<EndpointId, PendingWrite>()
@@ -75,6 +76,7 @@ export class PrimaryWatch implements PrimaryRecord {
   #noteFailover(successor: EndpointId, nowNs: number): void {
     const failover = { fromNs: this.#acknowledgedNs, toNs: this.#unreachableNs ?? nowNs }
     this.failovers.push(failover)
+    this.replaced.add(this.#primary)
     if (this.#unreachableNs === null) this.#deposed.set(this.#primary, failover)
     const write = this.#writing.get(this.#primary)
     if (write !== undefined && this.#outage === null) write.replacedNs ??= nowNs
