@@ -20,6 +20,7 @@ import { settle, unknownUntil } from './final-reads.ts'
 import { describeFailure, forgetAnswers, Reader, type ReadPlan } from './listing-reader.ts'
 import { checkRetryAdvice } from './mode-checks.ts'
 import { noteStall, stallOf } from './stalled-work.ts'
+import { noteStateBeforeRestart, unusedDatabaseOf } from './state-before-restart.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
 export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
@@ -27,6 +28,8 @@ export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: 
   const verdict = earlier ?? (await readAndJudge(run, workload, name))
   const stall = stallOf(run)
   const atNs = run.clock.nowNs()
+  const unused = unusedDatabaseOf(run)
+  if (unused !== undefined) return { atNs, verdict: withLeftOut(verdict, [unused]) }
   if (stall === undefined) return { atNs, verdict }
   return { atNs, verdict: name === WORK_COMPLETES ? stall : withNotes(verdict, name === NOTHING_LOST ? [stall.why] : []) }
 }
@@ -70,6 +73,7 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   let reader = new Reader(run, workload, plan)
   // The application first finishes its queued work, which a restart could lose or repeat.
   let answers = await reader.awaitFinalAnswers()
+  if (workload.isApplication) await noteStateBeforeRestart(run, answers.round.listed.size > 0 && !('command' in workload.read.source))
   let memory: string | null = null
   const unlisted = reader.unlisted(answers.round)
   const needsFreshRead = mayAnswerFromMemory(run, workload) && (name !== WORK_COMPLETES || unlisted.length > 0)
