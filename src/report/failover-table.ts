@@ -3,7 +3,7 @@
 import { basename } from 'node:path'
 import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../models/id-workload.ts'
 import { suiteLabel, unexplainedIncidents } from './exit-codes.ts'
-import { formatReportDuration } from './formats/reporter-phrases.ts'
+import { describeEarlyEnd, failureSummary, formatReportDuration, withoutLog } from './formats/reporter-phrases.ts'
 import type { NamedVerdict, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
 import type { Table, TableLayout } from './table.ts'
@@ -12,11 +12,19 @@ const FAILOVER_COLUMNS = ['recovered', 'outage', 'db-down', 'lost', 'doubled', '
 
 const NOT_JUDGED = '–'
 const UNKNOWN = '?'
-const WORKER_CURE =
-  'A worker must fetch jobs again after a reconnect, and its blocking requests need a timeout too. Try the newest version of the queue library.'
-const CRASH_CURE = 'Handle the error that ended the process. If a supervisor restarts it in production, add --app-restart always.'
 
-/** Whether every lab tests an application, and names a cure for its failure. */
+const LEGEND = [
+  'recovered: whether the writes succeeded again after every fault; "stalled" means that jobs were taken, but not finished.',
+  'outage: the time in which writes failed or were slow; ">" marks one that had not ended.',
+  'db-down: the time in which the primary itself took no writes.',
+  'lost: acknowledged writes that the last read lacks.',
+  'doubled: writes that the last read lists more than once.',
+  'hung: writes that never got an answer.',
+  'crashes: how often a process of the application ended by itself.',
+  `"${UNKNOWN}" means that the lab could not tell, and "${NOT_JUDGED}" that it did not judge.`,
+]
+
+/** Whether every lab tests an application, and has the key `cure`. */
 export function isFailoverSuite(suites: readonly SuiteResult[]): boolean {
   return suites.length > 0 && suites.every(({ cure, settings }) => cure !== undefined && settings.app !== undefined)
 }
@@ -27,9 +35,9 @@ export function failoverTable(suites: readonly SuiteResult[], layout: TableLayou
   const head = layout === 'text' ? ['fault', 'result', ...FAILOVER_COLUMNS] : ['fault', 'mode', 'result', ...FAILOVER_COLUMNS, 'advice']
   const rows = suites.map((suite) => {
     const cells = [suiteLabel(suite), ...failoverCells(suite)]
-    return layout === 'text' ? [nameOf(suite), ...cells] : [suite.title, runName(suite), ...cells, adviceOf(suite).join(' ')]
+    return layout === 'text' ? [nameOf(suite), ...cells] : [suite.title, runName(suite), ...cells, adviceCell(suite)]
   })
-  return { kind: 'failover', title: null, head, rows, notes: [] }
+  return { kind: 'failover', title: null, head, rows, notes: layout === 'text' ? [] : LEGEND }
 }
 
 /** Returns one cell for each of FAILOVER_COLUMNS. */
@@ -48,14 +56,31 @@ function failoverCells(suite: SuiteResult): readonly string[] {
   ]
 }
 
-/** Returns what to tell the user about a lab that did not pass, apart from the evidence. */
-export function adviceOf(suite: SuiteResult): readonly string[] {
+/** Says why a lab did not pass, and what to do. */
+function adviceCell(suite: SuiteResult): string {
+  const found = (suite.diagnoses ?? []).map(({ seen, cure }) => `Seen: ${seen}. Cure: ${cure}`)
+  return [...(found.length > 0 ? found : reasonOf(suite)), ...remarksOf(suite)].join(' ')
+}
+
+/** Returns the first reason for which a lab did not pass, if it did not. */
+function reasonOf(suite: SuiteResult): readonly string[] {
+  const reasons = [
+    ...suite.cases.filter(({ status }) => status !== 'passed' && status !== 'skipped').map(failureSummary),
+    ...suite.checks.filter(({ passed }) => !passed).map(({ name, why }) => `${name}: ${why}`),
+    ...unexplainedIncidents(suite).map(({ text }) => text),
+    describeEarlyEnd(suite)?.why,
+  ]
+  return reasons[0] === undefined ? [] : [withoutLog(reasons[0]).replace(/\.?$/, '.')]
+}
+
+/** Returns what follows the diagnoses of a lab that did not pass: its own cure, and whether it stops the others. */
+export function remarksOf(suite: SuiteResult): readonly string[] {
+  const { cure = '', diagnoses } = suite
   const label = suiteLabel(suite)
   const stopped = suite.prerequisite === true && !['passed', 'skipped', 'interrupted'].includes(label)
-  const cure = suite.cure !== undefined && (stopped || (label === 'failed' && hasViolation(suite))) ? [`usual cure: ${suite.cure}`] : []
-  if (cure.length > 0 && hasStalled(suite)) cure.push(WORKER_CURE)
-  if (cure.length > 0 && suite.crashes && unexplainedDeaths(suite) > 0) cure.push(CRASH_CURE)
-  return stopped ? [...cure, 'The labs after this one do not run until it passes.'] : cure
+  const isOwn = cure !== '' && cure !== diagnoses?.[0]?.cure
+  const own = isOwn && (stopped || (label === 'failed' && hasViolation(suite))) ? [`usual cure: ${cure}`] : []
+  return stopped ? [...own, 'The labs after this one do not run until it passes.'] : own
 }
 
 /** A lab can also fail at a step that only prepares the test, such as a fault that is refused. No cure applies then. */
@@ -78,7 +103,7 @@ function hasStalled(suite: SuiteResult): boolean {
   return verdictOf(suite, WORK_COMPLETES) === 'invalid'
 }
 
-function verdictOf({ verdicts, checks }: SuiteResult, check: string): NamedVerdict['verdict'] | undefined {
+export function verdictOf({ verdicts, checks }: SuiteResult, check: string): NamedVerdict['verdict'] | undefined {
   return [...verdicts, ...checks].findLast(({ name }) => name === check)?.verdict
 }
 

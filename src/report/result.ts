@@ -154,6 +154,40 @@ export interface WriteCounts {
   readonly withinRpo?: number
 }
 
+/** A class of mistake of an application. Scripts depend on these codes, so a code is never renamed. */
+export const SYMPTOMS = [
+  'crash',
+  'writes-hang',
+  'read-only-errors',
+  'no-new-connection',
+  'exhausted-pool',
+  'lost-writes',
+  'doubled-writes',
+  'stalled-worker',
+  'lost-session',
+  'unused-database',
+  'not-ready',
+  'rejected-write',
+  'rate-limit',
+  'login',
+  'unknown',
+] as const
+export type Symptom = (typeof SYMPTOMS)[number]
+
+/** Why an application did not pass a lab. */
+export interface Diagnosis {
+  readonly symptom: Symptom
+  /** A finer code than `symptom`, which selects the cure. */
+  readonly cause: string
+  /** What the lab saw, as one clause. */
+  readonly seen: string
+  /** The write that shows it, with its answer. */
+  readonly request?: string
+  /** Lines of the application's output from around that moment. */
+  readonly log: readonly string[]
+  readonly cure: string
+}
+
 /** The clients' requests since the last `reset`, without the reads of checkers and the administration of the cluster. */
 export interface RequestSummary {
   readonly total: number
@@ -227,8 +261,10 @@ export interface SuiteResult {
   readonly crashes?: number
   /** Whether every `expect recovered` held; `unknown` if one was undecided or did not run. Absent if the lab has none. */
   readonly recovered?: 'yes' | 'no' | 'unknown'
-  /** What usually corrects a failure of this lab, from its front matter. */
+  /** The cure in the lab's front matter. With `cure: auto` it is that of the first diagnosis, or empty if there is none. */
   readonly cure?: string
+  /** Absent if the lab passed, or nothing points to a mistake of an application. */
+  readonly diagnoses?: readonly Diagnosis[]
   /** Set if later labs run only after this one has passed. */
   readonly prerequisite?: true
   readonly stalls: readonly Stall[]

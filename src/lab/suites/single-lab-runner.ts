@@ -6,6 +6,7 @@ import { EnvironmentFailure, ProgramNotInstalled } from '../../util/io/environme
 import { RunClock } from '../../util/io/run-clock.ts'
 import { waitUntilReady } from '../cluster-readiness.ts'
 import type { CommandScope } from '../commands/command-context.ts'
+import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
 import { outOfScopeOf } from '../expect/checks/check-runner.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
@@ -86,6 +87,7 @@ class SuiteRunner {
   /** The run folder to which the lab's text was last written. */
   #folder = ''
   #application: ApplicationResult = {}
+  #evidence: Evidence | undefined
   readonly #outOfScope: string[] = []
   /** The time that the checks before resets took, which the time limit leaves out. */
   #resetCheckMs = 0
@@ -172,6 +174,7 @@ class SuiteRunner {
         await runner.run(block, () => this.#shouldContinue)
       }
       await runner.settle()
+      const lastState = lab.resetting ? null : await lastStateOf(lab.run)
       // In a lab that ended early, background work had no chance to succeed.
       if (!this.#shouldContinue) for (const awaited of [lab.session.background, lab.session.unusedNames]) awaited.clear()
       // The time limit covers only the blocks; the final checks have their own timeouts.
@@ -194,6 +197,7 @@ class SuiteRunner {
         await lab.run.pollHost()
       }
       if (!lab.resetting) this.#application = applicationResultOf(lab)
+      if (!signal.aborted) this.#evidence = collectEvidence(lab.run, lastState)
       if (signal.aborted) lab.always.close()
     } catch (error) {
       failBlockWithError(this.#blocks.findLast((block) => block.begun) ?? this.#blocks[0], error)
@@ -291,6 +295,7 @@ class SuiteRunner {
       warnings: lab?.session.warnings ?? [],
       exercised: lab?.exercised,
       application: this.#application,
+      evidence: this.#evidence,
       verdicts: this.#verdicts,
       operations: this.#operations,
       comparison: this.#comparison,

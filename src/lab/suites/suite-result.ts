@@ -9,6 +9,8 @@ import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, Simulation, SuiteResult } from '../../report/result.ts'
 import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
+import { withDiagnoses } from '../diagnosis/diagnose.ts'
+import type { Evidence } from '../diagnosis/evidence.ts'
 import { applicationWarnings, scriptWarnings } from '../exercised/script-warnings.ts'
 import { countCrashes, databaseOutages, rpoTest, tallyWrites } from '../expect/application-facts.ts'
 import { demandsRecovery } from '../language/command-ast-queries.ts'
@@ -46,6 +48,7 @@ export interface SuiteResultInput {
   readonly comparison?: ComparisonResult
   readonly healthTimeline: readonly HealthSpan[]
   readonly application?: ApplicationResult
+  readonly evidence?: Evidence | undefined
   /** Default: that of the computer on which this code runs. */
   readonly simulation?: Simulation
   readonly cut: EarlyEnd
@@ -68,7 +71,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   ])
   const cases = blocks.map((block) => block.result(witness.stalls))
   const strictFlag = input.strict === true && warnings.length > 0 ? ' --strict' : ''
-  return {
+  const result: SuiteResult = {
     file,
     title: lab.title,
     mode: labRun.mode,
@@ -101,6 +104,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...(earlier.length === 0 ? {} : { earlier }),
     ms,
   }
+  return withDiagnoses(result, input.evidence)
 }
 
 /** Returns the flag that selects this one of a lab's runs. */

@@ -3,12 +3,12 @@
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
-import { adviceOf } from '../failover-table.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
 import { tablesOf } from '../run-tables.ts'
 import { type RunWarning, warningsOfRun } from '../run-warnings.ts'
 import type { Table } from '../table.ts'
+import { adviceLines } from './diagnosis-phrases.ts'
 import { describeEarlyEnd, failureLocation, failureSummary, incidentLine, incidentTitle } from './reporter-phrases.ts'
 import { locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
@@ -65,7 +65,7 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
     file,
     line,
     title: `${title} [${runName(suite)}]${label}`,
-    message: [why, ...adviceOf(suite), suite.reproduce].join('\n'),
+    message: [why, ...adviceLines(suite), suite.reproduce].join('\n'),
   })
   const blocks = suite.cases.filter((one) => one.status !== 'passed' && one.status !== 'skipped')
   const checks = suite.checks.filter((check) => statusOfCheck(check) !== 'passed')

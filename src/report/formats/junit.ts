@@ -12,6 +12,7 @@ import { runName } from '../run-name.ts'
 import { tablesOf } from '../run-tables.ts'
 import { selectionWarningsOf } from '../run-warnings.ts'
 import type { LabWarning } from '../warning.ts'
+import { adviceLines } from './diagnosis-phrases.ts'
 import {
   describeEarlyEnd,
   failureLines,
@@ -167,7 +168,7 @@ function uniquelyNamed(cases: readonly TestCase[]): readonly TestCase[] {
 
 function allCases(suite: SuiteResult): readonly TestCase[] {
   const ofSuite = (name: string, status: CaseStatus, type: string, message: string, details: readonly string[] = []): TestCase => {
-    const body = [message, ...details, `again     ${suite.reproduce}`].join('\n')
+    const body = [message, ...details, `again     ${suite.reproduce}`, ...adviceLines(suite)].join('\n')
     return { name, file: suite.file, line: 1, seconds: 0, status, type, message, body }
   }
   const checks = suite.checks.map((check) => {
@@ -193,7 +194,7 @@ function blockCase(block: CaseResult, suite: SuiteResult): TestCase {
     status,
     type: status,
     message: isOk ? (block.why ?? suite.skipped ?? '') : failureSummary(block),
-    body: isOk ? '' : failureLines(block, suite).join('\n'),
+    body: isOk ? '' : [...failureLines(block, suite), ...adviceLines(suite)].join('\n'),
   }
 }
 

@@ -7,12 +7,12 @@ import { groupBy } from '../../util/group-by.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { countSuites, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
-import { adviceOf } from '../failover-table.ts'
 import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
 import { tablesOf } from '../run-tables.ts'
 import { warningsOfRun } from '../run-warnings.ts'
+import { adviceLines } from './diagnosis-phrases.ts'
 import {
   commandAtEarlyEnd,
   failureLines,
@@ -126,7 +126,7 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   }
   if (suite.canBeSimulated === true && exitOfSuite(suite) === exit.failed)
     lines.push(`    to find a run that repeats exactly: ${reproduce} --simulated --repeat ${SUGGESTED_TIMINGS}`)
-  lines.push(...adviceOf(suite).map((line) => `    ${line}`))
+  lines.push(...adviceLines(suite).map((line) => line && `    ${line}`))
   if (suite.cut === 'interrupted') lines.push('', '  interrupted')
   if (suite.stalls.length > 0 && exitOfSuite(suite) !== exit.passed) lines.push(`  ${worstStall(suite)}`)
   return lines

@@ -2,6 +2,7 @@
 
 import { plural } from '../../util/plural.ts'
 import { countSuites, exitCodeLabel, exitOfRun, suiteLabel } from '../exit-codes.ts'
+import { applicationName } from '../formats/diagnosis-phrases.ts'
 import { formatHealthTimeline, formatReportDuration } from '../formats/reporter-phrases.ts'
 import { describeExercised } from '../formats/scope-phrases.ts'
 import { simulationNotes } from '../formats/simulation-phrases.ts'
@@ -29,11 +30,14 @@ export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
   const warnings = warningsOfRun(run)
   const [list, ...tables] = tablesOf(run, 'document')
   const { head, rows } = detailsOf(run, list)
+  const isFailover = list?.kind === 'failover'
+  const applications = [...new Set(isFailover ? run.suites.flatMap((suite) => applicationName(suite) ?? []) : [])]
+  const legend = isFailover ? html`<ul class="facts note">${list.notes.map((note) => html`<li>${note}</li>`)}</ul>` : null
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
 <title>${`${passed} of ${plural(run.suites.length, 'lab')} passed`}</title><style>${PAGE_STYLES}td:not(:last-child),th{overflow-wrap:normal}</style></head>
 <body><header><p class="outcome">${statusBadge(badgeToneOf(outcome), outcome)}</p><h1>${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}</h1>
-<p class="note">${run.startedAt}, splitbrain ${run.version}, Node ${run.node}, ${run.platform}${run.patience === 1 ? '' : `, patience ${run.patience}`}</p>${(run.missing ?? []).map((why) => html`<p>${why}</p>`)}</header>
+${applications.map((name) => html`<p>application <strong>${name}</strong></p>`)}<p class="note">${run.startedAt}, splitbrain ${run.version}, Node ${run.node}, ${run.platform}${run.patience === 1 ? '' : `, patience ${run.patience}`}</p>${(run.missing ?? []).map((why) => html`<p>${why}</p>`)}</header>
 <main>${warningsSection(warnings, { strict: warnings.some(({ strict }) => strict) })}<table><thead><tr><th scope="col">lab</th><th scope="col">mode</th><th scope="col">result</th><th scope="col" class="number">time</th>${head.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
 <tbody>${pages.map(({ suite, file }, at) => {
     const result = suiteLabel(suite)
@@ -42,7 +46,7 @@ export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
     const warned = suite.warnings?.length ? html`, <a href="#warnings">${plural(suite.warnings.length, 'warning')}</a>` : null
     return html`<tr><th scope="row">${link}</th><td>${runName(suite)}</td><td>${statusBadge(badgeToneOf(result), result)}${warned}</td><td class="number">${formatReportDuration(suite.ms)}</td>${(rows[at] ?? []).map((cell) => html`<td>${cell}</td>`)}</tr>
 `
-  })}</tbody></table>${simulationNotes(run.suites).map((note) => html`<p class="note">${note}</p>`)}${tables.filter(({ kind }) => kind !== 'verdict').map(tableSection)}</main></body></html>
+  })}</tbody></table>${legend}${simulationNotes(run.suites).map((note) => html`<p class="note">${note}</p>`)}${tables.filter(({ kind }) => kind !== 'verdict').map(tableSection)}</main></body></html>
 `.source
 }
 

@@ -1,6 +1,7 @@
 /** Renders a run as one self-contained HTML file that is readable without scripts. The output is deterministic for a given recording. */
 
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { applicationName } from '../formats/diagnosis-phrases.ts'
 import { formatReportDuration } from '../formats/reporter-phrases.ts'
 import { describeSimulation, simulationFlags } from '../formats/simulation-phrases.ts'
 import type { ReportData } from '../recording/model.ts'
@@ -10,6 +11,7 @@ import { pageScript } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
 import { applicationOutputSection } from './sections/application-output.ts'
 import { causeSection } from './sections/cause.ts'
+import { diagnosesSection } from './sections/diagnoses.ts'
 import { labTranscriptSection } from './sections/lab-transcript.ts'
 import { messagesSection } from './sections/messages.ts'
 import { modeViewSection } from './sections/mode-view.ts'
@@ -56,7 +58,7 @@ ${HATCH_PATTERNS}
 ${header(recording, title)}
 <main>${causeSection(recording.explanation)}
 ${warningsSection(recording.result?.warnings ?? [], { strict: recording.result?.strict === true })}${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
-${comparisonSections(recording)}${reproductionHelp(recording)}
+${diagnosesSection(recording.result)}${comparisonSections(recording)}${reproductionHelp(recording)}
 ${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarge / 1e6).toFixed(1)} MB, which is over the size limit even at the lowest level of detail.</p>`}
 ${recording.explanation.trace?.hasOwnTime ? html`<p><strong>From here on, the page shows the seed's whole run.</strong> Its times differ from those of the steps at the top, and so may its nodes and values.</p>` : null}
 <nav aria-label="On this page"><ul>${sections.map(({ id, name }) => html`<li><a href="#${id}">${name}</a></li>`)}</ul></nav>
@@ -85,10 +87,12 @@ function header(recording: ReportData, title: string): Html {
       : html`<li>${statusBadge('open', `this run has a bug switched on: ${story.started.bug}`)}</li>`
   const simulation = simulationOf(recording)
   const computer = simulation === undefined ? EMPTY_HTML : html`<li><strong>${describeSimulation(simulation)}</strong></li>`
+  const app = result?.crashes === undefined ? undefined : applicationName(result)
+  const application = app === undefined ? EMPTY_HTML : html`<li>application <strong>${app}</strong></li>`
   const tolerates = story.tolerates === null ? '' : `, ${story.tolerates} may fail`
   return html`<header${explanation.cause === null ? null : html` class="brief"`}><p class="outcome">${outcomeBadge(recording)}</p>
 <h1>${title}</h1>
-<ul class="about"><li>mode <strong>${result?.configuration ?? result?.mode ?? story.started.mode}</strong></li><li><strong>${story.started.nodes}</strong> nodes${tolerates}</li>${seed === null ? EMPTY_HTML : html`<li>seed <strong>${seed}</strong></li>`}${computer}<li>${formatReportDuration(endNs / 1e6)}</li>${started === null ? EMPTY_HTML : html`<li>${started}</li>`}${round}${bug}</ul></header>`
+<ul class="about">${application}<li>mode <strong>${result?.configuration ?? result?.mode ?? story.started.mode}</strong></li><li><strong>${story.started.nodes}</strong> nodes${tolerates}</li>${seed === null ? EMPTY_HTML : html`<li>seed <strong>${seed}</strong></li>`}${computer}<li>${formatReportDuration(endNs / 1e6)}</li>${started === null ? EMPTY_HTML : html`<li>${started}</li>`}${round}${bug}</ul></header>`
 }
 
 /** Renders the instructions for reproducing the run. */

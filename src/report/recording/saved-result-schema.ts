@@ -8,6 +8,7 @@ import type {
   CaseResult,
   CheckResult,
   CommandResult,
+  Diagnosis,
   HealthSpan,
   HostLoss,
   Incident,
@@ -17,6 +18,7 @@ import type {
   UserOutage,
   WriteCounts,
 } from '../result.ts'
+import { SYMPTOMS } from '../result.ts'
 import type { LabWarning } from '../warning.ts'
 import type { SavedResult } from './model.ts'
 import { parseHistoryEvent } from './operation-pairing.ts'
@@ -131,6 +133,9 @@ export const isSavedResult = fields<SavedResult>({
   crashes: optional(number),
   recovered: optional(oneOf('yes', 'no', 'unknown')),
   cure: optional(text),
+  diagnoses: optional(
+    list(fields<Diagnosis>({ symptom: oneOf(...SYMPTOMS), cause: text, seen: text, request: optional(text), log: list(text), cure: text })),
+  ),
   prerequisite: optional(boolean),
   ribbon: list(fields<HealthSpan>({ state: oneOf('healthy', 'degraded', 'unhealthy'), ms: number })),
   stalls: list(stall),

@@ -45,7 +45,8 @@ describe.runIf(process.platform === 'linux').concurrent('an application', () => 
     ['a command', { command: 'cat orders.txt', within: '300ms' }, DEEP],
   ])
     it(`has a stalled worker and no loss, by ${name}`, options, async () => {
-      const { code, out, verdicts } = await runLab({ read }, [WRITE, bug('stall'), WRITE, bug('none')])
+      const { code, out, suite, verdicts } = await runLab({ read }, [WRITE, bug('stall'), WRITE, bug('none')])
+      expect(suite.diagnoses, out).toMatchObject([{ symptom: 'stalled-worker', request: expect.stringContaining('POST /orders/') }])
       expect([code, verdicts], out).toMatchObject([1, { 'work-completes': 'invalid', 'nothing-lost': 'valid' }])
     })
 

@@ -1,0 +1,78 @@
+/** Collects what a lab saw of an application: its requests, its connections to the servers, and its log. */
+
+import { isLost, listedWrites } from '../../checkers/application/listed-writes.ts'
+import type { LogLine, ServerUse } from '../../drivers/driver.ts'
+import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'
+import { WRITE } from '../../models/id-workload.ts'
+import { appIds } from '../../protocol/application/app-spec.ts'
+import type { HttpRequestTemplate } from '../../protocol/mode.ts'
+import type { Span } from '../../report/outage.ts'
+import { rpoTest } from '../expect/application-facts.ts'
+import { stallOf } from '../expect/checks/stalled-work.ts'
+import { firstStateAfter, unusedDatabaseOf } from '../expect/checks/state-before-restart.ts'
+import type { Run } from '../run/run.ts'
+
+/** The state when a lab's last command has ended. The final checks then undo the faults, and restart the application. */
+export interface LastState {
+  readonly endNs: number
+  readonly servers: readonly ServerUse[]
+  /** The last fault as it was typed; null if there was none. */
+  readonly lastFault: string | null
+}
+
+export interface Evidence extends LastState {
+  readonly request: Pick<HttpRequestTemplate, 'method' | 'path'>
+  /** In the order of their invocations. */
+  readonly writes: readonly HistoryOperation[]
+  readonly lost: readonly HistoryOperation[]
+  /** One span for each replaced primary, which ends when it could take no more writes. */
+  readonly failovers: readonly Span[]
+  readonly doubled: readonly HistoryOperation[]
+  /** The first write that was finished only after a restart of the application. */
+  readonly stalled: HistoryOperation | undefined
+  /** Whether the application answered the first read after `endNs`. */
+  readonly servesRead: boolean
+  readonly hasWorker: boolean
+  /** Whether the database has transactions, whose clients take a connection from a pool for each request. */
+  readonly isPooled: boolean
+  readonly unusedDatabase: string | undefined
+  /** When a process of the application first ended by itself. */
+  readonly crashNs: number | undefined
+  readonly log: readonly LogLine[]
+}
+
+/** Resolves to null if no writes go through an application. */
+export async function lastStateOf(run: Run): Promise<LastState | null> {
+  if (run.mode.data?.http?.isApplication !== true || run.driver.applicationRecord === undefined) return null
+  return { endNs: run.clock.nowNs(), lastFault: run.lastFault, servers: await run.driver.applicationRecord.servers() }
+}
+
+export function collectEvidence(run: Run, state: LastState | null): Evidence | undefined {
+  const { http, transactions } = run.mode.data ?? {}
+  if (state === null || http === undefined) return undefined
+  const history = run.history.settle()
+  const listed = listedWrites(history)
+  const isWithinRpo = rpoTest(run)
+  const writes = pairOperations(history).filter(({ f, invoke }) => f === WRITE && invoke.about === 'own')
+  const stalledId = stallOf(run)?.witness[0]?.value
+  const stalled = writes.find(({ invoke }) => stalledId !== undefined && invoke.value === stalledId)
+  const atStall = stalled && firstStateAfter(run, stalled.invoke.time)
+  const copies = appIds(run.settings)
+  return {
+    ...state,
+    // A check within the lab has restarted the application since.
+    ...(atStall !== undefined && atStall.atNs < state.endNs && { servers: atStall.servers }),
+    request: http.write,
+    writes,
+    lost: listed.filter((one) => isLost(one) && !isWithinRpo(one)).map(({ write }) => write),
+    failovers: run.driver.primaryRecord?.failovers ?? [],
+    doubled: listed.filter(({ count }) => count > 1).map(({ write }) => write),
+    stalled,
+    servesRead: firstStateAfter(run, state.endNs)?.servesRead === true,
+    hasWorker: http.hasWorker === true,
+    isPooled: transactions !== undefined,
+    unusedDatabase: unusedDatabaseOf(run),
+    crashNs: run.history.recorder.faults().find(({ kind, nodes }) => kind === 'exit' && nodes.some((id) => copies.includes(id)))?.time,
+    log: run.driver.applicationRecord?.log() ?? [],
+  }
+}

@@ -1,0 +1,41 @@
+/** Words the diagnoses of an application for the reporters. */
+import { hasApp } from '../../protocol/application/app-spec.ts'
+import { remarksOf } from '../failover-table.ts'
+import type { Diagnosis, SuiteResult, Symptom } from '../result.ts'
+
+/** The symptoms that have a section of that name on the page of the clients' options. */
+const WITH_OPTIONS: readonly Symptom[] = [
+  'crash',
+  'writes-hang',
+  'read-only-errors',
+  'no-new-connection',
+  'exhausted-pool',
+  'lost-writes',
+  'doubled-writes',
+  'stalled-worker',
+]
+
+export type DiagnosisRow = readonly [label: string, lines: readonly string[]]
+
+export function diagnosisRows({ symptom, seen, request, log, cure }: Diagnosis): readonly DiagnosisRow[] {
+  const rows: readonly DiagnosisRow[] = [
+    ['seen', [seen]],
+    ['request', request === undefined ? [] : [request]],
+    ['log', log.length > 0 ? log : ['the application printed nothing in that time']],
+    ['cure', [cure]],
+    ['options', WITH_OPTIONS.includes(symptom) ? [`docs/reference/client-options.md#${symptom}`] : []],
+  ]
+  return rows.filter(([, lines]) => lines.length > 0)
+}
+
+/** Returns the diagnoses of a lab, each after an empty line, and then the remarks. */
+export function adviceLines(suite: SuiteResult): readonly string[] {
+  const rowLines = ([label, lines]: DiagnosisRow): string[] => lines.map((line, at) => (at === 0 ? label : '').padEnd(10) + line)
+  return [...(suite.diagnoses ?? []).flatMap((diagnosis) => ['', ...diagnosisRows(diagnosis).flatMap(rowLines)]), ...remarksOf(suite)]
+}
+
+/** Names the application of a lab by its command and its folder; undefined if the lab has none. */
+export function applicationName({ settings }: Pick<SuiteResult, 'settings'>): string | undefined {
+  const folder = /[^/]*[^/.][^/]*(?=\/*$)/.exec(settings['app-dir'] ?? '')?.[0]
+  return hasApp(settings) ? `${settings.app}${folder === undefined ? '' : ` (in ${folder})`}` : undefined
+}
