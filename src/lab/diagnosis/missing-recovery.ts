@@ -58,9 +58,17 @@ export function onsetOf(write: HistoryOperation | undefined, { writes, endNs }: 
   return last?.invoke.time ?? 0
 }
 
+/** Errors that take long, such as a timeout of ten seconds, come seldom. The recent time then reaches back to the last one. */
+function recentSince(writes: readonly HistoryOperation[], endNs: number): number {
+  const last = writes.findLast((write) => !isUnanswered(write, endNs))
+  const isSlowError = last?.outcome !== 'ok' && (last?.completion?.time ?? 0) - (last?.invoke.time ?? 0) > RECENT_NS
+  return Math.min(endNs - RECENT_NS, isSlowError ? (last?.invoke.time ?? endNs) : endNs)
+}
+
 function troubleOf({ writes, log, endNs }: Evidence): Trouble {
-  const sinceNs = endNs - RECENT_NS
-  const recent = writes.filter(({ invoke, completion }) => invoke.time <= endNs && (completion?.time ?? endNs) >= sinceNs)
+  const begun = writes.filter(({ invoke }) => invoke.time <= endNs)
+  const sinceNs = recentSince(begun, endNs)
+  const recent = begun.filter(({ completion }) => (completion?.time ?? endNs) >= sinceNs)
   const answered = recent.filter((write) => !isUnanswered(write, endNs))
   const failed = answered.filter(({ outcome }) => outcome !== 'ok')
   const texts = [...failed.map(answerOf), ...log.filter(({ time }) => time >= sinceNs && time <= endNs).map(({ text }) => text)]

@@ -6,9 +6,9 @@ const END = 30 * SECOND
 let position = 0
 
 /** `answer` is `ok`, `waits`, or an HTTP status with a text. */
-function write(atSeconds, answer) {
+function write(atSeconds, answer, seconds = 0.01) {
   const invoke = { time: atSeconds * SECOND, value: String(100 + ++position) }
-  const time = invoke.time + 1e7
+  const time = invoke.time + seconds * SECOND
   if (answer === 'waits') return { begin: position, outcome: 'info', invoke, completion: null }
   if (answer === 'ok') return { begin: position, outcome: 'ok', invoke, completion: { time } }
   return {
@@ -59,6 +59,7 @@ describe('writes that do not recover', () => {
     ['read-only', { writes: failing('oops'), log: [line(29, "READONLY You can't write")] }],
     ['read-only', { writes: failing('oops'), servers: [server('n1', { ...busy, wasPrimary: true }), primary()] }],
     ['exhausted-pool', { writes: failing('QueuePool limit of size 5 overflow 10 reached') }],
+    ['exhausted-pool', { writes: [...good, write(10, '500 Timeout acquiring a connection', 12), write(22, 'waits')] }],
     ['exhausted-pool', { writes: hanging, isPooled: true, servers: [primary()] }],
     ['forgotten-request', { writes: [...hanging, write(29, 'ok')] }],
     ['forgotten-request', { writes: hanging, isPooled: true, servesRead: true, servers: [primary()] }],
