@@ -7,6 +7,8 @@ dir: ..
 write: POST /orders/{id}
 # The request that lists all stored ids.
 read: GET /orders
+# If the requests need a login. Its cookies are sent by themselves; a kept value goes into a header such as "Bearer {token}":
+# login: { request: POST /login, body: '{"user": "demo", "password": "demo"}', keep: { token: $.token } }
 # If the write only adds a job to a queue, and the read lists the finished jobs:
 # worker: true
 # If the application cannot take 100 writes a second:

@@ -85,6 +85,8 @@ export interface AppOptions {
   readonly ready?: string
   /** How long a copy may take to become ready. Default `30s`. */
   readonly within?: string
+  /** What runs once the application is ready, and again if the login is lost. Later requests get its cookies and values. */
+  readonly login?: string | AppLoginStep | readonly (string | AppLoginStep)[]
   /** The request that writes: `POST /orders/{id}`. `{id}` is unique for each write. */
   readonly write?: string | AppRequest
   /** The request whose answer lists the ids that the application holds: `GET /orders`. */
@@ -97,6 +99,15 @@ export interface AppOptions {
   readonly rpo?: string
   /** The writes a second, such as `10/s`, in place of the rate of every load. */
   readonly rate?: string
+}
+
+export type AppLoginStep = (AppRequest | { readonly command: string }) & {
+  /** The values for `{name}` in later requests: `$.token`, `/a (pattern)/`, `header NAME` or `cookie NAME`. */
+  readonly keep?: Readonly<Record<string, string>>
+  /** Whether the step is left out when the login runs again, as one that creates data must be. */
+  readonly once?: boolean
+  /** The answer to a write or a read that means that the login is lost, if that is not 401, 403 or a redirect to a login page. */
+  readonly expired?: AppRequest['success'] | readonly AppRequest['success'][]
 }
 
 export interface AppRequest {

@@ -11,6 +11,7 @@ import type { Mode, Settings } from '../protocol/mode.ts'
 import type { Span } from '../report/outage.ts'
 import type { SyncMode } from '../runtime/process/ipc-messages.ts'
 import type { RunClock } from '../util/io/run-clock.ts'
+import type { Secrets } from '../util/secrets.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection, ProbeConnectionOptions } from '../workload/client-connection.ts'
 import type { LoadGenerator, LoadOptions, LoadPlan, OperationSource } from '../workload/types.ts'
 
@@ -134,6 +135,8 @@ export interface Driver {
   repair?(): Promise<readonly string[]>
   /** The password that the nodes of this run require. The prompt shows it, and recorded events and results do not. */
   readonly password?: string
+  /** That password, and the secrets of an application's login. */
+  readonly secrets?: Secrets
   /** Returns the addresses at which outside programs reach the nodes. For faults, their connections count as those of `client`. */
   accessPoints?(client: EndpointId): Promise<readonly AccessPoint[]>
   /** The single servers that run for the application beside the nodes. No fault reaches them. */

@@ -11,6 +11,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { requireLinuxForServers } from '../../util/io/macos.ts'
+import type { Secrets } from '../../util/secrets.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection } from '../../workload/client-connection.ts'
 import type { LoadPlan, OperationSource } from '../../workload/types.ts'
 import type {
@@ -107,7 +108,12 @@ export class ServerDriver implements Driver {
     this.#host = host
     this.#system = system
     this.#ports = ports
-    this.application = new Application({ host, addressPrefix: relay.addresses.prefix, environment: (id) => this.environment(id) })
+    this.application = new Application({
+      host,
+      addressPrefix: relay.addresses.prefix,
+      environment: (id) => this.environment(id),
+      runScript: (request) => this.runScript(request),
+    })
     writePassword(options.runDir, host.password)
     this.#folders = new DataFolders(options.runDir, host.members, system.refusesRoot === true ? unprivilegedUser() : null)
     this.#cleaner = new RunCleaner(this.#folders, keepsData(options.settings))
@@ -160,6 +166,10 @@ export class ServerDriver implements Driver {
   get applicationRecord(): ApplicationRecord | undefined {
     if (this.application.spec === null) return undefined
     return { servers: () => Promise.all(this.nodes.map((id) => this.#useOf(id))), log: () => this.application.logLines() }
+  }
+
+  get secrets(): Secrets {
+    return this.#host.secrets
   }
 
   async accessPoints(client: EndpointId): Promise<readonly AccessPoint[]> {
@@ -218,6 +228,7 @@ export class ServerDriver implements Driver {
           start: { isClusterStart, isEmpty: folders.isEmpty(id) },
           watchdog: context.watchdog,
           address: this.#clientAddressOf(id),
+          filterOutput: (text) => host.secrets.maskAdded(text),
           openFronts: () => relay.openFronts(id),
           checkFronts: () => relay.checkFronts(id),
           // A process tree takes a moment to die, in which the relay would accept calls that the server refuses.

@@ -1,15 +1,18 @@
 /** Implements `ServerHost`: the addresses, folders, tools and member states that the driver offers to a system. */
+
 import { randomBytes } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import type { LauncherContext } from '../../cluster/node-handle.ts'
 import type { RunAddresses } from '../../network/tcp/run-addresses.ts'
 import type { TcpRelay } from '../../network/tcp/tcp-relay.ts'
 import { isAppCopy } from '../../protocol/application/app-spec.ts'
+import { writtenSecretsOf } from '../../protocol/application/login-secrets.ts'
 import { assert } from '../../protocol/assert.ts'
 import { initialNodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import { type Deferred, deferred } from '../../util/deferred.ts'
+import { Secrets } from '../../util/secrets.ts'
 import type { DriverOptions } from '../driver.ts'
 import type { DataFolders } from './data-folders.ts'
 import type { ProgramRunner } from './process/program-runner.ts'
@@ -40,6 +43,7 @@ export class Host implements ServerHost {
   readonly helpers: readonly EndpointId[]
   readonly runId: number
   readonly password: string
+  readonly secrets: Secrets
   settings: Settings
   readonly #processes = new Map<EndpointId, ServerProcess>()
   /** Resolves the waits for members that have not been spawned yet. */
@@ -53,6 +57,7 @@ export class Host implements ServerHost {
     this.nodes = initialNodeIds(mode, nodes, settings)
     this.helpers = (mode.topology?.helpers?.(settings) ?? []).filter((id) => !isAppCopy(id))
     this.settings = settings
+    this.secrets = new Secrets(this.password, writtenSecretsOf(settings))
     this.runId = runId
     for (const id of this.members) this.#firstSpawns.set(id, deferred())
     setMaxListeners(0, this.#ending.signal)

@@ -170,8 +170,10 @@ async function logs(scope: CommandScope, command: Extract<InspectionCommand, { n
 
 async function stderr(scope: CommandScope, command: Extract<InspectionCommand, { name: 'log' | 'stderr' }>): Promise<string> {
   const { ids } = await resolveNodes(scope, command.nodes)
+  const { cluster, driver } = scope.run
   return ids
-    .map((id) => ({ id, text: scope.run.cluster.stderr(id).trimEnd() }))
+    .map((id) => ({ id, text: cluster.stderr(id).trimEnd() }))
+    .map(({ id, text }) => ({ id, text: driver.secrets?.maskAdded(text) ?? text }))
     .map(({ id, text }) => (text === '' ? `${id}: nothing` : `${id}:\n${text}`))
     .join('\n')
 }

@@ -65,7 +65,7 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
     ...(command !== undefined && { command }),
     ...(bugNodes.length > 0 && { bugNodes }),
   })
-  if (driver.password !== undefined) events.hidePassword(driver.password)
+  if (driver.secrets !== undefined) events.hide(driver.secrets)
   const { network } = driver
   let open: Cluster | null = null
   const watch = new HostMonitor(

@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { modeArgument } from '../../modes/load-mode.ts'
 import { packageVersion } from '../../package.ts'
+import { withMaskedLogin } from '../../protocol/application/login-secrets.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { RESULT_FORMAT } from '../../report/formats/json.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
@@ -55,8 +56,8 @@ export async function endSession(run: Run, record: SessionRecord): Promise<void>
  */
 function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: SessionRecord): void {
   const { mode, nodes, seed, given } = run.options
-  const settings = Object.fromEntries(
-    given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name)).map(({ name, value }) => [name, value]),
+  const settings = withMaskedLogin(
+    Object.fromEntries(given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name)).map(({ name, value }) => [name, value])),
   )
   const flags = Object.entries(settings).map(([name, value]) => ` --${name} ${shellQuote(value)}`)
   const nowNs = run.clock.nowNs()

@@ -1,5 +1,6 @@
 /** Runs one lab in one mode: opens a fresh cluster, runs the blocks in order, then the final checks. */
 
+import { labWithMaskedLogin } from '../../protocol/application/login-secrets.ts'
 import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, ProgramNotInstalled } from '../../util/io/environment-errors.ts'
@@ -241,7 +242,8 @@ class SuiteRunner {
 
   /** Saves the lab's text in the current run folder. Each `reset` creates a new folder, which needs its own copy. */
   async #storeLabText({ folder }: Lab): Promise<void> {
-    if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, this.#options.source.text))
+    const { source, run } = this.#options
+    if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, labWithMaskedLogin(source.text, run.settings)))
     this.#folder = folder
   }
 

@@ -31,6 +31,7 @@ export type Paging =
   | { readonly kind: 'number' | 'offset'; readonly parameter: string }
 
 export const LINES: Selector = { text: 'lines', pattern: '^.+$' }
+const ID_FORMS = '"$.orders[*].id" (without filters), as lines, or as a /regular expression/'
 const SUCCESS_KEYS = ['status', 'json', 'text', 'redirect']
 
 export function parseSuccess(given: unknown): Success {
@@ -61,10 +62,11 @@ function parseCondition(given: unknown): JsonCondition {
   return { path, comparison: { isEqual: operator === '==', value } }
 }
 
-export function parseSelector(key: 'ids' | 'key', given: unknown): Selector {
+/** `forms` tells in an error what the key takes. */
+export function parseSelector(key: string, given: unknown, forms = ID_FORMS): Selector {
   if (given === LINES.text) return LINES
   const pattern = /^\/(.+)\/$/.exec(String(given))?.[1]
-  if (pattern === undefined) return pathOf(key, given, '"$.orders[*].id" (without filters), as lines, or as a /regular expression/')
+  if (pattern === undefined) return pathOf(key, given, forms)
   try {
     return { text: String(given), pattern: new RegExp(pattern).source }
   } catch (error) {

@@ -21,6 +21,7 @@ const KEYS = [
   'worker',
   'rpo',
   'rate',
+  'login',
 ]
 
 /** Returns the name of the setting that holds a key of `app`. */
@@ -51,7 +52,7 @@ export function appSettingsOf(description: unknown): Record<string, string> {
 function textOf(key: string, value: unknown): string {
   if (typeof value !== 'object') return String(value).trim()
   if (
-    key !== 'start' &&
+    !['start', 'login'].includes(key) &&
     !(key === 'setup' || key === 'stores' ? Array.isArray(value) : isRecord(value) && ['env', 'write', 'read'].includes(key))
   )
     throw new AppSpecError(`app.${key} cannot be a ${Array.isArray(value) ? 'list' : 'map'}. A text with { or [ needs quotes`, key)

@@ -10,6 +10,7 @@ import { RequestError } from './answer-statements.ts'
 import { withWatchedJobs } from './background-jobs.ts'
 import { parseRead, parseWrite } from './http-requests.ts'
 import { isRecord, parseJson } from './json-path.ts'
+import { type LoginStep, parseLogin } from './login-steps.ts'
 import { STORES, type Store } from './stores.ts'
 
 /** One of the programs of a copy, such as its web server or its worker. */
@@ -49,6 +50,8 @@ export interface AppSpec {
   readonly rpoMs: number | null
   /** The writes a second that replace the rate of every load; 0 for no limit. Null if each load keeps its own. */
   readonly ratePerSecond: number | null
+  /** What runs once the application is ready. Empty if it needs no login. */
+  readonly login: readonly LoginStep[]
   readonly write: HttpRequestTemplate | null
   readonly read: ReadDescription | null
 }
@@ -112,6 +115,7 @@ export const APP_SETTINGS: readonly SettingSpec[] = [
     live: false,
     help: 'how long the application may take to start',
   },
+  textSetting('app-login', 'the HTTP request that logs in once the application is ready, or JSON with its steps and the values to keep'),
   textSetting('app-write', 'the HTTP request that writes, such as "POST /orders/{id}"'),
   textSetting('app-read', 'the HTTP request that lists the written ids, such as "GET /orders"'),
   textSetting('app-rate', 'the writes a second, such as 10/s, in place of the rate of every "load start"; auto keeps those rates', 'auto'),
@@ -170,6 +174,8 @@ export function appSpecOf(settings: Settings): AppSpec | null {
   if (!/^(port|none|\/[!-~]*)$/.test(ready))
     throw new AppSpecError(`app-ready must be port, none or a path such as /health, not "${ready}"`, 'ready')
   const worker = readChoice('worker', settings) ?? 'auto'
+  const login = readRequest('login', parseLogin, settings['app-login'] ?? NONE) ?? []
+  const hasValues = login.length > 0 || setup !== NONE
   return {
     commands: readCommands(app),
     setup: setup === NONE ? null : readArgv(listOrLine(setup), 'setup', 'app-setup'),
@@ -185,8 +191,9 @@ export function appSpecOf(settings: Settings): AppSpec | null {
     hasWorker: worker === 'auto' ? undefined : worker === 'true',
     rpoMs: readRpo(settings['app-rpo'] ?? NONE),
     ratePerSecond: readRate(settings['app-rate'] ?? 'auto'),
-    write: readRequest('write', parseWrite, settings['app-write'] ?? NONE),
-    read: readRequest('read', parseRead, settings['app-read'] ?? NONE),
+    login,
+    write: readRequest('write', (given) => parseWrite(given, hasValues), settings['app-write'] ?? NONE),
+    read: readRequest('read', (given) => parseRead(given, hasValues), settings['app-read'] ?? NONE),
   }
 }
 
@@ -280,10 +287,10 @@ function readEnvironment(text: string): Readonly<Record<string, string>> {
   return env
 }
 
-function readRequest<T>(key: 'write' | 'read', parse: (given: unknown) => T, text: string): T | null {
+function readRequest<T>(key: 'write' | 'read' | 'login', parse: (given: unknown) => T, text: string): T | null {
   if (text === NONE) return null
   try {
-    return parse(text.startsWith('{') ? parseJson(text) : text)
+    return parse(/^[{[]/.test(text) ? parseJson(text) : text)
   } catch (error) {
     throw error instanceof RequestError ? new AppSpecError(`app-${key} ${error.message}`, key) : error
   }

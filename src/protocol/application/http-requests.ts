@@ -16,16 +16,16 @@ const DEFAULT_CATCH_UP_MS = 10_000
 /** A check has three minutes in all. */
 const MAX_CATCH_UP_MS = 90_000
 
-/** Takes a request line, or an object. Throws RequestError. */
-export function parseWrite(given: unknown): HttpRequestTemplate {
+/** Takes a request line, or an object. `hasValues`: a login or `setup` may give values for its path. Throws RequestError. */
+export function parseWrite(given: unknown, hasValues = false): HttpRequestTemplate {
   const example = 'POST /orders/{id}'
-  const request = requestOf(fieldsOf(given, WRITE_KEYS), example)
+  const request = requestOf(fieldsOf(given, WRITE_KEYS), example, hasValues)
   if (hasId(request)) return request
   throw new RequestError(`needs {id} in its path, body or headers, as in ${example}; each write gets a new id there`)
 }
 
-/** Takes a request line, or an object. Throws RequestError. */
-export function parseRead(given: unknown): ReadDescription {
+/** Takes the same as `parseWrite`. Throws RequestError. */
+export function parseRead(given: unknown, hasValues = false): ReadDescription {
   const fields = fieldsOf(given, isRecord(given) && 'command' in given ? COMMAND_KEYS : READ_KEYS)
   const { command, within, restart = true } = fields
   const catchUpMs = within === undefined ? DEFAULT_CATCH_UP_MS : parseDuration(String(within))
@@ -40,7 +40,7 @@ export function parseRead(given: unknown): ReadDescription {
     return { source: { command }, hasId: false, catchUpMs, ids, key, pages: { kind: 'none' }, needsRestart: false }
   }
   if (!['true', 'false'].includes(String(restart))) throw new RequestError('expects "restart" to be true or false')
-  const source = requestOf(fields, 'GET /orders')
+  const source = requestOf(fields, 'GET /orders', hasValues)
   const pages = pagingOf(fields, source)
   return { source, hasId: hasId(source), catchUpMs, ids, key, pages, needsRestart: String(restart) === 'true' }
 }
@@ -57,14 +57,15 @@ function pagingOf({ pages, ids }: Fields, request: HttpRequestTemplate): Paging 
   throw new RequestError(`needs the number of the first page in its request, as in GET /orders?${paging.parameter}=1`)
 }
 
-function fieldsOf(given: unknown, keys: readonly string[]): Fields {
+export function fieldsOf(given: unknown, keys: readonly string[]): Fields {
   const fields = isRecord(given) ? given : { request: given }
   const unknown = Object.keys(fields).find((name) => !keys.includes(name))
   if (unknown !== undefined) throw new RequestError(`has the unknown key ${unknown}; available: ${keys.join(', ')}`)
   return fields
 }
 
-function requestOf({ request, body = null, headers = {}, success }: Fields, example: string): HttpRequestTemplate {
+export function requestOf(fields: Fields, example: string, hasValues: boolean): HttpRequestTemplate {
+  const { request, body = null, headers = {}, success } = fields
   if (typeof request !== 'string')
     throw new RequestError(
       `takes a request such as ${example}, or an object with the keys "request", "body" and "headers" (written as JSON on the command line)`,
@@ -77,8 +78,11 @@ function requestOf({ request, body = null, headers = {}, success }: Fields, exam
     )
   if (body !== null && typeof body !== 'string') throw new RequestError(`takes its body as a text. Put JSON in quotes: '{"id": "{id}"}'`)
   if (!areHeaders(headers)) throw new RequestError('takes headers such as { content-type: application/json }, in ASCII')
-  const placeholder = /\{(?!id\})[^{}]*\}/.exec(path)?.[0]
-  if (placeholder !== undefined) throw new RequestError(`contains the unknown placeholder ${placeholder}. Only {id} is allowed`)
+  const placeholder = (hasValues ? /\{(?![A-Za-z_]\w*\})[^{}]*\}/ : /\{(?!id\})[^{}]*\}/).exec(path)?.[0]
+  if (placeholder !== undefined)
+    throw new RequestError(
+      `contains the unknown placeholder ${placeholder}. Only {id} is allowed${hasValues ? ', and the names of values' : ''}`,
+    )
   return {
     method,
     path,

@@ -1,15 +1,16 @@
 /** Reads the end of the log of each copy of the user's application from a run folder. */
 
-import { lstatSync } from 'node:fs'
+import { existsSync, lstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { appIds, MAX_APP_COPIES } from '../../protocol/application/app-spec.ts'
 import { isRecord } from '../../protocol/application/json-path.ts'
 import { readFileTail } from '../../util/io/file-tail.ts'
-import { printableOutput } from '../../util/io/program-output.ts'
+import { maskedLogName, printableOutput } from '../../util/io/program-output.ts'
+import { Secrets } from '../../util/secrets.ts'
 
 export interface ApplicationLog {
   readonly id: string
-  /** The last lines, without the run's password. */
+  /** The last lines, without the run's secrets. */
   readonly lines: readonly string[]
   /** Whether earlier output is left out. */
   readonly isCut: boolean
@@ -28,11 +29,12 @@ export function appCopiesOf({ driver, settings }: { readonly driver?: unknown; r
 
 export function readApplicationLogs(folder: string, ids: readonly string[]): ApplicationLog[] {
   return ids.map((id) => {
-    const { text, size } = tailOf(join(folder, 'nodes', `${id}.log`))
+    const masked = join(folder, 'nodes', maskedLogName(id))
+    const { text, size } = tailOf(existsSync(masked) ? masked : join(folder, 'nodes', `${id}.log`))
     const password = tailOf(join(folder, 'password')).text.trim() || ANY_PASSWORD
     // The cut may have split the password, of which the rest would not be masked.
     const whole = size > MAX_BYTES ? text.replace(/^[0-9a-f]{1,31}/, '') : text
-    const lines = whole.trim() === '' ? [] : printableOutput(whole, password).trimEnd().split('\n')
+    const lines = whole.trim() === '' ? [] : printableOutput(whole, new Secrets(password)).trimEnd().split('\n')
     return { id, lines: lines.slice(-MAX_LINES), isCut: size > MAX_BYTES || lines.length > MAX_LINES }
   })
 }

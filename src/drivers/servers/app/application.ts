@@ -10,9 +10,11 @@ import { deferred } from '../../../util/deferred.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../../util/io/environment-errors.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
 import { printableOutput } from '../../../util/io/program-output.ts'
-import type { LogLine } from '../../driver.ts'
+import type { LogLine, ScriptExit, ScriptRequest } from '../../driver.ts'
 import { fillEnvironment } from '../caller-environment.ts'
 import type { Host } from '../host.ts'
+import { CredentialStore } from '../http/login/credential-store.ts'
+import { Login } from '../http/login/login.ts'
 import { type ProgramExit, type ProgramRunner, withLogTail } from '../process/program-runner.ts'
 import { ServerProcess } from '../server-process.ts'
 import type { Address, Environment, MemberStatus } from '../types.ts'
@@ -21,10 +23,13 @@ import { AppOutput } from './app-output.ts'
 import { checkPath, chooseAppPorts, findListener, listeningPorts } from './app-ports.ts'
 import { CommandGroup } from './command-group.ts'
 import { explainExit } from './exit-explanation.ts'
+import { keepMaskedLogs } from './masked-logs.ts'
 import { TimedLog } from './timed-log.ts'
 
 /** How long before the end of its time to start the lab looks for other ports of a copy. */
 const LAST_LOOK_MS = 1_000
+/** The commands of a login are the user's, so the faults of the application's links do not hit them. */
+const LOGIN_CLIENT = 'c0'
 
 export interface ApplicationOptions {
   readonly host: Host
@@ -32,6 +37,7 @@ export interface ApplicationOptions {
   readonly addressPrefix: string
   /** Returns the variables that lead a copy to the servers. */
   environment(id: EndpointId): Promise<Environment>
+  runScript(request: ScriptRequest): Promise<ScriptExit>
 }
 
 /** Throws EnvironmentFailure if the settings name an application whose folder is missing. */
@@ -49,6 +55,8 @@ export class Application {
   /** Null if the run has no application. */
   readonly spec: AppSpec | null
   readonly ids: readonly EndpointId[]
+  /** The values of `setup`, and the results of the login. Undefined if the run has no application. */
+  readonly credentials: CredentialStore | undefined
   /** The time from when the servers were ready until all copies were. */
   startMs = 0
   readonly #options: ApplicationOptions
@@ -60,11 +68,13 @@ export class Application {
   readonly #serversReady = deferred<void>()
   readonly #log = new TimedLog()
   #hasBegun = false
+  #closeMaskedLogs: (() => void) | undefined
 
   constructor(options: ApplicationOptions) {
     this.#options = options
     this.spec = appSpecOf(options.host.settings)
     this.ids = appIds(options.host.settings)
+    this.credentials = this.spec === null ? undefined : new CredentialStore(this.#createLogin(this.spec))
   }
 
   /** Returns the address at which a copy listens. It passes no relay. The port stays the same across restarts. */
@@ -86,12 +96,12 @@ export class Application {
     const { host } = this.#options
     const show = (text: string): void => host.emit(id, { type: 'output', text })
     const onOverflow = (): void => show(`(more output is left out here; type "stderr ${id}" to see its end)`)
-    const output = new AppOutput(host.password, show, onOverflow, (line) => this.#log.add(id, line, host.nowNs()))
+    const output = new AppOutput(host.secrets, show, onOverflow, (line) => this.#log.add(id, line, host.nowNs()))
     let env: Environment = {}
     let lookAtMs = 0
     let isWanted = (): boolean => true
     const explain = (command: AppCommand | null, exit: ProgramExit, isStarting: boolean): string =>
-      explainExit(command?.name ?? null, { ...exit, output: printableOutput(exit.output, host.password) }, isStarting)
+      explainExit(command?.name ?? null, { ...exit, output: printableOutput(exit.output, host.secrets) }, isStarting)
     const group = new CommandGroup({
       commands: spec.commands,
       start: ({ name, argv }, keep) => {
@@ -114,7 +124,7 @@ export class Application {
       isDeferred: !this.#hasBegun,
       watchdog: host.watchdog,
       address: undefined,
-      filterOutput: (text) => printableOutput(text, host.password),
+      filterOutput: (text) => printableOutput(text, host.secrets),
       readyText: () => readyTextOf(spec, this.addressOf(id).port),
       explainExit: (exit, isStarting) => explain(group.endedBy, exit, isStarting),
       system: {
@@ -147,6 +157,7 @@ export class Application {
     })
     this.#processes.set(id, process)
     this.#groups.set(id, group)
+    this.credentials?.noteRestart(id)
     this.#unready.delete(id)
     return process
   }
@@ -155,6 +166,7 @@ export class Application {
   async restartCommand(id: EndpointId, command: string): Promise<boolean> {
     const group = this.#groups.get(id)
     if (group === undefined || this.#processes.get(id)?.state !== 'live') return false
+    this.credentials?.noteRestart(id)
     try {
       return await group.restart(command)
     } catch {
@@ -164,27 +176,44 @@ export class Application {
     }
   }
 
-  /** Starts all copies, and resolves when they are ready. Rejects with NodeDidNotStart or EnvironmentFailure. */
+  /** Starts all copies, and resolves when they are ready and the login has run. Rejects with NodeDidNotStart or EnvironmentFailure. */
   async start(runner: ProgramRunner): Promise<void> {
     if (this.spec === null) return
     const beginMs = performance.now()
     const ports = await chooseAppPorts(this.#options.addressPrefix, this.ids.length)
     for (const [at, port] of ports.entries()) this.#addresses.set(this.ids[at] ?? '', { host: '127.0.0.1', port })
-    await this.#setUp(runner, this.spec)
+    const { spec, credentials } = this
+    const { runDir, secrets } = this.#options.host
+    if (credentials?.login.mayLearnSecrets === true) this.#closeMaskedLogs = keepMaskedLogs(runDir, this.ids, secrets)
+    await secrets.learn(() => this.#setUp(runner, spec))
     this.#hasBegun = true
     this.#serversReady.resolve()
     await Promise.all([...this.#processes.values()].map(({ ready }) => ready))
+    await credentials?.start(this.ids[0] ?? '')
     this.startMs = performance.now() - beginMs
   }
 
   /** The lines are masked only now, since a secret may be printed before the lab learns it. */
   logLines(): readonly LogLine[] {
-    return this.#log.lines.map((line) => ({ ...line, text: printableOutput(line.text, this.#options.host.password) }))
+    return this.#log.lines.map((line) => ({ ...line, text: printableOutput(line.text, this.#options.host.secrets) }))
   }
 
   /** Kills all copies. They end before the servers do, so that none crashes because the run ends. */
   async stop(): Promise<void> {
     await Promise.all([...this.#processes.values()].map((process) => process.kill()))
+    this.#closeMaskedLogs?.()
+  }
+
+  #createLogin(spec: AppSpec): Login {
+    const { secrets, password, ending } = this.#options.host
+    return new Login({
+      ...{ spec, secrets, password, ending },
+      addressOf: (copy) => this.addressOf(copy),
+      runCommand: async (copy, request) => {
+        const variables = { ...request.variables, ...(await this.#environmentOf(copy, spec, LOGIN_CLIENT)) }
+        return this.#options.runScript({ ...request, variables, client: LOGIN_CLIENT, cwd: resolve(spec.dir) })
+      },
+    })
   }
 
   /** Runs the setup command as the first copy, whose log gets its output. */
@@ -194,14 +223,15 @@ export class Application {
     const command = { argv: spec.setup, cwd: resolve(spec.dir), env: await this.#environmentOf(id, spec) }
     const program = await runner.start(id, command, { isApplication: true })
     const exit = await withTimeout(program.exited, spec.withinMs).catch(() => null)
+    this.credentials?.keepSetupOutput(exit?.stdout ?? program.output())
     if (exit?.code === 0) return
     const problem =
       exit === null ? `did not finish within ${spec.withinMs / 1000} s (the setting app-within)` : `ended with ${describeExit(exit)}`
-    throw new NodeDidNotStart(id, withLogTail(`app-setup ${problem}`, printableOutput(program.output(), this.#options.host.password)))
+    throw new NodeDidNotStart(id, withLogTail(`app-setup ${problem}`, printableOutput(program.output(), this.#options.host.secrets)))
   }
 
-  async #environmentOf(id: EndpointId, spec: AppSpec): Promise<Environment> {
-    const given = { ...(await this.#options.environment(id)), PORT: String(this.addressOf(id).port), SPLITBRAIN_APP: id }
+  async #environmentOf(id: EndpointId, spec: AppSpec, caller = id): Promise<Environment> {
+    const given = { ...(await this.#options.environment(caller)), PORT: String(this.addressOf(id).port), SPLITBRAIN_APP: id }
     // Python buffers its output if that is a pipe, and a killed copy would lose it.
     return { PYTHONUNBUFFERED: '1', ...given, ...fillEnvironment(spec.env, given) }
   }

@@ -64,7 +64,7 @@ export class OtherStore {
   /** Resolves when the server is ready. Rejects with NodeDidNotStart or EnvironmentFailure. */
   async start(context: LauncherContext, onFailure: (text: string) => void): Promise<void> {
     const subject = `the application's ${this.name} server`
-    const printable = (text: string): string => printableOutput(text, this.#host.password)
+    const printable = (text: string): string => printableOutput(text, this.#host.secrets)
     this.#servers = this.#open(context)
     let isReady = false
     try {

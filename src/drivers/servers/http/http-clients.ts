@@ -1,4 +1,5 @@
 /** The clients and the load of a run whose writes and reads are HTTP requests. All other operations go to the servers as usual. */
+
 import { finalReadClients } from '../../../history/final-reads.ts'
 import { firstIdOf, READ, WRITE } from '../../../models/id-workload.ts'
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
@@ -7,7 +8,8 @@ import type { ClientConnection, ConnectionOptions } from '../../../workload/clie
 import type { LoadPlan, OperationSource } from '../../../workload/types.ts'
 import type { Application } from '../app/application.ts'
 import { type ConnectionContext, ServerConnection } from '../connections.ts'
-import type { ServerHost, ServerSystem } from '../types.ts'
+import type { Host } from '../host.ts'
+import type { ServerSystem } from '../types.ts'
 import { commandSession, type ReadCommand } from './command-session.ts'
 import { openHttpSession } from './http-session.ts'
 import type { ListingContext } from './listing.ts'
@@ -18,9 +20,9 @@ const DRAIN_MS = 1_000
 
 export interface HttpClientsOptions {
   readonly workload: HttpWorkload
-  readonly host: Pick<ServerHost, 'runId' | 'password'>
+  readonly host: Pick<Host, 'runId' | 'secrets'>
   readonly system: Pick<ServerSystem, 'clientPort' | 'nodePorts'>
-  readonly application: Pick<Application, 'ids' | 'isLive' | 'addressOf'>
+  readonly application: Pick<Application, 'ids' | 'isLive' | 'addressOf' | 'credentials'>
   /** The context of the connections to the servers. */
   readonly servers: ConnectionContext
   /** Where and how a read that is a command runs. */
@@ -36,6 +38,7 @@ export class HttpClients {
   readonly #written = new Set<string>()
   /** Without the test writes of the checks, which a user's `read` should not count. */
   readonly #writtenByUser = new Set<string>()
+  readonly #resent = new Map<string, number>()
   readonly #usualAnswer = new UsualAnswer()
   #hasSeenFault = false
   #nextId: number
@@ -46,8 +49,11 @@ export class HttpClients {
     this.#nextId = firstIdOf(host.runId)
     const knownTo = (client: EndpointId): Omit<ListingContext, 'read'> => ({
       written: finalReadClients.includes(client) ? this.#written : this.#writtenByUser,
-      password: host.password,
+      resent: this.#resent,
+      secrets: host.secrets,
     })
+    const credentials = workload.isApplication ? application.credentials : undefined
+    const onResend = (id: string): void => void this.#resent.set(id, (this.#resent.get(id) ?? 0) + 1)
     const isBeforeFaults = (): boolean => !this.#hasSeenFault && !options.isDisturbed()
     const route: ServerSystem['route'] = workload.isApplication
       ? () => this.#copiesInService()[0]
@@ -65,7 +71,7 @@ export class HttpClients {
           const port = workload.isApplication ? '' : ((system.nodePorts?.(server) ?? system).clientPort ?? '')
           const address = workload.isApplication ? application.addressOf(server) : await client.addressOf(server, port)
           return openHttpSession(
-            { ...workload, ...knownTo(client.id), server, usual: this.#usualAnswer, isBeforeFaults },
+            { ...workload, ...knownTo(client.id), server, usual: this.#usualAnswer, isBeforeFaults, credentials, onResend },
             address,
             client.signal,
           )
@@ -75,8 +81,8 @@ export class HttpClients {
     this.#readContext = this.#context
     const { read } = workload
     if (read !== null && 'command' in read.source) {
-      const command = { ...options.scripts, read, script: read.source.command }
-      const connect: ServerSystem['connect'] = async ({ id }) => commandSession({ ...command, ...knownTo(id) })
+      const command = { ...options.scripts, read, script: read.source.command, credentials }
+      const connect: ServerSystem['connect'] = async ({ id }, server) => commandSession({ ...command, ...knownTo(id), server })
       this.#readContext = { ...servers, system: { ...this.#context.system, connect } }
     }
   }

@@ -1,12 +1,35 @@
-/** The connections of one operation to a server. It follows redirects, but never to another server. */
+/** The connections of one operation to a server, with the values and cookies of the login. */
 import type { Socket } from 'node:net'
-import type { Address, Session } from '../types.ts'
-import { exchange, type HttpAnswer, type HttpRequest, openSocket, redirectOf } from './exchange.ts'
+import { UNUSABLE, WRITE } from '../../../models/id-workload.ts'
+import type { Operation } from '../../../protocol/machine.ts'
+import type { Address, Outcome, Session } from '../types.ts'
+import { exchange, type HttpAnswer, type HttpRequest, openSocket } from './exchange.ts'
+import { failureOf } from './failures.ts'
 import { HttpOperation, type HttpTarget, type Send } from './http-operation.ts'
+import type { Attempt, CredentialStore } from './login/credential-store.ts'
+import { type Credentials, secretCookiesOf } from './login/step-runner.ts'
+import { followRedirects } from './redirects.ts'
 
-const MAX_REDIRECTS = 10
+export interface SessionTarget extends HttpTarget {
+  /** Absent if the requests go to the nodes of a service. */
+  readonly credentials?: CredentialStore | undefined
+  /** Called before a write is sent once more, after the application has refused its login. */
+  onResend?(id: string): void
+}
 
-export async function openHttpSession(target: HttpTarget, address: Address, signal: AbortSignal): Promise<Session> {
+type Exchange = (request: HttpRequest, maxBytes: number) => Promise<HttpAnswer>
+
+/** Ends an operation at the answer that refuses its login, so that a login page is never read as a list. */
+class Refused extends Error {
+  readonly answer: HttpAnswer
+
+  constructor(answer: HttpAnswer) {
+    super('the login was refused')
+    this.answer = answer
+  }
+}
+
+export async function openHttpSession(target: SessionTarget, address: Address, signal: AbortSignal): Promise<Session> {
   let socket: Socket = await openSocket(address, signal)
   let isUsed = false
   return {
@@ -15,26 +38,44 @@ export async function openHttpSession(target: HttpTarget, address: Address, sign
     },
     close: () => void socket.destroy(),
     perform(operation, client) {
-      const send: Send = async (first, maxBytes, followed) => {
-        for (let request = first, redirects = 0; ; redirects++) {
-          if (isUsed) socket = await openSocket(address, client.signal)
-          isUsed = true
-          const answer = await exchange(socket, request, maxBytes)
-          const next = followed.includes(answer.status) ? redirected(request, answer, address) : null
-          if (next === null || redirects === MAX_REDIRECTS) return answer
-          request = next
-        }
+      const sendOne: Exchange = async (request, maxBytes) => {
+        if (isUsed) socket = await openSocket(address, client.signal)
+        isUsed = true
+        return exchange(socket, request, maxBytes)
       }
-      return new HttpOperation(target, send).perform(operation)
+      const store = target.credentials
+      if (store === undefined) return new HttpOperation(target, following(sendOne, address)).perform(operation)
+      return store.perform(target.server, client.signal, async (credentials): Promise<Attempt> => {
+        if (isUsed && operation.f === WRITE) target.onResend?.(String(operation.value))
+        const send = following(store.login.hasSteps ? withLogin(sendOne, target, store, credentials) : sendOne, address)
+        try {
+          const outcome = await new HttpOperation(target, send, credentials.values).perform(operation)
+          return { outcome, access: isBlank(operation, outcome, target) ? 'blank' : 'granted' }
+        } catch (error) {
+          if (error instanceof Refused) return { outcome: failureOf(error.answer, target.secrets), access: 'refused' }
+          throw error
+        }
+      })
     },
   }
 }
 
-/** Returns null if the redirect leads away from the server. The method changes as RFC 9110, section 15.4, allows. */
-function redirected(request: HttpRequest, answer: HttpAnswer, { host, port }: Address): HttpRequest | null {
-  const url = redirectOf(answer)
-  const origins = [new URL(answer.url).origin, ...[host, 'localhost', '[::1]'].map((name) => `http://${name}:${port}`)]
-  if (url === null || !origins.includes(url.origin)) return null
-  const becomesGet = answer.status === 303 || (answer.status < 303 && request.method === 'POST')
-  return { ...request, path: url.pathname + url.search, ...(becomesGet && { method: 'GET', body: null }) }
+function following(sendOne: Exchange, address: Address): Send {
+  return (first, maxBytes, followed) => followRedirects(first, address, followed, (request) => sendOne(request, maxBytes))
+}
+
+function withLogin(sendOne: Exchange, { secrets }: HttpTarget, { login }: CredentialStore, { jar }: Credentials): Exchange {
+  return async (request, maxBytes) => {
+    const answer = await sendOne(jar.addTo(request), maxBytes)
+    for (const value of secretCookiesOf(answer)) secrets.addShortLived(value)
+    if (login.isRefusal(answer)) throw new Refused(answer)
+    // An error may come with an anonymous session, because the store of the sessions is down. The old one may still be valid.
+    if (answer.status < 400) jar.update(answer)
+    return answer
+  }
+}
+
+function isBlank({ f, key }: Operation, { outcome, code, value }: Outcome, { written }: HttpTarget): boolean {
+  if (f === WRITE || !(key === '' ? written.size > 0 : written.has(key))) return false
+  return outcome === 'ok' ? value === '0' : code === UNUSABLE
 }

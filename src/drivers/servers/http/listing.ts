@@ -1,7 +1,9 @@
 /** Joins the pages of a read into its outcome: the ids, once for each record, and the `ListingFacts` that the checkers need. */
+
 import type { ListingFacts } from '../../../models/id-workload.ts'
 import type { Selector } from '../../../protocol/application/answer-statements.ts'
 import type { ReadDescription } from '../../../protocol/mode.ts'
+import type { Secrets } from '../../../util/secrets.ts'
 import type { Outcome } from '../types.ts'
 import { excerptOf, UnusableAnswer } from './failures.ts'
 import { inferRecords } from './inferred-records.ts'
@@ -11,7 +13,9 @@ export interface ListingContext {
   readonly read: ReadDescription
   /** The ids of all writes of this run. No other number counts. */
   readonly written: ReadonlySet<string>
-  readonly password: string
+  /** How often each write was sent again, because the application had refused its login. */
+  readonly resent?: ReadonlyMap<string, number>
+  readonly secrets: Secrets
 }
 
 interface Listing {
@@ -21,7 +25,7 @@ interface Listing {
 
 /** `only` restricts the ids to one, unless it is empty. Throws UnusableAnswer. */
 export function listingOutcome(pages: readonly Page[], context: ListingContext, only: string): Outcome {
-  const { read, written, password } = context
+  const { read, written, resent, secrets } = context
   const { byPage, facts } = read.ids === null ? infer(pages, written) : selectStated(pages, read.ids, context)
   const seen = new Set<string>()
   const fresh = byPage.map((ids) => {
@@ -31,16 +35,28 @@ export function listingOutcome(pages: readonly Page[], context: ListingContext, 
   })
   const repeats = byPage.flatMap((ids, at) => (ids.length === 0 ? [] : [ids.length !== fresh[at]?.length])).slice(1)
   const mayOverlap = repeats.includes(true) && !arePagesDisjoint(read, repeats)
-  const ids = (mayOverlap ? fresh : byPage).flat().filter((id) => only === '' || id === only)
+  const ids = withoutResent((mayOverlap ? fresh : byPage).flat(), resent).filter((id) => only === '' || id === only)
   const all: ListingFacts = {
     ...(mayOverlap && { ambiguity: 'pages' }),
     ...facts,
     format: pages[0]?.json === undefined ? 'text' : 'json',
     pages: pages.length,
     ...('command' in read.source && { source: 'command' }),
-    ...(ids.length === 0 && { answer: excerptOf(pages[0]?.body ?? '', password) }),
+    ...(ids.length === 0 && { answer: excerptOf(pages[0]?.body ?? '', secrets) }),
   }
   return { outcome: 'ok', value: String(ids.length), data: ids, facts: all }
+}
+
+/** An application may store a write before it refuses the login. The second record is then the lab's doing, and no duplicate. */
+function withoutResent(ids: readonly string[], resent: ListingContext['resent']): readonly string[] {
+  const seen = new Map<string, number>()
+  return ids.filter((id) => {
+    const extra = resent?.get(id)
+    if (extra === undefined) return true
+    const earlier = seen.get(id) ?? 0
+    seen.set(id, earlier + 1)
+    return earlier === 0 || earlier > extra
+  })
 }
 
 /** `repeats` tells for each page after the first whether it repeats an id. A cursor that includes its own record does so on every page. */

@@ -1,6 +1,8 @@
 /** The event stream of a run: delivers events to listeners and appends them to events.jsonl, for reports and replay. */
+
 import { closeSync, openSync, write } from 'node:fs'
 import { isSample } from '../../../events/event-types.ts'
+import { Secrets } from '../../../util/secrets.ts'
 import type { LabEvent } from '../../answer-types.ts'
 
 const MAX_RECENT_EVENTS = 5_000
@@ -18,7 +20,7 @@ export class EventStream {
   readonly #recent: LabEvent[] = []
   readonly #timer: NodeJS.Timeout
   #buffered = ''
-  #password: string | null = null
+  #secrets = new Secrets()
   #writing: Promise<void> | null = null
   #closing: Promise<void> | null = null
 
@@ -36,20 +38,23 @@ export class EventStream {
     const sample = isSample(type)
     if (!sample || this.#buffered.length < MAX_BUFFERED_CHARS) {
       const line = JSON.stringify(event)
-      const redacted = this.redact(line)
+      const redacted = this.#secrets.maskPassword(line)
       if (!sample) this.#remember(redacted === line ? event : (JSON.parse(redacted) as LabEvent))
       this.#buffered += `${redacted}\n`
     }
     for (const listener of this.#listeners) listener(event)
   }
 
-  /** Keeps a password of letters and digits out of the file and of `recent`, from which reports are made. Listeners still see it. */
-  hidePassword(password: string): void {
-    this.#password = password
+  /**
+   * Keeps the run's password out of the file and of `recent`, from which reports are made. Listeners still see it.
+   * The other secrets may be any word, even one of an event's own, so they are masked where a program's text enters the lab.
+   */
+  hide(secrets: Secrets): void {
+    this.#secrets = secrets
   }
 
   redact(text: string): string {
-    return this.#password === null ? text : text.replaceAll(this.#password, 'PASSWORD')
+    return this.#secrets.mask(text)
   }
 
   listen(listener: (event: LabEvent) => void): () => void {

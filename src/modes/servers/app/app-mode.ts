@@ -35,13 +35,15 @@ export function withApplication(mode: Mode, defaults: Settings = {}): Mode {
 
 function findAppProblem(settings: Settings, defaults: Settings, driver: string | undefined): string | null {
   if (!hasApp(settings) && !hasApp(defaults) && settings['app-dir'] === 'auto') {
-    const stray = ['app-write', 'app-read', 'app-env', 'app-stores'].find((name) => (settings[name] ?? 'none') !== 'none')
+    const stray = ['app-write', 'app-read', 'app-env', 'app-stores', 'app-login'].find((name) => (settings[name] ?? 'none') !== 'none')
     return stray === undefined ? null : `${stray} needs the setting "app", which is the command that starts your application`
   }
   try {
-    const { write = null, read = null, ready, env = {} } = appSpecOf(settings) ?? {}
+    const { write = null, read = null, ready, env = {}, login = [] } = appSpecOf(settings) ?? {}
     const unsupplied = findUnsuppliedVariable(env, driver)
     if (unsupplied !== null) return unsupplied
+    if (ready === 'none' && login.some(({ source }) => 'path' in source))
+      return 'app-login sends HTTP requests, so app-ready cannot be none. Set app-ready to "port", or to a path such as /health'
     if (write === null) return read === null ? null : 'app-read needs the setting app-write, such as "POST /orders/{id}"'
     return ready === 'none'
       ? 'app-write sends HTTP requests, so app-ready cannot be none. Set app-ready to "port", or to a path such as /health'

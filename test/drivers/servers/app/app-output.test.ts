@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest'
 import { AppOutput } from '../../../../src/drivers/servers/app/app-output.ts'
+import { Secrets } from '../../../../src/util/secrets.ts'
 
 const PASSWORD = '0123456789abcdef'.repeat(2)
 
 function shownOf(...chunks: readonly (readonly [text: string, atMs: number])[]): string[] {
   const shown: string[] = []
   const output = new AppOutput(
-    PASSWORD,
+    new Secrets(PASSWORD),
     (line) => shown.push(line),
     () => shown.push('(more)'),
   )

@@ -1,4 +1,5 @@
 /** Compares the verdicts with the truth about a model application, whose losses and duplicates are known. */
+
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { FULL_EVIDENCE, hasGrownBy, statedEvidence } from '../../../../src/checkers/application/evidence.ts'
@@ -8,6 +9,7 @@ import { UsualAnswer } from '../../../../src/drivers/servers/http/success.ts'
 import type { Outcome } from '../../../../src/drivers/servers/types.ts'
 import type { HistoryEvent } from '../../../../src/history/event-types.ts'
 import { parseRead, parseWrite } from '../../../../src/protocol/application/http-requests.ts'
+import { Secrets } from '../../../../src/util/secrets.ts'
 import { LIST_SHAPES, ORDERS, PAGINGS, pageOf, type Row, WRITE_SHAPES } from './model-application.ts'
 
 const KEPT = { isOk: true, stored: 1 }
@@ -54,7 +56,7 @@ async function verdictsOf(
   })
   const usual = new UsualAnswer()
   const isBeforeFaults = (): boolean => written.size <= beforeFault
-  const operation = new HttpOperation({ server: 'a1', password: 'secret', write, read, written, usual, isBeforeFaults }, send)
+  const operation = new HttpOperation({ server: 'a1', secrets: new Secrets('secret'), write, read, written, usual, isBeforeFaults }, send)
   const history: HistoryEvent[] = []
   const perform = async (f: string): Promise<Outcome> => {
     const value = f === 'write' ? String(100_000_001 + written.size) : null

@@ -8,6 +8,7 @@ import { openHttpSession } from '../../../../../src/drivers/servers/http/http-se
 import { UsualAnswer } from '../../../../../src/drivers/servers/http/success.ts'
 import type { ClientContext, Outcome } from '../../../../../src/drivers/servers/types.ts'
 import { parseRead, parseWrite } from '../../../../../src/protocol/application/http-requests.ts'
+import { Secrets } from '../../../../../src/util/secrets.ts'
 
 const idOf = (n: number): string => String(100_000_000 + n)
 const [A, B] = [idOf(1), idOf(2)]
@@ -21,7 +22,7 @@ describe('a read', () => {
     const { signal } = new AbortController()
     const target = {
       server: 'a1',
-      password: 'secret',
+      secrets: new Secrets('secret'),
       write: parseWrite('POST /{id}'),
       read: template,
       written: new Set([A, B]),

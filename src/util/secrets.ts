@@ -1,0 +1,98 @@
+/** The texts that a run keeps out of its output: the servers' password, and what a login sends and receives. */
+
+const PASSWORD_MASK = 'PASSWORD'
+const SECRET_MASK = 'SECRET'
+/** A shorter text is part of too many words and numbers. Secrets are indexed by this many first characters. */
+const MIN_LENGTH = 4
+/** Some applications send a new cookie with every answer, so only so many of those are remembered. */
+const MAX_SHORT_LIVED = 20_000
+
+export class Secrets {
+  readonly #password: string | RegExp | null
+  readonly #byStart = new Map<string, Set<string>>()
+  readonly #shortLived = new Set<string>()
+  #learners = 0
+  #delayed: (() => void)[] = []
+
+  constructor(password: string | RegExp | null = null, secrets: readonly string[] = []) {
+    this.#password = password
+    for (const secret of secrets) this.add(secret)
+  }
+
+  add(secret: string): void {
+    for (const form of formsOf(secret)) {
+      const start = form.slice(0, MIN_LENGTH)
+      this.#byStart.set(start, (this.#byStart.get(start) ?? new Set<string>()).add(form))
+    }
+  }
+
+  /** Adds a secret that may be forgotten once many newer ones have come. */
+  addShortLived(secret: string): void {
+    if (this.#byStart.get(secret.slice(0, MIN_LENGTH))?.has(secret) === true) return
+    this.add(secret)
+    if (this.#shortLived.add(secret).size <= MAX_SHORT_LIVED) return
+    const [oldest = ''] = this.#shortLived
+    this.#shortLived.delete(oldest)
+    for (const form of formsOf(oldest)) {
+      const start = form.slice(0, MIN_LENGTH)
+      this.#byStart.get(start)?.delete(form)
+      if (this.#byStart.get(start)?.size === 0) this.#byStart.delete(start)
+    }
+  }
+
+  mask(text: string, passwordMask = PASSWORD_MASK): string {
+    return this.maskPassword(this.maskAdded(text), passwordMask)
+  }
+
+  maskPassword(text: string, mask = PASSWORD_MASK): string {
+    return this.#password === null ? text : text.replaceAll(this.#password, mask)
+  }
+
+  /** Masks all but the password, which the prompt shows to the user. Overlapping secrets become one mask. */
+  maskAdded(text: string): string {
+    if (this.#byStart.size === 0) return text
+    let masked = ''
+    let end = 0
+    for (let at = 0; at + MIN_LENGTH <= text.length; at++) {
+      for (const secret of this.#byStart.get(text.slice(at, at + MIN_LENGTH)) ?? []) {
+        if (!text.startsWith(secret, at)) continue
+        if (at >= end) masked += text.slice(end, at) + SECRET_MASK
+        end = Math.max(end, at + secret.length)
+      }
+    }
+    return masked + text.slice(end)
+  }
+
+  /** Runs work that adds secrets. An application may print a token before its answer with that token arrives. */
+  async learn<T>(work: () => Promise<T>): Promise<T> {
+    this.#learners++
+    try {
+      return await work()
+    } finally {
+      if (--this.#learners === 0) for (const show of this.#delayed.splice(0)) show()
+    }
+  }
+
+  /** Calls `show` at once, or as soon as no `learn` is under way. */
+  whenKnown(show: () => void): void {
+    if (this.#learners === 0) show()
+    else this.#delayed.push(show)
+  }
+}
+
+/** Decodes the percent escapes of a text; a malformed text stays as it is. */
+export function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    return text
+  }
+}
+
+/** Returns the secret as it appears in plain text, a URL, a form, JSON, and JSON within JSON. */
+function formsOf(secret: string): string[] {
+  const inJson = (text: string): string => JSON.stringify(text).slice(1, -1)
+  const inUrl = encodeURIComponent(secret.toWellFormed())
+  const forms = [secret, percentDecoded(secret), inUrl, inUrl.replaceAll('%20', '+'), inJson(secret), inJson(inJson(secret))]
+  return forms.filter(({ length }) => length >= MIN_LENGTH)
+}
