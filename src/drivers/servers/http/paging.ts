@@ -16,7 +16,7 @@ export function nextRequest({ pages, ids }: ReadDescription, request: HttpReques
     const link = /<([^>]*)>[^,]*;\s*rel="?next\b/.exec(String(page.headers.link ?? ''))?.[1] ?? findNext(page.json)
     if (link !== true) return link === false ? null : at(new URL(link, page.url))
     throw new UnusableAnswer(
-      'answers with one page of several, and no link to the next; under "read:", add a line such as pages: { cursor: $.cursor, parameter: after }',
+      `answers with one page of several, and no link to the next; under "read:", add lines such as pages: { cursor: $.cursor, parameter: after }${ids === null ? " and ids: '$.orders[*].id'" : ''}`,
     )
   }
   if (pages.kind === 'none' || ids === null) return null
