@@ -13,6 +13,8 @@ const MAX_INCIDENTS = 100
 export class IncidentCollector {
   readonly stalls: Stall[] = []
   readonly incidents: Incident[] = []
+  /** The incidents that are not a crash of the user's application. */
+  readonly ofServers = new Set<Incident>()
   readonly #verdicts = new Map<string, NamedVerdict['verdict']>()
   /** Number of datagrams that the host dropped, by receiver. */
   readonly #lost = new Map<string, number>()
@@ -64,18 +66,22 @@ export class IncidentCollector {
 
   #onExit(run: Run, { type, text = type, node, reason }: LabEvent): void {
     const id = String(node)
-    const lastFault = run.mode.driver !== undefined && appIds(run.settings).includes(id) ? run.lastFault : null
+    const isApplication = run.mode.driver !== undefined && appIds(run.settings).includes(id)
+    const lastFault = isApplication ? run.lastFault : null
     const explained = this.#explainExit(run, id, reason === 'halted')
-    this.#addIncident({ kind: 'death', text, explained, ...(lastFault !== null && { lastFault }) })
+    this.#addIncident({ kind: 'death', text, explained, ...(lastFault !== null && { lastFault }) }, isApplication)
   }
 
   #addHostLoss(where: string, datagrams: number): void {
     this.#lost.set(where, (this.#lost.get(where) ?? 0) + datagrams)
   }
 
-  #addIncident(incident: Omit<Incident, 'time'>): void {
+  #addIncident(incident: Omit<Incident, 'time'>, isOfApplication = false): void {
     const sameCategory = this.incidents.filter(({ explained }) => (incident.explained === null) === (explained === null))
-    if (sameCategory.length < MAX_INCIDENTS) this.incidents.push({ time: this.#nowNs(), ...incident })
+    if (sameCategory.length >= MAX_INCIDENTS) return
+    const timed = { time: this.#nowNs(), ...incident }
+    this.incidents.push(timed)
+    if (!isOfApplication) this.ofServers.add(timed)
   }
 
   /**

@@ -7,7 +7,7 @@ import { withMaskedLogin } from '../../protocol/application/login-secrets.ts'
 import { isMachineMode } from '../../protocol/machine-mode.ts'
 import { failedCommand } from '../../report/formats/reporter-phrases.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
-import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, Simulation, SuiteResult } from '../../report/result.ts'
+import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, Incident, Simulation, SuiteResult } from '../../report/result.ts'
 import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { withDiagnoses } from '../diagnosis/diagnose.ts'
@@ -71,6 +71,8 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...blocks.flatMap((block) => block.warnings),
   ])
   const cases = blocks.map((block) => block.result(witness.stalls))
+  const unprepared = unpreparedReason(cases)
+  const isAboutApplication = unprepared !== undefined && hasApp(labRun.settings)
   const strictFlag = input.strict === true && warnings.length > 0 ? ' --strict' : ''
   const result: SuiteResult = {
     file,
@@ -82,7 +84,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     settings: withMaskedLogin(Object.fromEntries(run.given.map(({ name, value }) => [name, value]))),
     round,
     cases,
-    checks,
+    checks: isAboutApplication ? checks.map(withoutServerFailure) : checks,
     ...(outOfScope.length === 0 ? {} : { outOfScope }),
     ...(warnings.length > 0 && { warnings }),
     ...((input.strict === true || lab.strict) && { strict: true }),
@@ -96,7 +98,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...(lab.cure !== undefined && { cure: lab.cure }),
     ...(lab.prerequisite && { prerequisite: true }),
     stalls: witness.stalls,
-    incidents: witness.incidents,
+    incidents: isAboutApplication ? explainServerIncidents(witness, unprepared) : witness.incidents,
     hostLoss: witness.hostLoss,
     cut,
     reproduce: reproductionCommand(file, String(run.seed), patience, simulation) + matrixFlag(labRun) + strictFlag + appFlags,
@@ -106,6 +108,20 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ms,
   }
   return withDiagnoses(result, input.evidence)
+}
+
+/** Returns why a step could not prepare the test, if one could not. */
+function unpreparedReason(cases: readonly CaseResult[]): string | undefined {
+  return cases.flatMap(({ commands }) => commands).find(({ unprepared }) => unprepared !== undefined)?.unprepared
+}
+
+/** Servers that a failed preparation has left unhealthy say nothing about the application that the lab tests. */
+function withoutServerFailure(check: CheckResult): CheckResult {
+  return check.name === 'termination' && !check.passed ? { ...check, verdict: 'unknown' } : check
+}
+
+function explainServerIncidents({ incidents, ofServers }: IncidentCollector, unprepared: string): readonly Incident[] {
+  return incidents.map((incident) => (ofServers.has(incident) ? { ...incident, explained: incident.explained ?? unprepared } : incident))
 }
 
 /** Returns the flag that selects this one of a lab's runs. */
@@ -157,6 +173,7 @@ function recoveryOf({ parts }: LabRun, cases: readonly CaseResult[]): Pick<Suite
   if (steps.length === 0) return {}
   const failedLines = cases.flatMap((block) => (block.status === 'failed' ? [failedCommand(block)?.line] : []))
   if (steps.some(({ line }) => failedLines.includes(line))) return { recovered: 'no' }
+  if (unpreparedReason(cases) !== undefined) return { recovered: 'unknown' }
   // A step with an expected answer may pass by expecting the failure.
   const held = cases.flatMap(({ commands }) => commands.filter(({ passed, expected }) => passed && (expected ?? 'ok') === 'ok'))
   return { recovered: steps.every((step) => held.some(({ line }) => line === step.line)) ? 'yes' : 'unknown' }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
-const SERVICE = 'ports: { client: 17080 }\nnodes: 1\nenv: { HOST: "{real}", PORT: "{port.client}" }\nstart: [node, ./app.mjs]\n'
+const SERVICE = 'ports: { client: 17080 }\nnodes: 1\nenv: { HOST: "{real}", PORT: "{port.client}" }\nstart: [node, ./server.mjs]\n'
 const DEEP = { tags: 'deep', timeout: 200_000 }
 const LOAD = '> load start clients=8 rate=100/s timeout=25s'
 const REASON = 'the application did not crash'
@@ -15,7 +15,7 @@ async function runLab(steps, { flags = [], read = 'GET /orders' } = {}) {
   const dir = freshFolder()
   const app = JSON.stringify({ start: 'node app.mjs', write: 'POST /orders/{id}', read: { request: read, within: '300ms' } })
   const text = `---\nmode: ./mine.yaml\napp: ${app}\n---\n~~~lab\n${steps.join('\n')}\n~~~\n`
-  copyFileSync(join(ROOT, 'test/fixtures/orders-app.mjs'), join(dir, 'app.mjs'))
+  for (const name of ['app.mjs', 'server.mjs']) copyFileSync(join(ROOT, 'test/fixtures/orders-app.mjs'), join(dir, name))
   writeFileSync(join(dir, 'mine.yaml'), SERVICE)
   writeFileSync(join(dir, 'lab.md'), text)
   const { code, out, err } = await runBuilt(['run', 'lab.md', '--json', 'result.json', ...flags], '', dir)
@@ -27,7 +27,7 @@ async function runLab(steps, { flags = [], read = 'GET /orders' } = {}) {
 describe.runIf(process.platform === 'linux').concurrent('a step that only prepares the test, and fails,', () => {
   it('gives no verdict, with its reason', async () => {
     const { code, out, suite, failed } = await runLab([LOAD, ...UNPREPARED, '> kill a1', '> expect recovered within 20s'])
-    expect([code, failed.unprepared, suite.exercised.faults], out).toEqual([4, REASON, []])
+    expect([code, failed.unprepared, suite.recovered, suite.exercised.faults], out).toEqual([4, REASON, 'unknown', []])
     expect(out).toContain(REASON)
   })
 
@@ -42,6 +42,12 @@ describe.runIf(process.platform === 'linux').concurrent('a step that only prepar
     const steps = ['> write timeout=20s', bug(name), '> write timeout=20s', 'ok * OR ok OR unknown *', bug('none'), ...UNPREPARED]
     const { code, out, failed } = await runLab(steps)
     expect([code, failed.unprepared], out).toEqual([1, REASON])
+  })
+
+  it('does not blame the application for servers that stay down', DEEP, async () => {
+    const steps = ['> write timeout=20s', '> kill n1', '> exec echo "process.exit(1)" > server.mjs', UNPREPARED[0], '> recover']
+    const { code, out, suite } = await runLab(steps)
+    expect([code, suite.checks[0]], out).toMatchObject([4, { name: 'termination', verdict: 'unknown' }])
   })
 
   it('is not made an expected answer by --update', DEEP, async () => {
