@@ -6,11 +6,15 @@ const SECRET_MASK = 'SECRET'
 const MIN_LENGTH = 4
 /** Some applications send a new cookie with every answer, so only so many of those are remembered. */
 const MAX_SHORT_LIVED = 20_000
+/** A word of this length, with a digit, is taken for a random token. */
+const TOKEN = /[\w-]{20,}/g
 
 export class Secrets {
   readonly #password: string | RegExp | null
   readonly #byStart = new Map<string, Set<string>>()
   readonly #shortLived = new Set<string>()
+  /** An application may print a token that the lab never receives, as when a login fails halfway. It is as long as the known ones. */
+  readonly #tokenLengths = new Set<number>()
   #learners = 0
   #delayed: (() => void)[] = []
 
@@ -20,6 +24,7 @@ export class Secrets {
   }
 
   add(secret: string): void {
+    for (const token of secret.match(TOKEN) ?? []) this.#tokenLengths.add(token.length)
     for (const form of formsOf(secret)) {
       const start = form.slice(0, MIN_LENGTH)
       this.#byStart.set(start, (this.#byStart.get(start) ?? new Set<string>()).add(form))
@@ -60,7 +65,8 @@ export class Secrets {
         end = Math.max(end, at + secret.length)
       }
     }
-    return masked + text.slice(end)
+    const isToken = (word: string): boolean => this.#tokenLengths.has(word.length) && /\d/.test(word) && word !== this.#password
+    return (masked + text.slice(end)).replace(TOKEN, (word) => (isToken(word) ? SECRET_MASK : word))
   }
 
   /** Runs work that adds secrets. An application may print a token before its answer with that token arrives. */

@@ -68,6 +68,11 @@ it("masks only the login of a lab's text", () => {
   expect(labWithMaskedLogin(lab('postgres'), { 'app-login': 'POST /in?pass=postgres' })).toBe(lab('SECRET'))
 })
 
+it('masks a token that it was never given, by the length of a known one', () => {
+  const [known, other] = ['a1'.repeat(12), 'b2'.repeat(12)]
+  expect(new Secrets(null, [known]).mask(`${other} ${other}0 ${'x'.repeat(24)}`)).toBe(`SECRET ${other}0 ${'x'.repeat(24)}`)
+})
+
 it('masks overlapping secrets whole, and holds output back until a secret is known', async () => {
   const secrets = new Secrets(null, ['abcdef', 'defghi'])
   const shown: string[] = []
