@@ -13,7 +13,7 @@ import { displayPath } from '../../util/io/user-script-files.ts'
 import { DESCRIBE_THE_APP } from '../language/lab-file/front-matter.ts'
 import { isLabText, type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { firstNonAsciiCommandLine } from '../language/lab-file/lab-file-splitter.ts'
-import { describeLabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
+import { describeLabProblem, type LabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
 import { findSkippedBlocks } from '../language/lab-file/malformed-block-finder.ts'
 import { parseMatrix } from '../language/lab-file/matrix.ts'
 import { parseLine } from '../language/parser/command-parser.ts'
@@ -149,31 +149,32 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFil
   const noteOf: Warn = (warning) => selection.note?.(locatedMessage(warning))
   const problems: string[] = []
   const sources: LabSource[] = []
+  const messages = new Set<string>()
+  // All labs of a suite get the same application, or lack it, and one correction serves them all.
+  const isNew = ({ message }: LabProblem): boolean => {
+    const isRepeat = messages.has(message) && (message === DESCRIBE_THE_APP || (selection.appSettings ?? []).length > 0)
+    messages.add(message)
+    return !isRepeat
+  }
   for (const { file, text, foreign, parsed, protocols = [] } of files) {
     const ambiguousLine = foreign ? firstNonAsciiCommandLine(text) : null
     if (ambiguousLine !== null)
       problems.push(`${file}:${ambiguousLine}: this line has characters that are not valid UTF-8: ${SAVE_AS_UTF8}`)
     else if (parsed.ok) sources.push({ file, text, lab: parsed.lab, ...(protocols.length > 0 && { protocols }) })
-    else problems.push(...parsed.problems.map(describeLabProblem))
+    else problems.push(...parsed.problems.filter(isNew).map(describeLabProblem))
   }
   const chosen = sources.filter(({ lab }) => selection.tags.length === 0 || lab.tags.some((tag) => selection.tags.includes(tag)))
   if (problems.length === 0 && chosen.length === 0 && selection.mayBeEmpty !== true)
     problems.push(emptySelectionMessage(selection, sources))
   if (problems.length > 0) {
     for (const warning of ofFiles) noteOf(warning)
-    throw new UsageError(withOneRequestForApp(problems).join('\n'))
+    throw new UsageError(problems.join('\n'))
   }
   const { warn = noteOf } = selection
   for (const warning of [...ofFiles, ...unknownTags(selection.tags, sources)]) warn(warning)
   const labs = chosen.map((source) => ({ ...source, warnings: skippedBlocks(source) }))
   if (selection.warn === undefined) for (const warning of labs.flatMap(({ warnings }) => warnings)) noteOf(warning)
   return labs
-}
-
-/** Each lab of a suite lacks the same options, and one correction serves them all. */
-function withOneRequestForApp(problems: readonly string[]): readonly string[] {
-  const repeats = problems.filter((problem) => problem.endsWith(DESCRIBE_THE_APP)).slice(1)
-  return problems.filter((problem) => !repeats.includes(problem))
 }
 
 function unknownTags(tags: readonly string[], sources: readonly LabSource[]): readonly LabWarning[] {

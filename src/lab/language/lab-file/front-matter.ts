@@ -101,7 +101,12 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
   const planned = chooseRuns(chosen, matrix, context, (message, near) => report(runsLine, message, near))
   if (planned === null) return null
   for (const { mode } of planned) if (!chosen.includes(mode)) reportLostSettings(entries, chosen, mode, report)
-  return {
+  let hasWrongSettings = false
+  const reportSetting: ProblemReporter = (...problem) => {
+    hasWrongSettings = true
+    report(...problem)
+  }
+  const front: FrontMatter = {
     title: textAt(entries, 'title', report),
     tags: tagsAt(entries),
     language: textAt(entries, 'language', report) ?? 'en',
@@ -112,8 +117,9 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     simulated: flagAt(ownKeys, 'simulated', report),
     cure: textAt(ownKeys, 'cure', report),
     modes: chosen.map(({ name }) => name),
-    runs: planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, report, [...missing, ...appSettings])),
+    runs: planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, reportSetting, [...missing, ...appSettings])),
   }
+  return app !== undefined && hasWrongSettings ? null : front
 }
 
 /** Returns null after a problem. */
