@@ -1,19 +1,23 @@
 /** Runs an application that needs PostgreSQL and Redis together, through the built command. */
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
 import { processStat } from '../../../../src/util/io/procfs.ts'
 import { describeWith } from '../../../servers.ts'
 import { start } from '../../../start.ts'
-import { COMMAND, freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 const DEEP = { tags: 'deep' }
 const APP = {
-  start: { web: 'node app.mjs' },
   setup: 'psql -qc "create table seeds as select 7 as seed"',
   write: 'POST /orders/{id}',
   read: 'GET /orders',
 }
+/** The fixture keeps its orders in a store whose address it has, and a lab passes only if they are in the store of its mode. */
+const webOf = (mode: string): string[] => [
+  ...['env', '-u', mode === 'redis' ? 'DATABASE_URL' : 'REDIS_URL'],
+  ...['node', join(import.meta.dirname, 'fixtures/faulty-app.mjs')],
+]
 const BY_PLACEHOLDERS = { env: { DB: '{DATABASE_URL}', CACHE: '{REDIS_HOST}:{REDIS_PORT}' } }
 const BY_KEY = { stores: ['postgres', 'redis'] }
 /** Each notes the pid of a process of the store in the file `pid`. */
@@ -24,8 +28,7 @@ const NOTE_PID = {
 
 function folderWith(mode: string, keys: object, steps: readonly string[]): string {
   const dir = freshFolder()
-  copyFileSync(join(ROOT, 'test/fixtures/orders-app.mjs'), join(dir, 'app.mjs'))
-  writeFileSync(join(dir, 'app.yaml'), JSON.stringify({ ...APP, ...keys }))
+  writeFileSync(join(dir, 'app.yaml'), JSON.stringify({ ...APP, start: webOf(mode), ...keys }))
   writeFileSync(join(dir, 'lab.md'), `---\nmode: ${mode}\nnodes: 1\napp: required\n---\n~~~lab\n${steps.join('\n')}\n~~~\n`)
   return dir
 }
@@ -49,7 +52,7 @@ describeWith('postgres', 'an application with PostgreSQL', () =>
         const queries = { postgres: ['> exec psql -Atc "table seeds"', '7'], redis: ['> exec redis-cli ping', 'PONG'] }
         // The connection stays open during the fault, where the lab looks for traffic beside the relay.
         const idle = { postgres: 'psql -c "select pg_sleep(600)"', redis: 'redis-cli -h $REDIS_HOST -p $REDIS_PORT blpop none 0' }
-        const dir = folderWith(mode, { ...keys, start: { ...APP.start, idle: idle[other], idle2: idle[mode] } }, [
+        const dir = folderWith(mode, { ...keys, start: { web: webOf(mode), idle: idle[other] } }, [
           ...['> write timeout=20s', ...queries[mode], '> isolate n1', ...queries[other], `> ${NOTE_PID[other]}`],
           ...['> heal', '> expect nothing-lost'],
         ])
@@ -85,8 +88,9 @@ describeWith('postgres', 'an application with PostgreSQL', () =>
     })
 
     it('is refused before anything starts if it needs a Sentinel that the run lacks', async () => {
-      const dir = folderWith('postgres', { env: { HOSTS: '{REDIS_SENTINELS}' } }, ['> write'])
-      const { code, err } = await runBuilt(ARGS, '', dir)
+      const dir = folderWith('postgres', { env: { HOSTS: '{REDIS_SENTINELS}' } }, [])
+      const { code, err } = await runBuilt(['run', 'failovers', '--app-file', 'app.yaml'], '', dir)
+      expect(err.trim().split('\n')).toHaveLength(1)
       expect([code, err, existsSync(join(dir, '.splitbrain/runs'))]).toEqual([2, expect.stringContaining('{REDIS_SENTINELS}'), false])
     })
 
