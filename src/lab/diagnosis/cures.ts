@@ -22,7 +22,10 @@ export const CURES = {
   ],
   'wrong-request': ['rejected-write', 'Correct the method, path, headers or body under "write:".'],
   'rate-limited': ['rate-limit', 'Lower the rate of the load, as with --app-rate 10/s, or switch off the rate limit for this test.'],
-  'needs-login': ['login', 'Describe how to log in under "login:", and use its results in the requests.'],
+  'needs-login': [
+    'login',
+    'Describe how to log in under "login:", and use its results in the requests. If you have, check that its steps without "once" also work a second time.',
+  ],
   'unhandled-event': [
     'crash',
     `Add a listener for the event "error" to the pool and to every client, also to one that is taken from a pool or duplicated. ${NEWEST}`,
