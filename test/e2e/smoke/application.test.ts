@@ -6,7 +6,7 @@ import { describeWith } from '../../servers.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const WRITE = 'write timeout=20s'
-const APP = ['--app', 'node app.mjs', '--app-write', 'POST /orders/{id}', '--app-read', 'GET /orders']
+const APP = ['--app', 'node app.mjs', '--app-write', 'POST /orders/{id}', '--app-read', 'GET /orders', '--app-env', 'PING=/version']
 
 describeWith('etcd', 'an application', () => {
   test('passes a switchover, and fails once it stores a write twice', async () => {
