@@ -40,6 +40,10 @@ export function explainMissingRecovery(evidence: Evidence): Finding {
   return { ...explanation, write, fromNs: onsetOf(write, evidence), toNs: evidence.endNs }
 }
 
+export function hangsAtEnd(evidence: Evidence): boolean {
+  return troubleOf(evidence).waiting.length > 0
+}
+
 /** Returns the servers that have fallen silent, and to which the application still has a connection. */
 export function silentServers({ servers }: Evidence): readonly ServerUse[] {
   return servers.filter(({ isSilent, open }) => isSilent && open > 0)
