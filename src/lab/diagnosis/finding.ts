@@ -1,6 +1,8 @@
 /** A finding of the diagnosis, and its wording as a `Diagnosis`: the request that shows it, the log around it, and the cure. */
+
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { withId, writeLine } from '../../protocol/application/http-requests.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import type { Diagnosis } from '../../report/result.ts'
 import { ellipsize } from '../../util/text-width.ts'
@@ -41,10 +43,9 @@ export function answerOf({ completion }: HistoryOperation): string {
   return String(completion?.facts?.answer ?? '')
 }
 
-function quoteRequest(write: HistoryOperation, { request: { method, path }, endNs }: Evidence): string {
+function quoteRequest(write: HistoryOperation, { request, endNs }: Evidence): string {
   const id = String(write.invoke.value)
-  const request = path.includes('{id}') ? `${method} ${path.replaceAll('{id}', id)}` : `${method} ${path} with the id ${id}`
-  return `${request}, sent at ${formatHistoryTime(write.invoke.time)}: ${describeAnswer(write, endNs)}`
+  return `${withId(writeLine(request, id), id)}, sent at ${formatHistoryTime(write.invoke.time)}: ${describeAnswer(write, endNs)}`
 }
 
 function describeAnswer(write: HistoryOperation, endNs: number): string {

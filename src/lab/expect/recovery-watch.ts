@@ -5,6 +5,7 @@ import { isServedBy } from '../../checkers/availability.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { withId, writeLine } from '../../protocol/application/http-requests.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HttpRequestTemplate } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
@@ -141,12 +142,12 @@ export class RecoveryWatch {
   #identify({ client = '', f, key, value, time }: HistoryEvent): Pick<UnservedRequest, 'client' | 'request' | 'id' | 'beginNs'> {
     if (this.#write === undefined) return { client, request: `${f} ${key ?? ''}`.trim(), beginNs: time }
     const id = String(value)
-    return { client, request: `${this.#write.method} ${this.#write.path.replaceAll('{id}', id)}`, id, beginNs: time }
+    return { client, request: writeLine(this.#write, id), id, beginNs: time }
   }
 }
 
 function nameOf({ request, id }: UnservedRequest): string {
-  return id === undefined || request.includes(id) ? request : `${request} (id ${id})`
+  return withId(request, id)
 }
 
 function describeFailure({ node, error = 'no answer', answer }: UnservedRequest): string {

@@ -16,6 +16,16 @@ const DEFAULT_CATCH_UP_MS = 10_000
 /** A check has three minutes in all. */
 const MAX_CATCH_UP_MS = 90_000
 
+/** Returns the method and the path of one write. Other values stay in their braces, since they may be secret. */
+export function writeLine({ method, path }: Pick<HttpRequestTemplate, 'method' | 'path'>, id: string): string {
+  return `${method} ${path.replaceAll('{id}', id)}`
+}
+
+/** Adds the id to a write's line if it travels in the body or a header. */
+export function withId(line: string, id: string | undefined): string {
+  return id === undefined || line.includes(id) ? line : `${line} (id ${id})`
+}
+
 /** Takes a request line, or an object. `hasValues`: a login or `setup` may give values for its path. Throws RequestError. */
 export function parseWrite(given: unknown, hasValues = false): HttpRequestTemplate {
   const example = 'POST /orders/{id}'
