@@ -1,7 +1,11 @@
 /** Words the diagnoses of an application for the reporters. */
+import { basename } from 'node:path'
 import { hasApp } from '../../protocol/application/app-spec.ts'
+import { ellipsize } from '../../util/text-width.ts'
 import { remarksOf } from '../failover-table.ts'
 import type { Diagnosis, SuiteResult, Symptom } from '../result.ts'
+
+const MAX_COMMAND_CELLS = 160
 
 /** The symptoms that have a section of that name on the page of the clients' options. */
 const WITH_OPTIONS: readonly Symptom[] = [
@@ -36,6 +40,7 @@ export function adviceLines(suite: SuiteResult): readonly string[] {
 
 /** Names the application of a lab by its command and its folder; undefined if the lab has none. */
 export function applicationName({ settings }: Pick<SuiteResult, 'settings'>): string | undefined {
-  const folder = /[^/]*[^/.][^/]*(?=\/*$)/.exec(settings['app-dir'] ?? '')?.[0]
-  return hasApp(settings) ? `${settings.app}${folder === undefined ? '' : ` (in ${folder})`}` : undefined
+  if (!hasApp(settings)) return undefined
+  const folder = basename(settings['app-dir'] ?? '.')
+  return `${ellipsize(settings.app ?? '', MAX_COMMAND_CELLS)}${/^(?:\.*|auto)$/.test(folder) ? '' : ` (in ${folder})`}`
 }
