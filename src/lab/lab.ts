@@ -241,7 +241,9 @@ export class Lab implements LabPort {
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
     const isSwitchover = run.mode.driver !== undefined && typedNameOf(command) === 'switchover'
     const earlierFault = run.lastFault
-    if (isSwitchover || command.name === 'restart' || classifyFaultChange(command) === 'fault') run.lastFault = command.text
+    // Both end connections, as a fault does.
+    const isRestart = command.name === 'restart' || (command.name === 'recover' && earlierFault !== null)
+    if (isSwitchover || isRestart || classifyFaultChange(command) === 'fault') run.lastFault = command.text
     const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
     const done = await (classifyFaultChange(command) === null ? work : this.always.duringFault(work))
     if (done.status === 'refused') {
