@@ -131,6 +131,8 @@ export interface Network {
    * would also deliver them but without counting.
    */
   release(): Promise<FateCounts>
+  /** Closes the open connections between the two sides, and returns their number. Absent if the network has no connections. */
+  closeConnections?(as: readonly EndpointId[], bs: readonly EndpointId[]): number
   report(): Promise<NetworkReport>
   /** Returns samples of each link's actual delays, keyed `from>to`: one sample per period of unchanged rules, oldest first. */
   delays(): Promise<Readonly<Record<string, readonly DelaySample[]>>>

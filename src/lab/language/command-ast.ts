@@ -225,7 +225,7 @@ export type NetworkCommand =
   | { readonly name: 'partition'; readonly shape: PartitionShape }
   | { readonly name: 'isolate'; readonly nodes: SetExpr }
   | { readonly name: 'cut'; readonly link: LinkExpr }
-  | { readonly name: 'disconnect'; readonly link: LinkExpr }
+  | { readonly name: 'disconnect'; readonly link: LinkExpr; readonly closes?: true }
   | { readonly name: 'hold'; readonly link: LinkExpr }
   | {
       readonly name: 'link'

@@ -107,13 +107,13 @@ export class RelayedConnection {
     this.#toCaller.flush()
   }
 
-  /** Resets both ends. */
-  close(): void {
+  /** Drops the queued bytes, and ends both sockets. */
+  close(end: (socket: Socket) => void = reset): void {
     if (this.#isClosed) return
     this.#isClosed = true
     for (const direction of [this.#toServer, this.#toCaller]) direction.discard()
-    reset(this.#caller)
-    if (this.#server !== null) reset(this.#server)
+    end(this.#caller)
+    if (this.#server !== null) end(this.#server)
     this.#observer?.onClosed()
     this.route.onClosed(this)
   }

@@ -184,6 +184,11 @@ export function reset(socket: Socket): void {
   else socket.resetAndDestroy()
 }
 
+/** Sends FIN. Linux sends a reset instead if the socket has unread bytes, as it does for a real proxy. */
+export function endInOrder(socket: Socket): void {
+  socket.destroy()
+}
+
 function resetAfterWrites(socket: Socket): void {
   if (socket.destroyed) return
   if (socket.writableEnded) socket.destroySoon()

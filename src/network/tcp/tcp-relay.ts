@@ -20,7 +20,7 @@ import { SegmentTrace } from './segment-trace.ts'
 import { ShortConnections } from './short-connections.ts'
 import type { ProcessOf } from './socket-owners.ts'
 import type { SocketAddress } from './socket-table.ts'
-import { reset } from './stream-direction.ts'
+import { endInOrder, reset } from './stream-direction.ts'
 import { StreamLink } from './stream-link.ts'
 
 /** Stands for a caller that could not be identified. */
@@ -244,6 +244,15 @@ export class TcpRelay implements Network {
     const held = [...this.#links.values()].filter(({ rules }) => rules.hold)
     await this.apply(held.map(({ from, to, rules }) => ({ from, to, rules: { ...rules, hold: false } })))
     return { passed }
+  }
+
+  closeConnections(as: readonly EndpointId[], bs: readonly EndpointId[]): number {
+    const joins = (a: EndpointId, b: EndpointId): boolean => as.includes(a) && bs.includes(b)
+    const between = [...this.#connections].filter(
+      ({ route: { forward } }) => joins(forward.from, forward.to) || joins(forward.to, forward.from),
+    )
+    for (const connection of between) connection.close(endInOrder)
+    return between.length
   }
 
   async report(): Promise<NetworkReport> {

@@ -12,6 +12,7 @@ const servers = { ...five, mode: serverMode({ name: 'etcd' }) }
 describe('disconnect', () => {
   it('is a command and a chaos fault of a mode with real servers', () => {
     expect(parsed('disconnect n1 | rest c1', servers)).toMatchObject({ name: 'disconnect' })
+    expect(parsed('disconnect n1 | rest as=close', servers)).toMatchObject({ name: 'disconnect', closes: true })
     expect(parsed('chaos start faults=disconnect', servers)).toMatchObject({ change: { faults: ['disconnect'] } })
     expect(refused('disconnect n1 -> n2', servers)).toContain(
       '"disconnect" cannot be one-way, because it closes a connection in both directions',

@@ -3,6 +3,7 @@
 import type { Fault } from '../../../history/event-types.ts'
 import type { NetworkPlan } from '../../../network/fault-plan.ts'
 import { isClient } from '../../../protocol/endpoint-ids.ts'
+import { plural } from '../../../util/plural.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
@@ -32,6 +33,11 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
     }
     case 'disconnect': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
+      if (command.closes) {
+        const count = run.network.closeConnections?.(as, bs) ?? 0
+        run.recordFault(faultRecord('disconnect', [...as, ...bs], `${text} as=close`))
+        return ok(`closed ${plural(count, 'connection')} between ${text}`)
+      }
       await inject(scope, faultRecord('disconnect', [...as, ...bs], text), () => run.plan.disconnect(as, bs, scope.author), [as, bs])
       return ok(`disconnected ${text}; undo: heal`)
     }

@@ -84,8 +84,16 @@ export const tcpCommands: readonly CommandDefinition[] = inGroup('network', [
     name: 'disconnect',
     usage: ['disconnect A | B'],
     help: 'resets the connections between the two sides, including new ones, until you type "heal". In contrast, "cut" makes connections hang',
-    examples: ['disconnect n1 | rest', 'disconnect c1 | n2'],
+    examples: ['disconnect n1 | rest', 'disconnect c1 | n2', 'disconnect c1 | n2 as=close'],
     args: [{ kind: 'groups' }],
+    options: [
+      {
+        name: 'as',
+        kind: 'choice',
+        choices: ['close'],
+        help: 'closes the open connections in order (FIN), as a proxy does, and drops what they still carry. New connections work at once',
+      },
+    ],
     parse: (cursor) => {
       const link = parseLink(cursor)
       if (link.oneWay)
@@ -94,7 +102,7 @@ export const tcpCommands: readonly CommandDefinition[] = inGroup('network', [
           link.to.column,
           `disconnect ${link.from.text} | ${link.to.text}`,
         )
-      return { name: 'disconnect', link }
+      return { name: 'disconnect', link, ...(cursor.text('as') === 'close' && { closes: true }) }
     },
   },
 ])

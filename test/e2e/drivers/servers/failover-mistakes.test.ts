@@ -25,6 +25,7 @@ const MISTAKES = {
     ['5-restart', 'hidden-error', 'early-answer', { lost: SOME }],
     ['6-resets', 'leak', 'exhausted-pool', { recovered: 'no' }],
     ['7-lost-reply', 'slow-retry', 'retried', { recovered: 'yes', doubled: SOME }],
+    ['7-lost-reply', 'retry-if-closed', 'retried', { recovered: 'yes', doubled: SOME }],
     ['8-all-down', 'gives-up', 'cannot-connect', { crashes: '1' }],
   ],
   redis: [
