@@ -30,9 +30,12 @@ export const CURES = {
     'crash',
     `Add a listener for the event "error" to the pool and to every client, also to one that is taken from a pool or duplicated. ${NEWEST}`,
   ],
-  'cannot-connect': ['crash', `Do not end the process when it cannot connect. ${RECONNECT} ${SUPERVISOR}`],
+  'cannot-connect': ['crash', `Catch this error, and do not end the process when it cannot connect. ${RECONNECT} ${SUPERVISOR}`],
   'clean-exit': ['crash', `The process had nothing left to wait for, or ended on purpose. ${RECONNECT} ${SUPERVISOR}`],
-  'uncaught-error': ['crash', `Catch this error, also in background tasks, and go on with a new connection. ${NEWEST} ${SUPERVISOR}`],
+  'uncaught-error': [
+    'crash',
+    `Catch this error, also in background tasks and in promises that nothing awaits, and go on with a new connection. ${NEWEST} ${SUPERVISOR}`,
+  ],
   'read-only': [
     'read-only-errors',
     'Close a connection that answers with a read-only error (25006, 0A000 or READONLY), and connect again.',
@@ -52,6 +55,10 @@ export const CURES = {
   'stuck-client': ['writes-hang', `Give the handshake and each request a deadline, and replace a connection that exceeds it. ${NEWEST}`],
   'exhausted-pool': ['exhausted-pool', `${RELEASE} ${NEWEST}`],
   'no-reconnect': ['no-new-connection', `${RECONNECT} ${NEWEST}`],
+  'uncaught-in-client': [
+    'no-new-connection',
+    `An uncaught error can interrupt the client before it connects again. Add a listener for the event "error" to every client. ${NEWEST}`,
+  ],
   'broken-connection': [
     'no-new-connection',
     `Discard a connection after an error instead of using it again, or let the pool test each connection before use. ${NEWEST}`,

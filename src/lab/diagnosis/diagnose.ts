@@ -54,7 +54,8 @@ function explainCrash(suite: SuiteResult, { crashNs, writes, log }: Evidence): F
 
 function causeOfCrash(exit: string, output: string): Cause {
   if (UNHANDLED_EVENT.test(output)) return 'unhandled-event'
-  if (CANNOT_CONNECT.test(output)) return 'cannot-connect'
+  // The output may also have errors that the application has handled. So it counts only if the exit quotes no error.
+  if (CANNOT_CONNECT.test(exit.includes(', after "') ? exit : output)) return 'cannot-connect'
   return /\bcode 0\b/.test(exit) ? 'clean-exit' : 'uncaught-error'
 }
 

@@ -20,6 +20,7 @@ const POOL_TIMEOUT =
   /timeout exceeded when trying to connect|QueuePool limit|could(?: not|n't) (?:obtain|get) a connection|acquir\w+ (?:a )?(?:connection|timeout)|AcquireTimeout|ResourceRequest timed out|pool.{0,20}(?:full|exhausted|timed? ?out)|from the connection pool|no connection available|too many (?:clients|connections)|max number of clients/i
 const BROKEN_CONNECTION =
   /not queryable|connection (?:is |was |has been |already )*(?:closed|terminated|ended|destroyed)|client (?:is|was) closed|bad connection|transaction is aborted|invalid transaction|broken pipe|EPIPE|no connection to the server/i
+const UNCAUGHT = /uncaught|unhandled ?(?:exception|rejection)/i
 const LOST_SESSION = /\bNOSCRIPT\b|\bNOAUTH\b|prepared statement .{0,60}does not exist/
 
 /** The writes and the log of the last seconds. */
@@ -37,7 +38,11 @@ export function explainMissingRecovery(evidence: Evidence): Finding {
   const trouble = troubleOf(evidence)
   const explanation = explainRejection(trouble, evidence) ?? explainAfterFault(trouble, evidence) ?? unexplained(trouble)
   const { write = trouble.waiting[0] ?? trouble.failed.at(-1) } = explanation
-  return { ...explanation, write, fromNs: onsetOf(write, evidence), toNs: evidence.endNs }
+  const period = { fromNs: onsetOf(write, evidence), toNs: evidence.endNs }
+  const isInterrupted =
+    explanation.cause === 'no-reconnect' &&
+    evidence.log.some(({ time, text }) => time >= period.fromNs && time <= period.toNs && UNCAUGHT.test(text))
+  return { ...explanation, ...(isInterrupted && { cause: 'uncaught-in-client' }), write, ...period }
 }
 
 export function hangsAtEnd(evidence: Evidence): boolean {

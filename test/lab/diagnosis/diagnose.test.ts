@@ -65,6 +65,7 @@ describe('writes that do not recover', () => {
     ['forgotten-request', { writes: hanging, isPooled: true, servesRead: true, servers: [primary()] }],
     ['no-reconnect', { writes: hanging, servers: [{ ...silent, open: 0 }, primary()] }],
     ['no-reconnect', { writes: failing('Connection is closed.'), servers: [primary()] }],
+    ['uncaught-in-client', { writes: hanging, servers: [primary()], log: [line(10, 'uncaughtException: Socket closed')] }],
     ['stuck-client', { writes: hanging }],
     ['broken-connection', { writes: failing('Client has encountered a connection error and is not queryable') }],
     ['lost-session', { writes: failing('NOSCRIPT No matching script') }],
@@ -103,6 +104,7 @@ describe('a crash', () => {
   it.each([
     ['unhandled-event', 'exit code 1', "throw er; // Unhandled 'error' event"],
     ['cannot-connect', 'exit code 1', 'Error: connect ECONNREFUSED'],
+    ['uncaught-error', 'exit code 1, after "Error: read ECONNRESET"', 'handled: connect ECONNREFUSED'],
     ['clean-exit', 'exit code 0', 'bye'],
     ['uncaught-error', 'exit code 1', 'TypeError: socket is null'],
   ])('has the cause %s, which also explains the failed writes', (cause, exit, output) => {
