@@ -79,9 +79,11 @@ export class Login {
         `the path of the write or the read has {${unknown}}, which has no value. Keep it under "login:", or let "setup" print ${unknown}=…`,
       )
     const refusal = await this.#tryRead(copy, credentials)
+    const unset = [...usedNames(spec)].filter((name) => name !== 'password' && !credentials.values.has(name)).map((name) => `{${name}}`)
+    const check = unset.length > 0 ? `No step keeps ${unset.join(' or ')}` : 'Check "login:", and that the read sends the kept values'
     if (refusal !== undefined)
       throw new EnvironmentFailure(
-        `the login at ${copy} had no effect: the read is answered with ${refusal.status} (${describeAnswer(refusal, secrets)}). Before that, ${last}. Check "login:", and that the read sends the kept values`,
+        `the login at ${copy} had no effect: the read is answered with ${refusal.status} (${describeAnswer(refusal, secrets)}). Before that, ${last}. ${check}`,
       )
   }
 

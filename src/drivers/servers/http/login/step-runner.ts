@@ -1,5 +1,5 @@
 /** Performs one step of a login, and adds its values and cookies to the credentials. */
-import { parseJson } from '../../../../protocol/application/json-path.ts'
+import { isRecord, parseJson } from '../../../../protocol/application/json-path.ts'
 import { isCredentialName } from '../../../../protocol/application/login-secrets.ts'
 import type { LoginStep } from '../../../../protocol/application/login-steps.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
@@ -18,6 +18,7 @@ import { is2xx, mayReportError, meetsSuccess } from '../success.ts'
 import { type CookieJar, cookiesOf } from './cookie-jar.ts'
 import { printedValues, valueOfAnswers, valueOfText } from './kept-values.ts'
 
+const MAX_NAMED_KEYS = 20
 const MAX_ANSWER_BYTES = 4 * 1024 * 1024
 /** A shorter value, such as the id 7 or the language en-US, is no secret unless its name says so. */
 const MIN_SECRET_LENGTH = 8
@@ -108,7 +109,7 @@ export class StepRunner {
     const missing = isSuccess ? this.#keepAll(values, found) : undefined
     const quoted = `was answered with ${answer.status} (${describeAnswer(withoutCredentials(answer), this.#context.secrets)})`
     if (!isSuccess) throw new StepFailure(quoted, LATER_STATUSES.includes(answer.status))
-    if (missing !== undefined) throw new StepFailure(`${quoted}, which has no value for keep.${missing}`)
+    if (missing !== undefined) throw new StepFailure(`${quoted}, which has no value for keep.${missing}${keysOf(answer)}`)
     return quoted
   }
 
@@ -178,4 +179,11 @@ function withoutCredentials(answer: HttpAnswer): HttpAnswer {
 function maskCredentials(text: string): string {
   const field = /(?<![\w-])([\w-]+)("?\s*[:=]\s*"?)([\w+/=.~%-]{8,})/g
   return text.replace(field, (all, name: string, between: string) => (isCredentialName(name) ? `${name}${between}SECRET` : all))
+}
+
+/** The quotation of an answer is cut short, and may lack the field that the user meant. */
+function keysOf({ body }: HttpAnswer): string {
+  const json = parseJson(body)
+  const keys = isRecord(json) ? Object.keys(json).filter((key) => /^[a-z_-]{1,30}$/i.test(key)) : []
+  return keys.length === 0 ? '' : `; its keys are ${keys.slice(0, MAX_NAMED_KEYS).join(', ')}`
 }
