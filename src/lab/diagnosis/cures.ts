@@ -61,7 +61,7 @@ export const CURES = {
   ],
   'broken-connection': [
     'no-new-connection',
-    `Discard a connection after an error instead of using it again, or let the pool test each connection before use. ${NEWEST}`,
+    `Discard a connection after an error and open a new one, or let the pool test each connection before use. ${NEWEST}`,
   ],
   'lost-session': [
     'lost-session',

@@ -112,6 +112,7 @@ function explainAfterFault(trouble: Trouble, evidence: Evidence): Explanation | 
     const write = failed.findLast((one) => pattern.test(answerOf(one)))
     return mentions(pattern) ? { cause, seen, write } : null
   }
+  const broken = matching('broken-connection', BROKEN_CONNECTION, `${what} on a broken connection, although the primary accepts new ones`)
   const silent = silentServers(evidence)
   if (silent.length > 0) {
     const cause = waiting.length > 0 || mentions(POOL_TIMEOUT) ? 'silent-server' : 'timeout-keeps-connection'
@@ -122,8 +123,10 @@ function explainAfterFault(trouble: Trouble, evidence: Evidence): Explanation | 
     matching('lost-session', LOST_SESSION, `${what}, since the server lacks what an earlier connection had sent`) ??
     explainOldPrimary(what, evidence) ??
     matching('exhausted-pool', POOL_TIMEOUT, `${what}, since the pool has no free connection`) ??
+    // A client without a pool gives similar errors once it has stopped connecting.
+    (evidence.isPooled && waiting.length === 0 ? broken : null) ??
     (waiting.length > 0 ? explainWaiting(what, trouble, evidence) : explainUnconnected(what, evidence)) ??
-    matching('broken-connection', BROKEN_CONNECTION, `${what} on a broken connection, although the primary accepts new ones`)
+    broken
   )
 }
 

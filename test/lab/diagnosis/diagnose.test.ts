@@ -68,6 +68,7 @@ describe('writes that do not recover', () => {
     ['uncaught-in-client', { writes: hanging, servers: [primary()], log: [line(10, 'uncaughtException: Socket closed')] }],
     ['stuck-client', { writes: hanging }],
     ['broken-connection', { writes: failing('Client has encountered a connection error and is not queryable') }],
+    ['broken-connection', { writes: failing('Client is not queryable'), isPooled: true, servers: [primary()] }],
     ['lost-session', { writes: failing('NOSCRIPT No matching script') }],
     ['needs-login', { writes: [...good, write(29, '401 no session')] }],
   ])('names the cause %s (%#)', (cause, evidence) => expect(causesOf(evidence)).toEqual([cause]))

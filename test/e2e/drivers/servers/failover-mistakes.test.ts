@@ -17,7 +17,7 @@ const MISTAKES = {
   postgres: [
     ['0-no-fault', 'forgets', 'not-stored', { lost: SOME }],
     ['1-crash', 'crash', 'unhandled-event', { recovered: 'no', crashes: '1' }],
-    ['1-crash', 'no-reconnect', 'no-reconnect', { recovered: 'no' }],
+    ['1-crash', 'no-reconnect', 'broken-connection', { recovered: 'no' }],
     ['1-crash', 'waits-for-next', 'forgotten-request', { recovered: 'yes', hung: '1' }],
     ['2-cut', 'no-timeout', 'silent-server', { recovered: 'no' }],
     ['3-hang', 'server-timeout', 'silent-server', { recovered: 'no' }],
