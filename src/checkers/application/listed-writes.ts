@@ -150,9 +150,9 @@ function judgeDuplicates(writes: readonly ListedWrite[], evidence: Evidence): Ju
 function describeNoAcknowledgement([first]: readonly ListedWrite[]): string {
   const why = 'no write was acknowledged, so none could be lost'
   const { error, facts } = first?.write.completion ?? {}
-  return facts?.answer === undefined
-    ? why
-    : `${why}; the first got ${error} (${facts.answer}). If that answer means success, correct the success line under "write:"`
+  if (facts?.answer === undefined) return why
+  const got = `${why}; the first got ${error} (${facts.answer})`
+  return /^http-[45]/.test(error ?? '') ? got : `${got}. If that answer means success, correct the success line under "write:"`
 }
 
 function findUnclear(writes: readonly ListedWrite[]): Judgement | null {

@@ -9,7 +9,7 @@ import { plural } from '../../util/plural.ts'
 import type { Cause } from './cures.ts'
 import type { Evidence } from './evidence.ts'
 import { type Finding, wordFinding } from './finding.ts'
-import { describeSilence, explainMissingRecovery, hangsAtEnd, onsetOf, silentServers } from './missing-recovery.ts'
+import { describeSilence, endsUnserved, explainMissingRecovery, onsetOf, silentServers } from './missing-recovery.ts'
 
 /** How much of the log before and after a single event is quoted. */
 const AROUND_NS = 1e9
@@ -32,7 +32,7 @@ function findingsOf(suite: SuiteResult, evidence: Evidence): readonly Finding[] 
   if (unusedDatabase !== undefined) return [{ cause: 'unused-database', seen: unusedDatabase, fromNs: 0, toNs: endNs }]
   const isViolated = (check: string): boolean => verdictOf(suite, check) === 'invalid'
   // A process that has crashed explains the failed writes and the unfinished jobs, and a client without a connection explains the latter.
-  const isUnserved = suite.recovered === 'no' || (suiteLabel(suite) === 'failed' && hangsAtEnd(evidence))
+  const isUnserved = suite.recovered === 'no' || (suiteLabel(suite) === 'failed' && endsUnserved(evidence))
   const service =
     explainCrash(suite, evidence) ??
     (isUnserved ? explainMissingRecovery(evidence) : isViolated(WORK_COMPLETES) ? explainStall(evidence) : null)

@@ -45,8 +45,10 @@ export function explainMissingRecovery(evidence: Evidence): Finding {
   return { ...explanation, ...(isInterrupted && { cause: 'uncaught-in-client' }), write, ...period }
 }
 
-export function hangsAtEnd(evidence: Evidence): boolean {
-  return troubleOf(evidence).waiting.length > 0
+/** Whether a write hangs at the end of the lab, or none has ever been acknowledged. */
+export function endsUnserved(evidence: Evidence): boolean {
+  const { waiting, failed } = troubleOf(evidence)
+  return waiting.length > 0 || (failed.length > 0 && !evidence.writes.some(({ outcome }) => outcome === 'ok'))
 }
 
 /** Returns the servers that have fallen silent, and to which the application still has a connection. */

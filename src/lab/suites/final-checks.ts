@@ -6,7 +6,7 @@ import type { CheckResult } from '../../report/result.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
 import { alwaysResultToCheck } from '../expect/always-monitor.ts'
-import { checksInUse, runCheck } from '../expect/checks/check-runner.ts'
+import { checksInUse, hasHttpWrites, runCheck } from '../expect/checks/check-runner.ts'
 import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
 import { withStallCheck } from '../expect/checks/stalled-work.ts'
@@ -64,7 +64,8 @@ export async function runFinalChecks(
         const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && run.options.bug !== 'none'
         if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
         const isEmpty = verdict.verdict === 'unknown' && !isExcused && !hasAcknowledgedOperation(run.history.events())
-        if (isEmpty) return [{ name, ...verdict, why: `${verdict.why}. ${NO_DATA_HINT}`, passed: false }]
+        if (isEmpty && !hasHttpWrites(run.history.events()))
+          return [{ name, ...verdict, why: `${verdict.why}. ${NO_DATA_HINT}`, passed: false }]
         return [{ name, ...verdict, passed: isExcused || verdict.verdict === wanted }]
       })
     }

@@ -91,6 +91,11 @@ describe('writes that do not recover', () => {
     expect(causesOf({ writes, lastFault: null, endNs: 3 * SECOND })).toEqual([cause])
   })
 
+  it('names the cause if a single write has ended the lab before its load', () => {
+    const evidence = { writes: [write(1, '503 starting up')], lastFault: null, endNs: 2 * SECOND }
+    expect(causesOf(evidence, { recovered: 'unknown' })).toEqual(['still-starting'])
+  })
+
   it('quotes the write that waits, and the errors since the last good period, each once', () => {
     const writes = [...good, write(9, '503 harmless'), write(10, 'waits'), write(29, 'ok')]
     const log = [line(1, 'old error'), line(8, 'reset'), line(9, 'reset'), line(12, 'a request', false), line(31, 'after the end')]

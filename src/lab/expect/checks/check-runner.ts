@@ -54,7 +54,7 @@ export function checksInUse(run: Run): readonly string[] {
   return judgeScope(run.mode, history) === null ? names : [...names, SCOPE_CHECK]
 }
 
-function hasHttpWrites(history: EventColumns): boolean {
+export function hasHttpWrites(history: EventColumns): boolean {
   return history.count('invoke', (at) => history.fAt(at) === WRITE) > 0
 }
 
