@@ -28,10 +28,15 @@ export function listedWrites(history: Iterable<HistoryEvent>): readonly ListedWr
   return operations
     .filter(({ f, outcome }) => f === WRITE && outcome !== 'fail')
     .map((write) => {
-      const id = String(write.completion?.value ?? write.invoke.value)
+      const id = idOf(write)
       const read = list ?? lastReads.get(id)
       return { id, write, read, count: list === undefined ? idsOf(read).length : (counts.get(id) ?? 0) }
     })
+}
+
+/** The command `write` learns its id only with its answer. */
+export function idOf({ invoke, completion }: HistoryOperation): string {
+  return String(completion?.value ?? invoke.value)
 }
 
 function idsOf(read: HistoryOperation | undefined): readonly string[] {

@@ -54,8 +54,8 @@ export function collectEvidence(run: Run, state: LastState | null): Evidence | u
   const listed = listedWrites(history)
   const isWithinRpo = rpoTest(run)
   const writes = pairOperations(history).filter(({ f, invoke }) => f === WRITE && invoke.about === 'own')
-  const stalledId = stallOf(run)?.witness[0]?.value
-  const stalled = writes.find(({ invoke }) => stalledId !== undefined && invoke.value === stalledId)
+  const stalledNs = stallOf(run)?.witness[0]?.time
+  const stalled = writes.find(({ invoke }) => invoke.time === stalledNs)
   const atStall = stalled && firstStateAfter(run, stalled.invoke.time)
   const copies = appIds(run.settings)
   return {

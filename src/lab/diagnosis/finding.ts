@@ -1,5 +1,6 @@
 /** A finding of the diagnosis, and its wording as a `Diagnosis`: the request that shows it, the log around it, and the cure. */
 
+import { idOf } from '../../checkers/application/listed-writes.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { withId, writeLine } from '../../protocol/application/http-requests.ts'
@@ -44,7 +45,7 @@ export function answerOf({ completion }: HistoryOperation): string {
 }
 
 function quoteRequest(write: HistoryOperation, { request, endNs }: Evidence): string {
-  const id = String(write.invoke.value)
+  const id = idOf(write)
   return `${withId(writeLine(request, id), id)}, sent at ${formatHistoryTime(write.invoke.time)}: ${describeAnswer(write, endNs)}`
 }
 

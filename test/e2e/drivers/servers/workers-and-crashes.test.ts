@@ -46,7 +46,7 @@ describe.runIf(process.platform === 'linux').concurrent('an application', () => 
   ])
     it(`has a stalled worker and no loss, by ${name}`, options, async () => {
       const { code, out, suite, verdicts } = await runLab({ read }, [WRITE, bug('stall'), WRITE, bug('none')])
-      expect(suite.diagnoses, out).toMatchObject([{ symptom: 'stalled-worker', request: expect.stringContaining('POST /orders/') }])
+      expect(suite.diagnoses, out).toMatchObject([{ symptom: 'stalled-worker', request: expect.stringMatching(/^POST \/orders\/\d{9},/) }])
       expect([code, verdicts], out).toMatchObject([1, { 'work-completes': 'invalid', 'nothing-lost': 'valid' }])
     })
 
