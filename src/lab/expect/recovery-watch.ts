@@ -97,7 +97,7 @@ export class RecoveryWatch {
 
   /** Says why the load has not recovered by `nowNs`. */
   explain(servers: readonly EndpointId[], nowNs: number): Explanation {
-    const failure = this.#explainFailure()
+    const failure = this.explainFailure()
     const [silentServers, silentClients] = [servers, this.#clients].map((all) => all.filter((party) => !this.#served.has(party)).join(' '))
     const silence = silentServers === '' ? `${silentClients} got no answer` : `${silentServers} answered no request`
     const [oldest, ...others] = this.#waitingRequests(nowNs)
@@ -122,7 +122,8 @@ export class RecoveryWatch {
     return waiting.sort((a, b) => a.time - b.time)
   }
 
-  #explainFailure(): Explanation | null {
+  /** Names the last request that failed; null if none has. */
+  explainFailure(): Explanation | null {
     if (this.#lastFailure === null) return null
     const { invoke, completion } = this.#lastFailure
     const { node, error, facts, time } = completion

@@ -42,7 +42,7 @@ export async function expectRecovered({ run, session, signal }: CommandScope, { 
     if ((isUnserved && knownNs > deadlineNs) || (isUninterrupted && watch.hasFailed)) {
       const exited = run.processViews().filter(({ id, state }) => state === 'dead' && servers.includes(id))
       if (exited.length === 0 && watch.doubt !== null) return unknown('expected', `${text}, but ${watch.doubt}`)
-      const { reason, request } = watch.explain(servers, knownNs)
+      const { reason, request } = (isUninterrupted ? watch.explainFailure() : null) ?? watch.explain(servers, knownNs)
       const why = [...exited.map(({ id }) => `${id} has exited`), reason].join('; ')
       if (not) return { ...ok(), note: `as expected: ${why}` }
       return { ...fail('expected', `${text}, but ${why}`), ...(request !== undefined && { facts: request }) }
