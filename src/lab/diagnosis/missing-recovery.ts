@@ -84,7 +84,9 @@ function troubleOf({ writes, log, endNs }: Evidence): Trouble {
   const failed = answered.filter(({ outcome }) => outcome !== 'ok')
   const texts = [...failed.map(answerOf), ...log.filter(({ time }) => time >= sinceNs && time <= endNs).map(({ text }) => text)]
   return {
-    waiting: recent.filter((write) => isUnanswered(write, endNs) && write.invoke.time <= sinceNs),
+    waiting: recent.filter(
+      (write) => isUnanswered(write, endNs) && (write.invoke.time <= sinceNs || write.completion?.error === 'timeout'),
+    ),
     failed,
     hasSuccess: failed.length < answered.length,
     mentions: (pattern) => texts.some((text) => pattern.test(text)),

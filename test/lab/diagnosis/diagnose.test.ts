@@ -91,6 +91,11 @@ describe('writes that do not recover', () => {
     expect(causesOf({ writes, lastFault: null, endNs: 3 * SECOND })).toEqual([cause])
   })
 
+  it('counts a write whose short timeout has passed as hanging', () => {
+    const timedOut = { ...write(27, 'waits'), completion: { time: 29 * SECOND, error: 'timeout' } }
+    expect(causesOf({ writes: [...good, timedOut] })).toEqual(['stuck-client'])
+  })
+
   it('names the cause if a single write has ended the lab before its load', () => {
     const evidence = { writes: [write(1, '503 starting up')], lastFault: null, endNs: 2 * SECOND }
     expect(causesOf(evidence, { recovered: 'unknown' })).toEqual(['still-starting'])
