@@ -7,10 +7,10 @@ import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 export const LONG = { timeout: 400_000 }
 
 /** Returns the exit code, the labs' results, and the table's rows as objects. */
-export async function runWith(script, labs, flags = []) {
+export async function runWith(script, labs, flags = [], keys = {}) {
   const dir = freshFolder()
   const description = { start: ['node', resolve(ROOT, 'labs/applications', script)], write: 'POST /orders/{id}', read: 'GET /orders' }
-  writeFileSync(join(dir, 'app.yaml'), JSON.stringify(description))
+  writeFileSync(join(dir, 'app.yaml'), JSON.stringify({ ...description, ...keys }))
   const paths = labs.map((lab) => `failovers/${lab}`)
   const env = { ...process.env, GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(dir, 'summary.md') }
   const { code, out, err } = await runBuilt(['run', ...paths, '--app-file', 'app.yaml', '--json', 'result.json', ...flags], '', dir, env)

@@ -51,10 +51,10 @@ describeWith('redis', 'the failover suite with a faulty application', () => {
   })
 
   it.each([
-    ['never connects', []],
-    ['connects only in its setup', ['--app-setup', 'redis-cli -u "$REDIS_URL" ping']],
-  ])('gives no pass to an application that %s', LONG, async (_, flags) => {
-    const { code, suites, output } = await runWith(join(ROOT, 'test/fixtures/orders-app.mjs'), ['redis'], flags)
+    ['never connects', {}],
+    ['connects only in its setup', { setup: 'redis-cli -h "$REDIS_HOST" -p "$REDIS_PORT" ping' }],
+  ])('gives no pass to an application that %s', LONG, async (_, keys) => {
+    const { code, suites, output } = await runWith(join(ROOT, 'test/fixtures/orders-app.mjs'), ['redis'], [], keys)
     expect([code, suites.length, suites[0].diagnoses], output).toMatchObject([4, 1, [{ symptom: 'unused-database' }]])
   })
 
