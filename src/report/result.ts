@@ -154,8 +154,8 @@ export interface WriteCounts {
   readonly withinRpo?: number
 }
 
-/** A class of mistake of an application. Scripts depend on these codes, so a code is never renamed. */
-export const SYMPTOMS = [
+/** The symptoms that have a section of that name in docs/reference/client-options.md. */
+export const CLIENT_SYMPTOMS = [
   'crash',
   'writes-hang',
   'read-only-errors',
@@ -164,6 +164,11 @@ export const SYMPTOMS = [
   'lost-writes',
   'doubled-writes',
   'stalled-worker',
+] as const
+
+/** A class of mistake of an application. Scripts depend on these codes, so a code is never renamed. */
+export const SYMPTOMS = [
+  ...CLIENT_SYMPTOMS,
   'lost-session',
   'unused-database',
   'not-ready',

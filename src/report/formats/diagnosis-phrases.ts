@@ -3,21 +3,9 @@ import { basename } from 'node:path'
 import { hasApp } from '../../protocol/application/app-spec.ts'
 import { ellipsize } from '../../util/text-width.ts'
 import { remarksOf } from '../failover-table.ts'
-import type { Diagnosis, SuiteResult, Symptom } from '../result.ts'
+import { CLIENT_SYMPTOMS, type Diagnosis, type SuiteResult } from '../result.ts'
 
 const MAX_COMMAND_CELLS = 160
-
-/** The symptoms that have a section of that name on the page of the clients' options. */
-const WITH_OPTIONS: readonly Symptom[] = [
-  'crash',
-  'writes-hang',
-  'read-only-errors',
-  'no-new-connection',
-  'exhausted-pool',
-  'lost-writes',
-  'doubled-writes',
-  'stalled-worker',
-]
 
 export type DiagnosisRow = readonly [label: string, lines: readonly string[]]
 
@@ -27,7 +15,7 @@ export function diagnosisRows({ symptom, seen, request, log, cure }: Diagnosis):
     ['request', request === undefined ? [] : [request]],
     ['log', log.length > 0 ? log : ['the application printed nothing in that time']],
     ['cure', [cure]],
-    ['options', WITH_OPTIONS.includes(symptom) ? [`docs/reference/client-options.md#${symptom}`] : []],
+    ['options', CLIENT_SYMPTOMS.some((one) => one === symptom) ? [`docs/reference/client-options.md#${symptom}`] : []],
   ]
   return rows.filter(([, lines]) => lines.length > 0)
 }
