@@ -31,9 +31,11 @@ export function unusedDatabaseOf(run: Run): string | undefined {
   // A user's own service may be reached in other ways than through the relay.
   if (run.mode.source !== undefined) return undefined
   const history = run.history.settle()
+  // An application that rejects every write, as for a missing login, has had no reason to use the database.
+  if (history.count('ok', (at) => history.fAt(at) === WRITE) === 0) return undefined
   let first = 0
-  while (first < history.length && history.fAt(first) !== WRITE) first++
-  const servers = first === history.length ? undefined : firstStateAfter(run, history.timeAt(first))?.servers
+  while (history.fAt(first) !== WRITE) first++
+  const servers = firstStateAfter(run, history.timeAt(first))?.servers
   if (servers === undefined || servers.some(({ sentNs }) => sentNs >= history.timeAt(first))) return undefined
   const hasConnected = servers.some(({ connectedNs }) => connectedNs > 0)
   const what = hasConnected ? 'sent nothing to the database after the first write' : 'never connected to the database'

@@ -58,6 +58,12 @@ describeWith('redis', 'the failover suite with a faulty application', () => {
     expect([code, suites.length, suites[0].diagnoses], output).toMatchObject([4, 1, [{ symptom: 'unused-database' }]])
   })
 
+  it('names the login, and not the unused database, if every request is refused', LONG, async () => {
+    const script = "require('node:http').createServer((_, response) => response.writeHead(401).end()).listen(process.env.PORT, '127.0.0.1')"
+    const { code, suites, output } = await runWith('', ['redis/0-no-fault'], [], { start: ['node', '-e', script] })
+    expect([code, suites[0].diagnoses], output).toMatchObject([1, [{ symptom: 'login' }]])
+  })
+
   it('stops after the first lab if the application does not work', LONG, async () => {
     const { code, rows } = await runWith('ioredis.mjs', ['redis'], ['--app-write', 'POST /wrong/{id}'])
     expect([code, rows.length]).toEqual([1, 1])
