@@ -106,6 +106,11 @@ export class Computer {
     return this.unlessFailed(new Promise((resolve) => this.#loop.after(0, () => resolve(work()), this.#loop.main)))
   }
 
+  /** With the pace `on-request`, runs all events up to this time. Rejects with ComputerFailure if the computer has to stop first. */
+  advanceTo(ms: number): Promise<void> {
+    return this.unlessFailed(this.#runner.advanceTo(ms * 1_000))
+  }
+
   /** The promises of a stopped computer never settle, so this one rejects with ComputerFailure instead. */
   unlessFailed<T>(work: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** Drives the event loop from the real one: as fast as possible, or in step with real time. Neither changes the order of events. */
+/** Drives the event loop from the real one. The pace never changes the order of events. */
 import type { EventLoop } from './event-loop.ts'
 import type { Platform } from './platform.ts'
 
@@ -9,7 +9,8 @@ const MAX_SLEEP_MS = 10
 /** In real time, a computer that falls further behind than this stays behind, instead of racing to catch up. */
 const MAX_LAG_US = 250_000
 
-export type Pace = 'fast' | 'real-time'
+/** As fast as possible, in step with real time, or only as far as `advanceTo` asks. */
+export type Pace = 'fast' | 'real-time' | 'on-request'
 
 export class LoopRunner {
   /** Whether an event of this computer, or one of its microtasks, runs now. */
@@ -23,7 +24,8 @@ export class LoopRunner {
   #queued = 0
   #batch = MIN_BATCH
   #hasRunOut = false
-  #untilUs = Number.POSITIVE_INFINITY
+  #untilUs: number
+  #onAdvanced = (): void => {}
   /** The real time, in microseconds, minus the virtual time. */
   #offsetUs: number
 
@@ -31,8 +33,18 @@ export class LoopRunner {
     this.#loop = loop
     this.#platform = platform
     this.#pace = pace
+    this.#untilUs = pace === 'on-request' ? 0 : Number.POSITIVE_INFINITY
     this.#offsetUs = platform.realNowMs() * 1_000
     this.#wake()
+  }
+
+  /** Resolves when all events up to this time have run, and the clock stands at it. */
+  advanceTo(untilUs: number): Promise<void> {
+    this.#untilUs = untilUs
+    this.#wake()
+    return new Promise((resolve) => {
+      this.#onAdvanced = resolve
+    })
   }
 
   /** Stops virtual time until the returned function is called. */
@@ -88,7 +100,10 @@ export class LoopRunner {
       this.#startBatch()
       return
     }
-    if (this.#pace === 'real-time') this.#loop.nowUs = Math.max(this.#loop.nowUs, this.#untilUs)
-    this.#platform.sleep(Math.min(MAX_SLEEP_MS, (nextUs - this.#loop.nowUs) / 1_000), this.#startBatch)
+    if (this.#pace !== 'fast') this.#loop.nowUs = Math.max(this.#loop.nowUs, this.#untilUs)
+    if (this.#pace === 'on-request') {
+      this.#isScheduled = false
+      this.#onAdvanced()
+    } else this.#platform.sleep(Math.min(MAX_SLEEP_MS, (nextUs - this.#loop.nowUs) / 1_000), this.#startBatch)
   }
 }
