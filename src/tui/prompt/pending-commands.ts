@@ -92,6 +92,18 @@ export class PendingCommands {
     return commands.length
   }
 
+  /** Tracks a command that was given to the lab by other means, such as a replay. */
+  adopt(line: string, answer: (signal: AbortSignal) => Promise<Answer>): void {
+    const command = this.#register(line, ++this.#scriptCount)
+    command.asked = true
+    this.#begun.add(command)
+    this.#options.begun(command)
+    answer(command.abort.signal).then(
+      (value) => this.#finish(command, { type: 'answer', answer: value }),
+      (error: unknown) => this.#finish(command, { type: 'error', error }),
+    )
+  }
+
   /** While time is stopped, the queue may never move, so every command may pass it. */
   #mayOvertake(line: string): boolean {
     if (isQuitCommand(line)) return true

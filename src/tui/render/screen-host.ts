@@ -37,7 +37,8 @@ export abstract class ScreenHost {
   #resolveExit: (code: number) => void = () => {}
   #mounted: MountedInk | null = null
   #pendingDraw: NodeJS.Immediate | null = null
-  #suspended = false
+  /** Nothing is drawn before `run`, or while the shell has the terminal. */
+  #suspended = true
   #closed = false
 
   constructor(terminal: Terminal, options: ScreenHostOptions) {
@@ -73,6 +74,7 @@ export abstract class ScreenHost {
   run(): Promise<number> {
     return new Promise((resolve) => {
       this.#resolveExit = resolve
+      this.#suspended = false
       this.#attach()
       this.#draw()
       this.#sink.flush()

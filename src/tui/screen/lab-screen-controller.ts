@@ -1,6 +1,6 @@
 /** Controls the full-screen lab. Commands never block the prompt. Keys repaint at once, while cluster updates are throttled. */
 import type { Scene } from '../../events/scene/scene.ts'
-import type { LabEvent } from '../../lab/answer-types.ts'
+import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
 import { DOUBLE_INTERRUPT_MS } from '../prompt/input-conventions.ts'
@@ -87,11 +87,22 @@ export class LabScreen extends ScreenHost {
       quit: () => this.leave(0),
       play: (lesson, signal) => this.#play(lesson, signal),
     })
+    lab.on('event', (event) => this.#onEvent(event))
+  }
+
+  /** Runs lines as if they were pasted at the prompt. */
+  submit(lines: readonly string[]): void {
+    this.#perform(lines.map((line) => ({ type: 'submit', line, follows: false })))
+    this.scheduleDraw()
+  }
+
+  /** Shows a command that the lab already runs like one that was typed. ctrl-c aborts the signal that `answer` gets. */
+  adopt(line: string, answer: (signal: AbortSignal) => Promise<Answer>): void {
+    this.#pending.adopt(line, answer)
   }
 
   /** Resolves with the exit code once the user has quit, or a signal has arrived, and the lab is closed. */
   override run(): Promise<number> {
-    this.#lab.on('event', (event) => this.#onEvent(event))
     const { source, guide } = this.#options
     const redraw = (): void => this.scheduleDraw()
     this.#unlisten = [source.listen(redraw), ...(guide === null ? [] : [guide.listen(redraw)])]
@@ -215,7 +226,7 @@ export class LabScreen extends ScreenHost {
       heldSeconds,
       dashboard,
       state: this.#state,
-      items: this.#transcript.items,
+      items: this.#options.source.transcript ?? this.#transcript.items,
       views,
       nowMs: this.#options.now(),
       done: this.#tour.progress,
@@ -255,7 +266,9 @@ export class LabScreen extends ScreenHost {
   /** Carries out the line editor's requests, such as running a line. */
   #perform(effects: readonly EditorEffect[]): void {
     const lines: string[] = []
-    const first = effects.find((effect) => effect.type === 'submit')
+    const submitted = effects.filter((effect) => effect.type === 'submit')
+    const [first] = submitted
+    if (first !== undefined && this.#options.divert?.(submitted.map(({ line }) => line)) === true) return
     for (const effect of effects) {
       switch (effect.type) {
         case 'submit':

@@ -2,9 +2,12 @@
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Style, StyledRow } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
+import type { TranscriptItem } from '../transcript/transcript-items.ts'
 
 export interface SceneSource {
   readonly scene: Scene
+  /** Replaces the session's transcript while `scene` is one of the past. */
+  readonly transcript?: readonly TranscriptItem[] | undefined
   /** Subscribes to changes. Returns a function that unsubscribes. */
   listen(changed: () => void): () => void
 }
@@ -79,4 +82,6 @@ export interface LabScreenOptions {
   readonly guide: Guide | null
   readonly lessons: LessonCatalog
   remember(line: string): void
+  /** Sees submitted lines before the lesson and the lab do. Returns true if it has taken them over. */
+  divert?(lines: readonly string[]): boolean
 }

@@ -39,6 +39,7 @@ const ALT_SCREEN_OFF = '\x1b[?7h\x1b[?1049l'
  */
 const WHEEL_ON = '\x1b[?1007s\x1b[?1007h'
 const WHEEL_RESTORE = '\x1b[?1007r'
+export const ENTER_SCREEN = ALT_SCREEN_ON + PASTE_ON + WHEEL_ON
 
 export class TtyTerminal implements Terminal {
   readonly #input: ReadStream
@@ -82,7 +83,7 @@ export class TtyTerminal implements Terminal {
     this.#output.on('resize', resize).on('error', end)
     this.#input.setRawMode(true)
     this.#input.resume()
-    this.write(ALT_SCREEN_ON + PASTE_ON + WHEEL_ON)
+    this.write(ENTER_SCREEN)
     this.#backgroundQuery?.send((text) => this.write(text))
     this.#detach = () => {
       this.#input.off('data', input).off('end', end).off('error', end)
