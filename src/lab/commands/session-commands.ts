@@ -1,7 +1,7 @@
 /** Executes the commands that act on the lab session: `help`, `learn`, `reset`, `save` and `run`. */
 
 import { existsSync, writeFileSync } from 'node:fs'
-import { dirname, relative, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { checkCanStart } from '../../drivers/registry.ts'
 import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import { exitCodeLabel, exitOfRun, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
@@ -15,18 +15,17 @@ import { guardOutputs, OutputRefused } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
 import type { DashboardEndpoint } from '../attach/dashboard-socket.ts'
 import type { LabPort } from '../lab-interface.ts'
-import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, SessionCommand, SettingChange } from '../language/command-ast.ts'
-import { commandNameOfLine } from '../language/command-classification.ts'
 import { helpFor } from '../language/help-text.ts'
-import type { SessionToSave as SavedSession, SaveResult } from '../language/lab-file/session-export.ts'
+import type { SaveResult } from '../language/lab-file/session-export.ts'
 import { allSettings, checkSetting } from '../language/setting-parser.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
-import { mapPaths, optionsFromSettings } from '../run/options-from-settings.ts'
+import { optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
 import type { CommandScope } from './command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused, report, unknown } from './command-outcome.ts'
+import { labTextOf, savableSession } from './saved-session.ts'
 
 type ResetCommand = Extract<ParsedCommand, { name: 'reset' }>
 
@@ -94,7 +93,7 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
     throw new Refusal(`${command.file} already exists. To overwrite it, type: save ${command.file} force`)
   const protocol = { paths: [lab.run.options.mode.source?.path ?? []].flat(), role: 'the protocol of this lab' }
   refuseOnUsageError(() => guardOutputs([{ option: 'save', path: file, kind: outputKinds.forced }], protocol))
-  const written: SaveResult = lab.handout === null ? await labTextOf(lab, file) : { ok: true as const, text: lab.handout() }
+  const written: SaveResult = lab.handout === null ? await labTextOf(savableSession(lab), file) : { ok: true as const, text: lab.handout() }
   if (!written.ok) throw new Refusal(written.why)
   try {
     writeFileSync(file, written.text)
@@ -106,38 +105,6 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
   const start = goesOnFrom === undefined ? '' : `, on a new cluster without the data of the resumed run ${goesOnFrom.name}`
   const again = commandHint(`splitbrain run ${shellQuote(command.file)}${simulationFlags(labComputer().simulation())}`)
   return ok(`wrote ${command.file}; ${again} plays it again${start}${omitted}`)
-}
-
-/** Returns the session as the text of a lab file. A user's protocol or program is named by its path relative to `file`. */
-async function labTextOf(lab: LabPort, file: string): Promise<SaveResult> {
-  const { mode } = lab.run.options
-  const session = sessionToSave(lab)
-  // The parsers of lab files, Markdown and YAML are imported on first use, to keep start-up short.
-  const [{ saveLab }, { labContext }] = await Promise.all([
-    import('../language/lab-file/session-export.ts'),
-    import('../suites/lab-loader.ts'),
-  ])
-  const settings = mapPaths(mode, session.settings, (path) => relative(dirname(file), path) || '.')
-  const context = { ...labContext, protocolAt: () => mode }
-  if (mode.source === undefined) return saveLab({ ...session, settings }, context)
-  return saveLab({ ...session, settings, mode: relative(dirname(file), mode.source.path).replace(/^(?!\.\.\/)/, './') }, context)
-}
-
-/** Collects the session for `save`. A command that is still pending is saved with an unknown outcome. */
-function sessionToSave({ run, session, setup }: LabPort): SavedSession {
-  const nowMs = run.clock.nowNs() / 1e6
-  return {
-    title: labComputer().simulation() === null ? `A session of ${new Date().toISOString().slice(0, 10)}` : 'A simulated session',
-    ...setup,
-    measured: session.measured,
-    transcript: session.transcript.map(({ text, speed, startNs, endNs, answer }) => ({
-      speed,
-      text,
-      startMs: startNs / 1e6,
-      endMs: endNs === null ? nowMs : endNs / 1e6,
-      printed: answer === null ? null : { answer, lines: formatAnswer(answer, commandNameOfLine(text)) },
-    })),
-  }
 }
 
 /** Runs a lab file on a separate cluster, and leaves the session's cluster untouched. */

@@ -1,0 +1,59 @@
+/** Turns a lab's session into the text of a lab file, for `save` and for the page's download. */
+import { dirname, relative } from 'node:path'
+import type { Mode } from '../../protocol/mode.ts'
+import type { LabPort } from '../lab-interface.ts'
+import { formatAnswer } from '../language/answers/answer-format.ts'
+import { commandNameOfLine } from '../language/command-classification.ts'
+import type { SaveResult, SessionToSave } from '../language/lab-file/session-export.ts'
+import { labComputer } from '../run/host/lab-computer.ts'
+import { mapPaths } from '../run/options-from-settings.ts'
+import type { TranscriptLine } from '../session.ts'
+
+/** A session at one moment. It stays valid while the session goes on. */
+export interface SavableSession extends Pick<LabPort, 'setup'> {
+  readonly measured: ReadonlyMap<string, number>
+  readonly mode: Mode
+  /** The session's own list, of which only the first `length` lines had begun. */
+  readonly transcript: readonly TranscriptLine[]
+  readonly length: number
+  readonly nowNs: number
+}
+
+export function savableSession({ run, session, setup }: LabPort, nowNs = run.clock.nowNs()): SavableSession {
+  const { measured, transcript } = session
+  return { mode: run.options.mode, setup, measured, transcript, length: transcript.length, nowNs }
+}
+
+/** A user's protocol or program is named by its path relative to `file`. */
+export async function labTextOf(savable: SavableSession, file: string): Promise<SaveResult> {
+  const { mode } = savable
+  const session = sessionToSave(savable)
+  // The parsers of lab files, Markdown and YAML are imported on first use, to keep start-up short.
+  const [{ saveLab }, { labContext }] = await Promise.all([
+    import('../language/lab-file/session-export.ts'),
+    import('../suites/lab-loader.ts'),
+  ])
+  const settings = mapPaths(mode, session.settings, (path) => relative(dirname(file), path) || '.')
+  const context = { ...labContext, protocolAt: () => mode }
+  if (mode.source === undefined) return saveLab({ ...session, settings }, context)
+  return saveLab({ ...session, settings, mode: relative(dirname(file), mode.source.path).replace(/^(?!\.\.\/)/, './') }, context)
+}
+
+/** A command that was still pending is saved with an unknown outcome. */
+function sessionToSave({ setup, measured, transcript, length, nowNs }: SavableSession): SessionToSave {
+  return {
+    title: labComputer().simulation() === null ? `A session of ${new Date().toISOString().slice(0, 10)}` : 'A simulated session',
+    ...setup,
+    measured,
+    transcript: transcript.slice(0, length).map(({ text, speed, startNs, endNs, answer }) => {
+      const hasEnded = answer !== null && endNs !== null && endNs <= nowNs
+      return {
+        speed,
+        text,
+        startMs: startNs / 1e6,
+        endMs: (hasEnded ? endNs : nowNs) / 1e6,
+        printed: hasEnded ? { answer, lines: formatAnswer(answer, commandNameOfLine(text)) } : null,
+      }
+    }),
+  }
+}
