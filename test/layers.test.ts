@@ -17,6 +17,7 @@ interface Import {
 const LAYERS: readonly (readonly string[])[] = [
   ['cli', 'api'],
   ['bench', 'dashboard'],
+  ['browser-lab'],
   ['simulated-lab'],
   ['tui'],
   ['course', 'debugger'],

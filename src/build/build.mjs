@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build } from 'esbuild'
+import { buildBrowserLab } from './browser-lab.mjs'
 import { convertChunks } from './commonjs-chunks.mjs'
 import { embeddedFiles, embedScripts } from './embedded-scripts.mjs'
 import { mendInk } from './ink-patches.mjs'
@@ -88,6 +89,8 @@ const programs = {
 const threadPrograms = { load: 'src/drivers/machine/load/worker.ts', check: 'src/checkers/checker-worker.ts' }
 /** The chunks that a simulated computer knows by name: the one that it starts from, and the one that it replaces. */
 const namedChunks = { guest: 'src/simulated-lab/guest.ts', execa: 'execa' }
+
+const RELAY = 'src/network/udp/relay-worker.ts'
 
 const machineModes = readdirSync('src/modes').filter((mode) => existsSync(`src/modes/${mode}/process-main.ts`))
 const nodePrograms = {
@@ -176,7 +179,7 @@ const results = await Promise.all([
     external: ['source-map-support'],
   }),
   // The relay is on the critical path of a lab's start, so it is one CommonJS file.
-  buildInChunks({ entryPoints: { relay: 'src/network/udp/relay-worker.ts' }, outdir: draft, plugins: [usedBuiltins] }, []),
+  buildInChunks({ entryPoints: { relay: RELAY }, outdir: draft, plugins: [usedBuiltins] }, []),
   build({
     ...common,
     entryPoints: { top: 'src/dashboard/main.ts' },
@@ -196,6 +199,11 @@ const results = await Promise.all([
     // The script is embedded in each report, which must not refer to another file.
     sourcemap: false,
   }),
+  buildBrowserLab({
+    common: { ...common, plugins: [...common.plugins, usedBuiltins] },
+    programs: { ...nodePrograms, ...threadPrograms, ...namedChunks, relay: RELAY },
+    folder: draft,
+  }),
 ])
 copyFileSync('src/build/cli-entry.cjs', `${draft}/cli.cjs`)
 for (const name of Object.keys(nodePrograms)) writeFileSync(`${draft}/${name}.cjs`, nodeEntry(name))
@@ -207,7 +215,7 @@ for (const name of ['xterm', 'xterm-256color']) copyFileSync(`node_modules/bless
 // The type declarations of each entry point are a single file without imports.
 copyFileSync('src/api-types.ts', `${draft}/api.d.ts`)
 writeFileSync(`${draft}/protocol.d.ts`, joinDeclarations('src/protocol/public'))
-const inputs = new Set([...results.flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...embeddedFiles])
+const inputs = new Set([...results.flat().flatMap(({ metafile }) => Object.keys(metafile.inputs)), ...embeddedFiles])
 const thirdPartyFiles = [...inputs].filter((file) => file.includes('node_modules/')).sort()
 writeFileSync(`${draft}/THIRD-PARTY.txt`, licenceNotices(thirdPartyFiles))
 // An audit needs this list to tell whether an advisory concerns a file in the bundles.
@@ -223,7 +231,15 @@ const folder = publish({
     'typescript.cjs',
     'top/top.cjs',
   ],
-  copies: ['api.d.ts', 'protocol.d.ts', 'THIRD-PARTY.txt', 'bundled-files.json', 'page-script.mjs'],
+  copies: [
+    'api.d.ts',
+    'protocol.d.ts',
+    'THIRD-PARTY.txt',
+    'bundled-files.json',
+    'page-script.mjs',
+    'page-worker.js.gz',
+    'page-shell.json.gz',
+  ],
   // Rebuilding on every save would fill the disk within a day.
   keptMs: dev ? 15 * 60_000 : undefined,
 })

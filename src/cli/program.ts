@@ -129,6 +129,14 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
       done(await (await import('./commands/report.ts')).reportCommand(context, run, out ?? null)),
     )
   program
+    .command('page')
+    .description('write the lab as one HTML file for browsers')
+    .argument('[labs...]', 'lab files, folders, or names of bundled labs; all lessons by default')
+    .option('--out <file>', 'the output file', 'splitbrain.html')
+    .action(async (labs: readonly string[], { out }: { readonly out: string }) =>
+      done(await (await import('./commands/page.ts')).pageCommand(context, labs, out)),
+    )
+  program
     .command('join')
     .description('merge the results of runs that used --shard')
     .argument('<results...>', 'the outputs of run --report, run --json, sim --json or mark --csv')

@@ -57,6 +57,7 @@ export const COMMAND_FILES: Readonly<Record<string, CommandFiles>> = {
     inFolder: 'result.json',
   },
   report: { outputs: { '--out': file(outputKinds.page) }, inputs: [] },
+  page: { outputs: { '--out': file(outputKinds.browserLab) }, keeps: ['--out'], inputs: [] },
   check: { outputs: { '--report': file(outputKinds.page) }, inputs: [] },
   clocks: { outputs: { '--shiviz': file(outputKinds.shiviz) }, keeps: ['--shiviz'], inputs: [] },
   mark: {

@@ -16,6 +16,7 @@ const COLUMNS = 80
 /** The prompt indents an answer, and would wrap a full line a second time. */
 const WRAP_COLUMNS = COLUMNS - 4
 const CONTINUATION_INDENT = ' '.repeat(12)
+const STATUS_GLYPHS = { new: ' ', begun: '·', run: '○', learnt: '✓' } as const
 
 export interface LessonInfo {
   /** The lesson's path without extension, such as `election/split-vote`. */
@@ -193,7 +194,7 @@ function weekRows(lessons: readonly LessonInfo[], title: string, course: readonl
 function rowsOf(lessons: readonly LessonInfo[]): readonly string[] {
   const width = Math.max(0, ...lessons.map(({ name }) => name.length))
   return lessons.flatMap((lesson) => {
-    const head = `${statusGlyph(lesson)} ${`${lesson.minutes}`.padStart(2)} min  `
+    const head = `${STATUS_GLYPHS[lessonStatus(lesson)]} ${`${lesson.minutes}`.padStart(2)} min  `
     // Pad the name less if the title would otherwise wrap, even though the titles then no longer line up.
     const nameWidth = Math.min(width, COLUMNS - head.length - 2 - lesson.title.length)
     return wrapPieces(`${head}${lesson.name.padEnd(nameWidth)} `, [lesson.title, ...progressLabel(lesson)], CONTINUATION_INDENT)
@@ -240,10 +241,10 @@ function isLearnt(progress: LessonProgress): boolean {
   return isFinished(progress) && learntOf(progress) === progress.asked
 }
 
-function statusGlyph({ progress }: LessonInfo): string {
-  if (progress === null) return ' '
-  if (isLearnt(progress)) return '✓'
-  return isFinished(progress) ? '○' : '·'
+export function lessonStatus({ progress }: LessonInfo): keyof typeof STATUS_GLYPHS {
+  if (progress === null) return 'new'
+  if (isLearnt(progress)) return 'learnt'
+  return isFinished(progress) ? 'run' : 'begun'
 }
 
 function progressLabel({ progress }: LessonInfo): readonly string[] {

@@ -17,6 +17,8 @@ export interface CourseWeek {
   readonly coming: readonly string[]
 }
 
+export const INDEX_FILE = 'docs/teaching/syllabus.md'
+
 const HEADING = /^## (.+)$/
 /** Matches a lesson's row: `- [A split vote](../../labs/election/split-vote.md) (10s)`. */
 const LESSON_ROW = /^- \[(.+)\]\(\.\.\/\.\.\/labs\/(\S+)\.md\) \((\d+)s\)$/
@@ -40,6 +42,15 @@ export function readCourseWeeks(): readonly CourseWeek[] {
   return found.filter(({ lessons, coming }) => lessons.length + coming.length > 0)
 }
 
+/** Returns an index of only these lessons, with the themes and the renamed lessons of the package's own. */
+export function formatIndex(weeks: readonly CourseWeek[]): string {
+  const rows = weeks.flatMap(({ title, lessons }) => [
+    `## ${title}`,
+    ...lessons.map((lesson) => `- [${lesson.title}](../../labs/${lesson.name}.md) (${lesson.seconds}s)`),
+  ])
+  return [...rows, ...indexLines().filter((line) => THEME_ROW.test(line) || MOVED_ROW.test(line))].join('\n')
+}
+
 export function movedLessons(): ReadonlyMap<string, string> {
   return readPairs(MOVED_ROW)
 }
@@ -59,7 +70,7 @@ function readPairs(row: RegExp): ReadonlyMap<string, string> {
 
 function indexLines(): readonly string[] {
   try {
-    return readFileSync(packagePath('docs/teaching/syllabus.md'), 'utf8').split(/\r?\n/)
+    return readFileSync(packagePath(INDEX_FILE), 'utf8').split(/\r?\n/)
   } catch {
     return []
   }

@@ -16,6 +16,8 @@ export type BundleName =
   | 'check-file.js'
   | 'report.js'
   | 'page-script.mjs'
+  | 'page-worker.js.gz'
+  | 'page-shell.json.gz'
   | 'sim.js'
   | 'sim-process.js'
   | 'tasks.js'

@@ -27,6 +27,9 @@ function firstStatement(text: string): string {
 const PAGE_BEGINNING =
   '<!doctype html>\n<html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>\n<title>'
 
+export const BROWSER_LAB_BEGINNING =
+  '<!doctype html>\n<html lang="en"><head><meta charset="utf-8"/><meta name="generator" content="splitbrain page"/>'
+
 /** Other tools write the same first line. Our logs differ in that each event ends with its name, such as `(n1:42)`. */
 const SHIVIZ_BEGINNING = /^\(\?<host>.*\n\n(?:$|(\S+) \{.*\}\n.* \(\1(?:\/\d+)?:\d+\)\n)/
 
@@ -40,6 +43,7 @@ export const outputKinds = {
   },
   junit: { name: 'a JUnit report of Splitbrain', recognises: (text) => /^<\?xml [^>]*>\s*<testsuites name="splitbrain"/.test(text) },
   page: { name: 'an HTML report of Splitbrain', recognises: (text) => text.startsWith(PAGE_BEGINNING) },
+  browserLab: { name: 'a page of Splitbrain', recognises: (text) => text.startsWith(BROWSER_LAB_BEGINNING) },
   schedule: { name: 'a schedule', recognises: (text) => /^splitbrain schedule \d+\s*$/.test(firstStatement(text)) },
   shiviz: { name: 'a ShiViz log of Splitbrain', recognises: (text) => SHIVIZ_BEGINNING.test(text) },
   /** A table of marks is continued and never replaced. Its parser refuses any other file, and names the columns that are missing. */

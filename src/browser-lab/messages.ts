@@ -1,0 +1,102 @@
+/** The messages between the page and its worker. A worker runs one session; the page starts a new worker for the next. */
+import type { MessageRecord } from '../events/event-types.ts'
+import type { Scene } from '../events/scene/scene.ts'
+import type { HealthState } from '../protocol/mode.ts'
+import type { Area } from '../tui/screen/types.ts'
+import type { PageContent } from './pack/page-content.ts'
+import type { Press, Recording } from './run/recording.ts'
+
+export type ColourScheme = 'light' | 'dark'
+
+/** What the user did in the past, and is done once the replay has reached that moment. */
+export type NextInput = { readonly lines: readonly string[] } | { readonly press: Press }
+
+export interface SessionRequest {
+  readonly recording: Recording
+  readonly next?: NextInput
+  /** Whether to show the end of the recording and wait there, as for a link. */
+  readonly waits?: boolean
+}
+
+/** The scene without its long lists. */
+export interface PictureScene
+  extends Omit<Scene, 'events' | 'throughput' | 'messages' | 'unseen' | 'marks' | 'healthTimeline' | 'traffic'> {
+  /** The newest batch of traced messages, which is a sample. At speed 1 they have arrived long before they can be drawn. */
+  readonly traced: readonly MessageRecord[]
+}
+
+/** The moment that the page shows. All times in `…Ms` are virtual time since the session began, which no `speed` or `reset` affects. */
+export interface Moment {
+  readonly atMs: number
+  /** The end of the run so far. The moment is in the past if it is later than `atMs`. */
+  readonly endMs: number
+  /** The lab time, in which the scene's times are given. */
+  readonly labNs: number
+  /** Whether `atMs` stands still because the user has paused in the past, or because a link waits at its end. */
+  readonly isHeld: boolean
+  /** Absent if it has not changed. */
+  readonly scene?: PictureScene
+}
+
+/** What the slider shows along its track. */
+export type TimelineMark =
+  | { readonly atMs: number; readonly kind: 'command'; readonly text: string }
+  | { readonly atMs: number; readonly kind: 'health'; readonly state: HealthState | null }
+
+export interface MenuLesson {
+  readonly name: string
+  readonly title: string
+  /** The heading under which it is listed. */
+  readonly week: string
+  readonly minutes: number
+  /** `run`: played to its end. `learnt`: and every question was answered correctly. */
+  readonly status: 'new' | 'begun' | 'run' | 'learnt'
+}
+
+export type ToWorker =
+  | {
+      readonly type: 'open'
+      readonly request: SessionRequest
+      readonly content: PageContent
+      /** The files of lesson progress, by name. */
+      readonly progress: Readonly<Record<string, string>>
+      /** The lines that the user typed in earlier sessions of this page. */
+      readonly history: readonly string[]
+      readonly size: Area
+      readonly scheme: ColourScheme
+    }
+  | { readonly type: 'keys'; readonly text: string }
+  | { readonly type: 'view'; readonly size: Area; readonly scheme: ColourScheme }
+  /** Runs lines as if they were pasted at the prompt. */
+  | { readonly type: 'submit'; readonly lines: readonly string[] }
+  /** Shows the latest stored moment that is not after `atMs`, and holds it. The end of the run is the present, and is not held. */
+  | { readonly type: 'seek'; readonly atMs: number }
+  /** Shows the next or the previous stored moment at which something happened. */
+  | { readonly type: 'skip'; readonly direction: 1 | -1 }
+  /** Holds the shown moment, or lets it move on: through the past, and then into the present. */
+  | { readonly type: 'hold'; readonly isHeld: boolean }
+  /** A hidden page does not run. */
+  | { readonly type: 'visibility'; readonly isHidden: boolean }
+  | { readonly type: 'export'; readonly as: 'link' | 'lab' }
+
+export type FromWorker =
+  | { readonly type: 'output'; readonly text: string }
+  | { readonly type: 'replaying'; readonly atMs: number; readonly untilMs: number }
+  /** The session takes input. `differs` is set if the replay did not give the recorded hash. */
+  | { readonly type: 'ready'; readonly differs: boolean }
+  | { readonly type: 'moment'; readonly moment: Moment }
+  | { readonly type: 'marks'; readonly marks: readonly TimelineMark[] }
+  | { readonly type: 'lessons'; readonly lessons: readonly MenuLesson[] }
+  | { readonly type: 'progress'; readonly files: Readonly<Record<string, string>> }
+  | { readonly type: 'typed'; readonly line: string }
+  /** Asks for a new session: for `play`, or for an input in the past. */
+  | { readonly type: 'reopen'; readonly request: SessionRequest }
+  | { readonly type: 'link'; readonly fragment: string }
+  /** `caveat` says what the lab does not repeat. */
+  | { readonly type: 'lab'; readonly text: string; readonly caveat?: string }
+  /** Something that the user asked for was not done. The session goes on. */
+  | { readonly type: 'declined'; readonly why: string }
+  /** The run cannot go on, but its past can be viewed, shared and continued. */
+  | { readonly type: 'stopped'; readonly why: string }
+  /** The session is over: it could not open, or with null the user has quit. */
+  | { readonly type: 'closed'; readonly why: string | null }

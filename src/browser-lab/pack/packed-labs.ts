@@ -1,0 +1,102 @@
+/** Chooses the labs of a page, and names those that cannot run there. */
+import { dirname, relative, resolve } from 'node:path'
+import { estimateBlockMs } from '../../course/lessons/duration-estimates.ts'
+import { bundledLabName, labsFolder } from '../../lab/suites/bundled-labs.ts'
+import { type LabSource, loadLabs } from '../../lab/suites/lab-loader.ts'
+import { type CourseWeek, formatIndex, INDEX_FILE, type ListedLesson, readCourseWeeks } from '../../lab/suites/lesson-index.ts'
+import { modeTable } from '../../modes/mode-table.ts'
+import { packageVersion } from '../../package.ts'
+import { whyNotCommand, whyNotMode, whyNotNodes } from '../run/page-rules.ts'
+import { LIMITS } from '../run/recording.ts'
+import type { PageContent } from './page-content.ts'
+
+/** The most text that a page's labs may have together. The bundled lessons have about a tenth of it. */
+export const MAX_LAB_BYTES = 10_000_000
+
+export interface PackedLabs {
+  readonly content: Omit<PageContent, 'build' | 'notices'>
+  readonly lessons: readonly string[]
+  readonly leftOut: readonly { readonly file: string; readonly why: string }[]
+}
+
+interface NamedLab {
+  readonly source: LabSource
+  readonly lesson: ListedLesson
+}
+
+/** Without paths, packs the course. Rejects with UsageError if a lab has a mistake. `note` receives warnings about skipped files. */
+export async function packLabs(paths: readonly string[], note: (text: string) => void): Promise<PackedLabs> {
+  const course = readCourseWeeks()
+  const listed = course.flatMap(({ lessons }) => lessons)
+  const isCourse = paths.length === 0
+  const selection = isCourse ? listed.map(({ name }) => `${labsFolder()}${name}.md`) : paths
+  const sources = await loadLabs({ paths: selection, stdin: null, tags: [], isListing: true, note })
+  const labs = nameLabs([...new Map(sources.map((source) => [resolve(source.file), source])).values()], listed)
+  const judged = labs.map((lab) => ({ ...lab, why: whyNotLab(lab) }))
+  const packed = judged.filter(({ why }) => why === null)
+  const lessons = packed.map(({ lesson }) => lesson.name)
+  const weeks: readonly CourseWeek[] = isCourse
+    ? course.map((week) => ({ ...week, lessons: week.lessons.filter(({ name }) => lessons.includes(name)) }))
+    : [{ title: 'Labs', lessons: packed.map(({ lesson }) => lesson), coming: [] }]
+  const files = {
+    'package.json': JSON.stringify({ version: packageVersion() }),
+    [INDEX_FILE]: formatIndex(weeks),
+    ...Object.fromEntries(packed.map(({ lesson, source }) => [`labs/${lesson.name}.md`, source.text])),
+  }
+  const modes = modeTable.filter(({ name }) => whyNotMode(name) === null).map(({ name, summary }) => ({ name, summary }))
+  return {
+    content: { modes, firstLesson: isCourse ? null : (lessons[0] ?? null), files },
+    lessons,
+    leftOut: judged.flatMap(({ source, lesson, why }) => (why === null ? [] : [{ file: isCourse ? lesson.name : source.file, why }])),
+  }
+}
+
+/** A bundled lab keeps its name. Any other is named by its path below the folder that holds them all, in characters that a link keeps. */
+function nameLabs(sources: readonly LabSource[], listed: readonly ListedLesson[]): readonly NamedLab[] {
+  const own = sources.map(({ file }) => resolve(file)).filter((file) => bundledLabName(file) === null)
+  let folder = dirname(own[0] ?? '/')
+  while (own.some((file) => relative(folder, file).startsWith('../'))) folder = dirname(folder)
+  const taken = new Set<string>()
+  return sources.map((source) => {
+    const file = resolve(source.file)
+    const bundled = bundledLabName(file)
+    const wanted = bundled ?? slugOf(relative(folder, file))
+    let name = wanted
+    for (let count = 2; taken.has(name); count++) name = `${wanted}-${count}`
+    taken.add(name)
+    const seconds = listed.find((lesson) => lesson.name === bundled)?.seconds ?? estimateSeconds(source)
+    return { source, lesson: { name, title: source.lab.title.replace(/\s+/g, ' ').trim() || name, seconds } }
+  })
+}
+
+function slugOf(path: string): string {
+  const parts = path.replace(/\.[^./]*$/, '').split('/')
+  return parts
+    .map(
+      (part) =>
+        part
+          .normalize()
+          .replace(/[^\p{L}\p{N}_]+/gu, '-')
+          .replace(/^-|-$/g, '') || 'lab',
+    )
+    .join('/')
+}
+
+function estimateSeconds({ lab }: LabSource): number {
+  const blocks = (lab.runs[0]?.parts ?? []).filter((part) => part.kind === 'lab')
+  return Math.ceil(blocks.reduce((sum, block) => sum + estimateBlockMs(block), 0) / 1_000)
+}
+
+/** The page plays a lab's first configuration, as `play` does. */
+function whyNotLab({ source, lesson }: NamedLab): string | null {
+  const [run] = source.lab.runs
+  if (run === undefined) return 'it has no configuration to run'
+  if (run.protocolPath !== undefined) return 'it runs a protocol or a service from a file, which the page cannot load'
+  const why = whyNotMode(run.mode) ?? whyNotNodes(run.nodes)
+  if (why !== null) return why
+  for (const { line, command } of run.parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))) {
+    const refusal = whyNotCommand(command)
+    if (refusal !== null) return `line ${line}: ${refusal}`
+  }
+  return lesson.seconds * 1_000 > LIMITS.ms ? `it takes over ${LIMITS.ms / 60_000} minutes, which is the page's limit` : null
+}

@@ -1,0 +1,50 @@
+/** Puts the built code and a page's content into one HTML file. */
+import { createHash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { packageVersion } from '../../package.ts'
+import { bundlePath } from '../../util/io/bundle-paths.ts'
+import { BROWSER_LAB_BEGINNING } from '../../util/io/output-kinds.ts'
+import { DATA_IDS, type PageContent } from './page-content.ts'
+
+interface BuiltShell {
+  readonly script: string
+  readonly style: string
+  readonly notices: string
+}
+
+/**
+ * The page may make no request, and only its own script runs. That script starts the worker from a blob, in which Ink's layout engine is
+ * WebAssembly. xterm.js writes styles at run time; a style cannot load anything under this policy.
+ */
+function policyFor(script: string): string {
+  return [
+    "default-src 'none'",
+    `script-src 'sha256-${createHash('sha256').update(script).digest('base64')}' 'wasm-unsafe-eval'`,
+    'worker-src blob:',
+    "style-src 'unsafe-inline'",
+    "base-uri 'none'",
+    "form-action 'none'",
+    "require-trusted-types-for 'script'",
+    'trusted-types worker',
+  ].join('; ')
+}
+
+/** The same build and content give the same bytes. Users' text is only in the compressed data, so it can never become markup. */
+export function pageHtml(content: Omit<PageContent, 'build' | 'notices'>): string {
+  const worker = readFileSync(bundlePath('page-worker.js.gz'))
+  const { script, style, notices } = JSON.parse(String(gunzipSync(readFileSync(bundlePath('page-shell.json.gz'))))) as BuiltShell
+  const build = `${packageVersion()}-${createHash('sha256').update(gunzipSync(worker)).digest('hex').slice(0, 8)}`
+  const data = (id: string, gzipped: Buffer): string => `<script id="${id}" type="application/gzip">${gzipped.toString('base64')}</script>`
+  return [
+    BROWSER_LAB_BEGINNING,
+    `<meta http-equiv="Content-Security-Policy" content="${policyFor(script)}"/>`,
+    '<meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>',
+    '<meta name="referrer" content="no-referrer"/>',
+    `<title>Splitbrain</title><style>${style}</style></head>`,
+    '<body><noscript>Splitbrain needs JavaScript. It runs in your browser, and sends nothing anywhere.</noscript><div id="app"></div>',
+    data(DATA_IDS.worker, worker),
+    data(DATA_IDS.content, gzipSync(JSON.stringify({ ...content, build, notices }), { level: 9 })),
+    `<script>${script}</script></body></html>\n`,
+  ].join('\n')
+}

@@ -1,0 +1,64 @@
+/** Checks a stranger's recording, and replays it. */
+import { parseLine } from '../../lab/language/parser/command-parser.ts'
+import { labContext } from '../../lab/suites/lab-loader.ts'
+import { lessonNames } from '../../lab/suites/lesson-index.ts'
+import { loadMode } from '../../modes/load-mode.ts'
+import { whyNotCommand, whyNotMode } from './page-rules.ts'
+import type { GivenCommand, RecordedRun } from './recorded-run.ts'
+import { type Recording, Refused, type Setup, type TimedInput } from './recording.ts'
+
+export interface ReplayListener {
+  onCommand(line: string, given: GivenCommand): void
+  onTick(): void
+}
+
+/** Throws Refused unless the page has the mode or the lesson. */
+export function checkSetup(setup: Setup): void {
+  const why =
+    'mode' in setup ? whyNotMode(setup.mode) : lessonNames().includes(setup.lesson) ? null : `this page has no lesson ${setup.lesson}`
+  if (why !== null) throw new Refused(why)
+}
+
+/**
+ * Rejects with Refused if a line is one that the page does not run, so that the user need not wait until the replay reaches it. A line
+ * that depends on the run, such as one with a variable, is checked only then.
+ */
+async function checkLines({ lab }: RecordedRun, inputs: readonly TimedInput[]): Promise<void> {
+  let { mode } = lab.run
+  for (const input of inputs) {
+    const parsed = 'line' in input ? parseLine(input.line, { ...labContext, mode }) : null
+    if (parsed?.ok !== true) continue
+    const { command } = parsed
+    const why = whyNotCommand(command)
+    if (why !== null) throw new Refused(`it has the command "${command.text}", but ${why}`)
+    if (command.name === 'reset' && command.mode !== null) mode = await loadMode(command.mode)
+  }
+}
+
+/** Gives the run each input at its time, and resolves at `untilMs`. A line that this version cannot parse is left out. */
+export async function replay(run: RecordedRun, { inputs, untilMs }: Recording, listener: ReplayListener): Promise<void> {
+  await checkLines(run, inputs)
+  let next = 0
+  while (run.nowMs < untilMs) {
+    for (let input = inputs[next]; input !== undefined && input.atMs <= run.nowMs; input = inputs[++next]) {
+      if (input.type === 'do' && !run.takesCommand) break
+      give(run, input, listener)
+    }
+    await run.tick()
+    listener.onTick()
+  }
+}
+
+function give(run: RecordedRun, input: TimedInput, listener: ReplayListener): void {
+  if (!('line' in input)) {
+    run.press(input)
+    return
+  }
+  try {
+    if (input.type === 'do') listener.onCommand(input.line, run.command(input.line))
+    else run.tryLine(input.line)
+  } catch (error) {
+    if (error instanceof Refused) throw new Refused(`it has the command "${input.line}", but ${error.message}`)
+    if ((error as { code?: unknown }).code !== 'usage') throw error
+  }
+}

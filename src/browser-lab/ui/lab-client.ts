@@ -1,0 +1,173 @@
+/** The page's end of the worker: it starts sessions, sends the user's actions, and holds what the worker has reported. */
+import { messageOf } from '../../util/error-message.ts'
+import type { ColourScheme, FromWorker, MenuLesson, Moment, PictureScene, SessionRequest, TimelineMark, ToWorker } from '../messages.ts'
+import { parseLink } from '../run/link.ts'
+import { newRecording, type Setup } from '../run/recording.ts'
+import type { PageData } from './page-data.ts'
+import { loadProgress, storeProgress } from './stored-progress.ts'
+import { TerminalPane } from './terminal-pane.ts'
+
+const MAX_HISTORY = 200
+/** At this speed a message takes half a second, and an election a few seconds. */
+const FIRST_SPEED = 'speed 1/20'
+
+export type Phase =
+  | { readonly name: 'starting' | 'running' }
+  | { readonly name: 'replaying'; readonly atMs: number; readonly untilMs: number }
+  | { readonly name: 'stopped'; readonly why: string }
+  | { readonly name: 'closed'; readonly why: string | null }
+
+export interface LabState {
+  readonly phase: Phase
+  /** Null if a link was refused. */
+  readonly setup: Setup | null
+  readonly scene: PictureScene | null
+  readonly moment: Moment | null
+  readonly marks: readonly TimelineMark[]
+  readonly lessons: readonly MenuLesson[]
+  /** Set if the replay of a link gave another run: the build that made the link. */
+  readonly differsFrom: string | null
+}
+
+/** What happens once, and is no part of the state. */
+export type LabNews = Extract<FromWorker, { readonly type: 'link' | 'lab' | 'declined' }>
+
+export class LabClient {
+  readonly terminal = new TerminalPane(
+    (text) => this.send({ type: 'keys', text }),
+    () => this.#sendView(),
+  )
+  state: LabState = { phase: { name: 'starting' }, setup: null, scene: null, moment: null, marks: [], lessons: [], differsFrom: null }
+  readonly #data: PageData
+  readonly #listeners = new Set<(news: LabNews | null) => void>()
+  /** The progress of this visit, in case the browser stores none. */
+  #progress: Readonly<Record<string, string>> = {}
+  #history: readonly string[] = []
+  #worker: Worker | null = null
+  #scheme: ColourScheme = 'light'
+
+  constructor(data: PageData) {
+    this.#data = data
+    document.addEventListener('visibilitychange', () => this.send({ type: 'visibility', isHidden: document.hidden }))
+  }
+
+  /** The listener gets null for a change of `state`. Returns a function that removes it. */
+  listen(listener: (news: LabNews | null) => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Opens what the fragment of a URL names. An empty one opens the page's first lab. */
+  openLink(fragment: string): void {
+    const { firstLesson, modes } = this.#data.content
+    try {
+      const first = firstLesson === null ? { mode: modes[0]?.name ?? '' } : { lesson: firstLesson }
+      const recording = fragment === '' ? newRecording(first) : parseLink(fragment)
+      if (recording.untilMs === 0) this.start(recording.setup)
+      else this.#open({ recording, waits: true })
+    } catch (error) {
+      this.#worker?.terminate()
+      this.#update({ phase: { name: 'closed', why: messageOf(error) }, setup: null, scene: null, moment: null, marks: [] })
+    }
+  }
+
+  /** Starts a new run, and then gives it `lines`. A lesson sets its own speed. */
+  start(setup: Setup, lines: readonly string[] = 'mode' in setup ? [FIRST_SPEED] : []): void {
+    this.#open({ recording: newRecording(setup), next: { lines } })
+  }
+
+  /** Runs commands as if they were pasted at the prompt. */
+  submit(...lines: readonly string[]): void {
+    this.send({ type: 'submit', lines })
+  }
+
+  send(message: ToWorker): void {
+    this.#worker?.postMessage(message)
+  }
+
+  setScheme(scheme: ColourScheme): void {
+    this.#scheme = scheme
+    this.terminal.setScheme(scheme)
+    this.#sendView()
+  }
+
+  #sendView(): void {
+    this.send({ type: 'view', size: this.terminal.size, scheme: this.#scheme })
+  }
+
+  /** Ending the old worker frees all its memory, and stops any computation. */
+  #open(request: SessionRequest): void {
+    this.#worker?.terminate()
+    const worker = this.#data.startWorker()
+    this.#worker = worker
+    worker.onmessage = ({ data }: MessageEvent<FromWorker>) => worker === this.#worker && this.#receive(data, request)
+    worker.onerror = ({ message }) => worker === this.#worker && this.#close(message ?? 'the browser could not start the worker')
+    const { content } = this.#data
+    const progress = { ...this.#progress, ...loadProgress() }
+    this.send({ type: 'open', request, content, progress, history: this.#history, size: this.terminal.size, scheme: this.#scheme })
+    this.send({ type: 'visibility', isHidden: document.hidden })
+    this.#update({ phase: { name: 'starting' }, setup: request.recording.setup, scene: null, moment: null, marks: [], differsFrom: null })
+  }
+
+  #receive(message: FromWorker, { recording }: SessionRequest): void {
+    switch (message.type) {
+      case 'output':
+        this.terminal.write(message.text)
+        break
+      case 'replaying':
+        this.#update({ phase: { name: 'replaying', atMs: message.atMs, untilMs: message.untilMs } })
+        break
+      case 'ready':
+        this.#update({ phase: { name: 'running' }, differsFrom: message.differs ? (recording.origin?.build ?? '') : null })
+        break
+      case 'moment':
+        this.#update({ moment: message.moment, scene: message.moment.scene ?? this.state.scene })
+        break
+      case 'marks':
+        this.#update({ marks: message.marks })
+        break
+      case 'lessons':
+        this.#update({ lessons: message.lessons })
+        break
+      case 'progress':
+        this.#keepProgress(message.files)
+        break
+      case 'typed':
+        this.#history = [...this.#history, message.line].slice(-MAX_HISTORY)
+        break
+      case 'reopen':
+        this.#open(message.request)
+        break
+      case 'stopped':
+        this.#update({ phase: { name: 'stopped', why: message.why } })
+        break
+      case 'closed':
+        this.#close(message.why)
+        break
+      default:
+        this.#tell(message)
+    }
+  }
+
+  #keepProgress(files: Readonly<Record<string, string>>): void {
+    const isFirst = Object.keys(this.#progress).length === 0
+    this.#progress = { ...this.#progress, ...files }
+    if (!storeProgress(files) && isFirst)
+      this.#tell({ type: 'declined', why: 'this browser does not let the page store your progress. It is lost when you close the page' })
+  }
+
+  #close(why: string | null): void {
+    this.#worker?.terminate()
+    this.#worker = null
+    this.#update({ phase: { name: 'closed', why } })
+  }
+
+  #update(change: Partial<LabState>): void {
+    this.state = { ...this.state, ...change }
+    this.#tell(null)
+  }
+
+  #tell(news: LabNews | null): void {
+    for (const listener of this.#listeners) listener(news)
+  }
+}

@@ -1,0 +1,244 @@
+/** One session of the page: it replays a recording, and then runs the lab at the pace of real time. */
+import { labTextOf } from '../../lab/commands/saved-session.ts'
+import { commandNameOfLine, isBookkeeping } from '../../lab/language/command-classification.ts'
+import { isQuitCommand } from '../../tui/prompt/input-conventions.ts'
+import { isUsageError } from '../../tui/session/lab-interface.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { residentBytes } from '../../util/io/procfs.ts'
+import type { FromWorker, NextInput, SessionRequest, ToWorker } from '../messages.ts'
+import { PACKAGE_FOLDER } from '../pack/page-content.ts'
+import { linkOf } from '../run/link.ts'
+import { RecordedRun } from '../run/recorded-run.ts'
+import { LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/recording.ts'
+import { checkSetup, replay } from '../run/replay.ts'
+import { yogaLoaded } from '../substitutes/yoga-layout.ts'
+import { InputGate } from './input-gate.ts'
+import { PageScreen } from './page-screen.ts'
+import { PageTerminal } from './page-terminal.ts'
+import { Playhead } from './playhead.ts'
+import { differNotably } from './timeline.ts'
+import { createSaver, menuLessons } from './worker-files.ts'
+
+type OpenMessage = Extract<ToWorker, { readonly type: 'open' }>
+export type SessionMessage = Exclude<ToWorker, OpenMessage>
+type Post = (message: FromWorker) => void
+
+/** A new cluster runs as fast as it can until it is healthy, but for no longer than this. */
+const WARM_UP_MS = 3_000
+/** In stopped time the computer rests after this long without news, so that a pause does not lengthen the link. */
+const REST_AFTER_MS = 3_000
+/** A run that falls further behind real time stays behind, instead of racing to catch up. */
+const MAX_LAG_MS = 250
+const REPORT_REPLAY_MS = 100
+const MEASURE_FILES_MS = 1_000
+
+export class Session {
+  readonly #run: RecordedRun
+  readonly #build: string
+  readonly #post: Post
+  readonly #gate: InputGate
+  readonly #playhead: Playhead
+  readonly #terminal: PageTerminal
+  readonly #page: PageScreen
+  /** Added to the screen's clock, so that its limit on events per second treats a replay like the first run. */
+  #skippedMs = 0
+  #newsAtMs = 0
+  #isHidden = false
+  #state: 'replaying' | 'running' | 'stopped' | 'over' = 'replaying'
+  #postedMarks: unknown = null
+
+  static async open(message: OpenMessage, post: Post): Promise<Session> {
+    const { setup } = message.request.recording
+    checkSetup(setup)
+    let session: Session | null = null
+    const saver = createSaver('lesson' in setup ? setup.lesson : null, () => session !== null && session.#state === 'running', post)
+    session = new Session(await RecordedRun.open(setup, { saver, baseDir: PACKAGE_FOLDER }), message, post)
+    return session
+  }
+
+  private constructor(run: RecordedRun, { content, history, size, scheme }: OpenMessage, post: Post) {
+    this.#run = run
+    this.#build = content.build
+    this.#post = post
+    this.#gate = new InputGate(run)
+    this.#playhead = new Playhead(run)
+    this.#terminal = new PageTerminal((text) => post({ type: 'output', text }))
+    this.#terminal.setView(size, scheme)
+    this.#page = new PageScreen({
+      ...{ run, gate: this.#gate, playhead: this.#playhead, terminal: this.#terminal, history },
+      now: () => performance.now() + this.#skippedMs,
+      remember: (line) => this.#state === 'running' && post({ type: 'typed', line }),
+      divert: (input) => this.#divert(input),
+      failed: (error) => this.#end({ type: 'closed', why: messageOf(error) }),
+    })
+    run.lab.on('event', ({ type, text = '', author }) => {
+      const atMs = Math.ceil(run.nowMs)
+      if (type === 'command' && author === 'person' && !isBookkeeping(text)) this.#playhead.timeline.mark({ atMs, kind: 'command', text })
+    })
+  }
+
+  /** Messages wait until the session is ready, and are then handled between two ticks. */
+  receive(message: SessionMessage): void {
+    this.#gate.pass(() => {
+      try {
+        this.#handle(message)
+      } catch (error) {
+        if (!isUsageError(error)) throw error
+        this.#post({ type: 'declined', why: error.message })
+      }
+    })
+  }
+
+  /** Resolves when the session is over. Rejects if the recording cannot be replayed. */
+  async run({ recording, next, waits = false }: SessionRequest): Promise<void> {
+    await this.#replay(recording)
+    await yogaLoaded
+    const { screen } = this.#page
+    void screen.run().then(() => {
+      const { lesson } = screen
+      this.#end(lesson === null ? { type: 'closed', why: null } : { type: 'reopen', request: { recording: newRecording({ lesson }) } })
+    })
+    this.#state = 'running'
+    this.#playhead.isHeld = waits
+    this.#postMoment()
+    this.#post({ type: 'ready', differs: recording.origin !== undefined && recording.origin.hash !== this.#run.hash })
+    setTimeout(() => this.#post({ type: 'lessons', lessons: menuLessons() }))
+    if (next !== undefined) this.#gate.pass(() => ('lines' in next ? screen.submit(next.lines) : this.#page.press(next.press)))
+    await this.#followRealTime()
+  }
+
+  async #replay(recording: Recording): Promise<void> {
+    const run = this.#run
+    const { untilMs } = recording
+    let reportedMs = 0
+    await replay(run, recording, {
+      onCommand: (line, given) => this.#page.screen.adopt(line, (signal) => this.#gate.answerOf(given, signal)),
+      onTick: () => {
+        this.#skippedMs += TICK_MS
+        this.#afterTick()
+        if (performance.now() - reportedMs < REPORT_REPLAY_MS) return
+        reportedMs = performance.now()
+        this.#post({ type: 'replaying', atMs: run.nowMs, untilMs })
+      },
+    })
+    while (untilMs === 0 && run.nowMs < WARM_UP_MS && run.lab.scene.observed?.state !== 'healthy') {
+      await run.tick()
+      this.#afterTick()
+    }
+  }
+
+  async #followRealTime(): Promise<void> {
+    for (let dueMs = performance.now(); this.#state !== 'over'; ) {
+      await this.#step()
+      dueMs = Math.max(dueMs + TICK_MS, performance.now() - MAX_LAG_MS)
+      const waitMs = dueMs - performance.now()
+      await new Promise((resolve) => (waitMs > 0 ? setTimeout(resolve, waitMs) : setImmediate(resolve)))
+    }
+  }
+
+  async #step(): Promise<void> {
+    const [run, playhead] = [this.#run, this.#playhead]
+    const given = run.inputs.length
+    this.#gate.open(() => this.#state === 'running' && !playhead.isInPast)
+    const hasInput = run.inputs.length > given
+    if (hasInput) this.#newsAtMs = run.nowMs
+    if (hasInput && !playhead.isInPast) playhead.isHeld = false
+    const mayMove = !playhead.isHeld && !this.#isHidden
+    // A recording ends between two ticks, before their inputs. So an input is always followed by a tick.
+    if (this.#state === 'running' && (hasInput || (mayMove && !playhead.isInPast && !this.#isResting))) await this.#tick()
+    else if (mayMove && playhead.isInPast) this.#moveInPast(() => playhead.playPast())
+  }
+
+  async #tick(): Promise<void> {
+    try {
+      await this.#run.tick()
+      this.#afterTick()
+      this.#postMoment()
+    } catch (error) {
+      this.#state = 'stopped'
+      this.#post({ type: 'stopped', why: messageOf(error) })
+    }
+  }
+
+  #afterTick(): void {
+    const [before, after] = [this.#playhead.present, this.#playhead.capture()]
+    if (before.lesson !== after.lesson || differNotably(before.scene, after.scene)) this.#newsAtMs = after.atMs
+    if (after.atMs % MEASURE_FILES_MS === 0 && residentBytes() > LIMITS.fileBytes)
+      throw new Refused(`its logs and its history have reached the page's limit of ${LIMITS.fileBytes / 2 ** 20} MB`)
+  }
+
+  get #isResting(): boolean {
+    const { scene, atMs } = this.#playhead.present
+    return scene.slowMotion?.speed === 0 && atMs - this.#newsAtMs > REST_AFTER_MS && !this.#gate.hasCommand
+  }
+
+  #handle(message: SessionMessage): void {
+    const playhead = this.#playhead
+    switch (message.type) {
+      case 'keys':
+        this.#terminal.type(message.text)
+        break
+      case 'view':
+        this.#terminal.setView(message.size, message.scheme)
+        break
+      case 'submit':
+        this.#page.screen.submit(message.lines)
+        break
+      case 'seek':
+        this.#moveInPast(() => playhead.seek(message.atMs))
+        break
+      case 'skip':
+        this.#moveInPast(() => playhead.skip(message.direction))
+        break
+      case 'hold':
+        playhead.isHeld = message.isHeld
+        this.#postMoment()
+        break
+      case 'visibility':
+        this.#isHidden = message.isHidden
+        break
+      case 'export':
+        if (message.as === 'link') this.#post({ type: 'link', fragment: linkOf(this.#shownRecording) })
+        else void this.#exportLab()
+    }
+  }
+
+  #moveInPast(move: () => void): void {
+    const { frame } = this.#playhead
+    move()
+    if (this.#playhead.frame !== frame) this.#page.redraw()
+    this.#postMoment()
+  }
+
+  get #shownRecording(): Recording {
+    const { atMs, hash } = this.#playhead.frame
+    return this.#run.recording(this.#build, atMs, hash)
+  }
+
+  async #exportLab(): Promise<void> {
+    const saved = await labTextOf(this.#playhead.frame.session, 'session.md')
+    this.#post(saved.ok ? { ...saved, type: 'lab' } : { type: 'declined', why: saved.why })
+  }
+
+  /** An input in the past starts a new session, which replays up to that moment. */
+  #divert(next: NextInput): boolean {
+    const [first] = 'lines' in next ? next.lines : []
+    if (first !== undefined && (isQuitCommand(first) || commandNameOfLine(first) === 'play')) return false
+    if (this.#playhead.isInPast) this.#end({ type: 'reopen', request: { recording: this.#shownRecording, next } })
+    else if (this.#state === 'stopped') this.#post({ type: 'declined', why: 'this run has stopped. Move back in time, or start again' })
+    else return false
+    return true
+  }
+
+  #postMoment(): void {
+    const { marks } = this.#playhead.timeline
+    if (marks !== this.#postedMarks) this.#post({ type: 'marks', marks })
+    this.#postedMarks = marks
+    this.#post({ type: 'moment', moment: this.#playhead.nextMoment() })
+  }
+
+  #end(message: FromWorker): void {
+    if (this.#state !== 'over') this.#post(message)
+    this.#state = 'over'
+  }
+}

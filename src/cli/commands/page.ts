@@ -1,0 +1,38 @@
+/** `splitbrain page [LAB…]`: writes the lab for browsers as one HTML file. */
+import { resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { MAX_LAB_BYTES, type PackedLabs, packLabs } from '../../browser-lab/pack/packed-labs.ts'
+import { pageHtml } from '../../browser-lab/pack/page-html.ts'
+import { UsageError } from '../../lab/usage-error.ts'
+import { exit } from '../../util/exit-code-table.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { guardOutputs } from '../../util/io/output-guard.ts'
+import { outputKinds } from '../../util/io/output-kinds.ts'
+import { plural } from '../../util/plural.ts'
+import { type CliContext, printLine } from '../context.ts'
+
+export async function pageCommand(context: CliContext, paths: readonly string[], out: string): Promise<number> {
+  guardOutputs([{ option: '--out', path: out, kind: outputKinds.browserLab }])
+  const { content, lessons, leftOut } = await packLabs(paths, (text) => printLine(context.stderr, text))
+  if (lessons.length === 0) throw new UsageError(['none of these labs can run in a browser:', ...leftOutLines(leftOut)].join('\n'))
+  if (Buffer.byteLength(Object.values(content.files).join('')) > MAX_LAB_BYTES)
+    throw new UsageError(`the labs have over ${MAX_LAB_BYTES / 1e6} MB of text together. Put fewer into one page`)
+  const html = pageHtml(content)
+  try {
+    writeFileAtomically(out, html)
+  } catch (error) {
+    throw new EnvironmentFailure(`cannot write ${out}: ${systemReasonOf(error)}. Name another file with --out`, error)
+  }
+  if (leftOut.length > 0) printLine(context.stdout, `left out ${plural(leftOut.length, 'lab')} that cannot run in a browser:`)
+  for (const line of leftOutLines(leftOut)) printLine(context.stdout, line)
+  printLine(context.stdout, `wrote ${out} (${(Buffer.byteLength(html) / 1e6).toFixed(1)} MB) with ${plural(lessons.length, 'lesson')}`)
+  printLine(context.stdout, `open ${pathToFileURL(resolve(out)).href}`)
+  return exit.passed
+}
+
+/** Names the labs under their reasons. */
+function leftOutLines(leftOut: PackedLabs['leftOut']): readonly string[] {
+  const reasons = [...new Set(leftOut.map(({ why }) => why))]
+  return reasons.flatMap((reason) => [`  ${reason}`, ...leftOut.filter(({ why }) => why === reason).map(({ file }) => `    ${file}`)])
+}
