@@ -11,8 +11,9 @@ export function App({ client }: { readonly client: LabClient }): JSX.Element {
   useLayoutEffect(() => client.terminal.attach(terminal.current as HTMLDivElement), [client])
   return (
     <main data-phase={phase.name} data-health={scene?.observed?.state}>
-      <p>{JSON.stringify(phase)}</p>
-      {scene !== null && moment !== null && <Picture scene={scene} moment={moment} submit={(...lines) => client.submit(...lines)} />}
+      <div class="picture-box">
+        {scene !== null && moment !== null && <Picture scene={scene} moment={moment} submit={(...lines) => client.submit(...lines)} />}
+      </div>
       <div class="terminal-pane" ref={terminal} />
     </main>
   )

@@ -1,5 +1,6 @@
 /** The entry of the page's script. */
 import './page.css'
+import './layout.css'
 import { render } from 'preact'
 import { App } from './App.tsx'
 import { LabClient } from './lab-client.ts'
@@ -7,6 +8,9 @@ import { readPageData } from './page-data.ts'
 
 void readPageData().then((data) => {
   const client = new LabClient(data)
+  const scheme = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light'
+  document.documentElement.dataset.scheme = scheme
+  client.setScheme(scheme)
   const openLink = (): void => client.openLink(location.hash.slice(1))
   addEventListener('hashchange', openLink)
   openLink()
