@@ -4,17 +4,36 @@ interface Immediate {
   run: (() => void) | null
 }
 
+/**
+ * All microtasks must run between two immediates. A browser runs them after each listener of an event (HTML, "clean up after running
+ * script"). So one message serves this many immediates, at a fraction of the cost of a message for each.
+ */
+const LISTENERS = 200
+
 const { setTimeout: setWebTimeout } = globalThis
-/** Each message is a task of its own, so all microtasks run between two of them, as between Node's immediates. */
 const { port1, port2 } = new MessageChannel()
 const immediates: Immediate[] = []
-Object.assign(port2, { onmessage: () => immediates.shift()?.run?.() })
+let isPosted = false
+
+function postIfNeeded(): void {
+  if (isPosted || immediates.length === 0) return
+  isPosted = true
+  port1.postMessage(null)
+}
+
+// A listener that is added twice counts once, so each is a function of its own.
+for (let count = 0; count < LISTENERS; count++) port2.addEventListener('message', () => immediates.shift()?.run?.())
+port2.addEventListener('message', () => {
+  isPosted = false
+  postIfNeeded()
+})
+port2.start()
 
 export const nodeTimers = {
   setImmediate(run: () => void): Immediate {
     const immediate = { run }
     immediates.push(immediate)
-    port1.postMessage(null)
+    postIfNeeded()
     return immediate
   },
   clearImmediate(immediate?: Immediate): void {

@@ -11,10 +11,6 @@ import { nodeTimers } from './node-timers.ts'
 /** The build puts these before this file's code. Each chunk takes the globals in `HIDDEN_GLOBALS` from its last argument. */
 declare const CHUNKS: Readonly<Record<string, (module: { exports: unknown }, require: unknown, globals: object) => void>>
 declare const HIDDEN_GLOBALS: readonly string[]
-declare function addEventListener(
-  type: 'unhandledrejection',
-  listener: (event: { readonly reason: unknown; readonly promise: Promise<unknown>; preventDefault(): void }) => void,
-): void
 
 const chunks: typeof import('../../simulated-lab/built-chunks.ts') = {
   hasChunk: (name) => name in CHUNKS,
@@ -31,11 +27,6 @@ const chunks: typeof import('../../simulated-lab/built-chunks.ts') = {
 // Only a page with special headers has shared memory. The threads of a simulated computer need none.
 Object.assign(globalThis, nodeTimers, { Buffer, process: workerProcess, global: globalThis, SharedArrayBuffer: ArrayBuffer })
 const ownGlobals: Members = Object.fromEntries(HIDDEN_GLOBALS.map((name) => [name, Reflect.get(globalThis, name)]))
-
-addEventListener('unhandledrejection', (event) => {
-  event.preventDefault()
-  if (!workerProcess.emit('unhandledRejection', event.reason, event.promise)) throw event.reason
-})
 
 const instances = new Map<string, unknown>([
   ['./chunk-loader.cjs', load],
