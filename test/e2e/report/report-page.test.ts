@@ -1,67 +1,30 @@
 /** Tests the report page in a real browser: with and without scripts, in light and dark themes, in print, and by keyboard. */
 // @module-tag deep
 
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { BrowserContextOptions, Page } from 'playwright-core'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { EVIL, wholeRun } from '../../report/complete-run-fixture.ts'
 import { simulatedRun } from '../../report/simulated-run-fixture.ts'
+import { describeInChromium } from '../chromium.ts'
 
-const PLACES = [
-  '/usr/bin/chromium',
-  '/usr/bin/chromium-browser',
-  '/usr/bin/google-chrome',
-  '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
-]
-const program = [process.env.CHROMIUM, ...PLACES].find((path) => path !== undefined && existsSync(path))
-
-// Without Chromium these tests are skipped locally, but they fail in CI and in `.ci/run`.
-const isRequired = process.env.CI !== undefined || process.env.SPLITBRAIN_REQUIRE_SERVERS === '1'
-const opened = program === undefined && !isRequired ? describe.skip : describe
-const name =
-  program === undefined ? 'the page in a browser (skipped where there is no Chromium; CHROMIUM names one)' : 'the page in a browser'
-
-opened(name, () => {
+describeInChromium('the page in a browser', (visitUrl) => {
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-browser-'))
   const file = join(folder, 'report.html')
   const simulated = join(folder, 'simulated.html')
-  let browser: Browser | null = null
 
   beforeAll(async () => {
-    if (program === undefined) throw new Error('no Chromium here; apt-get install chromium, or name one in CHROMIUM')
     writeFileSync(file, await renderPageWithinLimit(wholeRun()))
     writeFileSync(simulated, await renderPageWithinLimit(simulatedRun()))
-    browser = await chromium.launch({ executablePath: program, args: ['--no-sandbox'] })
   })
-  afterAll(async () => {
-    await browser?.close()
-    rmSync(folder, { recursive: true, force: true })
-  })
+  afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-  /** Opens the page and runs `look` on it. Fails on any request for another resource, page error, console message or dialog. */
-  async function visit(options: BrowserContextOptions, look: (page: Page) => Promise<void>, path = file): Promise<void> {
-    if (browser === null) throw new Error('no browser')
-    const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, ...options })
-    const page = await context.newPage()
-    const wrong: string[] = []
-    page.on('pageerror', (error) => wrong.push(error.message))
-    page.on('console', (message) => wrong.push(message.text()))
-    page.on('dialog', (dialog) => {
-      wrong.push(dialog.message())
-      void dialog.dismiss()
-    })
-    page.on('request', (request) => {
-      if (request.url() !== pathToFileURL(path).href) wrong.push(request.url())
-    })
-    await page.goto(pathToFileURL(path).href)
-    await look(page)
-    expect(wrong).toEqual([])
-    await context.close()
-  }
+  const visit = (options: BrowserContextOptions, look: (page: Page) => Promise<void>, path = file): Promise<void> =>
+    visitUrl(pathToFileURL(path).href, look, options)
 
   const height = async (page: Page, selector: string): Promise<number> => (await page.locator(selector).first().boundingBox())?.height ?? 0
 
