@@ -85,12 +85,22 @@ export async function buildBrowserLab({ common, programs, folder }) {
   }
   const [worker, ui] = await Promise.all([
     buildWorker(options, programs, folder),
-    build({ ...options, entryPoints: [`${SOURCE}/ui/main.tsx`], outdir: folder, format: 'iife', jsxImportSource: 'preact', write: false }),
+    build({
+      ...options,
+      entryPoints: [`${SOURCE}/ui/main.tsx`, `${SOURCE}/ui/worker-source.ts`],
+      outdir: folder,
+      format: 'iife',
+      jsxImportSource: 'preact',
+      write: false,
+    }),
   ])
   const results = [...worker.results, ui]
   const output = (ending) => ui.outputFiles.find(({ path }) => path.endsWith(ending)).text
   const notices = licenceNotices(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))
-  const shell = { script: output('.js'), style: output('.css'), notices: `Splitbrain\n\n${readFileSync('LICENSE', 'utf8')}\n${notices}` }
+  const shell = {
+    ...{ firstScript: output('worker-source.js'), script: output('main.js'), style: output('main.css') },
+    notices: `Splitbrain\n\n${readFileSync('LICENSE', 'utf8')}\n${notices}`,
+  }
   writeFileSync(join(folder, 'page-worker.js.gz'), gzipSync(worker.code, { level: 9 }))
   writeFileSync(join(folder, 'page-shell.json.gz'), gzipSync(JSON.stringify(shell), { level: 9 }))
   return results

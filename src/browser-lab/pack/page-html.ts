@@ -8,19 +8,21 @@ import { BROWSER_LAB_BEGINNING } from '../../util/io/output-kinds.ts'
 import { DATA_IDS, type PageContent } from './page-content.ts'
 
 interface BuiltShell {
+  readonly firstScript: string
   readonly script: string
   readonly style: string
   readonly notices: string
 }
 
 /**
- * The page may make no request, and only its own script runs. That script starts the worker from a blob, in which Ink's layout engine is
+ * The page may make no request, and only its own scripts run. They start the worker from a blob, in which Ink's layout engine is
  * WebAssembly. xterm.js writes styles at run time; a style cannot load anything under this policy.
  */
-function policyFor(script: string): string {
+function policyFor(scripts: readonly string[]): string {
+  const hashes = scripts.map((script) => `'sha256-${createHash('sha256').update(script).digest('base64')}'`)
   return [
     "default-src 'none'",
-    `script-src 'sha256-${createHash('sha256').update(script).digest('base64')}' 'wasm-unsafe-eval'`,
+    `script-src ${hashes.join(' ')} 'wasm-unsafe-eval'`,
     'worker-src blob:',
     "style-src 'unsafe-inline'",
     "base-uri 'none'",
@@ -33,17 +35,20 @@ function policyFor(script: string): string {
 /** The same build and content give the same bytes. Users' text is only in the compressed data, so it can never become markup. */
 export function pageHtml(content: Omit<PageContent, 'build' | 'notices'>): string {
   const worker = readFileSync(bundlePath('page-worker.js.gz'))
-  const { script, style, notices } = JSON.parse(String(gunzipSync(readFileSync(bundlePath('page-shell.json.gz'))))) as BuiltShell
+  const { firstScript, script, style, notices } = JSON.parse(
+    String(gunzipSync(readFileSync(bundlePath('page-shell.json.gz')))),
+  ) as BuiltShell
   const build = `${packageVersion()}-${createHash('sha256').update(gunzipSync(worker)).digest('hex').slice(0, 8)}`
   const data = (id: string, gzipped: Buffer): string => `<script id="${id}" type="application/gzip">${gzipped.toString('base64')}</script>`
   return [
     BROWSER_LAB_BEGINNING,
-    `<meta http-equiv="Content-Security-Policy" content="${policyFor(script)}"/>`,
+    `<meta http-equiv="Content-Security-Policy" content="${policyFor([script, firstScript])}"/>`,
     '<meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>',
     '<meta name="referrer" content="no-referrer"/>',
     `<title>Splitbrain</title><style>${style}</style></head>`,
     '<body><noscript>Splitbrain needs JavaScript. It runs in your browser, and sends nothing anywhere.</noscript><div id="app"></div>',
     data(DATA_IDS.worker, worker),
+    `<script id="first">${firstScript}</script>`,
     data(DATA_IDS.content, gzipSync(JSON.stringify({ ...content, build, notices }), { level: 9 })),
     `<script>${script}</script></body></html>\n`,
   ].join('\n')
