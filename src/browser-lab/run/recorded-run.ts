@@ -81,6 +81,7 @@ export class RecordedRun {
   /** Rejects with Refused at a limit of the page, and with ComputerFailure if the computer has to stop. */
   async tick(): Promise<void> {
     if (this.nowMs >= LIMITS.ms) throw new Refused(`it has reached the page's limit of ${LIMITS.ms / 60_000} minutes`)
+    if (this.inputs.length > LIMITS.inputs) throw new Refused(`it has reached the page's limit of ${LIMITS.inputs} commands`)
     await this.#booted.computer.advanceTo(this.nowMs + TICK_MS)
     this.labNs = this.lab.nowNs()
     if (this.lab.scene.nodes.length > LIMITS.processes) throw new Refused(`the page runs at most ${LIMITS.processes} processes`)
@@ -131,7 +132,6 @@ export class RecordedRun {
   }
 
   #record(input: Input): number {
-    if (this.inputs.length >= LIMITS.inputs) throw new Refused(`a run in the page has at most ${LIMITS.inputs} commands. Start a new one`)
     return this.inputs.push({ ...input, atMs: this.nowMs }) - 1
   }
 }

@@ -106,6 +106,13 @@ const SUITES = {
       expect(readFileSync(join(cwd, 'page.html'), 'utf8')).toContain('put city Oslo')
     })
   },
+  page() {
+    test('writes a page with the labs that can run in a browser, and names the others', async () => {
+      const cwd = freshFolder()
+      expect(await exits(0, 'page smoke redis/wait', { cwd })).toContain('redis/wait')
+      expect(readFileSync(join(cwd, 'splitbrain.html'), 'utf8')).toContain('Content-Security-Policy')
+    })
+  },
   join() {
     test.each([
       ['right', 0],

@@ -1,0 +1,71 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { isLine, linkOf, parseLink } from '../../src/browser-lab/run/link.ts'
+import { LIMITS, LINE_INPUTS, NUMBER_INPUTS, PLAIN_INPUTS, Refused, TICK_MS } from '../../src/browser-lab/run/recording.ts'
+import { codePoint } from '../code-point.ts'
+
+const END = 'until=1000&build=0.3.0-abc&hash=0123456789abcdef'
+const line = fc.oneof(fc.string({ unit: codePoint }), fc.string({ unit: fc.constantFrom(...'%3A2F&=#+:/ a') })).filter(isLine)
+const input = fc.oneof(
+  fc.record({ type: fc.constantFrom(...LINE_INPUTS), line }),
+  fc.record({ type: fc.constantFrom(...NUMBER_INPUTS), index: fc.nat(LIMITS.inputs) }),
+  fc.record({ type: fc.constantFrom(...PLAIN_INPUTS) }),
+)
+const recording = fc
+  .tuple(fc.oneof(fc.constant({ mode: 'raft' }), fc.record({ lesson: line })), fc.array(fc.tuple(input, fc.nat(50))))
+  .map(([setup, steps]) => {
+    let atMs = 0
+    const inputs = steps.map(([one, ticks]) => {
+      atMs += ticks * TICK_MS
+      return { ...one, atMs }
+    })
+    return { setup: { ...setup }, inputs, untilMs: atMs + TICK_MS, origin: { build: '0.3.0-1a2b3c4d', hash: '0123456789abcdef' } }
+  })
+
+describe('a link', () => {
+  it('gives back its recording, after a browser has parsed it as a URL', () => {
+    const property = fc.property(recording, (original) => {
+      expect(parseLink(new URL(`file:///page.html#${linkOf(original)}`).hash.slice(1))).toEqual(original)
+    })
+    fc.assert(property, { seed: 1 })
+  })
+
+  it('is refused if it was cut anywhere after its setup', () => {
+    const link = `mode=raft&do=200:kill+n1&advance=400&${END}`
+    for (let length = 'mode=raft&d'.length; length < link.length; length++) expect(() => parseLink(link.slice(0, length))).toThrow(Refused)
+  })
+
+  it('is a recording or is refused, whatever its text', () => {
+    const piece = fc.constantFrom('mode=raft', 'lesson=', '&', 'do=', 'cancel=', '20', ':', '%', '%0A', '-', '__proto__=', END, 'x')
+    const property = fc.property(fc.string({ unit: piece, maxLength: 14 }), (text) => {
+      try {
+        expect(parseLink(linkOf(parseLink(text)))).toEqual(parseLink(text))
+      } catch (error) {
+        expect(error).toBeInstanceOf(Refused)
+      }
+    })
+    fc.assert(property, { seed: 1, numRuns: 1_000 })
+  })
+
+  it('may name only a mode or a lesson', () => {
+    expect(parseLink('mode=dynamo')).toEqual({ setup: { mode: 'dynamo' }, inputs: [], untilMs: 0 })
+    expect(parseLink('lesson=election/split-vote').setup).toEqual({ lesson: 'election/split-vote' })
+  })
+
+  it.each([
+    ['a protocol file', 'mode=./mine.ts'],
+    ['too long a run', `mode=raft&${END.replace('1000', String(LIMITS.ms + TICK_MS))}`],
+    ['an endless run', `mode=raft&${END.replace('1000', '9'.repeat(400))}`],
+    ['too many commands', `mode=raft&${'do=200:status&'.repeat(LIMITS.inputs + 1)}${END}`],
+    ['too long a command', `mode=raft&do=200:put+k+${'v'.repeat(LIMITS.lineLength)}&${END}`],
+    ['too many characters', `mode=raft&${`do=200:put+k+${'v'.repeat(1_900)}&`.repeat(300)}${END}`],
+    ['an escape sequence', `mode=raft&do=200:put+k+%1B[2J&${END}`],
+    ['a second line', `mode=raft&do=200:status%0A>+exec+ls&${END}`],
+    ['inputs out of order', `mode=raft&do=400:status&do=200:status&${END}`],
+    ['an input after its end', `mode=raft&do=1000:status&${END}`],
+    ['a time between two ticks', `mode=raft&do=201:status&${END}`],
+    ['an unknown input', `mode=raft&exec=200:ls&${END}`],
+  ])('is refused with %s', (_, link) => {
+    expect(() => parseLink(link)).toThrow(Refused)
+  })
+})
