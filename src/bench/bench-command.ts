@@ -6,6 +6,7 @@ import { benchFailover } from './failover-time.ts'
 import { benchNodes } from './large-cluster.ts'
 import { benchJobs } from './load-balancing/policy-comparison.ts'
 import { benchMaelstrom } from './maelstrom/router-speed.ts'
+import { benchPage, FULL_PAGE, QUICK_PAGE } from './page/page-speed.ts'
 import { benchRaft } from './raft-throughput.ts'
 import { benchTcpRelay } from './relay/tcp-relay-overhead.ts'
 import { benchUdpRelay } from './relay/udp-relay-overhead.ts'
@@ -57,6 +58,8 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   'shrink-full': (print) => benchShrink(print, FULL_BUDGET),
   transactions: benchTransactions,
   simulated: benchSimulatedComputer,
+  page: (print) => benchPage(print, QUICK_PAGE),
+  'page-full': (print) => benchPage(print, FULL_PAGE),
   // The simulator comes last, because it changes V8's flags for the whole process.
   sim: benchSimulator,
   search: (print) => benchSearch(print, QUICK_SEARCH),

@@ -1,15 +1,9 @@
-/** Finds and starts Chromium, and opens pages in it that must stay silent. */
-import { existsSync } from 'node:fs'
+/** Starts Chromium, and opens pages in it that must stay silent. */
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect } from 'vitest'
+import { findChromium } from '../../src/bench/page/chromium.ts'
 
-const PLACES = [
-  '/usr/bin/chromium',
-  '/usr/bin/chromium-browser',
-  '/usr/bin/google-chrome',
-  '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
-]
-const program = [process.env.CHROMIUM, ...PLACES].find((path) => path !== undefined && existsSync(path))
+const program = findChromium()
 const isRequired = process.env.CI !== undefined || process.env.SPLITBRAIN_REQUIRE_SERVERS === '1'
 
 /** Opens a URL and runs `look` on it. Fails on any request for another resource, page error, console message or dialog. */
