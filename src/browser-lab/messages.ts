@@ -34,6 +34,8 @@ export interface Moment {
   readonly labNs: number
   /** Whether `atMs` stands still because the user has paused in the past, or because a link waits at its end. */
   readonly isHeld: boolean
+  /** The number of choices of the question that the lesson asks. Absent if it asks none. */
+  readonly choices?: number
   /** Absent if it has not changed. */
   readonly scene?: PictureScene
 }

@@ -65,8 +65,14 @@ export class Playhead {
     const labNs = frame.labNs + (atMs - frame.atMs) * 1e6 * (frame.scene.slowMotion?.speed ?? 1)
     const isNew = frame.scene !== this.#sentScene
     this.#sentScene = frame.scene
-    return { atMs, endMs: this.present.atMs, labNs, isHeld, ...(isNew && { scene: pictureSceneOf(frame.scene) }) }
+    const scene = isNew && { scene: pictureSceneOf(frame.scene) }
+    return { atMs, endMs: this.present.atMs, labNs, isHeld, ...choicesOf(frame), ...scene }
   }
+}
+
+function choicesOf({ lesson: play }: Frame): Pick<Moment, 'choices'> {
+  const part = play?.phase.kind === 'asking' ? play.lesson.parts[play.phase.at] : undefined
+  return part?.kind === 'predict' ? { choices: part.choices.length } : {}
 }
 
 function pictureSceneOf({ events, throughput, messages, unseen, marks, healthTimeline, traffic, commands, ...rest }: Scene): PictureScene {
