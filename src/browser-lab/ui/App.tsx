@@ -1,20 +1,45 @@
-/** The page's layout. */
+/** The page's layout, and the state that several of its parts share. */
 import type { JSX } from 'preact'
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { LabClient } from './lab-client.ts'
-import { Picture } from './picture/Picture.tsx'
+import { useState } from 'preact/hooks'
+import { GuideBar } from './guide/GuideBar.tsx'
+import { useStory } from './guide/use-story.ts'
+import { Header } from './header/Header.tsx'
+import { Notices } from './Notices.tsx'
+import { PictureBox } from './PictureBox.tsx'
+import { RunCover } from './RunCover.tsx'
+import { isInPast, lessonOf } from './shown-lab.ts'
+import { ProofPanel } from './status/ProofPanel.tsx'
+import { StatusBar } from './status/StatusBar.tsx'
+import { useProof } from './status/use-proof.ts'
+import { verdictOf } from './status/verdict.ts'
+import { TerminalBox } from './terminal/TerminalBox.tsx'
+import { TimeBar } from './time/TimeBar.tsx'
+import { useLab } from './use-lab.ts'
 
-export function App({ client }: { readonly client: LabClient }): JSX.Element {
-  const [{ phase, scene, moment }, setState] = useState(client.state)
-  const terminal = useRef<HTMLDivElement>(null)
-  useEffect(() => client.listen(() => setState(client.state)), [client])
-  useLayoutEffect(() => client.terminal.attach(terminal.current as HTMLDivElement), [client])
+export function App(): JSX.Element {
+  const facts = useLab((state) => ({
+    'data-phase': state.phase.name,
+    'data-health': state.scene?.observed?.state,
+    'data-verdict': state.scene === null ? undefined : verdictOf(state.scene),
+    'data-time': isInPast(state) ? 'past' : 'present',
+    'data-lesson': lessonOf(state) ?? undefined,
+  }))
+  const [isPictureAlone, setPictureAlone] = useState(false)
+  const story = useStory()
+  const proof = useProof(story.progress?.status === 'playing')
   return (
-    <main data-phase={phase.name} data-health={scene?.observed?.state}>
-      <div class="picture-box">
-        {scene !== null && moment !== null && <Picture scene={scene} moment={moment} submit={(...lines) => client.submit(...lines)} />}
+    <main {...facts} class={isPictureAlone ? 'picture-alone' : undefined}>
+      <Header isPictureAlone={isPictureAlone} setPictureAlone={setPictureAlone} startStory={story.start} />
+      <StatusBar isProofOpen={proof.isOpen} toggleProof={proof.toggle} />
+      <div class="stage">
+        {proof.isOpen && <ProofPanel isAskedFor={proof.isAskedFor} onClose={proof.toggle} />}
+        <PictureBox />
+        <RunCover />
       </div>
-      <div class="terminal-pane" ref={terminal} />
+      <GuideBar story={story} />
+      <TimeBar />
+      <TerminalBox />
+      <Notices />
     </main>
   )
 }

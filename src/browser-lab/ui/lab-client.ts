@@ -1,11 +1,12 @@
 /** The page's end of the worker: it starts sessions, sends the user's actions, and holds what the worker has reported. */
 import { messageOf } from '../../util/error-message.ts'
 import type { ColourScheme, FromWorker, MenuLesson, Moment, PictureScene, SessionRequest, TimelineMark, ToWorker } from '../messages.ts'
+import type { PageContent } from '../pack/page-content.ts'
 import { parseLink } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
 import type { PageData } from './page-data.ts'
 import { loadProgress, storeProgress } from './stored-progress.ts'
-import { TerminalPane } from './terminal-pane.ts'
+import { TerminalPane } from './terminal/terminal-pane.ts'
 
 const MAX_HISTORY = 200
 /** At this speed a message takes half a second, and an election a few seconds. */
@@ -18,6 +19,8 @@ export type Phase =
   | { readonly name: 'closed'; readonly why: string | null }
 
 export interface LabState {
+  /** Counts the sessions. A command in the past starts a new one. */
+  readonly session: number
   readonly phase: Phase
   /** Null if a link was refused. */
   readonly setup: Setup | null
@@ -27,17 +30,21 @@ export interface LabState {
   readonly lessons: readonly MenuLesson[]
   /** Set if the replay of a link gave another run: the build that made the link. */
   readonly differsFrom: string | null
+  /** The link that was opened, until the run goes past its end. */
+  readonly link: { readonly fragment: string; readonly untilMs: number } | null
 }
 
 /** What happens once, and is no part of the state. */
 export type LabNews = Extract<FromWorker, { readonly type: 'link' | 'lab' | 'declined' }>
+
+const NO_RUN = { scene: null, moment: null, marks: [], differsFrom: null } as const
 
 export class LabClient {
   readonly terminal = new TerminalPane(
     (text) => this.send({ type: 'keys', text }),
     () => this.#sendView(),
   )
-  state: LabState = { phase: { name: 'starting' }, setup: null, scene: null, moment: null, marks: [], lessons: [], differsFrom: null }
+  state: LabState = { ...NO_RUN, session: 0, phase: { name: 'starting' }, setup: null, lessons: [], link: null }
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
   /** The progress of this visit, in case the browser stores none. */
@@ -49,6 +56,10 @@ export class LabClient {
   constructor(data: PageData) {
     this.#data = data
     document.addEventListener('visibilitychange', () => this.send({ type: 'visibility', isHidden: document.hidden }))
+  }
+
+  get content(): PageContent {
+    return this.#data.content
   }
 
   /** The listener gets null for a change of `state`. Returns a function that removes it. */
@@ -64,10 +75,9 @@ export class LabClient {
       const first = firstLesson === null ? { mode: modes[0]?.name ?? '' } : { lesson: firstLesson }
       const recording = fragment === '' ? newRecording(first) : parseLink(fragment)
       if (recording.untilMs === 0) this.start(recording.setup)
-      else this.#open({ recording, waits: true })
+      else this.#open({ recording, waits: true }, { fragment, untilMs: recording.untilMs })
     } catch (error) {
-      this.#worker?.terminate()
-      this.#update({ phase: { name: 'closed', why: messageOf(error) }, setup: null, scene: null, moment: null, marks: [] })
+      this.#close(messageOf(error), { ...NO_RUN, session: this.state.session + 1, setup: null, link: { fragment, untilMs: 0 } })
     }
   }
 
@@ -96,7 +106,7 @@ export class LabClient {
   }
 
   /** Ending the old worker frees all its memory, and stops any computation. */
-  #open(request: SessionRequest): void {
+  #open(request: SessionRequest, link: LabState['link'] = null): void {
     this.#worker?.terminate()
     const worker = this.#data.startWorker()
     this.#worker = worker
@@ -106,7 +116,7 @@ export class LabClient {
     const progress = { ...this.#progress, ...loadProgress() }
     this.send({ type: 'open', request, content, progress, history: this.#history, size: this.terminal.size, scheme: this.#scheme })
     this.send({ type: 'visibility', isHidden: document.hidden })
-    this.#update({ phase: { name: 'starting' }, setup: request.recording.setup, scene: null, moment: null, marks: [], differsFrom: null })
+    this.#update({ ...NO_RUN, session: this.state.session + 1, phase: { name: 'starting' }, setup: request.recording.setup, link })
   }
 
   #receive(message: FromWorker, { recording }: SessionRequest): void {
@@ -121,7 +131,7 @@ export class LabClient {
         this.#update({ phase: { name: 'running' }, differsFrom: message.differs ? (recording.origin?.build ?? '') : null })
         break
       case 'moment':
-        this.#update({ moment: message.moment, scene: message.moment.scene ?? this.state.scene })
+        this.#show(message.moment)
         break
       case 'marks':
         this.#update({ marks: message.marks })
@@ -149,6 +159,11 @@ export class LabClient {
     }
   }
 
+  #show(moment: Moment): void {
+    const { scene, link } = this.state
+    this.#update({ moment, scene: moment.scene ?? scene, link: link !== null && moment.endMs > link.untilMs ? null : link })
+  }
+
   #keepProgress(files: Readonly<Record<string, string>>): void {
     const isFirst = Object.keys(this.#progress).length === 0
     this.#progress = { ...this.#progress, ...files }
@@ -156,10 +171,10 @@ export class LabClient {
       this.#tell({ type: 'declined', why: 'this browser does not let the page store your progress. It is lost when you close the page' })
   }
 
-  #close(why: string | null): void {
+  #close(why: string | null, change: Partial<LabState> = {}): void {
     this.#worker?.terminate()
     this.#worker = null
-    this.#update({ phase: { name: 'closed', why } })
+    this.#update({ ...change, phase: { name: 'closed', why } })
   }
 
   #update(change: Partial<LabState>): void {

@@ -1,0 +1,46 @@
+/** Notices that float over the page, so that nothing moves when they come and go. */
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { IconButton } from './IconButton.tsx'
+import { sentence } from './sentence.ts'
+import { useClient, useLab, useNews } from './use-lab.ts'
+
+/** A notice ends with its session. */
+export function Notices(): JSX.Element {
+  const session = useLab((state) => state.session)
+  return (
+    <div class="notices" role="alert">
+      <SessionNotices key={session} />
+    </div>
+  )
+}
+
+function SessionNotices(): JSX.Element {
+  const { build } = useClient().content
+  const differsFrom = useLab((state) => state.differsFrom)
+  const [declined, setDeclined] = useState<string | null>(null)
+  const [isDifferenceRead, setDifferenceRead] = useState(false)
+  useNews((news) => news.type === 'declined' && setDeclined(news.why))
+  return (
+    <>
+      {differsFrom !== null && !isDifferenceRead && (
+        <Notice onClose={() => setDifferenceRead(true)} text={differenceText(differsFrom, build)} />
+      )}
+      {declined !== null && <Notice onClose={() => setDeclined(null)} text={sentence(declined)} />}
+    </>
+  )
+}
+
+function differenceText(linkBuild: string, pageBuild: string): string {
+  const cause = linkBuild === pageBuild ? '' : ` The link comes from another version: ${linkBuild}. This page is ${pageBuild}.`
+  return `This run differs from the one that was shared.${cause}`
+}
+
+function Notice({ text, onClose }: { readonly text: string; onClose(): void }): JSX.Element {
+  return (
+    <div class="notice">
+      <p>{text}</p>
+      <IconButton icon="close" label="Close the notice" class="quiet icon-only" onClick={onClose} />
+    </div>
+  )
+}

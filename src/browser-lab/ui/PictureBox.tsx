@@ -1,0 +1,21 @@
+/** Holds the picture. This is the only part of the page that is drawn for every moment. */
+import type { JSX } from 'preact'
+import { useCallback, useRef } from 'preact/hooks'
+import type { Moment, PictureScene } from '../messages.ts'
+import { Picture } from './picture/Picture.tsx'
+import { hasRun } from './shown-lab.ts'
+import { useClient, useLab } from './use-lab.ts'
+
+/** While a new session starts, the last picture of the old one stays, and takes no clicks. */
+export function PictureBox(): JSX.Element {
+  const client = useClient()
+  const { scene, moment, isLive } = useLab((state) => ({ scene: state.scene, moment: state.moment, isLive: hasRun(state) }))
+  const shown = useRef<{ readonly scene: PictureScene; readonly moment: Moment } | null>(null)
+  const submit = useCallback((...lines: readonly string[]) => client.submit(...lines), [client])
+  if (scene !== null && moment !== null) shown.current = { scene, moment }
+  return (
+    <div class="picture-box" inert={!isLive}>
+      {shown.current !== null && <Picture {...shown.current} submit={submit} />}
+    </div>
+  )
+}

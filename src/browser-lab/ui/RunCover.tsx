@@ -1,0 +1,43 @@
+/** Lies over the picture while there is no run to show. It says why, and offers a way forward. */
+import type { JSX } from 'preact'
+import { formatElapsed } from '../../tui/draw/time-format.ts'
+import { sentence } from './sentence.ts'
+import { shownSetup } from './shown-lab.ts'
+import { useClient, useLab } from './use-lab.ts'
+
+export function RunCover(): JSX.Element | null {
+  const client = useClient()
+  const { phase, hasOpened, isLink } = useLab(({ phase, scene, link }) => ({ phase, hasOpened: scene !== null, isLink: link !== null }))
+  const startAgain = (): void => {
+    const setup = shownSetup(client.state)
+    if (setup === null || (phase.name === 'closed' && !hasOpened)) client.openLink('')
+    else client.start(setup)
+  }
+  switch (phase.name) {
+    case 'starting':
+      return <p class="run-cover starting">Starting the cluster…</p>
+    case 'replaying':
+      return (
+        <section class="run-cover" aria-label="Replay">
+          <h2>{isLink ? 'Replaying the shared run' : 'Replaying up to this moment'}</h2>
+          <progress aria-label="Progress of the replay" value={phase.atMs} max={phase.untilMs} />
+          <p>{`${formatElapsed(phase.atMs * 1e6)} of ${formatElapsed(phase.untilMs * 1e6)}`}</p>
+          <button type="button" onClick={startAgain}>
+            Cancel and start again
+          </button>
+        </section>
+      )
+    case 'closed':
+      return (
+        <section class="run-cover" role="alert">
+          <h2>{phase.why === null ? 'You have left the lab' : hasOpened ? 'The lab has failed' : 'This lab cannot be opened'}</h2>
+          {phase.why !== null && <p>{sentence(phase.why)}</p>}
+          <button type="button" class="primary" onClick={startAgain}>
+            Start a new lab
+          </button>
+        </section>
+      )
+    default:
+      return null
+  }
+}

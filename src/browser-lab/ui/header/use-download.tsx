@@ -1,0 +1,42 @@
+/** "Download as lab" saves the shown run as a lab file, and says how to run it. */
+import { useState } from 'preact/hooks'
+import { Dialog } from '../Dialog.tsx'
+import { IconButton } from '../IconButton.tsx'
+import { sentence } from '../sentence.ts'
+import { hasRun } from '../shown-lab.ts'
+import { useClient, useLab } from '../use-lab.ts'
+import { type ExportControls, requestExport } from './exports.ts'
+
+const FILE_NAME = 'session.md'
+/** The browser may read the blob only after it has asked the user where to save it. */
+const KEEP_BLOB_MS = 300_000
+
+export function useDownload(): ExportControls {
+  const client = useClient()
+  const isEnabled = useLab(hasRun)
+  const [saved, setSaved] = useState<{ readonly caveat?: string } | null>(null)
+  const download = async (): Promise<void> => {
+    const lab = await requestExport(client, 'lab')
+    if (lab !== null) saveFile(lab.text)
+    setSaved(lab)
+  }
+  return {
+    button: <IconButton icon="download" label="Download as lab" class="quiet" disabled={!isEnabled} onClick={download} />,
+    result: saved && (
+      <Dialog title="Your run as a lab" onClose={() => setSaved(null)}>
+        <p>
+          Your browser saves the commands as <code>{FILE_NAME}</code>. To run them on real processes, type this in a shell:
+        </p>
+        <pre>splitbrain run {FILE_NAME}</pre>
+        {saved.caveat !== undefined && <p class="caveat">{sentence(saved.caveat)}</p>}
+        <p class="muted">"About" says how to get Splitbrain.</p>
+      </Dialog>
+    ),
+  }
+}
+
+function saveFile(text: string): void {
+  const href = URL.createObjectURL(new Blob([text], { type: 'text/markdown' }))
+  Object.assign(document.createElement('a'), { href, download: FILE_NAME }).click()
+  setTimeout(() => URL.revokeObjectURL(href), KEEP_BLOB_MS)
+}

@@ -1,0 +1,32 @@
+/** Facts about the shown lab that several parts of the page derive from the state. */
+import { linkOf } from '../run/link.ts'
+import { newRecording, type Setup } from '../run/recording.ts'
+import type { LabState } from './lab-client.ts'
+
+/** The mode is the scene's, since `reset` can change it. */
+export function shownSetup({ setup, scene }: LabState): Setup | null {
+  return setup !== null && 'mode' in setup && scene !== null ? { mode: scene.mode } : setup
+}
+
+export function lessonOf({ setup }: LabState): string | null {
+  return setup !== null && 'lesson' in setup ? setup.lesson : null
+}
+
+export function isInPast({ moment }: LabState): boolean {
+  return moment !== null && moment.atMs < moment.endMs
+}
+
+export function speedOf({ scene }: LabState): number {
+  return scene?.slowMotion?.speed ?? 1
+}
+
+/** Whether there is a run to look at and to share. */
+export function hasRun({ phase }: LabState): boolean {
+  return phase.name === 'running' || phase.name === 'stopped'
+}
+
+/** The fragment that opens the same mode or lesson again, or the same run as long as that is still the link's. */
+export function fragmentOf(state: LabState): string {
+  const setup = shownSetup(state)
+  return state.link?.fragment ?? (setup === null ? '' : linkOf(newRecording(setup)))
+}

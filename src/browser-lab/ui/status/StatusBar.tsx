@@ -1,0 +1,50 @@
+/** Shows the cluster's health and the verdict on its history, and announces their changes. */
+import './status.css'
+import type { JSX } from 'preact'
+import { useClient, useLab } from '../use-lab.ts'
+import { healthOf, verdictBadgeOf } from './badges.ts'
+import { needsCheck, violationsOf } from './verdict.ts'
+
+export interface StatusBarProps {
+  readonly isProofOpen: boolean
+  toggleProof(): void
+}
+
+export function StatusBar({ isProofOpen, toggleProof }: StatusBarProps): JSX.Element {
+  const client = useClient()
+  const health = useLab(({ scene }) => healthOf(scene))
+  const verdict = useLab(({ scene }) => verdictBadgeOf(scene))
+  // The badge of a passed check changes with every operation, which is too often to read aloud.
+  const violations = useLab(({ scene }) => (scene === null ? [] : violationsOf(scene)))
+  const offersCheck = useLab(({ scene, phase }) => scene !== null && phase.name === 'running' && needsCheck(scene))
+  return (
+    <section class="status-bar" aria-label="Health and verdict">
+      <span class="status-badge" data-tone={health.tone}>
+        {health.text}
+      </span>
+      <span class="health-why" title={health.why}>
+        {health.why}
+      </span>
+      {offersCheck && (
+        <button type="button" class="quiet check-button" title="Judges the history: check" onClick={() => client.submit('check')}>
+          Check
+        </button>
+      )}
+      <button
+        type="button"
+        class="status-badge verdict"
+        data-tone={verdict.tone}
+        aria-label={`Verdict: ${verdict.text}`}
+        aria-expanded={isProofOpen}
+        title={verdict.text}
+        onClick={toggleProof}
+      >
+        {verdict.text}
+      </button>
+      <div class="screen-reader-only" aria-live="polite">
+        <p>{`Health: ${health.text}`}</p>
+        <p>{violations.length === 0 ? '' : `Violated: ${violations.join(', ')}`}</p>
+      </div>
+    </section>
+  )
+}

@@ -1,0 +1,39 @@
+import { describe, expect, it } from 'vitest'
+import { lessonsByWeek } from '../../../src/browser-lab/ui/header/lesson-menu.ts'
+import { shallowEqual } from '../../../src/browser-lab/ui/shallow-equal.ts'
+import { fragmentOf } from '../../../src/browser-lab/ui/shown-lab.ts'
+import { sceneWith, stateWith } from './lab-states.ts'
+
+describe("the address bar's fragment", () => {
+  it('names the lesson, or the mode that a reset has chosen', () => {
+    expect(fragmentOf(stateWith({ setup: { lesson: 'election/split-vote' } }))).toBe('lesson=election/split-vote')
+    expect(fragmentOf(stateWith({ scene: sceneWith({ mode: 'dynamo' }) }))).toBe('mode=dynamo')
+    expect(fragmentOf(stateWith({ scene: null }))).toBe('mode=raft')
+  })
+
+  it('keeps a refused link', () => {
+    expect(fragmentOf(stateWith({ setup: null, link: { fragment: 'nonsense', untilMs: 0 } }))).toBe('nonsense')
+  })
+})
+
+it('lists the lessons that have all words of a search, by week', () => {
+  const lesson = (name: string, title: string, week: string) => ({ name, title, week, minutes: 3, status: 'new' }) as const
+  const [kill, split, hints] = [
+    lesson('a', 'Kill the leader', 'Elections'),
+    lesson('b', 'Split vote', 'Elections'),
+    lesson('c', 'Hints', 'Dynamo'),
+  ]
+  expect([...lessonsByWeek([kill, split, hints], '')]).toEqual([
+    ['Elections', [kill, split]],
+    ['Dynamo', [hints]],
+  ])
+  expect([...lessonsByWeek([kill, split, hints], ' LEADER elect')]).toEqual([['Elections', [kill]]])
+})
+
+it('compares selected state one level deep', () => {
+  expect(shallowEqual({ a: 1, b: null }, { a: 1, b: null })).toBe(true)
+  expect(shallowEqual({ a: undefined }, { b: undefined })).toBe(false)
+  expect(shallowEqual({ a: [] }, { a: [] })).toBe(false)
+  expect(shallowEqual(['a'], ['a', 'b'])).toBe(false)
+  expect(shallowEqual(null, {})).toBe(false)
+})

@@ -1,0 +1,52 @@
+import { describe, expect, it } from 'vitest'
+import { proofBlocks } from '../../../src/browser-lab/ui/status/proof-blocks.ts'
+import { followViolations, type ProofInput, type ProofState } from '../../../src/browser-lab/ui/status/proof-state.ts'
+import { needsCheck, verdictOf, violationsOf } from '../../../src/browser-lab/ui/status/verdict.ts'
+import type { VerdictRow } from '../../../src/events/history-verdicts.ts'
+
+describe('the verdict', () => {
+  it.each<[Partial<VerdictRow>, string, boolean]>([
+    [{}, 'valid', false],
+    [{ coverage: 'behind' }, 'unknown', false],
+    [{ coverage: 'lagging' }, 'unknown', true],
+    [{ verdict: 'unknown' }, 'unknown', true],
+    [{ verdict: 'invalid', notPromised: 'no promise' }, 'invalid', false],
+  ])('of %j is %s', (change, verdict, offersCheck) => {
+    const row: VerdictRow = { check: 'linearizable', verdict: 'valid', why: '', upToNs: 1, coverage: 'whole', isRequired: true, ...change }
+    const scene = { verdicts: [row], invariants: [] }
+    expect([verdictOf(scene), needsCheck(scene)]).toEqual([verdict, offersCheck])
+    expect(violationsOf(scene)).toEqual(verdict === 'invalid' ? ['linearizable'] : [])
+  })
+})
+
+describe('the proof', () => {
+  const closed: ProofState = { session: 1, opener: null, known: [] }
+  const follow = (state: ProofState, change: Partial<ProofInput> = {}): ProofState =>
+    followViolations(state, { session: 1, violations: ['linearizable'], isPast: false, waits: false, ...change })
+  const dismissed: ProofState = { ...follow(closed), opener: null }
+
+  it('opens once for each violation, also after a visit to the past', () => {
+    expect(follow(closed).opener).toBe('violation')
+    expect(follow(dismissed).opener).toBeNull()
+    expect(follow(follow(dismissed, { isPast: true, violations: [] })).opener).toBeNull()
+    expect(follow(dismissed, { violations: ['linearizable', 'durable'] }).opener).toBe('violation')
+  })
+
+  it('opens again for the same violation in a new cluster or session', () => {
+    expect(follow(follow(dismissed, { violations: [] })).opener).toBe('violation')
+    expect(follow(dismissed, { session: 2 }).opener).toBe('violation')
+  })
+
+  it('waits for the end of the story, and closes when the violation has gone', () => {
+    const waiting = follow(closed, { waits: true })
+    expect([waiting.opener, follow(waiting).opener]).toEqual([null, 'violation'])
+    expect(follow(follow(closed), { violations: [] }).opener).toBeNull()
+  })
+
+  it('keeps the rows of a table together, and escapes control characters', () => {
+    expect(proofBlocks(['  who  asked', '  c0   get', '', 'Cause: \u202e'])).toEqual([
+      { isTable: true, text: '  who  asked\n  c0   get' },
+      { isTable: false, text: String.raw`Cause: \u202e` },
+    ])
+  })
+})
