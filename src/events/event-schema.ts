@@ -30,6 +30,7 @@ const statusRow = fields({
   weight: oneOf('lead', 'seek', 'plain', 'none'),
   facts: list(fact),
   strip: nullable(strip),
+  hints: optional(list(tuple(text, number))),
   rssMb: nullable(number),
   cpuPercent: nullable(number),
   disk: nullable(text),
@@ -56,6 +57,8 @@ const messageRecords = list(
   tuple(number, text, text, text, text, number, optional(text), optional(text), optional(boolean), optional(list(number))),
 )
 
+const messagesInFlight = list(fields({ from: text, to: text, label: text, sentNs: number, dueNs: number }))
+
 const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
   started: fields({
     mode: text,
@@ -65,6 +68,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     source: optional(text),
     timing: optional(number),
     ids: optional(list(text)),
+    operations: optional(list(text)),
     settings: optional(recordOf(text)),
     tolerates: optional(nullable(number)),
     banner: optional(
@@ -111,7 +115,8 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
   }),
   speed: fields({ speed: number }),
   'lost-in-flight': fields({ numbers: list(number) }),
-  departures: fields({ messages: list(fields({ from: text, to: text, label: text, sentNs: number, dueNs: number })) }),
+  departures: fields({ messages: messagesInFlight }),
+  'numbered-in-flight': fields({ messages: messagesInFlight }),
   invariants: fields({ rows: list(fields({ name: text, holds: nullable(boolean), why: text })) }),
   verdicts: fields({
     rows: list(
@@ -129,7 +134,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
   }),
   ring: fields({
     ring: nullable(fields({ nodes: list(text), owners: list(number), writeSideSize: optional(number) })),
-    keys: list(fields({ key: text, homes: list(text), fallbacks: list(text) })),
+    keys: list(fields({ key: text, homes: list(text), fallbacks: list(text), partition: optional(number) })),
   }),
   parts: fields({
     parts: nullable(

@@ -3,7 +3,7 @@
  * began.
  */
 
-import type { InvariantRow, JobProgress, NodeStatusRow, RingLayout, ShardLayout } from '../protocol/display-types.ts'
+import type { InvariantRow, JobProgress, KeyReplicas, NodeStatusRow, RingLayout, ShardLayout } from '../protocol/display-types.ts'
 import type { DisplayLabels } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protocol/mode.ts'
@@ -35,10 +35,8 @@ export interface SampledStatusRow extends NodeStatusRow, NodeProgress {
 }
 
 /** Where a recently used key is stored: its regular replicas (`homes`) and its fallback nodes. */
-export interface KeyPlacement {
+export interface KeyPlacement extends KeyReplicas {
   readonly key: string
-  readonly homes: readonly EndpointId[]
-  readonly fallbacks: readonly EndpointId[]
 }
 
 /** The value of one key on each live node, truncated if long. Nodes whose group does not own the key are omitted. */
@@ -80,7 +78,7 @@ export interface RecordedValuePath {
 
 /** A message that was sent in slow motion. */
 export interface MessageInFlight {
-  /** The number by which `pending` and `drop` name it. Absent if it is routine, or lost from the start. */
+  /** The number by which `pending` and `drop` name it. If it is routine or lost from the start, only `pending all` gives it one. */
   readonly number?: number
   readonly from: EndpointId
   readonly to: EndpointId
@@ -127,6 +125,8 @@ export type SampleEvent =
       readonly settings?: Readonly<Record<string, string>>
       readonly tolerates: number | null
       readonly banner?: ModeBanner
+      /** The operations that the mode's clients support. Absent in older recordings. */
+      readonly operations?: readonly string[]
       /** The commands and `link` options that the mode refuses. */
       readonly refusedFaults?: readonly string[]
       readonly messageLabels?: readonly (readonly [type: string, label: string])[]
@@ -185,6 +185,8 @@ export type SampleEvent =
   /** The speed of lab time has changed. All times in events and histories are lab time. */
   | { readonly type: 'speed'; readonly speed: number }
   | { readonly type: 'departures'; readonly messages: readonly MessageInFlight[] }
+  /** Messages that departed without a number have been given one. */
+  | { readonly type: 'numbered-in-flight'; readonly messages: readonly MessageInFlight[] }
   /** Numbered messages were lost after their departure. */
   | { readonly type: 'lost-in-flight'; readonly numbers: readonly number[] }
   | { readonly type: 'invariants'; readonly rows: readonly InvariantRow[] }
@@ -262,6 +264,7 @@ const SAMPLES: Readonly<Record<SampleType, true>> = {
   evidence: true,
   speed: true,
   departures: true,
+  'numbered-in-flight': true,
   'lost-in-flight': true,
   invariants: true,
   verdicts: true,

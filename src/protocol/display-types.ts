@@ -29,6 +29,8 @@ export interface NodeStatusRow {
   /** The status row's columns after the role, always in the same order, such as term, last, commit, applied and lag. */
   readonly facts: readonly StatusFact[]
   readonly strip: LogStrip | null
+  /** How many writes the node keeps for each replica that it could not reach. Absent if there are none. */
+  readonly hints?: readonly (readonly [replica: EndpointId, count: number])[]
 }
 
 /** Which node owns each partition of a hash ring. `owners[i]` is the index in `nodes` of partition i's first replica. */
@@ -37,6 +39,14 @@ export interface RingLayout {
   readonly owners: readonly number[]
   /** How many connected members a side of a network partition needs, to reach the write quorum of every key. */
   readonly writeSideSize?: number
+}
+
+/** The nodes that should hold a key (`homes`, coordinator first), and the fallback nodes that now stand in for some of them. */
+export interface KeyReplicas {
+  readonly homes: readonly EndpointId[]
+  readonly fallbacks: readonly EndpointId[]
+  /** The key's index in `RingLayout.owners`. Absent without a ring, and in older recordings. */
+  readonly partition?: number
 }
 
 /** The assignment of shards to replica groups. */

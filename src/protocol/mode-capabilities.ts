@@ -12,7 +12,16 @@ import type {
   RunObserver,
   Settings,
 } from './cluster-view.ts'
-import type { InvariantWatch, JobProgress, NodeStatusRow, RingLayout, ShardLayout, StatusFact, ViewLine } from './display-types.ts'
+import type {
+  InvariantWatch,
+  JobProgress,
+  KeyReplicas,
+  NodeStatusRow,
+  RingLayout,
+  ShardLayout,
+  StatusFact,
+  ViewLine,
+} from './display-types.ts'
 import type { EndpointId, Message, Operation } from './machine.ts'
 import type { ModeRequest } from './mode-checks.ts'
 import type { DataOptionSpec } from './mode-commands.ts'
@@ -185,8 +194,8 @@ export interface ModeTopology {
   helpers?(settings: Settings): readonly EndpointId[]
   /** Returns the members of each replica group, by group name (such as `g1`). Commands accept a group name in place of a node list. */
   groups?(nodes: readonly EndpointId[], settings: Settings): ReadonlyMap<string, readonly EndpointId[]>
-  /** Returns the nodes that should hold a key (`homes`, coordinator first), and the fallback nodes that now stand in for some of them. */
-  replicasOf?(cluster: ClusterInspector, key: string): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] }
+  /** Returns the nodes that should hold a key. */
+  replicasOf?(cluster: ClusterInspector, key: string): KeyReplicas
   /** The names of the roles. Omitted in a leaderless mode. */
   readonly leaderLabels?: LeaderLabels
   /** The words in the role column of a protocol's initial status rows. Each selects the processes that have this role now. */

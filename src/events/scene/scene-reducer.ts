@@ -1,7 +1,8 @@
 /** The reducer that applies an event to the scene (the view model). All lists are bounded, because a run may last for days. */
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
-import type { EventOf, KnownEvent, LabEvent, MessageRecord, SampledStatusRow } from '../event-types.ts'
+import { groupBy } from '../../util/group-by.ts'
+import type { EventOf, KnownEvent, LabEvent, MessageInFlight, MessageRecord, SampledStatusRow } from '../event-types.ts'
 import { pushHealthInterval } from '../health-intervals.ts'
 import { isRecentOverwrite, overwrittenBetween } from './overwritten-log-entries.ts'
 import { settlingAfter } from './probe-grace-period.ts'
@@ -49,6 +50,8 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       return applyMessages(scene, event)
     case 'speed':
       return { slowMotion: event.speed < 1 ? { speed: event.speed, messages: scene.slowMotion?.messages ?? [] } : undefined }
+    case 'numbered-in-flight':
+      return applyNumbers(scene, event)
     case 'lost-in-flight':
       return applyLosses(scene, event)
     case 'departures':
@@ -106,6 +109,7 @@ function applyStarted(scene: Scene, event: EventOf<'started'>): Partial<Scene> {
     tolerates,
     banner,
     leaderLabels,
+    ...(event.operations && { operations: event.operations }),
     ...(refusedFaults && { refusedFaults }),
     ...(typeof event.timing === 'number' && { timing: event.timing }),
     ...(messageLabels && { messageLabels }),
@@ -164,6 +168,16 @@ function applyDepartures({ slowMotion }: Scene, { messages, time }: EventOf<'dep
   if (slowMotion === undefined) return {}
   const kept = slowMotion.messages.filter(({ isRoutine, dueNs }) => isRoutine !== true || dueNs > time)
   return { slowMotion: { ...slowMotion, messages: [...kept, ...messages].slice(-MAX_KEPT.departures) } }
+}
+
+function applyNumbers({ slowMotion }: Scene, event: EventOf<'numbered-in-flight'>): Pick<Scene, 'slowMotion'> {
+  if (slowMotion === undefined) return {}
+  const nameOf = ({ from, to, label, sentNs, dueNs }: MessageInFlight): string => [from, to, label, sentNs, dueNs].join()
+  const numbered = groupBy(event.messages, nameOf)
+  const messages = slowMotion.messages.map((message) =>
+    message.number === undefined ? (numbered.get(nameOf(message))?.shift() ?? message) : message,
+  )
+  return { slowMotion: { ...slowMotion, messages } }
 }
 
 function applyLosses({ slowMotion }: Scene, { numbers }: EventOf<'lost-in-flight'>): Pick<Scene, 'slowMotion'> {

@@ -62,6 +62,8 @@ export interface Scene extends VerdictScene {
   /** Number of node failures tolerated (f); null if the mode has no such number. */
   readonly tolerates: number | null
   readonly banner: ModeBanner | null
+  /** The operations that the mode's clients support, such as `put`. Absent in older recordings. */
+  readonly operations?: readonly string[]
   /** The commands and `link` options that the mode refuses, which help must not offer. */
   readonly refusedFaults?: readonly string[]
   readonly messageLabels?: readonly (readonly [type: string, label: string])[]

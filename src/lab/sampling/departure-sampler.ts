@@ -41,6 +41,11 @@ export class DepartureSampler {
     this.#unlisten()
   }
 
+  numberAll(): void {
+    const messages = this.pending.numberAll()
+    if (messages.length > 0) emitSample(this.#run.events, { type: 'numbered-in-flight', messages })
+  }
+
   /** Brings `pending` and the screen up to date. Resolves to null if the relay does not answer. */
   async poll(): Promise<TransitReport | null> {
     const { driver, events, clock } = this.#run

@@ -7,6 +7,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 export interface PendingMessage extends Departure {
   readonly label: string
   readonly isRoutine: boolean
+  readonly messages: readonly MessageInFlight[]
   /** The positions of the routine messages within the datagram. */
   readonly routineAt: readonly number[]
   /** Null for a message that is routine or cannot arrive, until the user lists it. That keeps the numbers small. */
@@ -31,7 +32,7 @@ export class PendingMessages {
     const number = notable.some(({ lostAt }) => lostAt === undefined) ? ++this.#lastNumber : null
     const label = [...new Set(notable.map((each) => each.label))].join(' + ')
     const routineAt = messages.flatMap((each, at) => (each.isRoutine ? [at] : []))
-    const message = { ...departure, label, isRoutine, routineAt, number }
+    const message = { ...departure, label, isRoutine, messages, routineAt, number }
     this.#byId.set(departure.id, message)
     if (!isRoutine) this.onChange?.({ kind: 'sent', message })
     return messages.map((each) => (number === null || each.isRoutine ? each : { ...each, number }))
@@ -58,8 +59,14 @@ export class PendingMessages {
     return this.#byId.size
   }
 
-  numberAll(): void {
-    for (const message of this.#byId.values()) message.number ??= ++this.#lastNumber
+  /** Returns the messages that had no number. */
+  numberAll(): MessageInFlight[] {
+    return [...this.#byId.values()].flatMap((datagram) => {
+      if (datagram.number !== null) return []
+      const number = ++this.#lastNumber
+      datagram.number = number
+      return datagram.messages.map((message) => ({ ...message, number }))
+    })
   }
 
   numbered(): PendingMessage[] {

@@ -104,7 +104,7 @@ function findMessage(run: Run, number: number): PendingMessage {
 
 function listLines(run: Run, all: boolean): string[] {
   const { pending } = run.sceneTracker.departures
-  if (all) pending.numberAll()
+  if (all) run.sceneTracker.departures.numberAll()
   const listed = pending.numbered()
   const more = pending.size - listed.length
   const hint = more > 0 ? `; ${builtInName(run.mode, 'pending')} all lists ${more} more (routine, or to a dead node)` : ''

@@ -65,6 +65,7 @@ export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'sta
     readyMs,
     tolerates,
     observed,
+    operations: mode.operations,
     ...(mode.display?.messageLabels && { messageLabels: [...mode.display.messageLabels] }),
     ...(mode.faults?.refused && { refusedFaults: Object.keys(mode.faults?.refused) }),
     ...(mode.driver !== undefined && { driver: mode.driver }),

@@ -1,4 +1,5 @@
 /** The cluster as the lab sees it from outside: the nodes' latest statuses, and the ring derived from them. */
+import type { KeyReplicas } from '../../../protocol/display-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, NodeView, Settings } from '../../../protocol/mode.ts'
 import { BoundedMap } from '../../../util/bounded-map.ts'
@@ -63,10 +64,7 @@ export function unavailableNodesOf(nodes: readonly NodeView[]): ReadonlySet<Endp
   return unavailable
 }
 
-export function placementOf(
-  port: ClusterInspector,
-  key: string,
-): { readonly homes: readonly EndpointId[]; readonly fallbacks: readonly EndpointId[] } {
+export function placementOf(port: ClusterInspector, key: string): KeyReplicas {
   const nodes = port.nodes()
   const ring = mergedRingOf(nodes, port.settings)
   if (ring === null) return { homes: [], fallbacks: [] }
@@ -74,6 +72,7 @@ export function placementOf(
   return {
     homes: ring.replicasOf(partition),
     fallbacks: fallbacksOf(ring, partition, unavailableNodesOf(nodes)).map(([fallback]) => fallback),
+    partition,
   }
 }
 

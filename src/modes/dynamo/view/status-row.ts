@@ -15,7 +15,8 @@ export function dynamoStatusRow(node: NodeView): NodeStatusRow {
   const status = asDynamoStatus(node.status ?? node.lastStatus)
   const liveStatus = node.state === 'live' ? status : null
   const { role, weight } = liveStatus === null ? UNKNOWN_ROLE : roleOf(liveStatus)
-  return { role, weight, facts: factsOf(status), strip: null }
+  const hints = Object.entries(status?.hints ?? {})
+  return { role, weight, facts: factsOf(status), strip: null, ...(hints.length > 0 && { hints }) }
 }
 
 interface RoleLabel {

@@ -103,7 +103,7 @@ describe('ring K, on real nodes', () => {
     expect(shown).toContainEqual(expect.stringMatching(/^n2 +replica 2 +dead$/))
     expect(shown).toContainEqual(expect.stringMatching(new RegExp(`^${after[0]} +for n2 +no copy$`)))
     expect(shown).toContainEqual(expect.stringMatching(/^ +its hint .*(eggs|milk|tea)$/))
-    expect(placementOf(port, key)).toEqual({ homes: ['n1', 'n2', 'n3'], fallbacks: [after[0]] })
+    expect(placementOf(port, key)).toMatchObject({ homes: ['n1', 'n2', 'n3'], fallbacks: [after[0]] })
     expect(await lines(port, 'hints')).toContainEqual(
       expect.stringMatching(new RegExp(`^${after[0]} +n2 +1 +${after[0]} thinks n2 is down$`)),
     )

@@ -70,7 +70,7 @@ describe('replicas and fallback nodes of a key', () => {
     const cluster = new FakeCluster(6)
     const { ring } = cluster.node('n1')
     const list = ring.preferenceListOf(ring.partitionOf('city'))
-    expect(placementOf(cluster, 'city')).toEqual({ homes: list.slice(0, 3), fallbacks: [] })
+    expect(placementOf(cluster, 'city')).toEqual({ homes: list.slice(0, 3), fallbacks: [], partition: ring.partitionOf('city') })
     const [a = '', b = '', , d = ''] = list
     cluster.node(a).state = 'dead'
     expect(placementOf(cluster, 'city').fallbacks).toEqual([d])
