@@ -1,22 +1,113 @@
 /** The cluster as a picture, on which every click becomes a command. */
+import './picture.css'
+import './cluster.css'
+import './panel.css'
 import type { JSX } from 'preact'
+import { useMemo, useRef } from 'preact/hooks'
+import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
+import { Animation } from './animation.ts'
+import { clientsOf } from './answers.ts'
+import { useReducedMotion, useSize } from './browser-state.ts'
+import { DataPanel } from './DataPanel.tsx'
+import { frameOf, panelKindOf, panelRowsOf } from './frame.ts'
+import type { Box, Size } from './geometry.ts'
+import { useInteraction } from './interaction.ts'
+import { Links } from './Links.tsx'
+import { Answers, Legend, PartitionBar, Tools } from './Margins.tsx'
+import { MenuList } from './MenuList.tsx'
+import { Motion } from './Motion.tsx'
+import { menuOf } from './menus.ts'
+import { Nodes } from './Nodes.tsx'
+import { Popover } from './Popover.tsx'
+import { RequestForm } from './RequestForm.tsx'
+import { seatingOf } from './seats.ts'
 
 export interface PictureProps {
   readonly scene: PictureScene
   readonly moment: Moment
   /** Runs commands as if they were pasted at the prompt. */
   submit(...lines: readonly string[]): void
+  /** Holds the shown moment or lets it move on, so that a message stays while its menu is open. */
+  hold?(isHeld: boolean): void
 }
 
-export function Picture({ scene, submit }: PictureProps): JSX.Element {
+export function Picture(props: PictureProps): JSX.Element {
+  const box = useRef<HTMLDivElement>(null)
+  const size = useSize(box)
   return (
-    <div class="picture">
-      {scene.nodes.map(({ id, role, state }) => (
-        <button type="button" key={id} onClick={() => submit(`kill ${id}`)}>
-          {id} {role} {state}
-        </button>
-      ))}
+    <div class="picture" ref={box}>
+      {size !== null && <SizedPicture {...props} size={size} />}
     </div>
   )
+}
+
+function SizedPicture({ scene, moment, submit, hold = () => {}, size }: PictureProps & { readonly size: Size }): JSX.Element {
+  const [{ popover, chosen }, { open, choose, run, togglePartition, close }] = useInteraction({ isHeld: moment.isHeld, submit, hold })
+  const animation = useMemo(() => new Animation(), [])
+  const isStill = useReducedMotion()
+  animation.show(scene, moment)
+
+  const clients = useRef<{ readonly ids: readonly EndpointId[]; readonly atNs: number }>({ ids: [], atNs: 0 })
+  const { frame, seating } = useMemo(() => {
+    // An earlier time means a new cluster, or a moment before some of the clients appeared.
+    const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
+    clients.current = { ids, atNs: scene.nowNs }
+    const frame = frameOf(size, panelKindOf(scene), panelRowsOf(scene))
+    const cast = { processes: scene.nodes.map(({ id }) => id), groups: scene.parts?.groups.map(({ nodes }) => nodes) ?? [], clients: ids }
+    return { frame, seating: seatingOf(cast, frame.stage, frame.em) }
+  }, [scene, size])
+
+  // Moments come much more often than scenes, and change only the motion layer.
+  const still = useMemo(
+    () => (
+      <>
+        <Tools
+          {...{ scene, run, togglePartition }}
+          isChoosing={chosen !== null}
+          listMessages={() => open({ kind: 'messages' }, { x: frame.stage.width, y: 0 })}
+        />
+        <svg class="cluster" width={frame.stage.width} height={frame.stage.height} aria-label="The cluster">
+          <Links scene={scene} seating={seating} open={open} />
+          <Nodes scene={scene} seating={seating} chosen={chosen} open={open} />
+        </svg>
+        <div class="answers" style={placeAt(frame.answers)}>
+          {chosen === null ? <Answers scene={scene} /> : <PartitionBar scene={scene} chosen={chosen} run={run} />}
+        </div>
+        <div class={frame.isPanelBeside ? 'data-box beside' : 'data-box'} style={placeAt(frame.panel)}>
+          <DataPanel scene={scene} frame={frame} />
+        </div>
+        <div class="legend" style={placeAt(frame.legend)}>
+          <Legend scene={scene} />
+        </div>
+      </>
+    ),
+    [scene, frame, seating, chosen, open, run, togglePartition],
+  )
+
+  const subject = popover?.subject
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: Escape cancels the choice of a partition from any of the buttons inside.
+    <div
+      class="sized"
+      style={{ fontSize: `${frame.em}px`, '--stage': `${frame.stage.width}px` }}
+      onKeyDown={({ key }) => key === 'Escape' && close()}
+    >
+      {still}
+      <Motion {...{ animation, seating, isStill, open }} selected={subject?.kind === 'message' ? subject.flight.key : null} />
+      {popover !== null && subject !== undefined && (
+        <Popover key={`${popover.at.x} ${popover.at.y}`} at={popover.at} gap={2.9 * frame.em} within={size} close={close}>
+          {subject.kind === 'request' ? (
+            <RequestForm id={subject.id} scene={scene} run={run} />
+          ) : (
+            <MenuList menu={menuOf(subject, { scene, flights: animation.flights, labNs: moment.labNs })} choose={choose} />
+          )}
+        </Popover>
+      )}
+    </div>
+  )
+}
+
+function placeAt({ x, y, width, height }: Box): Readonly<Record<string, string>> {
+  return { left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` }
 }

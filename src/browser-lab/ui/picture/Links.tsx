@@ -1,0 +1,118 @@
+/** The links between the nodes with their faults, and the areas behind the nodes of one side or group. */
+import type { JSX } from 'preact'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { PictureScene } from '../../messages.ts'
+import { between, coordinates, degreesTowards, type Point, shorten } from './geometry.ts'
+import type { Subject } from './menus.ts'
+import { describeLink, type Link, linkOf, sidesOf, stateOfLink } from './network.ts'
+import { hueClass } from './node-look.ts'
+import { routeOf, type Seating } from './seats.ts'
+
+/** With more faulty links than this, their marks would hide the picture. */
+const MAX_MARKED = 16
+const MAX_CAPTIONED = 4
+
+interface LinksProps {
+  readonly scene: PictureScene
+  readonly seating: Seating
+  open(subject: Subject, at: Point): void
+}
+
+export function Links({ scene, seating, open }: LinksProps): JSX.Element {
+  const ids = scene.nodes.map(({ id }) => id)
+  const sides = sidesOf(scene)
+  const sideOf = (id: EndpointId): number => sides.findIndex((side) => side.includes(id))
+  const links = [
+    ...ids.flatMap((a, at) => ids.slice(at + 1).map((b) => linkOf(scene, a, b))),
+    ...[...seating.clients.keys()].flatMap((a) => ids.map((b) => linkOf(scene, a, b))),
+  ]
+  const inState = (...states: string[]): Link[] => links.filter((link) => states.includes(stateOfLink(link)))
+  const impaired = inState('impaired')
+  const isBetweenSides = ({ a, b }: Link): boolean => sideOf(a) !== sideOf(b)
+  const hasRoom = inState('cut', 'one-way').length <= MAX_MARKED
+  // Equal faults on many links are named once.
+  const hasCaption = (link: Link): boolean =>
+    impaired.length <= MAX_CAPTIONED || impaired.find((other) => wordsOf(other) === wordsOf(link)) === link
+  const areas = sides.length > 0 ? sides : (scene.parts?.groups.map(({ nodes }) => nodes) ?? [])
+  return (
+    <g class={ids.length > 8 ? 'links many' : 'links'}>
+      {areas.map((members, at) => (
+        <Area key={members.join()} members={members} hue={sides.length > 0 ? `side-${at % 4}` : hueClass(at + 4)} seating={seating} />
+      ))}
+      {[...inState('open'), ...impaired, ...inState('cut', 'one-way')].map((link) => (
+        <LinkLine
+          key={`${link.a} ${link.b}`}
+          {...{ link, seating, open }}
+          isMarked={stateOfLink(link) === 'impaired' ? hasCaption(link) : hasRoom || !isBetweenSides(link)}
+        />
+      ))}
+    </g>
+  )
+}
+
+interface AreaProps {
+  readonly members: readonly EndpointId[]
+  readonly hue: string
+  readonly seating: Seating
+}
+
+/** The seats lie on an ellipse, so the polygon through some of them is convex. A wide stroke rounds it. */
+function Area({ members, hue, seating }: AreaProps): JSX.Element | null {
+  const seats = [...seating.processes].flatMap(([id, seat]) => (members.includes(id) ? seat : []))
+  const [first] = seats
+  if (first === undefined) return null
+  const path = `M${[...seats, first].map(coordinates).join('L')}Z`
+  return <path class={`area ${hue}`} data-area={members.join(' ')} d={path} stroke-width={first.radius * 2.75} />
+}
+
+interface LinkLineProps extends Omit<LinksProps, 'scene'> {
+  readonly link: Link
+  readonly isMarked: boolean
+}
+
+function LinkLine({ link, seating, open, isMarked }: LinkLineProps): JSX.Element | null {
+  const { a, b } = link
+  const route = routeOf(seating, a, b)
+  if (route === null) return null
+  const state = stateOfLink(link)
+  const path = `M${coordinates(route.start)}L${coordinates(route.end)}`
+  const at = between(route.start, route.end, route.cutAt)
+  const degrees = degreesTowards(route.start, route.end) + (link.forth?.cut ? 180 : 0)
+  const place = `translate(${coordinates(at)}) scale(${seating.em})`
+  const onClick = ({ offsetX: x, offsetY: y }: MouseEvent): void => open({ kind: 'link', a, b }, { x, y })
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: the keyboard reaches a link through the menu of either node.
+    <g class={seating.clients.has(a) ? 'link of-client' : 'link'} data-link={`${a}-${b}`} data-state={state} onClick={onClick}>
+      <title>{`${a} and ${b}: ${describeLink(link)}`}</title>
+      <path class="hit" d={path} />
+      <path class="wire" d={path} />
+      {isMarked && state === 'cut' && (
+        <g transform={`${place} rotate(${degrees})`}>
+          <circle class="gap" r="0.5" />
+          <path class="cut-mark" d="M-.3 .42L-.06-.42M.06 .42L.3-.42" />
+        </g>
+      )}
+      {isMarked && state === 'one-way' && (
+        <g transform={`${place} rotate(${degrees})`}>
+          <circle class="badge" r="0.72" />
+          <path class="cut-mark" d="M-.42 0H.4M.08-.32L.42 0L.08 .32" />
+        </g>
+      )}
+      {isMarked && state !== 'open' && state !== 'cut' && (
+        <text class="halo" x={at.x} y={at.y + (state === 'one-way' ? 1.3 * seating.em : 0)}>
+          {state === 'one-way' ? `only ${link.forth?.cut ? `${b} → ${a}` : `${a} → ${b}`}` : shorten(captionOf(link), 28)}
+        </text>
+      )}
+    </g>
+  )
+}
+
+function wordsOf({ forth, back }: Link): string {
+  return (forth ?? back)?.words ?? ''
+}
+
+function captionOf(link: Link): string {
+  const { a, b, forth, back } = link
+  if (forth?.words === back?.words) return wordsOf(link)
+  return `${forth === undefined ? `${b} → ${a}` : `${a} → ${b}`} ${wordsOf(link)}`
+}

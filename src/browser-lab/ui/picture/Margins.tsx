@@ -1,0 +1,101 @@
+/** What surrounds the cluster: its buttons, the newest answers and the legend. */
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+import type { JSX } from 'preact'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { PictureScene } from '../../messages.ts'
+import { shownCommands } from './answers.ts'
+import { MessageShape } from './Motion.tsx'
+import { canPartition, isAllowed, partitionCommand } from './menus.ts'
+
+interface ToolsProps {
+  readonly scene: PictureScene
+  readonly isChoosing: boolean
+  togglePartition(): void
+  listMessages(): void
+  run(command: string): void
+}
+
+export function Tools({ scene, isChoosing, togglePartition, listMessages, run }: ToolsProps): JSX.Element {
+  const hasCut = scene.impairedLinks.some(({ cut }) => cut) && isAllowed('heal', scene)
+  return (
+    <div class="tools">
+      {(hasCut || canPartition(scene)) && (
+        // One button has all three jobs, so that it keeps the focus.
+        <button
+          type="button"
+          data-tool="partition"
+          data-command={hasCut && !isChoosing ? 'heal' : undefined}
+          onClick={() => (hasCut && !isChoosing ? run('heal') : togglePartition())}
+        >
+          {isChoosing ? 'Cancel' : hasCut ? 'Heal' : 'Partition…'}
+        </button>
+      )}
+      <button type="button" data-tool="messages" aria-haspopup="menu" onClick={listMessages}>
+        Messages…
+      </button>
+    </div>
+  )
+}
+
+interface PartitionBarProps extends Pick<ToolsProps, 'scene' | 'run'> {
+  readonly chosen: readonly EndpointId[]
+}
+
+export function PartitionBar({ scene, chosen, run }: PartitionBarProps): JSX.Element {
+  const command = partitionCommand(chosen, scene)
+  if (command === null)
+    return (
+      <p class="choosing" role="status">
+        Choose the nodes of side A. The others form side B.
+      </p>
+    )
+  return (
+    <button type="button" class="choosing" data-command={command} onClick={() => run(command)}>
+      <b>Split the network</b> <code>{command}</code>
+    </button>
+  )
+}
+
+export function Answers({ scene }: { readonly scene: PictureScene }): JSX.Element {
+  const commands = shownCommands(scene)
+  if (commands.length === 0) return <p class="invitation">Click a node, a link or a message.</p>
+  return (
+    <div class={commands.length > 1 ? 'bubble two' : 'bubble'}>
+      {commands.map(({ text, status, answer }, at) => (
+        <p key={at} data-answer={status} title={answer}>
+          <code>{text}</code> <span class="dim">→</span> <b>{answer}</b>
+        </p>
+      ))}
+    </div>
+  )
+}
+
+export function Legend({ scene }: { readonly scene: PictureScene }): JSX.Element {
+  const kinds = [
+    ['request', 'notable request'],
+    ['reply', 'notable reply'],
+    ['routine', 'routine request'],
+    ['lost', 'notable'],
+  ]
+  return (
+    <>
+      {kinds.map(([name, classes]) => (
+        <span key={name}>
+          <svg class={`message ${classes}`} viewBox="-.8 -.8 1.6 1.6" aria-hidden="true">
+            <MessageShape degrees={0} isLost={name === 'lost'} scale={name === 'routine' ? 0.62 : 1} />
+          </svg>
+          {name}
+        </span>
+      ))}
+      {scene.slowMotion === undefined && <span class="note">a sample, slowed down</span>}
+      {scene.slowMotion !== undefined && scene.nodes.some(({ electionTimer }) => electionTimer !== undefined) && (
+        <span>
+          <svg class="timer" viewBox="-.8 -.8 1.6 1.6" aria-hidden="true">
+            <path d="M0-.55A.55 .55 0 1 1-.55 0" stroke-width="0.22" />
+          </svg>
+          election timer
+        </span>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,176 @@
+/** The processes and the clients, as buttons. */
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+import type { ComponentChildren, JSX } from 'preact'
+import type { NodeScene } from '../../../events/scene/scene.ts'
+import { isNode } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { PictureScene } from '../../messages.ts'
+import { coordinates, type Disc, type Point, shorten } from './geometry.ts'
+import type { Subject } from './menus.ts'
+import { sideName, sidesOf } from './network.ts'
+import { accessibleName, captionOf, hueOf, isStaleLeader, STATE_WORDS, termOf } from './node-look.ts'
+import { CAPTION_LINE_EM, type CaptionPlace, LOAD, type Seat, type Seating } from './seats.ts'
+
+/** The radius of a node's drawing in its own coordinates. */
+const UNIT = 30
+const MIN_TOUCH_RADIUS = 22
+/** A smaller node has no room for the word before its term. */
+const MIN_RADIUS_FOR_WORD = 27
+
+interface NodesProps {
+  readonly scene: PictureScene
+  readonly seating: Seating
+  /** The first side of the partition that the user is choosing; null at other times. */
+  readonly chosen: readonly EndpointId[] | null
+  open(subject: Subject, at: Point): void
+}
+
+export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element {
+  const sides = sidesOf(scene)
+  const sideOf = (id: EndpointId): number =>
+    chosen === null ? sides.findIndex((side) => side.includes(id)) : chosen.includes(id) ? 0 : isNode(id) ? 1 : -1
+  return (
+    <g>
+      {scene.nodes.map((node) => {
+        const { id, role, state, weight } = node
+        const seat = seating.processes.get(id)
+        if (seat === undefined) return null
+        const side = sideOf(id)
+        const attributes = {
+          class: `node ${hueOf(node, scene)} ${weight}${isStaleLeader(node, scene) ? ' stale' : ''}`,
+          'data-node': id,
+          'data-role': role ?? '',
+          'data-state': STATE_WORDS[state],
+          'aria-label': accessibleName(node, scene, side < 0 ? null : sideName(side)),
+          ...(chosen === null ? { 'aria-haspopup': 'menu' as const } : { 'aria-pressed': chosen.includes(id) }),
+        }
+        return (
+          <g key={id}>
+            <DiscButton disc={seat} attributes={attributes} press={() => open({ kind: 'node', id }, seat)}>
+              <Face node={node} scene={scene} seat={seat} side={side} />
+            </DiscButton>
+            <Caption node={node} scene={scene} place={seat.caption} em={seating.em} />
+          </g>
+        )
+      })}
+      {[...seating.clients].map(([id, disc]) => (
+        <DiscButton
+          key={id}
+          disc={disc}
+          attributes={{ class: 'client', 'data-client': id, 'aria-label': `${id}, client`, 'aria-haspopup': 'menu' }}
+          press={() => open({ kind: 'client', id }, disc)}
+        >
+          <rect class="body" x="-30" y="-25" width="60" height="42" rx="6" />
+          <path class="stand" d="M-35 26H35" />
+          <text y="-4" font-size={id === LOAD ? 21 : 24}>
+            {id}
+          </text>
+        </DiscButton>
+      ))}
+    </g>
+  )
+}
+
+interface DiscButtonProps {
+  readonly disc: Disc
+  readonly attributes: Readonly<Record<string, string | boolean>>
+  readonly children: ComponentChildren
+  press(): void
+}
+
+function DiscButton({ disc, attributes, press, children }: DiscButtonProps): JSX.Element {
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key !== 'Enter' && event.key !== ' ') return
+    event.preventDefault()
+    event.stopPropagation()
+    press()
+  }
+  const transform = `translate(${coordinates(disc)}) scale(${disc.radius / UNIT})`
+  return (
+    // biome-ignore lint/a11y/useSemanticElements: SVG has no button element.
+    <g {...attributes} role="button" tabindex={0} transform={transform} onClick={press} onKeyDown={onKeyDown}>
+      <circle class="hit" r={UNIT * Math.max(1.2, MIN_TOUCH_RADIUS / disc.radius)} />
+      <circle class="focus-ring" r={UNIT * 1.36} />
+      {children}
+    </g>
+  )
+}
+
+interface FaceProps {
+  readonly node: NodeScene
+  readonly scene: PictureScene
+  readonly seat: Seat
+  readonly side: number
+}
+
+function Face({ node, scene, seat, side }: FaceProps): JSX.Element {
+  const { id, state, weight, disk, clock } = node
+  const term = state === 'dead' ? null : termOf(node, scene)
+  const word = scene.leaderLabels.term
+  const hasWord = seat.radius >= MIN_RADIUS_FOR_WORD
+  const isTiny = seat.radius < 18
+  const hasTerm = term !== null && !isTiny
+  return (
+    <>
+      {isNode(id) ? <circle class="body" r={UNIT} /> : <rect class="body" x="-28" y="-28" width="56" height="56" rx="10" />}
+      {state === 'dead' && <path class="cross" d="M-21-21L21 21M21-21L-21 21" />}
+      <text class="id" y={hasTerm ? -7 : 0} font-size={isTiny ? 26 : 21}>
+        {id}
+      </text>
+      {hasTerm && (
+        <text class="term" y="13" font-size={hasWord ? 12 : 15.5}>
+          {hasWord ? `${word} ${term}` : `${word.charAt(0)}${term}`}
+        </text>
+      )}
+      {state === 'live' && weight === 'lead' && <path class="crown" d="M-12-27L-15-42L-7-36L0-45L7-36L15-42L12-27Z" />}
+      {state === 'asleep' && (
+        <Badge x={24} y={-24} kind="warn">
+          <path d="M-3-4.5V4.5M3-4.5V4.5" />
+        </Badge>
+      )}
+      {(disk !== null || clock !== null) && (
+        <Badge x={24} y={24} kind={disk === null ? 'warn' : 'bad'}>
+          <path d={disk === null ? 'M0-5.5V0L4 3' : 'M0-5.5V1M0 5V5.2'} />
+        </Badge>
+      )}
+      {side >= 0 && (
+        <Badge x={-25} y={25} kind={`side side-${side % 4}`}>
+          <text font-size="14">{sideName(side)}</text>
+        </Badge>
+      )}
+    </>
+  )
+}
+
+function Badge({ x, y, kind, children }: Point & { readonly kind: string; readonly children: ComponentChildren }): JSX.Element {
+  return (
+    <g class={`node-badge ${kind}`} transform={`translate(${x} ${y})`}>
+      <circle r="11" />
+      {children}
+    </g>
+  )
+}
+
+interface CaptionProps {
+  readonly node: NodeScene
+  readonly scene: PictureScene
+  readonly place: CaptionPlace
+  readonly em: number
+}
+
+function Caption({ node, scene, place, em }: CaptionProps): JSX.Element {
+  const all = captionOf(node, scene)
+  // An ordinary role gives way to other lines.
+  const lines = (all.length > place.lines && all[0]?.tone === 'dim' ? all.slice(1) : all).slice(0, place.lines)
+  const height = CAPTION_LINE_EM * em
+  const top = place.y - lines.length * height * { up: 1, both: 0.5, down: 0 }[place.grows]
+  return (
+    <g class="caption" text-anchor={place.anchor}>
+      {lines.map(({ text, tone }, at) => (
+        <text key={at} class={`halo ${tone}`} x={place.x} y={top + (at + 0.5) * height}>
+          {shorten(text, place.chars)}
+        </text>
+      ))}
+    </g>
+  )
+}

@@ -1,0 +1,144 @@
+/** The hash ring with the owner of each partition, and the recent keys with their replicas. */
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+import type { JSX } from 'preact'
+import type { KeyPlacement } from '../../../events/event-types.ts'
+import type { RingLayout } from '../../../protocol/display-types.ts'
+import type { PictureScene } from '../../messages.ts'
+import type { Frame } from './frame.ts'
+import { arcPath, CHAR_WIDTH, clamp, coordinates, onCircle, shorten } from './geometry.ts'
+import { nodeHue, quorumLine } from './node-look.ts'
+import { keyTags, walkOf } from './ring-walk.ts'
+
+export function Ring({ scene, frame }: { readonly scene: PictureScene; readonly frame: Frame }): JSX.Element {
+  const { em, panel, isPanelBeside } = frame
+  const { ring, keys, nodes } = scene
+  const size = isPanelBeside ? Math.min(panel.width - 1.2 * em, panel.height * 0.6) : Math.min(panel.height - 0.6 * em, panel.width * 0.4)
+  const quorums = nodes.flatMap(({ id, quorums = [] }) => quorums.map((progress) => ({ id, progress }))).slice(-2)
+  return (
+    <div class={isPanelBeside ? 'ring' : 'ring wide'}>
+      {ring !== null && <Circle ring={ring} keys={keys} size={size} em={em} />}
+      <div class="keys">
+        {keys.length === 0 && <p class="dim">Put a key to see its place on the ring, and its replicas.</p>}
+        {keys.map((placement, at) => (
+          <KeyRow key={placement.key} placement={placement} scene={scene} isNewest={at === 0} />
+        ))}
+        {quorums.map(({ id, progress }, at) => {
+          const { text, tone } = quorumLine(progress)
+          return (
+            <p key={at} data-quorum={id}>
+              {`${progress.request} at ${id}: `}
+              <b class={tone}>{text}</b> <span class="dim">{progress.replies.join(', ')}</span>
+            </p>
+          )
+        })}
+      </div>
+    </div>
+  )
+}
+
+interface CircleProps {
+  readonly ring: RingLayout
+  readonly keys: readonly KeyPlacement[]
+  readonly size: number
+  readonly em: number
+}
+
+function Circle({ ring, keys, size, em }: CircleProps): JSX.Element {
+  const count = ring.owners.length
+  const centre = { x: size / 2, y: size / 2 }
+  const band = clamp(size * 0.085, 0.8 * em, 1.5 * em)
+  const isLarge = size > 13 * em
+  const radius = size / 2 - band / 2 - (isLarge ? 1.7 : 0.5) * em
+  const cell = (2 * Math.PI * radius) / count
+  const digit = Math.min(0.8 * em, cell * (ring.nodes.length > 9 ? 0.72 : 1.05))
+  const [newest] = keys
+  const walk = newest === undefined ? [] : walkOf(ring, newest)
+  const middleOf = (partition: number): number => (partition + 0.5) / count
+  const [outer, inner] = [radius + band / 2, radius - band / 2]
+  return (
+    <svg class="circle" width={size} height={size} role="img" aria-label={`A ring of ${count} partitions on ${ring.nodes.length} nodes`}>
+      {ring.owners.map((owner, partition) => {
+        const id = ring.nodes[owner] ?? ''
+        const at = onCircle(centre, radius, middleOf(partition))
+        const isFaint = walk.length > 0 && !walk.some((step) => step.partition === partition)
+        const gap = cell > 4 ? 0.05 : 0
+        return (
+          <g key={partition} class={`part ${nodeHue(id)}${isFaint ? ' faint' : ''}`}>
+            <title>{`partition ${partition}: ${id}`}</title>
+            <path d={arcPath(centre, radius, (partition + gap) / count, (partition + 1 - gap) / count)} stroke-width={band} />
+            {digit >= 8 && (
+              <text x={at.x} y={at.y} font-size={digit}>
+                {id.slice(1)}
+              </text>
+            )}
+          </g>
+        )
+      })}
+      {walk.map(({ id, partition, isFallback }, at) => {
+        // The partitions are too close for a name each, so the names fan out inside the ring.
+        const [chip, first] = [(isLarge ? 0.95 : 0.75) * em, middleOf(walk[0]?.partition ?? 0)]
+        const orbit = inner - chip - (isLarge ? 0.9 : 0.3) * em
+        const place = onCircle(centre, orbit, first + ((at - 0.5) * 2.3 * chip) / (2 * Math.PI * orbit))
+        return (
+          <g key={id} class={`replica ${nodeHue(id)}${isFallback ? ' fallback' : ''}`}>
+            <path d={`M${coordinates(onCircle(centre, inner, middleOf(partition)))}L${coordinates(place)}`} />
+            <circle cx={place.x} cy={place.y} r={chip} />
+            <text x={place.x} y={place.y} font-size={chip * (id.length > 2 ? 0.8 : 0.95)}>
+              {id}
+            </text>
+          </g>
+        )
+      })}
+      {keyTags(keys, count).map(({ key, turn, isNamed }) => {
+        const text = shorten(key, 9)
+        const half = (text.length * CHAR_WIDTH * 0.85 * em) / 2
+        const at = onCircle(centre, outer + 1.15 * em, turn)
+        const x = clamp(at.x + Math.sin(turn * 2 * Math.PI) * (half - 0.4 * em), half, size - half)
+        const isAtSide = Math.abs(Math.sin(turn * 2 * Math.PI)) > 0.8
+        return (
+          <g key={key} class={key === newest?.key ? 'pin newest' : 'pin'} data-key={key}>
+            <path
+              transform={`translate(${coordinates(onCircle(centre, outer, turn))}) rotate(${turn * 360}) scale(${em})`}
+              d="M0 0L-.34-.56H.34Z"
+            />
+            {isLarge && isNamed && (
+              <text class="halo" x={x} y={at.y - (isAtSide ? 0.9 * em : 0)}>
+                {text}
+              </text>
+            )}
+          </g>
+        )
+      })}
+      {(isLarge || walk.length === 0) && (
+        <text class="middle" x={centre.x} y={centre.y}>
+          {walk.length === 0 || size > 19 * em ? `${count} partitions` : ''}
+        </text>
+      )}
+    </svg>
+  )
+}
+
+interface KeyRowProps {
+  readonly placement: KeyPlacement
+  readonly scene: PictureScene
+  readonly isNewest: boolean
+}
+
+function KeyRow({ placement: { key, homes, fallbacks }, scene, isNewest }: KeyRowProps): JSX.Element {
+  const isDown = (id: string): boolean => scene.nodes.find((node) => node.id === id)?.state !== 'live'
+  const chip = (id: string, kind: string): JSX.Element => (
+    <span key={id} class={`chip ${nodeHue(id)} ${isDown(id) ? 'down' : kind}`}>
+      {id}
+    </span>
+  )
+  return (
+    <p class={isNewest ? 'newest' : ''} data-replicas={key}>
+      <b>{shorten(key, 14)}</b> <span class="dim">on</span> {homes.map((id) => chip(id, 'home'))}
+      {fallbacks.length > 0 && (
+        <span class="fallbacks">
+          <span class="dim">fallback</span> {fallbacks.map((id) => chip(id, 'fallback'))}
+        </span>
+      )}
+    </p>
+  )
+}

@@ -1,0 +1,92 @@
+/** The state of everything that moves: the shown time, the messages and the election timers. */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Moment, PictureScene } from '../../messages.ts'
+import { endOf, type Flight, followFlights } from './flights.ts'
+import { clamp } from './geometry.ts'
+import { sampleFlights } from './sampled-flights.ts'
+
+/** The time constants with which the shown time follows the moments: enough to smooth them while time runs, and to see a step. */
+const FOLLOW_MS = 60
+const STEP_MS = 150
+const SETTLED_NS = 20_000
+/** A timer's report is older than its scene. A deadline that differs by less than this share of the timeout is the same one. */
+const TIMER_TOLERANCE = 0.03
+/** A longer gap between two moments means that the user has moved the slider. */
+const MAX_GAP_MS = 400
+
+interface Timer {
+  readonly leftMs: number
+  readonly maxMs: number
+  readonly deadlineNs: number
+}
+
+export class Animation {
+  /** Lab time in slow motion. At speed 1 it is the session's time, by which the sample is played. */
+  #shownNs = 0
+  #targetNs = 0
+  #atMs = 0
+  #scene: PictureScene | null = null
+  #batch = ''
+  #flights: readonly Flight[] = []
+  #timers: ReadonlyMap<EndpointId, Timer> = new Map()
+
+  get nowNs(): number {
+    return this.#shownNs
+  }
+
+  /** The messages that are in sight. */
+  get flights(): readonly Flight[] {
+    return this.#flights.filter((flight) => flight.sentNs <= this.#shownNs + SETTLED_NS && this.#shownNs < endOf(flight))
+  }
+
+  /** The share of its longest timeout that each timer has left. */
+  get timers(): readonly (readonly [id: EndpointId, left: number])[] {
+    return [...this.#timers].map(([id, { deadlineNs, maxMs }]) => [id, clamp((deadlineNs - this.#shownNs) / 1e6 / maxMs, 0, 1)])
+  }
+
+  get isMoving(): boolean {
+    const hasFlight = this.#flights.some((flight) => endOf(flight) > this.#shownNs)
+    return this.#shownNs < this.#targetNs && (hasFlight || this.#timers.size > 0)
+  }
+
+  show(scene: PictureScene, { labNs, atMs }: Moment): void {
+    const { slowMotion } = scene
+    const targetNs = slowMotion === undefined ? atMs * 1e6 : labNs
+    const isSameClock = this.#scene !== null && (slowMotion === undefined) === (this.#scene.slowMotion === undefined)
+    const hasJumped = !isSameClock || targetNs < this.#shownNs - SETTLED_NS || Math.abs(atMs - this.#atMs) > MAX_GAP_MS
+    if (hasJumped) {
+      this.#flights = []
+      this.#timers = new Map()
+      this.#shownNs = targetNs
+    } else if (!this.isMoving) this.#shownNs = this.#targetNs
+    this.#targetNs = targetNs
+    this.#atMs = atMs
+    if (scene === this.#scene && !hasJumped) return
+    this.#scene = scene
+    this.#timers = this.#timersOf(scene)
+    if (slowMotion !== undefined) this.#flights = followFlights(this.#flights, slowMotion.messages, scene.impairedLinks, this.#shownNs)
+    const batch = `${scene.traced.length} ${scene.traced[0]?.[0]}`
+    if (slowMotion === undefined && batch !== this.#batch) this.#flights = sampleFlights(this.#flights, scene, targetNs)
+    this.#batch = batch
+  }
+
+  /** Moves the shown time towards that of the newest moment. An infinite `elapsedMs` reaches it. */
+  advance(elapsedMs: number): void {
+    const left = (this.#targetNs - this.#shownNs) * Math.exp(-elapsedMs / (this.#scene?.slowMotion?.speed === 0 ? STEP_MS : FOLLOW_MS))
+    this.#shownNs = this.#targetNs - (left < SETTLED_NS ? 0 : left)
+  }
+
+  #timersOf({ nodes, nowNs, slowMotion }: PictureScene): ReadonlyMap<EndpointId, Timer> {
+    const timers = new Map<EndpointId, Timer>()
+    for (const { id, electionTimer } of slowMotion === undefined ? [] : nodes) {
+      if (electionTimer === undefined) continue
+      const before = this.#timers.get(id)
+      const deadlineNs = nowNs + electionTimer.leftMs * 1e6
+      const toleranceNs = slowMotion?.speed === 0 ? 0 : TIMER_TOLERANCE * electionTimer.maxMs * 1e6
+      const isSame =
+        before !== undefined && (before.leftMs === electionTimer.leftMs || Math.abs(before.deadlineNs - deadlineNs) < toleranceNs)
+      timers.set(id, { ...electionTimer, deadlineNs: isSame ? before.deadlineNs : deadlineNs })
+    }
+    return timers
+  }
+}

@@ -1,0 +1,50 @@
+/** Chooses the commands that are shown below the clients, and the clients that get a seat. */
+import type { CommandScene } from '../../../events/scene/scene.ts'
+import type { Answer } from '../../../lab/answer-types.ts'
+import { formatAnswer, rephraseForScreen } from '../../../lab/language/answers/answer-format.ts'
+import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { PictureScene } from '../../messages.ts'
+import { LOAD, seatName } from './seats.ts'
+
+/** Commands that control the lab or the lesson, and say nothing about the cluster. */
+const UNSHOWN = ['expect', 'always', 'let', 'mark', 'speed', 'wait', 'await']
+const MAX_CLIENTS = 4
+
+export interface ShownCommand {
+  readonly text: string
+  readonly status: Answer['status'] | 'waiting'
+  readonly answer: string
+}
+
+/** Returns the newest command. Before it comes the newest request, unless the newest command needs the room for a report. */
+export function shownCommands({ commands, operations = [] }: PictureScene): readonly ShownCommand[] {
+  const shown = commands.filter((command) => !UNSHOWN.includes(nameOf(command)))
+  const newest = shown.at(-1)
+  if (newest === undefined) return []
+  const isReport = (newest.answer as Answer | null)?.isReport === true
+  const request = isReport ? undefined : shown.slice(0, -1).findLast((command) => operations.includes(nameOf(command)))
+  return [...(request === undefined ? [] : [request]), newest].map(describe)
+}
+
+/** Adds the clients that the scene names to those that already have a seat, so that none comes and goes with its messages. */
+export function clientsOf(seated: readonly EndpointId[], { traced, slowMotion, commands }: PictureScene): readonly EndpointId[] {
+  const named = [
+    ...(slowMotion?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
+    ...traced.map(([, from]) => from),
+    ...commands.flatMap(({ text }) => / as=(c\d+)\b/.exec(text)?.[1] ?? []),
+  ]
+  const all = [...new Set(['c0', ...seated, ...named.filter(isClient).map(seatName)])].slice(0, MAX_CLIENTS)
+  return all.sort((a, b) => Number(a === LOAD) - Number(b === LOAD) || compareIds(a, b))
+}
+
+function nameOf({ text }: CommandScene): string {
+  return text.split(' ')[0] ?? ''
+}
+
+function describe(command: CommandScene): ShownCommand {
+  const { text } = command
+  const answer = command.answer as Answer | null
+  if (answer === null) return { text, status: 'waiting', answer: 'waiting…' }
+  return { text, status: answer.status, answer: rephraseForScreen(formatAnswer(answer, nameOf(command))).join('\n') }
+}

@@ -1,0 +1,57 @@
+/** Divides the picture's box into the stage with the cluster, the answers below it, and the panel with the data. */
+import type { PictureScene } from '../../messages.ts'
+import { type Box, clamp, type Size } from './geometry.ts'
+
+export type PanelKind = 'logs' | 'ring' | 'tasks' | 'drawn' | 'none'
+
+export interface Frame {
+  /** The font size, from which all other sizes follow. */
+  readonly em: number
+  readonly stage: Box
+  readonly answers: Box
+  readonly panel: Box
+  readonly legend: Box
+  readonly isPanelBeside: boolean
+}
+
+const ANSWERS_EM = 3.5
+const LEGEND_EM = 1.6
+
+export function panelKindOf({ nodes, ring, keys, tasks, drawn = [] }: PictureScene): PanelKind {
+  if (nodes.some(({ strip }) => strip !== null)) return 'logs'
+  if (ring !== null || keys.length > 0) return 'ring'
+  if (tasks !== null) return 'tasks'
+  return drawn.length > 0 ? 'drawn' : 'none'
+}
+
+/** `rows` is the number of rows that the panel would like to show. */
+export function frameOf({ width, height }: Size, kind: PanelKind, rows: number): Frame {
+  const em = clamp(Math.min(width / 46, height / 35), 12, 30)
+  const body = height - LEGEND_EM * em
+  // A mode's own view is made for a terminal, so it needs a wide panel.
+  const isPanelBeside = kind !== 'none' && width > (kind === 'drawn' ? 1.75 : 1.1) * height
+  const panelWidth = isPanelBeside ? Math.round(width * (kind === 'drawn' ? 0.5 : width > 1.6 * height ? 0.42 : 0.38)) : width
+  const wanted = kind === 'none' ? 0 : kind === 'ring' ? 11 * em : (rows * 1.45 + 1.4) * em
+  const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, 0.32 * height))
+  const stage = {
+    x: 0,
+    y: 0,
+    width: isPanelBeside ? width - panelWidth : width,
+    height: body - ANSWERS_EM * em - (isPanelBeside ? 0 : panelHeight),
+  }
+  return {
+    em,
+    stage,
+    answers: { ...stage, y: stage.height, height: ANSWERS_EM * em },
+    panel: { x: width - panelWidth, y: body - panelHeight, width: panelWidth, height: panelHeight },
+    legend: { x: 0, y: body, width, height: LEGEND_EM * em },
+    isPanelBeside,
+  }
+}
+
+/** A mode's own view changes its length all the time, so it gets one of two sizes, and the cluster rarely moves. */
+export function panelRowsOf(scene: PictureScene): number {
+  const logs = scene.nodes.flatMap(({ strip }) => strip ?? [])
+  if (logs.length > 0) return logs.length + new Set(logs.map(({ name }) => name)).size + (scene.parts === null ? 0 : 2)
+  return scene.tasks === null && (scene.drawn?.length ?? 0) > 5 ? 10 : 5
+}

@@ -1,0 +1,33 @@
+/** Chooses the part of the replicated logs that the grid shows. */
+import type { NodeScene } from '../../../events/scene/scene.ts'
+import type { LogStrip } from '../../../protocol/display-types.ts'
+
+export interface LogCell {
+  readonly index: number
+  /** `earlier`: the node has or had the entry, but the scene does not say its term. */
+  readonly state: 'committed' | 'uncommitted' | 'earlier' | 'empty'
+  readonly term: number | null
+  readonly isOverwritten: boolean
+}
+
+/** Returns `count` consecutive indices. They include the end of the longest log, and one more to show where it grows. */
+export function windowOf(strips: readonly LogStrip[], count: number): readonly number[] {
+  const first = Math.max(1, Math.max(0, ...strips.map(({ last }) => last)) + 2 - count)
+  return Array.from({ length: count }, (_, at) => first + at)
+}
+
+export function cellOf(strip: LogStrip, overwritten: NodeScene['overwritten'], index: number): LogCell {
+  const isOverwritten = overwritten !== null && overwritten.from <= index && index <= overwritten.to
+  const term = termAt(strip, index)
+  if (term === null) return { index, state: index > strip.last ? 'empty' : 'earlier', term, isOverwritten }
+  return { index, state: index <= strip.commit ? 'committed' : 'uncommitted', term, isOverwritten }
+}
+
+function termAt({ from, runs }: LogStrip, index: number): number | null {
+  let start = from
+  for (const [term, count] of runs) {
+    if (start <= index && index < start + count) return term
+    start += count
+  }
+  return null
+}

@@ -1,0 +1,84 @@
+/** What the picture needs to know about the impaired links. */
+import type { ImpairedLink } from '../../../events/event-types.ts'
+import { networkSidesOf } from '../../../events/partition-sides.ts'
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { groupBy } from '../../../util/group-by.ts'
+import type { PictureScene } from '../../messages.ts'
+
+export type Network = Pick<PictureScene, 'impairedLinks'> & { readonly nodes: readonly { readonly id: EndpointId }[] }
+
+/** Both directions of a link. A direction without a fault is undefined. */
+export interface Link {
+  readonly a: EndpointId
+  readonly b: EndpointId
+  readonly forth: ImpairedLink | undefined
+  readonly back: ImpairedLink | undefined
+}
+
+export type LinkState = 'open' | 'cut' | 'one-way' | 'impaired'
+
+export function linkOf({ impairedLinks }: Network, a: EndpointId, b: EndpointId): Link {
+  const find = (start: EndpointId, end: EndpointId) => impairedLinks.find(({ from, to }) => from === start && to === end)
+  return { a, b, forth: find(a, b), back: find(b, a) }
+}
+
+export function stateOfLink({ forth, back }: Link): LinkState {
+  if (forth?.cut && back?.cut) return 'cut'
+  if (forth?.cut || back?.cut) return 'one-way'
+  return forth === undefined && back === undefined ? 'open' : 'impaired'
+}
+
+export function describeLink({ a, b, forth, back }: Link): string {
+  if (forth?.words === back?.words) return forth?.words ?? 'open'
+  return `${a} to ${b}: ${forth?.words ?? 'open'}; ${b} to ${a}: ${back?.words ?? 'open'}`
+}
+
+/** Returns the members of each side of a partition; no sides if there is no partition. */
+export function sidesOf({ nodes, impairedLinks }: Network): readonly (readonly EndpointId[])[] {
+  const ids = nodes.map(({ id }) => id)
+  const { sides } = networkSidesOf(ids, impairedLinks)
+  return sides.length < 2 ? [] : sides.map(({ groups, helpers }) => [...groups.flat(), ...helpers])
+}
+
+export function sideName(side: number): string {
+  return String.fromCharCode(65 + (side % 26))
+}
+
+export function isIsolated(network: Network, id: EndpointId): boolean {
+  const others = network.nodes.filter((other) => other.id !== id)
+  return others.length > 0 && others.every((other) => stateOfLink(linkOf(network, id, other.id)) === 'cut')
+}
+
+/** Returns the commands that repair the chosen cuts and no others. `heal` repairs all, so the others are then made again. */
+export function mendCommands(network: Network, isChosen: (link: ImpairedLink) => boolean): readonly string[] {
+  const cuts = network.impairedLinks.filter(({ cut }) => cut)
+  const kept = cuts.filter((link) => !isChosen(link))
+  const touches = (id: EndpointId, { from, to }: ImpairedLink): boolean => from === id || to === id
+  // `isolate` also cuts a node off from the clients, which a partition leaves alone.
+  const isolated = network.nodes
+    .map(({ id }) => id)
+    .filter((id) => isIsolated({ ...network, impairedLinks: kept }, id) && kept.some(({ from, to }) => from === 'c0' && to === id))
+  const rest = kept.filter((link) => !isolated.some((id) => touches(id, link)))
+  const isBothWays = (link: ImpairedLink): boolean => rest.some(({ from, to }) => from === link.to && to === link.from)
+  const oneWay = rest.filter((link) => !isBothWays(link))
+  return [
+    'heal',
+    ...(isolated.length > 0 ? [`isolate ${isolated.join(' ')}`] : []),
+    ...cutCommands(rest.filter(isBothWays), '|'),
+    ...cutCommands(oneWay, '->'),
+  ]
+}
+
+/** Senders with the same receivers share a command. The command that covers most links comes first. */
+function cutCommands(links: readonly ImpairedLink[], operator: '|' | '->'): readonly string[] {
+  const receiversOf = (id: EndpointId): EndpointId[] => links.flatMap(({ from, to }) => (from === id ? to : [])).sort(compareIds)
+  const senders = [...new Set(links.map(({ from }) => from))].sort(compareIds)
+  const [best] = [...groupBy(senders, (id) => receiversOf(id).join()).values()]
+    .map((left) => ({ left, right: receiversOf(left[0] ?? '') }))
+    .sort((p, q) => q.left.length * q.right.length - p.left.length * p.right.length)
+  if (best === undefined) return []
+  const covers = (from: EndpointId, to: EndpointId): boolean => best.left.includes(from) && best.right.includes(to)
+  const rest = links.filter(({ from, to }) => !covers(from, to) && !(operator === '|' && covers(to, from)))
+  return [`cut ${best.left.join(' ')} ${operator} ${best.right.join(' ')}`, ...cutCommands(rest, operator)]
+}

@@ -1,0 +1,112 @@
+/** What a node shows: its colour, its state and the lines of its caption. */
+import type { NodeScene } from '../../../events/scene/scene.ts'
+import type { QuorumProgress } from '../../../protocol/node-progress.ts'
+import { plural } from '../../../util/plural.ts'
+import type { PictureScene } from '../../messages.ts'
+
+export type Tone = 'plain' | 'strong' | 'dim' | 'good' | 'warn' | 'bad'
+
+export interface CaptionLine {
+  readonly text: string
+  readonly tone: Tone
+}
+
+export const STATE_WORDS = { live: 'live', asleep: 'paused', dead: 'dead', starting: 'starting', restarting: 'starting' } as const
+
+const HUES = 8
+const MAX_FACTS = 2
+
+export function hueClass(number: number): string {
+  return `hue-${((number % HUES) + HUES) % HUES || 0}`
+}
+
+export function termHue(term: number): string {
+  return hueClass(term - 1)
+}
+
+export function nodeHue(id: string): string {
+  return hueClass(Number(id.slice(1)) - 1)
+}
+
+export function termOf({ facts }: NodeScene, { leaderLabels }: PictureScene): number | null {
+  const term = Number.parseInt(facts.find(({ name }) => name === leaderLabels.term)?.value ?? '', 10)
+  return Number.isNaN(term) ? null : term
+}
+
+/** A node has the colour of its term, like the entries of that term, or else that of its part of the ring. */
+export function hueOf(node: NodeScene, scene: PictureScene): string {
+  const term = termOf(node, scene)
+  if (term !== null) return termHue(term)
+  return scene.ring?.nodes.includes(node.id) ? nodeHue(node.id) : hueClass(0)
+}
+
+/** Whether the node believes that it leads, although a node with the same log leads in a later term. */
+export function isStaleLeader(node: NodeScene, scene: PictureScene): boolean {
+  const rivals = scene.nodes.filter(({ weight, strip }) => weight === 'lead' && strip?.name === node.strip?.name)
+  return node.weight === 'lead' && rivals.some((rival) => (termOf(rival, scene) ?? 0) > (termOf(node, scene) ?? Number.POSITIVE_INFINITY))
+}
+
+/** Returns the lines of a node's caption, the most important first. */
+export function captionOf(node: NodeScene, scene: PictureScene): readonly CaptionLine[] {
+  const { disk, clock, hints = [], quorums = [] } = node
+  return [
+    ...roleLine(node, scene),
+    ...(disk === null ? [] : [line(`disk ${disk}`, 'bad')]),
+    ...(clock === null ? [] : [line(`clock ${clock}`, 'warn')]),
+    ...quorums.slice(-1).map(quorumLine),
+    ...copyLine(node, scene),
+    ...hints.map(([replica, count]) => line(`${plural(count, 'hint')} for ${replica}`, 'warn')),
+    ...factLines(node, scene),
+  ]
+}
+
+export function accessibleName(node: NodeScene, scene: PictureScene, side: string | null): string {
+  const term = termOf(node, scene)
+  const parts = [
+    node.id,
+    ...(node.state === 'live' ? ['live'] : []),
+    ...captionOf(node, scene).map(({ text }) => text),
+    ...(term === null ? [] : [`${scene.leaderLabels.term} ${term}`]),
+    ...(side === null ? [] : [`on side ${side} of the partition`]),
+  ]
+  return parts.join(', ')
+}
+
+export function quorumTone({ replies, needed, isDecided }: QuorumProgress): Tone {
+  return replies.length >= needed ? 'good' : isDecided ? 'bad' : 'warn'
+}
+
+export function quorumLine(progress: QuorumProgress): CaptionLine {
+  const { quorum, needed, replies } = progress
+  return line(`${quorum}=${needed} ${'■'.repeat(replies.length).padEnd(needed, '□')}`, quorumTone(progress))
+}
+
+function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
+  const { state, role, weight } = node
+  if (state !== 'live') return [line(STATE_WORDS[state], state === 'dead' ? 'bad' : 'warn')]
+  if (role === null) return []
+  if (isStaleLeader(node, scene)) return [line(`stale ${role}`, 'warn')]
+  return [line(role, weight === 'lead' || weight === 'seek' ? 'strong' : 'dim')]
+}
+
+function copyLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLine[] {
+  const value = copies?.held.find(([holder]) => holder === id)?.[1]
+  if (copies === null || value === undefined) return []
+  if (value !== null) return [line(`${copies.key} = ${value}`, 'plain')]
+  const isReplica = keys.find(({ key }) => key === copies.key)?.homes.includes(id) ?? true
+  return isReplica ? [line(`${copies.key} = none`, 'dim')] : []
+}
+
+/** The panel says more about a node with a log or a place on the ring than its facts do. */
+function factLines({ facts, strip, state }: NodeScene, { ring, leaderLabels }: PictureScene): CaptionLine[] {
+  if (state !== 'live' || strip !== null || ring !== null) return []
+  return facts
+    .filter(({ name, value }) => value !== '' && name !== leaderLabels.term)
+    .sort((a, b) => Number(b.warn ?? false) - Number(a.warn ?? false))
+    .slice(0, MAX_FACTS)
+    .map(({ name, value, warn }) => line(`${name} ${value}`, warn ? 'warn' : 'plain'))
+}
+
+function line(text: string, tone: Tone): CaptionLine {
+  return { text, tone }
+}

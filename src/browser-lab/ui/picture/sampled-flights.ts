@@ -1,0 +1,67 @@
+/** At speed 1 a message arrives within a frame. This plays some of the traced ones slowly, each after the message that caused it. */
+import { messageKind } from '../../../events/causality/message-kind.ts'
+import { ProbeTraffic } from '../../../lab/sampling/probe-traffic.ts'
+import { isUserClient } from '../../../protocol/endpoint-ids.ts'
+import type { Message } from '../../../protocol/machine.ts'
+import type { PictureScene } from '../../messages.ts'
+import { endOf, type Flight, type Passage, seemsReply } from './flights.ts'
+
+const HOP_NS = 450e6
+const MAX_HOPS = 6
+export const MAX_SAMPLED = 36
+/** Routine messages leave room for the others. */
+const MAX_ROUTINE = 12
+
+interface Traced extends Passage {
+  readonly isRoutine: boolean
+  readonly isLost: boolean
+  readonly body: string
+}
+
+/** Adds a sample of the newest traced messages to those that are still being played. `nowNs` is the time of the animation. */
+export function sampleFlights(playing: readonly Flight[], scene: PictureScene, nowNs: number): readonly Flight[] {
+  const flights = playing.filter((flight) => endOf(flight) > nowNs)
+  const traced = tracedOf(scene)
+  const dead = scene.nodes.flatMap(({ id, state }) => (state === 'dead' ? id : []))
+  const chosen: (Traced & { readonly hop: number; readonly isReply: boolean })[] = []
+  for (const message of traced) {
+    const { from, to, label, isRoutine, body } = message
+    const room = isRoutine ? MAX_ROUTINE : isUserClient(from) || isUserClient(to) ? MAX_SAMPLED : MAX_SAMPLED - 4
+    if (flights.length >= room || flights.some((other) => other.from === from && other.to === to && other.label === label)) continue
+    const causes = chosen.filter((other) => other.to === from && other.isRoutine === isRoutine && other.dueNs <= message.sentNs)
+    const hop = Math.min(isRoutine ? 1 : MAX_HOPS, Math.max(0, ...causes.map((cause) => cause.hop + 1)))
+    const isReply = seemsReply(message, traced, chosen)
+    chosen.push({ ...message, hop, isReply })
+    const stop: Flight['stop'] = dead.includes(to) ? { why: 'receiver', at: 1 } : message.isLost ? { why: 'link', at: 'cut' } : undefined
+    const sentNs = nowNs + hop * HOP_NS
+    const key = `${from} ${to} ${label} ${nowNs}`
+    flights.push({ key, from, to, label, sentNs, dueNs: sentNs + HOP_NS, isRoutine, isReply, sample: { body }, ...(stop && { stop }) })
+  }
+  return flights
+}
+
+/** Leaves out what the health probe caused. That cannot be told without a body, so such a message counts as routine. */
+function tracedOf({ traced, messageLabels }: PictureScene): readonly Traced[] {
+  const labels = new Map(messageLabels)
+  const probe = new ProbeTraffic()
+  return traced.flatMap(([atUs, from, to, type, fate, tookUs, , body = '', isRoutine = false, routineLines = []]) => {
+    const messages = body.split('\n').map((line) => parseMessage(line) ?? { type: messageKind(type) })
+    const own = messages.filter((message) => !probe.includes(from, to, message))
+    const shown = own.find((message) => !routineLines.includes(messages.indexOf(message)))
+    const kind = (shown ?? own[0])?.type
+    if (kind === undefined) return []
+    const passage = { from, to, label: labels.get(kind) ?? kind, sentNs: atUs * 1e3, dueNs: (atUs + tookUs) * 1e3 }
+    return { ...passage, isRoutine: isRoutine || shown === undefined || body === '', isLost: fate !== 'passed', body }
+  })
+}
+
+/** Returns null for a body that was cut short. */
+function parseMessage(line: string): Message | null {
+  if (!line.endsWith('}')) return null
+  try {
+    const message = JSON.parse(line) as Partial<Message>
+    return typeof message.type === 'string' ? (message as Message) : null
+  } catch {
+    return null
+  }
+}

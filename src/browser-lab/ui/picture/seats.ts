@@ -1,0 +1,127 @@
+/** Places the processes on an ellipse, and the clients in a gap at its bottom. */
+import { isClient, isNode, isUserClient } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { between, CHAR_WIDTH, clamp, type Disc, distance, type Point, rimToRim, type Size } from './geometry.ts'
+
+/** The load generator's clients share one seat. */
+export const LOAD = 'load'
+/** The font size of a node's caption, and the height of its lines, in em. */
+export const CAPTION_EM = 0.86
+export const CAPTION_LINE_EM = 1.08
+
+export interface CaptionPlace extends Point {
+  readonly anchor: 'start' | 'middle' | 'end'
+  /** Where the lines are, relative to the point. */
+  readonly grows: 'up' | 'down' | 'both'
+  readonly chars: number
+  readonly lines: number
+}
+
+export interface Seat extends Disc {
+  readonly caption: CaptionPlace
+}
+
+export interface Seating {
+  readonly em: number
+  readonly size: Size
+  readonly centre: Point
+  /** The processes, in clockwise order. */
+  readonly processes: ReadonlyMap<EndpointId, Seat>
+  readonly clients: ReadonlyMap<EndpointId, Disc>
+}
+
+export interface Cast {
+  readonly processes: readonly EndpointId[]
+  readonly groups: readonly (readonly EndpointId[])[]
+  readonly clients: readonly EndpointId[]
+}
+
+export function seatingOf(cast: Cast, size: Size, em: number): Seating {
+  const order = clockwise(cast)
+  const count = order.length
+  const isSmall = Math.min(size.width, size.height) < 23 * em
+  const lines = count <= 6 ? (isSmall ? 2 : 3) : count <= 10 ? (isSmall ? 1 : 2) : isSmall ? 0 : 1
+  const radius = clamp(Math.min(size.width, size.height * 1.15) / (8 + count * 1.15), 0.95 * em, 2.5 * em)
+  const captionGap = radius * 1.3 + 0.15 * em
+  const captionHeight = captionGap + (lines * CAPTION_LINE_EM + 0.3) * em
+  const sideWidth = size.width > size.height + 12 * em ? 8.5 * em : count > 8 && lines > 0 ? 4.6 * em : 0
+  const clientRadius = Math.min(1.15 * em, radius)
+
+  // The gap at the bottom is wider than the others if the clients need that.
+  const roughRadius = Math.min(size.width, size.height) / 2 - radius
+  const clientTurns = (cast.clients.length * 2.6 * clientRadius + 3.2 * radius) / (2 * Math.PI * roughRadius)
+  const gap = Math.max(1 / count, Math.min(0.3, clientTurns))
+  const turns = order.map((_, at) => (count === 1 ? 0 : 0.5 + gap / 2 + (at * (1 - gap)) / (count - 1)))
+  const units = turns.map((turn) => ({ x: Math.sin(turn * 2 * Math.PI), y: -Math.cos(turn * 2 * Math.PI) }))
+  const [top, bottom] = [Math.min(...units.map(({ y }) => y)), Math.max(0.2, ...units.map(({ y }) => y))]
+  const widest = Math.max(0.5, ...units.map(({ x }) => x))
+  const below = Math.max(captionHeight, count <= 4 ? radius + 3 * clientRadius : 2.6 * clientRadius)
+  const roomX = (size.width / 2 - Math.max(captionGap + sideWidth + 0.3 * em, (isSmall ? 3.6 : 4.2) * em)) / widest
+  const roomY = (size.height - captionHeight - below) / (bottom - top)
+  const radiusX = Math.max(em, Math.min(roomX, roomY * (isSmall ? 2 : 1.45)))
+  const radiusY = Math.max(em, Math.min(roomY, radiusX * 1.15))
+  const spare = Math.max(0, roomY - radiusY) * (bottom - top)
+  const centre = { x: size.width / 2, y: captionHeight + spare / 2 - top * radiusY }
+
+  const points = units.map(({ x, y }) => ({ x: centre.x + x * radiusX, y: centre.y + y * radiusY }))
+  const processes = new Map(
+    order.map((id, at): [EndpointId, Seat] => {
+      const [point = centre, unit = centre] = [points[at], units[at]]
+      const charsIn = (width: number): number => Math.floor(width / (CAPTION_EM * CHAR_WIDTH * em))
+      if (sideWidth > 0 && Math.abs(unit.x) > 0.62) {
+        const x = point.x + Math.sign(unit.x) * captionGap
+        const chars = charsIn(Math.min(13 * em, unit.x > 0 ? size.width - x : x))
+        return [id, { ...point, radius, caption: { x, y: point.y, anchor: unit.x > 0 ? 'start' : 'end', grows: 'both', chars, lines } }]
+      }
+      const nearest = Math.min(...points.filter((other) => other !== point).map((other) => distance(point, other)))
+      const width = Math.min(12 * em, nearest, 2 * Math.min(point.x, size.width - point.x))
+      const grows = unit.y < 0.01 ? 'up' : 'down'
+      const y = point.y + (grows === 'up' ? -captionGap : captionGap)
+      return [id, { ...point, radius, caption: { x: point.x, y, anchor: 'middle', grows, chars: charsIn(width), lines } }]
+    }),
+  )
+  const clients = new Map(
+    cast.clients.map((id, at): [EndpointId, Disc] => {
+      const x = centre.x + (at - (cast.clients.length - 1) / 2) * 2.6 * clientRadius
+      return [id, { x, y: size.height - 1.2 * clientRadius, radius: clientRadius }]
+    }),
+  )
+  return { em, size, centre, processes, clients }
+}
+
+/** Orders the processes from the gap at the bottom. Helpers, or else the first node, come near the top, and no group is split. */
+function clockwise({ processes, groups }: Cast): readonly EndpointId[] {
+  const helpers = processes.filter((id) => !isNode(id))
+  const grouped = groups.map((group) => group.filter((id) => processes.includes(id)))
+  const single = processes.filter((id) => isNode(id) && !grouped.flat().includes(id)).map((id) => [id])
+  const blocks = [helpers, ...grouped, ...single].filter(({ length }) => length > 0)
+  const left: EndpointId[] = []
+  const wanted = (processes.length - (blocks[0]?.length ?? 0)) / 2
+  while (blocks.length > 1 && left.length + (blocks.at(-1)?.length ?? 0) / 2 < wanted) left.unshift(...(blocks.pop() ?? []))
+  return [...left, ...blocks.flat()]
+}
+
+export function seatName(id: EndpointId): EndpointId {
+  return isClient(id) && !isUserClient(id) ? LOAD : id
+}
+
+export function discOf({ processes, clients }: Seating, id: EndpointId): Disc | undefined {
+  return processes.get(id) ?? clients.get(seatName(id))
+}
+
+export interface Route {
+  readonly start: Point
+  readonly end: Point
+  /** The fraction of the way at which a cut is drawn. It is the same place in both directions. */
+  readonly cutAt: number
+}
+
+/** Returns null if an end has no seat. */
+export function routeOf(seating: Seating, from: EndpointId, to: EndpointId): Route | null {
+  const [a, b] = [discOf(seating, from), discOf(seating, to)]
+  if (a === undefined || b === undefined || a === b) return null
+  const [start, end] = rimToRim(a, b, 0.55 * seating.em)
+  // The links between opposite nodes meet in the centre, where a mark would not say which of them is cut.
+  const isThroughCentre = seating.processes.size > 3 && distance(between(start, end, 0.5), seating.centre) < 1.5 * seating.em
+  return { start, end, cutAt: !isThroughCentre ? 0.5 : from < to ? 0.33 : 0.67 }
+}
