@@ -29,7 +29,7 @@ export interface PictureProps {
   /** Runs commands as if they were pasted at the prompt. */
   submit(...lines: readonly string[]): void
   /** Holds the shown moment or lets it move on, so that a message stays while its menu is open. */
-  hold?(isHeld: boolean): void
+  hold(isHeld: boolean): void
 }
 
 export function Picture(props: PictureProps): JSX.Element {
@@ -42,7 +42,7 @@ export function Picture(props: PictureProps): JSX.Element {
   )
 }
 
-function SizedPicture({ scene, moment, submit, hold = () => {}, size }: PictureProps & { readonly size: Size }): JSX.Element {
+function SizedPicture({ scene, moment, submit, hold, size }: PictureProps & { readonly size: Size }): JSX.Element {
   const [{ popover, chosen }, { open, choose, run, togglePartition, close }] = useInteraction({ isHeld: moment.isHeld, submit, hold })
   const animation = useMemo(() => new Animation(), [])
   const isStill = useReducedMotion()
