@@ -2,17 +2,12 @@
 import type { JSX } from 'preact'
 import { formatElapsed } from '../../tui/draw/time-format.ts'
 import { sentence } from './sentence.ts'
-import { shownSetup } from './shown-lab.ts'
 import { useClient, useLab } from './use-lab.ts'
 
 export function RunCover(): JSX.Element | null {
   const client = useClient()
   const { phase, hasOpened, isLink } = useLab(({ phase, scene, link }) => ({ phase, hasOpened: scene !== null, isLink: link !== null }))
-  const startAgain = (): void => {
-    const setup = shownSetup(client.state)
-    if (setup === null || (phase.name === 'closed' && !hasOpened)) client.openLink('')
-    else client.start(setup)
-  }
+  const startAgain = (): void => client.startAgain()
   switch (phase.name) {
     case 'starting':
       return <p class="run-cover starting">Starting the cluster…</p>

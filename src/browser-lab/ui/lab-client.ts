@@ -5,6 +5,7 @@ import type { PageContent } from '../pack/page-content.ts'
 import { parseLink } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
 import type { PageData } from './page-data.ts'
+import { shownSetup } from './shown-lab.ts'
 import { loadProgress, storeProgress } from './stored-progress.ts'
 import { TerminalPane } from './terminal/terminal-pane.ts'
 
@@ -84,6 +85,14 @@ export class LabClient {
   /** Starts a new run, and then gives it `lines`. A lesson sets its own speed. */
   start(setup: Setup, lines: readonly string[] = 'mode' in setup ? [FIRST_SPEED] : []): void {
     this.#open({ recording: newRecording(setup), next: { lines } })
+  }
+
+  /** Starts the shown mode or lesson again, or the page's first lab if that could not be opened. */
+  startAgain(): void {
+    const { phase, scene } = this.state
+    const setup = shownSetup(this.state)
+    if (setup === null || (phase.name === 'closed' && scene === null)) this.openLink('')
+    else this.start(setup)
   }
 
   /** Runs commands as if they were pasted at the prompt. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { lessonsByWeek } from '../../../src/browser-lab/ui/header/lesson-menu.ts'
+import { sentence } from '../../../src/browser-lab/ui/sentence.ts'
 import { shallowEqual } from '../../../src/browser-lab/ui/shallow-equal.ts'
 import { fragmentOf } from '../../../src/browser-lab/ui/shown-lab.ts'
 import { sceneWith, stateWith } from './lab-states.ts'
@@ -36,4 +37,9 @@ it('compares selected state one level deep', () => {
   expect(shallowEqual({ a: [] }, { a: [] })).toBe(false)
   expect(shallowEqual(['a'], ['a', 'b'])).toBe(false)
   expect(shallowEqual(null, {})).toBe(false)
+})
+
+it('makes a sentence of a reason without changing a name', () => {
+  expect(sentence('this run has stopped')).toBe('This run has stopped.')
+  expect(sentence('n3 is down.')).toBe('n3 is down.')
 })

@@ -3,8 +3,8 @@ import './guide.css'
 import type { ComponentChildren, JSX } from 'preact'
 import { IconButton } from '../IconButton.tsx'
 import { sentence } from '../sentence.ts'
-import { isInPast, lessonOf, shownSetup } from '../shown-lab.ts'
-import { playOrPause, TO_NOW } from '../time/time-controls.ts'
+import { isInPast, lessonOf, speedOf } from '../shown-lab.ts'
+import { playOrPause, TO_NOW, WATCHING_SPEED } from '../time/time-controls.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { invitationOf } from './invitation.ts'
 import { STORY } from './story.ts'
@@ -20,6 +20,7 @@ interface Guidance {
 }
 
 const HINT = 'Click a node, a link or a message. Each click becomes a command.'
+const TIME_IS_STOPPED = 'Time is stopped. "Step" goes to the next event.'
 
 export function GuideBar({ story }: { readonly story: Story }): JSX.Element {
   const [ofRun, ofLab] = [useRunGuidance(), useLabGuidance()]
@@ -43,19 +44,23 @@ export function GuideBar({ story }: { readonly story: Story }): JSX.Element {
 /** Returns null while the run goes on in the present. */
 function useRunGuidance(): Guidance | null {
   const client = useClient()
-  const { phase, isPast, isHeld } = useLab((state) => ({ phase: state.phase, isPast: isInPast(state), isHeld: state.moment?.isHeld }))
+  const { phase, isPast, waitsAtLink } = useLab((state) => ({
+    phase: state.phase,
+    isPast: isInPast(state),
+    waitsAtLink: state.link !== null && state.moment?.isHeld === true,
+  }))
   if (phase.name === 'closed' || phase.name === 'replaying') return { kind: 'none', text: '' }
   if (isPast) {
     const text = 'A command continues from here, and discards what followed.'
     return { kind: 'past', heading: 'You are in the past.', text, action: { label: 'Back to now', perform: () => client.send(TO_NOW) } }
   }
   if (phase.name === 'stopped') {
-    const perform = (): void => client.start(shownSetup(client.state) ?? { mode: 'raft' })
+    const perform = (): void => client.startAgain()
     const text = `${sentence(phase.why)} You can still go back in time.`
     return { kind: 'stopped', heading: 'The run has stopped.', text, action: { label: 'Start a new lab', perform } }
   }
-  if (isHeld !== true) return null
-  const action = { label: 'Go on from here', perform: () => client.send(playOrPause(client.state, 1 / 20)) }
+  if (!waitsAtLink) return null
+  const action = { label: 'Go on from here', perform: () => client.send(playOrPause(client.state, WATCHING_SPEED)) }
   return { kind: 'link', heading: 'The shared run ends here.', text: 'The slider shows what happened before.', action }
 }
 
@@ -70,7 +75,10 @@ function useLabGuidance(): Guidance {
     const invitation = invitationOf(scene, marks)
     return { text: invitation?.text, label: invitation?.action?.label, line: invitation?.action?.line }
   })
-  if (lesson !== null) return { kind: 'lesson', heading: lesson, text: 'Read the lesson in the terminal.' }
+  const isTimeStopped = useLab((state) => speedOf(state) === 0)
+  if (lesson !== null)
+    return { kind: 'lesson', heading: lesson, text: isTimeStopped ? TIME_IS_STOPPED : 'Read the lesson in the terminal.' }
+  if (isTimeStopped && line === undefined) return { kind: 'hint', text: TIME_IS_STOPPED }
   if (text === undefined) return { kind: 'hint', text: HINT }
   if (label === undefined || line === undefined) return { kind: text === '' ? 'none' : 'invitation', text }
   return { kind: 'invitation', text, action: { label, isCommand: label === line, perform: () => client.submit(line) } }

@@ -3,8 +3,7 @@ import './header.css'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { IconButton } from '../IconButton.tsx'
-import { shownSetup } from '../shown-lab.ts'
-import { useClient, useLab } from '../use-lab.ts'
+import { useClient } from '../use-lab.ts'
 import { AboutDialog } from './AboutDialog.tsx'
 import { LessonsDialog } from './LessonsDialog.tsx'
 import { ModeMenu } from './ModeMenu.tsx'
@@ -20,7 +19,6 @@ export interface HeaderProps {
 
 export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderProps): JSX.Element {
   const client = useClient()
-  const setup = useLab(shownSetup)
   const [dialog, setDialog] = useState<'lessons' | 'about' | null>(null)
   const [isMenuOpen, setMenuOpen] = useState(false)
   const [scheme, setScheme] = useScheme()
@@ -29,7 +27,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
   const otherScheme = scheme === 'dark' ? 'light' : 'dark'
   const openLessons = (): void => {
     // The list comes from a session, and a refused link has none.
-    if (client.state.phase.name === 'closed' && client.state.lessons.length === 0) client.openLink('')
+    if (client.state.phase.name === 'closed' && client.state.lessons.length === 0) client.startAgain()
     setDialog('lessons')
   }
   return (
@@ -54,12 +52,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
       />
       {/* biome-ignore lint/a11y: the clicks come from the buttons inside, also by keyboard */}
       <div class={isMenuOpen ? 'page-tools open' : 'page-tools'} onClick={() => setMenuOpen(false)}>
-        <IconButton
-          icon="again"
-          label="Start again"
-          class="quiet"
-          onClick={() => (setup === null ? client.openLink('') : client.start(setup))}
-        />
+        <IconButton icon="again" label="Start again" class="quiet" onClick={() => client.startAgain()} />
         {link.button}
         {download.button}
         <IconButton

@@ -7,7 +7,7 @@ import { IconButton } from '../IconButton.tsx'
 import { hasRun, isInPast, speedOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { Slider } from './Slider.tsx'
-import { isPlaying, playOrPause, speedCommand, stepForward } from './time-controls.ts'
+import { isPlaying, playOrPause, speedCommand, stepForward, WATCHING_SPEED } from './time-controls.ts'
 
 const SPEEDS = [1, 1 / 5, 1 / 20, 1 / 100]
 
@@ -21,7 +21,7 @@ export function TimeBar(): JSX.Element {
     isEnabled: hasRun(state),
   }))
   // In stopped time, the menu shows the speed at which Play goes on.
-  const movingSpeed = useRef(1 / 20)
+  const movingSpeed = useRef(WATCHING_SPEED)
   if (speed !== null && speed > 0) movingSpeed.current = speed
   const canMove = isLive || (isEnabled && isPast)
   return (

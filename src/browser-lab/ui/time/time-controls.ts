@@ -1,11 +1,13 @@
 /** What the buttons for time send. In the present they are commands; in the past they only move through stored moments. */
-import { formatSpeed } from '../../../util/lab-time.ts'
+import { formatSpeed, nextSpeed } from '../../../util/lab-time.ts'
 import type { ToWorker } from '../../messages.ts'
 import type { LabState } from '../lab-client.ts'
 import { isInPast, speedOf } from '../shown-lab.ts'
 
 /** The worker takes any time after the end of the run as the present. */
 export const TO_NOW: ToWorker = { type: 'seek', atMs: Number.MAX_SAFE_INTEGER }
+/** The speed at which stopped time goes on if no earlier one is known, as with the screen's + key. */
+export const WATCHING_SPEED = nextSpeed(0, 'faster')
 
 export function isPlaying(state: LabState): boolean {
   if (state.moment?.isHeld === true) return false
