@@ -36,6 +36,9 @@ export function AboutDialog({ onClose }: { onClose(): void }): JSX.Element {
         folder, type:
       </p>
       <pre>npm ci && npm start</pre>
+      <p>
+        There, <code>npm start --</code> stands for the command <code>splitbrain</code>.
+      </p>
       <p>Do not install it by name from npm. A package with that name is not ours.</p>
       <h3>Keys</h3>
       <dl class="key-list">

@@ -21,7 +21,7 @@ export function ModeMenu(): JSX.Element {
       </button>
       {isOpen && (
         <Dialog title="Modes" onClose={() => setOpen(false)}>
-          <p class="muted">Each mode is another distributed system. Choose one to start a new lab.</p>
+          <p class="muted">Each mode is a different distributed system. Choose one to start a new lab.</p>
           <form method="dialog" class="menu-list">
             {modes.map(({ name, summary }) => (
               <button
