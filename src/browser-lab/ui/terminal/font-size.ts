@@ -1,4 +1,5 @@
 /** Chooses the terminal's font size from the size of its box. */
+import { WIDE_SCREEN_COLUMNS } from '../../../tui/screen/layout.ts'
 
 export interface Size {
   readonly width: number
@@ -6,8 +7,6 @@ export interface Size {
 }
 
 const COLUMNS = 80
-/** From 110 columns on, the screen shows a lesson beside the lab, at its full height. */
-const LESSON_COLUMNS = 110
 /** The font does not grow so much that fewer rows fit. */
 const ROWS = 30
 /** In pixels. Below `MIN_SIZE` the terminal gives up columns instead. */
@@ -16,7 +15,7 @@ const MIN_LESSON_SIZE = 12
 const MAX_SIZE = 40
 const SIZE_STEP = 0.5
 
-/** `cellAt` returns the size of a character cell at a font size. */
+/** `cellAt` returns the size of a character cell at a font size. A wide screen shows a lesson at its full height, beside the lab. */
 export function fontSizeFor(box: Size, isLesson: boolean, cellAt: (fontSize: number) => Size): number {
   const largest = (columns: number, smallest: number): number | null => {
     for (let size = MAX_SIZE; size >= smallest; size -= SIZE_STEP) {
@@ -25,5 +24,5 @@ export function fontSizeFor(box: Size, isLesson: boolean, cellAt: (fontSize: num
     }
     return null
   }
-  return (isLesson ? largest(LESSON_COLUMNS, MIN_LESSON_SIZE) : null) ?? largest(COLUMNS, MIN_SIZE) ?? MIN_SIZE
+  return (isLesson ? largest(WIDE_SCREEN_COLUMNS, MIN_LESSON_SIZE) : null) ?? largest(COLUMNS, MIN_SIZE) ?? MIN_SIZE
 }
