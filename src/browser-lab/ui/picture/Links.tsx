@@ -35,7 +35,7 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
     impaired.length <= MAX_CAPTIONED || impaired.find((other) => wordsOf(other) === wordsOf(link)) === link
   const areas = sides.length > 0 ? sides : (scene.parts?.groups.map(({ nodes }) => nodes) ?? [])
   return (
-    <g class={ids.length > 8 ? 'links many' : 'links'}>
+    <g class={ids.length > 7 ? 'links many' : ids.length < 3 ? 'links few' : 'links'}>
       {areas.map((members, at) => (
         <Area key={members.join()} members={members} hue={sides.length > 0 ? `side-${at % 4}` : hueClass(at + 4)} seating={seating} />
       ))}
@@ -79,7 +79,7 @@ function LinkLine({ link, seating, open, isMarked }: LinkLineProps): JSX.Element
   const at = between(route.start, route.end, route.cutAt)
   const degrees = degreesTowards(route.start, route.end) + (link.forth?.cut ? 180 : 0)
   const place = `translate(${coordinates(at)}) scale(${seating.em})`
-  const onClick = ({ offsetX: x, offsetY: y }: MouseEvent): void => open({ kind: 'link', a, b }, { x, y })
+  const onClick = (): void => open({ kind: 'link', a, b }, at)
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the keyboard reaches a link through the menu of either node.
     <g class={seating.clients.has(a) ? 'link of-client' : 'link'} data-link={`${a}-${b}`} data-state={state} onClick={onClick}>

@@ -7,6 +7,8 @@ import { shownCommands } from './answers.ts'
 import { MessageShape } from './Motion.tsx'
 import { canPartition, isAllowed, partitionCommand } from './menus.ts'
 
+const SHORT_ANSWER = 44
+
 interface ToolsProps {
   readonly scene: PictureScene
   readonly isChoosing: boolean
@@ -59,11 +61,14 @@ export function PartitionBar({ scene, chosen, run }: PartitionBarProps): JSX.Ele
 export function Answers({ scene }: { readonly scene: PictureScene }): JSX.Element {
   const commands = shownCommands(scene)
   if (commands.length === 0) return <p class="invitation">Click a node, a link or a message.</p>
+  // A long answer opens under the pointer or with the focus.
+  const isLong = commands.some(({ text, answer }) => text.length + answer.length > SHORT_ANSWER || answer.includes('\n'))
   return (
-    <div class={commands.length > 1 ? 'bubble two' : 'bubble'}>
-      {commands.map(({ text, status, answer }, at) => (
-        <p key={at} data-answer={status} title={answer}>
-          <code>{text}</code> <span class="dim">→</span> <b>{answer}</b>
+    <div class={`bubble${commands.length > 1 ? ' two' : ''}${isLong ? ' long' : ''}`} tabIndex={isLong ? 0 : undefined}>
+      {commands.map(({ text, status, answer, isRequest }, at) => (
+        <p key={at} data-answer={status}>
+          <code>{text}</code> <span class="dim">→</span>{' '}
+          {isRequest || status !== 'ok' ? <b>{answer}</b> : <span class="dim">{answer}</span>}
         </p>
       ))}
     </div>
@@ -78,7 +83,7 @@ export function Legend({ scene }: { readonly scene: PictureScene }): JSX.Element
     ['lost', 'notable'],
   ]
   return (
-    <>
+    <div class="legend">
       {kinds.map(([name, classes]) => (
         <span key={name}>
           <svg class={`message ${classes}`} viewBox="-.8 -.8 1.6 1.6" aria-hidden="true">
@@ -87,7 +92,7 @@ export function Legend({ scene }: { readonly scene: PictureScene }): JSX.Element
           {name}
         </span>
       ))}
-      {scene.slowMotion === undefined && <span class="note">a sample, slowed down</span>}
+      {scene.slowMotion === undefined && <span class="note">messages are a sample</span>}
       {scene.slowMotion !== undefined && scene.nodes.some(({ electionTimer }) => electionTimer !== undefined) && (
         <span>
           <svg class="timer" viewBox="-.8 -.8 1.6 1.6" aria-hidden="true">
@@ -96,6 +101,6 @@ export function Legend({ scene }: { readonly scene: PictureScene }): JSX.Element
           election timer
         </span>
       )}
-    </>
+    </div>
   )
 }

@@ -1,4 +1,4 @@
-/** The layer that changes with every frame: the election timers and the messages. */
+/** The layers that change with every frame: the election timers below the nodes, and the messages above them. */
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Animation } from './animation.ts'
@@ -10,6 +10,8 @@ import type { Seating } from './seats.ts'
 /** If nothing may glide, a timer runs out in this many steps. */
 const TIMER_STEPS = 8
 const LOW_TIMER = 0.2
+/** Among more processes than this, messages are drawn smaller. */
+const CROWD = 9
 
 interface MotionProps {
   readonly animation: Animation
@@ -26,21 +28,32 @@ export function Motion({ animation, seating, isStill, selected, open }: MotionPr
   const { em, size, processes } = seating
   const marks = marksOf(animation.flights, animation.nowNs, seating, isStill)
   return (
-    <svg class="motion" width={size.width} height={size.height} aria-hidden="true">
-      {animation.timers.map(([id, exact]) => {
-        const seat = processes.get(id)
-        if (seat === undefined) return null
-        const left = isStill ? Math.ceil(exact * TIMER_STEPS) / TIMER_STEPS : exact
-        return (
-          <g key={id} class={left < LOW_TIMER ? 'timer low' : 'timer'} data-timer={id} stroke-width={seat.radius * 0.13}>
-            <path d={arcPath(seat, seat.radius * 1.16, 0, left)} />
-          </g>
-        )
-      })}
-      {marks.map((mark) => (
-        <Message key={mark.flight.key} mark={mark} em={em} isSelected={mark.flight.key === selected} open={open} />
-      ))}
-    </svg>
+    <>
+      <svg class="timers" width={size.width} height={size.height} aria-hidden="true">
+        {animation.timers.map(([id, exact]) => {
+          const seat = processes.get(id)
+          if (seat === undefined) return null
+          const left = isStill ? Math.ceil(exact * TIMER_STEPS) / TIMER_STEPS : exact
+          return (
+            <g key={id} class={left < LOW_TIMER ? 'timer low' : 'timer'} data-timer={id} stroke-width={seat.radius * 0.13}>
+              <path d={arcPath(seat, seat.radius * 1.16, 0, left)} />
+            </g>
+          )
+        })}
+      </svg>
+      <svg class="motion" width={size.width} height={size.height} aria-hidden="true">
+        {marks.map((mark) => (
+          <Message
+            key={mark.flight.key}
+            mark={mark}
+            em={em}
+            scale={processes.size > CROWD ? 0.65 : 1}
+            isSelected={mark.flight.key === selected}
+            open={open}
+          />
+        ))}
+      </svg>
+    </>
   )
 }
 
@@ -66,10 +79,11 @@ function useFrames(animation: Animation, isStill: boolean): void {
 interface MessageProps extends Pick<MotionProps, 'open'> {
   readonly mark: MessageMark
   readonly em: number
+  readonly scale: number
   readonly isSelected: boolean
 }
 
-function Message({ mark, em, isSelected, open }: MessageProps): JSX.Element {
+function Message({ mark, em, scale, isSelected, open }: MessageProps): JSX.Element {
   const { flight, start, at, degrees, isLost, opacity, label } = mark
   const { isRoutine, isReply } = flight
   // A click needs the press and the release on one element, which a moving message does not allow.
@@ -89,7 +103,7 @@ function Message({ mark, em, isSelected, open }: MessageProps): JSX.Element {
       {!isRoutine && <path class="trail" d={`M${coordinates(start)}L${coordinates(at)}`} />}
       <g transform={`translate(${coordinates(at)}) scale(${em})`}>
         <circle class={isSelected ? 'hit selected' : 'hit'} r={isRoutine ? 0.85 : 1.25} />
-        <MessageShape degrees={degrees} isLost={isLost} scale={isRoutine ? 0.62 : 1} />
+        <MessageShape degrees={degrees} isLost={isLost} scale={isRoutine ? 0.62 * scale : scale} />
       </g>
       {label !== undefined && (
         <g class="tag" transform={`translate(${coordinates(label)})`}>

@@ -9,7 +9,7 @@ import { coordinates, type Disc, type Point, shorten } from './geometry.ts'
 import type { Subject } from './menus.ts'
 import { sideName, sidesOf } from './network.ts'
 import { accessibleName, captionOf, hueOf, isStaleLeader, STATE_WORDS, termOf } from './node-look.ts'
-import { CAPTION_LINE_EM, type CaptionPlace, LOAD, type Seat, type Seating } from './seats.ts'
+import { CAPTION_LINE_EM, type CaptionPlace, LOAD, type Seat, type Seating, SHARE_ABOVE } from './seats.ts'
 
 /** The radius of a node's drawing in its own coordinates. */
 const UNIT = 30
@@ -61,7 +61,7 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
           press={() => open({ kind: 'client', id }, disc)}
         >
           <rect class="body" x="-30" y="-25" width="60" height="42" rx="6" />
-          <path class="stand" d="M-35 26H35" />
+          <path class="stand" d="M-32 26H32" />
           <text y="-4" font-size={id === LOAD ? 21 : 24}>
             {id}
           </text>
@@ -122,19 +122,19 @@ function Face({ node, scene, seat, side }: FaceProps): JSX.Element {
           {hasWord ? `${word} ${term}` : `${word.charAt(0)}${term}`}
         </text>
       )}
-      {state === 'live' && weight === 'lead' && <path class="crown" d="M-12-27L-15-42L-7-36L0-45L7-36L15-42L12-27Z" />}
+      {state === 'live' && weight === 'lead' && <path class="crown" d="M-11-24L-14-37L-6.5-32L0-40L6.5-32L14-37L11-24Z" />}
       {state === 'asleep' && (
         <Badge x={24} y={-24} kind="warn">
           <path d="M-3-4.5V4.5M3-4.5V4.5" />
         </Badge>
       )}
       {(disk !== null || clock !== null) && (
-        <Badge x={24} y={24} kind={disk === null ? 'warn' : 'bad'}>
+        <Badge x={28} y={24} kind={disk === null ? 'warn' : 'bad'}>
           <path d={disk === null ? 'M0-5.5V0L4 3' : 'M0-5.5V1M0 5V5.2'} />
         </Badge>
       )}
       {side >= 0 && (
-        <Badge x={-25} y={25} kind={`side side-${side % 4}`}>
+        <Badge x={-28} y={24} kind={`side side-${side % 4}`}>
           <text font-size="14">{sideName(side)}</text>
         </Badge>
       )}
@@ -145,7 +145,7 @@ function Face({ node, scene, seat, side }: FaceProps): JSX.Element {
 function Badge({ x, y, kind, children }: Point & { readonly kind: string; readonly children: ComponentChildren }): JSX.Element {
   return (
     <g class={`node-badge ${kind}`} transform={`translate(${x} ${y})`}>
-      <circle r="11" />
+      <circle r="10.5" />
       {children}
     </g>
   )
@@ -161,9 +161,10 @@ interface CaptionProps {
 function Caption({ node, scene, place, em }: CaptionProps): JSX.Element {
   const all = captionOf(node, scene)
   // An ordinary role gives way to other lines.
-  const lines = (all.length > place.lines && all[0]?.tone === 'dim' ? all.slice(1) : all).slice(0, place.lines)
+  const isCrowded = all.length > place.lines || (all[0]?.text.length ?? 0) > place.chars
+  const lines = (isCrowded && all[0]?.tone === 'dim' ? all.slice(1) : all).slice(0, place.lines)
   const height = CAPTION_LINE_EM * em
-  const top = place.y - lines.length * height * { up: 1, both: 0.5, down: 0 }[place.grows]
+  const top = place.y - lines.length * height * SHARE_ABOVE[place.grows]
   return (
     <g class="caption" text-anchor={place.anchor}>
       {lines.map(({ text, tone }, at) => (

@@ -62,11 +62,6 @@ function SizedPicture({ scene, moment, submit, hold, size }: PictureProps & { re
   const still = useMemo(
     () => (
       <>
-        <Tools
-          {...{ scene, run, togglePartition }}
-          isChoosing={chosen !== null}
-          listMessages={() => open({ kind: 'messages' }, { x: frame.stage.width, y: 0 })}
-        />
         <svg class="cluster" width={frame.stage.width} height={frame.stage.height} aria-label="The cluster">
           <Links scene={scene} seating={seating} open={open} />
           <Nodes scene={scene} seating={seating} chosen={chosen} open={open} />
@@ -77,8 +72,13 @@ function SizedPicture({ scene, moment, submit, hold, size }: PictureProps & { re
         <div class={frame.isPanelBeside ? 'data-box beside' : 'data-box'} style={placeAt(frame.panel)}>
           <DataPanel scene={scene} frame={frame} />
         </div>
-        <div class="legend" style={placeAt(frame.legend)}>
+        <div class="footer" style={placeAt(frame.footer)}>
           <Legend scene={scene} />
+          <Tools
+            {...{ scene, run, togglePartition }}
+            isChoosing={chosen !== null}
+            listMessages={() => open({ kind: 'messages' }, { x: frame.footer.width + 2.5 * frame.em, y: frame.footer.y })}
+          />
         </div>
       </>
     ),
@@ -88,11 +88,7 @@ function SizedPicture({ scene, moment, submit, hold, size }: PictureProps & { re
   const subject = popover?.subject
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: Escape cancels the choice of a partition from any of the buttons inside.
-    <div
-      class="sized"
-      style={{ fontSize: `${frame.em}px`, '--stage': `${frame.stage.width}px` }}
-      onKeyDown={({ key }) => key === 'Escape' && close()}
-    >
+    <div class="sized" style={{ fontSize: `${frame.em}px` }} onKeyDown={({ key }) => key === 'Escape' && close()}>
       {still}
       <Motion {...{ animation, seating, isStill, open }} selected={subject?.kind === 'message' ? subject.flight.key : null} />
       {popover !== null && subject !== undefined && (

@@ -13,14 +13,16 @@ export function Ring({ scene, frame }: { readonly scene: PictureScene; readonly 
   const { em, panel, isPanelBeside } = frame
   const { ring, keys, nodes } = scene
   const size = isPanelBeside ? Math.min(panel.width - 1.2 * em, panel.height * 0.6) : Math.min(panel.height - 0.6 * em, panel.width * 0.4)
+  const isDown = (id: string): boolean => nodes.find((node) => node.id === id)?.state !== 'live'
   const quorums = nodes.flatMap(({ id, quorums = [] }) => quorums.map((progress) => ({ id, progress }))).slice(-2)
   return (
     <div class={isPanelBeside ? 'ring' : 'ring wide'}>
-      {ring !== null && <Circle ring={ring} keys={keys} size={size} em={em} />}
+      {isPanelBeside && <h3>The ring and its owners</h3>}
+      {ring !== null && <Circle ring={ring} keys={keys} isDown={isDown} size={size} em={em} />}
       <div class="keys">
         {keys.length === 0 && <p class="dim">Put a key to see its place on the ring, and its replicas.</p>}
         {keys.map((placement, at) => (
-          <KeyRow key={placement.key} placement={placement} scene={scene} isNewest={at === 0} />
+          <KeyRow key={placement.key} placement={placement} isDown={isDown} isNewest={at === 0} />
         ))}
         {quorums.map(({ id, progress }, at) => {
           const { text, tone } = quorumLine(progress)
@@ -41,14 +43,15 @@ interface CircleProps {
   readonly keys: readonly KeyPlacement[]
   readonly size: number
   readonly em: number
+  isDown(id: string): boolean
 }
 
-function Circle({ ring, keys, size, em }: CircleProps): JSX.Element {
+function Circle({ ring, keys, size, em, isDown }: CircleProps): JSX.Element {
   const count = ring.owners.length
   const centre = { x: size / 2, y: size / 2 }
   const band = clamp(size * 0.085, 0.8 * em, 1.5 * em)
   const isLarge = size > 13 * em
-  const radius = size / 2 - band / 2 - (isLarge ? 1.7 : 0.5) * em
+  const radius = size / 2 - band / 2 - 0.6 * em
   const cell = (2 * Math.PI * radius) / count
   const digit = Math.min(0.8 * em, cell * (ring.nodes.length > 9 ? 0.72 : 1.05))
   const [newest] = keys
@@ -80,7 +83,7 @@ function Circle({ ring, keys, size, em }: CircleProps): JSX.Element {
         const orbit = inner - chip - (isLarge ? 0.9 : 0.3) * em
         const place = onCircle(centre, orbit, first + ((at - 0.5) * 2.3 * chip) / (2 * Math.PI * orbit))
         return (
-          <g key={id} class={`replica ${nodeHue(id)}${isFallback ? ' fallback' : ''}`}>
+          <g key={id} class={`replica ${nodeHue(id)}${isDown(id) ? ' down' : isFallback ? ' fallback' : ''}`}>
             <path d={`M${coordinates(onCircle(centre, inner, middleOf(partition)))}L${coordinates(place)}`} />
             <circle cx={place.x} cy={place.y} r={chip} />
             <text x={place.x} y={place.y} font-size={chip * (id.length > 2 ? 0.8 : 0.95)}>
@@ -93,25 +96,26 @@ function Circle({ ring, keys, size, em }: CircleProps): JSX.Element {
         const text = shorten(key, 9)
         const half = (text.length * CHAR_WIDTH * 0.85 * em) / 2
         const at = onCircle(centre, outer + 1.15 * em, turn)
-        const x = clamp(at.x + Math.sin(turn * 2 * Math.PI) * (half - 0.4 * em), half, size - half)
-        const isAtSide = Math.abs(Math.sin(turn * 2 * Math.PI)) > 0.8
+        const x = at.x + Math.sin(turn * 2 * Math.PI) * (half - 0.4 * em)
+        const hasRoom = half <= x && x <= size - half
         return (
           <g key={key} class={key === newest?.key ? 'pin newest' : 'pin'} data-key={key}>
             <path
               transform={`translate(${coordinates(onCircle(centre, outer, turn))}) rotate(${turn * 360}) scale(${em})`}
               d="M0 0L-.34-.56H.34Z"
             />
-            {isLarge && isNamed && (
-              <text class="halo" x={x} y={at.y - (isAtSide ? 0.9 * em : 0)}>
+            {isLarge && isNamed && hasRoom && (
+              <text class="halo" x={x} y={at.y}>
                 {text}
               </text>
             )}
           </g>
         )
       })}
-      {(isLarge || walk.length === 0) && (
-        <text class="middle" x={centre.x} y={centre.y}>
-          {walk.length === 0 || size > 19 * em ? `${count} partitions` : ''}
+      {newest === undefined && <text class="middle" x={centre.x} y={centre.y}>{`${count} partitions`}</text>}
+      {newest !== undefined && isLarge && (
+        <text class="newest-key" {...onCircle(centre, 0.2 * inner, middleOf(newest.partition ?? 0) + 0.5)}>
+          {shorten(newest.key, 9)}
         </text>
       )}
     </svg>
@@ -120,12 +124,11 @@ function Circle({ ring, keys, size, em }: CircleProps): JSX.Element {
 
 interface KeyRowProps {
   readonly placement: KeyPlacement
-  readonly scene: PictureScene
   readonly isNewest: boolean
+  isDown(id: string): boolean
 }
 
-function KeyRow({ placement: { key, homes, fallbacks }, scene, isNewest }: KeyRowProps): JSX.Element {
-  const isDown = (id: string): boolean => scene.nodes.find((node) => node.id === id)?.state !== 'live'
+function KeyRow({ placement: { key, homes, fallbacks }, isDown, isNewest }: KeyRowProps): JSX.Element {
   const chip = (id: string, kind: string): JSX.Element => (
     <span key={id} class={`chip ${nodeHue(id)} ${isDown(id) ? 'down' : kind}`}>
       {id}

@@ -3,7 +3,7 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
 import { endOf, type Flight, followFlights } from './flights.ts'
 import { clamp } from './geometry.ts'
-import { sampleFlights } from './sampled-flights.ts'
+import { isStillPossible, sampleFlights } from './sampled-flights.ts'
 
 /** The time constants with which the shown time follows the moments: enough to smooth them while time runs, and to see a step. */
 const FOLLOW_MS = 60
@@ -68,6 +68,7 @@ export class Animation {
     const batch = `${scene.traced.length} ${scene.traced[0]?.[0]}`
     if (slowMotion === undefined && batch !== this.#batch) this.#flights = sampleFlights(this.#flights, scene, targetNs)
     this.#batch = batch
+    if (slowMotion === undefined) this.#flights = this.#flights.filter((flight) => isStillPossible(flight, scene))
   }
 
   /** Moves the shown time towards that of the newest moment. An infinite `elapsedMs` reaches it. */

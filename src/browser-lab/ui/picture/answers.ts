@@ -15,6 +15,8 @@ export interface ShownCommand {
   readonly text: string
   readonly status: Answer['status'] | 'waiting'
   readonly answer: string
+  /** Whether a client sent it to the cluster. */
+  readonly isRequest: boolean
 }
 
 /** Returns the newest command. Before it comes the newest request, unless the newest command needs the room for a report. */
@@ -24,7 +26,10 @@ export function shownCommands({ commands, operations = [] }: PictureScene): read
   if (newest === undefined) return []
   const isReport = (newest.answer as Answer | null)?.isReport === true
   const request = isReport ? undefined : shown.slice(0, -1).findLast((command) => operations.includes(nameOf(command)))
-  return [...(request === undefined ? [] : [request]), newest].map(describe)
+  return [...(request === undefined ? [] : [request]), newest].map((command) => ({
+    ...describe(command),
+    isRequest: operations.includes(nameOf(command)),
+  }))
 }
 
 /** Adds the clients that the scene names to those that already have a seat, so that none comes and goes with its messages. */
@@ -42,7 +47,7 @@ function nameOf({ text }: CommandScene): string {
   return text.split(' ')[0] ?? ''
 }
 
-function describe(command: CommandScene): ShownCommand {
+function describe(command: CommandScene): Omit<ShownCommand, 'isRequest'> {
   const { text } = command
   const answer = command.answer as Answer | null
   if (answer === null) return { text, status: 'waiting', answer: 'waiting…' }

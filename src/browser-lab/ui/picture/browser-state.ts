@@ -18,6 +18,7 @@ export function useSize(element: RefObject<HTMLElement | null>): Size | null {
   return size
 }
 
+/** The answer is read anew with each moment, so it needs no listener. */
 export function useReducedMotion(): boolean {
   const query = useMemo(() => matchMedia('(prefers-reduced-motion: reduce)'), [])
   return query.matches

@@ -1,4 +1,4 @@
-/** Divides the picture's box into the stage with the cluster, the answers below it, and the panel with the data. */
+/** Divides the picture's box into the stage with the cluster, the answers below it, the panel with the data, and the footer. */
 import type { PictureScene } from '../../messages.ts'
 import { type Box, clamp, type Size } from './geometry.ts'
 
@@ -10,12 +10,13 @@ export interface Frame {
   readonly stage: Box
   readonly answers: Box
   readonly panel: Box
-  readonly legend: Box
+  readonly footer: Box
   readonly isPanelBeside: boolean
 }
 
-const ANSWERS_EM = 3.5
-const LEGEND_EM = 1.6
+const ANSWERS_EM = 3.4
+const FOOTER_EM = 2.5
+const MIN_FOOTER_PX = 38
 
 export function panelKindOf({ nodes, ring, keys, tasks, drawn = [] }: PictureScene): PanelKind {
   if (nodes.some(({ strip }) => strip !== null)) return 'logs'
@@ -27,12 +28,12 @@ export function panelKindOf({ nodes, ring, keys, tasks, drawn = [] }: PictureSce
 /** `rows` is the number of rows that the panel would like to show. */
 export function frameOf({ width, height }: Size, kind: PanelKind, rows: number): Frame {
   const em = clamp(Math.min(width / 46, height / 35), 12, 30)
-  const body = height - LEGEND_EM * em
+  const body = height - Math.max(MIN_FOOTER_PX, FOOTER_EM * em)
   // A mode's own view is made for a terminal, so it needs a wide panel.
   const isPanelBeside = kind !== 'none' && width > (kind === 'drawn' ? 1.75 : 1.1) * height
   const panelWidth = isPanelBeside ? Math.round(width * (kind === 'drawn' ? 0.5 : width > 1.6 * height ? 0.42 : 0.38)) : width
   const wanted = kind === 'none' ? 0 : kind === 'ring' ? 11 * em : (rows * 1.45 + 1.4) * em
-  const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, 0.32 * height))
+  const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, 0.29 * height))
   const stage = {
     x: 0,
     y: 0,
@@ -44,7 +45,7 @@ export function frameOf({ width, height }: Size, kind: PanelKind, rows: number):
     stage,
     answers: { ...stage, y: stage.height, height: ANSWERS_EM * em },
     panel: { x: width - panelWidth, y: body - panelHeight, width: panelWidth, height: panelHeight },
-    legend: { x: 0, y: body, width, height: LEGEND_EM * em },
+    footer: { x: 0, y: body, width, height: height - body },
     isPanelBeside,
   }
 }

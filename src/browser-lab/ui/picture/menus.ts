@@ -5,7 +5,7 @@ import { isNode, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import type { Flight } from './flights.ts'
-import { describeLink, isIsolated, linkOf, mendCommands, stateOfLink } from './network.ts'
+import { describeLink, isIsolated, linkOf, mendCommands, reconnectCommands, stateOfLink } from './network.ts'
 import { STATE_WORDS } from './node-look.ts'
 
 /** What a menu is about. */
@@ -103,7 +103,7 @@ function fullMenuOf(subject: Subject, context: MenuContext): Menu {
 
 function nodeMenu({ id, state, role, facts }: NodeScene, scene: PictureScene): Menu {
   const item = (label: string, command: string): MenuItem => ({ label, commands: [`${command} ${id}`] })
-  const rejoin = { label: 'Reconnect', commands: mendCommands(scene, ({ from, to }) => from === id || to === id) }
+  const rejoin = { label: 'Reconnect', commands: reconnectCommands(scene, id) }
   const items: MenuItem[] = [
     ...(state === 'dead' ? [] : [item('Kill', 'kill')]),
     ...(state === 'live' ? [item('Pause', 'sleep')] : state === 'asleep' ? [item('Wake', 'wake')] : []),

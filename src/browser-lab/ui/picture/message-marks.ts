@@ -1,7 +1,7 @@
 /** Places the messages on their links, and their labels where they cover nothing. */
 import { endOf, type Flight, progressOf } from './flights.ts'
 import { type Box, beside, between, boxAround, CHAR_WIDTH, degreesTowards, overlap, type Point, shorten } from './geometry.ts'
-import { routeOf, type Seating } from './seats.ts'
+import { captionBox, routeOf, type Seating } from './seats.ts'
 
 export const LABEL_EM = 0.78
 const MAX_LABEL_CHARS = 22
@@ -28,10 +28,16 @@ export function marksOf(flights: readonly Flight[], nowNs: number, seating: Seat
   const notable = marks.filter(({ flight }) => !flight.isRoutine)
   const taken = [...processes.values(), ...clients.values(), ...notable.map(({ at }) => ({ ...at, radius: 0.45 * em }))].map(boxAround)
   const isFree = (box: Box): boolean =>
-    box.x >= 0 && box.x + box.width <= size.width && box.y + box.height <= size.height && !taken.some((other) => overlap(box, other))
+    box.x >= 0 &&
+    box.y >= 0 &&
+    box.x + box.width <= size.width &&
+    box.y + box.height <= size.height &&
+    !taken.some((other) => overlap(box, other))
+  const captions = [...processes.values()].map(({ caption }) => captionBox(caption, em))
   let labels = 0
   const labelled = notable.map((mark) => {
-    const label = labels < MAX_LABELS ? labelPlaces(mark, em).find(isFree) : undefined
+    const places = labels < MAX_LABELS ? labelPlaces(mark, em).filter(isFree) : []
+    const label = places.find((place) => !captions.some((caption) => overlap(place, caption))) ?? places[0]
     if (label === undefined) return mark
     labels++
     taken.push(label)

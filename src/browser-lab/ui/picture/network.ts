@@ -54,11 +54,8 @@ export function isIsolated(network: Network, id: EndpointId): boolean {
 export function mendCommands(network: Network, isChosen: (link: ImpairedLink) => boolean): readonly string[] {
   const cuts = network.impairedLinks.filter(({ cut }) => cut)
   const kept = cuts.filter((link) => !isChosen(link))
-  const touches = (id: EndpointId, { from, to }: ImpairedLink): boolean => from === id || to === id
-  // `isolate` also cuts a node off from the clients, which a partition leaves alone.
-  const isolated = network.nodes
-    .map(({ id }) => id)
-    .filter((id) => isIsolated({ ...network, impairedLinks: kept }, id) && kept.some(({ from, to }) => from === 'c0' && to === id))
+
+  const isolated = isolatedByCommand({ ...network, impairedLinks: kept })
   const rest = kept.filter((link) => !isolated.some((id) => touches(id, link)))
   const isBothWays = (link: ImpairedLink): boolean => rest.some(({ from, to }) => from === link.to && to === link.from)
   const oneWay = rest.filter((link) => !isBothWays(link))
@@ -68,6 +65,21 @@ export function mendCommands(network: Network, isChosen: (link: ImpairedLink) =>
     ...cutCommands(rest.filter(isBothWays), '|'),
     ...cutCommands(oneWay, '->'),
   ]
+}
+
+/** Returns the commands that end a node's isolation. Other isolated nodes stay so. */
+export function reconnectCommands(network: Network, id: EndpointId): readonly string[] {
+  const others = isolatedByCommand(network).filter((other) => other !== id)
+  return mendCommands(network, (link) => touches(id, link) && !others.some((other) => touches(other, link)))
+}
+
+/** `isolate` also cuts a node off from the clients, which a partition leaves alone. */
+function isolatedByCommand(network: Network): readonly EndpointId[] {
+  return network.nodes.flatMap(({ id }) => (isIsolated(network, id) && stateOfLink(linkOf(network, 'c0', id)) === 'cut' ? id : []))
+}
+
+function touches(id: EndpointId, { from, to }: ImpairedLink): boolean {
+  return from === id || to === id
 }
 
 /** Senders with the same receivers share a command. The command that covers most links comes first. */

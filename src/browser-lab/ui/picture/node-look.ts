@@ -1,5 +1,6 @@
 /** What a node shows: its colour, its state and the lines of its caption. */
 import type { NodeScene } from '../../../events/scene/scene.ts'
+import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { QuorumProgress } from '../../../protocol/node-progress.ts'
 import { plural } from '../../../util/plural.ts'
 import type { PictureScene } from '../../messages.ts'
@@ -86,7 +87,9 @@ function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
   if (state !== 'live') return [line(STATE_WORDS[state], state === 'dead' ? 'bad' : 'warn')]
   if (role === null) return []
   if (isStaleLeader(node, scene)) return [line(`stale ${role}`, 'warn')]
-  return [line(role, weight === 'lead' || weight === 'seek' ? 'strong' : 'dim')]
+  const group = scene.parts?.groups.find(({ nodes }) => nodes.includes(node.id))
+  const isAlone = !isNode(node.id) || (termOf(node, scene) === null && scene.nodes.filter((other) => other.role === role).length === 1)
+  return [line(group === undefined ? role : `${group.name} ${role}`, weight === 'lead' || weight === 'seek' || isAlone ? 'strong' : 'dim')]
 }
 
 function copyLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLine[] {

@@ -8,7 +8,7 @@ import { endOf, type Flight, type Passage, seemsReply } from './flights.ts'
 
 const HOP_NS = 450e6
 const MAX_HOPS = 6
-export const MAX_SAMPLED = 36
+export const MAX_SAMPLED = 28
 /** Routine messages leave room for the others. */
 const MAX_ROUTINE = 12
 
@@ -38,6 +38,13 @@ export function sampleFlights(playing: readonly Flight[], scene: PictureScene, n
     flights.push({ key, from, to, label, sentNs, dueNs: sentNs + HOP_NS, isRoutine, isReply, sample: { body }, ...(stop && { stop }) })
   }
   return flights
+}
+
+/** A sample is played late. It must not cross a link that has been cut since, or join a node that has stopped since. */
+export function isStillPossible({ from, to, stop }: Flight, { nodes, impairedLinks }: PictureScene): boolean {
+  if (nodes.some(({ id, state }) => (id === from && state !== 'live') || (id === to && state === 'dead' && stop === undefined)))
+    return false
+  return stop?.why === 'link' || !impairedLinks.some((link) => link.cut && link.from === from && link.to === to)
 }
 
 /** Leaves out what the health probe caused. That cannot be told without a body, so such a message counts as routine. */

@@ -1,13 +1,16 @@
 /** Places the processes on an ellipse, and the clients in a gap at its bottom. */
 import { isClient, isNode, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { between, CHAR_WIDTH, clamp, type Disc, distance, type Point, rimToRim, type Size } from './geometry.ts'
+import { type Box, between, CHAR_WIDTH, clamp, type Disc, distance, type Point, rimToRim, type Size } from './geometry.ts'
 
 /** The load generator's clients share one seat. */
 export const LOAD = 'load'
 /** The font size of a node's caption, and the height of its lines, in em. */
 export const CAPTION_EM = 0.86
 export const CAPTION_LINE_EM = 1.08
+
+/** The share of a caption's height that lies above its point. */
+export const SHARE_ABOVE = { up: 1, both: 0.5, down: 0 } as const
 
 export interface CaptionPlace extends Point {
   readonly anchor: 'start' | 'middle' | 'end'
@@ -40,11 +43,12 @@ export function seatingOf(cast: Cast, size: Size, em: number): Seating {
   const order = clockwise(cast)
   const count = order.length
   const isSmall = Math.min(size.width, size.height) < 23 * em
-  const lines = count <= 6 ? (isSmall ? 2 : 3) : count <= 10 ? (isSmall ? 1 : 2) : isSmall ? 0 : 1
+  const isWide = size.width > size.height + 12 * em
+  const lines = count <= 6 ? (isSmall ? 2 : 3) : count <= 10 ? (isSmall ? 1 : 2) : isWide && !isSmall ? 1 : 0
   const radius = clamp(Math.min(size.width, size.height * 1.15) / (8 + count * 1.15), 0.95 * em, 2.5 * em)
-  const captionGap = radius * 1.3 + 0.15 * em
+  const captionGap = radius * 1.3 + 0.2 * em
   const captionHeight = captionGap + (lines * CAPTION_LINE_EM + 0.3) * em
-  const sideWidth = size.width > size.height + 12 * em ? 8.5 * em : count > 8 && lines > 0 ? 4.6 * em : 0
+  const sideWidth = isWide ? 8.5 * em : count > 8 && lines > 0 ? 4.6 * em : 0
   const clientRadius = Math.min(1.15 * em, radius)
 
   // The gap at the bottom is wider than the others if the clients need that.
@@ -56,7 +60,7 @@ export function seatingOf(cast: Cast, size: Size, em: number): Seating {
   const [top, bottom] = [Math.min(...units.map(({ y }) => y)), Math.max(0.2, ...units.map(({ y }) => y))]
   const widest = Math.max(0.5, ...units.map(({ x }) => x))
   const below = Math.max(captionHeight, count <= 4 ? radius + 3 * clientRadius : 2.6 * clientRadius)
-  const roomX = (size.width / 2 - Math.max(captionGap + sideWidth + 0.3 * em, (isSmall ? 3.6 : 4.2) * em)) / widest
+  const roomX = (size.width / 2 - Math.max(captionGap + sideWidth + 0.3 * em, lines === 0 ? 0 : (isSmall ? 3.6 : 4.2) * em)) / widest
   const roomY = (size.height - captionHeight - below) / (bottom - top)
   const radiusX = Math.max(em, Math.min(roomX, roomY * (isSmall ? 2 : 1.45)))
   const radiusY = Math.max(em, Math.min(roomY, radiusX * 1.15))
@@ -68,16 +72,37 @@ export function seatingOf(cast: Cast, size: Size, em: number): Seating {
     order.map((id, at): [EndpointId, Seat] => {
       const [point = centre, unit = centre] = [points[at], units[at]]
       const charsIn = (width: number): number => Math.floor(width / (CAPTION_EM * CHAR_WIDTH * em))
+      const nearest = Math.min(...points.filter((other) => other !== point).map((other) => distance(point, other)))
       if (sideWidth > 0 && Math.abs(unit.x) > 0.62) {
         const x = point.x + Math.sign(unit.x) * captionGap
         const chars = charsIn(Math.min(13 * em, unit.x > 0 ? size.width - x : x))
-        return [id, { ...point, radius, caption: { x, y: point.y, anchor: unit.x > 0 ? 'start' : 'end', grows: 'both', chars, lines } }]
+        return [
+          id,
+          {
+            ...point,
+            radius,
+            caption: {
+              x,
+              y: point.y,
+              anchor: unit.x > 0 ? 'start' : 'end',
+              grows: 'both',
+              chars,
+              lines: clamp(Math.floor(nearest / (1.7 * em)), 1, 4),
+            },
+          },
+        ]
       }
-      const nearest = Math.min(...points.filter((other) => other !== point).map((other) => distance(point, other)))
-      const width = Math.min(12 * em, nearest, 2 * Math.min(point.x, size.width - point.x))
+
+      // A caption must not reach the clients, which sit between the lowest nodes.
+      const clientsEnd = (cast.clients.length * 2.6 * clientRadius) / 2
+      const isBesideClients = point.y + captionHeight > size.height - 2 * clientRadius
+      const inwards = isBesideClients ? Math.abs(point.x - centre.x) - clientsEnd : size.width
+      const outwards = Math.min(point.x, size.width - point.x)
+      const width = Math.min(12 * em, nearest, outwards + Math.min(inwards, outwards))
+      const x = point.x + Math.sign(unit.x) * Math.max(0, Math.min(width, 7.5 * em) / 2 - inwards)
       const grows = unit.y < 0.01 ? 'up' : 'down'
       const y = point.y + (grows === 'up' ? -captionGap : captionGap)
-      return [id, { ...point, radius, caption: { x: point.x, y, anchor: 'middle', grows, chars: charsIn(width), lines } }]
+      return [id, { ...point, radius, caption: { x, y, anchor: 'middle', grows, chars: charsIn(width), lines } }]
     }),
   )
   const clients = new Map(
@@ -99,6 +124,12 @@ function clockwise({ processes, groups }: Cast): readonly EndpointId[] {
   const wanted = (processes.length - (blocks[0]?.length ?? 0)) / 2
   while (blocks.length > 1 && left.length + (blocks.at(-1)?.length ?? 0) / 2 < wanted) left.unshift(...(blocks.pop() ?? []))
   return [...left, ...blocks.flat()]
+}
+
+/** Returns the box that a caption of usual length fills. */
+export function captionBox({ x, y, anchor, grows, chars, lines }: CaptionPlace, em: number): Box {
+  const [width, height] = [Math.min(chars, 10) * CAPTION_EM * CHAR_WIDTH * em, Math.min(lines, 2) * CAPTION_LINE_EM * em]
+  return { x: x - width * { start: 0, middle: 0.5, end: 1 }[anchor], y: y - height * SHARE_ABOVE[grows], width, height }
 }
 
 export function seatName(id: EndpointId): EndpointId {
