@@ -1,9 +1,10 @@
 /** The page's end of the worker: it starts sessions, sends the user's actions, and holds what the worker has reported. */
 import { messageOf } from '../../util/error-message.ts'
-import type { ColourScheme, FromWorker, MenuLesson, Moment, PictureScene, SessionRequest, TimelineMark, ToWorker } from '../messages.ts'
+import type { ColourScheme, FromWorker, Moment, SessionRequest, ToWorker } from '../messages.ts'
 import type { PageContent } from '../pack/page-content.ts'
 import { parseLink } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
+import type { LabState } from './lab-state.ts'
 import type { PageData } from './page-data.ts'
 import { shownSetup } from './shown-lab.ts'
 import { loadProgress, storeProgress } from './stored-progress.ts'
@@ -12,28 +13,6 @@ import { TerminalPane } from './terminal/terminal-pane.ts'
 const MAX_HISTORY = 200
 /** At this speed a message takes half a second, and an election a few seconds. */
 const FIRST_SPEED = 'speed 1/20'
-
-export type Phase =
-  | { readonly name: 'starting' | 'running' }
-  | { readonly name: 'replaying'; readonly atMs: number; readonly untilMs: number }
-  | { readonly name: 'stopped'; readonly why: string }
-  | { readonly name: 'closed'; readonly why: string | null }
-
-export interface LabState {
-  /** Counts the sessions. A command in the past starts a new one. */
-  readonly session: number
-  readonly phase: Phase
-  /** Null if a link was refused. */
-  readonly setup: Setup | null
-  readonly scene: PictureScene | null
-  readonly moment: Moment | null
-  readonly marks: readonly TimelineMark[]
-  readonly lessons: readonly MenuLesson[]
-  /** Set if the replay of a link gave another run: the build that made the link. */
-  readonly differsFrom: string | null
-  /** The link that was opened, until the run goes past its end. */
-  readonly link: { readonly fragment: string; readonly untilMs: number } | null
-}
 
 /** What happens once, and is no part of the state. */
 export type LabNews = Extract<FromWorker, { readonly type: 'link' | 'lab' | 'declined' }>

@@ -1,7 +1,7 @@
 /** Facts about the shown lab that several parts of the page derive from the state. */
 import { linkOf } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
-import type { LabState } from './lab-client.ts'
+import type { LabState } from './lab-state.ts'
 
 /** The mode is the scene's, since `reset` can change it. */
 export function shownSetup({ setup, scene }: LabState): Setup | null {

@@ -1,7 +1,8 @@
 /** Gives components the client and its state. */
 import { createContext } from 'preact'
 import { useContext, useLayoutEffect, useReducer, useRef } from 'preact/hooks'
-import type { LabClient, LabNews, LabState } from './lab-client.ts'
+import type { LabClient, LabNews } from './lab-client.ts'
+import type { LabState } from './lab-state.ts'
 import { shallowEqual } from './shallow-equal.ts'
 
 export const ClientContext = createContext<LabClient | null>(null)

@@ -3,7 +3,7 @@ import type { PictureScene } from '../../../src/browser-lab/messages.ts'
 import { invitationOf } from '../../../src/browser-lab/ui/guide/invitation.ts'
 import { CURE_COMMANDS, STORY_COMMANDS } from '../../../src/browser-lab/ui/guide/story.ts'
 import { advanceStory, beginStep, type StoryProgress } from '../../../src/browser-lab/ui/guide/story-progress.ts'
-import type { LabState } from '../../../src/browser-lab/ui/lab-client.ts'
+import type { LabState } from '../../../src/browser-lab/ui/lab-state.ts'
 import { startingNode } from '../../../src/events/scene/scene.ts'
 import { momentAt, STOPPED_TIME, sceneWith, stateWith } from './lab-states.ts'
 

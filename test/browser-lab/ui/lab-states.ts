@@ -1,5 +1,5 @@
 import type { Moment, PictureScene } from '../../../src/browser-lab/messages.ts'
-import type { LabState } from '../../../src/browser-lab/ui/lab-client.ts'
+import type { LabState } from '../../../src/browser-lab/ui/lab-state.ts'
 import { emptyScene } from '../../../src/events/scene/scene.ts'
 
 export function sceneWith(change: Partial<PictureScene> = {}): PictureScene {

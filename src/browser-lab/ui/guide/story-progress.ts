@@ -1,7 +1,7 @@
 /** Plays the story: it gives a command, waits for the answer, and leaves time to read the caption. */
 import type { CommandScene } from '../../../events/scene/scene.ts'
 import type { Answer } from '../../../lab/answer-types.ts'
-import type { LabState } from '../lab-client.ts'
+import type { LabState } from '../lab-state.ts'
 import { isInPast, speedOf } from '../shown-lab.ts'
 import { STORY, type StoryPart, type StoryStep } from './story.ts'
 

@@ -1,7 +1,7 @@
 /** What the buttons for time send. In the present they are commands; in the past they only move through stored moments. */
 import { formatSpeed, nextSpeed } from '../../../util/lab-time.ts'
 import type { ToWorker } from '../../messages.ts'
-import type { LabState } from '../lab-client.ts'
+import type { LabState } from '../lab-state.ts'
 import { isInPast, speedOf } from '../shown-lab.ts'
 
 /** The worker takes any time after the end of the run as the present. */

@@ -1,0 +1,25 @@
+/** What the page knows of the open lab. */
+import type { MenuLesson, Moment, PictureScene, TimelineMark } from '../messages.ts'
+import type { Setup } from '../run/recording.ts'
+
+export type Phase =
+  | { readonly name: 'starting' | 'running' }
+  | { readonly name: 'replaying'; readonly atMs: number; readonly untilMs: number }
+  | { readonly name: 'stopped'; readonly why: string }
+  | { readonly name: 'closed'; readonly why: string | null }
+
+export interface LabState {
+  /** Counts the sessions. A command in the past starts a new one. */
+  readonly session: number
+  readonly phase: Phase
+  /** Null if a link was refused. */
+  readonly setup: Setup | null
+  readonly scene: PictureScene | null
+  readonly moment: Moment | null
+  readonly marks: readonly TimelineMark[]
+  readonly lessons: readonly MenuLesson[]
+  /** Set if the replay of a link gave another run: the build that made the link. */
+  readonly differsFrom: string | null
+  /** The link that was opened, until the run goes past its end. */
+  readonly link: { readonly fragment: string; readonly untilMs: number } | null
+}
