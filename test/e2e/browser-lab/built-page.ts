@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
 import { expect } from 'vitest'
-import type { LabState } from '../../../src/browser-lab/ui/lab-client.ts'
+import type { LabState } from '../../../src/browser-lab/ui/lab-state.ts'
 import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 
