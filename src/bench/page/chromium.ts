@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import type { Readable, Writable } from 'node:stream'
+import { setTimeout as delay } from 'node:timers/promises'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 
 const PLACES = [
@@ -10,6 +11,8 @@ const PLACES = [
   '/usr/bin/google-chrome',
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
 ]
+
+const CALL_TIMEOUT_MS = 60_000
 
 type Result = Readonly<Record<string, unknown>>
 
@@ -55,7 +58,11 @@ export function startChromium(program: string, folder: string): Chromium {
     async call<T>(method: string, params = {}, sessionId?: string): Promise<T> {
       const id = ++lastId
       input.write(`${JSON.stringify({ id, method, params, sessionId })}\0`)
-      const { result, error } = await Promise.race([new Promise<Reply>((resolve) => waiting.set(id, resolve)), failure])
+      const { result, error } = await Promise.race([
+        new Promise<Reply>((resolve) => waiting.set(id, resolve)),
+        delay<Reply>(CALL_TIMEOUT_MS, { error: { message: 'it gave no answer' } }, { ref: false }),
+        failure,
+      ])
       waiting.delete(id)
       if (error !== undefined) throw new EnvironmentFailure(`Chromium's ${method} failed: ${error.message}`)
       return result as T

@@ -72,6 +72,8 @@ class Tab {
 
   /** Returns the heaps and array buffers of the page and its workers, after a garbage collection. */
   async memoryMb(): Promise<number> {
+    // A worker answers only once its page has been told to attach to it.
+    await this.#browser.call('Target.setAutoAttach', { autoAttach: true, waitForDebuggerOnStart: false, flatten: true }, this.#session)
     const { targetInfos } = await this.#browser.call<{ targetInfos: { targetId: string; type: string }[] }>('Target.getTargets')
     const workers = targetInfos.filter(({ type }) => type === 'worker').map(({ targetId }) => attach(this.#browser, targetId))
     if (workers.length === 0) throw new Error('the page has no worker')
