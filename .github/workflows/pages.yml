@@ -16,7 +16,7 @@ jobs:
         with:
           node-version: 20
       - run: npm ci --no-audit --no-fund
-      - run: mkdir site && node bin/splitbrain.js page --out site/index.html
+      - run: node bin/splitbrain.js page --out site/index.html
       - uses: actions/upload-pages-artifact@v4
         with:
           path: site

@@ -1,6 +1,7 @@
 /** Chooses the labs of a page, and names those that cannot run there. */
 import { dirname, relative, resolve } from 'node:path'
 import { estimateBlockMs } from '../../course/lessons/duration-estimates.ts'
+import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { bundledLabName, labsFolder } from '../../lab/suites/bundled-labs.ts'
 import { type LabSource, loadLabs } from '../../lab/suites/lab-loader.ts'
 import { type CourseWeek, formatIndex, INDEX_FILE, type ListedLesson, readCourseWeeks } from '../../lab/suites/lesson-index.ts'
@@ -24,7 +25,7 @@ interface NamedLab {
   readonly lesson: ListedLesson
 }
 
-/** Without paths, packs the course. Rejects with UsageError if a lab has a mistake. `note` receives warnings about skipped files. */
+/** Without paths, packs the course. Rejects with UsageError if a lab has a mistake. `note` receives warnings. */
 export async function packLabs(paths: readonly string[], note: (text: string) => void): Promise<PackedLabs> {
   const course = readCourseWeeks()
   const listed = course.flatMap(({ lessons }) => lessons)
@@ -35,6 +36,10 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
   const judged = labs.map((lab) => ({ ...lab, why: whyNotLab(lab) }))
   const packed = judged.filter(({ why }) => why === null)
   const lessons = packed.map(({ lesson }) => lesson.name)
+  for (const { source } of packed.filter(({ source }) => bundledLabName(resolve(source.file)) === null && hasSolutions(source)))
+    note(
+      `${source.file}: anyone can read its solutions and hidden checks in the page. For students, pack the file that "mark --blank" writes`,
+    )
   const weeks: readonly CourseWeek[] = isCourse
     ? course.map((week) => ({ ...week, lessons: week.lessons.filter(({ name }) => lessons.includes(name)) }))
     : [{ title: 'Labs', lessons: packed.map(({ lesson }) => lesson), coming: [] }]
@@ -82,19 +87,28 @@ function slugOf(path: string): string {
     .join('/')
 }
 
-function estimateSeconds({ lab }: LabSource): number {
-  const blocks = (lab.runs[0]?.parts ?? []).filter((part) => part.kind === 'lab')
-  return Math.ceil(blocks.reduce((sum, block) => sum + estimateBlockMs(block), 0) / 1_000)
+/** The page plays a lab's first configuration, as `play` does. */
+function blocksOf({ lab }: LabSource): readonly LabBlock[] {
+  return (lab.runs[0]?.parts ?? []).filter((part) => part.kind === 'lab')
 }
 
-/** The page plays a lab's first configuration, as `play` does. */
+function estimateSeconds(source: LabSource): number {
+  return Math.ceil(blocksOf(source).reduce((sum, block) => sum + estimateBlockMs(block), 0) / 1_000)
+}
+
+function hasSolutions(source: LabSource): boolean {
+  return blocksOf(source).some(
+    ({ role, steps }) => (role.kind === 'todo' && steps.length > 0) || (role.kind === 'check' && role.hidden === true),
+  )
+}
+
 function whyNotLab({ source, lesson }: NamedLab): string | null {
   const [run] = source.lab.runs
   if (run === undefined) return 'it has no configuration to run'
   if (run.protocolPath !== undefined) return 'it runs a protocol or a service from a file, which the page cannot load'
   const why = whyNotMode(run.mode) ?? whyNotNodes(run.nodes)
   if (why !== null) return why
-  for (const { line, command } of run.parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))) {
+  for (const { line, command } of blocksOf(source).flatMap(({ steps }) => steps)) {
     const refusal = whyNotCommand(command)
     if (refusal !== null) return `line ${line}: ${refusal}`
   }

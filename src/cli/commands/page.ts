@@ -1,18 +1,22 @@
 /** `splitbrain page [LAB…]`: writes the lab for browsers as one HTML file. */
-import { resolve } from 'node:path'
+import { writeFileSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { MAX_LAB_BYTES, type PackedLabs, packLabs } from '../../browser-lab/pack/packed-labs.ts'
 import { pageHtml } from '../../browser-lab/pack/page-html.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
 import { plural } from '../../util/plural.ts'
 import { type CliContext, printLine } from '../context.ts'
 
 export async function pageCommand(context: CliContext, paths: readonly string[], out: string): Promise<number> {
+  if (paths.includes('-') || out === '-' || out === '')
+    throw new UsageError('page reads and writes only named files. Name a file instead of "-"')
+  if (isFolder(out)) throw new UsageError(`--out ${out} is a folder; name a file`)
   guardOutputs([{ option: '--out', path: out, kind: outputKinds.browserLab }])
   const { content, lessons, leftOut } = await packLabs(paths, (text) => printLine(context.stderr, text))
   if (lessons.length === 0) throw new UsageError(['none of these labs can run in a browser:', ...leftOutLines(leftOut)].join('\n'))
@@ -20,7 +24,8 @@ export async function pageCommand(context: CliContext, paths: readonly string[],
     throw new UsageError(`the labs have over ${MAX_LAB_BYTES / 1e6} MB of text together. Put fewer into one page`)
   const html = pageHtml(content)
   try {
-    writeFileAtomically(out, html)
+    makeFolder(dirname(resolve(out)))
+    writeFileSync(out, html)
   } catch (error) {
     throw new EnvironmentFailure(`cannot write ${out}: ${systemReasonOf(error)}. Name another file with --out`, error)
   }
