@@ -91,6 +91,10 @@ describe('data', () => {
     ])
   })
 
+  it("keeps the committed entries in sight beside a stale leader's long tail", () => {
+    expect(windowOf([strip, { ...strip, last: 40, commit: 7 }], 6)).toEqual([6, 7, 8, 9, 10, 11])
+  })
+
   it('calls a leader stale only beside a later one of the same log', () => {
     const leader = (id: string, term: number, name: string) =>
       node(id, { weight: 'lead', facts: [{ name: 'term', value: String(term) }], strip: { ...strip, name } })

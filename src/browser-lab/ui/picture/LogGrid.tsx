@@ -74,6 +74,8 @@ function Log({
               <span class="behind">{`← ends at ${strip.last}`}</span>
             ) : (
               indices.map((index) => {
+                if (index === indices.at(-1) && strip.last > index)
+                  return <small key={index} class="more">{`+${strip.last - index + 1}`}</small>
                 const { state: kind, term, isOverwritten } = cellOf(strip, overwritten, index)
                 return (
                   <i key={index} class={`entry ${kind} ${term === null ? '' : termHue(term)}${isOverwritten ? ' overwritten' : ''}`}>

@@ -10,9 +10,14 @@ export interface LogCell {
   readonly isOverwritten: boolean
 }
 
-/** Returns `count` consecutive indices. They include the end of the longest log, and one more to show where it grows. */
+/**
+ * Returns `count` consecutive indices, up to one past the end of the longest log. A long uncommitted tail, as a stale leader has, is cut
+ * off instead, so that the place where the logs diverge stays in sight.
+ */
 export function windowOf(strips: readonly LogStrip[], count: number): readonly number[] {
-  const first = Math.max(1, Math.max(0, ...strips.map(({ last }) => last)) + 2 - count)
+  const longest = Math.max(0, ...strips.map(({ last }) => last))
+  const committed = Math.max(0, ...strips.map(({ commit }) => commit))
+  const first = Math.max(1, Math.min(longest + 1, committed + Math.ceil(count / 3)) + 1 - count)
   return Array.from({ length: count }, (_, at) => first + at)
 }
 

@@ -1,6 +1,6 @@
 /** Places the messages on their links, and their labels where they cover nothing. */
 import { endOf, type Flight, progressOf } from './flights.ts'
-import { type Box, beside, between, boxAround, CHAR_WIDTH, degreesTowards, overlap, type Point, shorten } from './geometry.ts'
+import { type Box, beside, between, boxAround, CHAR_WIDTH, degreesTowards, distance, overlap, type Point, shorten } from './geometry.ts'
 import { captionBox, routeOf, type Seating } from './seats.ts'
 
 export const LABEL_EM = 0.78
@@ -8,6 +8,8 @@ const MAX_LABEL_CHARS = 22
 const MAX_LABELS = 8
 /** Messages keep to the right of their link by this much, so that those in opposite directions pass each other. */
 const LANE_EM = 0.3
+/** A message stops this far before a cut, whose mark it would otherwise hide. */
+const BEFORE_CUT_EM = 1
 /** Where a message stands on its link if nothing may glide. */
 const STILL_AT = 0.36
 
@@ -50,7 +52,8 @@ function markOf(flight: Flight, nowNs: number, seating: Seating, isStill: boolea
   const route = routeOf(seating, flight.from, flight.to)
   if (route === null) return null
   const { stop, dueNs } = flight
-  const stopAt = stop === undefined ? 1 : stop.at === 'cut' ? route.cutAt : stop.at
+  const beforeCut = Math.max(0, route.cutAt - (BEFORE_CUT_EM * seating.em) / distance(route.start, route.end))
+  const stopAt = stop === undefined ? 1 : stop.at === 'cut' ? beforeCut : stop.at
   const progress = isStill ? (stop === undefined ? STILL_AT : stopAt) : Math.min(stopAt, progressOf(flight, nowNs))
   const isLost = stop !== undefined && stop.why !== 'held' && progress >= stopAt
   const onLane = (fraction: number): Point =>

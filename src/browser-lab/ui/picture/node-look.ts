@@ -2,7 +2,7 @@
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { QuorumProgress } from '../../../protocol/node-progress.ts'
-import { plural } from '../../../util/plural.ts'
+
 import type { PictureScene } from '../../messages.ts'
 
 export type Tone = 'plain' | 'strong' | 'dim' | 'good' | 'warn' | 'bad'
@@ -56,7 +56,7 @@ export function captionOf(node: NodeScene, scene: PictureScene): readonly Captio
     ...(clock === null ? [] : [line(`clock ${clock}`, 'warn')]),
     ...quorums.slice(-1).map(quorumLine),
     ...copyLine(node, scene),
-    ...hints.map(([replica, count]) => line(`${plural(count, 'hint')} for ${replica}`, 'warn')),
+    ...hints.map(([replica, count]) => line(`${count === 1 ? 'hint' : `${count} hints`} for ${replica}`, 'warn')),
     ...factLines(node, scene),
   ]
 }
