@@ -69,6 +69,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     timing: optional(number),
     ids: optional(list(text)),
     operations: optional(list(text)),
+    probeMessages: optional(list(text)),
     settings: optional(recordOf(text)),
     tolerates: optional(nullable(number)),
     banner: optional(

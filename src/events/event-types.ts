@@ -130,6 +130,8 @@ export type SampleEvent =
       /** The commands and `link` options that the mode refuses. */
       readonly refusedFaults?: readonly string[]
       readonly messageLabels?: readonly (readonly [type: string, label: string])[]
+      /** `ModeDisplay.probeMessages`. */
+      readonly probeMessages?: readonly string[]
       /** What the mode calls its leader and its leadership periods. The defaults are `leader` and `term`. */
       readonly led?: DisplayLabels
       /** The observed health when monitoring began. */

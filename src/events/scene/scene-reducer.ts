@@ -113,6 +113,7 @@ function applyStarted(scene: Scene, event: EventOf<'started'>): Partial<Scene> {
     ...(refusedFaults && { refusedFaults }),
     ...(typeof event.timing === 'number' && { timing: event.timing }),
     ...(messageLabels && { messageLabels }),
+    ...(event.probeMessages && { probeMessages: event.probeMessages }),
   }
   const waiting = scene.nodes.length > 0 ? {} : { nodes: ids.map(startingNode) }
   if (observed === undefined || scene.healthTimeline.length > 0) return { ...runInfo, ...waiting }

@@ -67,6 +67,8 @@ export interface Scene extends VerdictScene {
   /** The commands and `link` options that the mode refuses, which help must not offer. */
   readonly refusedFaults?: readonly string[]
   readonly messageLabels?: readonly (readonly [type: string, label: string])[]
+  /** The message types that the health probe causes, although they do not name it. */
+  readonly probeMessages?: readonly string[]
   /** All processes in display order: the nodes, then helpers such as a load balancer. */
   readonly nodes: readonly NodeScene[]
   readonly leader: EndpointId | null

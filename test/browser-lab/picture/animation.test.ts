@@ -64,8 +64,9 @@ describe('the sample at speed 1', () => {
       record(200, 'n1', 'n2', { type: 'replicate' }),
       record(300, 'n3', 'n4', { type: 'read', key: PROBE_KEY, id: 9 }),
       record(500, 'n4', 'n3', { type: 'value', re: 9 }),
+      record(600, 'n2', 'n1', { type: 'read-index' }),
     ]
-    const flights = sampleFlights([], scene({ traced }), 0)
+    const flights = sampleFlights([], scene({ traced, probeMessages: ['read-index'] }), 0)
     expect(flights.map(({ label }) => label)).toEqual(['put', 'replicate'])
     expect(flights[1]?.sentNs).toBe(flights[0]?.dueNs)
     expect(flights.map((flight) => isStillPossible(flight, scene({ impairedLinks: [cut('n1', 'n2')] })))).toEqual([true, false])

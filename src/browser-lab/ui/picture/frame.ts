@@ -32,8 +32,8 @@ export function frameOf({ width, height }: Size, kind: PanelKind, rows: number):
   // A mode's own view is made for a terminal, so it needs a wide panel.
   const isPanelBeside = kind !== 'none' && width > (kind === 'drawn' ? 1.75 : 1.1) * height
   const panelWidth = isPanelBeside ? Math.round(width * (kind === 'drawn' ? 0.5 : width > 1.6 * height ? 0.42 : 0.38)) : width
-  const wanted = kind === 'none' ? 0 : kind === 'ring' ? 11 * em : (rows * 1.45 + 1.4) * em
-  const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, 0.29 * height))
+  const wanted = kind === 'none' ? 0 : kind === 'ring' ? 15 * em : (rows * 1.45 + 1.4) * em
+  const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, (height < 480 ? 0.29 : 0.33) * height))
   const stage = {
     x: 0,
     y: 0,

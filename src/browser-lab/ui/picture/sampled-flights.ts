@@ -48,12 +48,12 @@ export function isStillPossible({ from, to, stop }: Flight, { nodes, impairedLin
 }
 
 /** Leaves out what the health probe caused. That cannot be told without a body, so such a message counts as routine. */
-function tracedOf({ traced, messageLabels }: PictureScene): readonly Traced[] {
+function tracedOf({ traced, messageLabels, probeMessages = [] }: PictureScene): readonly Traced[] {
   const labels = new Map(messageLabels)
   const probe = new ProbeTraffic()
   return traced.flatMap(([atUs, from, to, type, fate, tookUs, , body = '', isRoutine = false, routineLines = []]) => {
     const messages = body.split('\n').map((line) => parseMessage(line) ?? { type: messageKind(type) })
-    const own = messages.filter((message) => !probe.includes(from, to, message))
+    const own = messages.filter((message) => !probe.includes(from, to, message) && !probeMessages.includes(message.type))
     const shown = own.find((message) => !routineLines.includes(messages.indexOf(message)))
     const kind = (shown ?? own[0])?.type
     if (kind === undefined) return []

@@ -67,6 +67,7 @@ export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'sta
     observed,
     operations: mode.operations,
     ...(mode.display?.messageLabels && { messageLabels: [...mode.display.messageLabels] }),
+    ...(mode.display?.probeMessages && { probeMessages: mode.display.probeMessages }),
     ...(mode.faults?.refused && { refusedFaults: Object.keys(mode.faults?.refused) }),
     ...(mode.driver !== undefined && { driver: mode.driver }),
     ...(simulation !== null && { timing: simulation.timing }),
