@@ -18,7 +18,9 @@ export function Ring({ scene, frame }: { readonly scene: PictureScene; readonly 
   return (
     <div class={isPanelBeside ? 'ring' : 'ring wide'}>
       {isPanelBeside && <h3>The ring and its owners</h3>}
-      {ring !== null && <Circle ring={ring} keys={keys} isDown={isDown} size={size} em={em} />}
+      {ring !== null && (
+        <Circle ring={ring} keys={keys} isDown={isDown} size={size} margin={isPanelBeside ? (panel.width - size) / 2 : 0} em={em} />
+      )}
       <div class="keys">
         {keys.length === 0 && <p class="dim">Put a key to see its place on the ring, and its replicas.</p>}
         {keys.map((placement, at) => (
@@ -42,11 +44,13 @@ interface CircleProps {
   readonly ring: RingLayout
   readonly keys: readonly KeyPlacement[]
   readonly size: number
+  /** The free width on either side, which the names of keys may use. */
+  readonly margin: number
   readonly em: number
   isDown(id: string): boolean
 }
 
-function Circle({ ring, keys, size, em, isDown }: CircleProps): JSX.Element {
+function Circle({ ring, keys, size, margin, em, isDown }: CircleProps): JSX.Element {
   const count = ring.owners.length
   const centre = { x: size / 2, y: size / 2 }
   const band = clamp(size * 0.085, 0.8 * em, 1.5 * em)
@@ -97,7 +101,7 @@ function Circle({ ring, keys, size, em, isDown }: CircleProps): JSX.Element {
         const half = (text.length * CHAR_WIDTH * 0.85 * em) / 2
         const at = onCircle(centre, outer + 1.15 * em, turn)
         const x = at.x + Math.sin(turn * 2 * Math.PI) * (half - 0.4 * em)
-        const hasRoom = half <= x && x <= size - half
+        const hasRoom = half - margin <= x && x <= size + margin - half
         return (
           <g key={key} class={key === newest?.key ? 'pin newest' : 'pin'} data-key={key}>
             <path
