@@ -1,7 +1,8 @@
 /** Decides which modes and commands the page runs. It applies to typed lines, to links, and to the labs that a page is made of. */
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
+import { lessonNames } from '../../lab/suites/lesson-index.ts'
 import { findModeEntry } from '../../modes/mode-table.ts'
-import { LIMITS } from './recording.ts'
+import { LIMITS, Refused, type Setup } from './recording.ts'
 
 /** The options of a mode's commands whose values are paths. */
 const FILE_OPTIONS = ['files', 'out']
@@ -44,4 +45,11 @@ export function whyNotCommand(command: ParsedCommand): string | null {
       return option === undefined ? null : `${NO_FILES}, so it has no ${option}=`
     }
   }
+}
+
+/** Throws Refused unless the page has the mode or the lesson. */
+export function checkSetup(setup: Setup): void {
+  const why =
+    'mode' in setup ? whyNotMode(setup.mode) : lessonNames().includes(setup.lesson) ? null : `this page has no lesson ${setup.lesson}`
+  if (why !== null) throw new Refused(why)
 }

@@ -14,7 +14,8 @@ import { whyNotCommand } from './page-rules.ts'
 import { type Input, LIMITS, type Press, type Recording, Refused, type Setup, TICK_MS, type TimedInput } from './recording.ts'
 
 export interface RunOptions {
-  readonly saver: ProgressSaver
+  /** Without it, a lesson's progress is not kept. */
+  readonly saver?: ProgressSaver | undefined
   /** The folder that gets the run folders. */
   readonly baseDir: string
 }
@@ -29,6 +30,8 @@ export interface GivenCommand {
   /** The input that stops waiting for the answer. */
   readonly cancel: Press
 }
+
+const NO_SAVER: ProgressSaver = { saveProgress: () => {}, next: () => null, onSaveError: () => {} }
 
 export class RecordedRun {
   readonly setup: Setup
@@ -136,7 +139,7 @@ export class RecordedRun {
   }
 }
 
-async function openOn({ guest }: SimulatedLab, setup: Setup, { saver, baseDir }: RunOptions): Promise<OpenedLab> {
+async function openOn({ guest }: SimulatedLab, setup: Setup, { saver = NO_SAVER, baseDir }: RunOptions): Promise<OpenedLab> {
   if ('mode' in setup) return { lab: await guest.openLab({ mode: setup.mode, seed: DEFAULT_TIMING, baseDir }), player: null }
   const request = { file: setup.lesson, mode: null, until: undefined, seed: null, patience: 1, baseDir, saver }
   const { open, player } = await guest.prepareLesson(request)

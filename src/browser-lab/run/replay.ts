@@ -1,22 +1,14 @@
 /** Checks a stranger's recording, and replays it. */
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { labContext } from '../../lab/suites/lab-loader.ts'
-import { lessonNames } from '../../lab/suites/lesson-index.ts'
 import { loadMode } from '../../modes/load-mode.ts'
-import { whyNotCommand, whyNotMode } from './page-rules.ts'
+import { whyNotCommand } from './page-rules.ts'
 import type { GivenCommand, RecordedRun } from './recorded-run.ts'
-import { type Recording, Refused, type Setup, type TimedInput } from './recording.ts'
+import { type Recording, Refused, type TimedInput } from './recording.ts'
 
 export interface ReplayListener {
   onCommand(line: string, given: GivenCommand): void
   onTick(): void
-}
-
-/** Throws Refused unless the page has the mode or the lesson. */
-export function checkSetup(setup: Setup): void {
-  const why =
-    'mode' in setup ? whyNotMode(setup.mode) : lessonNames().includes(setup.lesson) ? null : `this page has no lesson ${setup.lesson}`
-  if (why !== null) throw new Refused(why)
 }
 
 /**

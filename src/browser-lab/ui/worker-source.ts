@@ -17,6 +17,8 @@ declare global {
 
 /** By then the session that took the last worker has started, and the two do not compete for a core. */
 const SPARE_AFTER_MS = 2_000
+/** The time for which the page's thread stays free, so that the browser can hand the first worker its code. */
+const WORKER_START_MS = 40
 
 async function openSource(): Promise<() => Worker> {
   const url = URL.createObjectURL(new Blob([await unpack(DATA_IDS.worker).arrayBuffer()], { type: 'text/javascript' }))
@@ -32,6 +34,7 @@ async function openSource(): Promise<() => Worker> {
     }
   }
   prepare()
+  await new Promise((resolve) => setTimeout(resolve, WORKER_START_MS))
   return () => {
     const worker = spare ?? start()
     spare = null

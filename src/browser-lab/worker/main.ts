@@ -2,7 +2,8 @@
 import { TaskEnded } from '../../simulated-host/event-loop.ts'
 import { messageOf } from '../../util/error-message.ts'
 import type { FromWorker, ToWorker } from '../messages.ts'
-import { Session } from './session.ts'
+import { openRun } from './open-run.ts'
+import type { Session } from './session.ts'
 import { installFiles } from './worker-files.ts'
 
 declare function postMessage(message: FromWorker): void
@@ -21,7 +22,7 @@ addEventListener('message', ({ data }) => {
     return
   }
   installFiles(data.content.files, data.progress)
-  opening = Session.open(data, post)
+  opening = openRun(data.request.recording, post).then(async (opened) => new (await import('./session.ts')).Session(opened, data, post))
   opening.then((session) => session.run(data.request)).catch((error: unknown) => post({ type: 'closed', why: messageOf(error) }))
 })
 

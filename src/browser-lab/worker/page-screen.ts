@@ -10,17 +10,14 @@ import type { SceneSource } from '../../tui/screen/types.ts'
 import { isUsageError, type LabPort } from '../../tui/session/lab-interface.ts'
 import { views } from '../../tui/views/registry.ts'
 import type { NextInput } from '../messages.ts'
-import type { RecordedRun } from '../run/recorded-run.ts'
 import type { Press } from '../run/recording.ts'
 import type { InputGate } from './input-gate.ts'
+import { listLessons } from './lesson-progress.ts'
+import type { OpenedRun } from './open-run.ts'
 import type { PageTerminal } from './page-terminal.ts'
-import type { Playhead } from './playhead.ts'
-import { listLessons } from './worker-files.ts'
 
-export interface PageScreenOptions {
-  readonly run: RecordedRun
+export interface PageScreenOptions extends OpenedRun {
   readonly gate: InputGate
-  readonly playhead: Playhead
   readonly terminal: PageTerminal
   readonly history: readonly string[]
   now(): number
@@ -66,11 +63,14 @@ export class PageScreen {
   }
 
   #labPort(): LabPort {
-    const { run, gate, playhead } = this.#options
+    const { run, gate, playhead, earlyEvents } = this.#options
     const { lab } = run
     return {
       do: (line, { signal } = {}) => gate.command(line, signal),
-      on: (name, listener) => lab.on(name, listener),
+      on(name, listener) {
+        lab.on(name, listener)
+        for (const event of earlyEvents) listener(event)
+      },
       get scene() {
         return playhead.isInPast ? playhead.frame.scene : lab.scene
       },

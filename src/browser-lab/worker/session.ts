@@ -1,30 +1,33 @@
 /** One session of the page: it replays a recording, and then runs the lab at the pace of real time. */
+
 import { labTextOf } from '../../lab/commands/saved-session.ts'
 import { commandNameOfLine, isBookkeeping } from '../../lab/language/command-classification.ts'
+import { parseLine } from '../../lab/language/parser/command-parser.ts'
+import { describeProblemWithoutColumn } from '../../lab/language/parser/parse-errors.ts'
+import { labContext } from '../../lab/suites/lab-loader.ts'
 import { isQuitCommand } from '../../tui/prompt/input-conventions.ts'
 import { isUsageError } from '../../tui/session/lab-interface.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { residentBytes } from '../../util/io/procfs.ts'
 import type { FromWorker, NextInput, SessionRequest, ToWorker } from '../messages.ts'
-import { PACKAGE_FOLDER } from '../pack/page-content.ts'
 import { linkOf } from '../run/link.ts'
-import { RecordedRun } from '../run/recorded-run.ts'
+import { whyNotCommand } from '../run/page-rules.ts'
+import type { RecordedRun } from '../run/recorded-run.ts'
 import { LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/recording.ts'
-import { checkSetup, replay } from '../run/replay.ts'
+import { replay } from '../run/replay.ts'
 import { yogaLoaded } from '../substitutes/yoga-layout.ts'
 import { InputGate } from './input-gate.ts'
+import { menuLessons } from './lesson-progress.ts'
+import type { OpenedRun } from './open-run.ts'
 import { PageScreen } from './page-screen.ts'
 import { PageTerminal } from './page-terminal.ts'
-import { Playhead } from './playhead.ts'
+import type { Playhead } from './playhead.ts'
 import { differNotably } from './timeline.ts'
-import { createSaver, menuLessons } from './worker-files.ts'
 
 type OpenMessage = Extract<ToWorker, { readonly type: 'open' }>
 export type SessionMessage = Exclude<ToWorker, OpenMessage>
 type Post = (message: FromWorker) => void
 
-/** A new cluster runs as fast as it can until it is healthy, but for no longer than this. */
-const WARM_UP_MS = 3_000
 /** In stopped time the computer rests after this long without news, so that a pause does not lengthen the link. */
 const REST_AFTER_MS = 3_000
 /** A run that falls further behind real time stays behind, instead of racing to catch up. */
@@ -47,25 +50,16 @@ export class Session {
   #state: 'replaying' | 'running' | 'stopped' | 'over' = 'replaying'
   #postedMarks: unknown = null
 
-  static async open(message: OpenMessage, post: Post): Promise<Session> {
-    const { setup } = message.request.recording
-    checkSetup(setup)
-    let session: Session | null = null
-    const saver = createSaver('lesson' in setup ? setup.lesson : null, () => session !== null && session.#state === 'running', post)
-    session = new Session(await RecordedRun.open(setup, { saver, baseDir: PACKAGE_FOLDER }), message, post)
-    return session
-  }
-
-  private constructor(run: RecordedRun, { content, history, size, scheme }: OpenMessage, post: Post) {
+  constructor({ run, playhead, earlyEvents }: OpenedRun, { content, history, size, scheme }: OpenMessage, post: Post) {
     this.#run = run
     this.#build = content.build
     this.#post = post
     this.#gate = new InputGate(run)
-    this.#playhead = new Playhead(run)
+    this.#playhead = playhead
     this.#terminal = new PageTerminal((text) => post({ type: 'output', text }))
     this.#terminal.setView(size, scheme)
     this.#page = new PageScreen({
-      ...{ run, gate: this.#gate, playhead: this.#playhead, terminal: this.#terminal, history },
+      ...{ run, gate: this.#gate, playhead, earlyEvents, terminal: this.#terminal, history },
       now: () => performance.now() + this.#skippedMs,
       remember: (line) => this.#state === 'running' && post({ type: 'typed', line }),
       divert: (input) => this.#divert(input),
@@ -121,10 +115,6 @@ export class Session {
         this.#post({ type: 'replaying', atMs: run.nowMs, untilMs })
       },
     })
-    while (untilMs === 0 && run.nowMs < WARM_UP_MS && run.lab.scene.observed?.state !== 'healthy') {
-      await run.tick()
-      this.#afterTick()
-    }
   }
 
   async #followRealTime(): Promise<void> {
@@ -224,10 +214,19 @@ export class Session {
   #divert(next: NextInput): boolean {
     const [first] = 'lines' in next ? next.lines : []
     if (first !== undefined && (isQuitCommand(first) || commandNameOfLine(first) === 'play')) return false
-    if (this.#playhead.isInPast) this.#end({ type: 'reopen', request: { recording: this.#shownRecording, next } })
+    const mistake = first !== undefined && this.#playhead.isInPast ? this.#mistakeIn(first) : null
+    if (mistake !== null) this.#post({ type: 'declined', why: mistake })
+    else if (this.#playhead.isInPast) this.#end({ type: 'reopen', request: { recording: this.#shownRecording, next } })
     else if (this.#state === 'stopped') this.#post({ type: 'declined', why: 'this run has stopped. Move back in time, or start again' })
     else return false
     return true
+  }
+
+  /** A mistyped line must not discard the rest of the run. A lesson takes single letters, and variables depend on the run. */
+  #mistakeIn(line: string): string | null {
+    if (line.length === 1 || line.includes('$')) return null
+    const parsed = parseLine(line, { ...labContext, mode: this.#playhead.frame.session.mode })
+    return parsed.ok ? whyNotCommand(parsed.command) : describeProblemWithoutColumn(parsed.error)
   }
 
   #postMoment(): void {

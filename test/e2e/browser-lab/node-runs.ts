@@ -6,10 +6,8 @@ import { replay } from '../../../src/browser-lab/run/replay.ts'
 import type { LessonPlayer } from '../../../src/course/lessons/player/player.ts'
 import { freshFolder } from '../built-cli-runner.ts'
 
-const saver = { saveProgress: () => {}, next: () => null, onSaveError: () => {} }
-
 export async function withRun<T>(setup: Setup, use: (run: RecordedRun) => Promise<T>): Promise<T> {
-  const run = await RecordedRun.open(setup, { saver, baseDir: freshFolder() })
+  const run = await RecordedRun.open(setup, { baseDir: freshFolder() })
   try {
     return await use(run)
   } finally {

@@ -1,0 +1,40 @@
+/** Opens a session's run, and shows a new cluster as soon as it is healthy. The screen's code is loaded only afterwards. */
+import type { LabEvent } from '../../events/event-types.ts'
+import type { FromWorker } from '../messages.ts'
+import { PACKAGE_FOLDER } from '../pack/page-content.ts'
+import { checkSetup } from '../run/page-rules.ts'
+import { RecordedRun } from '../run/recorded-run.ts'
+import type { Recording } from '../run/recording.ts'
+import { Playhead } from './playhead.ts'
+
+/** A new cluster runs as fast as it can until it is healthy, but for no longer than this. */
+const WARM_UP_MS = 3_000
+
+export interface OpenedRun {
+  readonly run: RecordedRun
+  readonly playhead: Playhead
+  /** The events that the screen has missed. */
+  readonly earlyEvents: readonly LabEvent[]
+}
+
+export async function openRun({ setup, untilMs }: Recording, post: (message: FromWorker) => void): Promise<OpenedRun> {
+  checkSetup(setup)
+  // A link must not finish a lesson for the one who opens it, so progress counts only after the replay.
+  let isLive = (): boolean => false
+  const saver = 'lesson' in setup ? (await import('./lesson-progress.ts')).createSaver(setup.lesson, () => isLive(), post) : undefined
+  const run = await RecordedRun.open(setup, { saver, baseDir: PACKAGE_FOLDER })
+  isLive = () => run.nowMs > untilMs || run.inputs.at(-1)?.atMs === untilMs
+  const playhead = new Playhead(run)
+  const earlyEvents: LabEvent[] = []
+  if (untilMs === 0) {
+    // Each listener gets the announcements anyway.
+    const unlisten = run.lab.on('event', (event) => event.isAnnouncement === true || earlyEvents.push(event))
+    while (run.nowMs < WARM_UP_MS && run.lab.scene.observed?.state !== 'healthy') {
+      await run.tick()
+      playhead.capture()
+    }
+    unlisten()
+    post({ type: 'moment', moment: playhead.nextMoment() })
+  }
+  return { run, playhead, earlyEvents }
+}
