@@ -36,6 +36,8 @@ export interface Moment {
   readonly isHeld: boolean
   /** The number of choices of the question that the lesson asks. Absent if it asks none. */
   readonly choices?: number
+  /** Set once the lesson is over: whether all its steps and final checks passed, and the lesson to play next. */
+  readonly lessonEnd?: { readonly passed: boolean; readonly next: string | null }
   /** Absent if it has not changed. */
   readonly scene?: PictureScene
 }

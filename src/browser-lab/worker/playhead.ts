@@ -1,6 +1,9 @@
 /** The moment that the screen and the picture show: the present of the run, or a stored frame of its past. */
+
 import type { Scene } from '../../events/scene/scene.ts'
 import { savableSession } from '../../lab/commands/saved-session.ts'
+import { exitOfSuite } from '../../report/exit-codes.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import type { Moment, PictureScene } from '../messages.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { TICK_MS } from '../run/recording.ts'
@@ -66,11 +69,15 @@ export class Playhead {
     const isNew = frame.scene !== this.#sentScene
     this.#sentScene = frame.scene
     const scene = isNew && { scene: pictureSceneOf(frame.scene) }
-    return { atMs, endMs: this.present.atMs, labNs, isHeld, ...choicesOf(frame), ...scene }
+    return { atMs, endMs: this.present.atMs, labNs, isHeld, ...lessonFactsOf(frame), ...scene }
   }
 }
 
-function choicesOf({ lesson: play }: Frame): Pick<Moment, 'choices'> {
+function lessonFactsOf({ lesson: play }: Frame): Pick<Moment, 'choices' | 'lessonEnd'> {
+  if (play?.phase.kind === 'done') {
+    const { suite, next } = play.phase.outcome
+    return { lessonEnd: { passed: exitOfSuite(suite) === exit.passed, next: next?.name ?? null } }
+  }
   const part = play?.phase.kind === 'asking' ? play.lesson.parts[play.phase.at] : undefined
   return part?.kind === 'predict' ? { choices: part.choices.length } : {}
 }

@@ -5,7 +5,7 @@
 import { beforeAll, expect, it } from 'vitest'
 import { packLabs } from '../../../src/browser-lab/pack/packed-labs.ts'
 import { linkOf } from '../../../src/browser-lab/run/link.ts'
-import { opened, storedProgress, writePage } from '../../e2e/browser-lab/built-page.ts'
+import { finishLesson, opened, storedProgress, writePage } from '../../e2e/browser-lab/built-page.ts'
 import { playUntilFinalChecks, withRun } from '../../e2e/browser-lab/node-runs.ts'
 import { describeInChromium } from '../../e2e/chromium.ts'
 
@@ -26,12 +26,7 @@ describeInChromium('each packed lesson', (visit) => {
     await visit(`${url}#${link}`, async (page) => {
       expect(await opened(page)).toMatchObject({ phase: { name: 'running' }, differsFrom: null })
       expect(await storedProgress(page, lesson)).toBeNull()
-      // Enter scrolls through the last text, and then starts the final checks.
-      const finished = async () => {
-        await page.evaluate(() => globalThis.splitbrain.send({ type: 'keys', text: '\r' }))
-        return (await storedProgress(page, lesson))?.finishedAt ?? null
-      }
-      await expect.poll(finished, { timeout: 600_000, interval: 100 }).not.toBeNull()
+      expect(await finishLesson(page)).toMatchObject({ passed: true })
       const progress = await storedProgress(page, lesson)
       expect(progress?.steps).toBe(progress?.of)
     })

@@ -76,6 +76,12 @@ function useLabGuidance(): Guidance {
     return { text: invitation?.text, label: invitation?.action?.label, line: invitation?.action?.line }
   })
   const isTimeStopped = useLab((state) => speedOf(state) === 0)
+  const { passed, next } = useLab(({ moment }) => ({ passed: moment?.lessonEnd?.passed, next: moment?.lessonEnd?.next ?? null }))
+  if (passed !== undefined) {
+    const action = next !== null && { action: { label: 'Next lesson', perform: () => client.start({ lesson: next }) } }
+    const text = passed ? 'The lesson is over, and all its checks passed.' : 'The lesson is over, but not all its checks passed.'
+    return { kind: 'lesson', heading: lesson, text, ...action }
+  }
   if (lesson !== null)
     return { kind: 'lesson', heading: lesson, text: isTimeStopped ? TIME_IS_STOPPED : 'Read the lesson in the terminal.' }
   if (isTimeStopped && line === undefined) return { kind: 'hint', text: TIME_IS_STOPPED }
