@@ -7,7 +7,7 @@ export const LIMITS = {
   /** The value of `nodes`. */
   nodes: 16,
   /** The nodes and helpers of a cluster, however it has grown. */
-  processes: 32,
+  processes: 24,
   inputs: 2_000,
   lineLength: 2_000,
   linkLength: 500_000,

@@ -39,7 +39,7 @@ export class Playhead {
     const { nowMs: atMs, labNs, hash, lab, player } = this.#run
     // During a reset the lab time is 0, but the session is still that of the old cluster.
     const session = lab.resetting && this.present !== undefined ? this.present.session : savableSession(lab, labNs)
-    this.present = { atMs, labNs, hash, scene: lab.scene, lesson: player?.state ?? null, session }
+    this.present = { atMs, labNs, hash, scene: lab.scene, lesson: player?.state ?? null, session, isAfterReset: lab.earlier.length > 0 }
     this.timeline.add(this.present)
     return this.present
   }

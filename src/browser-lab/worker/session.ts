@@ -206,8 +206,14 @@ export class Session {
   }
 
   async #exportLab(): Promise<void> {
-    const saved = await labTextOf(this.#playhead.frame.session, 'session.md')
-    this.#post(saved.ok ? { ...saved, type: 'lab' } : { type: 'declined', why: saved.why })
+    const { session, isAfterReset } = this.#playhead.frame
+    const saved = await labTextOf(session, 'session.md')
+    if (!saved.ok) {
+      this.#post({ type: 'declined', why: saved.why })
+      return
+    }
+    const caveat = [...(isAfterReset ? ['The lab begins after the last reset.'] : []), saved.caveat ?? []].flat().join(' ')
+    this.#post({ type: 'lab', text: saved.text, ...(caveat !== '' && { caveat }) })
   }
 
   /** An input in the past starts a new session, which replays up to that moment. */

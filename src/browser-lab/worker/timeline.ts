@@ -21,6 +21,8 @@ export interface Frame {
   readonly scene: Scene
   readonly lesson: PlayState | null
   readonly session: SavableSession
+  /** Whether `session` lacks earlier commands, because a `reset` has replaced the first cluster. */
+  readonly isAfterReset: boolean
 }
 
 interface StoredFrame extends Frame {

@@ -1,0 +1,264 @@
+/** Uses the page in Chromium as a student would, and checks that Node makes the same run of each link. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Page } from 'playwright-core'
+import { beforeAll, expect, it } from 'vitest'
+import { LIMITS } from '../../../src/browser-lab/run/recording.ts'
+import { CURE_COMMANDS, STORY_COMMANDS } from '../../../src/browser-lab/ui/guide/story.ts'
+import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { describeInChromium } from '../chromium.ts'
+import { opened, screenText, stateOf, storedProgress, writePage } from './built-page.ts'
+import { replayInNode } from './node-runs.ts'
+
+const TEST_MS = 300_000
+const POLL = { timeout: 120_000, interval: 100 }
+/** Without gliding messages, the browser leaves the processor to the real clusters of other tests. */
+const CALM = { reducedMotion: 'reduce', permissions: ['clipboard-read', 'clipboard-write'] } as const
+const END = 'build=0.0.1-old&hash=0123456789abcdef'
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
+const shows = (page: Page, selector: string) => page.locator(selector).first().waitFor({ state: 'attached', timeout: POLL.timeout })
+
+async function command(page: Page, target: string, line: string): Promise<void> {
+  await page.locator(target).click()
+  await page.locator(`[data-command="${line}"]`).click()
+}
+
+async function type(page: Page, line: string): Promise<void> {
+  await page.locator('.xterm').click()
+  await page.keyboard.type(line)
+  await page.keyboard.press('Enter')
+}
+
+async function answerTo(page: Page, line: string) {
+  const answer = async () => (await stateOf(page)).scene?.commands.findLast(({ text }) => text === line)?.answer ?? undefined
+  await expect.poll(answer, POLL).toBeDefined()
+  return answer()
+}
+
+/** Returns the copied link, and what Node makes of it. Fails unless that is the same run. */
+async function copyAndReplay(page: Page) {
+  await page.evaluate(() => navigator.clipboard.writeText(''))
+  await button(page, 'Copy link').click()
+  const read = () => page.evaluate(() => navigator.clipboard.readText())
+  await expect.poll(read, POLL).toContain('#')
+  const link = await read()
+  const inNode = await replayInNode(new URL(link).hash.slice(1))
+  expect(inNode.hash).toBe(inNode.recording.origin?.hash)
+  return { link, ...inNode, lines: inNode.recording.inputs.flatMap((input) => input.line ?? []) }
+}
+
+async function download(page: Page): Promise<string> {
+  const coming = page.waitForEvent('download')
+  await button(page, 'Download as lab').click()
+  const file = join(freshFolder(), 'session.md')
+  await (await coming).saveAs(file)
+  await page.keyboard.press('Escape')
+  return file
+}
+
+describeInChromium('the page', (visit) => {
+  let url: string
+  beforeAll(async () => {
+    url = await writePage()
+  })
+
+  it('turns the clicks of a failover into commands, a link and a lab for real processes', { timeout: TEST_MS }, async () => {
+    const shared = await visit(
+      url,
+      async (page) => {
+        await shows(page, 'main[data-phase=running][data-health=healthy] [data-node=n1][data-role=leader]')
+        await command(page, '[data-node=n1]', 'kill n1')
+        await shows(page, '[data-node=n1][data-state=dead]')
+        await page.getByLabel('Speed').selectOption('1')
+        await shows(page, '[data-node][data-role=leader][data-state=live]')
+        const { leader } = (await stateOf(page)).scene
+        await page.locator('[data-client=c0]').click()
+        await page.getByText('Put or get').click()
+        await page.locator('input[name=value]').fill('<b>Oslo</b> & "Bergen"')
+        const put = await page.locator('[data-command^=put]').getAttribute('data-command')
+        await page.locator('[data-command^=put]').click()
+        expect(await answerTo(page, put)).toMatchObject({ status: 'ok' })
+        // The download comes before the read through one node, since real processes may elect another leader.
+        const lab = await download(page)
+        const get = `get city via=${leader}`
+        await page.locator(`[data-node=${leader}]`).click()
+        await page.getByText('Put or get').click()
+        await page.locator(`[data-command="${get}"]`).click()
+        expect(await answerTo(page, get)).toMatchObject({ value: '<b>Oslo</b> & "Bergen"' })
+        expect(await page.locator('.picture b', { hasText: /^Oslo$/ }).count()).toBe(0)
+        await expect.poll(() => screenText(page), POLL).toContain('kill n1')
+
+        const copied = await copyAndReplay(page)
+        expect(copied.lines).toEqual(['speed 1/20', 'kill n1', 'speed 1', put, get])
+        expect(copied.scene.leader).toBe(leader)
+        expect(readFileSync(lab, 'utf8')).toContain(`> ${put}`)
+        expect(await runBuilt(['run', lab, '--patience', '5'])).toMatchObject({ code: 0 })
+        return copied
+      },
+      CALM,
+    )
+    await visit(
+      shared.link,
+      async (page) => {
+        const { differsFrom, moment, scene } = await opened(page)
+        expect([differsFrom, moment?.atMs, moment?.isHeld]).toEqual([null, shared.recording.untilMs, true])
+        expect([scene?.leader, scene?.term, scene?.nowNs]).toEqual([shared.scene.leader, shared.scene.term, shared.scene.nowNs])
+        await expect.poll(() => screenText(page), POLL).toContain('get city')
+      },
+      CALM,
+    )
+  })
+
+  it('goes back in time, and continues from there', { timeout: TEST_MS }, () =>
+    visit(
+      url,
+      async (page) => {
+        await shows(page, 'main[data-phase=running]')
+        await answerTo(page, 'speed 1/20')
+        await command(page, '[data-node=n3]', 'kill n3')
+        await shows(page, '[data-node=n3][data-state=dead]')
+        await command(page, '[data-node=n2]', 'kill n2')
+        await shows(page, '[data-node=n2][data-state=dead]')
+        const stepBack = async () => {
+          const { atMs } = (await stateOf(page)).moment
+          await page.getByRole('slider').press('ArrowLeft')
+          await page.waitForFunction((before) => splitbrain.state.moment.isHeld && splitbrain.state.moment.atMs !== before, atMs)
+          return (await stateOf(page)).scene.commands.at(-1)?.text
+        }
+        await expect.poll(stepBack, POLL).toBe('kill n3')
+        await shows(page, 'main[data-time=past] [data-node=n2][data-state=live]')
+        expect((await copyAndReplay(page)).lines).toEqual(['speed 1/20', 'kill n3'])
+
+        const { session } = await stateOf(page)
+        await type(page, 'kil n4')
+        await shows(page, '.notice')
+        expect((await stateOf(page)).session).toBe(session)
+        await command(page, '[data-node=n4]', 'sleep n4')
+        await shows(page, 'main[data-time=present] [data-node=n4][data-state=paused]')
+        const { lines, scene } = await copyAndReplay(page)
+        expect(lines).toEqual(['speed 1/20', 'kill n3', 'sleep n4'])
+        expect(scene.nodes.map(({ state }) => state)).toEqual(['live', 'live', 'dead', 'asleep', 'live'])
+        expect((await stateOf(page)).differsFrom).toBeNull()
+      },
+      CALM,
+    ),
+  )
+
+  it("plays the README's story, opens the proof, and cures it", { timeout: TEST_MS }, () =>
+    visit(
+      url,
+      async (page) => {
+        const blocks = [...readFileSync(join(ROOT, 'README.md'), 'utf8').matchAll(/^reset [^`]*(?=\n```)/gm)]
+        expect(blocks.map(([text]) => text.split('\n'))).toEqual([STORY_COMMANDS, CURE_COMMANDS])
+        await opened(page)
+        await button(page, 'Watch a story').click()
+        await button(page, 'Show the cure').waitFor(POLL)
+        await shows(page, 'main[data-verdict=invalid]')
+        expect(await page.getByRole('region', { name: 'Proof' }).innerText()).toContain('put seat Ada')
+        const { out } = await runBuilt(['run', await download(page), '--simulated', '--json', '-'])
+        expect(JSON.parse(out).suites[0].cases.map(({ status }) => status)).toEqual(['passed'])
+
+        await button(page, 'Show the cure').click()
+        await shows(page, 'main[data-verdict=unknown]')
+        expect(await answerTo(page, 'get seat via=n2')).toMatchObject({ value: 'Ada' })
+        expect(await answerTo(page, 'check linearizable')).toMatchObject({ status: 'ok' })
+        await shows(page, 'main[data-verdict=valid]')
+        const { answers } = await copyAndReplay(page)
+        const reads = answers.filter(({ line }) => /^(?:get|check)/.test(line)).map(({ status, value }) => [status, value === 'free'])
+        expect(reads).toEqual([
+          ...[
+            ['ok', true],
+            ['fail', false],
+          ],
+          ...[
+            ['fail', false],
+            ['ok', false],
+            ['ok', false],
+          ],
+        ])
+      },
+      CALM,
+    ),
+  )
+
+  it('plays a whole lesson by keyboard, and keeps the progress', { timeout: TEST_MS }, () =>
+    visit(
+      url,
+      async (page) => {
+        const lesson = 'election/kill-the-leader'
+        await opened(page)
+        await button(page, 'Lessons').click()
+        await page.locator(`[data-name="${lesson}"]`).click()
+        await shows(page, `main[data-phase=running][data-lesson="${lesson}"]`)
+        let guess = 0
+        const pressKey = async () => {
+          const { moment } = await stateOf(page)
+          if (moment?.lessonEnd === undefined) await page.keyboard.press(moment?.choices ? String((guess++ % moment.choices) + 1) : 'Enter')
+          return moment?.lessonEnd
+        }
+        await expect.poll(pressKey, { ...POLL, interval: 300 }).toMatchObject({ passed: true })
+        expect((await copyAndReplay(page)).lesson?.phase.kind).toBe('done')
+        await page.reload()
+        await expect.poll(async () => (await opened(page)).lessons.find(({ name }) => name === lesson)?.status, POLL).toMatch(/run|learnt/)
+        expect((await storedProgress(page, lesson))?.finishedAt).toEqual(expect.any(String))
+      },
+      CALM,
+    ),
+  )
+
+  it("refuses a stranger's link that passes a limit or names a file, and says if a run differs", { timeout: TEST_MS }, () =>
+    visit(
+      url,
+      async (page) => {
+        const open = async (fragment: string) => {
+          const { session } = await opened(page)
+          await page.evaluate((hash) => location.assign(`#${hash}`), fragment)
+          await page.waitForFunction((before) => splitbrain.state.session > before, session)
+          return opened(page)
+        }
+        // A replay to these commands would take minutes, and would show its progress.
+        const late = (line: string): string => `mode=raft&do=${LIMITS.ms - 100}:${line}&until=${LIMITS.ms}&${END}`
+        const refused = [
+          late('reset+nodes=99'),
+          late('save+a.md'),
+          `mode=raft&until=${LIMITS.ms * 2}&${END}`,
+          'mode=etcd',
+          'lesson=../package',
+        ]
+        for (const fragment of refused) expect(await open(fragment)).toMatchObject({ phase: { name: 'closed' }, marks: [], moment: null })
+        expect(await open(`mode=raft&do=200:put+a+1&until=1000&${END}`)).toMatchObject({ differsFrom: '0.0.1-old' })
+        expect(await page.locator('.notice').innerText()).toContain('0.0.1-old')
+
+        await type(page, 'reset mode=./mine.ts')
+        await type(page, 'get a')
+        await answerTo(page, 'get a')
+        expect((await copyAndReplay(page)).lines).toEqual(['put a 1', 'get a'])
+        await type(page, 'reset mode=jobs nodes=16 balancers=8')
+        await shows(page, 'main[data-phase=stopped]')
+      },
+      CALM,
+    ),
+  )
+
+  it("opens a teacher's lab, whose text stays text, and fails its wrong step", { timeout: TEST_MS }, async () => {
+    const [folder, markup] = [freshFolder(), '</script><img src=x onerror=alert(1)>']
+    const lab = `---\nmode: raft\nnodes: 3\n---\n# Mine ${markup}\n\n${markup}\n\n\`\`\`lab\n> put a 1\n> get a\n2\n\`\`\`\n`
+    writeFileSync(join(folder, 'mine.md'), lab)
+    await visit(
+      await writePage(['mine.md'], folder),
+      async (page) => {
+        await shows(page, 'main[data-phase=running][data-lesson=mine]')
+        const pressEnter = async () => {
+          await button(page, 'Enter').click()
+          return (await stateOf(page)).moment?.lessonEnd
+        }
+        await expect.poll(pressEnter, POLL).toMatchObject({ passed: false })
+        await button(page, 'Lessons').click()
+        expect(await page.locator('[data-name]').allInnerTexts()).toEqual([expect.stringContaining(markup)])
+        expect(await page.locator('img').count()).toBe(0)
+      },
+      CALM,
+    )
+  })
+})
