@@ -93,8 +93,8 @@ export type FromWorker =
   | { readonly type: 'lessons'; readonly lessons: readonly MenuLesson[] }
   | { readonly type: 'progress'; readonly files: Readonly<Record<string, string>> }
   | { readonly type: 'typed'; readonly line: string }
-  /** Asks for a new session: for `play`, or for an input in the past. */
-  | { readonly type: 'reopen'; readonly request: SessionRequest }
+  /** Asks for a new session: for `play`, or for an input in the past. `abandoned` is then the link to the end of this run. */
+  | { readonly type: 'reopen'; readonly request: SessionRequest; readonly abandoned?: string }
   | { readonly type: 'link'; readonly fragment: string }
   /** `caveat` says what the lab does not repeat. */
   | { readonly type: 'lab'; readonly text: string; readonly caveat?: string }

@@ -3,18 +3,19 @@ import type { LabClient } from './lab-client.ts'
 import { shallowEqual } from './shallow-equal.ts'
 import { fragmentOf } from './shown-lab.ts'
 
-/** Opens the lab that the fragment names. Each other mode or lesson that the user opens gets an entry in the browser's history. */
+/** Opens the lab that the fragment names. Each other mode or lesson gets an entry in the browser's history, and so does a run after a link. */
 export function followAddress(client: LabClient): void {
   let isNavigating = false
   let before = client.state
   client.listen(() => {
     const { state } = client
-    const { setup, link, scene } = before
+    const { setup, link, scene, session } = before
     before = state
     if (state.setup === setup && state.link === link && state.scene?.mode === scene?.mode) return
     const hash = `#${fragmentOf(state)}`
     if (hash === location.hash) return
-    if (isNavigating || shallowEqual(state.setup, setup)) history.replaceState(null, '', hash)
+    const leavesLink = link !== null && state.session !== session
+    if (isNavigating || (shallowEqual(state.setup, setup) && !leavesLink)) history.replaceState(null, '', hash)
     else history.pushState(null, '', hash)
   })
   const open = (): void => {

@@ -134,6 +134,8 @@ export class LabClient {
         this.#history = [...this.#history, message.line].slice(-MAX_HISTORY)
         break
       case 'reopen':
+        // The address bar keeps this link in the browser's history, so that Back returns to the abandoned run.
+        if (message.abandoned !== undefined) this.#update({ link: { fragment: message.abandoned, untilMs: 0 } })
         this.#open(message.request)
         break
       case 'stopped':

@@ -22,7 +22,7 @@ import type { OpenedRun } from './open-run.ts'
 import { PageScreen } from './page-screen.ts'
 import { PageTerminal } from './page-terminal.ts'
 import type { Playhead } from './playhead.ts'
-import { differNotably } from './timeline.ts'
+import { differNotably, type Frame } from './timeline.ts'
 
 type OpenMessage = Extract<ToWorker, { readonly type: 'open' }>
 export type SessionMessage = Exclude<ToWorker, OpenMessage>
@@ -188,7 +188,7 @@ export class Session {
         this.#isHidden = message.isHidden
         break
       case 'export':
-        if (message.as === 'link') this.#post({ type: 'link', fragment: linkOf(this.#shownRecording) })
+        if (message.as === 'link') this.#post({ type: 'link', fragment: linkOf(this.#recordingUpTo(playhead.frame)) })
         else void this.#exportLab()
     }
   }
@@ -200,8 +200,7 @@ export class Session {
     this.#postMoment()
   }
 
-  get #shownRecording(): Recording {
-    const { atMs, hash } = this.#playhead.frame
+  #recordingUpTo({ atMs, hash }: Frame): Recording {
     return this.#run.recording(this.#build, atMs, hash)
   }
 
@@ -222,10 +221,15 @@ export class Session {
     if (first !== undefined && (isQuitCommand(first) || commandNameOfLine(first) === 'play')) return false
     const mistake = first !== undefined && this.#playhead.isInPast ? this.#mistakeIn(first) : null
     if (mistake !== null) this.#post({ type: 'declined', why: mistake })
-    else if (this.#playhead.isInPast) this.#end({ type: 'reopen', request: { recording: this.#shownRecording, next } })
+    else if (this.#playhead.isInPast) this.#continueFromPast(next)
     else if (this.#state === 'stopped') this.#post({ type: 'declined', why: 'this run has stopped. Move back in time, or start again' })
     else return false
     return true
+  }
+
+  #continueFromPast(next: NextInput): void {
+    const { frame, present } = this.#playhead
+    this.#end({ type: 'reopen', request: { recording: this.#recordingUpTo(frame), next }, abandoned: linkOf(this.#recordingUpTo(present)) })
   }
 
   /** A mistyped line must not discard the rest of the run. A lesson takes single letters, and variables depend on the run. */

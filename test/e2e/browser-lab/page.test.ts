@@ -140,6 +140,9 @@ describeInChromium('the page', (visit) => {
         expect(lines).toEqual(['speed 1/20', 'kill n3', 'sleep n4'])
         expect(scene.nodes.map(({ state }) => state)).toEqual(['live', 'live', 'dead', 'asleep', 'live'])
         expect((await stateOf(page)).differsFrom).toBeNull()
+
+        await page.goBack()
+        await shows(page, 'main[data-phase=running] [data-node=n2][data-state=dead]')
       },
       CALM,
     ),
