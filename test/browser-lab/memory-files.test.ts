@@ -70,9 +70,10 @@ it.runIf(process.platform === 'linux')('gives the results and the errors of node
   fc.assert(property, { seed: 1, numRuns: repetitions(200, 3_000) })
 })
 
-it('counts the memory of the files that still exist', () => {
-  const { fs, usedBytes } = createMemoryFiles('/')
+it('counts the memory of the files that still exist, and discards what nobody reads', () => {
+  const { fs, usedBytes } = createMemoryFiles('/', ['events'])
   fs.mkdirSync('run')
+  fs.writeFileSync('run/events', new Uint8Array(50))
   fs.writeFileSync('run/log', new Uint8Array(1_000))
   expect(usedBytes()).toBe(1_000)
   fs.rmSync('run', { recursive: true })

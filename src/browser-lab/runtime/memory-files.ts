@@ -38,6 +38,7 @@ interface Options {
 interface OpenFile {
   readonly entry: Entry
   readonly flags: string
+  readonly discards: boolean
   position: number
 }
 
@@ -64,7 +65,8 @@ function sizeOf(entry: Entry): number {
   return entry instanceof File ? entry.bytes.length : [...entry.values()].reduce((sum, child) => sum + sizeOf(child), 0)
 }
 
-export function createMemoryFiles(cwd: string) {
+/** What is written to a file with one of the `unread` names is discarded, as by /dev/null. */
+export function createMemoryFiles(cwd: string, unread: readonly string[] = []) {
   const root: Folder = new Map()
   const open = new Map<number, OpenFile>()
   let lastFd = FIRST_FD - 1
@@ -169,7 +171,7 @@ export function createMemoryFiles(cwd: string) {
         parent.set(name, entry)
       }
       if (entry instanceof File && flags.startsWith('w')) entry.resize(0)
-      open.set(++lastFd, { entry, flags, position: 0 })
+      open.set(++lastFd, { entry, flags, position: 0, discards: unread.includes(path.basename(nameOf(file))) })
       return lastFd
     },
     closeSync(fd: number): void {
@@ -193,7 +195,7 @@ export function createMemoryFiles(cwd: string) {
       const bytes = isText ? bytesOf(data) : new Uint8Array(data.buffer, data.byteOffset + offset, length ?? data.length - offset)
       const position = (isText ? third : fifth) ?? null
       const from = state.flags.startsWith('a') ? file.size : (position ?? state.position)
-      if (bytes.length === 0) return 0
+      if (bytes.length === 0 || state.discards) return bytes.length
       file.resize(Math.max(file.size, from + bytes.length))
       file.bytes.set(bytes, from)
       if (position === null) state.position = from + bytes.length

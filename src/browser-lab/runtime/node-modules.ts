@@ -10,7 +10,8 @@ import { PACKAGE_FOLDER } from '../pack/page-content.ts'
 import { Histogram } from './histogram.ts'
 import { createMemoryFiles } from './memory-files.ts'
 
-const { fs, usedBytes } = createMemoryFiles(PACKAGE_FOLDER)
+// Only `report` and `replay` read a run's events, which would be most of its memory.
+const { fs, usedBytes } = createMemoryFiles(PACKAGE_FOLDER, ['events.jsonl'])
 
 export const workerProcess = Object.assign(new EventEmitter(), {
   ...{ env: {}, argv: [], pid: 1, platform: 'browser', arch: 'none', version: 'none', versions: {}, execPath: '/node' },

@@ -13,6 +13,8 @@ const MAX_NOTABLE = 1_500
 const MAX_MARKS = 1_000
 /** A scene holds 30 s of traced messages. If each stored one did, the timeline would hold all of them. */
 const KEPT_BATCHES = 4
+/** An older scene keeps no traced messages, and only this many events and samples of throughput. */
+const OLDER_LIST_LENGTH = 40
 
 export interface Frame {
   readonly atMs: number
@@ -67,9 +69,15 @@ export class Timeline {
   #thin(): void {
     const [kept, frame] = [this.#frames[this.#older - 1], this.#frames[this.#older] as StoredFrame]
     const isSpaced = kept === undefined || frame.atMs - kept.atMs >= OLDER_SPACING_MS
-    if (isSpaced || (frame.isNotable && this.#notable++ < MAX_NOTABLE)) this.#older++
+    if (isSpaced || (frame.isNotable && this.#notable++ < MAX_NOTABLE))
+      this.#frames[this.#older++] = { ...frame, scene: shortened(frame.scene) }
     else this.#frames.splice(this.#older, 1)
   }
+}
+
+function shortened(scene: Scene): Scene {
+  const newest = <T>(list: readonly T[]): readonly T[] => (list.length > OLDER_LIST_LENGTH ? list.slice(-OLDER_LIST_LENGTH) : list)
+  return { ...scene, messages: [], unseen: [], traffic: null, events: newest(scene.events), throughput: newest(scene.throughput) }
 }
 
 export function differNotably(before: Scene, after: Scene): boolean {
