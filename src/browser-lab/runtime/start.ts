@@ -26,6 +26,8 @@ const chunks: typeof import('../../simulated-lab/built-chunks.ts') = {
 
 // Only a page with special headers has shared memory. The threads of a simulated computer need none.
 Object.assign(globalThis, nodeTimers, { Buffer, process: workerProcess, global: globalThis, SharedArrayBuffer: ArrayBuffer })
+// Ink's layout engine would first fetch its own code from a data URL, which the page's policy forbids.
+Object.assign(globalThis, { fetch: undefined })
 const ownGlobals: Members = Object.fromEntries(HIDDEN_GLOBALS.map((name) => [name, Reflect.get(globalThis, name)]))
 
 const instances = new Map<string, unknown>([
