@@ -13,10 +13,13 @@ const HIDDEN_GLOBALS = [
   ...['setTimeout', 'setInterval', 'setImmediate', 'clearTimeout', 'clearInterval', 'clearImmediate', 'queueMicrotask'],
   ...['Date', 'performance', 'process', 'Atomics'],
 ]
-/** The code for real servers, Maelstrom nodes, users' files and the simulator. `run/page-rules.ts` refuses all that would load it. */
+/**
+ * The code that runs real servers, Maelstrom nodes, users' files and the simulator. `run/page-rules.ts` refuses all that would load it.
+ * The modes of real servers stay, because a lesson may name one as its second mode.
+ */
 const LEFT_OUT = new RegExp(
   [
-    'modes/(?:etcd|redis|postgres|maelstrom|service)/',
+    'modes/service/',
     'drivers/(?:servers|maelstrom)/',
     'maelstrom/live-',
     'loader/(?:compile-with-imports|evaluate-mode|read-service-file)',
@@ -24,6 +27,13 @@ const LEFT_OUT = new RegExp(
     'load-schedule|schedule-suite|/sim/simulation\\.ts',
   ].join('|'),
 )
+const REFUSAL = "throw new Error('the page has no files and runs no programs')"
+/** A simulated computer replaces execa's chunk, so only its name matters. The node program for users' files imports `evaluateMode`. */
+const STUBS = {
+  execa: `export function execa() { ${REFUSAL} }`,
+  static: `export function evaluateMode() { ${REFUSAL} }`,
+  dynamic: `${REFUSAL}; export {}`,
+}
 const SUBSTITUTES = [
   [/^yoga-layout$/, { path: resolve(SOURCE, 'substitutes/yoga-layout.ts') }],
   [/\/io\/ed25519-signatures\.ts$/, { path: resolve(SOURCE, 'substitutes/ed25519-signatures.ts') }],
@@ -39,14 +49,11 @@ const forWorker = {
   setup({ onResolve, onLoad }) {
     for (const [filter, result] of SUBSTITUTES) onResolve({ filter }, ({ path }) => ({ path, ...result }))
     onResolve({ filter: /^execa$|^\.\.?\// }, ({ path, resolveDir, kind, importer }) => {
-      if (path === 'execa') return { path: 'execa', namespace: 'left-out' }
       const isOptional = kind === 'dynamic-import' || importer.endsWith('process-main.ts')
-      return isOptional && LEFT_OUT.test(join(resolveDir, path)) ? { path: 'left-out', namespace: 'left-out' } : null
+      if (path !== 'execa' && !(isOptional && LEFT_OUT.test(join(resolveDir, path)))) return null
+      return { path: path === 'execa' ? 'execa' : kind === 'dynamic-import' ? 'dynamic' : 'static', namespace: 'left-out' }
     })
-    // A simulated computer replaces execa's chunk, so only its name matters.
-    onLoad({ filter: /.*/, namespace: 'left-out' }, ({ path }) => ({
-      contents: `export function ${path === 'execa' ? 'execa' : 'evaluateMode'}() { throw new Error('the page has no files and runs no programs') }`,
-    }))
+    onLoad({ filter: /.*/, namespace: 'left-out' }, ({ path }) => ({ contents: STUBS[path] }))
     // Ink's development mode has top-level awaits, which a chunk cannot hold.
     onLoad({ filter: /ink[/\\]build[/\\]reconciler\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8').replace("await import('./devtools.js')", 'null').replace('await loadPackageJson()', 'null'),

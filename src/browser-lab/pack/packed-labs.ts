@@ -105,7 +105,8 @@ function hasSolutions(source: LabSource): boolean {
 function whyNotLab({ source, lesson }: NamedLab): string | null {
   const [run] = source.lab.runs
   if (run === undefined) return 'it has no configuration to run'
-  if (run.protocolPath !== undefined) return 'it runs a protocol or a service from a file, which the page cannot load'
+  if (source.lab.runs.some(({ protocolPath }) => protocolPath !== undefined))
+    return 'it runs a protocol or a service from a file, which the page cannot load'
   const why = whyNotMode(run.mode) ?? whyNotNodes(run.nodes)
   if (why !== null) return why
   for (const { line, command } of blocksOf(source).flatMap(({ steps }) => steps)) {
