@@ -102,5 +102,5 @@ export type FromWorker =
   | { readonly type: 'declined'; readonly why: string }
   /** The run cannot go on, but its past can be viewed, shared and continued. */
   | { readonly type: 'stopped'; readonly why: string }
-  /** The session is over: it could not open, or with null the user has quit. */
-  | { readonly type: 'closed'; readonly why: string | null }
+  /** The session could not open, or has crashed. */
+  | { readonly type: 'closed'; readonly why: string }

@@ -25,8 +25,8 @@ export function RunCover(): JSX.Element | null {
     case 'closed':
       return (
         <section class="run-cover" role="alert">
-          <h2>{phase.why === null ? 'You have left the lab' : hasOpened ? 'The lab has failed' : 'This lab cannot be opened'}</h2>
-          {phase.why !== null && <p>{sentence(phase.why)}</p>}
+          <h2>{hasOpened ? 'The lab has failed' : 'This lab cannot be opened'}</h2>
+          <p>{sentence(phase.why)}</p>
           <button type="button" class="primary" onClick={startAgain}>
             Start a new lab
           </button>

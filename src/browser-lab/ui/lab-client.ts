@@ -161,7 +161,7 @@ export class LabClient {
       this.#tell({ type: 'declined', why: 'this browser does not let the page store your progress. It is lost when you close the page' })
   }
 
-  #close(why: string | null, change: Partial<LabState> = {}): void {
+  #close(why: string, change: Partial<LabState> = {}): void {
     this.#worker?.terminate()
     this.#worker = null
     this.#update({ ...change, phase: { name: 'closed', why } })

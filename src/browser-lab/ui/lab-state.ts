@@ -6,7 +6,7 @@ export type Phase =
   | { readonly name: 'starting' | 'running' }
   | { readonly name: 'replaying'; readonly atMs: number; readonly untilMs: number }
   | { readonly name: 'stopped'; readonly why: string }
-  | { readonly name: 'closed'; readonly why: string | null }
+  | { readonly name: 'closed'; readonly why: string }
 
 export interface LabState {
   /** Counts the sessions. A command in the past starts a new one. */

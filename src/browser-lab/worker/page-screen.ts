@@ -24,6 +24,8 @@ export interface PageScreenOptions extends OpenedRun {
   remember(line: string): void
   /** Sees each input first. Returns true if it has taken it over, because the input cannot go to the present of this run. */
   divert(input: NextInput): boolean
+  /** Called instead of leaving the screen, which would lose the run. */
+  quit(): void
   failed(error: unknown): void
 }
 
@@ -36,7 +38,13 @@ export class PageScreen {
     this.#options = options
     const { run, terminal, history, now, remember, failed, divert } = options
     const lab = this.#labPort()
-    this.screen = new LabScreen(lab, terminal, {
+    class LastingScreen extends LabScreen {
+      override leave(code: number): void {
+        if (this.lesson === null) options.quit()
+        else super.leave(code)
+      }
+    }
+    this.screen = new LastingScreen(lab, terminal, {
       ...{ history, views, now, remember, failed },
       source: this.#sceneSource(new LiveSceneSource(lab, now)),
       get style() {

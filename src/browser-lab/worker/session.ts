@@ -1,6 +1,5 @@
 /** One session of the page: it replays a recording, and then runs the lab at the pace of real time. */
 
-import { labTextOf } from '../../lab/commands/saved-session.ts'
 import { commandNameOfLine, isBookkeeping } from '../../lab/language/command-classification.ts'
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { describeProblemWithoutColumn } from '../../lab/language/parser/parse-errors.ts'
@@ -17,6 +16,7 @@ import { LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/r
 import { replay } from '../run/replay.ts'
 import { yogaLoaded } from '../substitutes/yoga-layout.ts'
 import { InputGate } from './input-gate.ts'
+import { labDownloadOf } from './lab-download.ts'
 import { menuLessons } from './lesson-progress.ts'
 import type { OpenedRun } from './open-run.ts'
 import { PageScreen } from './page-screen.ts'
@@ -34,6 +34,7 @@ const REST_AFTER_MS = 3_000
 const MAX_LAG_MS = 250
 const REPORT_REPLAY_MS = 100
 const MEASURE_FILES_MS = 1_000
+const NO_QUIT = 'the page does not quit. Close its tab, or use "Start again"'
 
 export class Session {
   readonly #run: RecordedRun
@@ -63,6 +64,7 @@ export class Session {
       now: () => performance.now() + this.#skippedMs,
       remember: (line) => this.#state === 'running' && post({ type: 'typed', line }),
       divert: (input) => this.#divert(input),
+      quit: () => post({ type: 'declined', why: NO_QUIT }),
       failed: (error) => this.#end({ type: 'closed', why: messageOf(error) }),
     })
     run.lab.on('event', ({ type, text = '', author }) => {
@@ -88,10 +90,8 @@ export class Session {
     await this.#replay(recording)
     await yogaLoaded
     const { screen } = this.#page
-    void screen.run().then(() => {
-      const { lesson } = screen
-      this.#end(lesson === null ? { type: 'closed', why: null } : { type: 'reopen', request: { recording: newRecording({ lesson }) } })
-    })
+    // Only `play` leaves the screen.
+    void screen.run().then(() => this.#end({ type: 'reopen', request: { recording: newRecording({ lesson: screen.lesson ?? '' }) } }))
     this.#state = 'running'
     this.#playhead.isHeld = waits
     this.#postMoment()
@@ -189,7 +189,7 @@ export class Session {
         break
       case 'export':
         if (message.as === 'link') this.#post({ type: 'link', fragment: linkOf(this.#recordingUpTo(playhead.frame)) })
-        else void this.#exportLab()
+        else void labDownloadOf(playhead.frame).then(this.#post)
     }
   }
 
@@ -204,22 +204,12 @@ export class Session {
     return this.#run.recording(this.#build, atMs, hash)
   }
 
-  async #exportLab(): Promise<void> {
-    const { session, isAfterReset } = this.#playhead.frame
-    const saved = await labTextOf(session, 'session.md')
-    if (!saved.ok) {
-      this.#post({ type: 'declined', why: saved.why })
-      return
-    }
-    const caveat = [...(isAfterReset ? ['The lab begins after the last reset.'] : []), saved.caveat ?? []].flat().join(' ')
-    this.#post({ type: 'lab', text: saved.text, ...(caveat !== '' && { caveat }) })
-  }
-
   /** An input in the past starts a new session, which replays up to that moment. */
   #divert(next: NextInput): boolean {
     const [first] = 'lines' in next ? next.lines : []
-    if (first !== undefined && (isQuitCommand(first) || commandNameOfLine(first) === 'play')) return false
-    const mistake = first !== undefined && this.#playhead.isInPast ? this.#mistakeIn(first) : null
+    if (first !== undefined && commandNameOfLine(first) === 'play') return false
+    const quits = 'lines' in next && next.lines.some(isQuitCommand)
+    const mistake = quits ? NO_QUIT : first !== undefined && this.#playhead.isInPast ? this.#mistakeIn(first) : null
     if (mistake !== null) this.#post({ type: 'declined', why: mistake })
     else if (this.#playhead.isInPast) this.#continueFromPast(next)
     else if (this.#state === 'stopped') this.#post({ type: 'declined', why: 'this run has stopped. Move back in time, or start again' })

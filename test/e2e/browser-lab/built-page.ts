@@ -8,7 +8,7 @@ import type { LessonProgress } from '../../../src/course/lessons/progress-store.
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 
 /** Long enough for the replay of the longest lesson on a busy machine. */
-const WAIT = { timeout: 900_000, polling: 50 }
+const WAIT = { timeout: 600_000, polling: 50 }
 
 export async function writePage(labs: readonly string[] = [], dir = freshFolder()): Promise<string> {
   expect(await runBuilt(['page', ...labs], '', dir)).toMatchObject({ code: 0 })

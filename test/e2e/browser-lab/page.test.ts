@@ -93,6 +93,7 @@ describeInChromium('the page', (visit) => {
         expect(copied.lines).toEqual(['speed 1/20', 'kill n1', 'speed 1', put, get])
         expect(copied.scene.leader).toBe(leader)
         expect(readFileSync(lab, 'utf8')).toContain(`> ${put}`)
+        expect(readFileSync(lab, 'utf8')).not.toContain('speed')
         expect(await runBuilt(['run', lab, '--patience', '5'])).toMatchObject({ code: 0 })
         return copied
       },
@@ -234,6 +235,8 @@ describeInChromium('the page', (visit) => {
         expect(await page.locator('.notice').innerText()).toContain('0.0.1-old')
 
         await type(page, 'reset mode=./mine.ts')
+        await type(page, 'quit')
+        for (const key of ['Control+d', 'Control+c', 'Control+c']) await page.keyboard.press(key)
         await type(page, 'get a')
         await answerTo(page, 'get a')
         expect((await copyAndReplay(page)).lines).toEqual(['put a 1', 'get a'])
@@ -246,7 +249,7 @@ describeInChromium('the page', (visit) => {
 
   it("opens a teacher's lab, whose text stays text, and fails its wrong step", { timeout: TEST_MS }, async () => {
     const [folder, markup] = [freshFolder(), '</script><img src=x onerror=alert(1)>']
-    const lab = `---\nmode: raft\nnodes: 3\n---\n# Mine ${markup}\n\n${markup}\n\n\`\`\`lab\n> put a 1\n> get a\n2\n\`\`\`\n`
+    const lab = `---\nmode: [raft, etcd]\nnodes: 3\n---\n# Mine ${markup}\n\n${markup}\n\n\`\`\`lab\n> put a 1\n> get a\n2\n\`\`\`\n`
     writeFileSync(join(folder, 'mine.md'), lab)
     await visit(
       await writePage(['mine.md'], folder),

@@ -1,0 +1,20 @@
+/** Turns a moment of the run into the lab that "Download as lab" gives. */
+import { labTextOf } from '../../lab/commands/saved-session.ts'
+import { commandNameOfLine } from '../../lab/language/command-classification.ts'
+import type { FromWorker } from '../messages.ts'
+import type { Frame } from './timeline.ts'
+
+/** The page's slow motion is for watching, and would only make the lab twenty times longer. Steps need their stopped time, though. */
+export async function labDownloadOf({ session, isAfterReset }: Frame): Promise<FromWorker> {
+  const given = session.transcript.slice(0, session.length)
+  const hasSteps = given.some(({ text }) => commandNameOfLine(text) === 'step')
+  const transcript = hasSteps ? given : given.filter(({ text }) => commandNameOfLine(text) !== 'speed')
+  const saved = await labTextOf({ ...session, transcript, length: transcript.length }, 'session.md')
+  if (!saved.ok) return { type: 'declined', why: saved.why }
+  const caveats = [
+    ...(isAfterReset ? ['The lab begins after the last reset.'] : []),
+    ...(hasSteps ? ['It has steps, so it keeps its slow motion.'] : []),
+    ...(saved.caveat === undefined ? [] : [saved.caveat]),
+  ]
+  return { type: 'lab', text: saved.text, ...(caveats.length > 0 && { caveat: caveats.join(' ') }) }
+}
