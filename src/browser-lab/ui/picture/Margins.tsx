@@ -48,7 +48,7 @@ export function PartitionBar({ scene, chosen, run }: PartitionBarProps): JSX.Ele
   if (command === null)
     return (
       <p class="choosing" role="status">
-        Choose the nodes of side A. The others form side B.
+        Choose the nodes of one side. The others form the second side.
       </p>
     )
   return (

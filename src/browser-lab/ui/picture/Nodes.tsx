@@ -27,8 +27,7 @@ interface NodesProps {
 
 export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element {
   const sides = sidesOf(scene)
-  const sideOf = (id: EndpointId): number =>
-    chosen === null ? sides.findIndex((side) => side.includes(id)) : chosen.includes(id) ? 0 : isNode(id) ? 1 : -1
+  const sideOf = (id: EndpointId): number => (chosen === null ? sides.findIndex((side) => side.includes(id)) : -1)
   return (
     <g>
       {scene.nodes.map((node) => {
@@ -47,7 +46,7 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
         return (
           <g key={id}>
             <DiscButton disc={seat} attributes={attributes} press={() => open({ kind: 'node', id }, seat)}>
-              <Face node={node} scene={scene} seat={seat} side={side} />
+              <Face node={node} scene={scene} seat={seat} side={side} isChosen={chosen?.includes(id) === true} />
             </DiscButton>
             <Caption node={node} scene={scene} place={seat.caption} em={seating.em} />
           </g>
@@ -101,9 +100,11 @@ interface FaceProps {
   readonly scene: PictureScene
   readonly seat: Seat
   readonly side: number
+  /** Whether the user has chosen the node for a partition. Its side has no number yet. */
+  readonly isChosen: boolean
 }
 
-function Face({ node, scene, seat, side }: FaceProps): JSX.Element {
+function Face({ node, scene, seat, side, isChosen }: FaceProps): JSX.Element {
   const { id, state, weight, disk, clock } = node
   const term = state === 'dead' ? null : termOf(node, scene)
   const word = scene.leaderLabels.term
@@ -133,9 +134,9 @@ function Face({ node, scene, seat, side }: FaceProps): JSX.Element {
           <path d={disk === null ? 'M0-5.5V0L4 3' : 'M0-5.5V1M0 5V5.2'} />
         </Badge>
       )}
-      {side >= 0 && (
-        <Badge x={-28} y={24} kind={`side side-${side % 4}`}>
-          <text font-size="14">{sideName(side)}</text>
+      {(side >= 0 || isChosen) && (
+        <Badge x={-28} y={24} kind={`side side-${Math.max(0, side) % 4}`}>
+          <text font-size="14">{isChosen ? '✓' : sideName(side)}</text>
         </Badge>
       )}
     </>

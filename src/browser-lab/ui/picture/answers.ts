@@ -8,7 +8,7 @@ import type { PictureScene } from '../../messages.ts'
 import { LOAD, seatName } from './seats.ts'
 
 /** Commands that control the lab or the lesson, and say nothing about the cluster. */
-const UNSHOWN = ['expect', 'always', 'let', 'mark', 'speed', 'wait', 'await']
+const UNSHOWN = ['expect', 'always', 'let', 'mark', 'speed', 'wait', 'await', 'help', 'learn']
 const MAX_CLIENTS = 4
 
 export interface ShownCommand {
