@@ -32,6 +32,7 @@ export async function pageCommand(context: CliContext, paths: readonly string[],
   if (leftOut.length > 0) printLine(context.stdout, `left out ${plural(leftOut.length, 'lab')} that cannot run in a browser:`)
   for (const line of leftOutLines(leftOut)) printLine(context.stdout, line)
   printLine(context.stdout, `wrote ${out} (${(Buffer.byteLength(html) / 1e6).toFixed(1)} MB) with ${plural(lessons.length, 'lesson')}`)
+  if (paths.length > 0) for (const name of lessons) printLine(context.stdout, `  #lesson=${name}`)
   printLine(context.stdout, `open ${pathToFileURL(resolve(out)).href}`)
   return exit.passed
 }
