@@ -41,9 +41,9 @@ export function sidesOf({ nodes, impairedLinks }: Network): readonly (readonly E
   return sides.length < 2 ? [] : sides.map(({ groups, helpers }) => [...groups.flat(), ...helpers])
 }
 
-/** The terminal numbers the sides. Beside a node's term, Roman numerals are easier to tell apart. */
+/** The terminal numbers the sides in the same way. */
 export function sideName(side: number): string {
-  return ['I', 'II', 'III', 'IV', 'V'][side] ?? String(side + 1)
+  return String(side + 1)
 }
 
 export function isIsolated(network: Network, id: EndpointId): boolean {
