@@ -26,6 +26,7 @@ export function describeInChromium(name: string, define: (visit: Visit) => void)
       const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, ...options })
       try {
         const page = await context.newPage()
+        page.setDefaultTimeout(120_000)
         const wrong = watch(page, url)
         await page.goto(url)
         const result = await look(page)

@@ -29,7 +29,7 @@ export type SessionMessage = Exclude<ToWorker, OpenMessage>
 type Post = (message: FromWorker) => void
 
 /** In stopped time the computer rests after this long without news, so that a pause does not lengthen the link. */
-const REST_AFTER_MS = 3_000
+const REST_AFTER_MS = 5_000
 /** A run that falls further behind real time stays behind, instead of racing to catch up. */
 const MAX_LAG_MS = 250
 const REPORT_REPLAY_MS = 100
@@ -152,7 +152,9 @@ export class Session {
 
   #afterTick(): void {
     const [before, after] = [this.#playhead.present, this.#playhead.capture()]
-    if (before.lesson !== after.lesson || differNotably(before.scene, after.scene)) this.#newsAtMs = after.atMs
+    // A `step` moves stopped time through routine events, which are not notable.
+    if (before.labNs !== after.labNs || before.lesson !== after.lesson || differNotably(before.scene, after.scene))
+      this.#newsAtMs = after.atMs
     if (after.atMs % MEASURE_FILES_MS === 0 && residentBytes() > LIMITS.fileBytes)
       throw new Refused(`its logs and its history have reached the page's limit of ${LIMITS.fileBytes / 2 ** 20} MB`)
   }

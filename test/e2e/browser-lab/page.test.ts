@@ -53,7 +53,7 @@ async function download(page: Page): Promise<string> {
   await button(page, 'Download as lab').click()
   const file = join(freshFolder(), 'session.md')
   await (await coming).saveAs(file)
-  await page.keyboard.press('Escape')
+  await page.getByRole('dialog').press('Escape')
   return file
 }
 
@@ -70,9 +70,9 @@ describeInChromium('the page', (visit) => {
         await shows(page, 'main[data-phase=running][data-health=healthy] [data-node=n1][data-role=leader]')
         await command(page, '[data-node=n1]', 'kill n1')
         await shows(page, '[data-node=n1][data-state=dead]')
+        await expect.poll(() => screenText(page), POLL).toContain('kill n1')
         await page.getByLabel('Speed').selectOption('1')
-        await shows(page, '[data-node][data-role=leader][data-state=live]')
-        const { leader } = (await stateOf(page)).scene
+        const leader = await page.locator('[data-node][data-role=leader][data-state=live]').getAttribute('data-node', POLL)
         await page.locator('[data-client=c0]').click()
         await page.getByText('Put or get').click()
         await page.locator('input[name=value]').fill('<b>Oslo</b> & "Bergen"')
@@ -87,7 +87,6 @@ describeInChromium('the page', (visit) => {
         await page.locator(`[data-command="${get}"]`).click()
         expect(await answerTo(page, get)).toMatchObject({ value: '<b>Oslo</b> & "Bergen"' })
         expect(await page.locator('.picture b', { hasText: /^Oslo$/ }).count()).toBe(0)
-        await expect.poll(() => screenText(page), POLL).toContain('kill n1')
 
         const copied = await copyAndReplay(page)
         expect(copied.lines).toEqual(['speed 1/20', 'kill n1', 'speed 1', put, get])
@@ -111,6 +110,33 @@ describeInChromium('the page', (visit) => {
     )
   })
 
+  it('steps, drops a message, cuts a link and splits the network', { timeout: TEST_MS }, () =>
+    visit(
+      url,
+      async (page) => {
+        await shows(page, 'main[data-phase=running]')
+        await answerTo(page, 'speed 1/20')
+        // In an idle cluster, this step passes five seconds of heartbeats.
+        await button(page, 'Step').click()
+        await answerTo(page, 'step')
+        await type(page, 'put a 1')
+        await page.locator('[data-message="1"] .hit').click()
+        await page.locator('[data-command="drop 1"]').click()
+        await shows(page, '[data-message="1"][data-state=lost]')
+        await command(page, '[data-link=n2-n3]', 'cut n2 | n3')
+        await shows(page, '[data-link=n2-n3][data-state=cut]')
+        await page.locator('[data-command=heal]').click()
+        await button(page, 'Partition…').click()
+        await page.locator('[data-node=n4]').click()
+        await command(page, '[data-node=n5]', 'partition n4 n5 | n1 n2 n3')
+        await shows(page, '[data-link=n1-n5][data-state=cut]')
+        const { lines } = await copyAndReplay(page)
+        expect(lines.slice(1)).toEqual(['speed 0', 'step', 'put a 1', 'drop 1', 'cut n2 | n3', 'heal', 'partition n4 n5 | n1 n2 n3'])
+      },
+      CALM,
+    ),
+  )
+
   it('goes back in time, and continues from there', { timeout: TEST_MS }, () =>
     visit(
       url,
@@ -119,6 +145,8 @@ describeInChromium('the page', (visit) => {
         await answerTo(page, 'speed 1/20')
         await command(page, '[data-node=n3]', 'kill n3')
         await shows(page, '[data-node=n3][data-state=dead]')
+        // A moment is stored every 100 ms, and one must lie between the two commands.
+        await page.waitForFunction((ms) => splitbrain.state.moment.endMs > ms + 200, (await stateOf(page)).moment.endMs)
         await command(page, '[data-node=n2]', 'kill n2')
         await shows(page, '[data-node=n2][data-state=dead]')
         const stepBack = async () => {
