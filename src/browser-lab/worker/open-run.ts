@@ -19,7 +19,7 @@ export interface OpenedRun {
 
 export async function openRun({ setup, untilMs }: Recording, post: (message: FromWorker) => void): Promise<OpenedRun> {
   checkSetup(setup)
-  // A link must not finish a lesson for the one who opens it, so progress counts only after the replay.
+  // Merely opening a link must not change the user's progress, so nothing is saved during the replay.
   let isLive = (): boolean => false
   const saver = 'lesson' in setup ? (await import('./lesson-progress.ts')).createSaver(setup.lesson, () => isLive(), post) : undefined
   const run = await RecordedRun.open(setup, { saver, baseDir: PACKAGE_FOLDER })
