@@ -1,0 +1,48 @@
+/** Opens the links and the stored progress of earlier releases in today's page. See `fixtures/releases/README.md`. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { ROOT } from '../built-cli-runner.ts'
+import { describeInChromium } from '../chromium.ts'
+import { opened, writePage } from './built-page.ts'
+
+const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
+const CALM = { reducedMotion: 'reduce' } as const
+const fileOf = (release: string): string => join(RELEASES, release, 'stored', 'page.json')
+const releases = readdirSync(RELEASES).filter((release) => existsSync(fileOf(release)))
+
+describeInChromium("today's page", (visit) => {
+  let url: string
+  beforeAll(async () => {
+    url = await writePage()
+  })
+
+  describe.each(releases)('after release %s', { timeout: 300_000 }, (release) => {
+    const { links, storage, lessons } = JSON.parse(readFileSync(fileOf(release), 'utf8'))
+
+    // A new version may send other datagrams, so this compares the results and not the link's hash.
+    for (const { name, fragment, atMs, nodes, answers, passed } of links)
+      it(`opens the link of ${name} to the same results`, async () => {
+        const { phase, moment, scene } = await visit(url + fragment, opened, CALM)
+        expect(phase).toEqual({ name: 'running' })
+        expect([moment?.atMs, moment?.lessonEnd?.passed]).toEqual([atMs, passed])
+        expect(scene?.nodes.map(({ state }) => state)).toEqual(nodes)
+        expect(scene?.commands.map(({ text, answer }) => ({ text, status: answer?.status, value: answer?.value }))).toMatchObject(answers)
+      })
+
+    it('shows the stored progress', () =>
+      visit(
+        url,
+        async (page) => {
+          await opened(page)
+          await page.evaluate((items) => void Object.assign(localStorage, items), storage)
+          await page.reload()
+          await opened(page)
+          await page.getByRole('button', { name: 'Lessons', exact: true }).click()
+          for (const { name, status } of lessons)
+            expect(await page.locator(`[data-name="${name}"]`).getAttribute('data-status')).toBe(status)
+        },
+        CALM,
+      ))
+  })
+})
