@@ -10,7 +10,7 @@ import { emptyCounts, type Finding, type GuidedSearch, type SearchCounts, simula
 
 /**
  * The share of the work that plain seeds get. They reach what short runs do not, such as long logs, torn writes and many configurations.
- * They should get a third of the time, and work is only an estimate of time.
+ * Work is only an estimate of time, so their share of the time can differ.
  */
 const SEED_SHARE = 0.4
 const MAX_SEED = 999_999_999
