@@ -27,6 +27,7 @@ type Print = (line: string) => void
 
 const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   start: benchStart,
+  'start-once': (print) => benchStart(print, 1),
   failover: benchFailover,
   'udp-relay': async (print) => {
     const relay = await benchUdpRelay()
@@ -68,8 +69,8 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
 
 export const BENCH_NAMES: readonly string[] = Object.keys(BENCHES)
 
-/** The full benchmarks can take hours, so they run only by name. */
-const DEFAULT_BENCHES = BENCH_NAMES.filter((name) => !name.endsWith('-full'))
+/** The full benchmarks can take hours, and a single start adds nothing to `start`, so these run only by name. */
+const DEFAULT_BENCHES = BENCH_NAMES.filter((name) => !/-(full|once)$/.test(name))
 
 const formatRatio = (ratio: number): string => ratio.toFixed(2)
 

@@ -5,10 +5,10 @@ import { inScratchFolder } from './measurement/scratch-folder.ts'
 
 const ROUNDS = 15
 
-export async function benchStart(print: (line: string) => void): Promise<void> {
+export async function benchStart(print: (line: string) => void, rounds = ROUNDS): Promise<void> {
   const firstWriteMs: number[] = []
   const rss: number[] = []
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     const sample = await measureOneStart()
     firstWriteMs.push(sample.ms)
     rss.push(...sample.rssMb)
