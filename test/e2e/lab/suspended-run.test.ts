@@ -10,20 +10,32 @@ import { COMMAND, freshFolder } from '../built-cli-runner.ts'
 /** The suspension outlasts both the lab's limit and the timeout of its read. */
 const LIMIT_S = 10
 const SUSPENSION_MS = (LIMIT_S + 1) * 1000
-const SLOW_READ = ['> link c0 | n1 delay=1s', '> get city timeout=8s']
+const SLOW_READ = ['> link c0 | n1 delay=300ms', '> get city timeout=8s']
 /** The OS ignores SIGTSTP in an orphaned process group, so a shell with job control gives the lab a group of its own. */
-const AS_JOB = 'set -m; "$@" & set +m; echo $! > pid; wait $!'
+const AS_JOB = 'set -m; "$@" & set +m; wait $!'
+
+/** A preload that signals the lab as its client sends the read, so that the read is in flight however slow the machine is. */
+const signalAtRead = (signal: NodeJS.Signals): string => `
+const { prototype } = require('node:dgram').Socket
+const { send } = prototype
+if (require('node:worker_threads').isMainThread)
+  prototype.send = function (packet, ...more) {
+    send.call(this, packet, ...more)
+    if (!['get', 'city'].every((word) => Buffer.from(packet).includes(word))) return
+    prototype.send = send
+    require('node:fs').writeFileSync('pid', String(process.pid))
+    process.kill(process.pid, '${signal}')
+  }`
 
 async function runSuspended(signal: NodeJS.Signals, lines: readonly string[]) {
   const cwd = freshFolder()
   const header = ['---', 'mode: raft', 'nodes: 1', `limit: ${LIMIT_S}s`, '---', '# Suspended']
   writeFileSync(join(cwd, 'lab.md'), [...header, '```lab', '> put city Oslo timeout=5s', ...lines, '```', ''].join('\n'))
-  const command = [process.execPath, COMMAND, 'run', 'lab.md', '--patience', '1', '--folder', cwd]
+  writeFileSync(join(cwd, 'signal.cjs'), signalAtRead(signal))
+  const command = [process.execPath, '--require', join(cwd, 'signal.cjs'), COMMAND, 'run', 'lab.md', '--patience', '1', '--folder', cwd]
   const run = execa('bash', ['-c', AS_JOB, 'bash', ...command], { cwd, reject: false, detached: true })
-  const history = join(cwd, '.splitbrain/latest/history.jsonl')
-  await vi.waitUntil(() => existsSync(history) && readFileSync(history, 'utf8').includes('"get"'), { timeout: 20_000 })
-  const pid = Number(readFileSync(join(cwd, 'pid'), 'utf8'))
-  process.kill(pid, signal)
+  const pidFile = join(cwd, 'pid')
+  const pid = await vi.waitUntil(() => existsSync(pidFile) && Number(readFileSync(pidFile, 'utf8')), { timeout: 20_000 })
   await sleep(SUSPENSION_MS)
   process.kill(pid, 'SIGCONT')
   const { exitCode, stdout } = await run

@@ -2,6 +2,10 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { loadMode } from '../../../src/modes/load-mode.ts'
+import { withSimulation } from '../../../src/modes/load-simulation.ts'
+import { formatScheduleFile } from '../../../src/sim/schedule/schedule-file.ts'
+import { shrinkSeedToSchedule } from '../../../src/sim/shrinking/schedule-shrinker.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const folder = freshFolder()
@@ -18,7 +22,10 @@ test('a failover without fencing fails with a production timeout, and its schedu
 
 test('the heartbeats of a long partition share one line of its trace', async () => {
   write('no-pause.js', read('long-timeout.js').replace('checks: [],', 'checks: [], faults: { pause: false, crash: false },'))
-  const { code, out } = await run('sim --mode ./no-pause.js --seeds 3 --minimise --minimise-time 3s')
+  const mode = await withSimulation(await loadMode('./no-pause.js', folder))
+  const { schedule } = await shrinkSeedToSchedule({ mode, seed: 3, limitWork: 50_000, limitMs: Number.POSITIVE_INFINITY })
+  write('no-pause.schedule', formatScheduleFile({ mode: './no-pause.js', bug: 'none', violates: null, schedule, outcomes: [] }))
+  const { code, out } = await run('sim --schedule no-pause.schedule')
   expect([code, out]).toEqual([1, expect.stringMatching(/\d+-\d+\. .*n1/)])
 })
 

@@ -12,6 +12,7 @@ import { NodeDisk } from '../../../src/runtime/process/disk/node-disk.ts'
 import { StreamFile } from '../../../src/runtime/process/disk/wal-stream-files.ts'
 import { type DiskFault, NO_DISK_FAULT, type SyncMode } from '../../../src/runtime/process/ipc-messages.ts'
 import { deferred } from '../../../src/util/deferred.ts'
+import { RunClock } from '../../../src/util/io/run-clock.ts'
 import { crc32, text } from '../node/support.ts'
 import { until } from './toy-cluster.ts'
 
@@ -86,9 +87,18 @@ function size(stream: Stream): number {
   return readFileSync(join(dataDir, stream)).length
 }
 
+/** Lets a test advance the run clock's intervals. Timeouts stay real, since the test waits for real files with them. */
+function fakeIntervals(): void {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  vi.spyOn(RunClock.prototype, 'every').mockImplementationOnce((ms, onDue) => {
+    const timer = setInterval(onDue, ms)
+    return () => clearInterval(timer)
+  })
+}
+
 describe('a disk', () => {
   it('in never mode, acknowledges on write; the sync mark advances at the next lazy sync', async () => {
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+    fakeIntervals()
     const { disk, stored, write } = makeDisk('never')
     write('log', 'one')
     write('log', 'two')
@@ -190,7 +200,7 @@ describe('a segmented WAL', () => {
   })
 
   it('in never mode, keeps obsolete segments until their replacement is synced', async () => {
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+    fakeIntervals()
     await fill('never')
     await pause(50)
     expect(files()).toHaveLength(3)

@@ -1,6 +1,12 @@
 /** A loop that reaches a limit is the user's mistake only if it is provably endless. Otherwise the run has no verdict. */
-import { describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { MAX_ITERATIONS } from '../../../src/user-protocol/loader/loop-and-sharing-guard.ts'
 import { enginesFor } from './engines.ts'
+
+// No proof depends on the size of a limit. The end-to-end test of the same name counts to the real ones.
+const REAL_LIMITS = { ...MAX_ITERATIONS }
+beforeAll(() => void Object.assign(MAX_ITERATIONS, { handler: 50_000, rule: 500_000 }))
+afterAll(() => void Object.assign(MAX_ITERATIONS, REAL_LIMITS))
 
 const ROLES = {
   plain: (body: string) => `p.role({ memory: { ready: false, n: 0 } }, { request() {}, start(me) {\n${body}\n} })`,
