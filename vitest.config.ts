@@ -11,7 +11,7 @@ export default defineConfig({
   resolve: { alias: { 'splitbrain/protocol': join(import.meta.dirname, 'src/protocol/public/index.ts') } },
   test: {
     globalSetup: 'test/scratch.ts',
-    setupFiles: 'test/restore-worker.ts',
+    setupFiles: ['test/restore-worker.ts', 'test/property-seed.ts', 'test/deep-timeout.ts'],
     isolate: false,
     // All projects share one cache of transformed sources, in node_modules.
     experimental: { fsModuleCache: true },
@@ -19,7 +19,7 @@ export default defineConfig({
     hookTimeout: 2 * MINUTE_MS,
     // More concurrent clusters than this stall each other on two cores.
     maxConcurrency: 2,
-    tags: [{ name: 'deep', description: 'Further cases of a feature, which `npm test` leaves out.', timeout: 10 * MINUTE_MS }],
+    tags: [{ name: 'deep', description: 'Further cases of a feature, which only the deep round runs.', timeout: 10 * MINUTE_MS }],
     // Each project has its own groupOrder, so that real clusters never run beside CPU-bound tests.
     projects: [
       {
@@ -47,7 +47,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Tests with real processes, sockets, servers or terminals. They mostly wait.
+          // Tests with real processes, sockets, servers or terminals. They keep two cores busy, so more workers gain nothing.
           name: 'e2e',
           include: ['test/e2e/**/*.test.{ts,tsx}'],
           exclude: [MOCKED],

@@ -24,18 +24,19 @@ jobs:
       - run: bash .ci/check-version
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         node: [20, 22, 24, 26]
+        parts: [types lint unit e2e, macos simulated, slow-unit, slow-e2e, slice]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
-      - uses: mamba-org/setup-micromamba@v2
-      - run: bash .ci/run
+      - uses: mamba-org/setup-micromamba@v3
+      - run: bash .ci/run ${{ matrix.parts }}
   macos:
     runs-on: macos-latest
     timeout-minutes: 30
@@ -45,7 +46,7 @@ jobs:
         with:
           node-version: 22
       - run: npm ci --no-audit --no-fund
-      - run: npm test -- unit macos
+      - run: npm test -- unit slow-unit macos
   deep:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
@@ -63,7 +64,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 20
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/install-mongodb > "$RUNNER_TEMP/mongodb-folder"
       - run: bash .ci/install-servers --full && npm ci
       - run: PATH="$PATH:$(cat "$RUNNER_TEMP/mongodb-folder")" npm run test:full -- ${{ matrix.part }}

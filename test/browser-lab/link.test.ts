@@ -27,7 +27,7 @@ describe('a link', () => {
     const property = fc.property(recording, (original) => {
       expect(parseLink(new URL(`file:///page.html#${linkOf(original)}`).hash.slice(1))).toEqual(original)
     })
-    fc.assert(property, { seed: 1 })
+    fc.assert(property)
   })
 
   it('is refused if it was cut anywhere after its setup', () => {
@@ -44,7 +44,7 @@ describe('a link', () => {
         expect(error).toBeInstanceOf(Refused)
       }
     })
-    fc.assert(property, { seed: 1, numRuns: 1_000 })
+    fc.assert(property, { numRuns: 1_000 })
   })
 
   it('may name only a mode or a lesson', () => {

@@ -67,7 +67,7 @@ it.runIf(process.platform === 'linux')('gives the results and the errors of node
     expect(perform(createMemoryFiles('/').fs, '/', calls)).toEqual(perform(realFs, root, calls))
     realFs.rmSync(root, { recursive: true })
   })
-  fc.assert(property, { seed: 1, numRuns: repetitions(200, 3_000) })
+  fc.assert(property, { numRuns: repetitions(200, 3_000) })
 })
 
 it('counts the memory of the files that still exist, and discards what nobody reads', () => {

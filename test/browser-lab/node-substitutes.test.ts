@@ -16,7 +16,7 @@ it('gives the mean, the maximum and the percentiles of a native histogram', () =
     })
     expect(ours).toEqual(native)
   })
-  fc.assert(property, { seed: 1 })
+  fc.assert(property)
 })
 
 it('signs as node:crypto does, and rejects what another has signed', () => {
@@ -27,5 +27,5 @@ it('signs as node:crypto does, and rejects what another has signed', () => {
     expect(ours.verify('n1', text, native.sign('n2', text))).toBe(false)
     expect(ours.verify('n1', `${text}.`, native.sign('n1', text))).toBe(false)
   })
-  fc.assert(property, { seed: 1, numRuns: 15 })
+  fc.assert(property, { numRuns: 15 })
 })

@@ -114,6 +114,6 @@ test('the greedy search for an order agrees with exhaustive search', () => {
       const wanted = new Map(Object.entries(last))
       return written.canProduce(wanted, { begin: 20, end: 21 }) === canEndAs(first, updates, wanted)
     }),
-    { seed: 5, numRuns: repetitions(300, 3_000) },
+    { numRuns: repetitions(300, 3_000) },
   )
 })

@@ -114,7 +114,7 @@ describe('a wrong command', () => {
     const names = completeCommand(session, '', 0).candidates.filter((name) => !['save', 'until', 'recover'].includes(name))
     const word = fc.constantFrom('n1', 'c1', '0', '3', '#2', '-1', 'all', 'change', 'n1.log', '"', '__proto__', 'deliver', '\x1b', '')
     const line = fc.tuple(fc.constantFrom(...names), word, word).map((words) => words.join(' '))
-    for (const text of fc.sample(line, { seed: 1, numRuns: 150 }))
+    for (const text of fc.sample(line, { numRuns: 150 }))
       await run(session, text).catch((error) => expect(error, text).toBeInstanceOf(UsageError))
   })
 })

@@ -6,8 +6,8 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { afterEach, expect, test, vi } from 'vitest'
+import { describeWith } from '../needs.ts'
 import { skipUnlessLinux } from '../platform.ts'
-import { describeWith } from '../servers.ts'
 import { freshFolder, ROOT } from './built-cli-runner.ts'
 
 const API = join(ROOT, 'dist', 'api.js')

@@ -1,25 +1,18 @@
 /** Starts Chromium, and opens pages in it that must stay silent. */
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect } from 'vitest'
+import { afterAll, beforeAll, expect } from 'vitest'
 import { findChromium } from '../../src/bench/page/chromium.ts'
-
-const program = findChromium()
-const isRequired = process.env.CI !== undefined || process.env.SPLITBRAIN_REQUIRE_SERVERS === '1'
+import { describeWith } from '../needs.ts'
 
 /** Opens a URL and runs `look` on it. Fails on any request for another resource, page error, console message or dialog. */
 export type Visit = <T>(url: string, look: (page: Page) => Promise<T>, options?: BrowserContextOptions) => Promise<T>
 
-/** Without Chromium the tests are skipped locally, but they fail in CI and in `.ci/run`. */
 export function describeInChromium(name: string, define: (visit: Visit) => void): void {
-  if (program === undefined && !isRequired) {
-    describe.skip(`${name} (skipped where there is no Chromium; CHROMIUM names one)`, () => define(() => Promise.reject()))
-    return
-  }
-  describe(name, () => {
+  describeWith('chromium', name, () => {
     let browser: Browser
     beforeAll(async () => {
-      if (program === undefined) throw new Error('no Chromium here; apt-get install chromium, or name one in CHROMIUM')
-      browser = await chromium.launch({ executablePath: program })
+      // Without a GPU, Chromium would emulate one on the processor for every frame.
+      browser = await chromium.launch({ executablePath: findChromium(), args: ['--disable-gpu'] })
     })
     afterAll(() => browser?.close())
     define(async (url, look, options) => {

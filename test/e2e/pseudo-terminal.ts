@@ -1,21 +1,18 @@
 /** Runs the built lab on a real pseudo-terminal, under a shell that outlives it and reports the terminal's final state. */
 import { mkdtempSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type pty from '@lydell/node-pty'
 import { expect, vi } from 'vitest'
+import { needs } from '../needs.ts'
 import { Cells } from '../tui/emulated-terminal.ts'
 import { COMMAND } from './built-cli-runner.ts'
 
-type Pty = typeof pty
-
-/** Returns null if node-pty, which needs a prebuilt binary, is not installed. */
-export async function loadPty(): Promise<Pty | null> {
-  try {
-    return (await import('@lydell/node-pty')).default
-  } catch {
-    return null
-  }
+/** node-pty's `spawn`. It is loaded only here, since it needs a prebuilt binary that some systems lack. */
+export const spawnOnTerminal: typeof pty.spawn = (...args) => {
+  needs('node-pty')
+  return createRequire(import.meta.url)('@lydell/node-pty').spawn(...args)
 }
 
 /** Generous, because a loaded two-core machine needs seconds to start five nodes. Only output that never appears should fail. */
@@ -47,14 +44,13 @@ export interface Session {
 }
 
 export function openSession(
-  spawner: Pty,
   folder: string,
   args: readonly string[],
   size = { columns: 80, rows: 24 },
   env: Readonly<Record<string, string>> = {},
 ): Session {
   const state = mkdtempSync(join(tmpdir(), 'splitbrain-tty-'))
-  const child = spawner.spawn('/bin/sh', ['-c', SCRIPT, 'sh', ...args], {
+  const child = spawnOnTerminal('/bin/sh', ['-c', SCRIPT, 'sh', ...args], {
     cols: size.columns,
     rows: size.rows,
     cwd: folder,

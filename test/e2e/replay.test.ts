@@ -3,9 +3,8 @@ import { copyFileSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { freshFolder, ROOT, runBuilt } from './built-cli-runner.ts'
-import { loadPty, openSession, type Session } from './pseudo-terminal.ts'
+import { openSession, type Session } from './pseudo-terminal.ts'
 
-const spawner = await loadPty()
 const open: Session[] = []
 
 afterEach(() => {
@@ -44,11 +43,9 @@ describe('splitbrain replay in a pipe', () => {
   })
 })
 
-const skipped = spawner === null && !process.env.CI
-describe.skipIf(skipped)(`splitbrain replay on a real terminal${skipped ? ' (skipped: @lydell/node-pty is missing)' : ''}`, () => {
+describe('splitbrain replay on a real terminal', () => {
   it('steps, plays, restores the terminal on exit, and prints the final position', async () => {
-    if (spawner === null) throw new Error('@lydell/node-pty is missing: npm ci installs it')
-    const session = openSession(spawner, recorded(), ['replay', 'r1'])
+    const session = openSession(recorded(), ['replay', 'r1'])
     open.push(session)
     const { sees, type, settings, bytes, text } = session
     await sees(/‖ paused {3}0\.000s of 2\.572s/)

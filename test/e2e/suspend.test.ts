@@ -6,9 +6,8 @@ import type { IPty } from '@lydell/node-pty'
 import { afterEach, expect, it, vi } from 'vitest'
 import { Cells } from '../tui/emulated-terminal.ts'
 import { COMMAND } from './built-cli-runner.ts'
-import { loadPty } from './pseudo-terminal.ts'
+import { spawnOnTerminal } from './pseudo-terminal.ts'
 
-const spawner = await loadPty()
 const size = { columns: 80, rows: 24 }
 const shells: IPty[] = []
 
@@ -17,9 +16,8 @@ afterEach(() => {
 })
 
 function openShell(folder: string) {
-  if (spawner === null) throw new Error('@lydell/node-pty is missing: npm ci installs it')
   const env = { PATH: process.env.PATH ?? '', HOME: folder, TERM: 'xterm-256color', XDG_STATE_HOME: folder, PS1: '$ ', ENV: '' }
-  const shell = spawner.spawn('/bin/sh', ['-i'], { cols: size.columns, rows: size.rows, cwd: folder, env })
+  const shell = spawnOnTerminal('/bin/sh', ['-i'], { cols: size.columns, rows: size.rows, cwd: folder, env })
   shells.push(shell)
   const cells = new Cells(size)
   shell.onData((data) => cells.emulator.write(data))
@@ -28,7 +26,7 @@ function openShell(folder: string) {
   return { cells, sees, type: (text: string) => shell.write(text) }
 }
 
-it.skipIf(spawner === null && !process.env.CI)("ctrl-z restores the shell's screen, and fg redraws the UI", async () => {
+it("ctrl-z restores the shell's screen, and fg redraws the UI", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-suspend-'))
   const { cells, sees, type } = openShell(folder)
   const screens = [

@@ -1,13 +1,11 @@
 /** Tests the screen as rendered by tmux, a second, independent terminal emulator. */
 import { rmSync } from 'node:fs'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, expect, it, vi } from 'vitest'
+import { describeWith } from '../needs.ts'
 import { run } from '../start.ts'
 import { COMMAND, freshFolder } from './built-cli-runner.ts'
 import { processesOf } from './pseudo-terminal.ts'
 
-const missing = run('tmux', ['-V']).exitCode !== 0
-// Never skip in CI: a missing tmux must fail there, not go unnoticed.
-const skipped = missing && !process.env.CI
 const folder = freshFolder()
 const socket = `${freshFolder()}/tmux`
 /** Uses a private tmux server, so that the user's own sessions are not affected. */
@@ -23,7 +21,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-describe.skipIf(skipped)(`the built lab in tmux${skipped ? ' (skipped: tmux is missing)' : ''}`, () => {
+describeWith('tmux', 'the built lab in tmux', () => {
   it('renders, accepts keys, handles a resize, and restores the screen on exit', async () => {
     const shell = `env -u CI -u NO_COLOR XDG_STATE_HOME="$PWD" ${process.execPath} ${COMMAND} --nodes 3; echo "left $?"; exec cat`
     tmux('new-session', '-d', '-s', 'lab', '-x', '100', '-y', '30', shell)

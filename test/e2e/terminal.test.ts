@@ -3,34 +3,26 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { freshFolder } from './built-cli-runner.ts'
-import { loadPty, openSession, processesOf, type Session } from './pseudo-terminal.ts'
+import { openSession, processesOf, type Session } from './pseudo-terminal.ts'
 
-const spawner = await loadPty()
 const open: Session[] = []
 
 /** Tall enough that awaited text does not scroll away: each election prints lines, and the number of elections varies. */
 const TALL = { columns: 80, rows: 60 }
 
 function start(folder: string, ...args: readonly string[]): Session {
-  const session = openSession(needed(), folder, args, TALL)
+  const session = openSession(folder, args, TALL)
   open.push(session)
   return session
-}
-
-function needed(): NonNullable<typeof spawner> {
-  if (spawner === null) throw new Error('@lydell/node-pty is missing: npm ci installs it')
-  return spawner
 }
 
 afterEach(() => {
   for (const session of open.splice(0)) session.end()
 })
 
-// Skip on a user's machine without the prebuilt node-pty binary, but never in CI, where its absence must be noticed.
-const skipped = spawner === null && !process.env.CI
-describe.skipIf(skipped)(`the built lab on a real terminal${skipped ? ' (skipped: @lydell/node-pty is missing)' : ''}`, () => {
+describe('the built lab on a real terminal', () => {
   it("keeps the violation of the README's story in view at 80x24, opens its proof, and forgets it on reset", async () => {
-    const session = openSession(needed(), freshFolder(), ['--mode', 'dynamo', '--nodes', '3', '--w', '2', '--r', '1'])
+    const session = openSession(freshFolder(), ['--mode', 'dynamo', '--nodes', '3', '--w', '2', '--r', '1'])
     open.push(session)
     const { sees, type, screen } = session
     await sees(/● healthy.*not judged/)
@@ -131,7 +123,7 @@ describe.skipIf(skipped)(`the built lab on a real terminal${skipped ? ' (skipped
   })
 
   it('uses line mode with a screen reader', async () => {
-    const plain = openSession(needed(), freshFolder(), ['--nodes', '1'], undefined, { INK_SCREEN_READER: 'true' })
+    const plain = openSession(freshFolder(), ['--nodes', '1'], undefined, { INK_SCREEN_READER: 'true' })
     open.push(plain)
     await plain.sees(/# \+\d+\.\d+s /)
     plain.type('put a 1\rquit\r')
@@ -141,7 +133,7 @@ describe.skipIf(skipped)(`the built lab on a real terminal${skipped ? ' (skipped
   })
 
   it('NO_COLOR disables colours but keeps the full-screen UI', async () => {
-    const grey = openSession(needed(), freshFolder(), ['--nodes', '1'], undefined, { NO_COLOR: '1' })
+    const grey = openSession(freshFolder(), ['--nodes', '1'], undefined, { NO_COLOR: '1' })
     open.push(grey)
     await grey.sees(/ ● healthy/)
     grey.type('put a 1\r')

@@ -10,7 +10,7 @@ import type { ClientCommand } from '../../src/modes/shared/replication/client-co
 import { ReplicatedStore } from '../../src/modes/shared/replication/replicated-store.ts'
 import { decode, encode } from '../../src/protocol/codec.ts'
 
-const RUNS = { seed: 1, numRuns: 150 }
+const RUNS = { numRuns: 150 }
 /** Names are few and leases short, so that later commands often hit state left by earlier ones. */
 const NAMES = ['a', 'b'] as const
 

@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Argument, Command } from 'commander'
+import { tierOf } from '../runner/tiers.mjs'
 import { AREAS } from './areas.mjs'
 import { exitOnSignals, positive, runMain, shorten } from './command-line.mjs'
 import { drawSample, instrument, listMutants } from './mutants.mjs'
@@ -69,7 +70,7 @@ async function main() {
   const { simulation, thread } = area
   const sources = filesIn(root, area.sources, '.ts').filter((file) => !area.except?.test(file))
   // Deep tests are too slow to repeat for each mutant.
-  const tests = filesIn(root, area.tests, '.test.ts').filter((file) => !read(file).includes('@module-tag deep'))
+  const tests = filesIn(root, area.tests, '.test.ts').filter((file) => tierOf(file) !== 'deep')
   const groups = [...tests, ...(simulation ? ['simulation'] : [])].filter((group) => group.includes(options.tests ?? ''))
   if (groups.length === 0) throw new Error(`${areaName} has no test file whose path contains ${options.tests}`)
   const { files, mutants } = await instrument(await selectMutants(sources, read), read)

@@ -4,6 +4,7 @@
  */
 import { createRequire, syncBuiltinESMExports } from 'node:module'
 import { format } from 'node:util'
+import '../property-seed.ts'
 
 // Vitest's `expect` and `vi` read their configuration from this variable while they load.
 globalThis.__vitest_worker__ = { config: { fakeTimers: {} }, ctx: {}, metaEnv: process.env, environment: { name: 'node' } }

@@ -92,6 +92,6 @@ export class Trial {
 
 /** A check is promising if it is short, runs the mutant often, or is named after the mutant's file. */
 function costOf(check, { id, file }) {
-  const isOwnTest = basename(check.group, '.test.ts') === basename(file, '.ts')
+  const isOwnTest = basename(check.group).split('.')[0] === basename(file, '.ts')
   return (check.ms + 1) / (Math.log2(1 + (check.hits[id] ?? 0)) + 0.1) / (isOwnTest ? 10 : 1)
 }

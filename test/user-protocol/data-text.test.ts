@@ -15,7 +15,7 @@ it('restores any data from text and from the wire', () => {
     expect(parseData(stringifyData(message))).toStrictEqual(message)
     expect(fromWire(decode(encode(toWire(message))))).toStrictEqual(message)
   })
-  fc.assert(property, { seed: 1 })
+  fc.assert(property)
 })
 
 it('copies data of another context, and only the viewed part of its bytes', () => {

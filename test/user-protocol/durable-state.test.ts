@@ -97,7 +97,7 @@ describe('durable state', () => {
         compacted = store.log.length
       }
     })
-    fc.assert(property, { seed: 1, numRuns: 80 })
+    fc.assert(property, { numRuns: 80 })
   })
 
   it('stores a small record for a small change of a large state', () => {

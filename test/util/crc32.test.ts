@@ -12,10 +12,7 @@ it('matches the standard CRC-32 check value', () => {
 
 it("matches Node's crc32 for any initial value", () => {
   const seeds = fc.integer({ min: 0, max: 0xffffffff })
-  fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 300 }), seeds, (bytes, seed) => portableCrc32(bytes, seed) === crc32(bytes, seed)),
-    { seed: 1 },
-  )
+  fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), seeds, (bytes, seed) => portableCrc32(bytes, seed) === crc32(bytes, seed)))
 })
 
 it('no source imports crc32 from node:zlib by name, which would fail to load where Node lacks it', () => {

@@ -18,7 +18,7 @@ describe('exact JSON', () => {
       const text = `[${JSON.stringify(value)},${big}]`
       expect(stringifyExact(parseExact(text))).toBe(text)
     })
-    fc.assert(property, { seed: 1, numRuns: 200 })
+    fc.assert(property, { numRuns: 200 })
   })
 
   it('gives different values different keys', () => {

@@ -108,7 +108,7 @@ describe('packed events', () => {
       },
       { requiredKeys: ['process', 'type', 'f'] },
     )
-    await fc.assert(fc.asyncProperty(fc.array(entry, { maxLength: 6 }), expectSameImport), { seed: 1, numRuns: 25 })
+    await fc.assert(fc.asyncProperty(fc.array(entry, { maxLength: 6 }), expectSameImport), { numRuns: 25 })
   })
 
   it('span several pages', () =>

@@ -87,7 +87,7 @@ test('a read is stale if and only if the two values differ', async () => {
     expect((await check('json', 'register', ['write', a], ['write', b], ['read', read])).verdict).toBe(read === b ? 'valid' : 'invalid')
     expect((await check('json', 'kv', ['put', '1', a], ['put', '2', b], ['get', '1', a])).verdict).toBe(a === b ? 'invalid' : 'valid')
   })
-  await fc.assert(property, { seed: 1, numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 })
 
 describe('explanations', () => {

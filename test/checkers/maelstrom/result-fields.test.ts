@@ -71,7 +71,7 @@ test('the counter checker accepts exactly the sums of subsets of the uncertain d
     )
     expect(accepted).toEqual([...sums].sort((a, b) => a - b))
   })
-  fc.assert(property, { seed: 1, numRuns: 100 })
+  fc.assert(property, { numRuns: 100 })
 })
 
 test('the counter checker rejects a final read between two acceptable sums', () => {

@@ -109,7 +109,7 @@ describe('bad input', () => {
       if (result instanceof BadHistory) expect(result.line).toBeGreaterThan(0)
       else expect(result).toHaveProperty('why', expect.not.stringContaining('undefined'))
     })
-    await fc.assert(property, { seed: 1, numRuns: 100 })
+    await fc.assert(property, { numRuns: 100 })
   })
 })
 

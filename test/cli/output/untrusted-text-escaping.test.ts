@@ -43,10 +43,7 @@ const OUTPUTS: Readonly<Record<string, (text: string) => string>> = {
 
 describe.each(Object.entries(OUTPUTS))('in %s', (_, output) => {
   it('no control character remains', () => {
-    fc.assert(
-      fc.property(texts, (text) => !ACTING.test(output(text))),
-      { seed: 29 },
-    )
+    fc.assert(fc.property(texts, (text) => !ACTING.test(output(text))))
   })
 
   it('legitimate Unicode text is unchanged', () => {
@@ -57,10 +54,7 @@ describe.each(Object.entries(OUTPUTS))('in %s', (_, output) => {
 
 it("an escape shows the character's code, and escaped JSON parses to the same value", () => {
   expect(printable('abc\u202edef\x9b')).toBe('abc\\u202edef\\x9b')
-  fc.assert(
-    fc.property(texts, (text) => JSON.parse(escapeJsonControls(JSON.stringify(text))) === text),
-    { seed: 29 },
-  )
+  fc.assert(fc.property(texts, (text) => JSON.parse(escapeJsonControls(JSON.stringify(text))) === text))
 })
 
 it('an expected answer matches in both escaped and raw form', () => {
@@ -79,7 +73,6 @@ it('a title in the job summary is rendered as literal text', () => {
       expect(markdown.render(summary)).toContain(`<td>${markdown.utils.escapeHtml(title)}</td>`)
       expect(summary).not.toMatch(/https:|www\./)
     }),
-    { seed: 29 },
   )
 })
 
@@ -117,7 +110,7 @@ describe('in GitHub Actions', () => {
         if (flag === '--json') expect(JSON.parse(stdout).suites[0].title).toBe(text)
         if (flag === '--junit') expect(() => parseXml(stdout)).not.toThrow()
       }),
-      { seed: 29, numRuns: 60 },
+      { numRuns: 60 },
     )
     expect(readFileSync(env.GITHUB_STEP_SUMMARY, 'utf8')).not.toContain('##[')
   })

@@ -69,7 +69,7 @@ test('any text is either read or refused with a usage error', () => {
         expect((error as Error).message).toMatch(/yaml:\d+: /)
       }
     }),
-    { seed: 1, numRuns: 200 },
+    { numRuns: 200 },
   )
 })
 

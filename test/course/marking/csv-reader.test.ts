@@ -60,5 +60,5 @@ test('arbitrary cells survive a write and read round trip', () => {
   const property = fc.property(fc.array(fc.array(cell, { minLength: 2, maxLength: 4 }), { minLength: 1, maxLength: 4 }), (rows) => {
     expect(parseMarksCsv('m.csv', `${HEAD}\n${csvFormatRows(rows)}\n`).rows).toEqual(rows)
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  fc.assert(property, { numRuns: 300 })
 })

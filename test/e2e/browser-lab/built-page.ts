@@ -15,8 +15,9 @@ export async function writePage(labs: readonly string[] = [], dir = freshFolder(
   return pathToFileURL(join(dir, 'splitbrain.html')).href
 }
 
-export function stateOf(page: Page): Promise<LabState> {
-  return page.evaluate(() => globalThis.splitbrain.state)
+/** The state travels as one string, because Playwright takes far longer to copy a large object. */
+export async function stateOf(page: Page): Promise<LabState> {
+  return JSON.parse(await page.evaluate(() => JSON.stringify(globalThis.splitbrain.state)))
 }
 
 /** Waits until the session takes input, or has been refused. */

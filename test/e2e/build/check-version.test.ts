@@ -3,6 +3,7 @@ import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
+import { needs } from '../../needs.ts'
 import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
 test('a released version may name only its own commit', () => {
@@ -16,6 +17,7 @@ test('a released version may name only its own commit', () => {
     run('git', ['-c', 'user.name=Ada', '-c', 'user.email=ada@example.com', 'commit', '-m', 'Change'])
   }
   const check = (...tag: string[]) => run('bash', ['.ci/check-version', ...tag], { reject: false }).exitCode
+  needs('git')
   run('git', ['init'])
   commit({ version: '1.0.0' })
   expect(check()).toBe(0)

@@ -4,7 +4,9 @@ import { join } from 'node:path'
 import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
 import { ciSliceOf } from '../../../src/util/ci-slice.ts'
-import { DEEP_MARK, deepFiles, filesIn, parseSlice, rotatingSlice, SLICE_COUNT, sliceOf } from '../../slices.mjs'
+import { needs } from '../../needs.ts'
+import { DEEP_MARK, deepFiles, parseSlice, rotatingSlice, SLICE_COUNT, sliceOf } from '../../runner/slices.mjs'
+import { filesIn } from '../../runner/tiers.mjs'
 import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
 const SLICES = Array.from({ length: SLICE_COUNT }, (_, at) => ({ index: at + 1, count: SLICE_COUNT }))
@@ -19,7 +21,13 @@ function project(source: string): string {
 test('the slices are even, and hold each deep file once', () => {
   const files = deepFiles(ROOT)
   const slices = SLICES.map((slice) => sliceOf(files, slice))
-  expect(files).toEqual(expect.arrayContaining(['test/e2e/course/tutorials.test.ts', 'test/lab/language/tokenizer.test.ts']))
+  expect(files).toEqual(
+    expect.arrayContaining([
+      'test/e2e/course/autograder.test.ts',
+      'test/e2e/user-protocol/adapter-guides.test.ts',
+      'test/lab/language/tokenizer.test.ts',
+    ]),
+  )
   expect(files).not.toContain('test/util/crc32.test.ts')
   expect(slices.flat().sort()).toEqual(files)
   for (const { length } of slices) expect(Math.abs(length - files.length / SLICE_COUNT)).toBeLessThan(1)
@@ -40,8 +48,8 @@ test('a slice is a number from 1 to the count', () => {
   for (const text of ['0/10', '11/10', '3', '3/', '-1/10', '']) expect(parseSlice(text), text).toBeNull()
 })
 
-test('the slice of a commit depends on its tree alone', ({ skip }) => {
-  skip(execaSync('git', ['--version'], { reject: false }).failed, 'needs Git')
+test('the slice of a commit depends on its tree alone', () => {
+  needs('git')
   const root = project('one')
   const git = (...args: string[]) =>
     execaSync('git', ['-c', 'user.name=A', '-c', 'user.email=a@example.com', '-c', 'commit.gpgsign=false', ...args], { cwd: root }).stdout

@@ -4,10 +4,10 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { main } from '../../../src/cli/main.ts'
 import { buildProgram } from '../../../src/cli/program.ts'
 import { papers } from '../../course/marking/submission-fixtures.ts'
-import { run } from '../../start.ts'
+import { needs } from '../../needs.ts'
 import { Cells } from '../../tui/emulated-terminal.ts'
 import { COMMAND, freshFolder } from '../built-cli-runner.ts'
-import { loadPty } from '../pseudo-terminal.ts'
+import { spawnOnTerminal } from '../pseudo-terminal.ts'
 
 const SHELLS = {
   bash: { args: ['--norc'], setup: 'eval "$(splitbrain completion bash)"' },
@@ -33,17 +33,11 @@ const SETUPS = [
   { shell: 'bash', as: 'an alias that fails', alias: 'false', lines: [['run zon\tp\t', 'run zone/p.ts']] },
 ]
 
-test.for(SETUPS)('the tab key completes in $shell, for $as', async ({ shell, alias, lines }, { skip }) => {
-  const pty = await loadPty()
-  if (pty === null || run(shell, ['-c', 'true']).exitCode !== 0) {
-    const message = `${pty === null ? 'node-pty' : shell} is not installed`
-    expect(process.env.SPLITBRAIN_REQUIRE_SERVERS, message).not.toBe('1')
-    console.warn(`skipped completion in ${shell}: ${message}`)
-    return skip(message)
-  }
+test.for(SETUPS)('the tab key completes in $shell, for $as', async ({ shell, alias, lines }) => {
+  needs(shell)
   const home = freshFolder()
   symlinkSync(COMMAND, join(home, 'splitbrain'))
-  const child = pty.spawn(shell, SHELLS[shell].args, {
+  const child = spawnOnTerminal(shell, SHELLS[shell].args, {
     cols: 200,
     rows: 24,
     cwd: papers({ 'zone/my lab.md': '', 'zone/p.ts': '' }),

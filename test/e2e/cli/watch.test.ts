@@ -5,7 +5,7 @@ import { fence, papers } from '../../course/marking/submission-fixtures.ts'
 import { start } from '../../start.ts'
 import { COMMAND, runBuilt } from '../built-cli-runner.ts'
 import { leftAfter, mark } from '../process-finder.ts'
-import { loadPty, openSession } from '../pseudo-terminal.ts'
+import { openSession } from '../pseudo-terminal.ts'
 
 const WITHIN = { timeout: 30_000, interval: 20 }
 const DEEP = { tags: 'deep' }
@@ -164,14 +164,14 @@ for (const [signal, code] of Object.entries({ SIGKILL: undefined, SIGINT: 130, S
 
 test('a closed terminal leaves no process', DEEP, async () => {
   const marked = mark()
-  const session = openSession(await loadPty(), papers({ 'a.md': SLOW_LAB }), ['run', '-w', '.'], undefined, marked.env)
+  const session = openSession(papers({ 'a.md': SLOW_LAB }), ['run', '-w', '.'], undefined, marked.env)
   await nodeStarts(marked)
   session.end()
   await expectNoProcess(marked)
 })
 
 test('the keys run what failed, run all, and quit with the terminal restored', DEEP, async () => {
-  const session = openSession(await loadPty(), papers({ 'a.md': reading('Oslo'), 'b.md': reading('Bergen') }), ['run', '-w', '.'])
+  const session = openSession(papers({ 'a.md': reading('Oslo'), 'b.md': reading('Bergen') }), ['run', '-w', '.'])
   onTestFinished(() => session.end())
   await session.sees(/WATCH/)
   session.type('f')

@@ -1,12 +1,13 @@
-/** Tests the output of `new --autograder`, unpacked into each platform's folder layout. Needs `unzip` and `python3`. */
+/** Tests the output of `new --autograder`, unpacked into each platform's folder layout. */
 // @module-tag deep
 
 import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
-import { describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test } from 'vitest'
 import { papers } from '../../course/marking/submission-fixtures.ts'
+import { needs } from '../../needs.ts'
 import { cli, grade, readJson, removeControlGroupsAfterAll, scores, unpack, upload } from './autograder.ts'
 
 removeControlGroupsAfterAll()
@@ -27,6 +28,11 @@ const EXERCISE = {
   'kv/solution.ts': register('disk'),
 }
 const NOTHING = ['store: 0/2', 'crashes: 0/3', 'hidden stage 1: 0/5']
+
+beforeEach((context) => {
+  needs('python3', context)
+  needs('unzip', context)
+})
 
 test('no shipped solution, lab or code cache is in the upload', async () => {
   const root = papers({})

@@ -3,7 +3,7 @@ import { readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
-import { describeWith } from '../../servers.ts'
+import { describeWith } from '../../needs.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const README = readFileSync(join(ROOT, 'README.md'), 'utf8')

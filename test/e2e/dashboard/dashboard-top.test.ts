@@ -7,13 +7,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { describeWith } from '../../needs.ts'
 import { run, type Started, start } from '../../start.ts'
 import { COMMAND } from '../built-cli-runner.ts'
-import { loadPty, openSession, processesOf, type Session } from '../pseudo-terminal.ts'
+import { openSession, processesOf, type Session } from '../pseudo-terminal.ts'
 
 const SEEN_WITHIN = { timeout: 30_000, interval: 50 }
-const pty = await loadPty()
-const hasTmux = run('tmux', ['-V']).exitCode === 0
 
 const labs: Started[] = []
 const sessions: Session[] = []
@@ -56,10 +55,9 @@ function top(folder: string, ...args: readonly string[]): { readonly status: num
 
 const sockets = (folder: string): readonly string[] => readdirSync(join(folder, 'splitbrain', 'labs'))
 
-describe.skipIf(pty === null)('splitbrain top on a terminal', () => {
+describe('splitbrain top on a terminal', () => {
   const open = (folder: string, ...args: readonly string[]): Session => {
-    if (pty === null) throw new Error('there is no pseudo-terminal')
-    const session = openSession(pty, folder, ['top', ...args])
+    const session = openSession(folder, ['top', ...args])
     sessions.push(session)
     return session
   }
@@ -126,7 +124,7 @@ describe.skipIf(pty === null)('splitbrain top on a terminal', () => {
   }, 90_000)
 })
 
-describe.skipIf(!hasTmux)('splitbrain top in tmux', () => {
+describeWith('tmux', 'splitbrain top in tmux', () => {
   it('draws box lines rather than letters, and prints no compiler message', async () => {
     const folder = freshFolder()
     const server = join(folder, 'tmux')

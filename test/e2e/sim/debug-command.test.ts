@@ -5,9 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
-import { loadPty, openSession } from '../pseudo-terminal.ts'
+import { openSession } from '../pseudo-terminal.ts'
 
-const spawner = await loadPty()
 const folder = freshFolder()
 beforeAll(() => runBuilt(['new', '--protocol', 'mine.ts'], '', folder))
 const STALE_READ = '--mode ./mine.ts --bug answer-early --seed 2'
@@ -84,10 +83,9 @@ describe('splitbrain debug in a pipe', () => {
   )
 })
 
-describe.skipIf(spawner === null)('splitbrain debug on a real terminal', () => {
+describe('splitbrain debug on a real terminal', () => {
   it('steps back, and restores the terminal', async () => {
-    if (spawner === null) throw new Error('@lydell/node-pty is missing: npm ci installs it')
-    const { sees, type, settings, end } = openSession(spawner, folder, ['debug', ...STALE_READ.split(' ')])
+    const { sees, type, settings, end } = openSession(folder, ['debug', ...STALE_READ.split(' ')])
     try {
       await sees(/VIOLATED linearizable/)
       type('sender\r')

@@ -1,10 +1,9 @@
 import { resolve } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
-import { loadPty, openSession } from '../pseudo-terminal.ts'
+import { openSession } from '../pseudo-terminal.ts'
 
 const ARGS = ['sim', '--schedule', resolve('test/fixtures/protocols/summary/mutex.schedule')]
-const pty = await loadPty()
 
 const numbersAt = (pattern: RegExp, text: string): number[] => [...text.matchAll(pattern)].map(([, number]) => Number(number))
 const ENTRY = /^\* (\d+) /gm
@@ -19,8 +18,8 @@ test('a failing trace follows its summary, whose steps it marks', async () => {
   expect(numbersAt(ENTRY, rest.join('\n'))).toEqual([])
 })
 
-test.skipIf(pty === null)('in a terminal, the summary is on the screen when the command ends', async () => {
-  const session = openSession(pty as NonNullable<typeof pty>, freshFolder(), ARGS)
+test('in a terminal, the summary is on the screen when the command ends', async () => {
+  const session = openSession(freshFolder(), ARGS)
   onTestFinished(() => session.end())
   await session.sees(/left 1/)
   const onScreen = numbersAt(ENTRY, session.screen().join('\n'))

@@ -2,7 +2,7 @@
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { describeWith } from '../../servers.ts'
+import { describeWith } from '../../needs.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const WRITE = 'write timeout=20s'

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { MODE_NAMES } from '../../../src/modes/mode-table.ts'
-import { describeWith, isServerName } from '../../servers.ts'
+import { describeWith, isServerName } from '../../needs.ts'
 import { ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const LOAD = ['expect healthy within 30s', 'load start', 'expect acked >= 10 within 30s', 'load stop']

@@ -7,7 +7,7 @@ import { buildProgram } from '../../../src/cli/program.ts'
 import { fence, keyText, papers } from '../../course/marking/submission-fixtures.ts'
 import { start } from '../../start.ts'
 import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
-import { loadPty, openSession } from '../pseudo-terminal.ts'
+import { openSession } from '../pseudo-terminal.ts'
 
 const labReading = (city) => keyText(fence('lab', '> put city Oslo timeout=20s', '> get city timeout=20s', city))
 const exerciseWriting = (city) =>
@@ -64,7 +64,7 @@ async function recordedRun() {
 }
 
 async function onTerminal(cwd, ...args) {
-  const session = openSession(await loadPty(), cwd, args, { columns: 120, rows: 36 })
+  const session = openSession(cwd, args, { columns: 120, rows: 36 })
   onTestFinished(() => session.end())
   return session
 }
@@ -72,6 +72,7 @@ async function onTerminal(cwd, ...args) {
 const SUITES = {
   run() {
     test('passes a lab with every kind of fault', async () => expect(await exits(0, 'run smoke --patience 4')).toContain('linearizable'))
+    test('passes it on a simulated computer', async () => expect(await exits(0, 'run smoke --simulated')).toContain('timing 1'))
     test('fails a lab with a wrong answer', async () => expect(await exits(1, 'run wrong.md')).toContain('Bergen'))
   },
   play() {
@@ -169,7 +170,7 @@ const SUITES = {
   sim() {
     test('passes a durable register', async () => expect(await exits(0, 'sim --mode programs/right.ts --seeds 1..4')).toContain('4 seeds'))
     test('finds a lost write by search', async () => {
-      expect(await exits(1, 'sim --mode programs/wrong.ts --for 50s --jobs 1 --minimise-time 1s')).toContain('linearizable')
+      expect(await exits(1, 'sim --mode programs/wrong.ts --seeds 1 --for 50s --jobs 1 --minimise-time 1s')).toContain('linearizable')
     })
   },
   debug() {
@@ -197,7 +198,7 @@ const SUITES = {
     test('refuses another shell', async () => expect(await exits(2, 'completion csh')).toBe(''))
   },
   bench() {
-    test('measures the start', async () => expect(await exits(0, 'bench start')).toMatch(/\d ms/))
+    test('measures the start', async () => expect(await exits(0, 'bench start-once')).toMatch(/\d ms/))
   },
 }
 

@@ -1,12 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import pty, { type IPty } from '@lydell/node-pty'
+import type { IPty } from '@lydell/node-pty'
 import { build } from 'esbuild'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { embedScripts } from '../../../src/build/embedded-scripts.mjs'
 import { mendInk } from '../../../src/build/ink-patches.mjs'
 import { Cells } from '../../tui/emulated-terminal.ts'
+import { spawnOnTerminal } from '../pseudo-terminal.ts'
 
 const size = { columns: 80, rows: 24 }
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-pty-'))
@@ -44,7 +45,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 function start(...args: readonly string[]) {
   const state = mkdtempSync(join(folder, 'state-'))
   const script = 'stty -a > "$STATE/before"; "$NODE" "$PROGRAM" "$@"; code=$?; stty -a > "$STATE/after"; echo "left $code"'
-  const child = pty.spawn('/bin/sh', ['-c', script, 'sh', ...args], {
+  const child = spawnOnTerminal('/bin/sh', ['-c', script, 'sh', ...args], {
     cols: size.columns,
     rows: size.rows,
     env: {

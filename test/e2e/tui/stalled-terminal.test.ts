@@ -5,9 +5,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { freshFolder } from '../built-cli-runner.ts'
-import { loadPty, openSession, processesOf, type Session } from '../pseudo-terminal.ts'
+import { openSession, processesOf, type Session } from '../pseudo-terminal.ts'
 
-const spawner = await loadPty()
 const open: Session[] = []
 /** Each command forces a full redraw. Together they write far more than the OS buffers for a terminal that is not reading. */
 const COMMANDS = 8
@@ -15,8 +14,7 @@ const REDRAW = '\x0c'
 const LARGE = { columns: 200, rows: 50 }
 
 function start(folder: string, ...args: readonly string[]): Session {
-  if (spawner === null) throw new Error('@lydell/node-pty is missing: npm ci installs it')
-  const session = openSession(spawner, folder, args, LARGE)
+  const session = openSession(folder, args, LARGE)
   open.push(session)
   return session
 }
@@ -40,7 +38,7 @@ afterEach(() => {
   for (const session of open.splice(0)) session.end()
 })
 
-describe.skipIf(spawner === null && !process.env.CI)('a terminal that stops reading', () => {
+describe('a terminal that stops reading', () => {
   it('does not block the lab, key input or exit, and shows all output when it resumes reading', async () => {
     const folder = freshFolder()
     const session = start(folder, '--nodes', '1')

@@ -1,11 +1,9 @@
-/** Runs examples/libraries through the built command. */
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
+import { needs } from '../../needs.ts'
 import { ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const EXAMPLES = join(ROOT, 'examples/libraries')
-const LIBRARIES = join(EXAMPLES, 'node_modules')
 
 async function simulate(file: string, seeds: number, ...flags: string[]) {
   const { code, out, err } = await runBuilt(['sim', '--mode', file, '--seeds', `1..${seeds}`, '--jobs', '1', ...flags])
@@ -22,12 +20,7 @@ test('the async class is linearizable, except with its bug', async () => {
 })
 
 describe('published libraries', { tags: 'deep' }, () => {
-  beforeEach(({ skip }) => {
-    if (existsSync(LIBRARIES)) return
-    const message = 'the libraries are not installed (npm ci --ignore-scripts --prefix examples/libraries)'
-    if (process.env.SPLITBRAIN_REQUIRE_SERVERS === '1') throw new Error(message)
-    skip(message)
-  })
+  beforeEach((context) => needs('example-libraries', context))
 
   test.each([
     ['yjs.js', 'a key stays until it is deleted', 'push=false'],

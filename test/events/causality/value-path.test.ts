@@ -71,7 +71,7 @@ it('parses any start of a body, and invents no field', () => {
     const fields = Object.keys(parseCutBody(`${JSON.stringify(body).slice(0, length)}…`))
     expect([...Object.keys(body), '…']).toEqual(expect.arrayContaining(fields))
   })
-  fc.assert(property, { seed: 1, numRuns: 100 })
+  fc.assert(property, { numRuns: 100 })
 })
 
 it('finds a request that left just before the history stamped its invocation', () => {

@@ -203,7 +203,7 @@ describe('order', () => {
         const joined = clients.flatMap((client) => entries.filter(({ process }) => process === client))
         expect((await order(joined)).order).toEqual((await order(entries)).order)
       }),
-      { seed: 7, numRuns: 100 },
+      { numRuns: 100 },
     )
   })
 })

@@ -8,7 +8,7 @@ import { BadForm, type HistoryDialect, JsonEdnReader, Unfinished } from '../../.
 import { repetitions } from '../../depth.ts'
 import { edn } from './format-writers.ts'
 
-const RUNS = { seed: 7, numRuns: 300 }
+const RUNS = { numRuns: 300 }
 const read = (text: string, dialect: HistoryDialect): unknown => new JsonEdnReader(`${text}\n`, dialect).value()
 
 /** Only safe integers are generated. Numbers that JavaScript cannot hold exactly are read as text, which other tests cover. */
@@ -59,7 +59,7 @@ describe('values', () => {
           expect(error instanceof Unfinished || error instanceof BadForm).toBe(true)
         }
       }),
-      { seed: 7, numRuns: repetitions(300, 3000) },
+      { numRuns: repetitions(300, 3000) },
     )
   })
 
@@ -159,5 +159,5 @@ test('lists of integers are read alike whatever their digits, separators and nei
     const text = JSON.stringify(list).replaceAll(',', separator)
     expect(new JsonEdnReader(`${text}\n`, 'edn').value()).toEqual(list)
   })
-  fc.assert(property, { seed: 1 })
+  fc.assert(property)
 })

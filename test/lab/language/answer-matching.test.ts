@@ -51,7 +51,7 @@ describe('an expected answer', () => {
           new RegExp(reference.source.replaceAll('+', '*')).test(actual.join('')),
         )
       }),
-      { seed: 1, numRuns: 2000 },
+      { numRuns: 2000 },
     )
   })
 })
@@ -160,7 +160,7 @@ describe('a value', () => {
           expect(await accepts([either], answerOf(one))).toBe(true)
         }
       }),
-      { seed: 1, numRuns: 4000 },
+      { numRuns: 4000 },
     )
   })
 

@@ -38,7 +38,7 @@ describe('exec', () => {
     const keeps = (text: string): void => {
       expect(parseLine(`exec echo '${text}'`, redis)).toMatchObject({ command: { script: `echo '${text}'`, background: false } })
     }
-    fc.assert(fc.property(texts, keeps), { seed: 1, numRuns: 50 })
+    fc.assert(fc.property(texts, keeps), { numRuns: 50 })
   })
 })
 

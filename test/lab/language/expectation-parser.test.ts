@@ -150,7 +150,7 @@ describe('compare', () => {
     const value = fc.string({ unit: fc.constantFrom(...'n03.-+ \u00a0\u200bo\u0308\u00f6'), maxLength: 3 })
     fc.assert(
       fc.property(value, value, (a, b) => compareValues(a, '=', b, { isLiteral: true }) === (a === b)),
-      { seed: 1, numRuns: 5_000 },
+      { numRuns: 5_000 },
     )
   })
 

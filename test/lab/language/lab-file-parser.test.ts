@@ -415,14 +415,14 @@ describe('hand-written front matter', () => {
       fc.property(fc.array(line, { maxLength: 8 }), (lines) => {
         expect(parseLab(['---', ...lines, '---', rest].join('\n'), 'a.md', context)).toHaveProperty('ok')
       }),
-      { seed: 5, numRuns: 500 },
+      { numRuns: 500 },
     )
     const title = fc.string({ minLength: 1, maxLength: 20 }).filter((text) => /^[^\s"'[{|>#]([^#]*[^\s#])?$/.test(text))
     fc.assert(
       fc.property(title, (text) => {
         expect(lab(`${front('mode: raft', `title: ${text}`)}${rest}`).title).toBe(text)
       }),
-      { seed: 5, numRuns: 300 },
+      { numRuns: 300 },
     )
   })
 })

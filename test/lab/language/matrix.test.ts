@@ -17,7 +17,7 @@ test("a configuration's name parses to that configuration", () => {
     const settings = [{ name: 'r', value }]
     expect(parseMatrix(formatConfiguration(mode, settings))).toEqual({ ok: true, value: [{ mode, settings }] })
   })
-  fc.assert(property, { seed: 1, numRuns: 500 })
+  fc.assert(property, { numRuns: 500 })
 })
 
 test('any text gives configurations or an error', () => {
@@ -25,7 +25,7 @@ test('any text gives configurations or an error', () => {
     const parsed = parseMatrix(matrix)
     return !parsed.ok || parsed.value.length > 0
   })
-  fc.assert(property, { seed: 1, numRuns: 500 })
+  fc.assert(property, { numRuns: 500 })
 })
 
 test.each([';', 'r=', 'r=1, 2', 'r=1,w=2', 'r=1 r=2', 'raft dynamo', 'r="1', [...'abcdefghi'].map((name) => `${name}=1,2`).join(' ')])(

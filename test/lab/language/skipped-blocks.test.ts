@@ -124,7 +124,7 @@ it('in any surrounding Markdown a block runs, the lab is rejected, or a note giv
         seen.noted++
       }
     }),
-    { seed: 29, numRuns: 700 },
+    { numRuns: 700 },
   )
   expect(Math.min(...Object.values(seen))).toBeGreaterThan(10)
 })

@@ -99,7 +99,7 @@ test('any list of steps parses to the same steps', () => {
     fc.property(fc.array(step, { minLength: 1 }), (data) => {
       expect(parse(`txn ${data.flat().join(' ')}`)).toMatchObject({ data })
     }),
-    { seed: 1, numRuns: 50 },
+    { numRuns: 50 },
   )
 })
 

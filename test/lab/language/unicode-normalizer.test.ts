@@ -15,7 +15,7 @@ function meaning(line: string, context = five): unknown {
   return JSON.parse(JSON.stringify(parsed(line, context), (name, value) => (name === 'text' || name === 'column' ? undefined : value)))
 }
 
-const SEEDED = { seed: 7, numRuns: 200 }
+const RUNS = { numRuns: 200 }
 const BLANKS = [...'\u00a0\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007\u2008\u2009\u200a\u202f\u205f\u3000\t']
 const UNSEEN = [...'\ufeff\u200b\u200c\u200d\u200e\u200f\u202a\u202c\u2060\u2066\u2069\u00ad']
 
@@ -98,14 +98,14 @@ describe('typographic and invisible Unicode characters', () => {
   it('an ASCII line is unchanged, and normalisation is idempotent', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme-ascii' }), (text) => normalizeLine(`put ${text}`).text === `put ${text}`),
-      SEEDED,
+      RUNS,
     )
     fc.assert(
       fc.property(fc.string({ unit: codePoint }), (text) => {
         const once = normalizeLine(text).text
         expect(normalizeLine(`put ${once}`).text).toBe(`put ${once}`)
       }),
-      SEEDED,
+      RUNS,
     )
   })
 
@@ -123,7 +123,7 @@ describe('typographic and invisible Unicode characters', () => {
         expect(parsed(`put k ${quoteIfNeeded(text)}`)).toMatchObject({ value: text })
         expect(parsed(normaliseInputLine(`❯ put k ${quote(text)}`))).toMatchObject({ value: text })
       }),
-      SEEDED,
+      RUNS,
     )
   })
 

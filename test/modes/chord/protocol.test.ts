@@ -60,7 +60,7 @@ describe("Zave's invariant", () => {
       const holds = lists.every(([, list]) => list.some((to) => members.includes(to))) && members.filter((x) => !isSkipped(x)).length > r
       expect(invariantProblem(allMembers(worldOf(Object.fromEntries(lists))), r) === null).toBe(holds)
     })
-    fc.assert(property, { seed: 1, numRuns: repetitions(300, 1000) })
+    fc.assert(property, { numRuns: repetitions(300, 1000) })
   })
 })
 

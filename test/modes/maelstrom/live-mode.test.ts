@@ -78,7 +78,7 @@ test('any JSON argument reads back unchanged, and no other text makes the parser
       tryParse('broadcast', `broadcast ${quote(text)}`)
     },
   )
-  fc.assert(property, { seed: 1, numRuns: 50 })
+  fc.assert(property, { numRuns: 50 })
 })
 
 test('a load has one client for each node by default, and two in lin-kv', () => {

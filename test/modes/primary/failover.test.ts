@@ -61,7 +61,7 @@ describe('leases', () => {
       expect(failoverUs(watched)).toBeLessThan(7 * SECOND)
       expect(watched.nowUs).toBeGreaterThanOrEqual(endUs)
     })
-    fc.assert(property, { seed: 1, numRuns: 80 })
+    fc.assert(property, { numRuns: 80 })
   })
 
   test('a monitor record in the older format without a lease is parsed', () => {

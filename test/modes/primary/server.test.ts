@@ -449,6 +449,6 @@ describe('a restart', () => {
         expect(run(copy, id, 4, later, [...serials])).toEqual(answers)
       }
     })
-    fc.assert(property, { seed: 1, numRuns: 30 })
+    fc.assert(property, { numRuns: 30 })
   })
 })

@@ -130,7 +130,7 @@ describe('the parser of service files', () => {
       expect(line).toBeGreaterThanOrEqual(1)
       expect(line).toBeLessThanOrEqual(text.split('\n').length)
     })
-    fc.assert(property, { seed: 1, numRuns: 60 })
+    fc.assert(property, { numRuns: 60 })
   })
 
   it('returns any arguments unchanged, in both styles of YAML', () => {
@@ -139,7 +139,7 @@ describe('the parser of service files', () => {
       const start = ['server', ...args]
       expect(parse(stringify({ ports: { a: 7001 }, start }, { collectionStyle })).start).toEqual(start)
     })
-    fc.assert(property, { seed: 1, numRuns: 50 })
+    fc.assert(property, { numRuns: 50 })
   })
 
   it('returns any bytes of a probe, however the digits are grouped', () => {
@@ -149,7 +149,7 @@ describe('the parser of service files', () => {
         send: { hex: words.join('') },
       })
     })
-    fc.assert(property, { seed: 1, numRuns: 20 })
+    fc.assert(property, { numRuns: 20 })
   })
 
   it('gives each node exactly one role, in the order of the file', () => {
@@ -160,7 +160,7 @@ describe('the parser of service files', () => {
       expect(assigned.map(({ ids }) => ids.length)).toEqual(counts)
       expect(assigned.flatMap(({ ids }) => ids)).toEqual(nodeIds(spec.nodes))
     })
-    fc.assert(property, { seed: 1, numRuns: 20 })
+    fc.assert(property, { numRuns: 20 })
   })
 
   it('leaves braces alone that are not a placeholder', () => {

@@ -30,7 +30,7 @@ test('any controller state round-trips through serialization', () => {
     fc.property(kept, (state) => {
       expect(parseControllerState(serializeControllerState(state))).toEqual(state)
     }),
-    { seed: 1, numRuns: 200 },
+    { numRuns: 200 },
   )
 })
 
@@ -59,5 +59,5 @@ test('a controller restored from stored state answers later requests like the or
     const answers = (lone: LoneController): unknown[] => after.map((one) => [lone.answer(one), lone.controller.status])
     expect(answers(successor)).toEqual(answers(original))
   })
-  fc.assert(property, { seed: 1, numRuns: 200 })
+  fc.assert(property, { numRuns: 200 })
 })

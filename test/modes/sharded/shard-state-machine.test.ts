@@ -168,5 +168,5 @@ test('after a snapshot and a restore a group answers any later commands as the o
     expect(answers(server)).toEqual(answers(original))
     expect(rowsOf(server)).toEqual(rowsOf(original))
   })
-  fc.assert(property, { seed: 1, numRuns: 400 })
+  fc.assert(property, { numRuns: 400 })
 })

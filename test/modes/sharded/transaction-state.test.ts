@@ -241,7 +241,7 @@ test('a replica restored from a snapshot at any point ends in the same state as 
     }
     expect(restored.snapshot.join()).toBe(original.snapshot.join())
   })
-  fc.assert(property, { seed: 1, numRuns: 150 })
+  fc.assert(property, { numRuns: 150 })
 })
 
 test('a request with any field replaced by arbitrary data is rejected, or is safe to vote on', () => {
@@ -252,5 +252,5 @@ test('a request with any field replaced by arbitrary data is rejected, or is saf
     const request = parseTransactionRequest({ ...valid, [field]: value })
     if (request?.type === 'txn-prepare') expect(() => findVeto(state, request)).not.toThrow()
   })
-  fc.assert(property, { seed: 1, numRuns: 200 })
+  fc.assert(property, { numRuns: 200 })
 })

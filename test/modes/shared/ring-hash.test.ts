@@ -14,7 +14,7 @@ describe('ring positions and fingerprints', () => {
   })
 
   it.each(['binary-ascii', 'binary'] as const)('are prefixes of the MD5 for random %s text', (unit) => {
-    fc.assert(fc.property(fc.string({ unit, maxLength: 70, size: 'max' }), expectPrefixesOfMd5), { seed: 1, numRuns: 200 })
+    fc.assert(fc.property(fc.string({ unit, maxLength: 70, size: 'max' }), expectPrefixesOfMd5), { numRuns: 200 })
   })
 
   it('are prefixes of the MD5 for the first character beyond ASCII', () => {

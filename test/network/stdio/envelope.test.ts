@@ -13,7 +13,7 @@ describe('parseEnvelope', () => {
       const compact = `{"type":"t","body":${JSON.stringify(value)},"n":9007199254740993,"f":1.0}`
       expect(parseEnvelope(`{${members.join(`,${space}`)}}`)).toEqual({ src: 'n1', dest: 'lin-kv', body: compact, type: 't' })
     })
-    fc.assert(property, { seed: 1, numRuns: 300 })
+    fc.assert(property, { numRuns: 300 })
   })
 
   it.each([

@@ -98,7 +98,7 @@ describe.runIf(endianness() === 'LE')('the socket table', () => {
         { local: { host: bytes.join('.'), port }, remote: { host: '0.0.0.0', port: 0 }, state: 'listening', uid: 1000, inode: 4711 },
       ])
     })
-    fc.assert(property, { seed: 1, numRuns: 50 })
+    fc.assert(property, { numRuns: 50 })
   })
 
   it('reads an IPv6 address', () => {

@@ -38,5 +38,5 @@ it('a path means the same in JSONPath, jq and k6', () => {
     const k6 = steps.map((step) => step ?? '#').join('.')
     for (const text of [jsonPath, jq, k6]) expect(parseJsonPath(text)?.steps).toEqual(steps)
   })
-  fc.assert(same, { seed: 1 })
+  fc.assert(same)
 })

@@ -89,7 +89,7 @@ it('refuses or draws steps in which any one value is replaced', () => {
     const parsed = parseSavedSteps(JSON.stringify(saved, (_, value) => (seen++ === position ? replacement : value)))
     if (parsed !== null) parseXml(causeSection({ ...explainSavedSteps(parsed, 400), messageCounts: [] }).source)
   }
-  fc.assert(fc.property(fc.integer({ min: 1, max: 260 }), other, check), { seed: 1, numRuns: 200 })
+  fc.assert(fc.property(fc.integer({ min: 1, max: 260 }), other, check), { numRuns: 200 })
 })
 
 it('says what the violated rule requires', () => {

@@ -145,7 +145,7 @@ describe('a WAL file that was filled with zeros in advance', () => {
     minLength: 1,
     maxLength: 5,
   })
-  const RUNS = { seed: 1, numRuns: 200 }
+  const RUNS = { numRuns: 200 }
 
   it('recovers every record, even one that ends in zeros, and reports no torn tail', () => {
     const property = fc.property(logs, fc.nat(5000), fc.boolean(), (batches, zeros, hasMark) => {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { formatScheduleFile, parseScheduleFile, ScheduleFileError } from '../../../src/sim/schedule/schedule-file.ts'
 import { codePoint } from '../../code-point.ts'
 
-const RUNS = { seed: 1, numRuns: 40 }
+const RUNS = { numRuns: 40 }
 const text = fc.oneof(fc.string({ unit: codePoint }), fc.constantFrom('true', 'null', '12', 'a b', '"', '\\', '{', 'end', 'atUs=1', '#'))
 const node = fc.constantFrom('n1', 'n12', 'b0')
 const only = { requiredKeys: [] }

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
-import { findChromium } from '../../../src/bench/page/chromium.ts'
 import { benchPage } from '../../../src/bench/page/page-speed.ts'
+import { needs } from '../../needs.ts'
 
-it.runIf(findChromium() !== undefined)('the benchmark of the page reports its size, start, frame rate and memory', async () => {
+it('the benchmark of the page reports its size, start, frame rate and memory', async () => {
+  needs('chromium')
   const lines: string[] = []
   await benchPage((line) => lines.push(line), { starts: 1, frameSeconds: 1, memorySeconds: [2] })
   expect(lines).toEqual(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { benchServers } from '../../../src/bench/servers/start-overhead.ts'
-import { describeWith } from '../../servers.ts'
+import { describeWith } from '../../needs.ts'
 
 describeWith('etcd', 'bench servers', () => {
   it('starts etcd with the lab and without it, and prints the difference', async () => {

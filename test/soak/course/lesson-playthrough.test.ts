@@ -5,7 +5,7 @@
  */
 import { appendFileSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { lessonLoadError } from '../../../src/course/lessons/catalogue.ts'
 import { chooseRun } from '../../../src/course/lessons/lesson-builder.ts'
 import { progressFolder, readProgress } from '../../../src/course/lessons/progress-store.ts'
@@ -13,10 +13,11 @@ import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { lessonNames } from '../../../src/lab/suites/lesson-index.ts'
 import { stateFolder } from '../../../src/util/io/state-folder.ts'
 import { freshFolder } from '../../e2e/built-cli-runner.ts'
-import { loadPty, openSession, processesOf, type Session } from '../../e2e/pseudo-terminal.ts'
+import { openSession, processesOf, type Session } from '../../e2e/pseudo-terminal.ts'
 import { playThrough } from '../../e2e/scripted-student.ts'
+import { describeWith, needs } from '../../needs.ts'
+import { programOfMode } from '../../runner/programs.mjs'
 
-const spawner = await loadPty()
 const SIZES = ['80x24', '120x40'].filter((size) => (process.env.SIZE ?? size) === size)
 const { LESSONS, SCREENS, READS = '0' } = process.env
 /** A screen is saved once its key-hint row has been unchanged for this long. */
@@ -28,21 +29,20 @@ const themes = all.map(dirname)
 const names = all.filter((name, i) => (LESSONS === undefined ? themes.indexOf(themes[i]) === i : new RegExp(LESSONS).test(name)))
 const cases = SIZES.flatMap((size) => names.map((name) => [name, size] as const))
 
-describe.skipIf(spawner === null)('lesson playthrough', () => {
-  test.concurrent.for(cases)('%s at %s', async ([name, size], { skip }) => {
+describeWith('node-pty', 'lesson playthrough', () => {
+  test.concurrent.for(cases)('%s at %s', async ([name, size], context) => {
     const whyNot = await lessonLoadError(name)
-    if (whyNot?.startsWith('cannot find ') === true && process.env.SPLITBRAIN_REQUIRE_SERVERS !== '1') skip(whyNot)
+    if (whyNot?.startsWith('cannot find ') === true) needs(programOfMode((await load(name)).lab.runs[0].mode), context)
     await play(name, size)
   })
 })
 
 async function play(name: string, size: string): Promise<void> {
-  if (spawner === null) return
   const [columns = 80, rows = 24] = size.split('x').map(Number)
   const source = await load(name)
   if (source === undefined) throw new Error(`no lab ${name}`)
   const folder = freshFolder()
-  const session = openSession(spawner, folder, ['play', name, '--patience', '4'], { columns, rows })
+  const session = openSession(folder, ['play', name, '--patience', '4'], { columns, rows })
   const keptAll = SCREENS === undefined ? () => {} : keepScreens(session, join(SCREENS, `${name.replace('/', '-')}-${size}.txt`))
   try {
     await playThrough(session, chooseRun(source, null).parts, Number(READS) * 1000).finally(keptAll)

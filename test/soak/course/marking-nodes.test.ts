@@ -1,12 +1,13 @@
-/** Tests `mark` on Maelstrom nodes, through the built CLI. Needs `python3` and `unzip`. */
+/** Tests `mark` on Maelstrom nodes, through the built CLI. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
-import { expect, onTestFinished, test } from 'vitest'
+import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { papers } from '../../course/marking/submission-fixtures.ts'
 import { cli, grade, readJson, removeControlGroupsAfterAll, scores, unpack } from '../../e2e/course/autograder.ts'
 import { leftAfter, mark } from '../../e2e/process-finder.ts'
+import { needs } from '../../needs.ts'
 
 removeControlGroupsAfterAll()
 
@@ -16,6 +17,11 @@ const ECHO = readFileSync('exercises/gossip-glomers/node.py', 'utf8')
 const ROUNDS = Number(process.env.SPLITBRAIN_ROUNDS ?? 1)
 
 const rowsOf = (csv: string): string[] => csv.trim().split(/\r?\n/).slice(1).sort()
+
+beforeEach((context) => {
+  needs('python3', context)
+  needs('unzip', context)
+})
 
 test('a right and a wrong node get their marks beside one busy loop for each core', async () => {
   const root = papers({

@@ -1,10 +1,11 @@
-/** Marks right and wrong nodes for every challenge of the shipped key, through the built CLI. Needs `python3`. */
+/** Marks right and wrong nodes for every challenge of the shipped key, through the built CLI. */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { test } from 'vitest'
+import { beforeEach, test } from 'vitest'
 import { readChallengeKey } from '../../../src/course/marking/nodes/challenge-key.ts'
 import { papers } from '../../course/marking/submission-fixtures.ts'
 import { cli } from '../../e2e/course/autograder.ts'
+import { needs } from '../../needs.ts'
 
 interface Nodes {
   readonly file: string
@@ -46,6 +47,10 @@ const cases = readChallengeKey('exercises/gossip-glomers/challenges.yaml').chall
     ...['right', ...(nodes.alsoRight ?? [])].map((variant) => caseOf(variant, points, '')),
     ...Object.entries(nodes.wrong).map(([variant, why]) => caseOf(variant, 0, why)),
   ]
+})
+
+beforeEach((context) => {
+  needs('python3', context)
 })
 
 test.concurrent.for(cases)('challenge $id gives the node $variant $earned points', async ({ id, root, row }, { expect }) => {

@@ -7,7 +7,7 @@ import { modes } from '../../../src/modes/core-modes.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../../src/modes/mode-table.ts'
 import { answers, freshFolder, ROOT, runBuilt } from '../../e2e/built-cli-runner.ts'
-import { describeWith } from '../../servers.ts'
+import { describeWith } from '../../needs.ts'
 
 /** Longer than the leases and failure detectors of the modes, so that a hint cannot rely on a state that soon ends. */
 const PAUSE_MS = 4000

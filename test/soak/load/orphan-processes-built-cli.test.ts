@@ -3,12 +3,12 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import pty from '@lydell/node-pty'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { until } from '../../cluster/wait-until.ts'
 import { COMMAND, ROOT } from '../../e2e/built-cli-runner.ts'
 import { leftAfter, type Mark, mark } from '../../e2e/process-finder.ts'
+import { spawnOnTerminal } from '../../e2e/pseudo-terminal.ts'
 import { start } from '../../start.ts'
 
 const ROUNDS = 20
@@ -55,7 +55,7 @@ const npmStart: Start = (dir, mark) => {
 }
 
 const terminal: Start = (dir, mark) => {
-  const child = pty.spawn(process.execPath, [COMMAND], { cwd: dir, cols: 100, rows: 30, env: mark.env })
+  const child = spawnOnTerminal(process.execPath, [COMMAND], { cwd: dir, cols: 100, rows: 30, env: mark.env })
   let output = ''
   child.onData((data) => (output += data))
   child.write(`${ORDERS.join('\r')}\r`)

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { type FrameCounts, FrameReader } from '../../../src/bench/terminal/frame-reader.ts'
 import { freshFolder } from '../../e2e/built-cli-runner.ts'
-import { loadPty, openSession, processesOf, type Session } from '../../e2e/pseudo-terminal.ts'
+import { openSession, processesOf, type Session } from '../../e2e/pseudo-terminal.ts'
 
 const SIZE = { columns: 120, rows: 40 }
 const QUIET_MS = 10_000
@@ -35,12 +35,9 @@ function windows(session: Session, reader: FrameReader): (work: () => Promise<un
   }
 }
 
-const spawner = await loadPty()
-
 it('frames redraw only changed rows and never clear the screen, idle or under load with a fault', async () => {
-  if (spawner === null) throw new Error('@lydell/node-pty is missing: npm ci installs it')
   const folder = freshFolder()
-  const session = openSession(spawner, folder, ['--seed', '7'], SIZE)
+  const session = openSession(folder, ['--seed', '7'], SIZE)
   onTestFinished(() => session.end())
   const reader = new FrameReader()
   const windowOf = windows(session, reader)

@@ -179,7 +179,7 @@ it('instrumented code computes the same result and keeps its line numbers', () =
       expect(withoutInsertions(changed)).toBe(code)
       expect(changed.split('\n').length).toBe(code.split('\n').length)
     }),
-    { seed: 1, numRuns: 100 },
+    { numRuns: 100 },
   )
 })
 

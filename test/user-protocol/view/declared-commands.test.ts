@@ -28,7 +28,7 @@ test('any list of numbers and options parses back to the same values', () => {
       typed: { values: { amounts, times, dry } },
     })
   })
-  fc.assert(property, { seed: 1, numRuns: 30 })
+  fc.assert(property, { numRuns: 30 })
 })
 
 test.each([

@@ -87,10 +87,10 @@ describe('the language', () => {
     const arrives = fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), fc.array(fc.integer()), (amount, note) => {
       expect(parse(`push ${amount} ${JSON.stringify(note)}`)).toMatchObject({ command: { value: JSON.stringify({ amount, note }) } })
     })
-    fc.assert(arrives, { seed: 1, numRuns: 50 })
+    fc.assert(arrives, { numRuns: 50 })
     fc.assert(
       fc.property(fc.string(), (text) => typeof parse(`push ${text}`).ok === 'boolean'),
-      { seed: 1, numRuns: 100 },
+      { numRuns: 100 },
     )
     for (const bad of ['push', 'push x 1', 'push 1 {a', 'push 1 [1e999]', 'read 1']) expect(parse(bad).ok, bad).toBe(false)
   })

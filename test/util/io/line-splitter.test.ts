@@ -15,6 +15,5 @@ test('lines and byte offsets do not depend on the chunks, and an overlong line l
       expect(found.map(({ text }) => text)).toEqual(lines.map((line) => (Buffer.byteLength(line) > 12 ? null : line)))
       expect(found.map(({ offset, next }) => bytes.toString('utf8', offset, next).replace('\n', ''))).toEqual(lines)
     }),
-    { seed: 1 },
   )
 })

@@ -19,5 +19,5 @@ test('reads every CPU time exactly', () => {
     const time = `${Math.floor(ticks / 6000)}:${((ticks % 6000) / 100).toFixed(2).padStart(5, '0')}`
     expect(parsePs(`7 1 R 4 ${time} Thu Jan  1 00:00:00 1970`).get(7)?.cpuTicks).toBe(ticks)
   })
-  fc.assert(readsBack, { seed: 1 })
+  fc.assert(readsBack)
 })

@@ -54,7 +54,7 @@ test('all clocks of a run agree and never go back, however seldom they are read 
     }
     vi.clearAllTimers()
   })
-  fc.assert(property, { seed: 1, numRuns: 40 })
+  fc.assert(property, { numRuns: 40 })
 })
 
 test('a timer of another process fires at its lab time, when the speed falls and rises while it waits', () => {

@@ -41,7 +41,7 @@ describe.each(ENCODINGS)('%s', (_, encode) => {
     const property = fc.asyncProperty(fc.string({ unit: codePoint }), fc.integer({ min: 1, max: 9 }), async (end, size) => {
       expect(await streamed(encode(start + end), size)).toBe(start + end)
     })
-    await fc.assert(property, { seed: 1, numRuns: 8 })
+    await fc.assert(property, { numRuns: 8 })
   })
 })
 
@@ -78,7 +78,7 @@ describe('non-text input', () => {
         if (!(error instanceof TextDecodingError)) throw error
       }
     })
-    fc.assert(property, { seed: 1, numRuns: 500 })
+    fc.assert(property, { numRuns: 500 })
   })
 })
 

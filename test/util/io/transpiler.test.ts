@@ -34,7 +34,7 @@ it('keeps every call on its line, and the result of the program', () => {
       expect(calls).toHaveLength(text.split('at(0)').length - 1)
       expect(calls.filter(([written, seen]) => written !== seen)).toEqual([])
     }),
-    { seed: 1, numRuns: 150 },
+    { numRuns: 150 },
   )
 })
 

@@ -103,7 +103,7 @@ describe('Markdown blocks', () => {
           for (const [at, one] of body.entries()) expect((lines[line + at] ?? '').endsWith(one.trimStart())).toBe(true)
         }
       }),
-      { seed: 11, numRuns: 500 },
+      { numRuns: 500 },
     )
   })
 

@@ -84,7 +84,7 @@ function truthOf({ fates }: Case): string[] {
   return violations.map((isViolated) => (isViolated ? 'invalid' : 'valid'))
 }
 
-const RUNS = { seed: 1, numRuns: 1000 }
+const RUNS = { numRuns: 1000 }
 
 it('with all statements, each verdict is the truth', async () => {
   const isTrue = fc.asyncProperty(cases, async (one) => {

@@ -9,7 +9,7 @@ test('parseInfo returns each field, and skips headings and empty lines', () => {
     const text = pairs.map(([name, value]) => `# Part: ${name}\r\n${name}:${value}\r\n\r\n`).join('')
     expect([...parseInfo(text)]).toEqual(pairs)
   })
-  fc.assert(property, { seed: 1, numRuns: 50 })
+  fc.assert(property, { numRuns: 50 })
 })
 
 test('a replica that is still synchronizing is not online', () => {

@@ -34,6 +34,6 @@ test('any JSON in an answer gives an outcome or a message', () => {
       const parsed = parse(f, answer)
       return typeof parsed === 'string' ? parsed.startsWith(`answered "${f}" without`) : parsed.outcome === 'ok'
     }),
-    { seed: 1, numRuns: 50 },
+    { numRuns: 50 },
   )
 })

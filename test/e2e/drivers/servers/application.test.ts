@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { start } from '../../../start.ts'
 import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
 import { leftAfter, mark } from '../../process-finder.ts'

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 function runLab(header: string, steps: string): ReturnType<typeof runBuilt> {

@@ -6,7 +6,7 @@ import { Gateway } from '../../../../src/drivers/servers/etcd/gateway.ts'
 import type { Address } from '../../../../src/drivers/servers/types.ts'
 import { classifyEtcdError } from '../../../../src/modes/etcd/error-table.ts'
 import { PASSWORD, startDirectCluster, waitUntil } from '../../../drivers/servers/etcd/direct-cluster.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 
 /** Posts to the gateway with headers that the lab's client never sends, and returns the reply. */
 async function post({ host, port }: Address, path: string, body: object, headers = {}): Promise<Record<string, string>> {

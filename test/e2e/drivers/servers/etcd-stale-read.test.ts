@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
 import { findProgram } from '../../../../src/drivers/servers/program-lookup.ts'
 import type { RunResult } from '../../../../src/report/result.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 /** The patch versions with the bug, by minor version of etcd 3: from the first that repeats a ReadIndex request to the last before the fix. */

@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
 import { leftAfter, mark } from '../../process-finder.ts'
 

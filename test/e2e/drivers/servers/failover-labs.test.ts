@@ -4,7 +4,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { runBuilt } from '../../built-cli-runner.ts'
 
 for (const server of ['postgres', 'redis'] as const) {

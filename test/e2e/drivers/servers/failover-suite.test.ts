@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { ROOT } from '../../built-cli-runner.ts'
 import { LONG, runWith } from './failover-suite-runner.ts'
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
 import { processStat } from '../../../../src/util/io/procfs.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { start } from '../../../start.ts'
 import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
 

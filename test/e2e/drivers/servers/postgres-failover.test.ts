@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import { openPostgres } from '../../../drivers/servers/postgres/real-postgres.ts'
 import { must, say } from '../../../lab/real-lab.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 
 describeWith('postgres', 'failover in a real PostgreSQL cluster', () => {
   let lab: Lab

@@ -7,7 +7,7 @@ import { INITIAL_VERSION, MAX_TRANSACTION_KEYS } from '../../../../src/models/tr
 import { checkEvents } from '../../../checkers/transactions/simulated-session.ts'
 import { openPostgres } from '../../../drivers/servers/postgres/real-postgres.ts'
 import { must, say } from '../../../lab/real-lab.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 
 const LEVELS = ['read-committed', 'snapshot', 'serializable'] as const
 

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { seededRandom } from '../../../../src/protocol/random.ts'
 import { openPostgres } from '../../../drivers/servers/postgres/real-postgres.ts'
 import { must, say } from '../../../lab/real-lab.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 const ROUNDS = 5

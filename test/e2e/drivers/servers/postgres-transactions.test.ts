@@ -10,7 +10,7 @@ import type { Outcome } from '../../../../src/drivers/servers/types.ts'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import { connectTo, openPostgres } from '../../../drivers/servers/postgres/real-postgres.ts'
 import { must, say } from '../../../lab/real-lab.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 
 const USUAL: TransactionOptions = { isolation: 'read-committed', timeoutMs: 20_000 }
 

@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Lab } from '../../../../src/lab/lab.ts'
 import { optionsFromSettings } from '../../../../src/lab/run/options-from-settings.ts'
 import { loadMode } from '../../../../src/modes/load-mode.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 describeWith('redis', 'status with real servers', () => {

@@ -17,7 +17,7 @@ import { outcomeOfStore } from '../../../../src/modes/shared/client/store-outcom
 import type { Operation } from '../../../../src/protocol/machine.ts'
 import { MAX_VALUE_BYTES } from '../../../../src/protocol/size-limits.ts'
 import { until } from '../../../cluster/wait-until.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 
 type Request = Pick<Operation, 'f' | 'key' | 'value'>
 
@@ -109,7 +109,7 @@ describeWith('redis', 'a session with a real Redis server', () => {
       { weight: 1, arbitrary: fc.record({ f: fc.constant('del'), key, value: fc.constant(null) }) },
     )
     const property = fc.asyncProperty(fc.array(request, { minLength: 4, maxLength: 8 }), (all) => expectSameAsKvStore(session, all))
-    await fc.assert(property, { seed: 1, numRuns: 200 })
+    await fc.assert(property, { numRuns: 200 })
   })
 
   it.each([

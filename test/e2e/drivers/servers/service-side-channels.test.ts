@@ -1,19 +1,16 @@
 /** Tests what the lab does about a service's traffic beside the relay, and about the processes that its programs leave behind. */
 // @module-tag deep
 
-import { spawnSync } from 'node:child_process'
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { processStat } from '../../../../src/util/io/procfs.ts'
+import { needs } from '../../../needs.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 const CLIENT = 'client: [node, ./server.mjs, client]'
-const LACKS: Readonly<Record<string, boolean>> = {
-  'unix-lasting': spawnSync('ss', ['-V']).status !== 0,
-  'ipv6-short': !Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === '::1')),
-}
+const HAS_IPV6 = Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === '::1'))
 
 async function run(channel: string, commands: string[], keys = CLIENT) {
   const dir = freshFolder()
@@ -37,7 +34,8 @@ describe.runIf(process.platform === 'linux')('a service', () => {
     ['unix-short', /(called|is connected to) n[12] at the Unix socket \.\/n[12]\.sock/],
     ['unix-lasting', /n[12] is connected to n[12] at the Unix socket/],
   ] as const)('that copies by %s through a partition cannot get the verdict "valid"', async ([channel, reason], { skip }) => {
-    if (LACKS[channel]) skip()
+    if (channel === 'unix-lasting') needs('ss')
+    skip(channel === 'ipv6-short' && !HAS_IPV6, 'needs IPv6 on the loopback interface')
     const { out } = await run(channel, DURING_PARTITION)
     expect(out).toMatch(/linearizable: unknown/)
     expect(out).toMatch(reason)

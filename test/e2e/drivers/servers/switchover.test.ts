@@ -9,7 +9,7 @@ import pg from 'pg'
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { openLab } from '../../../../src/api.ts'
 import type { LabHandle, OpenLabOptions } from '../../../../src/api-types.ts'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 
 const PATIENTLY = { timeout: 20_000, interval: 10 }
 let lab: LabHandle

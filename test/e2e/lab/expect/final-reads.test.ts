@@ -4,7 +4,7 @@
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { describeWith } from '../../../servers.ts'
+import { describeWith } from '../../../needs.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 const SERVICE = `ports: { client: 17011 }

@@ -11,6 +11,7 @@ import { exitOfSuite } from '../../../../src/report/exit-codes.ts'
 import type { CheckResult, RunEvent, SuiteResult } from '../../../../src/report/result.ts'
 import { freshFolder, openSmall } from '../../../lab/real-lab.ts'
 import { block, labText, run } from '../../../lab/suites/run-labs-fixture.ts'
+import { needs } from '../../../needs.ts'
 import { run as runProgram } from '../../../start.ts'
 
 const PUT = '> put city Oslo timeout=10s'
@@ -80,6 +81,7 @@ test('a fault scheduled with after does not fire during the termination check', 
 })
 
 test('a spontaneous node crash fails a lab whose blocks and checks all pass, in every report format', async () => {
+  needs('ps')
   const text = labText(
     block('Write', [PUT]) + block('Go on', ['> expect failed = 1 within 20s', '> put city Bergen timeout=10s']),
     'nodes: 3',

@@ -89,6 +89,6 @@ test('a recovered node answers as the original does', () => {
       expect(answers(recovered, late)).toEqual(answers(original, late))
     },
   )
-  fc.assert(property, { seed: 1, numRuns: 15, endOnFailure: true })
+  fc.assert(property, { numRuns: 15, endOnFailure: true })
   for (const [what, count] of Object.entries(seen)) expect(count, what).toBeGreaterThan(0)
 })

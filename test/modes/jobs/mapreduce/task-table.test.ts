@@ -74,7 +74,7 @@ test('a deserialized table responds to all later commands as the original does',
     expect(answers(restored)).toEqual(answers(original))
     expect(restored).toEqual(original)
   })
-  fc.assert(property, { seed: 1, numRuns: 100 })
+  fc.assert(property, { numRuns: 100 })
 })
 
 test('a table stored without an execution id uses its request id', () => {

@@ -29,5 +29,5 @@ test('the driver accepts all options that the client accepts', () => {
     const parsed = parseSparkOptions(name, options)
     return typeof parsed === 'string' || sparkOptionsField(parsed)
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  fc.assert(property, { numRuns: 300 })
 })

@@ -39,7 +39,7 @@ test('each line is read exactly once and intact, wherever the file is split', as
     fc.asyncProperty(texts, fc.constantFrom(...ENCODERS), fc.integer({ min: 1, max: 9 }), async (text, encode, taskBytes) => {
       expect(await linesOf(encode(text), taskBytes)).toEqual(text.replace(/(?:\r\n|\r|\n)$/, '').split(/\r\n|\r|\n/))
     }),
-    { seed: 1, numRuns: 150 },
+    { numRuns: 150 },
   )
 })
 

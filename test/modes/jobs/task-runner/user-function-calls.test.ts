@@ -117,10 +117,7 @@ test('a result may hold a BigInt, a Set, a Map and a Date', () => {
 })
 
 test('any JSON value is written as JSON.stringify writes it', () => {
-  fc.assert(
-    fc.property(fc.jsonValue(), (value) => encodeValue(value) === JSON.stringify(value)),
-    { seed: 1 },
-  )
+  fc.assert(fc.property(fc.jsonValue(), (value) => encodeValue(value) === JSON.stringify(value)))
 })
 
 test('strings are quoted only if they would break their line or column', async () => {
@@ -136,6 +133,6 @@ test('each key is formatted as one line, distinct from that of any other key', (
       for (const line of lines) expect(line.isWellFormed() && /^[^\n\r\t]*\t[^\n\r]*\n$/.test(line)).toBe(true)
       expect(new Set(lines).size).toBe(3)
     }),
-    { seed: 1, numRuns: 300 },
+    { numRuns: 300 },
   )
 })

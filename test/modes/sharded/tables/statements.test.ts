@@ -111,7 +111,6 @@ describe('data stored by earlier versions', () => {
         const record = parseRowRecord(text)
         expect(parseRowRecord(encodeNextVersion(record, { columns }))).toEqual({ ...record, columns, version: record.version + 1 })
       }),
-      { seed: 4 },
     )
   })
 })

@@ -70,7 +70,7 @@ test('a table definition preserves arbitrary values when parsed', () => {
       for (const value of [...values, ...(column === names[0] ? [] : [null])])
         expect(fragments.filter((fragment) => fragmentAccepts(fragment, value))).toHaveLength(1)
     }),
-    { seed: 1, numRuns: 200 },
+    { numRuns: 200 },
   )
 })
 
@@ -108,7 +108,7 @@ test('any input parses to a table or to a one-line error', () => {
         else for (const table of read) expect(parseTableDefinitions(table.told)).toEqual([table])
       },
     ),
-    { seed: 2, numRuns: repetitions(300, 1_000) },
+    { numRuns: repetitions(300, 1_000) },
   )
 })
 
@@ -118,7 +118,6 @@ test('a primary key round-trips through its string encoding', () => {
       expect(decodePrimaryKey(encodePrimaryKey(values))).toEqual(values)
       expect(encodePrimaryKey(values)).not.toContain('/')
     }),
-    { seed: 3 },
   )
 })
 

@@ -137,7 +137,7 @@ function survives(size: number, isHasty: boolean, numRuns: number): void {
     for (const id of council.members.keys()) council.powerCycle(id)
     council.decideOnce()
   })
-  fc.assert(property, { seed: 1, numRuns })
+  fc.assert(property, { numRuns })
 }
 
 test.each([1, 3])('%i member(s): a new controller leader starts with all announced state', (size) => survives(size, false, 25))

@@ -23,7 +23,6 @@ it('reads back the datagrams that were written, in order', () => {
     fc.property(datagrams, (list) => {
       expect(read(write(list))).toEqual({ isWhole: true, list })
     }),
-    { seed: 1 },
   )
 })
 
@@ -36,7 +35,6 @@ it('reads only the whole datagrams of a truncated packet, and reports the trunca
       const endsBetweenDatagrams = whole.length > 0 && write(whole).length === length
       expect(read(packet.subarray(0, length))).toEqual({ isWhole: endsBetweenDatagrams, list: whole })
     }),
-    { seed: 2 },
   )
 })
 
@@ -48,7 +46,6 @@ it('never reads beyond arbitrary bytes', () => {
       expect(length).toBeLessThanOrEqual(packet.length)
       expect(isWhole).toBe(length === packet.length && length > 0)
     }),
-    { seed: 3 },
   )
 })
 

@@ -66,5 +66,5 @@ it.each(Object.entries(TASKS))("runs ticks, microtasks and %s in Node's order", 
     fireAll()
     expect(logged).toEqual(await orderInNode(source))
   })
-  await fc.assert(property, { seed: 1, numRuns: 50 })
+  await fc.assert(property, { numRuns: 50 })
 })

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { openLabFor } from '../../../../../src/lab/open-lab.ts'
 import { freshFolder, must, say } from '../../../../lab/real-lab.ts'
-import { describeWith } from '../../../../servers.ts'
+import { describeWith } from '../../../../needs.ts'
 
 describeWith('etcd', 'etcd mode', () => {
   test('the operations work, and a serializable read at an isolated member is stale', async () => {

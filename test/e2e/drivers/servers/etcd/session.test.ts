@@ -86,5 +86,5 @@ test('the option of a get overrides the setting, and only a linearizable read as
 
 test('an error that only quotes a refusal has an unknown outcome', () => {
   const isUnknown = (text: string): boolean => classifyEtcdError(`${text}: etcdserver: no leader`).outcome === 'info'
-  fc.assert(fc.property(fc.string(), isUnknown), { seed: 1, numRuns: 50 })
+  fc.assert(fc.property(fc.string(), isUnknown), { numRuns: 50 })
 })

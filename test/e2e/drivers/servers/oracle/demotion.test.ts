@@ -3,7 +3,7 @@
 
 import type pg from 'pg'
 import { expect, test, vi } from 'vitest'
-import { describeWith } from '../../../../servers.ts'
+import { describeWith } from '../../../../needs.ts'
 import { codeOf, loggedIn, outcomeOf, postgresClient, redisClient } from './clients.ts'
 import { openLabSite, openPlainPostgres, openPlainRedis, PATIENTLY, type Site } from './sites.ts'
 

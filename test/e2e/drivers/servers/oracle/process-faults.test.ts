@@ -3,7 +3,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
-import { describeWith } from '../../../../servers.ts'
+import { describeWith } from '../../../../needs.ts'
 import { type Client, loggedIn, postgresClient, redisClient } from './clients.ts'
 import { openLabSite, openPlainPostgres, openPlainRedis, PATIENTLY, type Site } from './sites.ts'
 

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { openPostgres } from '../../../../drivers/servers/postgres/real-postgres.ts'
 import { must, say } from '../../../../lab/real-lab.ts'
-import { describeWith } from '../../../../servers.ts'
+import { describeWith } from '../../../../needs.ts'
 
 describeWith('postgres', 'a real PostgreSQL cluster', () => {
   it("replicates until a partition, whatever the user's PG variables say", { timeout: 60_000 }, async () => {

@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { openLabFor } from '../../../../../src/lab/open-lab.ts'
 import { freshFolder, must, say } from '../../../../lab/real-lab.ts'
-import { describeWith } from '../../../../servers.ts'
+import { describeWith } from '../../../../needs.ts'
 
 describeWith('redis', 'Redis mode', () => {
   it('replicates a write, and a partition keeps the next one from a replica', async () => {

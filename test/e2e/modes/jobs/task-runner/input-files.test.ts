@@ -76,7 +76,7 @@ test('a pattern matches what the equivalent regular expression matches', () => {
       const expression = new RegExp(`^${parts.map(([, source]) => source).join('')}$`, 'u')
       return nameMatcher(parts.map(([token]) => token).join(''))(name) === expression.test(name)
     }),
-    { seed: 1, numRuns: repetitions(300, 2_000) },
+    { numRuns: repetitions(300, 2_000) },
   )
   expect(nameMatcher(`${'*a'.repeat(40)}b`)('a'.repeat(255))).toBe(false)
   expect(nameMatcher('caf\u00e9*')('cafe\u0301.txt')).toBe(true)

@@ -1,25 +1,20 @@
-// Divides what the deep round adds to `npm test` into slices, so that each change can afford to run one.
+// Divides what the deep round adds to the quick and slow tests into slices, so that each change can afford to run one.
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { execaSync } from 'execa'
+import { filesIn, testFiles, tierOf } from './tiers.mjs'
 
 /** The number of slices through which `.ci/run` rotates. */
 export const SLICE_COUNT = 10
 
-/** Matches the two ways to tag a test as deep, and the import of `repetitions`. */
-export const DEEP_MARK = /@module-tag deep|tags: *(\[[^\]]*)?'deep'|\/depth\.ts'/
+/** Matches the name of the tag wherever it stands, since a file may compute its tags, and the import of `repetitions`. */
+export const DEEP_MARK = /'deep'|\/depth\.ts'/
 
-/** Returns the files under `folder`, relative to `root`, in an order that is the same on every machine. */
-export function filesIn(root, folder) {
-  const files = readdirSync(join(root, folder), { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
-  return files.map(({ parentPath, name }) => relative(root, join(parentPath, name))).sort()
-}
-
-/** Returns the test files outside `soak` in which the deep round runs more than `npm test`. */
+/** Returns the test files outside `soak` in which the deep round may run more than CI's other parts. */
 export function deepFiles(root) {
-  const tests = filesIn(root, 'test').filter((path) => /\.test\.tsx?$/.test(path) && !path.startsWith('test/soak/'))
-  return tests.filter((path) => DEEP_MARK.test(readFileSync(join(root, path), 'utf8')))
+  const hasDeepTests = (path) => tierOf(path) === 'deep' || DEEP_MARK.test(readFileSync(join(root, path), 'utf8'))
+  return testFiles(root, ['quick', 'slow', 'deep']).filter(hasDeepTests)
 }
 
 /** Returns every n-th item, as `run --shard` does for labs. Neighbouring files take similar time, so the slices do too. */

@@ -1,0 +1,37 @@
+// The programs that tests and labs need beside Node, and the rule that decides what happens without one.
+
+/** How to install each program. */
+export const INSTALL = {
+  etcd: 'apt install etcd-server',
+  redis: 'apt install redis-server',
+  postgres: 'apt install postgresql',
+  nats: 'apt install nats-server',
+  mongodb: 'PATH="$PATH:$(bash .ci/install-mongodb)"',
+  chromium: 'apt install chromium',
+  bash: 'apt install bash',
+  fish: 'apt install fish',
+  git: 'apt install git',
+  ps: 'apt install procps',
+  python3: 'apt install python3',
+  ss: 'apt install iproute2',
+  tmux: 'apt install tmux',
+  unzip: 'apt install unzip',
+  zsh: 'apt install zsh',
+  'node-pty': 'npm ci --include=optional',
+  'example-libraries': 'npm ci --ignore-scripts --prefix examples/libraries',
+}
+
+/** Whether a test or lab fails without `program`. Otherwise it is skipped, and the summary counts it. */
+export function isRequired(program, env = process.env) {
+  return env.SPLITBRAIN_REQUIRE_SERVERS === '1' && !(program === 'mongodb' && env.SPLITBRAIN_WITHOUT_MONGODB === '1')
+}
+
+export function describeMissing(program) {
+  return `${program} is not installed (${INSTALL[program]})`
+}
+
+/** Returns the server that the labs of a mode need, if any. */
+export function programOfMode(mode) {
+  if (mode === 'redis-cluster') return 'redis'
+  return Object.hasOwn(INSTALL, mode) ? mode : undefined
+}
