@@ -41,7 +41,7 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           name: package
-      - run: SPLITBRAIN_PACKAGE="splitbrain-${GITHUB_REF_NAME#v}.tgz" npm run test:one -- test/e2e/package.test.ts
+      - run: SPLITBRAIN_PACKAGE="splitbrain-${GITHUB_REF_NAME#v}.tgz" npm run test:one -- test/e2e/package.slow.test.ts
   draft:
     needs: [ci, test-package]
     runs-on: ubuntu-latest

@@ -92,7 +92,7 @@ const WORKLOADS: Cases = {
   kafka: [kafka],
 }
 
-/** `pbs` is a statistical test that needs 500 reads, so no small history has a verdict. `test/checkers/staleness/pbs-checker.test.ts` tests it. */
+/** `pbs` is a statistical test that needs 500 reads, so no small history has a verdict. `test/checkers/staleness/pbs-checker.deep.test.ts` tests it. */
 const STATISTICAL = ['pbs']
 
 const run = (checker: Checker | undefined, history: readonly HistoryEvent[]): Verdict => (checker as Checker).check(history, limits)

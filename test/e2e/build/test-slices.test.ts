@@ -23,9 +23,9 @@ test('the slices are even, and hold each deep file once', () => {
   const slices = SLICES.map((slice) => sliceOf(files, slice))
   expect(files).toEqual(
     expect.arrayContaining([
-      'test/e2e/course/autograder.test.ts',
-      'test/e2e/user-protocol/adapter-guides.test.ts',
-      'test/lab/language/tokenizer.test.ts',
+      'test/e2e/course/autograder.deep.test.ts',
+      'test/e2e/user-protocol/adapter-guides.slow.test.ts',
+      'test/lab/language/tokenizer.slow.test.ts',
     ]),
   )
   expect(files).not.toContain('test/util/crc32.test.ts')

@@ -1,0 +1,118 @@
+/**
+ * Trips each check of docs/guides/maelstrom.md through the built command. The correct nodes that pass them are here or in maelstrom-workloads and
+ * maelstrom-kafka-transactions. The runs with a final phase wait 10 s, so they come first.
+ */
+
+import { join } from 'node:path'
+import { describe, test } from 'vitest'
+import { readChallengeKey } from '../../../../src/course/marking/nodes/challenge-key.ts'
+import { type Ran, ROOT, runBuilt } from '../../built-cli-runner.ts'
+
+const TWO = '--node-count 2 --time-limit 2 --rate 100'
+const BROADCAST = `broadcast -w broadcast ${TWO}`
+const COUNTER = `counter -w g-counter ${TWO}`
+const KAFKA = 'kafka -w kafka --node-count 2 --concurrency 6 --time-limit 4 --rate 150 --key-count 1 --max-writes-per-key 60'
+/** With this seed, the one client's first 40 operations include an assign, polls at the end of the log, and another assign. */
+const ONE_CONSUMER = 'kafka -w kafka --node-count 1 --time-limit 3 --rate 100 --key-count 1 --max-writes-per-key 1000 --seed 50'
+const LIN_KV = `lin-kv -w lin-kv ${TWO}`
+const REGISTERS = '-w txn-rw-register --concurrency 6 --time-limit 3 --rate 500 --key-count 2 --max-writes-per-key 10000000'
+const COMMITTED = `${REGISTERS} --node-count 2 --consistency-models read-committed`
+
+/** `line` has the name of a fixture node, then options and the node's argument. */
+function run(line: string): Promise<Ran> {
+  const [node, ...words] = line.split(' ')
+  return runBuilt(['maelstrom', 'test', '--seed', '1', '--bin', join(ROOT, 'test/fixtures/maelstrom-nodes', `${node}.mjs`), ...words])
+}
+
+describe.concurrent('maelstrom test', () => {
+  test.for([
+    ['4', 'counter maximum-of-totals', /g-counter: invalid/],
+    ['2', 'unique-ids counter-only', /unique-ids: invalid/],
+    ['5b', 'kafka never-stored', /kafka: invalid: lost-write/],
+    ['6c', 'txn-rw-register abort-after-writing', /txn-rw-register: invalid: .*G1a/],
+  ] as const)('fails challenge %s of the shipped key, which is shorter and slower, for %s', async ([id, node, explanation], { expect }) => {
+    const challenge = readChallengeKey(join(ROOT, 'exercises/gossip-glomers/challenges.yaml')).challenges.find((one) => one.id === id)
+    expect(await run(`${node} ${challenge?.words.join(' ')}`)).toMatchObject({ code: 1, out: expect.stringMatching(explanation) })
+  })
+
+  test.for([
+    ['broadcast --challenge 3c no-retry', /broadcast: invalid: .* is missing from the last read.*Challenge 3c .* did not pass/s],
+    [`g-set -w g-set ${TWO} no-forwarding`, /g-set: invalid: .* is missing from the last read/],
+    [`${COUNTER} maximum-of-totals`, /g-counter: invalid: the final read/],
+    [`counter -w pn-counter ${TWO} maximum-of-net-sums`, /pn-counter: invalid: the final read/],
+    [`${KAFKA} never-stored`, /kafka: invalid: lost-write/],
+    [`${KAFKA} retry-forward`, /kafka: invalid: duplicate/],
+    [`${KAFKA} start-late`, /Anomalies found: .*poll-skip/],
+    [`${KAFKA} unsorted`, /kafka: invalid: int-nonmonotonic-poll/],
+    ['txn-rw-register --challenge 6c', /availability: invalid: .*Challenge 6c .* did not pass/s],
+    [`echo -w echo ${TWO} changed-text`, /echo: invalid: .* came back as/],
+    [`echo -w echo ${TWO} extra-key`, /has the extra key "node".*stats: invalid: echo was tried/s],
+    [`unique-ids -w unique-ids ${TWO} counter-only`, /unique-ids: invalid: the id 1 was handed out/],
+    [`${LIN_KV} local-store`, /lin-kv: invalid: /],
+    [`txn-rw-register ${COMMITTED} abort-after-writing`, /txn-rw-register: invalid: .*G1a/],
+  ] as const)('fails %s', async ([line, explanation], { expect }) => {
+    const { code, out, err } = await run(line)
+    expect(out + err).toMatch(explanation)
+    expect(code).toBe(1)
+  })
+
+  test.for([
+    [`${BROADCAST} invented`, /has -1, which nobody had added/],
+    [`${BROADCAST} refused-but-kept`, /has 3, although its broadcast was refused/],
+    [`${BROADCAST} repeated`, /more than once/],
+    [`${BROADCAST} --concurrency 3 deaf-node`, /final read on n1 .* lacks .* which another node has/],
+    [`${COUNTER} wild-first-read`, /answered 1000000, but the adds sent by then allow only/],
+    [`${COUNTER} unshared-delta`, /the final reads disagree/],
+    [`${COUNTER} unanswered-reads`, /2 of 2 final reads returned no value/],
+    [`${ONE_CONSUMER} forget-commits`, /has no committed offset, although/],
+    [`${KAFKA} blind-node`, /final polls of n1 never returned/],
+    [`${KAFKA} offsets-by-client`, /although a send by c\d+ had got offset/],
+    [`${ONE_CONSUMER} repeat-after-empty`, /after an empty list for that key/],
+    [`${KAFKA} --concurrency 12 --max-writes-per-key 10 late-first-poll`, /polled from offset 0 and got offset 15 first/],
+    [`${LIN_KV} wrong-20`, /wrongly answered with null, error 20 .* or error 22/],
+    [`${LIN_KV} --node-count 1 --time-limit 10 --rate 300 wrong-22`, /wrongly answered with null, error 20 .* or error 22/],
+    [`${LIN_KV} null-reads`, /wrongly answered with null, error 20 .* or error 22/],
+    [`txn-rw-register ${COMMITTED} drop-reads`, /a reply must repeat every step/],
+    [`txn-rw-register ${COMMITTED} invent-value`, /which nobody wrote/],
+    [`txn-rw-register ${COMMITTED} local-store`, /the nodes do not seem to replicate/],
+    [
+      `replicated-registers ${REGISTERS} --node-count 1 --consistency-models read-uncommitted --max-txn-length 8 dirty-write`,
+      /G0 \(dirty write\)/,
+    ],
+    [
+      `replicated-registers ${REGISTERS} --node-count 1 --max-writes-per-key 4 --consistency-models serializable half-applied`,
+      /G-single-item/,
+    ],
+  ] as const)('warns about %s, which fails under --strict', async ([line, explanation], { expect }) => {
+    const { code, out, dir } = await run(line)
+    expect(out.match(/^warning: .*Maelstrom lets this pass.*/gm)?.join('\n') ?? '', out).toMatch(explanation)
+    expect(code, out).toBe(0)
+    expect(await runBuilt(['maelstrom', 'analyze', '--strict'], '', dir)).toMatchObject({ code: 1 })
+  })
+
+  test('gives no verdict on a kafka message that nobody sent', async ({ expect }) => {
+    expect(await run(`${KAFKA} string-messages`)).toMatchObject({ code: 2, out: expect.stringContaining('which nobody sent') })
+  })
+
+  test.for([
+    [`${BROADCAST} --concurrency 1`, 'n1 got no request'],
+    ['echo -w echo --node-count 1 --time-limit 1 --nemesis partition', 'no partition cut a link'],
+    ['echo -w echo --node-count 1 --time-limit 1 --rate 0', 'no operation was acknowledged'],
+  ] as const)('warns of what %s leaves out, which is unknown under --strict', async ([line, leftOut], { expect }) => {
+    const { code, out, dir } = await run(line)
+    expect(out).toMatch(new RegExp(`^warning: .*${leftOut}`, 'm'))
+    expect(code).toBe(0)
+    const strict = await runBuilt(['maelstrom', 'analyze', '--strict'], '', dir)
+    expect(strict).toMatchObject({ code: 2, out: expect.stringContaining(`unknown: ${leftOut}`) })
+  })
+
+  test.for([
+    'broadcast --challenge 3c',
+    'replicated-registers --challenge 6c',
+    `replicated-registers ${REGISTERS} --node-count 2 --key-count 4 --max-txn-length 12 --latency 100 --consistency-models read-uncommitted`,
+    `txn-list-append -w txn-list-append ${TWO}`,
+  ])('passes %s under --strict', async (line, { expect }) => {
+    const { code, out, err } = await run(`${line} --strict`)
+    expect(code, out + err).toBe(0)
+  })
+})
