@@ -30,6 +30,8 @@ export default defineConfig({
           include: ['test/**/*.test.{ts,tsx}'],
           exclude: ['test/e2e/**', 'test/soak/**', MOCKED],
           maxWorkers: '100%',
+          // The comparisons of our imitations with Node call its deprecated functions too.
+          execArgv: ['--no-deprecation'],
           sequence: { groupOrder: 1 },
         },
       },

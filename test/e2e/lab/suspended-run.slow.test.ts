@@ -21,7 +21,8 @@ const { send } = prototype
 if (require('node:worker_threads').isMainThread)
   prototype.send = function (packet, ...more) {
     send.call(this, packet, ...more)
-    if (!['get', 'city'].every((word) => Buffer.from(packet).includes(word))) return
+    const text = Buffer.from(packet).toString()
+    if (!text.includes('city') || text.includes('Oslo')) return
     prototype.send = send
     require('node:fs').writeFileSync('pid', String(process.pid))
     process.kill(process.pid, '${signal}')

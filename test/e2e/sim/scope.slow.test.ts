@@ -23,7 +23,7 @@ test('a failover without fencing fails with a production timeout, and its schedu
 test('the heartbeats of a long partition share one line of its trace', async () => {
   write('no-pause.js', read('long-timeout.js').replace('checks: [],', 'checks: [], faults: { pause: false, crash: false },'))
   const mode = await withSimulation(await loadMode('./no-pause.js', folder))
-  const { schedule } = await shrinkSeedToSchedule({ mode, seed: 3, limitWork: 50_000, limitMs: Number.POSITIVE_INFINITY })
+  const { schedule } = await shrinkSeedToSchedule({ mode, seed: 3, limitWork: 8_000, limitMs: Number.POSITIVE_INFINITY })
   write('no-pause.schedule', formatScheduleFile({ mode: './no-pause.js', bug: 'none', violates: null, schedule, outcomes: [] }))
   const { code, out } = await run('sim --schedule no-pause.schedule')
   expect([code, out]).toEqual([1, expect.stringMatching(/\d+-\d+\. .*n1/)])
