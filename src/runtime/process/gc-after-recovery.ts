@@ -5,6 +5,7 @@ import { runInNewContext } from 'node:vm'
 /** Forces a garbage collection. Call once after replaying a long log; otherwise V8 keeps the unused memory, which looks like a leak. */
 export function collectGarbage(): void {
   setFlagsFromString('--expose-gc')
-  const gc: unknown = runInNewContext('gc')
+  // A simulated computer ignores the flag, so the function may not exist.
+  const gc: unknown = runInNewContext('globalThis.gc')
   if (typeof gc === 'function') gc()
 }

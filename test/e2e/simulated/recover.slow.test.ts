@@ -19,6 +19,7 @@ test.each([
     1,
     ['> kill n1', '> after 1s restart n1', '> after 1s kill n1', '> wait 1010ms', '> recover'],
   ],
+  ['a node restarts with a long log', 'raft', 1, [...Array(1100).fill(`> put a ${'x'.repeat(1000)}`), '> kill n1', '> recover']],
   ['a join has not taken effect', 'dynamo', 1, [...UNCONFIRMED_JOIN, '> expect members = 3']],
   ['such a join is repeated', 'dynamo', 1, [...UNCONFIRMED_JOIN, '> join n4', '> expect members = 4']],
 ])('%s', async (_name, mode, timings, lines) => {
