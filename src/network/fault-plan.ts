@@ -6,7 +6,16 @@
 import { isClient, isNode, PROBE } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import { PlanError } from './invalid-fault-error.ts'
-import { type FaultSides, formatLinkBlock, type LinkBlock, linkBlockWithout, linksBetween, withLinkBlock } from './link-blocking-faults.ts'
+import {
+  type FaultSides,
+  formatLinkBlock,
+  type LinkBlock,
+  linkBlockAfterRepair,
+  linkBlocksOf,
+  linkBlockWithout,
+  linksBetween,
+  withLinkBlock,
+} from './link-blocking-faults.ts'
 import { type ImpairmentRules, LinkImpairments, validateImpairment } from './link-impairments.ts'
 import { TOPOLOGIES, type TopologyName } from './partition-topologies.ts'
 import { type LinkRules, type LinkUpdate, OPEN_LINK } from './types.ts'
@@ -69,8 +78,11 @@ export class NetworkPlan {
     for (const impairments of this.#impairments.values()) impairments.remove(id)
   }
 
-  /** Replaces the current partition. Every node must be in exactly one group; a client in no group reaches every side. */
-  partition(groups: readonly (readonly EndpointId[])[]): void {
+  /**
+   * Replaces the user's partition; that of another owner is added to it, like a cut. Every node must be in exactly one group, and a client
+   * in no group reaches every side.
+   */
+  partition(groups: readonly (readonly EndpointId[])[], owner = USER): void {
     if (groups.length < 2) throw new PlanError('empty-side', 'a partition needs two sides, as in "partition n1 n2 | rest"')
     this.#checkPartition(groups)
     const named = groups.flat()
@@ -83,7 +95,9 @@ export class NetworkPlan {
       const others = sides.filter((_, other) => other !== at).flat()
       for (const link of linksBetween(group, others, true)) links.add(link)
     })
-    this.#partition = { owner: USER, prefix: 'partition', sides: { groups, separator: '|' }, suffix: '', links }
+    const block: LinkBlock = { owner, prefix: 'partition', sides: { groups, separator: '|' }, suffix: '', links }
+    if (owner === USER) this.#partition = block
+    else this.#cuts = withLinkBlock(this.#cuts, block)
   }
 
   /** Replaces the current partition with a named topology of these nodes. Clients reach every side. */
@@ -134,6 +148,38 @@ export class NetworkPlan {
     this.#isolated = []
     this.#cuts = []
     this.#disconnections = []
+  }
+
+  /** Repairs the links between two groups and the helpers beside their nodes. With an `owner`, the faults of others stay. */
+  healBetween(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean, owner?: string): void {
+    this.#checkSides('heal', [as, bs])
+    const named = [...as, ...bs]
+    const [from, to] = [this.#withHelpers(as, named), this.#withHelpers(bs, named)]
+    const repaired = linksBetween(from, to, oneWay)
+    const isAffected = (fault: { readonly owner: string }): boolean => owner === undefined || fault.owner === owner
+    const after = (blocks: readonly LinkBlock[], links: ReadonlySet<string>, prefix: string): LinkBlock[] =>
+      blocks.flatMap((block) => (isAffected(block) ? linkBlockAfterRepair(block, links, prefix) : block))
+    // An isolation or partition with a repaired link is no longer one, so its links become cuts.
+    for (const entry of this.#isolated.filter(isAffected)) {
+      const inside = this.#withHelpers([entry.id])
+      const links = [
+        ...linksBetween(
+          inside,
+          this.#endpoints.filter((id) => !inside.includes(id) && id !== PROBE),
+          false,
+        ),
+      ]
+      if (!links.some((link) => repaired.has(link))) continue
+      this.#isolated = this.#isolated.filter((other) => other !== entry)
+      this.#cuts.push(...linkBlocksOf(links, 'cut', entry.owner))
+    }
+    if (this.#partition !== null && isAffected(this.#partition) && [...this.#partition.links].some((link) => repaired.has(link))) {
+      this.#cuts.push(this.#partition)
+      this.#partition = null
+    }
+    this.#cuts = after(this.#cuts, repaired, 'cut')
+    // A connection is reset in both directions or in none.
+    this.#disconnections = after(this.#disconnections, linksBetween(from, to, false), 'disconnect')
   }
 
   healOwnedBy(owner: string): void {

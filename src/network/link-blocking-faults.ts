@@ -1,5 +1,6 @@
 /** Faults that block directed links (partition, cut, hold), each with the endpoint groups that the user named in the command. */
 import type { EndpointId } from '../protocol/machine.ts'
+import { groupLinks } from './link-grouping.ts'
 
 /** The endpoints on each side of a fault, as the user named them: `n1 n2 | n3`. */
 export interface FaultSides {
@@ -64,6 +65,24 @@ export function linkBlockWithout(block: LinkBlock, id: EndpointId): LinkBlock | 
   if (links.size === 0) return null
   if (links.size === block.links.size) return block
   return { ...block, sides: sidesWithout(block.sides, id), suffix: '', links }
+}
+
+/** Returns what is left of a fault once some links are repaired. Its command no longer describes that, so it becomes several `prefix`. */
+export function linkBlockAfterRepair(block: LinkBlock, repaired: ReadonlySet<string>, prefix: string): LinkBlock[] {
+  const left = [...block.links].filter((link) => !repaired.has(link))
+  if (left.length === block.links.size) return [block]
+  return linkBlocksOf(left, prefix, block.owner)
+}
+
+export function linkBlocksOf(links: readonly string[], prefix: string, owner: string): LinkBlock[] {
+  const directed = links.map((link) => link.split('>')).map(([from = '', to = '']) => ({ from, to }))
+  return groupLinks(directed).map((sides) => ({
+    prefix,
+    sides,
+    suffix: '',
+    owner,
+    links: linksBetween(...sides.groups, sides.separator === '->'),
+  }))
 }
 
 export function linksWithout(links: ReadonlySet<string>, id: EndpointId): Set<string> {

@@ -231,7 +231,9 @@ export type NetworkCommand =
       readonly name: 'link'
       readonly change: { readonly kind: 'bend'; readonly link: LinkExpr; readonly bend: LinkImpairmentChange } | { readonly kind: 'clear' }
     }
-  | { readonly name: 'heal' | 'release' }
+  /** Without `link`, all links are repaired. */
+  | { readonly name: 'heal'; readonly link?: LinkExpr }
+  | { readonly name: 'release' }
 
 export type PartitionShape =
   | { readonly kind: 'groups'; readonly groups: readonly SetExpr[] }

@@ -46,7 +46,7 @@ describe('the menu of a node', () => {
 
   it('reconnects one node, and keeps another isolated', () => {
     expect(reconnectCommands(scene({ impairedLinks: isolation('n1') }), 'n1')).toEqual(['heal'])
-    expect(commandsOf(subject, scene({ impairedLinks: isolation('n1', 'n2') }))).toContain('heal; isolate n2')
+    expect(commandsOf(subject, scene({ impairedLinks: isolation('n1', 'n2') }))).toContain('heal c0 n3 n4 n5 | n1')
   })
 })
 
@@ -56,9 +56,9 @@ describe('links', () => {
     expect(commands).toEqual(['cut n1 | n2', 'cut n1 -> n2', 'heal'])
   })
 
-  it('makes a partition again with one command', () => {
+  it('mends one link beside a partition with one command', () => {
     const impairedLinks = [...cutBetween(['n1', 'n2'], ['n3', 'n4', 'n5']), cut('n1', 'n2')]
-    expect(mendCommands(scene({ impairedLinks }), ({ from, to }) => from === 'n1' && to === 'n2')).toEqual(['heal', 'cut n1 n2 | n3 n4 n5'])
+    expect(mendCommands(scene({ impairedLinks }), ({ from, to }) => from === 'n1' && to === 'n2')).toEqual(['heal n1 -> n2'])
   })
 
   it('mends the chosen cuts and no others, whichever links are cut', () => {
@@ -66,7 +66,7 @@ describe('links', () => {
     const namesOf = (links: readonly ImpairedLink[]): Set<string> => new Set(links.map(({ from, to }) => `${from}>${to}`))
     const cutsOf = (command: string): ImpairedLink[] => {
       const [left = [], right = []] = command.split(/ (?:\||->) /).map((side) => side.split(' ').filter((word) => ENDPOINTS.includes(word)))
-      if (parsed(command).name === 'isolate') return isolation(...left)
+      expect(parsed(command).name).toBe('heal')
       return command.includes('|') ? cutBetween(left, right) : left.flatMap((from) => right.map((to) => cut(from, to)))
     }
     fc.assert(
@@ -74,7 +74,8 @@ describe('links', () => {
         const names = namesOf([...cuts, ...isolation(...isolated)])
         const impairedLinks = all.filter(({ from, to }) => names.has(`${from}>${to}`))
         const commands = mendCommands(scene({ impairedLinks }), (link) => chosen.includes(link))
-        expect(namesOf(commands.flatMap(cutsOf))).toEqual(namesOf(impairedLinks.filter((link) => !chosen.includes(link))))
+        const mended = commands.flatMap((command) => (command === 'heal' ? impairedLinks : cutsOf(command)))
+        expect(namesOf(mended)).toEqual(namesOf(impairedLinks.filter((link) => chosen.includes(link))))
       }),
     )
   })

@@ -1,9 +1,9 @@
 /** What the picture needs to know about the impaired links. */
 import type { ImpairedLink } from '../../../events/event-types.ts'
 import { networkSidesOf } from '../../../events/partition-sides.ts'
-import { compareIds } from '../../../protocol/endpoint-ids.ts'
+import { formatSides } from '../../../network/link-blocking-faults.ts'
+import { groupLinks } from '../../../network/link-grouping.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { PictureScene } from '../../messages.ts'
 
 export type Network = Pick<PictureScene, 'impairedLinks'> & { readonly nodes: readonly { readonly id: EndpointId }[] }
@@ -51,21 +51,10 @@ export function isIsolated(network: Network, id: EndpointId): boolean {
   return others.length > 0 && others.every((other) => stateOfLink(linkOf(network, id, other.id)) === 'cut')
 }
 
-/** Returns the commands that repair the chosen cuts and no others. `heal` repairs all, so the others are then made again. */
+/** Returns the commands that repair the chosen cuts and no others. */
 export function mendCommands(network: Network, isChosen: (link: ImpairedLink) => boolean): readonly string[] {
   const cuts = network.impairedLinks.filter(({ cut }) => cut)
-  const kept = cuts.filter((link) => !isChosen(link))
-
-  const isolated = isolatedByCommand({ ...network, impairedLinks: kept })
-  const rest = kept.filter((link) => !isolated.some((id) => touches(id, link)))
-  const isBothWays = (link: ImpairedLink): boolean => rest.some(({ from, to }) => from === link.to && to === link.from)
-  const oneWay = rest.filter((link) => !isBothWays(link))
-  return [
-    'heal',
-    ...(isolated.length > 0 ? [`isolate ${isolated.join(' ')}`] : []),
-    ...cutCommands(rest.filter(isBothWays), '|'),
-    ...cutCommands(oneWay, '->'),
-  ]
+  return cuts.every(isChosen) ? ['heal'] : groupLinks(cuts.filter(isChosen)).map((sides) => `heal ${formatSides(sides)}`)
 }
 
 /** Returns the commands that end a node's isolation. Other isolated nodes stay so. */
@@ -81,17 +70,4 @@ function isolatedByCommand(network: Network): readonly EndpointId[] {
 
 function touches(id: EndpointId, { from, to }: ImpairedLink): boolean {
   return from === id || to === id
-}
-
-/** Senders with the same receivers share a command. The command that covers most links comes first. */
-function cutCommands(links: readonly ImpairedLink[], operator: '|' | '->'): readonly string[] {
-  const receiversOf = (id: EndpointId): EndpointId[] => links.flatMap(({ from, to }) => (from === id ? to : [])).sort(compareIds)
-  const senders = [...new Set(links.map(({ from }) => from))].sort(compareIds)
-  const [best] = [...groupBy(senders, (id) => receiversOf(id).join()).values()]
-    .map((left) => ({ left, right: receiversOf(left[0] ?? '') }))
-    .sort((p, q) => q.left.length * q.right.length - p.left.length * p.right.length)
-  if (best === undefined) return []
-  const covers = (from: EndpointId, to: EndpointId): boolean => best.left.includes(from) && best.right.includes(to)
-  const rest = links.filter(({ from, to }) => !covers(from, to) && !(operator === '|' && covers(to, from)))
-  return [`cut ${best.left.join(' ')} ${operator} ${best.right.join(' ')}`, ...cutCommands(rest, operator)]
 }

@@ -55,7 +55,7 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
       return ok(`delivered ${passed} held ${run.mode.faults?.transport === 'tcp' ? 'chunks of data' : 'datagrams'}${lost.join('')}`)
     }
     case 'heal':
-      return heal(scope)
+      return command.link === undefined ? heal(scope) : healLink(scope, command.link)
     case 'link':
       return link(scope, command.change)
   }
@@ -64,9 +64,9 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
 const REPAIR_COMMANDS: Readonly<Record<string, string>> = { hold: 'release', link: 'link' }
 
 /** Warns later if a side of a fault holds only clients, and they send nothing. The history lacks the requests of `exec` and of an application. */
-function awaitClientTraffic({ run, session, line }: CommandScope, { text }: Fault, sides: readonly (readonly string[])[]): void {
+function awaitClientTraffic({ run, session, line, author }: CommandScope, { text }: Fault, sides: readonly (readonly string[])[]): void {
   const clients = sides.find((ids) => ids.every(isClient))
-  if (clients === undefined || run.mode.faults?.transport === 'tcp') return
+  if (clients === undefined || author === 'chaos' || run.mode.faults?.transport === 'tcp') return
   const message = `"${text}" affects only ${clients.join(' ')}, which sent no request after it. Name the client that does, or start the load first`
   session.unusedNames.await(
     { clients, sinceNs: run.clock.nowNs() },
@@ -108,6 +108,16 @@ async function heal(scope: CommandScope): Promise<CommandOutcome> {
   return ok(left.length === 0 ? 'all links open' : `no link is cut, but these faults remain: ${left.join('; ')}`)
 }
 
+async function healLink(scope: CommandScope, link: LinkExpr): Promise<CommandOutcome> {
+  const { run, author } = scope
+  const { as, bs, text } = await resolveLinkEnds(scope, link)
+  if (author === 'chaos') run.plan.healBetween(as, bs, link.oneWay, author)
+  else repair(scope, (plan) => plan.healBetween(as, bs, link.oneWay))
+  await run.applyNetwork(faultRecord('heal', [...as, ...bs], text))
+  const left = author === 'chaos' ? [] : run.plan.describe()
+  return ok(`healed ${text}${left.length === 0 ? '' : `; these faults remain: ${left.join('; ')}`}`)
+}
+
 async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { name: 'partition' }>['shape']): Promise<Fault> {
   const { run } = scope
   if (shape.kind === 'named') {
@@ -118,7 +128,7 @@ async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { n
   const groups = await resolveNodeGroups(scope, shape.groups, true)
   for (const id of groups.flat()) await ensureClient(scope, id)
   const fault = faultRecord('partition', groups.flat(), groups.map((group) => group.join(' ')).join(' | '))
-  await inject(scope, fault, () => run.plan.partition(groups), groups.length === 2 ? groups : [])
+  await inject(scope, fault, () => run.plan.partition(groups, scope.author), groups.length === 2 ? groups : [])
   rememberLastTargets(scope, groups[0] ?? [])
   return fault
 }
@@ -137,6 +147,7 @@ async function link(scope: CommandScope, change: Extract<NetworkCommand, { name:
   else {
     repair(scope, setRules)
     await run.applyNetwork(fault)
+    if (scope.author === 'chaos') return ok(`ended a link fault on ${text}`)
   }
   const { exceededTimeout } = run.health
   return { ...ok(`link fault on ${text}; undo: link clear`), ...(exceededTimeout !== null && { note: exceededTimeout }) }

@@ -45,7 +45,6 @@ type PlainCommandName =
   | 'events'
   | 'metrics'
   | 'report'
-  | 'heal'
   | 'release'
   | 'recover'
   | 'undo'
