@@ -6,7 +6,7 @@ import type { CheckResult } from '../../report/result.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
 import { alwaysResultToCheck } from '../expect/always-monitor.ts'
-import { checksInUse, hasHttpWrites, runCheck } from '../expect/checks/check-runner.ts'
+import { checksInUse, hasHttpWrites } from '../expect/checks/check-runner.ts'
 import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
 import { withStallCheck } from '../expect/checks/stalled-work.ts'
@@ -32,6 +32,8 @@ export async function runFinalChecks(
 ): Promise<readonly CheckResult[]> {
   const results: CheckResult[] = []
   const { run } = lab
+  const { addedChecks = [] } = labRun
+  const hasExcusedBug = run.options.bug !== 'none' && labRun.excusesBug !== false
   await run.endSlowMotion()
   const timeoutMs = CHECK_TIMEOUT_MS * run.options.patience
   const runWithTimeout = async (name: string, work: () => Promise<readonly CheckResult[]>): Promise<void> => {
@@ -44,7 +46,7 @@ export async function runFinalChecks(
     // A deliberate bug may never become healthy, so skip the recovery check unless there are faults to undo.
     const hasFaults = run.chaos !== null || run.faults().length > 0
     onCheck('termination', 0, 1 + checksInUse(run).length)
-    if (run.options.bug === 'none' || hasFaults) await runWithTimeout('termination', async () => [await checkTermination(lab)])
+    if (!hasExcusedBug || hasFaults) await runWithTimeout('termination', async () => [await checkTermination(lab, hasExcusedBug)])
     else lab.session.cancelScheduledFaults()
     await endOpenTransactions(run)
     const [termination] = results
@@ -54,14 +56,15 @@ export async function runFinalChecks(
     // A short lab may end before the first periodic snapshot, without which the invariants would not count as in use.
     if (run.mode.checks.includes(INVARIANTS_CHECK)) await run.sceneTracker.pollInvariants()
     const names = [...live.map((spec) => spec.name), ...checksInUse(run)]
+    names.push(...addedChecks.filter((name) => !names.includes(name)))
     for (const name of withStallCheck(run, names)) {
       onCheck(name, names.includes(name) ? 1 + names.indexOf(name) : names.length, 1 + names.length)
       await runWithTimeout(name, async () => {
-        const verdict = await runCheck(run, name)
+        const verdict = await lab.check(name)
         const wanted = expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid'
         // With a deliberate bug, the invariants check passes whatever its verdict: whether it catches the bug depends on
         // timing.
-        const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && run.options.bug !== 'none'
+        const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && hasExcusedBug
         if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
         const isEmpty = verdict.verdict === 'unknown' && !isExcused && !hasAcknowledgedOperation(run.history.events())
         if (isEmpty && !hasHttpWrites(run.history.events()))

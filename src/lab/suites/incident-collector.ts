@@ -19,15 +19,17 @@ export class IncidentCollector {
   /** Number of datagrams that the host dropped, by receiver. */
   readonly #lost = new Map<string, number>()
   readonly #amnesiac: boolean
+  readonly #excusesBug: boolean
   readonly #nowNs: () => number
   #run: Run | null = null
 
   /** The clock `nowNs` must not restart at a `reset`, as a run's own clock does. */
-  constructor({ parts }: LabRun, nowNs: () => number) {
+  constructor({ parts, excusesBug }: LabRun, nowNs: () => number) {
     const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
     this.#amnesiac = steps
       .flatMap(({ command }) => withNestedCommands(command))
       .some((command) => command.name === 'wipe' && command.amnesiac)
+    this.#excusesBug = excusesBug !== false
     this.#nowNs = nowNs
   }
 
@@ -61,7 +63,7 @@ export class IncidentCollector {
     const { type, text = type } = event
     if (type === 'exit') this.#onExit(run, event)
     if (type === 'host-loss') this.#addHostLoss(String(event.where), Number(event.datagrams))
-    if (type === 'finding') this.#addIncident({ kind: 'finding', text, explained: explainFinding(run) })
+    if (type === 'finding') this.#addIncident({ kind: 'finding', text, explained: explainFinding(run, this.#excusesBug) })
   }
 
   #onExit(run: Run, { type, text = type, node, reason }: LabEvent): void {
@@ -89,7 +91,7 @@ export class IncidentCollector {
    * nodes needs a deliberately buggy variant, or an older copy of their files.
    */
   #explainExit(run: Run, node: string, halted: boolean): string | null {
-    if (run.options.bug !== 'none') return `the bug switched on for this run: ${run.options.bug}`
+    if (this.#excusesBug && run.options.bug !== 'none') return `the bug switched on for this run: ${run.options.bug}`
     if (isSupervised(run, node)) return 'app-restart=always, which restarts the application'
     // A real server has no way to say that it halts on purpose, and an older copy breaks what our own protocols assume of a disk.
     const damage = run.damaged.get(node) ?? null
@@ -106,8 +108,8 @@ function verdictValueOf(verdict: unknown): NamedVerdict['verdict'] | null {
 }
 
 /** Returns the likely cause of an unexpected outage: a deliberate bug or changed settings, which the health prediction does not model. */
-function explainFinding({ options, changed }: Run): string | null {
-  if (options.bug !== 'none') return `the bug switched on for this run: ${options.bug}`
+function explainFinding({ options, changed }: Run, excusesBug: boolean): string | null {
+  if (excusesBug && options.bug !== 'none') return `the bug switched on for this run: ${options.bug}`
   return changed.length === 0 ? null : `the lab set ${changed.map(({ name, value }) => `${name}=${value}`).join(' ')}`
 }
 

@@ -217,10 +217,7 @@ describe('lab file errors are reported with their line numbers', () => {
       front('mode: raft', 'raft: fast') + block('> mark'),
       ['a.md:3: the field "raft" must list settings of that mode, as in {NAME: VALUE}'],
     ],
-    [
-      front('mode: raft', 'checks: linearizable') + block('> mark'),
-      [`a.md:3: the field "checks" accepts only the value "none". Remove this line to run the mode's checks at the end of the lab`],
-    ],
+    [front('mode: raft', 'checks: linearisble') + block('> mark'), [expect.stringMatching(/^a.md:3: .*linearizable/)]],
     [front('mode: raft', 'title: [1]') + block('> mark'), ['a.md:3: title takes a text']],
     [front('mode: raft'), ['a.md:2: a lab needs a ```lab block with commands']],
     [`${front('mode: raft')}\`\`\`lab\n> mark\n`, ['a.md:4: this lab block is never closed']],

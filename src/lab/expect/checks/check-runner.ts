@@ -18,6 +18,7 @@ import type { HttpWorkload, ModeCheck } from '../../../protocol/mode.ts'
 import { finalChecksOf, INVARIANTS_CHECK, liveChecksOf, WORKLOAD_CHECK } from '../../../protocol/mode-checks.ts'
 import { isOwnOperation } from '../../../protocol/mode-commands.ts'
 import type { ModeStore } from '../../../protocol/mode-specific-store.ts'
+import { whyNothingToJudge } from '../../language/check-applicability.ts'
 import type { Run } from '../../run/run.ts'
 import { UsageError } from '../../usage-error.ts'
 import { oldestOpenNs } from '../history-queries.ts'
@@ -127,7 +128,7 @@ async function judge(run: Run, name: string): Promise<TimedVerdict> {
   if (why !== null) return { atNs: run.clock.nowNs(), verdict: nothingJudged(why) }
   const own = findModeCheck(run, name)
   if (own?.reads === 'states') return { atNs: run.clock.nowNs(), verdict: await runModeCheck(run, own) }
-  if (name === INVARIANTS_CHECK && run.mode.checks.includes(name)) return judgeInvariants(run)
+  if (name === INVARIANTS_CHECK && run.mode.observers?.createInvariantWatch !== undefined) return judgeInvariants(run)
   const { atNs, verdict } = await (http !== undefined
     ? judgeWithHttp(run, http, name)
     : own === undefined
@@ -219,15 +220,10 @@ async function checkerSceneOf({ network, settings }: Run, atNs: number): Promise
   return { atNs, settings, delays: { sinceMs, samplesMs: newest.flatMap(({ delaysMs }) => delaysMs) } }
 }
 
-/** The operations whose outcome reveals a key's value. */
-const KEY_READS = ['get', 'cas', 'add', 'append']
-
 function findChecker({ mode }: Run, name: string): CheckSpec {
   const checker = checkCatalog.get(name)
-  if (checker?.of === 'keys' && !mode.operations.some((f) => KEY_READS.includes(f) && !isOwnOperation(mode, f)))
-    throw new UsageError(`${mode.name} mode stores no values, so the check "${name}" has nothing to judge`)
-  if (checker?.of === TRANSACTIONS && mode.data?.transactions === undefined)
-    throw new UsageError(`${mode.name} mode has no transactions, so the check "${name}" has nothing to judge`)
+  const why = whyNothingToJudge(mode, name)
+  if (why !== null) throw new UsageError(why)
   if (checker !== undefined) return checker
   const names = [...liveChecksOf(mode).map((spec) => spec.name), ...checkCatalog.keys()]
   throw new UsageError(`there is no checker ${name}. Available checkers: ${names.join(', ')}`)

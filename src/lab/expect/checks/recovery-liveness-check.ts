@@ -11,9 +11,9 @@ const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 
  * Undoes all faults and waits for the cluster to become healthy. If it does not, the check passes only if damage that the lab injected
  * explains that.
  */
-export async function checkTermination(lab: Lab): Promise<CheckResult> {
+export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promise<CheckResult> {
   const recovered = await lab.typeAs('lab', 'recover')
-  const explanation = recovered.ok ? null : explainFailedRecovery(lab.run)
+  const explanation = recovered.ok ? null : explainFailedRecovery(lab.run, hasExcusedBug)
   return {
     name: 'termination',
     verdict: recovered.ok ? 'valid' : 'invalid',
@@ -30,9 +30,9 @@ export async function checkTermination(lab: Lab): Promise<CheckResult> {
  * Returns the injected bug or damage that excuses a failed recovery, or null. Damaged nodes are an excuse only if health is no worse than
  * predicted.
  */
-function explainFailedRecovery(run: Run): string | null {
+function explainFailedRecovery(run: Run, hasExcusedBug: boolean): string | null {
   const { damaged, health, options } = run
-  if (options.bug !== 'none') return `the deliberate bug "${options.bug}" is enabled in this run, and can prevent recovery`
+  if (hasExcusedBug) return `the deliberate bug "${options.bug}" is enabled in this run, and can prevent recovery`
   const excuse = outageExcuseOf(run)
   if (excuse !== null) return excuse
   const views = run.processViews()

@@ -23,6 +23,9 @@ export interface FrontMatter {
   readonly language: string
   readonly limitMs: number
   readonly checks: boolean
+  /** The names under `checks`, and the line of that key. */
+  readonly addedChecks: { readonly names: readonly string[]; readonly line: number }
+  readonly excusesBug: boolean
   readonly strict: boolean
   readonly prerequisite: boolean
   readonly simulated: boolean
@@ -51,7 +54,7 @@ export interface FrontMatterContext {
 export type ProblemReporter = (line: number, message: string, nearest?: string) => void
 
 export const DEFAULT_LIMIT_MS = 120_000
-const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'strict', 'prerequisite', 'simulated', 'cure', 'matrix']
+const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'excuse-bug', 'strict', 'prerequisite', 'simulated', 'cure', 'matrix']
 /** The value of `app` in a lab that tests whichever application the command line describes. */
 const REQUIRED_APP = 'required'
 /** What such a lab needs to know. The values stand in for the user's while the lab is only listed. */
@@ -62,6 +65,7 @@ const EXAMPLE_APP: readonly AppOverride[] = [
 ]
 export const DESCRIBE_THE_APP =
   'this lab tests your application. Add --app "npm start" --app-write "POST /orders/{id}" --app-read "GET /orders", or --app-file app.yaml'
+export const CHECKS_USAGE = `the field "checks" takes "none", or checks to run beside the mode's own`
 
 interface Entry {
   readonly key: string
@@ -108,10 +112,11 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
   }
   const front: FrontMatter = {
     title: textAt(entries, 'title', report),
-    tags: tagsAt(entries),
+    tags: listAt(entries, 'tags'),
     language: textAt(entries, 'language', report) ?? 'en',
     limitMs: limitAt(entries, report),
-    checks: checksAt(entries, report),
+    ...checksAt(entries, report),
+    excusesBug: flagAt(ownKeys, 'excuse-bug', report, true),
     strict: flagAt(ownKeys, 'strict', report),
     prerequisite: flagAt(ownKeys, 'prerequisite', report),
     simulated: flagAt(ownKeys, 'simulated', report),
@@ -229,10 +234,10 @@ function textAt(entries: readonly Entry[], name: string, report: ProblemReporter
   return text
 }
 
-function tagsAt(entries: readonly Entry[]): string[] {
-  const node = entries.find(({ key }) => key === 'tags')?.node ?? null
-  const tags = isSeq(node) ? node.items.map((item) => scalarText(item as Node) ?? '') : (scalarText(node) ?? '').split(',')
-  return tags.map((tag) => tag.trim()).filter((tag) => tag !== '')
+function listAt(entries: readonly Entry[], name: string): string[] {
+  const node = entries.find(({ key }) => key === name)?.node ?? null
+  const items = isSeq(node) ? node.items.map((item) => scalarText(item as Node) ?? '') : (scalarText(node) ?? '').split(',')
+  return items.map((item) => item.trim()).filter((item) => item !== '')
 }
 
 function limitAt(entries: readonly Entry[], report: ProblemReporter): number {
@@ -248,17 +253,17 @@ function limitAt(entries: readonly Entry[], report: ProblemReporter): number {
   return ms ?? DEFAULT_LIMIT_MS
 }
 
-function checksAt(entries: readonly Entry[], report: ProblemReporter): boolean {
+function checksAt(entries: readonly Entry[], report: ProblemReporter): Pick<FrontMatter, 'checks' | 'addedChecks'> {
   const entry = entries.find(({ key }) => key === 'checks')
-  if (entry === undefined) return true
-  if (scalarText(entry.node) !== 'none')
-    report(entry.line, `the field "checks" accepts only the value "none". Remove this line to run the mode's checks at the end of the lab`)
-  return false
+  const names = listAt(entries, 'checks')
+  if (entry !== undefined && names.length === 0) report(entry.line, CHECKS_USAGE)
+  const isNone = names.join() === 'none'
+  return { checks: !isNone, addedChecks: { names: isNone ? [] : names, line: entry?.line ?? 0 } }
 }
 
-function flagAt(entries: readonly Entry[], name: string, report: ProblemReporter): boolean {
+function flagAt(entries: readonly Entry[], name: string, report: ProblemReporter, byDefault = false): boolean {
   const entry = entries.find(({ key }) => key === name)
-  if (entry === undefined) return false
+  if (entry === undefined) return byDefault
   const text = scalarText(entry.node)
   if (text !== 'true' && text !== 'false') report(entry.line, `the field "${name}" takes true or false, not "${text ?? ''}"`)
   return text === 'true'

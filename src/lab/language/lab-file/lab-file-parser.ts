@@ -4,6 +4,7 @@ import { isModePath } from '../../../modes/mode-path.ts'
 import { MODE_NAMES, modeTable } from '../../../modes/mode-table.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
 import { findModeCommand } from '../../../protocol/mode-commands.ts'
+import { specialiseMode } from '../../../protocol/specialise-mode.ts'
 import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
 import type { ParsedCommand } from '../command-ast.ts'
 import { innermostCommand } from '../command-classification.ts'
@@ -12,7 +13,8 @@ import { parseLine } from '../parser/command-parser.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
 import { clusterSetupOf, requireMode } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
-import { type FrontMatter, type FrontMatterContext, type ProblemReporter, readFrontMatter } from './front-matter.ts'
+import { whyUnknownCheck } from './added-checks.ts'
+import { CHECKS_USAGE, type FrontMatter, type FrontMatterContext, type ProblemReporter, readFrontMatter } from './front-matter.ts'
 import { type Fence, type MarkdownPiece, readMarkdown, readSteps } from './lab-file-splitter.ts'
 import type { BlockRole, LabBlock, LabConfiguration, LabPart, LabProblem, LabRun, LabStep, ParsedLab } from './lab-file-types.ts'
 import { findSkippedBlocks } from './malformed-block-finder.ts'
@@ -113,7 +115,7 @@ function readRun(
   report: ProblemReporter,
 ): LabRun {
   const { configuration } = run
-  const { modes } = front
+  const { modes, addedChecks, excusesBug } = front
   const reader = new BlockParser(run.mode, run.settings, context, report)
   const parts: LabPart[] = []
   const exercise = pieces.some(isTodo)
@@ -134,8 +136,14 @@ function readRun(
   reportUnmatchedChecks(parts, report)
   if (configuration !== undefined && (configuration.settings.length > 0 || !modes.includes(run.mode.name)))
     reportOverridingResets(parts, run.mode, configuration, report)
+  for (const name of addedChecks.names) {
+    const why = whyUnknownCheck(name, specialiseMode(run.mode, run.settings), context.checkers ?? [])
+    if (why !== null) report(addedChecks.line, `${CHECKS_USAGE}: ${why}`)
+  }
   const { seed } = run.settings
   return {
+    ...(addedChecks.names.length > 0 && { addedChecks: addedChecks.names }),
+    ...(!excusesBug && { excusesBug }),
     mode: run.mode.name,
     ...(configuration !== undefined && { configuration }),
     ...(modes.length > 1 && { hasOtherModes: true }),

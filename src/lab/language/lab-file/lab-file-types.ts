@@ -46,6 +46,10 @@ export interface LabRun {
   readonly settings: Readonly<Record<string, string>>
   /** Only the settings that the file and the configuration name. `--seed` and `--bin` are applied on top of them. */
   readonly given: readonly SettingChange[]
+  /** The final checks beside those of the mode. */
+  readonly addedChecks?: readonly string[]
+  /** Set if a deliberate bug is judged like an unknown one. By default it excuses crashes, outages and broken invariants. */
+  readonly excusesBug?: false
   readonly parts: readonly LabPart[]
 }
 
