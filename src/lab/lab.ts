@@ -451,7 +451,7 @@ export class Lab implements LabPort {
     this.#subscribedRun = run
     this.#unsubscribe = run.events.listen((event) => {
       this.session.onEvent(event, elected)
-      this.#tally.onEvent(run)
+      this.#tally.onEvent(run, event)
       if (RULE_EVENTS.includes(event.type) || typeOfNodeEvent(event) === elected) void this.always.pollNow()
       for (const listener of this.#listeners) listener(event)
     })

@@ -16,6 +16,7 @@ import type {
   ModeObservers,
   ModeTopology,
 } from './mode-capabilities.ts'
+import type { ChaosProfile } from './mode-chaos.ts'
 import type { ModeCheck } from './mode-checks.ts'
 import type { ModeCommandSpec } from './mode-commands.ts'
 import type { SubjectSpec } from './mode-subjects.ts'
@@ -146,6 +147,8 @@ export interface Mode {
   readonly topology?: ModeTopology
   readonly membership?: ModeMembership
   readonly faults?: ModeFaults
+  /** Returns what `chaos` may do to a cluster with these settings. Default: the faults that the driver supports, except `wipe`. */
+  chaos?(settings: Settings, nodes: number): ChaosProfile
   readonly data?: ModeData
   readonly load?: ModeLoad
   readonly observers?: ModeObservers

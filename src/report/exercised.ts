@@ -7,7 +7,15 @@ export interface StruckFault {
   readonly count: number
 }
 
+/** What `chaos start faults=auto` tried, by kind of fault. A kind that is in neither record was allowed, but did not strike. */
+export interface ChaosCoverage {
+  readonly struck: Readonly<Record<string, number>>
+  /** The reason for each kind that the system or its driver rules out. */
+  readonly excluded: Readonly<Record<string, string>>
+}
+
 export interface Exercised {
+  readonly chaos?: ChaosCoverage
   readonly faults: readonly StruckFault[]
   /** The operations that succeeded before their cluster's first fault, while one was in force, and later while none was. */
   readonly succeeded: { readonly before: number; readonly during: number; readonly after: number }

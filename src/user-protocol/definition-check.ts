@@ -267,7 +267,10 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
   workload: synchronous,
   faults: fields({
     ...{ crash: flag, pause: flag, partition: flag, loss: flag, duplicate: flag, clock: flag, wipe: flag },
-    ...{ long: flag, longestMs: upToAnHour, liars: synchronous },
+    long: flag,
+    longestMs: upToAnHour,
+    liars: synchronous,
+    settings: tableOf(text),
   }),
   recovers: (value, keys) =>
     (isPlainObject(value) ? fields({ oldClients: flag, mustAnswer: allOrSome, mayWait: listOf(text), withinMs: upToAnHour }) : flag)(

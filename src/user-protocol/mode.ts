@@ -10,6 +10,7 @@ import type { RoutineRule } from '../protocol/mode-capabilities.ts'
 import { INVARIANTS_CHECK } from '../protocol/mode-checks.ts'
 import type { RoutineMessage } from '../protocol/public/prompt-types.ts'
 import type { Id, Request } from '../protocol/public/types.ts'
+import { chaosProfileOf } from './chaos.ts'
 import { liesOf } from './lies.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
 import { checkNames } from './reserved-names.ts'
@@ -21,7 +22,7 @@ import { bannerOf, describeEvent, stateCommand } from './view/commands.ts'
 import { dataOf, declaredCommandsOf } from './view/declared-commands.ts'
 import { historyChecksOf } from './view/history-rules.ts'
 import { InspectedMachine } from './view/inspected-machine.ts'
-import { guaranteesOf } from './view/live-guarantees.ts'
+import { atEndChecksOf, guaranteesOf } from './view/live-guarantees.ts'
 import { createInvariantWatch, createView } from './view/live-view-and-rules.ts'
 import { RunMemory } from './view/sampled-world.ts'
 import { declaredSubjectsOf } from './view/subjects.ts'
@@ -51,6 +52,10 @@ export function toMode(program: Program): CustomMode {
   const operations = Object.keys(program.operations)
   const columns = columnsOf(program)
   const hasInvariants = Object.keys(definition.always ?? {}).length > 0
+  const atEndChecks = atEndChecksOf(program)
+  const checks = [...program.checks, ...guaranteesOf(program), ...historyChecksOf(program), ...atEndChecks]
+  // A lab leaves out invariants that no sample could show. If they are all that there is, a round must have no verdict instead.
+  const chaosChecks = checks.length === 0 && hasInvariants ? [INVARIANTS_CHECK] : atEndChecks.map(({ name }) => name)
   return {
     program,
     name: program.name,
@@ -69,7 +74,7 @@ export function toMode(program: Program): CustomMode {
     createClient: (options) => create({ bug: 'none', ...options, members: options.nodes }),
     createHelper: (options) => create({ ...options, members: options.nodes }),
     subjects: [...subjectsOf(columns), ...declaredSubjectsOf(program)],
-    checks: [...program.checks, ...guaranteesOf(program), ...historyChecksOf(program), ...(hasInvariants ? [INVARIANTS_CHECK] : [])],
+    checks: [...checks, ...(hasInvariants ? [INVARIANTS_CHECK] : [])],
     observers: { createRunObserver: () => new RunMemory(), createInvariantWatch: () => createInvariantWatch(program) },
     topology: {
       defaultNodeCount: program.nodeCount,
@@ -83,6 +88,7 @@ export function toMode(program: Program): CustomMode {
       helpers: () => program.helpers,
     },
     faults: { ...(Object.keys(definition.lies ?? {}).length > 0 && { lies: liesOf(definition.lies ?? {}) }) },
+    chaos: (_settings, nodes) => ({ ...chaosProfileOf(definition.faults ?? {}, nodes), checks: chaosChecks }),
     health: {
       // The lab counts a node towards quorums right after a disk loss. The protocol itself must decide what that node may do (`me.lostDisk`).
       refillsAfterDiskLoss: true,

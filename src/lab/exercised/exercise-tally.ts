@@ -1,6 +1,7 @@
 /** Counts the faults that struck, and the operations that succeeded before, during and after them, over all clusters of a lab. */
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
-import type { Exercised } from '../../report/exercised.ts'
+import type { ChaosCoverage, Exercised } from '../../report/exercised.ts'
+import type { LabEvent } from '../answer-types.ts'
 import type { Run } from '../run/run.ts'
 
 type Phase = keyof Exercised['succeeded']
@@ -12,6 +13,7 @@ export class ExerciseTally {
   /** The changes of phase on the current cluster, in time order. */
   #phases: { readonly phase: Phase; readonly fromNs: number }[] = []
   #seenRecords = 0
+  #chaos: ChaosCoverage | undefined
 
   struck(run: Run, command: string): void {
     this.#faults.set(command, (this.#faults.get(command) ?? 0) + 1)
@@ -26,7 +28,8 @@ export class ExerciseTally {
   }
 
   /** Notices the changes that no command makes, such as the end of `sleep n1 for 2s`. */
-  onEvent(run: Run): void {
+  onEvent(run: Run, event: LabEvent): void {
+    if (event.type === 'chaos') this.#noteChaos(event)
     if (run.history.recorder.faults().length !== this.#seenRecords) this.update(run)
   }
 
@@ -42,15 +45,26 @@ export class ExerciseTally {
         phase = change.phase
       succeeded[phase]++
     }
-    return { faults: [...this.#faults].map(([command, count]) => ({ command, count })), succeeded }
+    return {
+      faults: [...this.#faults].map(([command, count]) => ({ command, count })),
+      succeeded,
+      ...(this.#chaos && { chaos: this.#chaos }),
+    }
   }
 
   /** Continues on a new cluster, from the summary of the earlier ones. Null starts from nothing. */
   startCluster(earlier: Exercised | null): void {
     if (earlier === null) this.#faults.clear()
     this.#earlier = earlier?.succeeded ?? { before: 0, during: 0, after: 0 }
+    this.#chaos = earlier?.chaos
     this.#phases = []
     this.#seenRecords = 0
+  }
+
+  #noteChaos({ struck: kind, excluded }: LabEvent): void {
+    const struck = { ...this.#chaos?.struck }
+    if (typeof kind === 'string') struck[kind] = (struck[kind] ?? 0) + 1
+    this.#chaos = { struck, excluded: (excluded as ChaosCoverage['excluded'] | undefined) ?? this.#chaos?.excluded ?? {} }
   }
 
   #enter(phase: Phase, fromNs: number): void {

@@ -279,6 +279,7 @@ export type DisturbanceCommand =
             readonly holdMs: number
             readonly keep: 'majority' | 'none'
           }
+        | { readonly kind: 'start'; readonly faults: 'auto' }
         | { readonly kind: 'stop' }
     }
   | {

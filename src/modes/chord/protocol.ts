@@ -62,6 +62,8 @@ export default p.define({
     const nodes = successors + outside + random.between(1, 2)
     return { nodes, settings: { successors, outside, silence: MAX_SILENCE_MS, autoJoin: true } }
   },
+  // Chord assumes that only dead nodes are silent, so no fault may outlast this timeout.
+  faults: { settings: { silence: '10m' } },
   guarantees,
   always,
   sometimes,

@@ -5,6 +5,7 @@ import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { DataOptionSpec, Settings } from '../../protocol/mode.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
 import { bugs } from './bugs.ts'
+import { dynamoChaos } from './chaos.ts'
 import { DynamoClient } from './client/client.ts'
 import { DynamoLoadBalancer } from './client/load-balancer.ts'
 import { DYNAMO_OPERATIONS, UNSUPPORTED_OPERATIONS } from './client/operation-parser.ts'
@@ -106,6 +107,7 @@ export const dynamo: MachineMode = {
     summarize: summarizeDynamoCluster,
   },
   data: { unsupported: UNSUPPORTED_OPERATIONS, recentKeys: fetchAllKeys, options: dataOptions, readSource: () => 'several' },
+  chaos: dynamoChaos,
   display: {
     banner: {
       claim: 'keep each key on three of them',

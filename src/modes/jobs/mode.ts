@@ -101,6 +101,16 @@ export const jobs: MachineMode = {
     unsupported: FIXED_MEMBERS,
   },
   load: { mix: { job: 100, sums: 0, ranks: 0 }, nextRequest: spark.sparkLoadRequest },
+  chaos: () => ({
+    survivesWipe: true,
+    driftPercent: 10,
+    moments: ['job-begins', 'tasks-lost', 'partitions-lost'],
+    variations: [
+      [{}, { policy: 'least' }, { policy: 'two-choices' }, { policy: 'pull' }],
+      [{}, { balancers: '2' }],
+    ],
+    mixes: ['job:100', 'job:96,sums:2,ranks:2'],
+  }),
   display: {
     banner: {
       claim: 'share the work: requests, MapReduce and Spark',

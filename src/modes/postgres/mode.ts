@@ -48,6 +48,7 @@ export const postgres: Mode = serverMode({
     transactionsCommand,
   ],
   validateSettings: (given, nodes) => findTooManyServers('postgres', nodes) ?? validatePostgresSettings(given, nodes),
+  manualFailover: { promote: 'promote', rejoin: 'rejoin' },
   health: { refillsAfterDiskLoss: true },
   data: {
     transactions: {

@@ -10,6 +10,7 @@ import { controllerSituations as councilSituations } from '../shared/controller/
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
 import { bugs } from './bugs.ts'
+import { primaryChaos } from './chaos.ts'
 import { PRIMARY_ADMIN_OPERATIONS, PrimaryClient } from './client.ts'
 import { FailoverController } from './failover/failover-controller.ts'
 import { monitorIds } from './failover/monitor-ids.ts'
@@ -97,6 +98,7 @@ export const primary: MachineMode = {
     readSource: (given) => (parsePrimaryOptions(given).reads === 'primary' ? 'lead' : 'one'),
     finalReads: { nodes: 'leader' },
   },
+  chaos: primaryChaos,
   display: {
     banner: {
       claim: 'run as a primary and its backups',

@@ -6,6 +6,7 @@ import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { ModeHealth } from '../../protocol/mode.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
 import { bugs } from './bugs.ts'
+import { raftChaos } from './chaos.ts'
 import { RaftClient } from './client.ts'
 import { glossary } from './glossary.ts'
 import { quorumSize } from './membership/quorum.ts'
@@ -71,6 +72,7 @@ export const raft: MachineMode = {
   },
   data: { options: fenceOptions, readSource: () => 'lead', recentKeys: recentlyWrittenKeys },
   load: { mix: Object.fromEntries(lockQueueCommands.map(({ name }) => [name, 0])) },
+  chaos: raftChaos,
   display: {
     banner: {
       claim: 'agree on one store',

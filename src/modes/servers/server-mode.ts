@@ -2,6 +2,7 @@
 
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { GlossaryEntry, LeaderLabels, Mode, ModeBanner, SettingSpec, Settings } from '../../protocol/mode.ts'
+import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { drawStderrView } from '../shared/stderr-view.ts'
 import { predictHealth } from '../shared/uncertain-health.ts'
@@ -35,6 +36,7 @@ export interface ServerModeSpec extends Overrides {
   readonly app?: Settings
   /** The system's own subjects of `expect`, beside those of its roles and columns. */
   readonly subjects?: Mode['subjects']
+  readonly manualFailover?: ChaosProfile['manualFailover']
   readonly banner?: Partial<ModeBanner>
   readonly glossary?: readonly GlossaryEntry[]
 }
@@ -71,7 +73,19 @@ export function serverMode({ app, ...spec }: ServerModeSpec): Mode {
 }
 
 function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
-  const { name, driver = name, program, settings = [], columns = [], labels: words, needsMajority, banner, glossary = [], ...own } = spec
+  const {
+    name,
+    driver = name,
+    program,
+    settings = [],
+    columns = [],
+    labels: words,
+    needsMajority,
+    banner,
+    glossary = [],
+    manualFailover,
+    ...own
+  } = spec
   const labels = words === null ? null : { ...DEFAULT_LEADER_LABELS, aliases: ROLE_ALIASES, ...words }
   return {
     name,
@@ -92,6 +106,10 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
       ...own.health,
     },
     data: { ...own.data, unsupported: { ...FIXED_MEMBERS, ...own.data?.unsupported } },
+    chaos: (_settings, nodes) => ({
+      manualFailover,
+      maintenance: nodes > 1 && own.operations?.includes('switchover') ? [{ command: 'switchover' }] : [],
+    }),
     display: {
       banner: {
         claim: `run ${name}`,

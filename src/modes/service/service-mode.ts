@@ -58,6 +58,7 @@ export function serviceMode(source: ModeSource): Mode {
     commands: [...lockQueueCommands.filter(({ name }) => spec.operations.includes(name)), ...commands],
     checks: spec.checks,
     topology: { defaultNodeCount: spec.nodes },
+    manualFailover: canPromote && hasOneLeader(spec) ? { promote: 'promote follower' } : undefined,
     health: {
       // The lab cannot know how a service treats a node with an empty data folder, so it counts such a node as repaired once it runs.
       refillsAfterDiskLoss: true,

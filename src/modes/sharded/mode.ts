@@ -13,6 +13,7 @@ import { ReplicatedController } from '../shared/controller/replicated-controller
 import { SingleController } from '../shared/controller/single-controller.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
 import { bugs } from './bugs.ts'
+import { shardedChaos } from './chaos.ts'
 import { clusterCommands, commands } from './commands.ts'
 import { controllerIds } from './controller/controller-ids.ts'
 import { ShardController } from './controller/shard-controller.ts'
@@ -110,6 +111,7 @@ export const sharded: MachineMode = {
     isInternalKey: (key, given) => tableOfKey(key, given) !== null,
     readSource: () => 'lead',
   },
+  chaos: shardedChaos,
   display: {
     counters: raftCounters,
     banner: {

@@ -1,4 +1,6 @@
 /** Text about the scope of a result, shared by the reporters: its warnings, and what it exercised. */
+
+import { FAULT_KINDS } from '../../protocol/mode-chaos.ts'
 import { plural } from '../../util/plural.ts'
 import type { Exercised } from '../exercised.ts'
 import type { CommandResult, SuiteResult } from '../result.ts'
@@ -21,12 +23,28 @@ export function warningLine(warning: LabWarning): string {
 }
 
 /** Formats as `kill n2, sleep n1 (2 times); 12 operations succeeded during the faults, 30 after`. */
-export function describeExercised({ faults, succeeded: { before, during, after } }: Exercised): string {
+export function describeExercised({ faults, chaos, succeeded: { before, during, after } }: Exercised): string {
   if (faults.length === 0) return `no fault struck; ${plural(before + during + after, 'operation')} succeeded`
   const named = faults.slice(0, MAX_NAMED_FAULTS).map(({ command, count }) => (count === 1 ? command : `${command} (${count} times)`))
   const others = faults.slice(MAX_NAMED_FAULTS).reduce((sum, { count }) => sum + count, 0)
-  const struck = `${named.join(', ')}${others === 0 ? '' : ` and ${plural(others, 'more fault')}`}`
+  const kinds = chaos === undefined ? '' : Object.keys(chaos.struck).join(', ')
+  const struck = kinds !== '' ? `chaos with ${kinds}` : `${named.join(', ')}${others === 0 ? '' : ` and ${plural(others, 'more fault')}`}`
   return `${struck}; ${plural(during, 'operation')} succeeded during faults, ${after} after`
+}
+
+/** Says which kinds of fault `faults=auto` tried in all these labs together, and which it did not. */
+export function chaosCoverageLines(suites: readonly SuiteResult[]): readonly string[] {
+  const all = suites.flatMap(({ exercised }) => exercised?.chaos ?? [])
+  if (all.length === 0) return []
+  const countOf = (kind: string): number => all.reduce((sum, { struck }) => sum + (struck[kind] ?? 0), 0)
+  const untried = FAULT_KINDS.filter((kind) => countOf(kind) === 0)
+  const excluded = untried.filter((kind) => all.every((one) => kind in one.excluded))
+  const rows = {
+    'faults that struck': FAULT_KINDS.filter((kind) => countOf(kind) > 0).map((kind) => `${kind} ${countOf(kind)}`),
+    'not tried, but possible with other seeds': untried.filter((kind) => !excluded.includes(kind)),
+    'not tried, since the lab or the system rules them out': excluded,
+  }
+  return Object.entries(rows).flatMap(([label, kinds]) => (kinds.length === 0 ? [] : `${label}: ${kinds.join(', ')}`))
 }
 
 /** Names the commands whose answers match only in the wording of an earlier version. Null if there are none. */

@@ -1,6 +1,6 @@
 /** The terminal reporter: live progress, failure details after each suite, and a final verdict table. */
 
-import { formatCycle } from '../../checkers/explain/verdict-format.ts'
+import { formatCycle, formatVerdict } from '../../checkers/explain/verdict-format.ts'
 import { unreachable } from '../../protocol/assert.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { groupBy } from '../../util/group-by.ts'
@@ -25,7 +25,7 @@ import {
   stallLine,
   withoutLog,
 } from './reporter-phrases.ts'
-import { describeExercised, earlierWordingNote, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
+import { chaosCoverageLines, describeExercised, earlierWordingNote, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
 
@@ -110,8 +110,7 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
     if (statusOfCheck(check) === 'passed') continue
     lines.push('', `  ${suite.file}  check ${check.name}: ${check.verdict}`, `    why       ${check.why}`)
     if (check.responsible !== undefined) lines.push(`    cause     ${check.responsible.name}. ${check.responsible.effect}`)
-    if (check.anomalies !== undefined) lines.push(...formatCycle(check).map((line) => `  ${line}`))
-    lines.push(...check.witness.map((event) => `    ${JSON.stringify(event)}`), `    again     ${reproduce}`)
+    lines.push(...proofLines(check, suite).map((line) => `  ${line}`), `    again     ${reproduce}`)
   }
   const incidents = unexplainedIncidents(suite).map(incidentLine)
   if (incidents.length > 0) lines.push('', ...incidents.map((line) => `  ${STATUS_GLYPHS.failed} ${line}`), `    again     ${reproduce}`)
@@ -130,6 +129,12 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   if (suite.cut === 'interrupted') lines.push('', '  interrupted')
   if (suite.stalls.length > 0 && exitOfSuite(suite) !== exit.passed) lines.push(`  ${worstStall(suite)}`)
   return lines
+}
+
+/** Nobody chose the operations of a run under `faults=auto`, so they are shown as a table. Scripts may read the JSON lines of other labs. */
+function proofLines(check: CheckResult, { exercised }: SuiteResult): readonly string[] {
+  if (exercised?.chaos !== undefined) return formatVerdict(check).slice(1)
+  return [...(check.anomalies === undefined ? [] : formatCycle(check)), ...check.witness.map((event) => `  ${JSON.stringify(event)}`)]
 }
 
 function checkLine(check: CheckResult): string {
@@ -184,6 +189,7 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
     '',
     ...lines,
     '',
+    ...chaosCoverageLines(run.suites),
     ...failedTimingLines(run),
     ...warnings.map(warningLine),
     ...(warnings.some(({ strict }) => strict) ? [`${STATUS_GLYPHS.unknown} ${NO_VERDICT_WHEN_STRICT}`] : []),

@@ -2,7 +2,7 @@
 import type { DependencyCycle, Verdict } from '../../checkers/checker.ts'
 import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
-import type { Exercised, StruckFault } from '../exercised.ts'
+import type { ChaosCoverage, Exercised, StruckFault } from '../exercised.ts'
 import type {
   Allowance,
   CaseResult,
@@ -80,6 +80,7 @@ const check = fields<CheckResult>({ ...verdictFields, name: text, passed: boolea
 const allowance = fields<Allowance>({ cause: oneOf('warm-up', 'usual', 'slow-link'), fromNs: number, toNs: number, ns: number })
 
 const exercised = fields<Exercised>({
+  chaos: optional(fields<ChaosCoverage>({ struck: recordOf(number), excluded: recordOf(text) })),
   faults: list(fields<StruckFault>({ command: text, count: number })),
   succeeded: fields<Exercised['succeeded']>({ before: number, during: number, after: number }),
 })

@@ -72,7 +72,7 @@ function faultsTopic(refused: readonly string[]): HelpTopic {
       ['partition, isolate', 'a network partition; cut A -> B one way; heal reconnects'],
       ...offer('link', ['link A | B delay=50ms', `${impairments.join(', ')}; link clear`] as const),
       ...(refused.includes('clock') ? offer('disk', disk) : [clock]),
-      ['chaos start', 'random faults, as many as the store should tolerate'],
+      ['chaos start faults=auto', 'random faults that the store should survive'],
     ],
   }
 }

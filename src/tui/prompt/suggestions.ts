@@ -93,6 +93,8 @@ export function ghostText({ line, cursor, history, at, search, choice }: EditorS
   return history.findLast((entry) => entry.length > line.length && entry.startsWith(line)) ?? null
 }
 
+const FAULTS_BEFORE_CHAOS = 5
+
 const VERDICT_TIPS = {
   valid: 'the store kept its guarantees',
   invalid: 'a guarantee was violated: type "check"',
@@ -116,6 +118,8 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress): strin
   if (faults.length === 0) {
     const checkTip = faultCount > 0 && !checked ? 'type "check" to test the guarantees' : ''
     const tip = verdict === null || (verdict === 'valid' && isPassOutdated(scene)) ? checkTip : VERDICT_TIPS[verdict]
+    // A user who has tried several faults by hand is ready for random ones.
+    if (tip === VERDICT_TIPS.valid && faultCount >= FAULTS_BEFORE_CHAOS) return `${tip} · for more: "chaos start faults=auto"`
     return tip === '' ? '' : `${tip} · "save FILE" keeps this as a lab`
   }
   if (conflictingWriteSteps(scene).length > 0) return 'both sides accept writes: write on each with its own client, then heal'

@@ -12,7 +12,7 @@ import type { Program } from '../resolved-definition.ts'
 import type { SeedConfiguration } from './configuration.ts'
 import { drawLiars } from './liars.ts'
 
-export type AllowedFaults = Required<Omit<Faults, 'liars' | 'long' | 'longestMs'>>
+export type AllowedFaults = Required<Omit<Faults, 'liars' | 'long' | 'longestMs' | 'settings'>>
 
 export interface CustomScenario extends Scenario {
   readonly keys: readonly string[]

@@ -4,10 +4,13 @@ import type { Guarantee, Role, Run } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { evaluateGuarantee } from '../guarantees.ts'
 import type { Program } from '../resolved-definition.ts'
+import { firstBrokenRule } from '../rules-and-workload.ts'
 import { toEntry } from './history-rules.ts'
 import { initialWorld, memoryOf, sampleWorld } from './sampled-world.ts'
 
 const DEFAULT_WITHIN_MS = 10_000
+/** The base time of the simulator's recovery phase. */
+const AT_END_WITHIN_MS = 30_000
 
 export function guaranteesOf(program: Program): ModeCheck[] {
   return Object.entries(program.definition.guarantees ?? {}).map(([name, guarantee]) => ({
@@ -18,6 +21,29 @@ export function guaranteesOf(program: Program): ModeCheck[] {
     ...(guarantee.safety !== undefined && { safety: judgeOf(program, name, guarantee, 'safety') }),
     ...(guarantee.liveness !== undefined && { liveness: judgeOf(program, name, guarantee, 'liveness') }),
   }))
+}
+
+/** Returns the check `at-end` if the protocol has `atEnd` rules. It runs only by name, since a lab may end in any state that it likes. */
+export function atEndChecksOf(program: Program): ModeCheck[] {
+  const { atEnd = {}, guarantees = {}, subjects = {}, recovers } = program.definition
+  const name = 'at-end'
+  if (Object.keys(atEnd).length === 0 || name in guarantees || name in subjects) return []
+  const guarantee: Guarantee = {
+    help: 'the atEnd rules come true once the faults have ended',
+    liveness({ world }) {
+      let readsClients = false
+      const all = (role?: Role): never[] => {
+        readsClients ||= role === program.client
+        return (role === undefined ? world.all() : world.all(role)) as never[]
+      }
+      const broken = firstBrokenRule(atEnd, { ...world, all })
+      if (readsClients) return { unknown: 'an atEnd rule reads the clients, which only "splitbrain sim" can show it' }
+      return broken === null || `${broken.name}: ${broken.why}`
+    },
+  }
+  const withinMs = (typeof recovers === 'object' ? recovers.withinMs : undefined) ?? AT_END_WITHIN_MS
+  const liveness = judgeOf(program, name, guarantee, 'liveness')
+  return [{ name, help: guarantee.help, reads: 'states', appliesTo: async () => false, withinMs: () => withinMs, liveness }]
 }
 
 function judgeOf(program: Program, name: string, guarantee: Guarantee, part: 'safety' | 'liveness'): Judge {

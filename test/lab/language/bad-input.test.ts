@@ -32,7 +32,7 @@ describe('bad input', () => {
     ['link n1 | n2 rate=1mb', 'column 19: rate= takes a rate like 1mbit or 500kbit, not "1mb"'],
     [
       'chaos start faults=kill,ct',
-      'column 25: faults= takes kill, sleep, cut, one-way, loss, delay, powercut, dup, reorder, corrupt, clock or disk, not "ct". Did you mean cut?',
+      'column 25: faults= takes auto, kill, sleep, cut, one-way, loss, delay, powercut, dup, reorder, corrupt, clock or disk, not "ct". Did you mean cut?',
     ],
     ['chaos start faults=kill,kill', 'column 25: faults= names kill twice'],
     ['chaos stop every=2s', 'column 7: chaos stop takes no options'],

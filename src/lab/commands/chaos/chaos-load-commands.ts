@@ -8,11 +8,13 @@ import { plural } from '../../../util/plural.ts'
 import type { Drain } from '../../../workload/types.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
+import type { Run } from '../../run/run.ts'
 import type { ActiveChaos } from '../../run/run-interface.ts'
 import type { CommandScope } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused } from '../command-outcome.ts'
-import { ChaosPlanner, isFaultPossible } from './chaos-planner.ts'
-import { type ChaosLineExecutor, ChaosRunner } from './chaos-runner.ts'
+import { type ChaosOptions, isFaultPossible } from './chaos-planner.ts'
+import { type ChaosLineExecutor, type ChaosLoop, ChaosRunner } from './chaos-runner.ts'
+import { injectListedFaults } from './listed-faults.ts'
 
 /** How long `load stop` waits for a write over HTTP whose own timeout is longer still. */
 const MAX_HTTP_DRAIN_MS = 30_000
@@ -31,23 +33,38 @@ export async function executeChaos(
     await chaos.stop()
     return chaosStopOutcome(chaos)
   }
+  const loop = change.faults === 'auto' ? (await import('./auto/planner.ts')).injectAutoFaults : listedFaultLoop(run, change)
   if (run.chaos !== null) throw new Refusal('chaos is already running. To end it, type "chaos stop"')
-  const options = { faults: change.faults, everyMs: change.everyMs, holdMs: change.holdMs, keep: change.keep }
-  const possible = allowedChaosFaults(run.mode).filter((fault) => isFaultPossible(fault, change.keep, run.cluster.ids.length))
-  if (!change.faults.some((fault) => possible.includes(fault))) {
-    const spared = change.keep === 'majority' ? ' that must keep its majority. Add keep=none, or use' : '. Use'
-    throw new Refusal(
-      `none of these faults is possible in a cluster of ${run.cluster.ids.length}${spared} faults=${possible.join(',')} instead`,
-    )
-  }
-  const planner = new ChaosPlanner(options, seededRandom(`${run.options.seed}/chaos/${++run.chaosStarts}`))
   const progress = scope.session.background.begin({ kind: 'chaos', text: command.text, line: scope.line })
-  run.chaos = new ChaosRunner(run, planner, options, async (line) => {
+  run.chaos = new ChaosRunner(run, loop, async (line) => {
     const answer = await executeLine(line)
     progress.ended(answer.ok ? ok() : refused(`${line}: ${answer.text}`))
     return answer
   })
+  if (change.faults === 'auto') return autoStartOutcome(run)
   return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; undo: chaos stop`)
+}
+
+function autoStartOutcome({ mode, settings, cluster, options, changed }: Run): CommandOutcome {
+  const started = ok('aimed faults, with calm periods between them; undo: chaos stop')
+  const given = [...options.given, ...changed].map(({ name }) => name)
+  const needed = Object.entries(mode.chaos?.(settings, cluster.ids.length).neededSettings ?? {})
+  const missing = needed.flatMap(([name, value]) => (given.includes(name) ? [] : `${name}=${value}`))
+  return missing.length === 0
+    ? started
+    : { ...started, note: `${mode.name} is meant to survive these faults only with ${missing.join(' ')}` }
+}
+
+function listedFaultLoop(run: Run, options: ChaosOptions): ChaosLoop {
+  const { faults, keep } = options
+  const possible = allowedChaosFaults(run.mode).filter((fault) => isFaultPossible(fault, keep, run.cluster.ids.length))
+  if (!faults.some((fault) => possible.includes(fault))) {
+    const spared = keep === 'majority' ? ' that must keep its majority. Add keep=none, or use' : '. Use'
+    throw new Refusal(
+      `none of these faults is possible in a cluster of ${run.cluster.ids.length}${spared} faults=${possible.join(',')} instead`,
+    )
+  }
+  return (runner, seed) => injectListedFaults(runner, options, seededRandom(seed))
 }
 
 function chaosStopOutcome({ injected, stuck }: ActiveChaos): CommandOutcome {

@@ -24,7 +24,11 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
   for (const id of ids) {
     const current = run.cluster.clockOf(id)
     const wanted = changedClockFault(current, command.change)
-    const layered = (): ClockFault => ({ ...current, skewMs: layerChaosValue(run, `clock ${id}`, current.skewMs, wanted.skewMs) })
+    const own = changedClockFault(NO_CLOCK_FAULT, command.change)
+    const layered = (): ClockFault => ({
+      skewMs: layerChaosValue(run, `clock ${id}`, current.skewMs, own.skewMs),
+      drift: layerChaosValue(run, `drift ${id}`, current.drift, own.drift),
+    })
     run.cluster.setClock([id], scope.author === 'chaos' ? layered() : wanted)
   }
   run.recordFault(faultRecord('clock', ids, `${names} ${command.change.kind}`))
@@ -45,7 +49,7 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
 }
 
 /**
- * Returns the clock skew or disk delay that chaos should set. If `wanted` is 0, chaos is undoing its fault: the earlier value is restored,
+ * Returns the clock skew, drift or disk delay that chaos should set. If `wanted` is 0, chaos is undoing its fault: the earlier value is restored,
  * unless the user has changed the value since.
  */
 function layerChaosValue({ chaosOverrides: chaosBends }: Run, target: string, current: number, wanted: number): number {
@@ -64,7 +68,7 @@ function withoutChaos({ chaosOverrides }: Run, target: string, current: number):
 
 function usersClockFault(run: Run, id: EndpointId): ClockFault {
   const fault = run.cluster.clockOf(id)
-  return { ...fault, skewMs: withoutChaos(run, `clock ${id}`, fault.skewMs) }
+  return { skewMs: withoutChaos(run, `clock ${id}`, fault.skewMs), drift: withoutChaos(run, `drift ${id}`, fault.drift) }
 }
 
 function usersDiskFault(run: Run, id: EndpointId): DiskFault {

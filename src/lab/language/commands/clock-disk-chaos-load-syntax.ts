@@ -106,16 +106,20 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
   ...inGroup('chaos and load', [
     {
       name: 'chaos',
-      usage: ['chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]', 'chaos stop'],
+      usage: [
+        'chaos start faults=auto',
+        'chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]',
+        'chaos stop',
+      ],
       help: 'injects random faults until you type "chaos stop"',
-      examples: ['chaos start', 'chaos start faults=kill,cut every=2s hold=3s keep=majority', 'chaos stop'],
+      examples: ['chaos start faults=auto', 'chaos start faults=kill,cut every=2s hold=3s keep=majority', 'chaos stop'],
       args: [{ kind: 'word', choices: ['start', 'stop'] }],
       options: [
         {
           name: 'faults',
           kind: 'choices',
-          choices: CHAOS_FAULTS,
-          help: 'the kinds of fault to inject; by default those shown in the usage above',
+          choices: ['auto', ...CHAOS_FAULTS],
+          help: 'auto: partitions and more, aimed at leaders; or a list of faults for single random nodes',
         },
         { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
         { name: 'hold', kind: 'duration', min: 50, help: 'duration of a fault; 3s by default' },
@@ -190,6 +194,11 @@ function startOrStop(cursor: ArgumentCursor): 'start' | 'stop' {
 function parseChaos(cursor: ArgumentCursor): CommandBody {
   if (startOrStop(cursor) === 'stop') return { name: 'chaos', change: { kind: 'stop' } }
   const wanted = cursor.list('faults') ?? allowedChaosFaults(cursor.context.mode, DEFAULT_CHAOS_FAULTS)
+  if (wanted.includes('auto')) {
+    if (wanted.length > 1 || Object.keys(cursor.options()).length > 1)
+      reject('faults=auto chooses the faults and their times itself, and takes no other fault or option', 1, 'chaos start faults=auto')
+    return { name: 'chaos', change: { kind: 'start', faults: 'auto' } }
+  }
   return {
     name: 'chaos',
     change: {

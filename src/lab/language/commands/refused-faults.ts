@@ -73,7 +73,7 @@ function withoutRefusedDiskFaults<C extends CommandSpec>(disk: C, mode: Mode): C
 }
 
 function withoutRefusedChaosFaults<C extends CommandSpec>(chaos: C, mode: Mode): C {
-  const choices: readonly string[] = allowedChaosFaults(mode)
+  const choices: readonly string[] = ['auto', ...allowedChaosFaults(mode)]
   const refusedChoices = new Map(CHAOS_FAULTS.map((fault) => [fault, chaosFaultRefusal(mode, fault)]))
   const allowedOf = (list: string): string =>
     list

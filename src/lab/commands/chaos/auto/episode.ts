@@ -1,0 +1,148 @@
+/** One episode of `faults=auto`: a main fault, background faults that last as long, and follow-up faults at the moments that it causes. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { FaultKind } from '../../../../protocol/mode-chaos.ts'
+import { type Random, seededRandom } from '../../../../protocol/random.ts'
+import { LinkedAbortSignal } from '../../../../util/io/linked-abort-signal.ts'
+import type { ChaosRunner, Undo } from '../chaos-runner.ts'
+import { leadersOf, nextMoment, waitUntil } from './cluster-roles.ts'
+import type { FaultScope, FaultScript } from './fault-scope.ts'
+import * as network from './network-faults.ts'
+import * as node from './node-faults.ts'
+import * as operator from './operator-actions.ts'
+import type { SystemLimits } from './system-limits.ts'
+
+const SCRIPTS: Readonly<Record<FaultKind, FaultScript>> = {
+  partition: network.partition,
+  'one-way': network.cutOneWay,
+  disconnect: network.disconnect,
+  kill: node.kill,
+  sleep: node.pause,
+  powercut: node.cutPower,
+  wipe: node.wipe,
+  'lost-answers': network.loseAnswers,
+  'late-answers': network.delayAnswers,
+  loss: network.loseMessages,
+  delay: network.delayMessages,
+  dup: network.duplicateMessages,
+  clock: node.changeClock,
+  disk: node.slowDisks,
+  membership: operator.changeMembers,
+  maintenance: operator.maintain,
+  promote: operator.failOver,
+  lie: node.lie,
+}
+
+/** How many failovers a fault waits for a new leader. A system that states no timeouts may take much longer than the guess. */
+const MAX_FAILOVERS = { stated: 3, guessed: 8 }
+
+export interface EpisodePlan {
+  readonly seed: string
+  readonly main: FaultKind
+  readonly victim: EndpointId
+  readonly isPlain: boolean
+  /** `short` ends before the system reacts, `failover` after it, and `long` outlasts longer timeouts too. */
+  readonly length: 'short' | 'failover' | 'long'
+  readonly background: readonly FaultKind[]
+  /** Each strikes the process that next reaches one of `moments`. */
+  readonly followUps: readonly FaultKind[]
+  readonly moments: readonly string[]
+}
+
+export class Episode {
+  readonly #runner: ChaosRunner
+  readonly #limits: SystemLimits
+  readonly #plan: EpisodePlan
+  readonly #spared = new Set<EndpointId>()
+  /** The leaders when the episode began. */
+  readonly #leaders: readonly EndpointId[]
+  readonly #overdue = new AbortController()
+  /** Aborts when chaos stops, or when the episode has lasted as long as the system allows. */
+  readonly #ending: LinkedAbortSignal
+
+  constructor(runner: ChaosRunner, limits: SystemLimits, plan: EpisodePlan) {
+    this.#runner = runner
+    this.#limits = limits
+    this.#plan = plan
+    this.#leaders = leadersOf(runner.run)
+    this.#ending = new LinkedAbortSignal(runner.stopping, this.#overdue.signal)
+  }
+
+  /** Resolves when every fault of the episode is undone. */
+  async play(): Promise<void> {
+    const { seed, main, victim, length, background } = this.#plan
+    const { longestFaultMs } = this.#limits.profile
+    const cancel = longestFaultMs === undefined ? null : this.#runner.run.clock.after(longestFaultMs, () => this.#overdue.abort())
+    const random = seededRandom(`${seed}/main`)
+    const foreground = async (): Promise<void> => {
+      if (background.length > 0) await this.#wait(random, 0.2, 0.4)
+      const mainEnded = new AbortController()
+      const followUps = this.#followUp(mainEnded.signal)
+      await this.#strike(main, victim, random, () => this.#hold(length, random))
+      // Much of the repair, such as the transfer of a snapshot, comes just after the fault.
+      await this.#wait(random, 0.3, 0.3)
+      mainEnded.abort()
+      await followUps
+    }
+    const done = foreground()
+    const lasting = () => Promise.race([done, this.#ending.whenAborted]).then(() => {})
+    await Promise.all([done, ...background.map((kind) => this.#strike(kind, victim, seededRandom(`${seed}/${kind}`), lasting))])
+    cancel?.()
+    this.#ending.release()
+  }
+
+  async #followUp(until: AbortSignal): Promise<void> {
+    const { seed, followUps, moments } = this.#plan
+    const random = seededRandom(`${seed}/follow-ups`)
+    for (const kind of followUps) {
+      const victim = await nextMoment(this.#runner.run, moments, until)
+      if (victim === null) return
+      if (random.chance(0.5)) await this.#wait(random, 0, 0.05)
+      await this.#strike(kind, victim, random, () => (random.chance(0.6) ? this.#wait(random, 0, 0.2) : this.#wait(random, 0.6, 1.2)))
+    }
+  }
+
+  /** Runs a fault's script, and then undoes its commands in their order: a node must be reachable before it can rejoin. */
+  async #strike(kind: FaultKind, victim: EndpointId, random: Random, hold: () => Promise<void>): Promise<void> {
+    const { run } = this.#runner
+    if (this.#ending.signal.aborted || !run.plan.endpoints.includes(victim)) return
+    const undos: Undo[] = []
+    const scope: FaultScope = {
+      run,
+      random,
+      victim,
+      hold,
+      isPlain: this.#plan.isPlain,
+      limits: this.#limits,
+      spared: this.#spared,
+      wait: (low, high) => this.#wait(random, low, high),
+      inject: async (command, undo) => {
+        const injected = this.#ending.signal.aborted ? null : await this.#runner.inject({ command, undo })
+        if (injected === null) return false
+        if (undos.push(injected) === 1) run.events.emit('chaos', undefined, { struck: kind })
+        return true
+      },
+      addFault: (...kinds) => {
+        const allowed = kinds.filter((one) => this.#limits.excluded[one] === undefined)
+        return allowed.length === 0 ? hold() : this.#strike(random.pick(allowed), victim, random, hold)
+      },
+    }
+    await SCRIPTS[kind](scope)
+    for (const undo of undos) await undo()
+  }
+
+  async #hold(length: EpisodePlan['length'], random: Random): Promise<void> {
+    if (length === 'short') return this.#wait(random, 0.05, 0.5)
+    if (length === 'long') return this.#wait(random, 4, 7)
+    const { run } = this.#runner
+    const { failoverMs, knowsTimeouts, profile } = this.#limits
+    if (!this.#leaders.includes(this.#plan.victim) || profile.manualFailover !== undefined) return this.#wait(random, 1, 1.8)
+    const hasSuccessor = (): boolean => leadersOf(run).some((id) => !this.#leaders.includes(id))
+    await waitUntil(run, hasSuccessor, failoverMs * MAX_FAILOVERS[knowsTimeouts ? 'stated' : 'guessed'], this.#ending.signal)
+    // The clients must find the successor, and write there, before the old leader's answers are wrong.
+    await this.#wait(random, 0.5, 1.1)
+  }
+
+  #wait(random: Random, low: number, high: number): Promise<void> {
+    return this.#runner.run.clock.delay(this.#limits.failoverMs * (low + (high - low) * random.next()), this.#ending.signal)
+  }
+}

@@ -1,0 +1,28 @@
+/** What the script of one fault works with. The planner undoes all that a script has injected when the script ends. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { FaultKind } from '../../../../protocol/mode-chaos.ts'
+import type { Random } from '../../../../protocol/random.ts'
+import type { Run } from '../../../run/run.ts'
+import type { SystemLimits } from './system-limits.ts'
+
+export interface FaultScope {
+  readonly run: Run
+  readonly limits: SystemLimits
+  readonly random: Random
+  /** The node or helper that the fault aims at. */
+  readonly victim: EndpointId
+  /** Whether the fault must take its basic form, which for a partition is a minority against a majority. */
+  readonly isPlain: boolean
+  /** The processes that no fault of this episode may stop. */
+  readonly spared: Set<EndpointId>
+  /** Executes a command, and resolves to whether it succeeded. Once chaos is stopping, it does nothing. */
+  inject(command: string, undo?: string): Promise<boolean>
+  /** Waits for a random time between these multiples of `limits.failoverMs`. */
+  wait(low: number, high: number): Promise<void>
+  /** Waits for as long as the planner wants this fault to last. */
+  hold(): Promise<void>
+  /** Runs a further fault to its end against the same victim, of one of these kinds that the system allows. */
+  addFault(...kinds: readonly FaultKind[]): Promise<void>
+}
+
+export type FaultScript = (scope: FaultScope) => Promise<void>

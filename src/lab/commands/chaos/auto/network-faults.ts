@@ -1,0 +1,130 @@
+/** The scripts of the faults that cut or impair links. */
+import { formatSides } from '../../../../network/link-blocking-faults.ts'
+import { groupLinks } from '../../../../network/link-grouping.ts'
+import { bridge, ring } from '../../../../network/partition-topologies.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { clientsOf, peersOf, serversOf } from './cluster-roles.ts'
+import type { FaultScope } from './fault-scope.ts'
+
+/** The longest delay that `link` accepts. */
+const MAX_DELAY_MS = 60_000
+
+function sidesOf(from: readonly EndpointId[], separator: '|' | '->', to: readonly EndpointId[]): string {
+  return formatSides({ groups: [from, to], separator })
+}
+
+function otherServers({ run, victim }: FaultScope): EndpointId[] {
+  return serversOf(run).filter((id) => id !== victim)
+}
+
+function block({ inject }: FaultScope, command: 'partition' | 'cut' | 'disconnect', sides: string): Promise<boolean> {
+  return inject(`${command} ${sides}`, `heal ${sides}`)
+}
+
+/** `rules` are options of `link`, such as `loss=5% delay=20ms`. */
+function impair({ inject }: FaultScope, sides: string, rules: string): Promise<boolean> {
+  return inject(`link ${sides} ${rules}`, `link ${sides} ${rules.replace(/=\d+/g, '=0').replace('=exp', '=uniform')}`)
+}
+
+/** Returns a delay between these multiples of a failover. */
+function drawDelay({ random, limits }: FaultScope, low: number, high: number): string {
+  const ms = limits.failoverMs * (low + (high - low) * random.next())
+  return `${Math.ceil(Math.min(ms, MAX_DELAY_MS, (limits.profile.longestFaultMs ?? Number.POSITIVE_INFINITY) / 2))}ms`
+}
+
+/** Separates these servers, with half of the clients, from everything else. */
+export function separate(scope: FaultScope, minority: readonly EndpointId[]): Promise<boolean> {
+  const { run, random } = scope
+  const clients = clientsOf(run)
+  const near = random.shuffle(clients).slice(0, Math.ceil(clients.length / 2))
+  const inside = [...minority, ...clients.filter((id) => near.includes(id))]
+  const outside = [...serversOf(run), ...clients].filter((id) => !inside.includes(id))
+  // A typed `partition` replaces the one before it, so the transcript stays true only if a second one is a `cut`.
+  const isFirst = !run.plan.describe().some((fault) => fault.startsWith('partition'))
+  return block(scope, isFirst ? 'partition' : 'cut', sidesOf(inside, '|', outside))
+}
+
+/** Puts the victim into a minority of any size. With enough nodes it may instead make Jepsen's bridge or ring of majorities. */
+export async function partition(scope: FaultScope): Promise<void> {
+  const { run, random, victim } = scope
+  const peers = random.shuffle(peersOf(run, victim))
+  if (peers.length >= 2 && !scope.isPlain && random.chance(0.3)) {
+    const { cuts } = (peers.length >= 3 && random.chance(0.5) ? ring : bridge)([victim, ...peers])
+    const links = cuts.flatMap(([from, to]) => [
+      { from, to },
+      { from: to, to: from },
+    ])
+    for (const sides of groupLinks(links)) await block(scope, 'cut', formatSides(sides))
+  } else {
+    const most = Math.max(0, Math.floor(peers.length / 2) - 1)
+    const companions = peers.slice(0, random.pick([0, most, most, random.between(0, most)]))
+    const strangers = otherServers(scope).filter((id) => peers.length > 0 && !peers.includes(id) && random.chance(0.2))
+    await separate(scope, [victim, ...companions, ...strangers])
+  }
+  await scope.hold()
+}
+
+export async function cutOneWay(scope: FaultScope): Promise<void> {
+  const [victim, others] = [[scope.victim], otherServers(scope)]
+  await block(scope, 'cut', scope.random.chance(0.6) ? sidesOf(others, '->', victim) : sidesOf(victim, '->', others))
+  await scope.hold()
+}
+
+export async function disconnect(scope: FaultScope): Promise<void> {
+  const others = scope.random.pick([otherServers(scope), clientsOf(scope.run)])
+  if (others.length > 0 && (await block(scope, 'disconnect', sidesOf([scope.victim], '|', others)))) await scope.hold()
+}
+
+/** Requests take effect but their answers are lost, so clients retry them, often at the victim's successor. */
+export async function loseAnswers(scope: FaultScope): Promise<void> {
+  const { run, random } = scope
+  if (clientsOf(run).length === 0) return
+  const sides = sidesOf(serversOf(run), '->', clientsOf(run))
+  if (run.mode.faults?.transport === 'tcp') {
+    // TCP sends a lost packet again, so an answer is lost only if its connection closes while it is on its way.
+    await impair(scope, sides, `delay=${drawDelay(scope, 0.3, 0.5)}`)
+    await scope.wait(0.15, 0.25)
+    await scope.inject(`disconnect ${sidesOf(serversOf(run), '|', clientsOf(run))} as=close`)
+    return
+  }
+  await impair(scope, sides, `loss=${random.between(40, 80)}%`)
+  await scope.wait(0.2, 0.5)
+  await scope.addFault('kill', 'partition')
+}
+
+/** Answers to the clients or to the victim arrive after a failover, when what they say is no longer true. */
+export async function delayAnswers(scope: FaultScope): Promise<void> {
+  const { run, random, victim, limits } = scope
+  const [others, clients] = [otherServers(scope), clientsOf(run)]
+  if (others.length === 0 || random.chance(0.3)) {
+    if (clients.length > 0) await impair(scope, sidesOf(serversOf(run), '->', clients), `delay=${drawDelay(scope, 0.4, 1.2)}`)
+    return scope.hold()
+  }
+  await impair(scope, sidesOf(others, '->', [victim]), `delay=${drawDelay(scope, 0.4, 1)}`)
+  await scope.wait(0.1, 0.6)
+  const deaf = [...others, ...clients.filter((_, index) => index % 2 === 1)]
+  if (limits.excluded['one-way'] === undefined) await block(scope, 'cut', sidesOf([victim], '->', deaf))
+  await scope.hold()
+}
+
+/** Impairs the links of all nodes, to each other and to their helpers and clients. */
+async function impairAll(scope: FaultScope, rules: string): Promise<void> {
+  const { run } = scope
+  await impair(scope, sidesOf(['all'], '|', ['all', ...run.cluster.helperIds, ...clientsOf(run)]), rules)
+  await scope.hold()
+}
+
+export function loseMessages(scope: FaultScope): Promise<void> {
+  return impairAll(scope, `loss=${scope.random.between(5, 25)}%`)
+}
+
+/** The jitter is as large as the delay, so that datagrams overtake each other. */
+export function delayMessages(scope: FaultScope): Promise<void> {
+  const delay = drawDelay(scope, 0.01, 0.08)
+  return impairAll(scope, `delay=${delay} jitter=${delay}`)
+}
+
+/** Exponential delays make a few copies arrive long after their originals. */
+export function duplicateMessages(scope: FaultScope): Promise<void> {
+  return impairAll(scope, `dup=${scope.random.between(30, 70)}% delay=${drawDelay(scope, 0.02, 0.12)} shape=exp`)
+}

@@ -1,0 +1,74 @@
+/** The scripts of the faults of processes, clocks and disks. */
+import { compareIds, isNode } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { liveProcesses, peersOf } from './cluster-roles.ts'
+import type { FaultScope } from './fault-scope.ts'
+import { separate } from './network-faults.ts'
+
+/** Returns the victim, alone or with a minority, a majority or all of its group, or with every process. */
+function drawVictims({ run, random, victim }: FaultScope, shareAlone: number): readonly EndpointId[] {
+  if (random.chance(shareAlone)) return [victim]
+  const group = [victim, ...random.shuffle(peersOf(run, victim))]
+  const half = Math.floor(group.length / 2)
+  return random.pick([group.slice(0, Math.max(1, half)), group.slice(0, half + 1), group, group, liveProcesses(run)])
+}
+
+/** Stops those of the processes that run. `option` follows their names. */
+async function stop(scope: FaultScope, command: string, ids: readonly EndpointId[], option = ''): Promise<void> {
+  const { run, spared } = scope
+  const victims = liveProcesses(run).filter((id) => ids.includes(id) && !spared.has(id))
+  if (victims.length === 0) return
+  const names = victims.sort(compareIds).join(' ')
+  if (!(await scope.inject(`${command} ${names}${option}`, `${command === 'sleep' ? 'wake' : 'restart'} ${names}`))) return
+  // Without a majority, more time changes little.
+  const takesMajority = victims.length > 1 && 2 * victims.length > peersOf(run, scope.victim).length
+  await (takesMajority ? scope.wait(0, 0.4) : scope.hold())
+}
+
+export function kill(scope: FaultScope): Promise<void> {
+  return stop(scope, 'kill', drawVictims(scope, 0.7))
+}
+
+/** If the victim is also cut off, it wakes to its clients' requests, and to no message that says what has changed. */
+export async function pause(scope: FaultScope): Promise<void> {
+  const { random, limits, victim } = scope
+  const isCutOff = random.chance(0.5) && limits.excluded.partition === undefined
+  await stop(isCutOff ? { ...scope, hold: () => separate(scope, [victim]).then(scope.hold) } : scope, 'sleep', [victim])
+}
+
+export function cutPower(scope: FaultScope): Promise<void> {
+  return stop(scope, 'powercut', drawVictims(scope, 0.15), scope.random.chance(0.3) ? ' torn' : '')
+}
+
+/** A cluster loses one disk at most, since the lab cannot tell when every system has copied the lost data again. */
+export async function wipe(scope: FaultScope): Promise<void> {
+  const { run, victim } = scope
+  const isFirst = !run.history.recorder.faults().some(({ kind }) => kind === 'wipe')
+  const isWhole = run.views().every(({ state }) => state === 'live')
+  if (isFirst && isWhole && isNode(victim)) await stop(scope, 'wipe', [victim])
+}
+
+export async function slowDisks(scope: FaultScope): Promise<void> {
+  const { run, random, limits } = scope
+  const names = run.cluster.ids.join(' ')
+  await scope.inject(`disk ${names} slow=${Math.ceil((limits.failoverMs * random.between(6, 20)) / 100)}ms`, `disk ${names} ok`)
+  await scope.hold()
+}
+
+export async function changeClock({ random, victim, limits, inject, hold }: FaultScope): Promise<void> {
+  const { driftPercent = 0 } = limits.profile
+  const drift = `drift=${random.chance(0.75) ? -driftPercent : driftPercent}%`
+  const jump = `${random.pick(['+', '-'])}${random.between(1, 20)}s`
+  await inject(`clock ${victim} ${driftPercent > 0 && random.chance(0.5) ? drift : jump}`, `clock ${victim} ok`)
+  await hold()
+}
+
+/** A node that has lied once counts as faulty for the rest of the run. */
+export async function lie({ run, random, victim, limits, inject, hold }: FaultScope): Promise<void> {
+  const lies = run.mode.faults?.lies
+  if (lies === undefined || !isNode(victim)) return
+  const faulty = run.views().filter(({ id }) => lies.settingOf(id) in run.settings)
+  const liar = faulty.length < (limits.profile.liars ?? 0) ? victim : random.pick(faulty).id
+  if (faulty.some((view) => view.id === liar && view.lie !== undefined)) return
+  if (await inject(`lie ${liar} ${random.pick(Object.keys(lies.kinds))}`, `honest ${liar}`)) await hold()
+}

@@ -1,0 +1,41 @@
+/** The scripts of what an operator does to a cluster: changes of membership, planned changes of roles, and a manual failover. */
+import { isNode, nodeIds } from '../../../../protocol/endpoint-ids.ts'
+import { leadersOf } from './cluster-roles.ts'
+import type { FaultScope } from './fault-scope.ts'
+import { separate } from './network-faults.ts'
+
+/** A change of membership must outlast the faults beside it, or nobody would know whether to undo it. */
+const PATIENT = 'timeout=60s'
+/** With fewer members left, one more fault could take a majority for good. */
+const MIN_MEMBERS = 3
+
+/** Takes the victim out for a while, or adds a node for a while. */
+export async function changeMembers({ run, random, victim, spared, inject, wait, addFault }: FaultScope): Promise<void> {
+  const { ids } = run.cluster
+  const isInLog = run.mode.membership?.isInLog === true
+  const leaves = isNode(victim) && ids.length > MIN_MEMBERS && random.chance(0.5)
+  const node = leaves ? victim : (nodeIds(ids.length + 1).find((id) => !ids.includes(id)) ?? victim)
+  // Without a replicated log, `leave` gives up the data of a dead node.
+  if (!isInLog) spared.add(node)
+  const option = isInLog && random.chance(0.5) ? (leaves ? ' process=runs' : ' as=learner') : ''
+  const [change, undo] = leaves ? ['leave', 'join'] : ['join', 'leave']
+  if (!(await inject(`${change} ${node}${option} ${PATIENT}`, `${undo} ${node} ${PATIENT}`))) return
+  await (leaves ? wait(0.3, 1) : addFault('partition', 'kill'))
+}
+
+export async function maintain({ random, limits, inject, wait }: FaultScope): Promise<void> {
+  const { command, undo } = random.pick(limits.profile.maintenance ?? [])
+  if (await inject(command, undo)) await wait(0.2, 0.6)
+}
+
+/** Cuts off or kills the leader, and promotes a follower unless the system has done so itself. */
+export async function failOver(scope: FaultScope): Promise<void> {
+  const { run, random, limits, inject, wait } = scope
+  const [leader] = leadersOf(run)
+  const { promote, rejoin } = limits.profile.manualFailover ?? {}
+  if (leader === undefined || promote === undefined) return
+  await (scope.isPlain || random.chance(0.6) ? separate(scope, [leader]) : inject(`kill ${leader}`, `restart ${leader}`))
+  await wait(0.8, 1.4)
+  if (leadersOf(run).every((id) => id === leader)) await inject(promote, rejoin && `${rejoin} ${leader}`)
+  await wait(0.3, 0.8)
+}

@@ -1,0 +1,58 @@
+/** Derives from a mode which kinds of fault `faults=auto` may use, and how long a failover takes. */
+import type { Mode, Settings } from '../../../../protocol/mode.ts'
+import { type ChaosProfile, FAULT_KINDS, type FaultKind } from '../../../../protocol/mode-chaos.ts'
+import { faultRefusal } from '../../../language/commands/refused-faults.ts'
+
+/** A shorter fault leaves the clients too few requests to show its effect. */
+const MIN_FAILOVER_MS = 1000
+const ASSUMED_FAILOVER_MS = 1500
+
+export interface SystemLimits {
+  readonly profile: ChaosProfile
+  /** The kinds of fault that must not be used, each with the reason. */
+  readonly excluded: Readonly<Partial<Record<FaultKind, string>>>
+  /** About how long the system takes to notice a failure and work around it. */
+  readonly failoverMs: number
+  /** False if the mode states no timeout, so that `failoverMs` is a guess. */
+  readonly knowsTimeouts: boolean
+}
+
+export function systemLimitsOf(mode: Mode, settings: Settings, nodes: number): SystemLimits {
+  const profile = mode.chaos?.(settings, nodes) ?? {}
+  const processes = nodes + (mode.topology?.helpers?.(settings).length ?? 0)
+  const reasons = FAULT_KINDS.map((kind) => [kind, whyExcluded(kind, mode, profile, processes)] as const)
+  const timeouts = (mode.health.timeouts?.(settings) ?? []).map(({ ms }) => ms).filter(Number.isFinite)
+  const statedMs = (mode.health.failureTimeoutMs?.(settings) ?? 0) + Math.max(0, ...timeouts)
+  return {
+    profile,
+    excluded: Object.fromEntries(reasons.filter(([, why]) => why !== undefined)),
+    failoverMs: statedMs === 0 ? ASSUMED_FAILOVER_MS : Math.max(MIN_FAILOVER_MS, statedMs),
+    knowsTimeouts: statedMs > 0,
+  }
+}
+
+function whyExcluded(kind: FaultKind, mode: Mode, profile: ChaosProfile, processes: number): string | undefined {
+  const unless = (isPossible: boolean, why: string): string | undefined => (isPossible ? undefined : why)
+  const words = kind === 'disk' ? ['disk', 'disk slow'] : [kind]
+  const stated = words.map((word) => faultRefusal(mode, word)).find((why) => why !== undefined) ?? profile.excluded?.[kind]
+  if (stated !== undefined) return stated
+  switch (kind) {
+    case 'one-way':
+      if (mode.faults?.transport === 'tcp') return 'a cut in one direction stalls a TCP connection in both'
+      return unless(processes > 1, 'there is only one process')
+    case 'partition':
+      return unless(processes > 1, 'there is only one process')
+    case 'wipe':
+      return unless(profile.survivesWipe === true, 'the system does not promise to survive a lost disk')
+    case 'membership':
+      return unless(mode.membership !== undefined && mode.operations.includes('join'), 'the lab cannot add a node to this system')
+    case 'maintenance':
+      return unless((profile.maintenance?.length ?? 0) > 0, 'the system has no planned change of roles')
+    case 'promote':
+      return unless(profile.manualFailover !== undefined && processes > 1, 'the system has no manual failover')
+    case 'lie':
+      return unless(mode.faults?.lies !== undefined && (profile.liars ?? 0) > 0, 'the system does not promise to survive a lying node')
+    default:
+      return undefined
+  }
+}

@@ -1,0 +1,25 @@
+/** Turns a protocol's `faults` into its profile for `chaos`. */
+import type { ChaosProfile, FaultKind } from '../protocol/mode-chaos.ts'
+import type { Faults } from '../protocol/public/types.ts'
+import { callExplained } from './protocol-errors.ts'
+
+/** The kinds of fault that each flag rules out. In a lab, every cut link loses messages. */
+const KINDS_OF_FLAG: readonly (readonly [keyof Faults, readonly FaultKind[]])[] = [
+  ['loss', ['loss', 'lost-answers', 'partition', 'one-way']],
+  ['partition', ['partition', 'one-way']],
+  ['crash', ['kill', 'powercut']],
+  ['pause', ['sleep', 'disk', 'late-answers']],
+  ['duplicate', ['dup']],
+  ['clock', ['clock']],
+]
+
+export function chaosProfileOf(faults: Faults, nodes: number): ChaosProfile {
+  const off = KINDS_OF_FLAG.filter(([flag]) => faults[flag] === false)
+  return {
+    excluded: Object.fromEntries(off.flatMap(([flag, kinds]) => kinds.map((kind) => [kind, `the protocol has faults.${flag}: false`]))),
+    survivesWipe: faults.wipe === true,
+    liars: faults.liars === undefined ? 0 : callExplained('in faults.liars', faults.liars, nodes),
+    neededSettings: faults.settings ?? {},
+    longestFaultMs: faults.longestMs,
+  }
+}
