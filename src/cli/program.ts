@@ -9,6 +9,7 @@ import { addLabFlags, type LabStart, openLabCommand } from './commands/interacti
 import type { JoinFlags } from './commands/join.ts'
 import type { Shell } from './completion/shell-scripts.ts'
 import { type CliContext, printLine, untilInterrupt } from './context.ts'
+import { addChaosFlags } from './flags/chaos-flags.ts'
 import { addDebugFlags } from './flags/debug-flags.ts'
 import { addExploreFlags } from './flags/explore-flags.ts'
 import { addMarkFlags } from './flags/mark-flags.ts'
@@ -91,6 +92,9 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   addRunFlags(run)
   addWatchFlag(run)
   run.action(async (paths: readonly string[]) => done(await (await import('./commands/run.ts')).runCommand(context, paths, run.opts())))
+  const chaos = program.command('chaos').description('attack a system with faults, and check its guarantees')
+  addChaosFlags(chaos)
+  chaos.action(async () => done(await (await import('./commands/chaos.ts')).chaosCommand(context, chaos.opts())))
   const play = program.command('play').description('follow a lesson step by step, beside a live cluster')
   addPlayFlags(play)
   play.action(async (file: string | undefined) => done(await (await import('./commands/play.ts')).playCommand(context, file, play.opts())))

@@ -44,6 +44,7 @@ Examples:
   splitbrain --nodes 3 --preset paper
   splitbrain play election/first-leader
   splitbrain run smoke
+  splitbrain chaos --mode dynamo
   splitbrain sim --seeds 1..100
   printf 'put city Oslo\\nget city\\n' | splitbrain
 

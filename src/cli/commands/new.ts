@@ -35,6 +35,7 @@ Oslo
 > restart last
 > expect healthy within 5s
 \`\`\`
+For random faults, add \`load start\`, \`chaos start faults=auto\` and \`wait 20s\`.
 `
 
 export async function newCommand(context: CliContext, file: string, flags: NewFlags): Promise<number> {

@@ -31,10 +31,15 @@ import { ProgressLine } from '../output/progress-line.ts'
 import { ReportPageWriter } from '../output/report-page-writer.ts'
 import { formatLabList } from './list-labs.ts'
 
-export async function runCommand(baseContext: CliContext, paths: readonly string[], flags: RunFlags): Promise<number> {
+export async function runCommand(
+  baseContext: CliContext,
+  paths: readonly string[],
+  flags: RunFlags,
+  options: Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce'> = {},
+): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')
   const { context } = progress
-  const request = await toRequest(context, paths, flags)
+  const request = { ...(await toRequest(context, paths, flags)), ...options }
   // When a report goes to standard output, human-readable output goes to standard error.
   const stream = flags.json === '-' || flags.junit === '-' ? 'stderr' : 'stdout'
   const humanOutput = context[stream]

@@ -27,7 +27,7 @@ export async function configurationOptions(flags: RunFlags): Promise<Pick<LabSel
   return { ...protocol, overrides: { matrix, modes, settings } }
 }
 
-function readAssignment(text: string): SettingChange {
+export function readAssignment(text: string): SettingChange {
   const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? []
   if (name === undefined || value === undefined) throw new UsageError(`--set takes NAME=VALUE, such as r=2, not "${text}"`)
   if (name === 'mode') throw new UsageError('mode is a flag: write --mode')

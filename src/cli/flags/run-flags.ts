@@ -48,7 +48,7 @@ function checkRate(text: string): string {
   throw new InvalidArgumentError('expected a rate like 10/s, or max.')
 }
 
-function collect(value: string, earlier: readonly string[] = []): readonly string[] {
+export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
   if (value === '') throw new InvalidArgumentError('expected a value.')
   return [...earlier, value]
 }

@@ -44,12 +44,15 @@ const savedRunFolder: OutputsOf = (folder) => [
   ...['result.json', 'events.jsonl', 'history.jsonl', STEPS_FILE].map((name) => ({ path: join(folder, name), kind: outputKinds.savedRun })),
 ]
 
+const RUN_OUTPUTS = { '--json': fileOrStdout(outputKinds.json), '--junit': fileOrStdout(outputKinds.junit), '--report': reportFolder }
+
 export const COMMAND_FILES: Readonly<Record<string, CommandFiles>> = {
   run: {
-    outputs: { '--json': fileOrStdout(outputKinds.json), '--junit': fileOrStdout(outputKinds.junit), '--report': reportFolder },
+    outputs: RUN_OUTPUTS,
     inputs: ['--mode', '--bin', '--app-file'],
     dryRuns: ['--list', '--check'],
   },
+  chaos: { outputs: RUN_OUTPUTS, inputs: ['--mode', '--bin'] },
   join: {
     outputs: { '--report': reportFolder, '--csv': fileOrStdout(outputKinds.marks) },
     keeps: ['--csv'],

@@ -31,6 +31,8 @@ export function newService(file: string): string[] {
     `wrote ${file}, and the toy service that it runs: ${server} and ${client}`,
     'run the toy service, then replace it with your own server:',
     `  ${commandHint(`splitbrain ${modeFlag(file)}`)}`,
+    'attack it with random faults:',
+    `  ${commandHint(`splitbrain chaos ${modeFlag(file)}`)}`,
   ]
 }
 

@@ -12,6 +12,7 @@ import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import { type CiSlice, ciSliceOf, formatCiSlice } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import type { Course, LabFileRequest } from '../injected-services.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-update.ts'
@@ -35,6 +36,10 @@ import { loadTests } from './test-loader.ts'
 export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOptions, RoundOptions {
   readonly jobs: number
   readonly bail: boolean
+  /** Like `bail`, but the run goes on after a lab that only has no verdict. */
+  readonly stopsAtViolation?: boolean
+  /** Returns the command that repeats a lab, if another command than `run` has made it. */
+  readonly reproduce?: (result: SuiteResult) => string
   /** Overrides the setting `bin` of the labs whose mode has it. A relative path starts at the working directory. */
   readonly bin?: string
   /** The names of the modes that get `bin`, which `runLabs` fills in. Default: all that have the setting. */
@@ -156,6 +161,7 @@ async function runTasks(
       hasRun ||= outcome.result.skipped === undefined
       if ('source' in task) answers.set(task.source, [...(answers.get(task.source) ?? []), ...outcome.answers])
       stop ||= signal.aborted || ((request.bail || request.untilFail || isPrerequisite) && exitOfSuite(outcome.result) !== 0)
+      stop ||= request.stopsAtViolation === true && exitOfSuite(outcome.result) === exit.failed
     }
   }
   await Promise.all(Array.from({ length: Math.max(1, request.jobs) }, worker))
@@ -195,9 +201,12 @@ async function runTask(
     timing === null || runner === undefined
       ? await runHere(task, options, report, signal)
       : await runSimulatedSuite({ task, options, run: runOptionsForLab({ source, labRun }, options), timing, runner }, report, signal)
-  const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(outcome.result))])]
-  report({ type: 'suite-end', result: outcome.result })
-  return { ...outcome, unkept }
+  // The advice for a lab that can be simulated adds flags of `run` to its command.
+  const { canBeSimulated, ...plain } = outcome.result
+  const result = request.reproduce === undefined ? outcome.result : { ...plain, reproduce: request.reproduce(plain) }
+  const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(result))])]
+  report({ type: 'suite-end', result })
+  return { ...outcome, result, unkept }
 }
 
 function suiteIdOf({ source, labRun, round }: LabTask): Pick<SuiteResult, 'file' | 'mode' | 'configuration' | 'round'> {

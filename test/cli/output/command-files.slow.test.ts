@@ -73,6 +73,7 @@ describe('the tables', () => {
 /** The rest of a command line, in which `input` is read. */
 const READING: Readonly<Record<string, (input: string) => readonly string[]>> = {
   check: (input) => [input, '--model', 'kv'],
+  chaos: (input) => ['--bin', input],
   mark: (input) => ['students', '--key', input],
   sim: (input) => ['--schedule', input],
   explore: (input) => ['--from', input],

@@ -75,6 +75,11 @@ const SUITES = {
     test('passes it on a simulated computer', async () => expect(await exits(0, 'run smoke --simulated')).toContain('timing 1'))
     test('fails a lab with a wrong answer', async () => expect(await exits(1, 'run wrong.md')).toContain('Bergen'))
   },
+  chaos() {
+    const attack = (name) => `chaos --mode programs/${name}.ts --simulated --seed 1`
+    test('passes a durable register', async () => expect(await exits(0, `${attack('right')} --rounds 1`)).toContain('linearizable'))
+    test('finds a lost write', async () => expect(await exits(1, attack('wrong'))).toContain('invalid'))
+  },
   play() {
     test.each([
       ['right.md', /✓ get city/],

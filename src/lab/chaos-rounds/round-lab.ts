@@ -1,0 +1,77 @@
+/** Writes a round of `splitbrain chaos` as the text of an ordinary lab. */
+import { stringify } from 'yaml'
+import type { Mode, Settings } from '../../protocol/mode.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import { attempt } from '../../util/attempt.ts'
+import { systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
+import type { SettingChange } from '../language/command-ast.ts'
+import { optionsFromSettings } from '../run/options-from-settings.ts'
+import { hasOwnRequests, loadCommand } from './round-load.ts'
+
+export const FAULT_SECONDS = 20
+/** A system with long timeouts gets a longer round, which has room for this many failovers. */
+const MIN_FAILOVERS = 6
+/** With fewer successful operations during the faults, a pass would show too little. */
+const MIN_SERVED = 50
+const RECOVERY_SECONDS = 30
+
+export interface RoundSpec {
+  readonly mode: Mode
+  /** The user's settings, which every round keeps. */
+  readonly settings: readonly SettingChange[]
+  /** The checks beside those that the mode promises. */
+  readonly checks: readonly string[]
+  readonly seed: number
+}
+
+/** Throws UsageError if the user's settings are invalid. */
+export function roundLab(spec: RoundSpec): string {
+  const random = seededRandom(`${spec.seed}/round`)
+  const { mode, settings, nodes, given, bug } = optionsFromSettings(spec.mode, withVariations(spec, random))
+  const limits = systemLimitsOf(mode, settings, nodes)
+  const seconds = Math.max(FAULT_SECONDS, Math.ceil((MIN_FAILOVERS * limits.failoverMs) / 1000))
+  const checks = [...new Set([...(limits.profile.checks ?? []), ...spec.checks])]
+  const front = {
+    mode: mode.source?.path ?? mode.name,
+    seed: String(spec.seed),
+    ...Object.fromEntries(given.map(({ name, value }) => [name, value])),
+    ...(bug !== 'none' && { 'excuse-bug': 'false' }),
+    ...(checks.length > 0 && { checks: checks.join(', ') }),
+    limit: `${15 * seconds}s`,
+  }
+  const commands = [
+    loadCommand(mode, limits, spec.seed, random),
+    '# no verdict if this fails: the system served no request before the first fault',
+    `expect acked >= 1 within ${RECOVERY_SECONDS}s`,
+    'chaos start faults=auto',
+    `wait ${seconds}s`,
+    '# no verdict if this fails: the system served too few requests during the faults',
+    `expect acked >= ${MIN_SERVED}`,
+    'chaos stop',
+    '# no verdict if this fails: no fault struck',
+    'expect faults >= 1',
+    ...recoveryCommands(mode, Math.max(RECOVERY_SECONDS, seconds)),
+  ]
+  const header = stringify(front, { schema: 'failsafe', lineWidth: 0 })
+  return `---\n${header}---\n# Chaos, seed ${spec.seed}\n\n## Faults under load, then recovery\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
+}
+
+/** The final check `termination` only probes with reads, so the round also demands that the load is served again. */
+function recoveryCommands(mode: Mode, seconds: number): string[] {
+  if ((mode.health.excuseOutage?.(false) ?? null) !== null) return []
+  return hasOwnRequests(mode) ? ['mark', `expect acked >= 10 within ${seconds}s`] : [`expect recovered within ${seconds}s`]
+}
+
+/** Adds a draw of the mode's harmless settings. It leaves out one that touches the user's settings or preset, or conflicts with them. */
+function withVariations({ mode, settings: fixed }: RoundSpec, random: Random): readonly SettingChange[] {
+  const { settings, nodes } = optionsFromSettings(mode, fixed)
+  const taken = [...fixed.map(({ name }) => name), ...Object.keys(mode.presets[settings.preset ?? ''] ?? {})]
+  const add = (chosen: readonly SettingChange[], variation: Settings): readonly SettingChange[] => {
+    const varied = [...chosen, ...Object.entries(variation).map(([name, value]) => ({ name, value }))]
+    const isFree = Object.keys(variation).every((name) => !taken.includes(name))
+    return isFree && attempt(() => optionsFromSettings(mode, varied)) !== undefined ? varied : chosen
+  }
+  const { neededSettings = {}, variations = [] } = mode.chaos?.(settings, nodes) ?? {}
+  const needed = Object.entries(neededSettings).flatMap(([name, value]) => (taken.includes(name) ? [] : { name, value }))
+  return variations.map((choices) => random.pick(choices)).reduce(add, [...fixed, ...needed])
+}

@@ -1,0 +1,125 @@
+/** Tests `splitbrain chaos` and `chaos start faults=auto` through the built command. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { describeWith } from '../../needs.ts'
+import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+
+const LONG = { timeout: 400_000 }
+
+async function run(line, dir = freshFolder()) {
+  const { code, out, err } = await runBuilt([...line.split(' '), '--json', '-'], '', dir)
+  const { suites } = JSON.parse(out || '{"suites":[]}')
+  const violated = suites.flatMap(({ checks }) => checks.flatMap(({ name, verdict }) => (verdict === 'invalid' ? name : [])))
+  return { code, err, dir, suites, violated }
+}
+
+function commandsOfChaos({ folder }) {
+  const events = readFileSync(join(folder, 'events.jsonl'), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+  return events.filter(({ type, author }) => type === 'command' && author === 'chaos').map(({ text }) => text)
+}
+
+/** Attacks a durable register, which answers a request only if `condition` holds. */
+function attackRegister(condition, more = '', rounds = 3) {
+  const dir = freshFolder()
+  const source = `import { applyOp, protocol } from 'splitbrain/protocol'
+const p = protocol()
+const n1 = p.role({ disk: { values: {} } }, { request(me, op) { if (${condition}) me.reply(op, applyOp(me.disk.values, op)) } })
+export default p.define({ roles: { n1 }, checks: ['nothing-lost'], ${more} })`
+  writeFileSync(join(dir, 'mine.js'), source)
+  return run(`chaos --mode ./mine.js --simulated --seed 1 --rounds ${rounds}`, dir)
+}
+
+describe('its power', LONG, () => {
+  test.each(['chaos-old-leader.md', 'chaos-minority.md'])('%s fails', async (name) => {
+    const { code, violated } = await run(`run ${join(ROOT, 'test/fixtures/chaos', name)} --simulated --repeat 3 --bail`)
+    expect([code, violated]).toEqual([1, expect.arrayContaining(['linearizable'])])
+  })
+
+  test.each(['volatile-answers', 'reply-before-sync', 'forget-sessions', 'no-fence'])("five rounds find Raft's %s", async (bug) => {
+    expect((await run(`chaos --simulated --seed 1 --rounds 5 --set bug=${bug}`)).code).toBe(1)
+  })
+
+  test('the same rounds pass without a bug, and split the clients too', async () => {
+    const { code, err, suites } = await run('chaos --simulated --seed 1 --rounds 5 --strict')
+    expect(code, err).toBe(0)
+    for (const suite of suites) {
+      expect(commandsOfChaos(suite)[0]).toMatch(/^partition n.* l\d \| n.* l\d$/)
+      expect(Object.keys(suite.exercised.chaos.struck).length).toBeGreaterThan(2)
+    }
+  })
+})
+
+describe('a round', LONG, () => {
+  test('adds a check, stops the run at its violation, and repeats by its command and by its file', async () => {
+    const { code, violated, suites, dir } = await run(
+      'chaos --mode dynamo --nodes 3 --set r=1 --set w=1 --check linearizable --simulated --seed 1',
+    )
+    expect([code, violated, suites.length]).toEqual([1, ['linearizable'], 1])
+    const [{ reproduce, file, simulated }] = suites
+    const again = [await run(reproduce.replace('splitbrain ', '')), await run(`run ${file} --simulated`, dir)]
+    for (const one of again) expect([one.code, one.suites[0].simulated]).toEqual([1, simulated])
+  })
+
+  test('fails a system that takes no write after a restart, unless it is not meant to survive a crash', async () => {
+    const condition = "op.f === 'get' || me.incarnation === 1"
+    expect((await attackRegister(condition)).code).toBe(1)
+    const { code, err, suites } = await attackRegister(condition, 'faults: { crash: false }')
+    expect(code, err).toBe(0)
+    expect(suites.flatMap(commandsOfChaos).filter((line) => /^(kill|powercut|wipe)/.test(line))).toEqual([])
+  })
+
+  test.each([
+    ['> 0', 0, []],
+    ['> 99', 1, ['at-end']],
+  ])('judges an atEnd rule that the number of keys is %s', async (bound, code, violated) => {
+    const rule = `atEnd: { stored: (world) => Object.keys(world.all(n1)[0].disk.values).length ${bound} }`
+    expect(await attackRegister('true', rule, 1)).toMatchObject({ code, violated })
+  })
+
+  test('has no verdict if it served too little', async () => {
+    const { code, suites } = await attackRegister('me.now < 500 || me.now > 24_000', 'faults: { crash: false, clock: false }', 1)
+    expect([code, suites[0].cases[0].commands.find(({ passed }) => !passed).command]).toEqual([4, 'expect acked >= 50'])
+  })
+
+  test.each([
+    '--check linearisble',
+    '--set r=9',
+    '--set seed=3',
+    '--rounds 0',
+    '--shard 1/2',
+    '--mode jobs --check linearizable',
+    '--mode etcd --simulated',
+  ])('refuses %s', async (flags) => {
+    expect((await runBuilt(['chaos', ...flags.split(' ')])).code).toBe(2)
+  })
+})
+
+test("chaos stop undoes its faults, and leaves the user's", LONG, async () => {
+  const lines = [
+    'load start rate=20/s',
+    'cut c0 -> n1',
+    'chaos start faults=auto',
+    'wait 9s',
+    'chaos stop',
+    'expect failed = 0',
+    'heal n1 | n2',
+  ]
+  const { code, out } = await runBuilt(['--simulated', '--seed', '1'], lines.join('\n'))
+  expect([code, /^ok healed n1 \| n2.*: (.*)$/m.exec(out)?.[1]], out).toEqual([0, 'cut c0 -> n1'])
+})
+
+for (const [server, flags] of [
+  ['etcd', ' --set reads=serializable'],
+  ['redis', ''],
+  ['postgres', ''],
+])
+  describeWith(server, server, () => {
+    test('shows what it does not guarantee', { tags: 'deep' }, async () => {
+      const { code, err, violated } = await run(`chaos --mode ${server}${flags} --seed 1 --rounds 5 --patience 2`)
+      expect([code, violated], err).toEqual([1, expect.arrayContaining(['linearizable'])])
+    })
+  })
