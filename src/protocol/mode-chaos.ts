@@ -51,6 +51,8 @@ export interface ChaosProfile {
   readonly neededSettings?: Settings
   /** Changes of settings that keep every guarantee. A round takes one entry of each list; an empty entry keeps the defaults. */
   readonly variations?: readonly (readonly Settings[])[]
+  /** Whether its own operations must all be answered after the faults. `unstated` gives a round no verdict if they are not. Default: `all`. */
+  readonly answers?: 'all' | 'some' | 'unstated'
   /** The checks of what the system promises that an ordinary lab does not run at its end. */
   readonly checks?: readonly string[]
   /** The values of `load start mix=` that rounds take in turn. Default: mixes of the keys, locks, queues and transactions that it has. */

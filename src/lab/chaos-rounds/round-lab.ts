@@ -1,6 +1,7 @@
 /** Writes a round of `splitbrain chaos` as the text of an ordinary lab. */
 import { stringify } from 'yaml'
 import type { Mode, Settings } from '../../protocol/mode.ts'
+import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { attempt } from '../../util/attempt.ts'
 import { systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
@@ -14,6 +15,7 @@ const MIN_FAILOVERS = 6
 /** With fewer successful operations during the faults, a pass would show too little. */
 const MIN_SERVED = 50
 const RECOVERY_SECONDS = 30
+const MAX_TIMEOUT = '10m'
 
 export interface RoundSpec {
   readonly mode: Mode
@@ -50,16 +52,30 @@ export function roundLab(spec: RoundSpec): string {
     'chaos stop',
     '# no verdict if this fails: no fault struck',
     'expect faults >= 1',
-    ...recoveryCommands(mode, Math.max(RECOVERY_SECONDS, seconds)),
+    ...recoveryCommands(mode, limits.profile, Math.max(RECOVERY_SECONDS, seconds)),
   ]
   const header = stringify(front, { schema: 'failsafe', lineWidth: 0 })
   return `---\n${header}---\n# Chaos, seed ${spec.seed}\n\n## Faults under load, then recovery\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
 }
 
 /** The final check `termination` only probes with reads, so the round also demands that the load is served again. */
-function recoveryCommands(mode: Mode, seconds: number): string[] {
+function recoveryCommands(mode: Mode, { answers = 'all' }: ChaosProfile, seconds: number): string[] {
   if ((mode.health.excuseOutage?.(false) ?? null) !== null) return []
-  return hasOwnRequests(mode) ? ['mark', `expect acked >= 10 within ${seconds}s`] : [`expect recovered within ${seconds}s`]
+  if (!hasOwnRequests(mode)) return [`expect recovered within ${seconds}s`]
+  // A failure of a mode's own operation may be an answer, so only successes are counted.
+  const someSucceed = ['mark', `expect acked >= 10 within ${seconds}s`]
+  if (answers === 'some') return someSucceed
+  const unstated =
+    '# no verdict if this fails: some requests get no answer. Say whether they must, with recovers.mustAnswer or recovers.mayWait'
+  return [
+    ...someSucceed,
+    'load stop',
+    '# These clients never give up, so a kind of request that gets no answer soon blocks them all.',
+    `load start clients=3 rate=60/s timeout=${MAX_TIMEOUT}`,
+    'mark',
+    ...(answers === 'unstated' ? [unstated] : []),
+    `expect acked >= ${MIN_SERVED} within ${2 * seconds}s`,
+  ]
 }
 
 /** Adds a draw of the mode's harmless settings. It leaves out one that touches the user's settings or preset, or conflicts with them. */

@@ -80,6 +80,16 @@ describe('a round', LONG, () => {
     expect(await attackRegister('true', rule, 1)).toMatchObject({ code, violated })
   })
 
+  test.each([
+    ['mustAnswer: true', 1],
+    ['', 4],
+    ["mayWait: ['census']", 0],
+  ])('with recovers: { %s }, an own operation without an answer gives exit code %i', async (recovers, code) => {
+    const more = `operations: { get: {}, put: {}, census: {} }, history: { any: (ops) => ops.length > 0 }, recovers: { ${recovers} }`
+    const result = await attackRegister("op.f !== 'census'", more, 1)
+    expect(result.code, result.err).toBe(code)
+  })
+
   test('has no verdict if it served too little', async () => {
     const { code, suites } = await attackRegister('me.now < 500 || me.now > 24_000', 'faults: { crash: false, clock: false }', 1)
     expect([code, suites[0].cases[0].commands.find(({ passed }) => !passed).command]).toEqual([4, 'expect acked >= 50'])
