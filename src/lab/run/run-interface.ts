@@ -56,6 +56,8 @@ export interface RunPort {
 export interface ActiveChaos {
   readonly injected: number
   readonly stuck: readonly string[]
+  /** The other undo commands that did not succeed, such as a `leave` that timed out. The cluster may serve all the same. */
+  readonly unconfirmed: readonly string[]
   stop(): Promise<void>
   cancel(): void
 }

@@ -67,8 +67,9 @@ function listedFaultLoop(run: Run, options: ChaosOptions): ChaosLoop {
   return (runner, seed) => injectListedFaults(runner, options, seededRandom(seed))
 }
 
-function chaosStopOutcome({ injected, stuck }: ActiveChaos): CommandOutcome {
-  if (stuck.length === 0) return ok(`${plural(injected, 'fault')} injected and undone`)
+function chaosStopOutcome({ injected, stuck, unconfirmed }: ActiveChaos): CommandOutcome {
+  const except = unconfirmed.length === 0 ? '' : `, but these commands did not succeed: ${[...new Set(unconfirmed)].join('; ')}`
+  if (stuck.length === 0) return ok(`${plural(injected, 'fault')} injected and undone${except}`)
   return fail('stuck', `${plural(injected, 'fault')} made, ${stuck.length} not undone: ${stuck.join('; ')}`)
 }
 

@@ -14,6 +14,7 @@ export type Undo = () => Promise<void>
 
 export class ChaosRunner implements ActiveChaos {
   readonly run: Run
+  readonly unconfirmed: string[] = []
   readonly #stopping = new AbortController()
   readonly #executeLine: ChaosLineExecutor
   readonly #loop: Promise<void>
@@ -37,7 +38,7 @@ export class ChaosRunner implements ActiveChaos {
     return this.#injected
   }
 
-  /** Undo commands that failed, each with its reason. */
+  /** Undo commands that left a process down, each with its reason. */
   get stuck(): readonly string[] {
     return this.#stuck
   }
@@ -73,6 +74,7 @@ export class ChaosRunner implements ActiveChaos {
 
   async #undo(line: string, stopped: readonly EndpointId[]): Promise<void> {
     const answer = await this.#executeLine(line)
+    if (!answer.ok && stopped.length === 0) this.unconfirmed.push(line)
     // If chaos paused a process and another command has just killed it, there is nothing to report.
     const downStates = line.startsWith('wake ') ? ['asleep'] : ['asleep', 'dead', 'restarting']
     const isStillDown = this.run.processViews().some(({ id, state }) => stopped.includes(id) && downStates.includes(state))
