@@ -9,7 +9,7 @@ import { whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
-import { shellQuote } from '../../util/io/command-hint.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import type { CliContext } from '../context.ts'
 import { type ChaosFlags, DEFAULT_ROUNDS } from '../flags/chaos-flags.ts'
 import { readAssignment } from '../flags/configuration-flags.ts'
@@ -18,6 +18,10 @@ import { runCommand } from './run.ts'
 
 export async function chaosCommand(context: CliContext, flags: ChaosFlags): Promise<number> {
   const { mode: modeName = 'raft', nodes, set = [], seed, rounds, check: checks = [], keepGoing, ...runFlags } = flags
+  if (modeName === 'maelstrom')
+    throw new UsageError(
+      `Maelstrom's nodes have their own faults. Run ${commandHint('splitbrain maelstrom test')} with --nemesis partition`,
+    )
   const mode = await modeFromFlag(modeName)
   const settings = [...set, ...(nodes === undefined ? [] : [`nodes=${nodes}`])].map(readAssignment)
   if (settings.some(({ name }) => name === 'seed')) throw new UsageError('each round has its own seed. Give the first with --seed')

@@ -100,6 +100,7 @@ describe('a round', LONG, () => {
     '--set r=9',
     '--set seed=3',
     '--rounds 0',
+    '--mode maelstrom',
     '--shard 1/2',
     '--mode jobs --check linearizable',
     '--mode etcd --simulated',
@@ -120,6 +121,21 @@ test("chaos stop undoes its faults, and leaves the user's", LONG, async () => {
   ]
   const { code, out } = await runBuilt(['--simulated', '--seed', '1'], lines.join('\n'))
   expect([code, /^ok healed n1 \| n2.*: (.*)$/m.exec(out)?.[1]], out).toEqual([0, 'cut c0 -> n1'])
+})
+
+test('a list of faults gives a seed the faults that it had in 0.3.0', async () => {
+  const dir = freshFolder()
+  writeFileSync(join(dir, 'a.md'), '---\nmode: raft\nseed: 5\n---\n```lab\n> put a 1\n> chaos start\n> wait 9s\n```\n')
+  expect(commandsOfChaos((await run('run a.md --simulated', dir)).suites[0])).toEqual([
+    'kill n2',
+    'cut n5 -> n4',
+    'restart n2',
+    'kill n4',
+    'heal',
+    'link n3 | rest loss=6%',
+    'restart n4',
+    'link n3 | rest loss=0%',
+  ])
 })
 
 for (const [server, flags] of [
