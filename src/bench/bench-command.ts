@@ -72,8 +72,8 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
 
 export const BENCH_NAMES: readonly string[] = Object.keys(BENCHES)
 
-/** The full benchmarks can take hours, and a single start adds nothing to `start`, so these run only by name. */
-const DEFAULT_BENCHES = BENCH_NAMES.filter((name) => !/-(full|once)$/.test(name))
+/** `chaos` and the full benchmarks take very long, and a single start adds nothing to `start`, so these run only by name. */
+const DEFAULT_BENCHES = BENCH_NAMES.filter((name) => !/^chaos$|-(full|once)$/.test(name))
 
 const formatRatio = (ratio: number): string => ratio.toFixed(2)
 
