@@ -26,6 +26,8 @@ export interface LanguageContext {
 
 export interface CheckDescription {
   readonly name: string
+  /** What the checker judges, such as `keys` or `transactions`. */
+  readonly of?: string | undefined
   readonly help: string
 }
 

@@ -222,7 +222,7 @@ async function checkerSceneOf({ network, settings }: Run, atNs: number): Promise
 
 function findChecker({ mode }: Run, name: string): CheckSpec {
   const checker = checkCatalog.get(name)
-  const why = whyNothingToJudge(mode, name)
+  const why = whyNothingToJudge(mode, name, checker?.of)
   if (why !== null) throw new UsageError(why)
   if (checker !== undefined) return checker
   const names = [...liveChecksOf(mode).map((spec) => spec.name), ...checkCatalog.keys()]

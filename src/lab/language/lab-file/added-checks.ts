@@ -9,7 +9,8 @@ import { parseLine } from '../parser/command-parser.ts'
 export function whyUnknownCheck(name: string, mode: Mode, checkers: NonNullable<LanguageContext['checkers']>): string | null {
   if (name === INVARIANTS_CHECK && mode.observers?.createInvariantWatch !== undefined) return null
   const parsed = parseLine(`check ${name}`, { mode, checkers })
-  if (parsed.ok) return finalChecksOf(mode).includes(name) ? null : whyNothingToJudge(mode, name)
+  const store = checkers.find((checker) => checker.name === name)?.of
+  if (parsed.ok) return finalChecksOf(mode).includes(name) ? null : whyNothingToJudge(mode, name, store)
   const { message, nearest } = parsed.error
   return nearest === undefined ? message : `${message}; did you mean ${nearest}?`
 }
