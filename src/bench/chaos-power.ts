@@ -4,6 +4,7 @@ import { FAULT_SECONDS, roundLab } from '../lab/chaos-rounds/round-lab.ts'
 import { runLabs } from '../lab/suites/run-labs.ts'
 import { loadMode } from '../modes/load-mode.ts'
 import { modeTable } from '../modes/mode-table.ts'
+import { CLOCK_BUGS } from '../protocol/add-clock-bugs-to-mode.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
 import { exitOfRun } from '../report/exit-codes.ts'
 import { runSimulatedLab } from '../simulated-lab/thread-pool.ts'
@@ -50,18 +51,23 @@ export function benchChaos(print: (line: string) => void, modeNames: readonly st
       print(`chaos     ${name}: deliberate bugs found in ${SEEDS.length} simulated rounds`)
       for (const [method, write] of Object.entries(METHODS)) {
         const found = await foundBugs(mode, (settings, seed) => fails(write(mode, settings, seed)))
-        print(`          ${method}: ${found.length} of ${mode.bugs.length}  ${found.join(' ')}`)
+        print(`          ${method}: ${found.length} of ${ownBugs(mode).length}  ${found.join(' ')}`)
       }
     }
   })
 }
 
+/** The bugs of the logical clocks belong to the runtime that the modes share, and change no answer. */
+function ownBugs({ bugs }: Mode): string[] {
+  return bugs.flatMap(({ name }) => (CLOCK_BUGS.some((bug) => bug.name === name) ? [] : name))
+}
+
 /** A bug counts as found if a round fails with it, and the same round does not fail without it. */
 async function foundBugs(mode: Mode, fails: (settings: Settings, seed: number) => Promise<boolean>): Promise<string[]> {
   const found: string[] = []
-  const remaining = mode.bugs.values()
+  const remaining = ownBugs(mode).values()
   const work = async (): Promise<void> => {
-    for (const { name: bug } of remaining) {
+    for (const bug of remaining) {
       const [, settings = {}] = NEEDED_SETTINGS[mode.name]?.find(([bugs]) => bugs.test(bug)) ?? []
       for (const seed of SEEDS)
         if (!found.includes(bug) && (await fails({ ...settings, bug }, seed)) && !(await fails(settings, seed))) found.push(bug)

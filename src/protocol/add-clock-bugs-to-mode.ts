@@ -3,7 +3,7 @@ import { type ClockBug, clockBugOf } from './logical-clock-bugs.ts'
 import type { MachineMode } from './machine-mode.ts'
 import type { BugSpec } from './mode.ts'
 
-const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
+export const CLOCK_BUGS: readonly (BugSpec & { readonly name: ClockBug })[] = [
   {
     name: 'merge-without-tick',
     breaks: 'a receiver copies the received timestamp and does not increment it',
