@@ -38,3 +38,10 @@ export interface Answer {
   readonly node?: string
   readonly ms: number
 }
+
+/** How a command ended that the lab gave itself. */
+export interface LineOutcome {
+  readonly ok: boolean
+  readonly text: string
+  readonly isUnknown?: true
+}

@@ -1,4 +1,6 @@
 /** The interface through which commands use a lab. It avoids an import cycle, because `Lab` depends on the commands. */
+
+import type { LineOutcome } from './answer-types.ts'
 import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
 import type { CommandAuthor, CommandOrigin } from './commands/command-context.ts'
 import type { CommandOutcome } from './commands/command-outcome.ts'
@@ -22,6 +24,6 @@ export interface LabPort {
   readonly handout: (() => string) | null
   readonly setup: Pick<SessionToSave, 'mode' | 'nodes' | 'seed' | 'settings'>
   perform(command: ParsedCommand, signal: AbortSignal, origin: CommandOrigin): Promise<CommandOutcome>
-  typeAs(author: CommandAuthor, line: string): Promise<{ readonly ok: boolean; readonly text: string }>
+  typeAs(author: CommandAuthor, line: string): Promise<LineOutcome>
   reset(options: () => RunOptions | Promise<RunOptions>, names: 'kept', line?: number): Promise<void>
 }

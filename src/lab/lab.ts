@@ -13,7 +13,7 @@ import { CleanupStack } from '../util/cleanup-stack.ts'
 import { messageOf } from '../util/error-message.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
 import { Semaphore } from '../util/io/semaphore.ts'
-import type { Answer, LabEvent } from './answer-types.ts'
+import type { Answer, LabEvent, LineOutcome } from './answer-types.ts'
 import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
 import type { CommandAuthor, CommandOrigin, CommandScope } from './commands/command-context.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
@@ -250,7 +250,7 @@ export class Lab implements LabPort {
       takeUseBack?.()
       if (run.lastFault === command.text) run.lastFault = earlierFault
     }
-    if (isSwitchover && done.status === 'ok' && run === this.#subscribedRun) this.#tally.struck(run, command.text)
+    if (isSwitchover && done.status === 'ok' && run === this.#subscribedRun) this.#tally.struck(run, command.text, author)
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
     const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {
@@ -258,7 +258,7 @@ export class Lab implements LabPort {
       const resolved = resolvedFaultText(command, newFaults)
       const restartsLive = newFaults.some(({ kind, nodes }) => kind === 'restart' && nodes.some((id) => live.includes(id)))
       if (run === this.#subscribedRun) {
-        if (change === 'fault' || restartsLive) this.#tally.struck(run, resolved)
+        if (change === 'fault' || restartsLive) this.#tally.struck(run, resolved, author)
         else this.#tally.update(run)
       }
       run.events.emit(change, text, { command: resolved, beganNs, ...(restartsLive && { restartsLive }) })
@@ -267,10 +267,10 @@ export class Lab implements LabPort {
   }
 
   /** Executes one line on behalf of chaos or the lab itself. Never rejects. */
-  async typeAs(author: CommandAuthor, line: string): Promise<{ readonly ok: boolean; readonly text: string }> {
+  async typeAs(author: CommandAuthor, line: string): Promise<LineOutcome> {
     try {
       const answer = await this.execute(this.parse(line), { author })
-      return { ok: answer.status === 'ok', text: answer.text ?? answer.status }
+      return { ok: answer.status === 'ok', text: answer.text ?? answer.status, ...(answer.status === 'unknown' && { isUnknown: true }) }
     } catch (error) {
       const text = messageOf(error)
       this.#run.events.emit('note', `${author}: ${line}: ${text}`)

@@ -5,6 +5,8 @@ export interface StruckFault {
   readonly command: string
   /** How often this command struck. */
   readonly count: number
+  /** Set if only chaos gave this command, in a lab with `faults=auto`. */
+  readonly byChaos?: true
 }
 
 /** What `chaos start faults=auto` tried, by kind of fault. A kind that is in neither record was allowed, but did not strike. */

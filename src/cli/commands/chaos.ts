@@ -32,7 +32,11 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   const length = rounds ?? DEFAULT_ROUNDS[flags.simulated === true ? 'simulated' : 'real']
   const specs = Array.from({ length }, (_, index) => ({ mode, settings, checks, seed: first + index }))
   const files = writeRounds(specs, flags.folder ?? '.')
-  const options = { stopsAtViolation: keepGoing !== true, reproduce: (result: SuiteResult) => repeatCommand(flags, result) }
+  const options = {
+    recordsFailures: false,
+    stopsAtViolation: keepGoing !== true,
+    reproduce: (result: SuiteResult) => repeatCommand(flags, result),
+  }
   return runCommand(context, files, { ...runFlags, tag: [], repeat: 1 }, options)
 }
 

@@ -35,7 +35,7 @@ export async function runCommand(
   baseContext: CliContext,
   paths: readonly string[],
   flags: RunFlags,
-  options: Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce'> = {},
+  options: Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures'> = {},
 ): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')
   const { context } = progress

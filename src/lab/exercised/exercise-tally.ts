@@ -1,13 +1,14 @@
 /** Counts the faults that struck, and the operations that succeeded before, during and after them, over all clusters of a lab. */
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
-import type { ChaosCoverage, Exercised } from '../../report/exercised.ts'
+import type { ChaosCoverage, Exercised, StruckFault } from '../../report/exercised.ts'
 import type { LabEvent } from '../answer-types.ts'
+import type { CommandAuthor } from '../commands/command-context.ts'
 import type { Run } from '../run/run.ts'
 
 type Phase = keyof Exercised['succeeded']
 
 export class ExerciseTally {
-  readonly #faults = new Map<string, number>()
+  readonly #faults = new Map<string, StruckFault>()
   /** The counts of the clusters that `reset` replaced. */
   #earlier: Exercised['succeeded'] = { before: 0, during: 0, after: 0 }
   /** The changes of phase on the current cluster, in time order. */
@@ -15,8 +16,10 @@ export class ExerciseTally {
   #seenRecords = 0
   #chaos: ChaosCoverage | undefined
 
-  struck(run: Run, command: string): void {
-    this.#faults.set(command, (this.#faults.get(command) ?? 0) + 1)
+  struck(run: Run, command: string, author: CommandAuthor): void {
+    const earlier = this.#faults.get(command)
+    const byChaos = author === 'chaos' && this.#chaos !== undefined && (earlier === undefined || earlier.byChaos === true)
+    this.#faults.set(command, { command, count: (earlier?.count ?? 0) + 1, ...(byChaos && { byChaos }) })
     this.#enter('during', run.clock.nowNs())
     this.update(run)
   }
@@ -46,7 +49,7 @@ export class ExerciseTally {
       succeeded[phase]++
     }
     return {
-      faults: [...this.#faults].map(([command, count]) => ({ command, count })),
+      faults: [...this.#faults.values()],
       succeeded,
       ...(this.#chaos && { chaos: this.#chaos }),
     }

@@ -25,10 +25,12 @@ export function warningLine(warning: LabWarning): string {
 /** Formats as `kill n2, sleep n1 (2 times); 12 operations succeeded during the faults, 30 after`. */
 export function describeExercised({ faults, chaos, succeeded: { before, during, after } }: Exercised): string {
   if (faults.length === 0) return `no fault struck; ${plural(before + during + after, 'operation')} succeeded`
-  const named = faults.slice(0, MAX_NAMED_FAULTS).map(({ command, count }) => (count === 1 ? command : `${command} (${count} times)`))
-  const others = faults.slice(MAX_NAMED_FAULTS).reduce((sum, { count }) => sum + count, 0)
+  const own = faults.filter(({ byChaos }) => byChaos !== true)
+  const named = own.slice(0, MAX_NAMED_FAULTS).map(({ command, count }) => (count === 1 ? command : `${command} (${count} times)`))
+  const others = own.slice(MAX_NAMED_FAULTS).reduce((sum, { count }) => sum + count, 0)
   const kinds = chaos === undefined ? '' : Object.keys(chaos.struck).join(', ')
-  const struck = kinds !== '' ? `chaos with ${kinds}` : `${named.join(', ')}${others === 0 ? '' : ` and ${plural(others, 'more fault')}`}`
+  const listed = `${named.join(', ')}${others === 0 ? '' : ` and ${plural(others, 'more fault')}`}`
+  const struck = [listed, kinds && `chaos with ${kinds}`].filter((part) => part !== '').join(', and ')
   return `${struck}; ${plural(during, 'operation')} succeeded during faults, ${after} after`
 }
 

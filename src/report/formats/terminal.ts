@@ -131,7 +131,7 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   return lines
 }
 
-/** Nobody chose the operations of a run under `faults=auto`, so they are shown as a table. Scripts may read the JSON lines of other labs. */
+/** Shows the operations of a violation: as a table under `faults=auto`, and otherwise as the JSON lines that scripts may already read. */
 function proofLines(check: CheckResult, { exercised }: SuiteResult): readonly string[] {
   if (exercised?.chaos !== undefined) return formatVerdict(check).slice(1)
   return [...(check.anomalies === undefined ? [] : formatCycle(check)), ...check.witness.map((event) => `  ${JSON.stringify(event)}`)]

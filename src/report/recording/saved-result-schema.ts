@@ -81,7 +81,7 @@ const allowance = fields<Allowance>({ cause: oneOf('warm-up', 'usual', 'slow-lin
 
 const exercised = fields<Exercised>({
   chaos: optional(fields<ChaosCoverage>({ struck: recordOf(number), excluded: recordOf(text) })),
-  faults: list(fields<StruckFault>({ command: text, count: number })),
+  faults: list(fields<StruckFault>({ command: text, count: number, byChaos: optional(boolean) })),
   succeeded: fields<Exercised['succeeded']>({ before: number, during: number, after: number }),
 })
 

@@ -123,6 +123,25 @@ test("chaos stop undoes its faults, and leaves the user's", LONG, async () => {
   expect([code, /^ok healed n1 \| n2.*: (.*)$/m.exec(out)?.[1]], out).toEqual([0, 'cut c0 -> n1'])
 })
 
+test("the summary names a lab's own faults beside those of chaos", LONG, async () => {
+  const dir = freshFolder()
+  writeFileSync(
+    join(dir, 'a.md'),
+    '---\nmode: raft\nseed: 5\n---\n```lab\n> put a 1\n> cut c0 -> n1\n> chaos start faults=auto\n> wait 3s\n```\n',
+  )
+  const { suites, err } = await run('run a.md --simulated', dir)
+  expect(suites[0].exercised.faults.filter(({ byChaos }) => !byChaos)).toEqual([{ command: 'cut c0 -> n1', count: 1 }])
+  expect(err).toMatch(/cut c0 -> n1.*partition/)
+})
+
+test('chaos leaves the record of run --failed alone', LONG, async () => {
+  const dir = freshFolder()
+  writeFileSync(join(dir, 'a.md'), '---\nmode: raft\n---\n```lab\n> get a\n"1"\n```\n')
+  await run('run a.md --simulated', dir)
+  await run('chaos --simulated --seed 1 --rounds 1', dir)
+  expect(await run('run --failed --simulated', dir)).toMatchObject({ code: 1, suites: [{ file: 'a.md' }] })
+})
+
 test('a list of faults gives a seed the faults that it had in 0.3.0', async () => {
   const dir = freshFolder()
   writeFileSync(join(dir, 'a.md'), '---\nmode: raft\nseed: 5\n---\n```lab\n> put a 1\n> chaos start\n> wait 9s\n```\n')

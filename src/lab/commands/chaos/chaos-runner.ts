@@ -1,11 +1,12 @@
 /** Executes the faults of `chaos start` as commands, and undoes only what is still its own. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FaultCommand } from '../../../protocol/mode-chaos.ts'
+import type { LineOutcome } from '../../answer-types.ts'
 import type { Run } from '../../run/run.ts'
 import type { ActiveChaos } from '../../run/run-interface.ts'
 
 /** Executes one command line on behalf of chaos. Resolves when the command ends; never rejects. */
-export type ChaosLineExecutor = (line: string) => Promise<{ readonly ok: boolean; readonly text: string }>
+export type ChaosLineExecutor = (line: string) => Promise<LineOutcome>
 
 /** Injects faults until `runner.stopping` aborts, and resolves once it has undone them all. */
 export type ChaosLoop = (runner: ChaosRunner, seed: string) => Promise<void>
@@ -56,7 +57,13 @@ export class ChaosRunner implements ActiveChaos {
 
   /** Executes a fault's command. Returns the function that undoes it, or null if the command did not succeed. */
   async inject({ command, undo }: FaultCommand): Promise<Undo | null> {
-    if (!(await this.#executeLine(command)).ok) return null
+    const { ok, isUnknown } = await this.#executeLine(command)
+    // A change of unknown outcome, such as a `join` that timed out, may still take effect.
+    if (isUnknown === true && undo !== undefined && !this.#cancelled) {
+      this.unconfirmed.push(command)
+      await this.#undo(undo, [])
+    }
+    if (!ok) return null
     this.#injected += 1
     if (undo === undefined) return async () => {}
     const { cluster, plan } = this.run

@@ -3,7 +3,6 @@ import type { HealthState } from '../../../protocol/mode.ts'
 import type { CheckResult } from '../../../report/result.ts'
 import { outageExcuseOf } from '../../commands/faults/recover-command.ts'
 import type { Lab } from '../../lab.ts'
-import type { Run } from '../../run/run.ts'
 
 const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 1, unhealthy: 2 }
 
@@ -13,7 +12,7 @@ const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 
  */
 export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promise<CheckResult> {
   const recovered = await lab.typeAs('lab', 'recover')
-  const explanation = recovered.ok ? null : explainFailedRecovery(lab.run, hasExcusedBug)
+  const explanation = recovered.ok ? null : explainFailedRecovery(lab, hasExcusedBug)
   return {
     name: 'termination',
     verdict: recovered.ok ? 'valid' : 'invalid',
@@ -30,13 +29,16 @@ export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promis
  * Returns the injected bug or damage that excuses a failed recovery, or null. Damaged nodes are an excuse only if health is no worse than
  * predicted.
  */
-function explainFailedRecovery(run: Run, hasExcusedBug: boolean): string | null {
+function explainFailedRecovery({ run, exercised }: Lab, hasExcusedBug: boolean): string | null {
   const { damaged, health, options } = run
   if (hasExcusedBug) return `the deliberate bug "${options.bug}" is enabled in this run, and can prevent recovery`
   const excuse = outageExcuseOf(run)
   if (excuse !== null) return excuse
   const views = run.processViews()
-  const damagedIds = views.flatMap(({ id }) => (damaged.has(id) || run.lostForGood(id) ? [id] : []))
+  // `faults=auto` wipes a disk only if the system is meant to survive that.
+  const wipes = run.history.recorder.faults().filter(({ kind }) => kind === 'wipe').length
+  const excusesDiskLoss = wipes !== exercised.chaos?.struck.wipe
+  const damagedIds = views.flatMap(({ id }) => (damaged.has(id) || (excusesDiskLoss && run.lostForGood(id)) ? [id] : []))
   const dead = views.filter(({ state }) => state !== 'live')
   if (damagedIds.length === 0 || dead.some(({ id }) => !damagedIds.includes(id))) return null
   return SEVERITY[health.observed.state] <= SEVERITY[health.predicted.state]

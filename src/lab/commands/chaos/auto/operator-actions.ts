@@ -5,7 +5,7 @@ import type { FaultScope } from './fault-scope.ts'
 import { separate } from './network-faults.ts'
 
 /** A change of membership must outlast the faults beside it, or nobody would know whether to undo it. */
-const PATIENT = 'timeout=60s'
+const LONG_TIMEOUT = 'timeout=60s'
 /** With fewer members left, one more fault could take a majority for good. */
 const MIN_MEMBERS = 3
 
@@ -19,7 +19,7 @@ export async function changeMembers({ run, random, victim, spared, inject, wait,
   if (!isInLog) spared.add(node)
   const option = isInLog && random.chance(0.5) ? (leaves ? ' process=runs' : ' as=learner') : ''
   const [change, undo] = leaves ? ['leave', 'join'] : ['join', 'leave']
-  if (!(await inject(`${change} ${node}${option} ${PATIENT}`, `${undo} ${node} ${PATIENT}`))) return
+  if (!(await inject(`${change} ${node}${option} ${LONG_TIMEOUT}`, `${undo} ${node} ${LONG_TIMEOUT}`))) return
   await (leaves ? wait(0.3, 1) : addFault('partition', 'kill'))
 }
 
