@@ -299,6 +299,7 @@ export class Lab implements LabPort {
       helpers: this.#run.cluster.helperIds,
       keys: newestKeys(this.#run.history.events(), COMPLETION_KEY_EVENTS).sort(),
       clients: this.#run.clientIds,
+      settings: this.#run.settings,
       variables: [...this.session.variables.keys()],
       events: this.#run.sceneTracker.book.newestNames(),
       files: /^\s*(play|run)\s/.test(line) ? (this.services.course?.lessonNames() ?? []) : [],

@@ -45,6 +45,8 @@ export interface CommandSyntaxSpec {
   readonly options?: readonly TypedOption[]
   /** Whether the protocol restricts the arguments. The parser then advises no quotes, since the quoted text may be refused too. */
   readonly isValidated?: boolean
+  /** Returns the words that Tab offers after the arguments `before`, in place of those for the argument's kind. */
+  complete?(before: readonly string[], settings: Settings): readonly string[]
 }
 
 /** The lab answers the command itself and changes nothing, as for `ring city`. */

@@ -92,3 +92,19 @@ test('keys may contain spaces and punctuation without causing a false select vio
     'valid: orders: 3 rows, each complete, in the right fragment, and with the written values',
   )
 })
+
+test.each(['rows price: ..49.99 | 50..', 'rows hash price: 2'])('with %s, a range that leaves out a shard is a violation', (cut) => {
+  const verdicts = ['none', 'range-asks-one'].map((bug) => {
+    const story = new Story(`t: id=number price=number, ${cut}`, bug, 't').tell('insert', '1.0 -0.50').tell('insert', '2 10')
+    return story.tell('update', '2.00 price=51.0').tell('select', 'price=-1..60').tell('table').verdict().split(':')[0]
+  })
+  expect(verdicts).toEqual(['valid', 'invalid'])
+})
+
+test('a row in the fragment of another hash is a violation', () => {
+  const story = new Story('t: id=number name, rows hash id: 2', 'none', 't')
+  story.groups.store('t@p16/2', 'name=Ada')
+  expect(story.tell('table').verdict()).toMatch(/^valid/)
+  story.groups.store('t@p16/1', 'name=Bo')
+  expect(story.tell('table').verdict()).toMatch(/^invalid/)
+})

@@ -25,6 +25,7 @@ describe.each([
   ['sharded', 'accept-old-map', /^nothing lost: get city showed undefined, not Oslo;/],
   ['sharded', 'null-nowhere', /^tables: users: row 102 was inserted, but is in no fragment/],
   ['sharded', 'move-inserts-only', /^tables: users: row 101 is in two fragments, Normal and Premium/],
+  ['sharded', 'range-asks-one', /^tables: .* row 101/],
   ['sharded', 'gather-ignores-silent', /^tables: users: c2's select show=user_id did not show row 10\d/],
   ['sharded', 'early-unlock', /^timestamp order:/],
   ['sharded', 'no-first-committer', /^first committer wins:/],

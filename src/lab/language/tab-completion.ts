@@ -1,6 +1,7 @@
 /** Tab completion, driven by the command table. The functions are pure: the caller supplies the names of nodes, keys, clients and files. */
 
 import { isService } from '../../protocol/endpoint-ids.ts'
+import type { Settings } from '../../protocol/mode.ts'
 import type { ArgKind, CommandSpec, OptionSpec } from './commands/command-spec.ts'
 import { commandsOf } from './commands/command-table.ts'
 import { helpTopics } from './help-text.ts'
@@ -19,6 +20,7 @@ export interface CompletionNames {
   readonly variables?: readonly string[]
   readonly events?: readonly string[]
   readonly files?: readonly string[]
+  readonly settings?: Settings
 }
 
 export interface Completion {
@@ -85,10 +87,9 @@ function argumentCandidates({ spec, before, given }: CursorPosition, context: La
   )
   const index = many >= 0 ? Math.min(before.length, many) : before.length
   const arg = spec.args[index]
-  const words =
-    arg === undefined
-      ? []
-      : [...(before.length === index ? (arg.choices ?? []) : []), ...candidatesForKind(arg.kind, before, context, names)]
+  const own = context.mode.commands?.find(({ name }) => name === spec.name)?.complete?.(before, names.settings ?? {})
+  const choices = before.length === index ? (arg?.choices ?? []) : []
+  const words = [...choices, ...(own ?? (arg === undefined ? [] : candidatesForKind(arg.kind, before, context, names)))]
   if (many >= 0 && before.length > many) words.push(...spec.args.slice(many + 1).flatMap(({ choices }) => choices ?? []))
   if (spec.name === 'isolate') words.push(...(context.mode.topology?.services ?? []))
   const options = spec.options.map(({ name }) => `${name}=`).filter((name) => !given.some((item) => item.startsWith(name)))

@@ -1,5 +1,5 @@
 /** The built-in example tables and their possible fragmentations. */
-import type { Fragmentation, RowFragmentSpec, TableColumn, TableDefinition } from './table-schema.ts'
+import { type Fragmentation, hashFragments, type RowFragmentSpec, type TableColumn, type TableDefinition } from './table-schema.ts'
 
 interface BuiltInTable {
   /** The table's columns; the first is the primary key. */
@@ -15,7 +15,7 @@ const rangeFragment = (name: string, from: string | null, to: string | null): Ro
 const TABLES: Readonly<Record<string, BuiltInTable>> = {
   users: {
     columns: [
-      { name: 'user_id', kind: 'number' },
+      { name: 'user_id', kind: 'number', isWhole: true },
       ...['fname', 'lname', 'city', 'country', 'account'].map(text),
       { name: 'birthdate', kind: 'date' },
     ],
@@ -39,10 +39,11 @@ const TABLES: Readonly<Record<string, BuiltInTable>> = {
         ],
       },
       'each-column': { by: 'columns', sets: ['fname', 'lname', 'city', 'country', 'account', 'birthdate'].map((name) => [name]) },
+      hash: { by: 'rows', column: 'user_id', pieces: hashFragments(2) },
     },
   },
   artists: {
-    columns: [{ name: 'id', kind: 'number' }, ...['fname', 'lname', 'colour'].map(text)],
+    columns: [{ name: 'id', kind: 'number', isWhole: true }, ...['fname', 'lname', 'colour'].map(text)],
     fragmentations: {
       id: { by: 'rows', column: 'id', pieces: [rangeFragment('1 to 2', '1', '2'), rangeFragment('3 and more', '3', null)] },
       columns: { by: 'columns', sets: [['fname', 'lname'], ['colour']] },

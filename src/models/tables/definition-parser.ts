@@ -10,18 +10,22 @@ import { formatFieldValue } from './field-syntax.ts'
 import {
   COLUMN_TYPES,
   type Fragmentation,
+  hashFragments,
   type RowFragmentSpec,
-  rangesOverlap,
   type TableColumn,
   type TableDefinition,
-  type ValueRange,
-  validateValue,
+  textOrderAdvice,
+  validateRange,
 } from './table-schema.ts'
+import { rangesOverlap, splitRange, type ValueRange } from './value-ranges.ts'
 
 /** Maximum number of user-defined tables: enough for any lesson, and few enough to list on one screen. */
 const MAX_TABLES = 16
 const MAX_COLUMNS = 32
-const DATE_BOUND = /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/
+/** No placement has more shards than this. */
+const MAX_HASH_FRAGMENTS = 64
+/** This is not the number of groups, because a row must stay in its fragment when a group joins. */
+const DEFAULT_HASH_FRAGMENTS = 4
 
 const TABLE_NAME = /^[a-z][a-z0-9_-]{0,39}$/
 const COLUMN_NAME = /^[A-Za-z][\w-]{0,39}$/
@@ -192,22 +196,37 @@ function parseVerticalFragmentation(tokens: readonly Token[], columns: readonly 
   return { by: 'columns', sets }
 }
 
-/** Parses `rows region: Europe Africa | Asia` or `rows id: 1..99 | 100..`. */
+/** Parses `rows region: Europe Africa | Asia`, `rows price: 0..49.99 | 50..` or `rows hash id: 3`. */
 function parseHorizontalFragmentation(tokens: readonly Token[], columns: readonly TableColumn[]): Fragmentation {
-  const [name, colon, ...values] = tokens
+  // In `rows hash: a | b`, hash is the name of a column.
+  const isHash = tokens[0]?.text === 'hash' && tokens[1]?.punctuation === null
+  const [name, colon, ...values] = tokens.slice(isHash ? 1 : 0)
   const column = columns.find((candidate) => name?.punctuation === null && candidate.name === name.text)
+  if (column === undefined && /^hash($|\()/.test(name?.text ?? '')) refuse('to split by a hash, name the column like this: rows hash id')
   if (column === undefined)
     refuse(name === undefined ? 'expected a column name after "rows"' : `there is no column ${formatFieldValue(name.text)}`)
+  if (isHash) return { by: 'rows', column: column.name, pieces: hashFragments(parseFragmentCount(tokens.slice(2), column)) }
   if (colon?.punctuation !== ':')
     refuse(`after rows ${column.name}, expected a colon and the values of that column, like rows region: Europe | Asia`)
   const pieces = split(values, '|').map((piece) => parseRowFragment(piece, column))
   const all = pieces.flatMap(({ ranges }) => ranges)
+  const bounds = all.flatMap(({ from, to }) => [from, to])
+  const advice = textOrderAdvice(column, bounds)
+  const hint = advice === null ? '' : `. ${advice}`
   for (const [at, range] of all.entries()) {
-    const other = all.slice(0, at).find((candidate) => rangesOverlap(candidate, range))
+    const other = all.slice(0, at).find((candidate) => rangesOverlap(column.kind, [candidate, range]))
     if (other !== undefined)
-      refuse(`${column.name} ${formatRange(other)} and ${formatRange(range)} overlap, but each value may be listed only once`)
+      refuse(`${column.name} ${formatRange(other)} and ${formatRange(range)} overlap, but each value may be listed only once${hint}`)
   }
   return { by: 'rows', column: column.name, pieces }
+}
+
+function parseFragmentCount([colon, count, ...rest]: readonly Token[], { name }: TableColumn): number {
+  if (colon === undefined) return DEFAULT_HASH_FRAGMENTS
+  const fragments = /^\d+$/.test(count?.text ?? '') ? Number(count?.text) : 0
+  if (colon.punctuation !== ':' || rest.length > 0 || fragments < 1 || fragments > MAX_HASH_FRAGMENTS)
+    refuse(`after rows hash ${name}, expected a colon and a number of fragments from 1 to ${MAX_HASH_FRAGMENTS}, like rows hash ${name}: 3`)
+  return fragments
 }
 
 function parseRowFragment(tokens: readonly Token[], column: TableColumn): RowFragmentSpec {
@@ -220,15 +239,9 @@ function parseRowFragment(tokens: readonly Token[], column: TableColumn): RowFra
 function parseRange({ punctuation, text, isQuoted }: Token, column: TableColumn): ValueRange {
   if (punctuation !== null) refuse(`expected a value of ${column.name}, not ${punctuation}`)
   if (text === 'null' && !isQuoted) refuse(`remove null from the values, because rows with null get their own fragment automatically`)
-  const at = isQuoted ? -1 : text.indexOf('..')
-  const range = at === -1 ? { from: text, to: text } : { from: text.slice(0, at) || null, to: text.slice(at + 2) || null }
-  for (const end of [range.from, range.to]) {
-    // A date bound is only compared, so it need not be a real date: `..2024-02-31` means up to the end of February.
-    const why = column.kind === 'date' && DATE_BOUND.test(end ?? '') ? null : validateValue(column, end)
-    if (why !== null) refuse(why)
-  }
-  // Reject an empty range (lower bound above upper bound), detected by the fact that it does not overlap itself.
-  if (!rangesOverlap(range, range)) refuse(`${text} is an empty range: put the lower bound first`)
+  const range = (isQuoted ? null : splitRange(text)) ?? { from: text, to: text }
+  const why = validateRange(column, range)
+  if (why !== null) refuse(why)
   return range
 }
 

@@ -1,5 +1,6 @@
 /** The primary key of a table row, as one string. */
-import { isValueLess } from './table-schema.ts'
+import { columnOf, type FragmentedTable } from './table-schema.ts'
+import { compareValues } from './value-ranges.ts'
 
 /** Joins primary key values into one string, such as `Europe,7`. The characters `%`, `,` and `/` are percent-encoded. */
 export function encodePrimaryKey(values: readonly string[]): string {
@@ -15,9 +16,9 @@ export function normalizePrimaryKey(form: 'NFC' | 'NFD', key: string): string {
   return encodePrimaryKey(decodePrimaryKey(key).map((value) => value.normalize(form)))
 }
 
-export function comparePrimaryKeys(a: string, b: string): number {
+export function comparePrimaryKeys(table: FragmentedTable, a: string, b: string): number {
   const [first, second] = [decodePrimaryKey(a), decodePrimaryKey(b)]
   const at = first.findIndex((value, i) => value !== second[i])
   const [left = '', right = ''] = [first[at], second[at]]
-  return at === -1 ? 0 : isValueLess(left, right) ? -1 : isValueLess(right, left) ? 1 : 0
+  return at === -1 ? 0 : compareValues(columnOf(table, table.key[at] ?? '').kind, left, right)
 }

@@ -1,12 +1,20 @@
 /** The syntax and meaning of table statements, which the client that runs them and the checker that judges them share. */
-import { formatFieldValue, parseNormalizedFields } from './field-syntax.ts'
+import { formatFieldValue, parseNormalizedFields, type RowField } from './field-syntax.ts'
 import { encodePrimaryKey } from './primary-keys.ts'
 import { columnNames, primaryKeyColumns, type TableRow } from './table-row.ts'
-import { COLUMN_TYPES, type FragmentedTable } from './table-schema.ts'
+import { COLUMN_TYPES, canonicalValue, columnOf, type FragmentedTable } from './table-schema.ts'
+
+/** Parses fields into their stored spelling. `positional` lists the columns of the values that have no name. */
+function parseValues(table: FragmentedTable, text: string, positional: readonly string[]): readonly RowField[] {
+  return parseNormalizedFields(text).map(({ name, value }, i) => ({
+    name,
+    value: value === null ? null : canonicalValue(columnOf(table, name ?? positional[i] ?? ''), value),
+  }))
+}
 
 export function parseInsertRow(table: FragmentedTable, text: string): TableRow | string {
   const names = columnNames(table)
-  const fields = parseNormalizedFields(text)
+  const fields = parseValues(table, text, names)
   const values = fields.filter(({ name }) => name === null)
   const unknown = fields.find(({ name }) => name !== null && !names.includes(name))
   if (unknown !== undefined) return `${table.name} has no column ${unknown.name}; available columns: ${names.join(', ')}`
@@ -26,7 +34,7 @@ export interface RowUpdate {
 }
 
 export function parseRowUpdate(table: FragmentedTable, text: string): RowUpdate | string {
-  const fields = parseNormalizedFields(text)
+  const fields = parseValues(table, text, table.key)
   const [values, rest] = [fields.slice(0, table.key.length), fields.slice(table.key.length)]
   const key = values.flatMap(({ name, value }) => (name !== null || value === null || value === '' ? [] : [value]))
   if (key.length < table.key.length) return `missing row key; usage: update ${table.name} ${exampleKey(table)} column=value`
@@ -49,26 +57,6 @@ function exampleKey({ key, columns }: FragmentedTable): string {
   return key.map((name) => COLUMN_TYPES[columns.find((column) => column.name === name)?.kind ?? 'text'].example).join(' ')
 }
 
-export interface SelectQuery {
-  /** Equality conditions, all of which must hold. */
-  readonly where: TableRow
-  readonly show: readonly string[]
-}
-
-export function parseSelectQuery(table: FragmentedTable, text: string): SelectQuery | string {
-  const names = columnNames(table)
-  const where = new Map<string, string | null>()
-  let show = names
-  for (const { name, value } of parseNormalizedFields(text)) {
-    if (name === null) return `the arguments of select must look like column=value or show=column,column, but got ${value}`
-    if (name === 'show') show = (value ?? '').split(',')
-    else if (where.has(name)) return `${name} is given twice`
-    else where.set(name, value)
-  }
-  const unknown = [...where.keys(), ...show].find((name) => !names.includes(name))
-  return unknown === undefined ? { where, show } : `${table.name} has no column ${unknown || '""'}; available columns: ${names.join(', ')}`
-}
-
 export type KeyedRow = readonly [key: string, row: TableRow]
 
 /** Reassembles rows: joins vertical fragments on the primary key, or concatenates horizontal ones (keeping duplicate keys). */
@@ -80,8 +68,4 @@ export function reconstructRows(table: FragmentedTable, fragmentRows: readonly R
   const all = new Map<string, TableRow>()
   for (const [key, row] of rows) all.set(key, new Map([...(all.get(key) ?? []), ...row]))
   return [...all]
-}
-
-export function matchesWhere(row: TableRow, where: TableRow): boolean {
-  return [...where].every(([name, value]) => row.has(name) && row.get(name) === value)
 }

@@ -1,20 +1,20 @@
 /** The `tables` checker for histories of table statements. */
 
-import type { ResultFacts } from '../../protocol/machine.ts'
 import type { ModeStore, RecordedOperation, StoreVerdict } from '../../protocol/mode-specific-store.ts'
 import { plural } from '../../util/plural.ts'
-import { BUILT_IN_TABLE_NAMES, builtInTable } from './built-in-tables.ts'
-import { parseTableDefinitions } from './definition-parser.ts'
+import { BUILT_IN_TABLE_NAMES } from './built-in-tables.ts'
 import { formatFieldValue } from './field-syntax.ts'
 import { comparePrimaryKeys, normalizePrimaryKey } from './primary-keys.ts'
+import { tableFromFacts } from './recorded-schema.ts'
 import { type RowWriteHistory, writeHistoriesByRow } from './row-write-history.ts'
-import { type KeyedRow, matchesWhere, parseSelectQuery, reconstructRows } from './statements.ts'
+import { matchesQuery, parseSelectQuery } from './select-query.ts'
+import { type KeyedRow, reconstructRows } from './statements.ts'
 import { columnNames, formatTableRow, parseFragmentScan, primaryKeyColumns, type TableRow } from './table-row.ts'
-import { buildTable, type FragmentedTable, fragmentAccepts, TABLE_OPERATIONS } from './table-schema.ts'
+import { columnOf, type FragmentedTable, fragmentAccepts, TABLE_OPERATIONS } from './table-schema.ts'
 
 /**
  * Checks that the table reconstructed from its fragments is the table that clients wrote. If the table is split by rows, each row must be
- * only in the fragment whose range matches it; if split by columns, in every fragment. A select that reported success must have returned
+ * only in the fragment whose range or hash matches it; if split by columns, in every fragment. A select that reported success must have returned
  * all matching rows.
  */
 export const tables: ModeStore = {
@@ -25,17 +25,6 @@ export const tables: ModeStore = {
   notFoundCode: 'no-table',
   matches: ({ key, error, facts }) => BUILT_IN_TABLE_NAMES.includes(key ?? '') || error === 'no-table' || facts?.asked !== undefined,
   check: checkTableHistory,
-}
-
-/**
- * Rebuilds a table's schema from the `cut` field of a result in a history. That field holds the name of a built-in fragmentation, or the
- * whole definition of a user's table. Returns null if it holds neither.
- */
-function tableFromFacts(name: string, { cut }: ResultFacts): FragmentedTable | null {
-  const declared = parseTableDefinitions(String(cut))
-  const userTable = typeof declared === 'string' ? undefined : declared.find((table) => table.name === name)
-  const definition = userTable ?? builtInTable(name, String(cut))
-  return definition === null ? null : buildTable(definition, null)
 }
 
 function checkTableHistory(history: readonly RecordedOperation[]): StoreVerdict {
@@ -87,7 +76,7 @@ function checkPlacement(
   finalScan: RecordedOperation,
 ): StoreVerdict | null {
   const { name, rangeColumn } = table
-  const keys = [...new Set(fragments.flatMap((rows) => [...rows.keys()]))].toSorted(comparePrimaryKeys)
+  const keys = [...new Set(fragments.flatMap((rows) => [...rows.keys()]))].toSorted((a, b) => comparePrimaryKeys(table, a, b))
   for (const key of keys) {
     if (written.get(key)?.changesDuring(finalScan) === true) continue
     const has = table.fragments.filter((_, i) => fragments[i]?.has(key))
@@ -102,7 +91,7 @@ function checkPlacement(
     const [fragmentWithRow] = has
     const value = fragmentWithRow === undefined ? null : fragments[table.fragments.indexOf(fragmentWithRow)]?.get(key)?.get(rangeColumn)
     const fragmentingValue = table.key.includes(rangeColumn) ? (primaryKeyColumns(table, key).get(rangeColumn) ?? null) : (value ?? null)
-    if (fragmentWithRow !== undefined && !fragmentAccepts(fragmentWithRow, fragmentingValue))
+    if (fragmentWithRow !== undefined && !fragmentAccepts(fragmentWithRow, columnOf(table, rangeColumn).kind, fragmentingValue))
       return violation(
         `row ${key} has ${rangeColumn}=${formatFieldValue(fragmentingValue)}, but is stored in the wrong fragment, ${fragmentWithRow.name}`,
       )
@@ -158,11 +147,10 @@ function checkSelects(
       const name = `${select.client}'s select ${select.value}`.trim()
       const found = answered.get(key)
       if (found === undefined) {
-        if (matchesWhere(expected, query.where))
-          return invalid(`${table.name}: ${name} did not show row ${key}`, [...row.operations, select])
+        if (matchesQuery(expected, query)) return invalid(`${table.name}: ${name} did not show row ${key}`, [...row.operations, select])
         continue
       }
-      if (!matchesWhere(expected, query.where))
+      if (!matchesQuery(expected, query))
         return invalid(`${table.name}: ${name} returned row ${key}, which does not match the query`, [...row.operations, select])
       const wrong = query.show.find((column) => found.get(column) !== expected.get(column))
       if (wrong !== undefined)

@@ -2,7 +2,7 @@
 
 import { formatFieldValue, formatRowFields, parseNormalizedFields, parseRowFields } from './field-syntax.ts'
 import { decodePrimaryKey, encodePrimaryKey } from './primary-keys.ts'
-import { type FragmentedTable, fragmentAccepts, type TableFragment, validateValue } from './table-schema.ts'
+import { columnOf, type FragmentedTable, fragmentAccepts, type TableFragment, validateValue } from './table-schema.ts'
 
 /** Values by column name. A column is missing if its fragment lacks the row or was not read. */
 export type TableRow = ReadonlyMap<string, string | null>
@@ -53,9 +53,11 @@ export function validateRow({ columns }: FragmentedTable, row: TableRow): string
   return columns.reduce<string | null>((why, column) => why ?? validateValue(column, row.get(column.name) ?? null), null)
 }
 
-/** Returns the fragments that store a row: all of them if the table is split by columns, else the one whose range matches, if any. */
-export function fragmentsForRow({ rangeColumn, fragments }: FragmentedTable, row: TableRow): readonly TableFragment[] {
-  return rangeColumn === null ? fragments : fragments.filter((fragment) => fragmentAccepts(fragment, row.get(rangeColumn) ?? null))
+/** Returns the fragments that store a row: all of them if the table is split by columns, else the one whose range or hash matches, if any. */
+export function fragmentsForRow({ columns, rangeColumn, fragments }: FragmentedTable, row: TableRow): readonly TableFragment[] {
+  if (rangeColumn === null) return fragments
+  const { kind } = columnOf({ columns }, rangeColumn)
+  return fragments.filter((fragment) => fragmentAccepts(fragment, kind, row.get(rangeColumn) ?? null))
 }
 
 /** Formats an error such as `users is cut by account, and Gold is in none of its ranges: Normal, Premium, null`. */

@@ -1,4 +1,7 @@
-/** Table schemas and their fragmentation: horizontal (rows, by ranges of one column) or vertical (sets of columns). */
+/** Table schemas and their fragmentation: horizontal (rows, by ranges or a hash of one column) or vertical (sets of columns). */
+import { DECIMAL_PLACES, normalizeDecimal } from '../../util/decimal.ts'
+import { portableCrc32 } from '../../util/portable-crc32.ts'
+import { ALL_VALUES, type ColumnKind, rangeContains, rangesOverlap, type ValueRange } from './value-ranges.ts'
 
 export const TABLE_OPERATIONS = ['insert', 'select', 'update', 'table'] as const
 export type TableOperation = (typeof TABLE_OPERATIONS)[number]
@@ -9,18 +12,26 @@ export function isTableOperation(f: string): f is TableOperation {
 
 export interface TableColumn {
   readonly name: string
-  readonly kind: 'text' | 'number' | 'date'
+  readonly kind: ColumnKind
+  /** Set for the key of a built-in table, which is a number without a sign or a fraction. */
+  readonly isWhole?: boolean
 }
 
-/** An inclusive range of values. A null bound is open-ended, and a single value has equal bounds. */
-export interface ValueRange {
-  readonly from: string | null
-  readonly to: string | null
+/** The values whose hash leaves the remainder `index` when divided by `count`. */
+interface HashBucket {
+  readonly index: number
+  readonly count: number
 }
 
 export interface RowFragmentSpec {
   readonly name: string
   readonly ranges: readonly ValueRange[]
+  readonly bucket?: HashBucket
+}
+
+/** A hash keeps no order, so each of these fragments has values from the column's whole range. */
+export function hashFragments(count: number): readonly RowFragmentSpec[] {
+  return Array.from({ length: count }, (_, index) => ({ name: `hash ${index}`, ranges: [ALL_VALUES], bucket: { index, count } }))
 }
 
 export type Fragmentation =
@@ -48,6 +59,7 @@ export interface TableFragment {
    * null if the table is split by columns, since each fragment then has every row.
    */
   readonly range: readonly ValueRange[] | 'null' | null
+  readonly bucket?: HashBucket
 }
 
 export interface FragmentedTable extends Omit<TableDefinition, 'cut'> {
@@ -68,8 +80,8 @@ export function buildTable({ cut, ...base }: TableDefinition, shards: number | n
     }))
     return { ...base, rangeColumn: null, fragments }
   }
-  const ranged = cut.pieces.map(({ name, ranges }, i) => ({
-    name,
+  const ranged = cut.pieces.map(({ ranges, ...piece }, i) => ({
+    ...piece,
     part: shardForFragment(i, cut.pieces.length, shards),
     columns: others,
     range: ranges,
@@ -85,30 +97,27 @@ function shardForFragment(i: number, count: number, shards: number | null): stri
   return `p${shards === null ? i : Math.floor(((i + 0.5) * shards) / count)}`
 }
 
-export function fragmentAccepts({ range }: TableFragment, value: string | null): boolean {
+export function isHashed({ fragments }: FragmentedTable): boolean {
+  return fragments.some(({ bucket }) => bucket !== undefined)
+}
+
+/** An unknown column counts as text. The statement that names it reports the error. */
+export function columnOf({ columns }: Pick<TableDefinition, 'columns'>, name: string): TableColumn {
+  return columns.find((column) => column.name === name) ?? { name, kind: 'text' }
+}
+
+export function fragmentAccepts({ range, bucket }: TableFragment, kind: ColumnKind, value: string | null): boolean {
   if (range === null) return true
   if (range === 'null' || value === null) return range === 'null' && value === null
-  return range.some(({ from, to }) => (from === null || !isValueLess(value, from)) && (to === null || !isValueLess(to, value)))
+  if (bucket !== undefined) return hashOf(value) % bucket.count === bucket.index
+  return range.some((one) => rangeContains(kind, one, value))
 }
 
-export function rangesOverlap(a: ValueRange, b: ValueRange): boolean {
-  const isLeft = (left: ValueRange, right: ValueRange): boolean =>
-    left.to !== null && right.from !== null && isValueLess(left.to, right.from)
-  return !isLeft(a, b) && !isLeft(b, a)
-}
+const WHOLE_NUMBER = /^(0|[1-9]\d{0,14})$/
 
-/**
- * Whether `a` sorts before `b`. Numbers come first, in numeric order; all other values, dates included, sort as text. `007` does not count
- * as the number 7, because it may be a postcode.
- */
-export function isValueLess(a: string, b: string): boolean {
-  const [first, second] = [isNumber(a), isNumber(b)]
-  if (first !== second) return first
-  return first && Number(a) !== Number(b) ? Number(a) < Number(b) : a < b
-}
-
-function isNumber(value: string): boolean {
-  return /^\d+$/.test(value)
+/** A whole number is its own hash, so that textbook examples such as 101 % 2 = 1 hold. Stored rows depend on this function. */
+function hashOf(value: string): number {
+  return WHOLE_NUMBER.test(value) ? Number(value) : portableCrc32(new TextEncoder().encode(value))
 }
 
 interface ColumnType {
@@ -119,8 +128,24 @@ interface ColumnType {
 
 export const COLUMN_TYPES: Readonly<Record<TableColumn['kind'], ColumnType>> = {
   text: { description: 'a text', example: 'Oslo', accepts: () => true },
-  number: { description: 'a whole number like 101', example: '101', accepts: (value) => /^(0|[1-9]\d{0,14})$/.test(value) },
+  number: {
+    description: `a number like 101 or -49.99 (up to 15 digits and ${DECIMAL_PLACES} decimal places)`,
+    example: '101',
+    accepts: (value) => parseNumber(value) !== null,
+  },
   date: { description: 'a date like 1984-12-30', example: '1984-12-30', accepts: isDate },
+}
+
+const WHOLE_TYPE: ColumnType = { description: 'a whole number like 101', example: '101', accepts: (value) => WHOLE_NUMBER.test(value) }
+
+/** Returns a number in its shortest form, or null. `007` is refused, because it may be a postcode whose zeros matter. */
+function parseNumber(value: string): string | null {
+  return WHOLE_NUMBER.test(value.replace(/^[+-]|\..*/g, '')) ? normalizeDecimal(value) : null
+}
+
+/** Returns the one spelling in which a value is stored and hashed: `10` for the number `10.0`. An invalid value stays as it is. */
+export function canonicalValue({ kind, isWhole = false }: TableColumn, value: string): string {
+  return kind === 'number' && !isWhole ? (parseNumber(value) ?? value) : value
 }
 
 function isDate(value: string): boolean {
@@ -130,7 +155,27 @@ function isDate(value: string): boolean {
   return day >= 1 && day <= days
 }
 
-export function validateValue({ name, kind }: TableColumn, value: string | null): string | null {
-  if (value === null || COLUMN_TYPES[kind].accepts(value)) return null
-  return `${name} is ${COLUMN_TYPES[kind].description}, not ${value.length > 40 ? `${value.slice(0, 39)}…` : value}`
+export function validateValue({ name, kind, isWhole = false }: TableColumn, value: string | null): string | null {
+  const type = isWhole ? WHOLE_TYPE : COLUMN_TYPES[kind]
+  if (value === null || type.accepts(value)) return null
+  return `${name} is ${type.description}, not ${value.length > 40 ? `${value.slice(0, 39)}…` : value}`
+}
+
+const DATE_BOUND = /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/
+
+export function validateRange(column: TableColumn, range: ValueRange): string | null {
+  for (const end of [range.from, range.to]) {
+    // A date bound is only compared, so it need not be a real date: `..2024-02-31` means up to the end of February.
+    const why = column.kind === 'date' && DATE_BOUND.test(end ?? '') ? null : validateValue(column, end)
+    if (why !== null) return why
+  }
+  if (rangesOverlap(column.kind, [range])) return null
+  const advice = textOrderAdvice(column, [range.from, range.to])
+  return `${range.from}..${range.to} is an empty range: put the lower bound first${advice === null ? '' : `. ${advice}`}`
+}
+
+/** Returns advice if a text column has a signed or fractional number, which it does not order by value. */
+export function textOrderAdvice({ name, kind }: TableColumn, values: readonly (string | null)[]): string | null {
+  const hasNumber = values.some((value) => value !== null && parseNumber(value) !== null && !WHOLE_NUMBER.test(value))
+  return kind === 'text' && hasNumber ? `${name} is a text column; to compare numbers, declare it as ${name}=number` : null
 }

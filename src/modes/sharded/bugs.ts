@@ -25,6 +25,7 @@ export const bugs: readonly BugSpec[] = [
     breaks: 'a select reports a partial result as complete when a group does not answer',
     caughtBy: 'tables',
   },
+  { name: 'range-asks-one', breaks: 'a select of a range asks only the first of the shards that it needs', caughtBy: 'tables' },
   {
     name: 'accept-old-map',
     breaks: 'a group executes a controller command from an outdated version of the shard map',

@@ -10,8 +10,9 @@ type Row = readonly [fname: string, city: string] | null
 
 const FIRST = ['Ada', 'Oslo'] as const
 const ROWS = ['Ada', 'Eve'].flatMap((fname) => ['Oslo', 'Rome'].map((city): Row => [fname, city]))
+const ONLY_ROME = ['city=Rome', 'city>Oslo user_id=1..2']
 const textOf = (row: Row): string => `1 ${row?.[0]} L ${row?.[1]} N Normal null`
-const shownOf = (row: Row, query: unknown): Row => (query === 'city=Rome' && row?.[1] !== 'Rome' ? null : row)
+const shownOf = (row: Row, query: unknown): Row => (ONLY_ROME.includes(String(query)) && row?.[1] !== 'Rome' ? null : row)
 const updated = (row: Row, text: unknown): Row => [
   /fname=(\w+)/.exec(String(text))?.[1] ?? row?.[0] ?? '',
   /city=(\w+)/.exec(String(text))?.[1] ?? row?.[1] ?? '',
@@ -44,7 +45,8 @@ export const splitRow: Reference = {
     return {
       first: [{ f: 'insert', key, value: textOf(FIRST) }],
       last: [{ f: 'table', key }],
-      ask: () => (random.chance(0.7) ? { f: 'update', key, value: update() } : { f: 'select', key, value: random.pick(['', 'city=Rome']) }),
+      ask: () =>
+        random.chance(0.7) ? { f: 'update', key, value: update() } : { f: 'select', key, value: random.pick(['', ...ONLY_ROME]) },
       apply(invoke) {
         if (invoke.f === 'update') row = updated(row, invoke.value)
         return invoke.f === 'update' || invoke.f === 'insert' ? {} : answerOf(invoke, shownOf(row, invoke.value))

@@ -75,6 +75,7 @@ const CAUGHT_BY: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
     'null-nowhere': /^tables$/,
     'move-inserts-only': /^tables$/,
     'gather-ignores-silent': /^tables$/,
+    'range-asks-one': /^tables$/,
     'early-unlock': /^timestamp order$/,
     'no-first-committer': /^first committer wins$/,
     'blind-retry': /^snapshot-isolation$/,

@@ -1,8 +1,11 @@
 /** Adds the rows that table statements read and wrote to the recorded transactions. Each fragment's part of a row counts as one key. */
 import type { HistoryOperation } from '../../../history/operation-pairing.ts'
-import { parseNormalizedFields } from '../../../models/tables/field-syntax.ts'
+import { tableFromFacts } from '../../../models/tables/recorded-schema.ts'
 import { parseRowAccesses, type RowAccesses, type RowRead, rowValues } from '../../../models/tables/row-accesses.ts'
+import { matchesQuery, parseSelectQuery, type SelectQuery } from '../../../models/tables/select-query.ts'
+import { decodeColumns } from '../../../models/tables/table-row.ts'
 import { INITIAL_VERSION } from '../../../models/transactions.ts'
+import { detailsInFacts } from '../../../protocol/result-details.ts'
 import { addToGroup, groupBy } from '../../../util/group-by.ts'
 import { valueTextOf } from '../../operation-helpers.ts'
 import type { KeyAccess } from './key-accesses.ts'
@@ -88,20 +91,28 @@ function statementAccesses(
   const partsByRow = new Map<string, RowRead[]>()
   for (const read of [...reads, ...unseen.map((key) => ({ key, columns: null, version: INITIAL_VERSION }))])
     addToGroup(partsByRow, splitRowKey(read.key).primaryKey, read)
-  const conditions = parseNormalizedFields(valueTextOf(operation.invoke.value) ?? '').filter(({ name }) => name !== 'show')
+  const query = queryOf(operation)
   const scanned = [...partsByRow].flatMap(([primaryKey, parts]) =>
     parts.map((part): KeyAccess => {
       const wouldMatch: NonNullable<KeyAccess['wouldMatch']> = (value, otherWrites) => {
         if (value === null || value === undefined) return false
         // In a table split by columns, the conditions may be on other parts. In one split by rows, `value` overrides every column.
         const texts = [...parts.map(({ key, columns }) => otherWrites?.get(key)?.value ?? columns ?? ''), value]
-        const row = rowValues(keyColumns, primaryKey, texts)
-        return conditions.every(({ name, value: wanted }) => row.get(name) === wanted)
+        return matchesQuery(rowValues(keyColumns, primaryKey, texts), query)
       }
       return wouldMatch(part.columns) ? readOf(operation, part) : { ...readOf(operation, part), wouldMatch }
     }),
   )
   return [...scanned, ...written]
+}
+
+/** A select of an earlier release recorded no schema. Its conditions are all equalities. */
+function queryOf({ key, invoke, completion }: HistoryOperation): SelectQuery {
+  const text = valueTextOf(invoke.value) ?? ''
+  const table = tableFromFacts(key ?? '', detailsInFacts(completion?.facts) ?? {})
+  const query = table === null ? '' : parseSelectQuery(table, text)
+  if (typeof query !== 'string') return query
+  return { where: new Map([...decodeColumns(text)].filter(([name]) => name !== 'show')), ranges: [], show: [] }
 }
 
 function splitRowKey(key: string): { readonly fragment: string; readonly primaryKey: string } {

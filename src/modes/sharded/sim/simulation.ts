@@ -1,6 +1,6 @@
 /** Entry point for simulating sharded mode: bundles its randomized test and its hand-written scenarios. */
 import { controllerCrashesDuringMigration, delayedDropCommand, replyLostDuringMigration } from './directed/migration-scenarios.ts'
-import { groupIsSilent, nullIsWritten, rowMoves } from './directed/table-scenarios.ts'
+import { groupIsSilent, nullIsWritten, rangeSpansShards, rowMoves } from './directed/table-scenarios.ts'
 import { transactionScenarios } from './directed/transaction-scenarios.ts'
 
 export { rowsMatch as transcriptRowsMatch } from '../../raft/sim/transcript-comparison.ts'
@@ -14,5 +14,6 @@ export const directedScenarios = {
   'null-nowhere': nullIsWritten,
   'move-inserts-only': rowMoves,
   'gather-ignores-silent': groupIsSilent,
+  'range-asks-one': rangeSpansShards,
   ...transactionScenarios,
 }

@@ -2,6 +2,7 @@
 
 import type { TableOperation } from '../../../models/tables/table-schema.ts'
 import type { ModeCommandSpec } from '../../../protocol/mode.ts'
+import { completeColumns, completeTable } from './completion.ts'
 import { describeTable } from './statements/describe-table.ts'
 import { insert } from './statements/insert.ts'
 import { select } from './statements/select.ts'
@@ -15,7 +16,7 @@ export const STATEMENT_RUNNERS: Readonly<Record<TableOperation, (context: Statem
   table: describeTable,
 }
 
-const STATEMENT = { kind: 'operation', args: { TABLE: 'key', WORDS: 'words' } } as const
+const STATEMENT = { kind: 'operation', args: { TABLE: 'key', WORDS: 'words' }, complete: completeColumns } as const
 
 export const dataCommands: readonly ModeCommandSpec[] = [
   {
@@ -28,10 +29,16 @@ export const dataCommands: readonly ModeCommandSpec[] = [
   {
     name: 'select',
     readOnly: true,
-    usage: ['select TABLE [COLUMN=VALUE…] [show=COLUMN,COLUMN]'],
-    help: 'lists the rows of a table that match, and shows how many groups were asked',
-    examples: ['select users city="Tel Aviv" show=fname', 'select users user_id=101'],
+    usage: ['select TABLE [COLUMN=VALUE…] [show=COLUMN,COLUMN]', 'select TABLE COLUMN=FROM..TO', 'select TABLE COLUMN>=FROM COLUMN<TO'],
+    help: 'lists the rows of a table that match, and shows which shards were asked',
+    examples: [
+      'select users city="Tel Aviv" show=fname',
+      'select users user_id=101',
+      'select users user_id=101..103',
+      'select users birthdate<1970-01-01',
+    ],
     ...STATEMENT,
+    complete: (before, settings) => completeColumns(before, settings, ['show']),
   },
   {
     name: 'update',
@@ -48,5 +55,6 @@ export const dataCommands: readonly ModeCommandSpec[] = [
     examples: ['table users'],
     kind: 'operation',
     args: { TABLE: 'key' },
+    complete: completeTable,
   },
 ]

@@ -8,7 +8,7 @@ export const TABLES_SETTING = 'tables'
 export const NO_TABLES = 'none'
 
 const HELP: Readonly<Record<string, string>> = {
-  users: 'how the example table "users" is partitioned: by ranges of a column, or into columns',
+  users: 'how the example table "users" is partitioned: by ranges of a column, by a hash of user_id, or into columns',
   artists: 'how the example table "artists" is partitioned: by ranges of id, or into columns',
 }
 
@@ -30,7 +30,7 @@ export const tableSettings: readonly SettingSpec[] = [
     defaultValue: NO_TABLES,
     live: false,
     fixedOnResume: true,
-    help: 'defines your own tables: "cars: plate maker" is a table named cars with two columns. See docs/modes/tables.md',
+    help: 'defines your own tables, like "cars: plate price=number, rows price: 0..49.99 | 50.." or "cars: plate maker, rows hash plate". See docs/modes/tables.md',
   },
 ]
 

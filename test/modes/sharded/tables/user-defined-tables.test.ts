@@ -35,7 +35,7 @@ describe('an invalid definition gets a one-sentence error', () => {
     ],
     ['orders: id=number city, rows id: 1..9 | 5..', 'orders: id 1..9 and 5.. overlap, but each value may be listed only once'],
     ['orders: id=number city, rows id: 9..1', 'orders: 9..1 is an empty range: put the lower bound first'],
-    ['orders: id=number city, rows id: few', 'orders: id is a whole number like 101, not few'],
+    ['orders: id=number city, rows id: few', 'orders: id is a number like 101 or -49.99 (up to 15 digits and 6 decimal places), not few'],
     ['orders: id city total, columns city', 'orders: no fragment has the column total. Add it to the list after "columns"'],
     [
       'orders: id city, columns id city',
@@ -68,7 +68,7 @@ test('a table definition preserves arbitrary values when parsed', () => {
       const { fragments } = buildTable(table as TableDefinition, 64)
       // Exactly one fragment accepts each value. The same holds for null if the column is nullable.
       for (const value of [...values, ...(column === names[0] ? [] : [null])])
-        expect(fragments.filter((fragment) => fragmentAccepts(fragment, value))).toHaveLength(1)
+        expect(fragments.filter((fragment) => fragmentAccepts(fragment, 'text', value))).toHaveLength(1)
     }),
     { numRuns: 200 },
   )
@@ -81,6 +81,7 @@ test('any input parses to a table or to a one-line error', () => {
     'b',
     'key',
     'rows',
+    'hash',
     'columns',
     ':',
     ',',
@@ -200,6 +201,6 @@ test('settings validation rejects invalid table definitions', () => {
 test('digits with a leading zero are a distinct text value, not a number', () => {
   const [table] = parseTableDefinitions('shops: id zip, rows zip: 007 | 8 | 1..6') as readonly TableDefinition[]
   const { fragments } = buildTable(table as TableDefinition, 64)
-  const names = (value: string): readonly string[] => fragments.filter((one) => fragmentAccepts(one, value)).map(({ name }) => name)
+  const names = (value: string): readonly string[] => fragments.filter((one) => fragmentAccepts(one, 'text', value)).map(({ name }) => name)
   expect([names('007'), names('7'), names('8'), names('5')]).toEqual([['007'], [], ['8'], ['1..6']])
 })

@@ -45,3 +45,11 @@ export function groupIsSilent(bug: string, seed: number): void {
   for (const node of dead) scene.restart(node)
   scene.mustBeAsWritten()
 }
+
+export function rangeSpansShards(bug: string, seed: number): void {
+  const scene = new TableScene(seed, bug, 'hash')
+  scene.must('c1', 'insert', TABLE, '101 Rubi Boim "Tel Aviv" Israel Normal null')
+  scene.must('c1', 'insert', TABLE, '102 Tova Milo "Tel Aviv" Israel Premium null')
+  scene.must('c2', 'select', TABLE, 'user_id=101..102')
+  scene.mustBeAsWritten()
+}

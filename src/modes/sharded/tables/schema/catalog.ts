@@ -20,10 +20,14 @@ export function tableNames(settings: Settings): readonly string[] {
   return [...BUILT_IN_TABLE_NAMES, ...userTablesIn(settings).map(({ name }) => name)]
 }
 
-export function findTable(name: string, settings: Settings, placement: Placement): FragmentedTable | null {
-  const definition = BUILT_IN_TABLE_NAMES.includes(name)
+export function findDefinition(name: string, settings: Settings): TableDefinition | null {
+  return BUILT_IN_TABLE_NAMES.includes(name)
     ? builtInTable(name, fragmentationSettingOf(name, settings))
     : (userTablesIn(settings).find((table) => table.name === name) ?? null)
+}
+
+export function findTable(name: string, settings: Settings, placement: Placement): FragmentedTable | null {
+  const definition = findDefinition(name, settings)
   return definition === null ? null : placeTable(definition, placement)
 }
 

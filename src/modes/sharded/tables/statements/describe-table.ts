@@ -3,7 +3,7 @@
 import { formatFieldValue } from '../../../../models/tables/field-syntax.ts'
 import { comparePrimaryKeys } from '../../../../models/tables/primary-keys.ts'
 import { parseFragmentScan, type TableRow } from '../../../../models/tables/table-row.ts'
-import type { TableFragment } from '../../../../models/tables/table-schema.ts'
+import { isHashed, type TableFragment } from '../../../../models/tables/table-schema.ts'
 import { alignColumns } from '../../../../util/aligned-columns.ts'
 import { plural } from '../../../../util/plural.ts'
 import {
@@ -36,7 +36,7 @@ export function* describeTable(context: StatementContext): StatementRun {
       why: `${formatUnanswered(context, unanswered, answers)}, so this is not all; ${received} (${count})`,
     }
   }
-  const head = rangeColumn === null ? `${table.name} is cut by columns` : `${table.name} is cut by ${rangeColumn}`
+  const head = `${table.name} is cut by ${isHashed(table) ? 'the hash of ' : ''}${rangeColumn ?? 'columns'}`
   const facts = {
     asked: count,
     cut: table.told,
@@ -53,7 +53,7 @@ function fragmentCells(
 ): readonly string[] {
   const where = [fragment.name, context.shardOf(fragment)?.id ?? fragment.part, groupsOfFragments(context, [fragment]).join()]
   if (rows === null) return [...where, errorText]
-  const keys = [...rows.keys()].toSorted(comparePrimaryKeys)
+  const keys = [...rows.keys()].toSorted((a, b) => comparePrimaryKeys(context.table, a, b))
   const shown = keys.slice(0, MAX_SHOWN_KEYS).map(formatFieldValue).join(' ')
   const more = keys.length > MAX_SHOWN_KEYS ? ` and ${keys.length - MAX_SHOWN_KEYS} more` : ''
   return [...where, `${plural(keys.length, 'row')}${keys.length === 0 ? '' : `: ${shown}${more}`}`]

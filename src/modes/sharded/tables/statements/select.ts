@@ -5,7 +5,8 @@
 
 import { formatFieldValue, formatRowFields } from '../../../../models/tables/field-syntax.ts'
 import { comparePrimaryKeys } from '../../../../models/tables/primary-keys.ts'
-import { type KeyedRow, matchesWhere, parseSelectQuery, reconstructRows, type SelectQuery } from '../../../../models/tables/statements.ts'
+import { matchesQuery, parseSelectQuery, type SelectQuery, usedColumns } from '../../../../models/tables/select-query.ts'
+import { type KeyedRow, reconstructRows } from '../../../../models/tables/statements.ts'
 import {
   decodeColumns,
   formatRowCells,
@@ -16,7 +17,8 @@ import {
   type TableRow,
   validateRow,
 } from '../../../../models/tables/table-row.ts'
-import type { FragmentedTable, TableFragment } from '../../../../models/tables/table-schema.ts'
+import { columnOf, type FragmentedTable, isHashed, type TableFragment, textOrderAdvice } from '../../../../models/tables/table-schema.ts'
+import { rangesOverlap, splitRange } from '../../../../models/tables/value-ranges.ts'
 import { alignColumns } from '../../../../util/aligned-columns.ts'
 import { parseRowRecord } from '../rows/row-record.ts'
 import { keySpellingsOf, rowReadRequest } from './row-read-and-cas.ts'
@@ -36,10 +38,11 @@ export function* select(context: StatementContext, text: string): StatementRun {
   const { table, bug } = context
   const query = parseSelectQuery(table, text)
   if (typeof query === 'string') return statementFailure('malformed', query)
-  const { where, show } = query
+  const { where, ranges, show } = query
   const why = validateRow(table, where)
   if (why !== null) return statementFailure('malformed', why)
-  const asked = fragmentsToRead(table, query)
+  const needed = fragmentsToRead(table, query)
+  const asked = bug === 'range-asks-one' && ranges.length > 0 ? needed.slice(0, 1) : needed
   const key = primaryKeyOf(table, where)
   const keys = key === null ? [null] : keySpellingsOf(context, key)
   const reads = asked.flatMap((fragment) => keys.map((key) => ({ fragment, key })))
@@ -47,16 +50,42 @@ export function* select(context: StatementContext, text: string): StatementRun {
     key === null ? fragmentScanRequest(context, fragment) : rowReadRequest(context, fragment, key),
   )
   const fragmentRows = answers.map((answer, i) => rowsInReply(answer, reads[i]?.key ?? null))
-  const rows = reconstructRows(table, fragmentRows)
-    .filter(([, row]) => matchesWhere(row, where))
-    .toSorted(([a], [b]) => comparePrimaryKeys(a, b))
+  const scanned = reconstructRows(table, fragmentRows)
+  const rows = scanned.filter(([, row]) => matchesQuery(row, query)).toSorted(([a], [b]) => comparePrimaryKeys(table, a, b))
   const count = formatGroupsAsked(context, asked)
   const unanswered = reads.filter((_, i) => answers[i]?.outcome !== 'ok').map(({ fragment }) => fragment)
   if (unanswered.length > 0 && bug !== 'gather-ignores-silent')
     return partialResult(formatUnanswered(context, unanswered, answers), rows, show, count)
   const cells = rows.map(([, row]) => formatRowCells(row, show))
   const lines = cells.length === 0 ? ['no rows'] : alignColumns([show, ...cells])
-  return { outcome: 'ok', value: [...lines, count].join('\n'), facts: factsOf(rows, show, count) }
+  const shards = formatShards(context, asked)
+  // Labs compare whole answers, and those of earlier releases have no line of shards. Their kinds of select get it as a note.
+  const isInAnswer = ranges.length > 0 || isHashed(table)
+  const note = [...(isInAnswer ? [] : [shards]), ...textColumnAdvice(query, scanned)].join('; ')
+  const value = [...lines, ...(isInAnswer ? [shards] : []), count].join('\n')
+  return { outcome: 'ok', value, facts: factsOf(rows, show, count), ...(note !== '' && { note }) }
+}
+
+/** Formats `shards: p16 on g1 (0..49.99), p48 on g2 (50..)`. */
+function formatShards({ shardOf }: StatementContext, asked: readonly TableFragment[]): string {
+  const shards = asked.map((fragment) => {
+    const shard = shardOf(fragment)
+    return `${shard === null ? fragment.part : `${shard.id} on ${shard.group}`} (${fragment.name})`
+  })
+  return `shards: ${shards.join(', ') || 'none'}`
+}
+
+/** Points out the conditions on text columns that probably do not mean what the user intended. */
+function textColumnAdvice({ where, ranges }: SelectQuery, scanned: readonly KeyedRow[]): ReadonlySet<string> {
+  const valuesOf = (name: string): readonly (string | null)[] => scanned.map(([, row]) => row.get(name) ?? null)
+  const advice = new Set(ranges.flatMap(({ column, from, to }) => textOrderAdvice(column, [from, to, ...valuesOf(column.name)]) ?? []))
+  for (const [name, value] of where) {
+    const { from = null, to = null } = splitRange(value ?? '') ?? {}
+    const bounds = [from && `${name}>=${formatFieldValue(from)}`, to && `${name}<=${formatFieldValue(to)}`].join(' ').trim()
+    if (bounds !== '' && !valuesOf(name).includes(value))
+      advice.add(`${name} is a text column, so ${value} is one value. For a range, write ${bounds}`)
+  }
+  return advice
 }
 
 /** Builds the result of a select that some fragments did not answer. Its outcome is `info` (unknown), so it never counts as complete. */
@@ -80,10 +109,16 @@ function factsOf(rows: readonly KeyedRow[], show: readonly string[], asked: stri
  * Returns the fragments that a query must read. In a table split by rows, those whose range can match the conditions; in a table split by
  * columns, those with a column that the query uses.
  */
-function fragmentsToRead(table: FragmentedTable, { where, show }: SelectQuery): readonly TableFragment[] {
+function fragmentsToRead(table: FragmentedTable, query: SelectQuery): readonly TableFragment[] {
   const { rangeColumn, fragments } = table
-  if (rangeColumn !== null) return where.has(rangeColumn) ? fragmentsForRow(table, where) : fragments
-  const wanted = new Set([...where.keys(), ...show])
+  if (rangeColumn !== null) {
+    const candidates = query.where.has(rangeColumn) ? fragmentsForRow(table, query.where) : fragments
+    const bounds = query.ranges.filter(({ column }) => column.name === rangeColumn)
+    if (bounds.length === 0) return candidates
+    const { kind } = columnOf(table, rangeColumn)
+    return candidates.filter(({ range }) => range !== 'null' && range?.some((one) => rangesOverlap(kind, [one, ...bounds])))
+  }
+  const wanted = new Set(usedColumns(query))
   const needed = fragments.filter(({ columns }) => columns.some((name) => wanted.has(name)))
   // If only key columns are needed, any one fragment has them.
   return needed.length > 0 ? needed : fragments.slice(0, 1)

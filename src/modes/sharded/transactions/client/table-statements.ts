@@ -36,15 +36,18 @@ export function* runStatement(context: ClientContext, transaction: Transaction, 
   // A statement is atomic. An insert that met half of another row has buffered its own other half, which must not be committed.
   if (result.outcome !== 'ok') transaction.buffer.rollBackTo(savepoint)
   const before = new Map(savepoint)
+  const table = findTable(operation.key, context.client.settings, context.sharding.placement)
   const accesses: RowAccesses = {
     ...log,
-    keyColumns: findTable(operation.key, context.client.settings, context.sharding.placement)?.key ?? [],
+    keyColumns: table?.key ?? [],
     writes: transaction.buffer.writes.flatMap(([key, text]) =>
       before.get(key) === text ? [] : [{ key, columns: parseRowRecord(text).columns }],
     ),
   }
   const facts = { ...result.facts, ...rowAccessFacts(accesses) }
-  if (result.code !== 'half-row') return { ...result, outcome: result.outcome === 'ok' ? 'ok' : 'fail', facts }
+  // The checkers need the types of the columns to evaluate a select's conditions.
+  const schema = f === 'select' && table !== null && { details: { cut: table.told } }
+  if (result.code !== 'half-row') return { ...result, ...schema, outcome: result.outcome === 'ok' ? 'ok' : 'fail', facts }
   return { ...failure('exists', `${operation.key} has a part of another row with this key; it stays as it is`), facts }
 }
 
