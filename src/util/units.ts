@@ -102,6 +102,10 @@ export function parseOpsRate(text: string): number | null {
   return rate > 0 ? rate : null
 }
 
+export function formatOpsRate(rate: number): string {
+  return rate === 0 ? 'max' : `${rate}/s`
+}
+
 export function parseCount(text: string): number | null {
   const count = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
   return Number.isSafeInteger(count) ? count : null

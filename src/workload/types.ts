@@ -104,6 +104,8 @@ export interface LoadGenerator {
   /** Restricts the nodes that this client may contact; null allows all. */
   setReachable(client: EndpointId, nodes: readonly EndpointId[] | null): void
   set(name: string, value: string): void
+  /** Replaces the plan's `rate` from now on. */
+  setRate(rate: number): void
   /** Stops issuing operations, waits up to half a second for those in flight, and resolves to the final report. */
   stop(drain?: Drain): Promise<LoadReport>
 }

@@ -97,6 +97,48 @@ test('after a minute without answers, catches up at most one second of operation
   expect(made.asked.length).toBeLessThanOrEqual(101)
 })
 
+/** Lets time pass, answers each operation after a millisecond, and returns how many began. */
+function serveFor(made: Desk, ms: number): number {
+  const before = made.asked.length
+  for (let i = 0; i < ms; i++) {
+    made.nowNs += MS
+    for (const { client, id } of made.asked.slice(-2)) made.crew.finish(client, { id, outcome: 'ok', attempts: 1 })
+    made.crew.issueDue()
+  }
+  return made.asked.length - before
+}
+
+test.each([
+  [10, 100, 100],
+  [100, 10, 10],
+  [0, 10, 10],
+  [10, 0, 2_000],
+])('after the rate changes from %d to %d, the next second has %d operations', (rate, next, count) => {
+  const made = desk({ rate })
+  made.crew.start()
+  serveFor(made, 2_000)
+  made.crew.setRate(next)
+  expect(serveFor(made, 1_000)).toBe(count)
+})
+
+test('a change of rate keeps only one of the overdue operations', () => {
+  const made = desk({ rate: 1_000 })
+  made.crew.start()
+  made.nowNs = 5_000 * MS
+  made.crew.setRate(10)
+  expect(serveFor(made, 1_000)).toBe(11)
+})
+
+test('a load whose rate is set more often than it sends keeps that rate', () => {
+  const made = desk({ rate: 1 })
+  made.crew.start()
+  for (let i = 0; i < 12; i++) {
+    made.crew.setRate(1)
+    serveFor(made, 250)
+  }
+  expect(made.asked.length).toBe(3)
+})
+
 test('backs off when the store refuses immediately', () => {
   const made = desk({ clients: ['l1'] })
   made.crew.start()

@@ -299,6 +299,7 @@ export type DisturbanceCommand =
             readonly transactions?: { readonly isolation?: string }
             readonly timeoutMs: number
           }
+        | { readonly kind: 'set'; readonly ratePerSecond: number }
         | { readonly kind: 'stop' }
     }
   | { readonly name: 'recover' | 'undo' }

@@ -92,7 +92,8 @@ function argumentCandidates({ spec, before, given }: CursorPosition, context: La
   const words = [...choices, ...(own ?? (arg === undefined ? [] : candidatesForKind(arg.kind, before, context, names)))]
   if (many >= 0 && before.length > many) words.push(...spec.args.slice(many + 1).flatMap(({ choices }) => choices ?? []))
   if (spec.name === 'isolate') words.push(...(context.mode.topology?.services ?? []))
-  const options = spec.options.map(({ name }) => `${name}=`).filter((name) => !given.some((item) => item.startsWith(name)))
+  const optionNames = spec.subcommandOptions?.get(before[0] ?? '') ?? spec.options.map(({ name }) => name)
+  const options = optionNames.map((name) => `${name}=`).filter((name) => !given.some((item) => item.startsWith(name)))
   const enough = before.length >= spec.args.filter(({ optional }) => optional !== true).length
   return enough ? [...words, ...options] : words
 }

@@ -118,7 +118,7 @@ export const APP_SETTINGS: readonly SettingSpec[] = [
   textSetting('app-login', 'the HTTP request that logs in once the application is ready, or JSON with its steps and the values to keep'),
   textSetting('app-write', 'the HTTP request that writes, such as "POST /orders/{id}"'),
   textSetting('app-read', 'the HTTP request that lists the written ids, such as "GET /orders"'),
-  textSetting('app-rate', 'the writes a second, such as 10/s, in place of the rate of every "load start"; auto keeps those rates', 'auto'),
+  textSetting('app-rate', 'the writes a second, such as 10/s, in place of the rate of every load; auto keeps those rates', 'auto'),
   {
     name: 'app-restart',
     kind: 'choice',

@@ -65,6 +65,10 @@ export class RunningLoad implements LoadGenerator {
     for (const connection of this.#connections.values()) connection.set(name, value)
   }
 
+  setRate(rate: number): void {
+    this.#scheduler.setRate(rate)
+  }
+
   async stop(drain?: Drain): Promise<LoadReport> {
     this.#scheduler.drain()
     if (drain !== undefined) await this.#waitUntilIdle(drain.ms, drain.signal)

@@ -42,12 +42,15 @@ export class LoadScheduler {
   #counts = { ok: 0, fail: 0, info: 0 }
   #nextId = 1
   #nextClient = 0
+  #rate: number
+  /** When the current rate began. `#issued` counts from then. */
   #startNs = 0
   #issued = 0
   #running = false
 
   constructor(options: LoadSchedulerOptions) {
     this.#options = options
+    this.#rate = options.plan.rate
   }
 
   /** Adds a client. Without a `source`, it issues the lab's key-value operations. */
@@ -73,6 +76,18 @@ export class LoadScheduler {
     this.issueDue()
   }
 
+  /**
+   * Changes the rate from now on. Of the operations that are overdue at the old rate, at most one is kept, so that a spike ends at once.
+   * Progress towards the next operation is kept too, or frequent changes would starve a slow load.
+   */
+  setRate(rate: number): void {
+    const nowNs = this.#options.clock.nowNs()
+    const owed = this.#rate === 0 ? 0 : Math.min(1, this.#dueBy(nowNs) - this.#issued)
+    this.#rate = rate
+    this.#startNs = nowNs
+    this.#issued = -owed
+  }
+
   /** Starts the operations that are due. Call it every few milliseconds, to keep the rate and to end backoffs. */
   issueDue(): void {
     if (!this.#running) return
@@ -94,7 +109,7 @@ export class LoadScheduler {
     if (result.outcome === 'ok') this.#latencies.record(endNs - current.startNs)
     this.#events.push(completionEvent(client, current.request, result, endNs))
     if (result.outcome === 'fail' && result.was === undefined) loadClient.backoffUntilNs = endNs + BACKOFF_NS
-    else if (this.#running && this.#options.plan.rate === 0) this.#begin(loadClient)
+    else if (this.#running && this.#rate === 0) this.#begin(loadClient)
   }
 
   drain(): void {
@@ -133,11 +148,14 @@ export class LoadScheduler {
    * made up for.
    */
   #isDue(nowNs: number): boolean {
-    const { rate } = this.#options.plan
-    if (rate === 0) return true
-    const due = ((nowNs - this.#startNs) * rate) / NS_PER_SECOND
-    this.#issued = Math.max(this.#issued, due - Math.max(1, rate))
+    if (this.#rate === 0) return true
+    const due = this.#dueBy(nowNs)
+    this.#issued = Math.max(this.#issued, due - Math.max(1, this.#rate))
     return this.#issued + 1 <= due
+  }
+
+  #dueBy(nowNs: number): number {
+    return ((nowNs - this.#startNs) * this.#rate) / NS_PER_SECOND
   }
 
   #begin(loadClient: LoadClient, choice = loadClient.generator.next()): void {

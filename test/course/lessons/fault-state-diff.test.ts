@@ -10,7 +10,16 @@ const sound = { lost: false, skewMs: 0, drift: 0, slowMs: 0, full: false, fail: 
 const node = (id: string, change: Partial<NodeFaultState> = {}): NodeFaultState => ({ id, state: 'live', ...sound, ...change })
 const nodes = (...changed: readonly NodeFaultState[]): NodeFaultState[] =>
   ['n1', 'n2', 'n3', 'n10'].map((id) => changed.find((one) => one.id === id) ?? node(id))
-const still: FaultState = { cluster: 'run-1', nodes: nodes(), network: [], chaos: null, load: null, settings: { n: '3' }, transactions: [] }
+const still: FaultState = {
+  cluster: 'run-1',
+  nodes: nodes(),
+  network: [],
+  chaos: null,
+  load: null,
+  loadRate: null,
+  settings: { n: '3' },
+  transactions: [],
+}
 const between = (was: Partial<FaultState>, now: Partial<FaultState>) => diffFaultStates({ ...still, ...was }, { ...still, ...now })
 
 test('an unchanged fault state gives no diff', () => {
@@ -71,6 +80,14 @@ test('the diff includes settings, chaos and load', () => {
     words: ['set n=2', 'started chaos', 'stopped load'],
     commands: ['set n=3', 'chaos stop', load],
   })
+})
+
+test("the lesson's rate is restored after the student changed it or stopped the load", () => {
+  const running = { ...still, load: 'load start', loadRate: 0 }
+  expect(between(running, { ...running, loadRate: 5 })?.commands).toEqual(['load set rate=max'])
+  expect(between({ ...running, loadRate: 0.5 }, still)?.commands).toEqual(['load start', 'load set rate=0.5/s'])
+  expect(between(still, running)?.commands).toEqual(['load stop'])
+  expect(applyFaultDiff(running, running, { ...running, loadRate: 5 }).loadRate).toBe(5)
 })
 
 test('a reset, a membership change or data loss can be undone only by a fresh cluster', () => {

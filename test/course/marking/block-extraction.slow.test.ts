@@ -143,6 +143,7 @@ describe('commands forbidden to students', () => {
     ['mark', 'a solution may not reset the counters'],
     ['after 1s restart n1', 'it would continue after this block'],
     ['chaos start faults=kill', '"chaos start" is not allowed in this block: it would continue after this block'],
+    ['load set rate=1/s', 'a solution may not change the rate of the load'],
     ['at 0s load start', 'it would continue after this block'],
     ['at 9s restart n1 &', 'restart & would continue after this block'],
     ['wait 10s &', 'wait & would continue after this block'],

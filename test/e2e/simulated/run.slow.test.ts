@@ -59,6 +59,14 @@ test('--failed keeps each seed with its timing when one seed has failed with sev
   expect(pairsOf(await run(folder, '--failed'))).toEqual(['1/1', '1/3', '2/4'])
 })
 
+test('load set needs a running load, and a saved session repeats it', async () => {
+  const commands = ['load start rate=1/s', 'load set rate=50/s', 'expect acked >= 40 within 20s', 'load stop', 'save saved.md']
+  const folder = folderWith({ 'stopped.md': lab('mode: jobs', '> load start\n> load stop\n> load set rate=50/s') })
+  expect((await run(folder, 'stopped.md', '--simulated')).code).toBe(1)
+  expect((await runBuilt(['--mode', 'jobs'], commands.join('\n'), folder)).code).toBe(0)
+  expect((await run(folder, 'saved.md', '--simulated')).code).toBe(0)
+})
+
 test('the timing after the greatest is 0, so that each can be repeated', async () => {
   const { suites } = await run(folderWith({ 'a.md': lab('mode: raft', '> put a 1') }), 'a.md', '--timing', '999999999999', '--repeat', '2')
   expect(suites.map(({ simulated }) => simulated.timing)).toEqual([999_999_999_999, 0])

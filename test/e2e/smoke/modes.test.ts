@@ -5,7 +5,8 @@ import { MODE_NAMES } from '../../../src/modes/mode-table.ts'
 import { describeWith, isServerName } from '../../needs.ts'
 import { ROOT, runBuilt } from '../built-cli-runner.ts'
 
-const LOAD = ['expect healthy within 30s', 'load start', 'expect acked >= 10 within 30s', 'load stop']
+/** At its first rate the load sends nothing in time, so the answers show that the rate has changed. */
+const LOAD = ['expect healthy within 30s', 'load start rate=0.01/s', 'load set rate=200/s', 'expect acked >= 10 within 30s', 'load stop']
 
 const REGISTER = join(ROOT, 'examples/register.ts')
 /** In the other modes n2 crashes, since the crash of an asynchronous primary may rightly lose writes. */

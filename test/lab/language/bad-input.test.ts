@@ -38,6 +38,8 @@ describe('bad input', () => {
     ['chaos stop every=2s', 'column 7: chaos stop takes no options'],
     ['load start mix=put', 'column 16: mix= takes weights like put:40,get:50, not "put"'],
     ['load start mix=put:0', 'column 16: mix= needs a weight greater than 0'],
+    ['load set', 'column 9: load set needs a rate, as in "load set rate=50/s"'],
+    ['load set rate=5/s clients=4', 'column 6: load set takes only rate='],
     ['load start clients=65', 'column 20: clients= must be at most 64, not 65'],
     // Nodes and sets.
     ['kill', 'column 5: a node or a set of nodes is missing here, for example n1 or leader'],

@@ -76,6 +76,7 @@ describe('parsing a command line', () => {
       'load start',
       { change: { kind: 'start', clients: 3, keys: 10, ratePerSecond: 200, mix: { put: 40, get: 50, cas: 10 }, timeoutMs: 3000 } },
     ],
+    ['load set rate=max', { change: { kind: 'set', ratePerSecond: 0 } }],
     ['load start clients=1 rate=max mix=add:1', { change: { clients: 1, ratePerSecond: 0, mix: { add: 1 } } }],
     ['reset nodes=9 preset=fast', { name: 'reset', nodes: 9, mode: null, settings: [{ name: 'preset', value: 'fast' }] }],
     ['reset mode=dynamo w=1', { nodes: null, mode: 'dynamo', settings: [{ name: 'w', value: '1' }] }],

@@ -196,6 +196,8 @@ describe('completion', () => {
     ['partition n1 | re', 15, ['rest']],
     ['chaos start faults=kill,o', 24, ['one-way']],
     ['at 3s kill fo', 11, ['follower', 'followers']],
+    ['load se', 5, ['set']],
+    ['load set ', 9, ['rate=']],
     ['at 3s ki', 6, ['kill']],
     ['expect ro', 7, ['role(']],
     ['expect role(le', 12, ['leader']],

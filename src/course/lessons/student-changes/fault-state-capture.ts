@@ -16,6 +16,7 @@ export function captureFaultState(run: Run, starts: LastStartCommands): FaultSta
     network: run.plan.commands(),
     chaos: run.chaos === null ? null : starts.chaos,
     load: run.load.running ? starts.load : null,
+    loadRate: run.load.rate,
     transactions: [...run.history.recorder.openTransactions].map(([client, open]) => ({ client, ...open })),
     // The nodes' lies are hidden settings, which `set` cannot undo.
     settings: Object.fromEntries(

@@ -3,6 +3,7 @@ import type { OpenTransaction } from '../../../history/transaction-numbering.ts'
 import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { formatOpsRate } from '../../../util/units.ts'
 
 export interface NodeFaultState {
   readonly id: EndpointId
@@ -31,6 +32,7 @@ export interface FaultState {
   /** The command that started chaos, or null if chaos is not running. */
   readonly chaos: string | null
   readonly load: string | null
+  readonly loadRate: number | null
   readonly settings: Readonly<Record<string, string>>
   /** The open transactions, each with its client. */
   readonly transactions: readonly ClientTransaction[]
@@ -50,6 +52,7 @@ export function diffFaultStates(from: FaultState, to: FaultState): StudentChange
     diffSettings(from, to),
     diffBackground('chaos', from, to),
     diffBackground('load', from, to),
+    diffLoadRate(from, to),
     diffNetwork(from, to),
     diffNodes(from, to),
     diffTransactions(from, to),
@@ -133,6 +136,12 @@ function diffBackground(name: 'chaos' | 'load', from: FaultState, to: FaultState
   const [before, after] = [from[name], to[name]]
   if ((before === null) === (after === null)) return { words: [], commands: [] }
   return before === null ? { words: [`started ${name}`], commands: [`${name} stop`] } : { words: [`stopped ${name}`], commands: [before] }
+}
+
+/** A stopped load gets its rate back too, since the command that restarts it has only its first rate. */
+function diffLoadRate({ loadRate: before }: FaultState, { loadRate: after }: FaultState): Diff {
+  if (before === null || before === after) return NO_DIFF
+  return { words: after === null ? [] : ['changed the rate of the load'], commands: [`load set rate=${formatOpsRate(before)}`] }
 }
 
 const NETWORK_UNDO_COMMANDS: readonly { readonly of: readonly string[]; readonly end: string }[] = [

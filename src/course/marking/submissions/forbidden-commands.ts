@@ -17,6 +17,7 @@ const FORBIDDEN_COMMANDS: Readonly<Record<string, string>> = {
   after: 'it would continue after this block; use "at", which waits inside the block',
   'chaos start': 'it would continue after this block',
   'load start': 'it would continue after this block',
+  'load set': 'a solution may not change the rate of the load',
   run: 'it runs another lab',
   save: 'it writes a file',
   quit: 'a solution may not end the lab',

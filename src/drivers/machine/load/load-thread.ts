@@ -50,6 +50,10 @@ class LoadThread implements LoadGenerator {
     this.#post({ type: 'set', name, value })
   }
 
+  setRate(rate: number): void {
+    this.#post({ type: 'rate', rate })
+  }
+
   async stop(): Promise<LoadReport> {
     this.#post({ type: 'stop' })
     const report = await this.#stopped.promise

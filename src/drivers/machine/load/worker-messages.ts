@@ -25,6 +25,7 @@ export type ToLoadWorker =
   | { readonly type: 'refused'; readonly id: EndpointId; readonly why: string }
   | { readonly type: 'reach'; readonly id: EndpointId; readonly nodes: readonly EndpointId[] | null }
   | { readonly type: 'set'; readonly name: string; readonly value: string }
+  | { readonly type: 'rate'; readonly rate: number }
   | { readonly type: 'stop' }
 
 export type FromLoadWorker =

@@ -49,6 +49,9 @@ function onMessage(message: ToLoadWorker): void {
     case 'set':
       load?.set(message.name, message.value)
       break
+    case 'rate':
+      load?.setRate(message.rate)
+      break
     case 'stop':
       void load?.stop().then(async (report) => {
         // The lab terminates this thread next. Node.js aborts the whole process if that happens while a socket receives.

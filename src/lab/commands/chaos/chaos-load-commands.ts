@@ -5,6 +5,7 @@ import { appSpecOf } from '../../../protocol/application/app-spec.ts'
 import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { plural } from '../../../util/plural.ts'
+import { formatOpsRate } from '../../../util/units.ts'
 import type { Drain } from '../../../workload/types.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
@@ -80,6 +81,13 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     const { ok: done, fail: failed, info, latency } = await run.load.stop(drainOf(scope))
     return ok(`${done} ok, ${failed} fail, ${info} unknown; p50 ${latency.p50Ms.toFixed(1)} ms, p99 ${latency.p99Ms.toFixed(1)} ms`)
   }
+  const appRate = run.mode.data?.http?.isApplication === true ? appSpecOf(run.settings)?.ratePerSecond : null
+  const rate = appRate ?? change.ratePerSecond
+  if (change.kind === 'set') {
+    await run.load.setRate(rate)
+    const outcome = ok(`rate=${formatOpsRate(rate)}`)
+    return rate === change.ratePerSecond ? outcome : { ...outcome, note: 'the setting "app-rate" replaces the rate of every load' }
+  }
   const isDriverLoad = run.mode.load?.clients !== undefined
   const { transactions, mix } = change
   const timeoutMs = change.timeoutMs * scope.session.patience
@@ -88,13 +96,12 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     const failure = await (await import('../transactions/load-accounts.ts')).openAccounts(run, change.keys, timeoutMs)
     if (failure !== null) return failure
   }
-  const appRate = run.mode.data?.http?.isApplication === true ? appSpecOf(run.settings)?.ratePerSecond : null
   await run.startLoad({
     ...(transactions !== undefined && { transactions }),
     ...(isDriverLoad && { firstValue: firstUnusedInteger(run.history.settle()) }),
     clients: Array.from({ length: change.clients }, (_, i) => `l${i + 1}`),
     keys: change.keys,
-    rate: appRate ?? change.ratePerSecond,
+    rate,
     mix,
     spread: { hot: change.hot, zipf: change.spread === 'zipf' },
     timeoutMs,

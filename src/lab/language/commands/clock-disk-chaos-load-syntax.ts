@@ -34,9 +34,9 @@ function defaultMix(mode: Mode): readonly (readonly [string, number])[] {
 function withDriverLoad(command: CommandDefinition, clients: number): CommandDefinition {
   return {
     ...command,
-    usage: [`load start [clients=${clients}] [rate=200/s] [timeout=3s]`, 'load stop'],
+    usage: [`load start [clients=${clients}] [rate=200/s] [timeout=3s]`, 'load set rate=50/s', 'load stop'],
     help: `runs the workload's operations continuously, until you type "load stop"`,
-    examples: ['load start', 'load start clients=10 rate=20/s', 'load stop'],
+    examples: ['load start', 'load start clients=10 rate=20/s', 'load set rate=50/s', 'load stop'],
     options: command.options
       .filter(({ name }) => ['clients', 'rate', 'timeout'].includes(name))
       .map((option) => (option.name === 'clients' ? { ...option, help: `number of clients; ${clients} by default` } : option)),
@@ -114,6 +114,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
       help: 'injects random faults until you type "chaos stop"',
       examples: ['chaos start faults=auto', 'chaos start faults=kill,cut every=2s hold=3s keep=majority', 'chaos stop'],
       args: [{ kind: 'word', choices: ['start', 'stop'] }],
+      subcommandOptions: new Map([['stop', []]]),
       options: [
         {
           name: 'faults',
@@ -134,10 +135,19 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     },
     {
       name: 'load',
-      usage: ['load start [clients=3] [keys=10] [rate=200/s] [mix=put:40,get:50,cas:10] [hot=50%] [spread=zipf] [timeout=3s]', 'load stop'],
+      usage: [
+        'load start [clients=3] [keys=10] [rate=200/s] [mix=put:40,get:50,cas:10] [hot=50%] [spread=zipf] [timeout=3s]',
+        'load set rate=50/s',
+        'load stop',
+      ],
       help: 'sends requests continuously, with unique values, until you type "load stop"',
-      examples: ['load start', 'load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10', 'load stop'],
-      args: [{ kind: 'word', choices: ['start', 'stop'] }],
+      examples: ['load start', 'load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10', 'load set rate=50/s', 'load stop'],
+      terms: { set: 'changes the rate of the running load. Each client waits for its answer, so a high rate needs many clients' },
+      args: [{ kind: 'word', choices: ['start', 'set', 'stop'] }],
+      subcommandOptions: new Map([
+        ['set', ['rate']],
+        ['stop', []],
+      ]),
       options: [
         { name: 'clients', kind: 'count', min: 1, max: 64, help: 'number of clients; 3 by default' },
         { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'number of keys; 10 by default' },
@@ -184,15 +194,19 @@ function clockStopWords(cursor: ArgumentCursor): string[] {
   return ['ok', ...signed.map((token) => (token.kind === 'word' ? token.text : ''))]
 }
 
-function startOrStop(cursor: ArgumentCursor): 'start' | 'stop' {
+function parseSubcommand<W extends string>(cursor: ArgumentCursor, choices: readonly W[]): W {
   const column = cursor.column
-  const what = cursor.oneOf(['start', 'stop'] as const)
-  if (what === 'stop' && Object.keys(cursor.options()).length > 0) reject(`${cursor.spec.name} stop takes no options`, column)
+  const what = cursor.oneOf(choices)
+  const allowed = cursor.spec.subcommandOptions?.get(what)
+  if (allowed !== undefined && Object.keys(cursor.options()).some((name) => !allowed.includes(name))) {
+    const options = allowed.length === 0 ? 'no options' : `only ${allowed.map((name) => `${name}=`).join(', ')}`
+    reject(`${cursor.spec.name} ${what} takes ${options}`, column)
+  }
   return what
 }
 
 function parseChaos(cursor: ArgumentCursor): CommandBody {
-  if (startOrStop(cursor) === 'stop') return { name: 'chaos', change: { kind: 'stop' } }
+  if (parseSubcommand(cursor, ['start', 'stop']) === 'stop') return { name: 'chaos', change: { kind: 'stop' } }
   const wanted = cursor.list('faults') ?? allowedChaosFaults(cursor.context.mode, DEFAULT_CHAOS_FAULTS)
   if (wanted.includes('auto')) {
     if (wanted.length > 1 || Object.keys(cursor.options()).length > 1)
@@ -212,9 +226,14 @@ function parseChaos(cursor: ArgumentCursor): CommandBody {
 }
 
 function parseLoad(cursor: ArgumentCursor): CommandBody {
-  if (startOrStop(cursor) === 'stop') return { name: 'load', change: { kind: 'stop' } }
+  const kind = parseSubcommand(cursor, ['start', 'set', 'stop'])
+  if (kind === 'stop') return { name: 'load', change: { kind: 'stop' } }
   const { mode } = cursor.context
   if (mode.data?.unsupported?.load !== undefined) reject(mode.data?.unsupported.load, 1)
+  if (kind === 'set') {
+    const ratePerSecond = cursor.number('rate') ?? reject('load set needs a rate, as in "load set rate=50/s"', cursor.column)
+    return { name: 'load', change: { kind, ratePerSecond } }
+  }
   const unused = ['mix', 'keys', 'hot', 'spread'].find((name) => mode.load?.hasOwnWorkload === true && name in cursor.options())
   if (unused !== undefined) reject(`${unused}= does not apply: the workload of ${mode.name} chooses the requests`, 1)
   const keys = cursor.number('keys') ?? 10

@@ -99,6 +99,8 @@ export interface CommandSpec {
   readonly examples: readonly string[]
   readonly args: readonly ArgSpec[]
   readonly options: readonly OptionSpec[]
+  /** For each subcommand that does not take all of the options, such as `stop`: the names of those that it takes. */
+  readonly subcommandOptions?: ReadonlyMap<string, readonly string[]>
   /**
    * Set if the command is parsed in a special way. `free`: unknown options are taken as settings. `raw`: the command parses its own text.
    * `wraps`: it takes a duration and then another command.

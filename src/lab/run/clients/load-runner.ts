@@ -25,6 +25,7 @@ export class LoadRunner {
   #active: Promise<ActiveLoad> | null = null
   #ending: Promise<LoadReport> | null = null
   #starts = 0
+  #rate = 0
 
   /** `nextEpoch` must return a number that no earlier load on this cluster has used. */
   constructor(
@@ -49,6 +50,11 @@ export class LoadRunner {
     return this.#starts
   }
 
+  /** The target of the running load in operations per second, where 0 means no limit; null without a load. */
+  get rate(): number | null {
+    return this.running ? this.#rate : null
+  }
+
   get clientIds(): readonly EndpointId[] {
     return this.#clientIds
   }
@@ -58,6 +64,7 @@ export class LoadRunner {
     await this.#ending?.catch(() => {})
     if (this.#active !== null) throw new Refusal('a load is already running. Type "load stop" to end it')
     this.#starts++
+    this.#rate = plan.rate
     this.#active = this.#start(plan)
     try {
       await this.#active
@@ -82,6 +89,13 @@ export class LoadRunner {
   async set(name: string, value: string): Promise<void> {
     const active = await this.#active
     active?.load.set(name, value)
+  }
+
+  async setRate(rate: number): Promise<void> {
+    const active = await this.#active
+    if (active === null || this.#ending !== null) throw new Refusal('no load is running. Type "load start" first')
+    this.#rate = rate
+    active.load.setRate(rate)
   }
 
   /** Stops the load and resolves to its totals. Concurrent callers get the same report. */
