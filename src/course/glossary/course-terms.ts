@@ -714,6 +714,18 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     lesson: 'sharded/hot-key',
   },
   {
+    word: 'goodput',
+    means: 'how many requests in a second are answered before their clients give up',
+    example: 'a server finishes five jobs in a second, all too late, so its goodput is 0',
+    lesson: 'jobs/spike',
+  },
+  {
+    word: 'load-shedding',
+    means: 'an overloaded server refuses some requests at once, so that it can answer the others in time',
+    example: 'a server refuses a job if two are already waiting',
+    lesson: 'jobs/spike',
+  },
+  {
     word: 'round-robin',
     means: 'requests go to each server in turn, however busy it is',
     example: 'jobs go to n1, n2, n3, and then to n1 again',
