@@ -9,7 +9,7 @@ import { EventLoop, TaskEnded } from './event-loop.ts'
 import { Files } from './files.ts'
 import { LoopRunner, type Pace } from './loop-runner.ts'
 import { Network } from './network.ts'
-import type { Members, Platform } from './platform.ts'
+import type { MakePartial, Members, Platform } from './platform.ts'
 import { type FindProgram, Processes } from './processes.ts'
 import { createTimers } from './timers.ts'
 import { Timing } from './timing.ts'
@@ -57,11 +57,12 @@ export class Computer {
     const { seed, pace, platform, findProgram } = options
     const loop = this.#loop
     const timing = new Timing(loop, seed)
-    const files = new Files(loop, timing, platform, (name, members) => this.partial(name, members))
+    const partial: MakePartial = (name, members) => this.partial(name, members)
+    const files = new Files(loop, timing, platform, partial)
     const timers = createTimers(loop, timing)
     const { hrtime, uptime, ...clocks } = createClocks(loop, () => this.#limitComputation())
     const onCrash = (cause: unknown): void => this.#fail(new ComputerFailure('crash', messageOf(cause), { cause }))
-    this.#network = new Network(loop, timing, platform)
+    this.#network = new Network(loop, timing, platform, partial)
     this.processes = new Processes({ loop, timing, files, platform, findProgram, onCrash })
     const usage = { cpuUsage: () => ({ user: 0, system: 0 }), memoryUsage: { rss: () => 0 } }
     const process = Object.assign(this.processes.process, platform.process, usage, { platform: 'simulated', hrtime, uptime })
@@ -134,7 +135,7 @@ export class Computer {
   }
 
   /** Returns a module of which only `members` are imitated. Calling any other member stops the computer. */
-  partial(name: string, members: Members): Members {
+  partial<T extends object>(name: string, members: T): T {
     const refuse = (what: string): never => this.refuse(what)
     return new Proxy(members, {
       get: (target, member) => {

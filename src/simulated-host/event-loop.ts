@@ -6,6 +6,8 @@ import { Heap } from '../util/heap.ts'
 
 export class Task {
   readonly id: number
+  /** The main thread of the task's process. The threads of a process share its file descriptors. */
+  readonly process: Task
   /** A dead task's events are dropped, and those of a stopped one wait in `parked`. */
   state: 'running' | 'stopped' | 'dead' = 'running'
   parked: LoopEvent[] = []
@@ -16,8 +18,9 @@ export class Task {
   /** The functions that free the task's sockets, files and threads when it ends. */
   readonly resources = new Set<() => void>()
 
-  constructor(id: number) {
+  constructor(id: number, process?: Task) {
     this.id = id
+    this.process = process ?? this
   }
 }
 
@@ -37,10 +40,12 @@ export class EventLoop {
   /** The task whose event or microtasks run now. Code from outside the computer runs as the main task. */
   current = this.main
   readonly #events = new Heap<LoopEvent>()
+  readonly #ticks: (() => void)[] = []
   #taskCount = 1
 
-  createTask(): Task {
-    return new Task(this.#taskCount++)
+  /** Creates a thread of `process`, or without it a new process. */
+  createTask(process?: Task): Task {
+    return new Task(this.#taskCount++, process)
   }
 
   /** The time at which the current task's next action takes effect. */
@@ -92,10 +97,20 @@ export class EventLoop {
         this.current = task
         this.eventCount++
         this.guard(run)
+        this.#runTicks()
         return true
       }
     }
     return false
+  }
+
+  /** Runs a function right after the current event's callback. If that has returned already, the function runs as a microtask. */
+  nextTick(run: () => void): void {
+    if (this.#ticks.push(run) === 1) queueMicrotask(() => this.#runTicks())
+  }
+
+  #runTicks(): void {
+    for (let run = this.#ticks.shift(); run !== undefined; run = this.#ticks.shift()) this.guard(run)
   }
 
   /** Runs a callback of the current task, and gives its exception to that task. */

@@ -3,7 +3,7 @@
  * A sync takes virtual time too, but does not reach the platform's disk: no simulated fault can lose what that would protect.
  */
 import { type EventLoop, type Task, TaskEnded } from './event-loop.ts'
-import type { Members, Platform } from './platform.ts'
+import type { MakePartial, Members, Platform } from './platform.ts'
 import type { Timing } from './timing.ts'
 
 /** The functions that are passed on, without the `Sync` of their names. `node:fs/promises` has them too. */
@@ -17,9 +17,9 @@ const HIDDEN_PATH = /^\/(?:proc|sys)(?:\/|$)/
 const COMPLETION_US = 50
 const STREAM_CHUNK_BYTES = 65_536
 const LAST_STANDARD_FD = 2
+/** The descriptor of a closed `FileHandle`, whose former number may belong to another file. */
+const CLOSED_FD = -1
 
-/** Returns an object whose other members stop the computer when they are called. */
-type MakePartial = (name: string, members: Members) => Members
 type Done = (error: unknown, value?: unknown) => void
 
 export class Files {
@@ -54,8 +54,14 @@ export class Files {
   get module(): Members {
     const passedOn = PASSED_ON.map((name) => [`${name}Sync`, (...args: unknown[]) => this.#call(name, args)])
     const realpath = (...args: unknown[]): unknown => this.#call('realpath', args)
-    const syncBlocking = (): void => this.#loop.block(this.#timing.durationUs('sync'))
-    const sync = (_fd: number, done: Done): void => void this.#loop.after(this.#timing.durationUs('sync'), () => done(null))
+    const syncBlocking = (fd: number): void => {
+      this.#requireOpen(fd, 'fsync')
+      this.#loop.block(this.#timing.durationUs('sync'))
+    }
+    const sync = (fd: number, done: Done): void => {
+      const error = this.#isClosed(fd) ? badDescriptor('fsync') : null
+      this.#loop.after(this.#timing.durationUs('sync'), () => done(error))
+    }
     return {
       ...Object.fromEntries(passedOn),
       constants: this.#platform.fs.constants,
@@ -82,7 +88,12 @@ export class Files {
     return { ...Object.fromEntries(passedOn), open: (...args: unknown[]) => this.#later(() => this.#fileHandle(this.#open(args))) }
   }
 
-  #fileHandle(fd: number): Members {
+  #fileHandle(openFd: number): Members {
+    let fd = openFd
+    const close = (): void => {
+      if (fd !== CLOSED_FD) this.#close(fd)
+      fd = CLOSED_FD
+    }
     const method =
       (name: string) =>
       (...args: unknown[]): Promise<unknown> =>
@@ -92,13 +103,14 @@ export class Files {
       writeFile: method('writeFile'),
       read: async (buffer: Uint8Array, ...range: unknown[]) => ({ buffer, bytesRead: await method('read')(buffer, ...range) }),
       write: async (buffer: Uint8Array, ...range: unknown[]) => ({ buffer, bytesWritten: await method('write')(buffer, ...range) }),
-      close: () => this.#later(() => this.#close(fd)),
+      close: () => this.#later(close),
     })
   }
 
   #call(name: string, args: readonly unknown[]): unknown {
     if (this.#loop.current.state === 'dead') throw new TaskEnded()
     const [path] = args
+    if (typeof path === 'number') this.#requireOpen(path, name)
     if (typeof path === 'string' && HIDDEN_PATH.test(path)) {
       if (name === 'exists') return false
       throw Object.assign(new Error(`ENOENT: no such file or directory, ${name} '${path}'`), { code: 'ENOENT', syscall: name, path })
@@ -137,7 +149,24 @@ export class Files {
   }
 
   #close(fd: number): void {
-    this.#holders.get(fd)?.get(this.#loop.current)?.()
+    this.#requireOpen(fd, 'close')
+    if (this.#loop.current.state !== 'dead') this.#releaseOf(fd)?.()
+  }
+
+  /** Returns undefined unless the current process holds the descriptor. The platform's numbers are shared by all simulated processes. */
+  #releaseOf(fd: number): (() => void) | undefined {
+    for (const [task, release] of this.#holders.get(fd) ?? []) if (task.process === this.#loop.current.process) return release
+    return undefined
+  }
+
+  #isClosed(fd: number): boolean {
+    const isStandard = fd >= 0 && fd <= LAST_STANDARD_FD
+    return !isStandard && this.#releaseOf(fd) === undefined
+  }
+
+  /** A task that has ended gets no error: its files are closed, but its `finally` blocks still run. */
+  #requireOpen(fd: number, syscall: string): void {
+    if (this.#loop.current.state !== 'dead' && this.#isClosed(fd)) throw badDescriptor(syscall)
   }
 
   /** Only the open takes virtual time. If each chunk did, the length of a file, and so of the paths in it, could change a run. */
@@ -155,6 +184,10 @@ export class Files {
       this.#close(fd)
     }
   }
+}
+
+function badDescriptor(syscall: string): Error {
+  return Object.assign(new Error(`EBADF: bad file descriptor, ${syscall}`), { code: 'EBADF', syscall })
 }
 
 /** `end` is the position of the last byte. */

@@ -1,6 +1,6 @@
 /** UDP on loopback. As there, no datagram overtakes another, and one is lost only if the receiver's buffer is full. */
 import type { EventLoop, Task } from './event-loop.ts'
-import type { Emitter, Members, Platform } from './platform.ts'
+import type { Emitter, MakePartial, Members, Platform } from './platform.ts'
 import { mix, OrderedDelivery, type Timing } from './timing.ts'
 
 const LOOPBACK = '127.0.0.1'
@@ -23,15 +23,17 @@ export class Network {
   readonly #loop: EventLoop
   readonly #timing: Timing
   readonly #platform: Platform
+  readonly #partial: MakePartial
   readonly #sockets = new Map<number, BoundSocket>()
   #lastPort = FIRST_PORT - 1
   #hashLow = 0
   #hashHigh = 0
 
-  constructor(loop: EventLoop, timing: Timing, platform: Platform) {
+  constructor(loop: EventLoop, timing: Timing, platform: Platform, partial: MakePartial) {
     this.#loop = loop
     this.#timing = timing
     this.#platform = platform
+    this.#partial = partial
   }
 
   /** A digest of the time and the bytes of every datagram so far. Equal runs have equal hashes. */
@@ -55,29 +57,55 @@ export class Network {
       this.#sockets.delete(port)
       task.resources.delete(free)
     }
-    return Object.assign(emitter, {
-      bind: (_options: unknown, onBound: () => void): void => {
-        port = this.#freePort()
-        this.#sockets.set(port, socket)
-        task.resources.add(free)
-        loop.after(1, onBound)
-      },
+    // A task that has ended gets no error: its sockets are closed, but its `finally` blocks still run.
+    const requireOpen = (): void => {
+      if (!socket.isOpen && task.state !== 'dead') throw socketError('ERR_SOCKET_DGRAM_NOT_RUNNING', 'Not running')
+    }
+    const whileOpen =
+      <T>(read: () => T) =>
+      (): T => {
+        requireOpen()
+        return read()
+      }
+    const bind = (_options?: unknown, onBound?: () => void): void => {
+      requireOpen()
+      if (port !== 0) throw socketError('ERR_SOCKET_ALREADY_BOUND', 'Socket is already bound')
+      port = this.#freePort()
+      this.#sockets.set(port, socket)
+      task.resources.add(free)
+      loop.after(1, () => {
+        if (!socket.isOpen) return
+        emitter.emit('listening')
+        onBound?.()
+      })
+    }
+    const members = {
+      bind,
       send: (bytes: Uint8Array, to: number, _address: string, onSent?: (error: Error | null) => void): void => {
         if (task.state === 'dead') return
-        const error = bytes.length > MAX_DATAGRAM_BYTES ? Object.assign(new Error('send EMSGSIZE'), { code: 'EMSGSIZE' }) : null
+        requireOpen()
+        const error = bytes.length > MAX_DATAGRAM_BYTES ? socketError('EMSGSIZE', 'send EMSGSIZE') : null
         if (error === null) this.#send(bytes, port, to)
         if (onSent !== undefined) void Promise.resolve(error).then(onSent)
       },
-      close: (onClosed = (): void => {}): void => {
+      close: (onClosed?: () => void): void => {
+        requireOpen()
         free()
-        loop.after(1, onClosed)
+        loop.after(1, () => {
+          emitter.emit('close')
+          onClosed?.()
+        })
       },
-      address: () => ({ address: LOOPBACK, family: 'IPv4', port }),
-      getRecvBufferSize: () => BUFFER_BYTES,
-      getSendQueueSize: () => 0,
-      setRecvBufferSize: () => {},
-      setSendBufferSize: () => {},
-    })
+      address: whileOpen(() => ({ address: LOOPBACK, family: 'IPv4', port })),
+      getRecvBufferSize: whileOpen(() => BUFFER_BYTES),
+      getSendQueueSize: whileOpen(() => 0),
+      setRecvBufferSize: requireOpen,
+      setSendBufferSize: requireOpen,
+      ref: (): Emitter => imitation,
+      unref: (): Emitter => imitation,
+    }
+    const imitation: Emitter = this.#partial('dgram.Socket', Object.assign(emitter, members))
+    return imitation
   }
 
   #freePort(): number {
@@ -107,4 +135,8 @@ export class Network {
     this.#hashLow = low
     this.#hashHigh = mix(this.#hashHigh ^ low)
   }
+}
+
+function socketError(code: string, message: string): Error {
+  return Object.assign(new Error(message), { code })
 }

@@ -3,6 +3,8 @@
 // The imitated functions take whatever their callers pass, and hand it on unchanged.
 export type Callback = (...args: never[]) => unknown
 export type Members = Readonly<Record<string, unknown>>
+/** Returns an object whose other members stop the computer when they are called. */
+export type MakePartial = <T extends object>(name: string, members: T) => T
 
 /** The part of Node's `EventEmitter` that the computer itself calls. */
 export interface Emitter {

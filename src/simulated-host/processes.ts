@@ -79,7 +79,7 @@ export class Processes {
         current().end(code, null)
         throw new TaskEnded()
       },
-      nextTick: (run: (...args: unknown[]) => void, ...args: unknown[]) => queueMicrotask(() => loop.guard(() => run(...args))),
+      nextTick: (run: (...args: unknown[]) => void, ...args: unknown[]) => loop.nextTick(() => run(...args)),
     }
     const forwarded = EMITTER_METHODS.map((name) => [
       name,
@@ -96,7 +96,10 @@ export class Processes {
     const toChild = new Channel(loop, timing, task, events)
     const child = Object.assign(new platform.Emitter(), {
       ...{ pid, connected: true, exitCode: null, signalCode: null, ref: () => {}, unref: () => {} },
-      send: (message: unknown, ...rest: unknown[]) => sendJson(toChild, message, rest.at(-1)),
+      send: (message: unknown, ...rest: unknown[]): void => {
+        if (child.connected) sendJson(toChild, message, rest.at(-1))
+        else loop.nextTick(() => reportClosedChannel(child, rest.at(-1)))
+      },
       // No program here reads its input, but one may wait for its end.
       stdin: Object.assign(new platform.Emitter(), {
         ...{ writable: true, write: () => true },
@@ -150,7 +153,7 @@ export class Processes {
     const { loop, timing, platform, findProgram } = this.#options
     const argv = [String(platform.process.execPath), file]
     const program = findProgram(argv)
-    const task = loop.createTask()
+    const task = loop.createTask(loop.current.process)
     const parentPort = Object.assign(new platform.Emitter(), { postMessage: (message: unknown) => toParent.post(structuredClone(message)) })
     const toThread = new Channel(loop, timing, task, parentPort)
     const worker = Object.assign(new platform.Emitter(), {
@@ -214,4 +217,10 @@ export class Processes {
 function sendJson(channel: Channel | undefined, message: unknown, onSent: unknown): void {
   channel?.post(JSON.parse(JSON.stringify(message)))
   if (typeof onSent === 'function') void Promise.resolve(null).then(onSent as () => void)
+}
+
+function reportClosedChannel(child: Emitter, onSent: unknown): void {
+  const error = Object.assign(new Error('Channel closed'), { code: 'ERR_IPC_CHANNEL_CLOSED' })
+  if (typeof onSent === 'function') onSent(error)
+  else child.emit('error', error)
 }

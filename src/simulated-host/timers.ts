@@ -10,11 +10,12 @@ const MAX_DELAY_MS = 2 ** 31 - 1
 
 type Run = (...args: unknown[]) => void
 
-/** A computer runs until it is stopped, so whether a timer is referenced makes no difference. */
+/** A computer runs until it is stopped, so `unref` changes only what `hasRef` returns. */
 class Timer {
   readonly #schedule: () => LoopEvent
   #event: LoopEvent
   #isCleared = false
+  #hasRef = true
 
   constructor(schedule: () => LoopEvent) {
     this.#schedule = schedule
@@ -32,11 +33,17 @@ class Timer {
     this.#event.run = null
   }
 
+  hasRef(): boolean {
+    return this.#hasRef
+  }
+
   ref(): this {
+    this.#hasRef = true
     return this
   }
 
   unref(): this {
+    this.#hasRef = false
     return this
   }
 }

@@ -1,20 +1,5 @@
-import { EventEmitter } from 'node:events'
-import * as fs from 'node:fs'
-import { expect, onTestFinished, test } from 'vitest'
-import { Computer } from '../../src/simulated-host/computer.ts'
-
-/** Returns a computer whose only program is `program`. Its real clock advances by a millisecond at each reading. */
-function computerWith(program = () => {}, residentBytes = () => 0) {
-  let realMs = 0
-  const platform = {
-    ...{ Emitter: EventEmitter, buffer: (content) => Buffer.from(content), fs, process: {}, writeOutput: () => {} },
-    ...{ nextTask: setImmediate, sleep: (ms, run) => setTimeout(run, ms), realNowMs: () => realMs++, residentBytes },
-  }
-  const findProgram = () => () => program(computer.globals)
-  const computer = new Computer({ seed: 1, pace: 'fast', platform, findProgram, computeLimitMs: 1_000 })
-  onTestFinished(() => computer.stop())
-  return { computer, ...computer.globals, wait: computer.modules['timers/promises'].setTimeout }
-}
+import { expect, test } from 'vitest'
+import { computerWith } from './computer-with.ts'
 
 test('an hour passes in virtual time, and timers fire in the order of their deadlines', async () => {
   const { computer, setTimeout, wait } = computerWith()
@@ -96,4 +81,24 @@ test('a computation whose memory grows stops the computer before its time is ove
     for (; ; bytes += 1e7) performance.now()
   })
   await expect(run).rejects.toMatchObject({ code: 'compute-limit', message: expect.stringContaining('memory') })
+})
+
+test('a method of a socket that is not imitated is named', async () => {
+  const { computer } = computerWith()
+  const run = computer.run(async () => computer.modules.dgram.createSocket().setTTL(1))
+  await expect(run).rejects.toMatchObject({ code: 'not-imitated', message: expect.stringContaining('Socket.setTTL') })
+})
+
+test("a thread can use its process's descriptor, and another process cannot", async () => {
+  let fd = 0
+  const { computer } = computerWith(({ process }) => {
+    computer.modules.fs.fstatSync(fd)
+    process.exit(0)
+  })
+  const exitOf = (child) => new Promise((resolve) => child.on('exit', resolve))
+  const codes = await computer.run(() => {
+    fd = computer.modules.fs.openSync(import.meta.filename)
+    return Promise.all([new computer.modules.worker_threads.Worker('reader'), computer.processes.spawn(['reader'], null)].map(exitOf))
+  })
+  expect(codes).toEqual([0, 1])
 })
