@@ -190,3 +190,15 @@ test('marking a class twice gives the same table', async () => {
   const kept = readdirSync(runs).filter((name) => /^\d/.test(name))
   expect(JSON.parse(readFileSync(join(runs, kept[0], 'result.json'), 'utf8'))).toHaveProperty('simulated.timing')
 })
+
+test("a stream in a user's protocol ends within its step, as on real processes", async () => {
+  const protocol = `
+    import { PassThrough } from 'node:stream'
+    import { protocol } from 'splitbrain/protocol'
+    const p = protocol()
+    const request = () => new Promise((resolve) => new PassThrough().on('end', () => resolve(7)).resume().end())
+    const n = p.objectRole({}, { create: () => ({}), receive() {}, request })
+    export default p.define({ roles: { n }, operations: { drain: {} }, workload: () => ({ f: 'drain' }) })`
+  const folder = folderWith({ 'p.mjs': protocol, 'a.md': lab('mode: ./p.mjs\nnodes: 1\nchecks: none', '> drain\n7') })
+  expect((await run(folder, 'a.md', '--simulated')).suites[0].status).toBe('passed')
+})

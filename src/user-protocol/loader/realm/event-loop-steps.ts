@@ -45,6 +45,8 @@ export class StepRunner implements PromiseListener {
   #isLimitUncaught = false
   #lateReactions = 0
   #jobs = 0
+  /** The object that Node's own modules use. On a simulated computer, the global `process` is another one. */
+  readonly #nodeProcess = process.getBuiltinModule('node:process')
   #isRunning = false
 
   constructor(context: Context, timers: Timers, asyncContext: AsyncContext) {
@@ -111,10 +113,10 @@ export class StepRunner implements PromiseListener {
 
   run<T>(callback: () => T): T {
     if (this.#isRunning) return callback()
-    const hostNextTick = process.nextTick
+    const hostNextTick = this.#nodeProcess.nextTick
     const outerListener = listenToPromises(this)
     // Node's streams, EventEmitter and EventTarget look up process.nextTick at each use.
-    process.nextTick = this.nextTick
+    this.#nodeProcess.nextTick = this.nextTick
     this.#isRunning = true
     this.#jobs = 0
     this.#lateReactions = 0
@@ -125,7 +127,7 @@ export class StepRunner implements PromiseListener {
       this.#isRunning = false
       this.#failure = null
       this.#asyncContext.clear()
-      process.nextTick = hostNextTick
+      this.#nodeProcess.nextTick = hostNextTick
       listenToPromises(outerListener)
       // The step has already failed for these promises. A later rejection of one must not end the process.
       while (this.#hostPromises.length > 0) this.#hostPromises.pop()?.catch(() => undefined)
