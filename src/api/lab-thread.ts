@@ -24,7 +24,11 @@ type Result<Method extends keyof LabThreadMethods> = Promise<Awaited<ReturnType<
 export class LabThread {
   static readonly #shared = new Map<LabKind, LabThread>()
 
-  readonly #worker = new Worker(bundlePath('labs.js'), { name: 'labs', execArgv: [], env: SHARE_ENV })
+  /**
+   * Node's tracking of descriptors misses that a socket has closed one, as happens to the pipes of Maelstrom nodes. It would warn when the
+   * number is used again, and close it a second time when the thread ends.
+   */
+  readonly #worker = new Worker(bundlePath('labs.js'), { name: 'labs', execArgv: [], env: SHARE_ENV, trackUnmanagedFds: false })
   readonly #calls = new Map<number, { resolve(value: never): void; reject(error: Error): void }>()
   readonly #subscriptions = new Map<number, { readonly lab: number; listener(event: LabEvent): void }>()
   /** The labs that are open, each with a function to call when it has closed. */

@@ -85,3 +85,14 @@ test('a strict lab has no verdict after an overlooked answer, and the start of a
     print([await outcomeOf(lab.close), lab.warnings.map(({ code }) => code)])`)
   expect(printed).toEqual([['unknown', ['hidden-failure', 'hidden-failure', 'fault-never-struck']]])
 })
+
+test('a lab that follows a Maelstrom lab gets no warning from Node', async () => {
+  const settings = { workload: 'broadcast', bin: join(ROOT, 'examples', 'maelstrom', 'broadcast.mjs') }
+  const result = await runProgram(`
+    for (const value of [1, 2]) {
+      const lab = await openLab({ ...options, mode: 'maelstrom', settings: ${JSON.stringify(settings)} })
+      print((await lab.do('broadcast ' + value)).status)
+      await lab.close()
+    }`)
+  expect(result).toEqual({ printed: ['ok', 'ok'], stderr: '', exitCode: 0 })
+})
