@@ -1,6 +1,7 @@
 /** Builds a run's verdict table: a row per lab and a column per mode. A lab that ran in several modes also gets a row per checker. */
 
 import { exit } from '../util/exit-code-table.ts'
+import { groupBy } from '../util/group-by.ts'
 import { combineExitCodes, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
 import { titleWithSimulation } from './formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from './result.ts'
@@ -32,9 +33,12 @@ export function verdictTableOf({ suites }: Pick<RunResult, 'suites'>): VerdictTa
   return { modes: modesOf(suites), labs: files.map((file) => labRow(suites.filter((suite) => suite.file === file))) }
 }
 
-/** Text has one table for all labs, in which verdict rows are indented. A document has one for each lab that ran in several modes. */
+/**
+ * A document has a table for each lab that ran in several modes. Text first lists the other labs, and then has a table for each set of
+ * modes, so that no lab gets a column for a mode that it did not run in.
+ */
 export function verdictTables(suites: readonly SuiteResult[], layout: TableLayout): readonly Table[] {
-  const { modes, labs } = verdictTableOf({ suites })
+  const { labs } = verdictTableOf({ suites })
   const compared = labs.filter(({ verdicts }) => verdicts.length > 0)
   if (layout === 'document')
     return compared.map(({ file, title, result, verdicts }) => {
@@ -43,11 +47,30 @@ export function verdictTables(suites: readonly SuiteResult[], layout: TableLayou
       const rows = [{ name: 'result', byMode: result }, ...verdicts].map(({ name, byMode }) => [name, ...across(own, byMode)])
       return { kind: 'verdict', title: titleWithSimulation(title, ofLab), head: ['check', ...own], rows, notes: [] }
     })
+  const single = labs.filter(({ verdicts }) => verdicts.length === 0)
+  const bySetOfModes = groupBy(compared, ({ result }) => JSON.stringify(Object.keys(result).sort()))
+  const grids = [...bySetOfModes.values()].map((group) => modeGrid('verdict', group))
+  return single.length === 0 ? grids : [resultList(single), ...grids]
+}
+
+/** Lists labs that each ran in one mode. A mode that all share is named once, in the head. */
+function resultList(labs: readonly VerdictLabRow[]): Table {
+  if (modesOfLabs(labs).length === 1) return modeGrid('result', labs)
+  const rows = labs.flatMap(({ file, result }) => Object.entries(result).map(([mode, cell]) => [file, cell, mode]))
+  return { kind: 'result', title: null, head: ['lab', 'result', 'mode'], rows, notes: [] }
+}
+
+function modeGrid(kind: Table['kind'], labs: readonly VerdictLabRow[]): Table {
+  const modes = modesOfLabs(labs)
   const rows = labs.flatMap(({ file, result, verdicts }) => [
     [file, ...across(modes, result)],
     ...verdicts.map(({ name, byMode }) => [`  ${name}`, ...across(modes, byMode)]),
   ])
-  return [{ kind: compared.length > 0 ? 'verdict' : 'result', title: null, head: ['lab', ...modes], rows, notes: [] }]
+  return { kind, title: null, head: ['lab', ...modes], rows, notes: [] }
+}
+
+function modesOfLabs(labs: readonly VerdictLabRow[]): readonly string[] {
+  return [...new Set(labs.flatMap(({ result }) => Object.keys(result)))]
 }
 
 function across(modes: readonly string[], byMode: Readonly<Record<string, string>>): readonly string[] {

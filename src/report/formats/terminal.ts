@@ -174,7 +174,7 @@ function simulatedNote({ suites }: RunResult): string {
   return count === 0 ? '' : `, ${count === suites.length ? '' : `${count} `}simulated`
 }
 
-/** Formats one row per lab and one column per mode. A repeated lab shows how many rounds passed. All warnings follow the table. */
+/** Formats the tables that end a run. A repeated lab shows how many rounds passed. All warnings follow the tables. */
 export function formatVerdictTable(run: RunResult): readonly string[] {
   const lines = tableLines(run)
   const passed = countSuites(run, 'passed')

@@ -112,8 +112,10 @@ describe('text output of a run', () => {
     )
     expect(lines).toEqual([
       '',
+      'lab           raft',
+      'labs/raft.md  failed (1/2)',
+      '',
       'lab             raft              dynamo',
-      'labs/raft.md    failed (1/2)      –',
       'labs/bank.md    passed            time limit',
       '  operations    40 ok, 1 unknown  40 ok, 1 unknown',
       '  linearizable  valid             valid',
@@ -141,14 +143,29 @@ describe('a lab that ran in several modes', () => {
   const side = run(raft, dynamo, suite({ file: 'labs/one.md' }))
 
   it('the text table has a row per verdict and a column per mode', () => {
-    expect(formatVerdictTable(side).slice(1, 8)).toEqual([
+    expect(formatVerdictTable(side).slice(4, 10)).toEqual([
       'lab             raft                      dynamo',
       'labs/cap.md     passed                    passed',
       '  operations    12 ok, 4 fail, 1 unknown  17 ok',
       '  linearizable  valid                     invalid',
       '  nothing-lost  valid                     –',
       '  converged     –                         valid',
-      'labs/one.md     passed                    –',
+    ])
+  })
+
+  it('no lab gets a column for a mode that it did not run in', () => {
+    const modes = { a: ['gfs'], b: ['raft', 'dynamo'], c: ['jobs'], d: ['raft', 'etcd'], e: ['dynamo', 'raft'] }
+    const suites = Object.entries(modes).flatMap(([file, own]) => own.map((mode) => suite({ file, mode })))
+    const lines = formatVerdictTable(run(...suites)).filter((line) => /^[a-z]/.test(line))
+    expect(lines.map((line) => line.split(/ +/))).toEqual([
+      ['lab', 'result', 'mode'],
+      ['a', 'passed', 'gfs'],
+      ['c', 'passed', 'jobs'],
+      ['lab', 'raft', 'dynamo'],
+      ['b', 'passed', 'passed'],
+      ['e', 'passed', 'passed'],
+      ['lab', 'raft', 'etcd'],
+      ['d', 'passed', 'passed'],
     ])
   })
 
