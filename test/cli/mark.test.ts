@@ -143,3 +143,21 @@ it.each([
   expect([code, stdout, asked]).toEqual([2, '', []])
   expect(stderr).toContain(why)
 })
+
+it.each([
+  ['an earlier version', 'cem,crash,3,3,,,7,same,7: 3,w3,1,0.2.0', true],
+  ['no recorded version', 'cem,crash,3,3,,,7,,,,,', true],
+  ['this version, saved for Excel', `cem,crash,3,3,,,7,same,7: 3,w3,1,"=""${packageVersion()}"""`, false],
+  ['an earlier version without a mark', 'cem,crash,,,,,7,not marked,,w3,1,0.2.0', false],
+  ['the teacher', 'ada,bonus,1,1,,,,,,,,', false],
+])('mark and join warn only of mixed versions: a row of %s', async (_, earlier, warns) => {
+  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-mark-'))
+  const [file, other] = [join(folder, 'marks.csv'), join(folder, 'other.csv')]
+  writeFileSync(file, `${HEAD}${earlier}\r\n`)
+  writeFileSync(other, CSV)
+  const joined = testContext({})
+  expect(await main(['join', file, other, '--csv', '-'], joined.context)).toBe(0)
+  expect(joined.stderr.includes('splitbrain_version')).toBe(warns)
+  const { code, stderr } = await cli(['a.md', '--key', 'key.md', '--csv', file])
+  expect([code, stderr.includes('splitbrain_version')]).toEqual([0, warns])
+})

@@ -25,6 +25,8 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   if (solutions.length === 0)
     throw new UsageError(`name the files or folders to mark: ${commandHint('splitbrain mark SOLUTIONS… --key LAB.md --csv FILE')}`)
   if (key === undefined) throw new UsageError('--key is required: the lab, exercise or list of challenges that checks the solutions')
+  if (flags.simulated === true && findChallengeKey(key) !== null)
+    throw new UsageError(`${key} marks real programs, which cannot be simulated. Leave out --simulated`)
   if (flags.gradescope !== undefined || flags.classroom50 !== undefined)
     return (await import('./mark-for-platform.ts')).markForPlatform(baseContext, solutions, key, flags)
   if (flags.timeLimit !== undefined) throw new UsageError('--time-limit works only with --gradescope or --classroom50')
@@ -48,6 +50,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     seedFromName: flags.seedFrom === 'name',
     jobs: flags.jobs ?? null,
     patience: flags.patience,
+    ...(flags.simulated === true && { simulated: true }),
     ...(flags.seeds === undefined ? {} : { seeds: flags.seeds }),
     ...(flags.memory === undefined ? {} : { memoryMb: flags.memory }),
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),
@@ -75,7 +78,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     context.modules.markLabs(request, onMarked, signal, (student, of) => progress.begin(student, of)),
   ).finally(() => progress.end())
   printLines(humanOutput, formatMarksTable(result))
-  for (const warning of result.warnings ?? []) printLines(context.stderr, [`warning: ${warning}`])
+  for (const warning of [...(result.warnings ?? []), ...marks.warnings]) printLines(context.stderr, [`warning: ${warning}`])
   return combineExitCodes([result.code, marks.finish(result.rows.map(({ student }) => student))])
 }
 

@@ -18,6 +18,7 @@ export interface MarkFlags extends FolderFlag {
   readonly shard?: CiSlice
   readonly jobs?: number
   readonly patience: number
+  readonly simulated?: boolean
   readonly blank?: string
 }
 
@@ -60,6 +61,7 @@ export function addMarkFlags(command: Command): void {
       parsePatienceFlag,
       1,
     )
+    .option('--simulated', "run labs on a simulated computer, so that the machine's load cannot change a mark")
     .option('--blank <lab>', 'print a student handout: the answer key without its answers')
   addFolderFlag(command)
 }

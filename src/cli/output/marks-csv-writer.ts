@@ -47,6 +47,10 @@ export class MarksFile {
     return this.#table.marked
   }
 
+  get warnings(): readonly string[] {
+    return this.#table.warnings
+  }
+
   add(rows: readonly MarkRow[]): void {
     this.#hasChanges = true
     const hasNewHeader = this.#table.addColumnsFor(rows)

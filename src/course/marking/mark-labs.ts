@@ -18,12 +18,13 @@ import { chooseLab } from './submissions/upload-choice.ts'
  * UsageError before anything runs.
  */
 export async function markLabs(
-  { runSimulated, ...request }: MarkRequest & { readonly runSimulated?: SubmissionRunner },
+  { runSimulated, ...given }: MarkRequest & { readonly runSimulated?: SubmissionRunner },
   report: (event: StudentMarked) => void,
   signal: AbortSignal,
   onStart?: (student: string, of: number) => void,
 ): Promise<MarkResult> {
-  const key = readAnswerKey(request.key, request.single !== undefined)
+  const key = readAnswerKey(given.key, given.single !== undefined)
+  const request: MarkRequest = { ...given, simulated: given.simulated === true || key.source.lab.simulated === true }
   const found = findSubmissions(request.solutions, key.source.file)
   const solutions = request.single === undefined ? found : chooseLab(found, request.solutions)
   for (const labRun of key.source.lab.runs) runOptionsForLab({ source: key.source, labRun }, { ...request, seed: '0' })
@@ -35,7 +36,7 @@ export async function markLabs(
     mark: async (submissions, progress) => {
       const processes = new RunnerPool()
       const real = request.jobs === 1 ? runSubmission : processes.runOnce
-      const run = key.source.lab.simulated === true && runSimulated !== undefined ? runSimulated : real
+      const run = request.simulated === true && runSimulated !== undefined ? runSimulated : real
       const groups = groupIdentical(submissions).map((identical) => new SubmissionGroup(key, identical, request, run, signal))
       await markInPasses(groups, concurrencyLimitsFor(request.jobs), {
         begin: (group) => {

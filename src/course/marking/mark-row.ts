@@ -25,7 +25,7 @@ export interface MarkRow {
   readonly work: string
   /** The student's hand-in number, starting at 1. `MarksTable` assigns it, since only the table has the earlier hand-ins. */
   readonly handin?: number
-  /** Set if the answer key runs submissions on a simulated computer. */
+  /** Set if submissions run on a simulated computer. */
   readonly simulated?: true
   /** The lines of a short run that shows the failure. They may hold raw student text. Not a column of the table. */
   readonly counterexample?: readonly string[]

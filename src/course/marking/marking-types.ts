@@ -15,6 +15,8 @@ export interface MarkRequest {
   /** Number of students marked concurrently, or null to adapt to the host. */
   readonly jobs: number | null
   readonly patience: number
+  /** Runs labs on a simulated computer, even if the key does not ask for one. */
+  readonly simulated?: boolean
   /** The output file, which must not be one of the inputs. Null for standard output. */
   readonly csv: string | null
   /** Content hashes (`MarkRow.work`) of the submissions to skip because they are already marked. */

@@ -104,17 +104,21 @@ describe('run --simulated --report', () => {
   })
 })
 
-describe('a simulated answer key', () => {
+describe.each([
+  ['a simulated answer key', 'simulated: true', []],
+  ['mark --simulated', '', ['--simulated']],
+])('%s', (_, frontMatter, flags) => {
   const check = fence('lab check write', '> get x', '1')
   const answer = (value: number): string => fence('lab todo write', `> put x ${value}`)
-  const classFolder = (): string => papers({ 'key.md': keyText(answer(1) + check, 'simulated: true'), 'in/ada.md': answer(2) })
+  const classFolder = (): string => papers({ 'key.md': keyText(answer(1) + check, frontMatter), 'in/ada.md': answer(2) })
 
   test('adds its column behind those of an existing table, whose rows stay', async () => {
     const dir = classFolder()
     const head = 'student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version,note'
     const earlier = 'bob,write,1,1,,,5,same,5: 1,w1,1,0.3.0,good'
     writeFileSync(join(dir, 'marks.csv'), `${head}\r\n${earlier}\r\n`)
-    const { code, out } = await runBuilt(['mark', 'in', '--key', 'key.md', '--csv', 'marks.csv'], '', dir)
+    const { code, out, err } = await runBuilt(['mark', 'in', '--key', 'key.md', '--csv', 'marks.csv', ...flags], '', dir)
+    expect(err.match(/splitbrain_\w+/g)).toEqual(['splitbrain_version', 'splitbrain_simulated'])
     expect([code, out]).toEqual([0, expect.stringContaining('simulated')])
     const table = read(dir, 'marks.csv')
     expect(table.split('\r\n').slice(0, 2)).toEqual([`${head},splitbrain_simulated`, `${earlier},`])
@@ -123,9 +127,15 @@ describe('a simulated answer key', () => {
 
   test("is named in Gradescope's result, whose command has the timing of the marked run", async () => {
     const dir = classFolder()
-    await runBuilt(['mark', 'in', '--key', 'key.md', '--gradescope', 'results.json'], '', dir)
+    await runBuilt(['mark', 'in', '--key', 'key.md', '--gradescope', 'results.json', ...flags], '', dir)
     const { output, extra_data, tests } = JSON.parse(read(dir, 'results.json'))
     expect([output, extra_data.simulated]).toEqual([expect.stringContaining('simulated'), true])
     expect(tests[0].output).toMatch(/--seed (\d+) --simulated --timing \1\b/)
   })
+})
+
+test('mark --simulated refuses a key for nodes, which are real programs', async () => {
+  const dir = papers({ 'key.yaml': 'challenges: [1]\n', 'in/ada.md': '' })
+  const { code, err } = await runBuilt(['mark', 'in', '--key', 'key.yaml', '--csv', '-', '--simulated'], '', dir)
+  expect([code, err]).toEqual([2, expect.stringContaining('--simulated')])
 })

@@ -98,6 +98,23 @@ export class MarksTable {
     return new Set(marks.map((cells) => this.#cell(cells, 'student'))).size
   }
 
+  /** Warns of marks that are not comparable. A row without `work` and `seed` is the teacher's own, such as a total. */
+  get warnings(): readonly string[] {
+    const marks = [...this.#existingRows, ...this.#added.map(({ cells }) => cells)].filter(
+      (cells) => !this.#isUnmarked(cells) && (this.#cell(cells, 'work') !== '' || this.#cell(cells, 'seed') !== ''),
+    )
+    const versions = new Set(marks.map((cells) => this.#cell(cells, 'splitbrain_version') || 'not recorded'))
+    const computers = new Set(marks.map((cells) => this.#cell(cells, SIMULATED_COLUMN)))
+    const mixtures = [
+      ...(versions.size > 1 ? [`different versions of Splitbrain (column splitbrain_version: ${[...versions].join(', ')})`] : []),
+      ...(computers.size > 1 ? [`real processes and a simulated computer (column ${SIMULATED_COLUMN})`] : []),
+    ]
+    return mixtures.map(
+      (mixture) =>
+        `the table mixes marks from ${mixture}, so equal work may have different points. Mark the whole class again, into a new file`,
+    )
+  }
+
   /**
    * Merges in another table, and returns the students whose points differ between the two. If both tables have a row for a block, this
    * table's row is kept unless it says "not marked".
@@ -198,7 +215,7 @@ export class MarksTable {
     return this.#cell(cells, 'result') === 'not marked'
   }
 
-  #cell(cells: Cells, column: (typeof MARK_COLUMNS)[number]): string {
+  #cell(cells: Cells, column: (typeof OWN_COLUMNS)[number]): string {
     const text = unwrapExcelCell(cells[this.#columns.indexOf(column)] ?? '')
     // Trim every cell except the student's name, which comes from a file name where surrounding spaces are significant.
     return column === 'student' ? text : text.trim()

@@ -38,6 +38,7 @@ export function joinMarks(files: readonly TableFile[], existing: TableFile | nul
         `${student} has hand-ins in different tables. They are numbered in the order of the files, so check the numbers in the column "handin"`,
       )
   }
+  notes.push(...first.table.warnings)
   // If some shards are missing, record in the merged table which ones it includes, so that a later join also detects the gap.
   first.table.shards = gaps.missing.length === 0 ? [] : slicesByFile.flatMap(({ shards }) => shards)
   return { text: first.table.text(), students: first.table.students, missing: gaps.missing, notes }

@@ -21,6 +21,7 @@ import { type MarkingAttempt, runAttempt } from './run-with-one-seed.ts'
 export class SubmissionGroup {
   readonly submissions: readonly ParsedSubmission[]
   readonly #key: AnswerKey
+  readonly #isSimulated: boolean
   readonly #signal: AbortSignal
   /** Runs the submission under several seeds; null if there is nothing to run. */
   readonly #sampler: SeedSampler | null
@@ -36,6 +37,7 @@ export class SubmissionGroup {
   ) {
     this.submissions = submissions
     this.#key = key
+    this.#isSimulated = request.simulated === true
     this.#signal = signal
     const [first] = submissions
     const taken = first?.taken
@@ -82,7 +84,7 @@ export class SubmissionGroup {
     const rows = this.#rowsOf(submission, samples).map((row) => ({
       ...row,
       work: submission.work,
-      ...(this.#key.source.lab.simulated === true && { simulated: true as const }),
+      ...(this.#isSimulated && { simulated: true as const }),
       ...(todoOfRow(row.block).hidden && { hidden: true }),
       ...(row.failed !== null && samples.length > 0 && { repeat: repeatCommand(file, row.block, samples) }),
     }))
