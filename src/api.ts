@@ -1,10 +1,12 @@
 /** The package's entry point: exposes the lab to TypeScript tests. */
+
 import { WarningLog } from './api/api-warnings.ts'
-import { checkText, timingOf } from './api/argument-checks.ts'
+import { checkText } from './api/argument-checks.ts'
 import { createLabClient } from './api/lab-client.ts'
 import { LabFailure, labFailureOf } from './api/lab-failure.ts'
 import { LabThread } from './api/lab-thread.ts'
 import { LabVerdict } from './api/lab-verdict.ts'
+import { checkedOpenOptions } from './api/open-options.ts'
 import type * as Api from './api-types.ts'
 
 export { assertProtocol } from './api/assert-protocol.ts'
@@ -30,20 +32,15 @@ const HISTORY_OPTIONS = ['model', 'consistency', 'assume', 'strict'] satisfies (
 const EVENT_NAMES = ['event', 'health', 'fault'] satisfies Parameters<Api.LabHandle['on']>[0][]
 
 export const openLab: typeof Api.openLab = async (options = {}, ...more: Api.OpenLabOptions[]) => {
-  const { mode, nodes, resume, seed, settings, app, patience, baseDir, attach, signal, strict } = options
   // `openLab('dynamo', { strict: true })` is a mistake, but its author clearly wants to hear of mistakes.
-  const log = new WarningLog({ strict: Boolean(strict ?? more[0]?.strict) })
+  const log = new WarningLog({ strict: Boolean(options.strict ?? more[0]?.strict) })
   if (typeof options !== 'object' || Array.isArray(options) || typeof more[0] === 'object')
     log.reportIgnored("openLab takes one object of options, as in openLab({ mode: 'dynamo', nodes: 3 })")
   else log.checkOptions('openLab', options, OPEN_OPTIONS)
-  const timing = timingOf(options)
-  const thread = LabThread.shared(timing === undefined ? 'real' : 'simulated')
+  const checked = checkedOpenOptions(options)
+  const thread = LabThread.shared(checked.timing === undefined ? 'real' : 'simulated')
   const verdict = new LabVerdict(log)
-  // Only the known options are passed on, because another property of the caller's object may be impossible to copy to a thread.
-  const lab = await thread.open(
-    { mode, nodes, resume, seed, timing, settings, app, patience, baseDir, attach, signal } as Api.OpenLabOptions,
-    verdict,
-  )
+  const lab = await thread.open(checked, verdict)
   const close = async (): Promise<void> => {
     await thread.close(lab.id)
     verdict.throwIfFailed()
