@@ -12,15 +12,13 @@ export interface CourseTerm extends GlossaryEntry {
 
 export const NO_LESSON = 'no lesson covers this topic, and Splitbrain does not implement it'
 
-/** Whether `query` names the term `word`, ignoring case, hyphens and a plural s: `Stale reads` matches `stale-read`. */
+/** Whether `query` names the term `word` or its plural, ignoring case and separators: `Stale reads` matches `stale-read`. */
 export function matchesTerm(query: string, word: string): boolean {
-  const normalise = (text: string): string =>
-    text
-      .trim()
-      .toLowerCase()
-      .replaceAll(/[\s-]+/g, '-')
+  const normalise = (text: string): string => text.toLowerCase().replaceAll(/[\s_/\p{Dash}]/gu, '')
+  const term = normalise(word)
   // A one-letter term has no plural: `fs` must not match `f`.
-  return normalise(query) === normalise(word) || (word.length > 1 && normalise(query) === `${normalise(word)}s`)
+  const plurals = term.length > 1 ? [`${term}s`, term.replace(/y$/, 'ies'), term.replace(/(s|x|ch|sh)$/, '$1es')] : []
+  return [term, ...plurals].includes(normalise(query))
 }
 
 export function findTerm(terms: readonly CourseTerm[], query: string): CourseTerm | undefined {

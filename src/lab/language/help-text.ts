@@ -110,6 +110,8 @@ function definitionsByMode(word: string, context: LanguageContext): readonly str
 }
 
 function courseTermOf(word: string, { mode, courseTerms = [] }: LanguageContext): CourseTerm | undefined {
+  // The course must not hide the help for a setting of a user's protocol, such as `fanout`.
+  if (mode.source !== undefined && mode.settings.some(({ name }) => name === word)) return undefined
   const term = findTerm(courseTerms, word)
   return term && { ...term, ...term.inMode?.[mode.name] }
 }

@@ -117,3 +117,22 @@ test('learn accepts glossary terms too', () => {
 test.each(['latency', 'failed-ops', 'acked', 'uncommitted'])('has help on %s, which is a subject of expect', (word) => {
   expect(helpFor(word, { mode: raft })).toMatchObject({ ok: true, lines: expect.arrayContaining([expect.stringMatching(`^${word}`)]) })
 })
+
+test.each([
+  ['Version Vectors', 'vector-clock'],
+  ['virtual_nodes', 'virtual-node'],
+  ['master/slave', 'primary'],
+  ['hotspots', 'hot-key'],
+  ['datacenter', 'data-center'],
+  ['tail latencies', 'tail-latency'],
+  ['single points of failure', 'single-point-of-failure'],
+  ['No-SQL', 'nosql'],
+  ['HDFS', 'gfs'],
+])('help %s explains %s', (query, word) => {
+  expect(lines(query)).toEqual(lines(word))
+})
+
+test("a course term does not hide a setting of a user's protocol", () => {
+  const settings = raft.settings.slice(0, 1).map((setting) => ({ ...setting, name: 'fanout' }))
+  expect(lines('fanout', { ...raft, source: 'gossip.ts', settings })[0]).toContain('fanout=')
+})
