@@ -24,9 +24,9 @@ function formatDecimal(value: Big): string {
   return value.eq(0) ? '0' : value.toFixed()
 }
 
-/** Normalizes `+007.50` to `7.5`. Returns null for a non-number, more than six places, or over 30 digits before the point. */
+/** Normalizes `+007.50` to `7.5`. Returns null for a non-number, more than six places, or a text that is too long. */
 export function normalizeDecimal(text: string): string | null {
-  const value = /^[+-]?\d{1,30}(?:\.\d{1,6})?$/.test(text) ? parseDecimal(text) : null
+  const value = /^[+-]?\d+(?:\.\d{1,6})?$/.test(text) ? parseDecimal(text) : null
   return value === null ? null : formatDecimal(value)
 }
 

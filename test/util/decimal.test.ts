@@ -31,7 +31,8 @@ test.each([
   ['.5', null],
   ['0x10', null],
   [`${'9'.repeat(30)}.000001`, `${'9'.repeat(30)}.000001`],
-  ['9'.repeat(31), null],
+  ['9'.repeat(400), '9'.repeat(400)],
+  ['9'.repeat(401), null],
 ])('normalises %s', (text, normal) => expect(normalizeDecimal(text)).toBe(normal))
 
 test('decimals compare exactly where floats would not', () => {

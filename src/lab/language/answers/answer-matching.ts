@@ -78,9 +78,10 @@ function verdictLines(verdicts: NonNullable<Answer['verdicts']>): string[] {
   return verdicts.map(({ name, verdict }) => `${name}: ${verdict}`)
 }
 
-/** Whether the expected lines name the facts of an answer of several lines: its status and code, or the verdicts of `check` in any order. */
+/** Whether the expected lines name the facts of a whole answer: its status and code, or the verdicts of `check` in any order. */
 function matchesSummary(expected: readonly string[], { answer }: PrintedAnswer, { facts }: Head): boolean {
-  if (expected.length === 1 && facts !== null && alternativesOf(expected[0] ?? '').includes(facts)) return true
+  const status = answer.status === 'ok' ? 'ok *' : facts
+  if (expected.length === 1 && status !== null && alternativesOf(expected[0] ?? '').includes(status)) return true
   const verdicts = verdictLines(answer.verdicts ?? [])
   const named = expected.map((line) => verdicts.find((verdict) => alternativesOf(line).includes(verdict)))
   return verdicts.length === expected.length && verdicts.every((verdict) => named.includes(verdict))

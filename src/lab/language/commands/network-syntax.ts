@@ -117,16 +117,33 @@ export const tcpCommands: readonly CommandDefinition[] = inGroup('network', [
 function parsePartition(cursor: ArgumentCursor): PartitionShape {
   const topology = TOPOLOGIES.find((candidate) => cursor.takeWord(candidate))
   if (topology !== undefined) return { kind: 'named', topology }
-  const groups = [cursor.group()]
+  const first = cursor.group()
+  const groups = [first]
   while (!cursor.atEnd) {
     const bar = cursor.next('|')
     if (bar.kind !== 'operator' || bar.text !== '|') reject('expected | between the groups of nodes', bar.start + 1)
     groups.push(cursor.group())
   }
-  if (groups.length < 2) reject('a partition needs two groups or more', cursor.column, `partition ${groups[0]?.text ?? 'n1'} | rest`)
+  if (groups.length < 2) reject('a partition needs two groups or more', cursor.column, partitionMeantBy(first, cursor))
   rejectOverlap(groups, cursor)
   rejectUncoveredNodes(groups, cursor)
   return { kind: 'groups', groups }
+}
+
+/** Suggests a partition for a single group. It ends in `| rest` only if nodes are left, because an empty group is refused. */
+function partitionMeantBy({ text, items }: SetExpr, { context: { nodes } }: ArgumentCursor): string | undefined {
+  if (nodes?.length === 1) return undefined
+  const kinds = items.map(({ kind }) => kind)
+  const ids = items.flatMap((item) => ('id' in item ? [item.id] : []))
+  if (kinds.includes('all') || new Set(ids).size < ids.length) return 'partition halves'
+  const namesAllRoles = kinds.includes('lead') && items.some((item) => item.kind === 'followAll' && item.count === null)
+  const namesAllNodes = namesAllRoles || kinds.includes('rest') || nodes?.every((id) => ids.includes(id)) === true
+  // Blanks separate the lists, except after a comma or inside brackets.
+  const lists = text.split(/(?<![,\s])\s+(?![^(]{0,300}\))/)
+  const areListsGroups = lists.length > 1 && (lists.length < items.length || (namesAllNodes && lists.length === 2))
+  if (areListsGroups) return `partition ${lists.join(' | ')}${namesAllNodes || nodes === undefined ? '' : ' | rest'}`
+  if (lists.length > 1 && lists.at(-1) === 'rest') return `partition ${lists.slice(0, -1).join(' ')} | rest`
+  return namesAllNodes ? 'partition halves' : `partition ${text} | rest`
 }
 
 /** Rejects a node that is named in two groups. Random choices and variables are checked when the command runs. */

@@ -1,7 +1,7 @@
 /** Reads and validates the arguments and options of one command. */
 
 import type { Mode } from '../../../protocol/mode.ts'
-import { normalizeDecimal } from '../../../util/decimal.ts'
+import { MAX_DECIMAL_CHARS, normalizeDecimal } from '../../../util/decimal.ts'
 import { quote } from '../../../util/quoted-text.ts'
 import { parseCount, parseDuration, parseSkew } from '../../../util/units.ts'
 import type { ArgValue, LinkExpr, SetExpr } from '../command-ast.ts'
@@ -162,6 +162,8 @@ export class ArgumentCursor {
 
   decimal(): string {
     const token = this.wordToken('a number')
+    if (token.text.length > MAX_DECIMAL_CHARS)
+      reject(`the number has ${token.text.length} characters; the limit is ${MAX_DECIMAL_CHARS}`, token.start + 1)
     const decimal = normalizeDecimal(toAsciiPunctuation(token.text))
     if (decimal === null) reject(`"${abbreviate(token.text)}" is not a decimal number of at most six places`, token.start + 1)
     return decimal

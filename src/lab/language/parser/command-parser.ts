@@ -10,7 +10,16 @@ import { allSettings } from '../setting-parser.ts'
 import { nearestCommand } from '../spelling-suggestions.ts'
 import { ArgumentCursor, abbreviate } from './argument-cursor.ts'
 import { normalizeKeywords } from './keywords-to-ascii.ts'
-import { describeProblemWithoutColumn, type ParseProblem, reject, rejectDefinitely, rejectUnavailable, tryParse } from './parse-errors.ts'
+import { type Correction, correctionsOf } from './line-corrections.ts'
+import {
+  describeProblemWithoutColumn,
+  type ParseOutcome,
+  type ParseProblem,
+  reject,
+  rejectDefinitely,
+  rejectUnavailable,
+  tryParse,
+} from './parse-errors.ts'
 import { tokenizeShellLine } from './shell-line.ts'
 import { commandText, quoteIfNeeded, type Token, type TokenizedLine, tokenize } from './tokenizer.ts'
 import { normalizeLine } from './unicode-normalizer.ts'
@@ -27,12 +36,22 @@ export function parseLine(source: string, context: LanguageContext): ParseResult
   if (!shell.ok) return { ok: false, error: shell.error }
   if (shell.value !== null) return { ok: true, command: shell.value }
   const { text, columnOf } = normalizeKeywords(normalizeLine(source), (name) => commandsOf(context.mode).find((spec) => spec.name === name))
-  const result = tryParse(() => {
+  const result = parseNormalized(text, context)
+  if (result.ok) return { ok: true, command: result.value }
+  return { ok: false, error: { ...result.error, ...findCorrection(text, result.error, context), column: columnOf(result.error.column) } }
+}
+
+function parseNormalized(text: string, context: LanguageContext): ParseOutcome<ParsedCommand> {
+  return tryParse(() => {
     const line = tokenize(text)
     return parseTokens(line, line.tokens, context, [])
   })
-  if (result.ok) return { ok: true, command: result.value }
-  return { ok: false, error: { ...result.error, column: columnOf(result.error.column) } }
+}
+
+function findCorrection(text: string, problem: ParseProblem, context: LanguageContext): Correction | undefined {
+  const line = tryParse(() => tokenize(text))
+  if (!line.ok || problem.later) return undefined
+  return correctionsOf(line.value, problem, commandsOf(context.mode)).find(({ nearest }) => parseNormalized(nearest, context).ok)
 }
 
 /** Checks an unfinished line up to the cursor. Returns an error only if no further typing can fix it; otherwise null. */
