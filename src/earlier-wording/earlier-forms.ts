@@ -8,7 +8,7 @@ import { rewritePhrases } from '../util/phrase-rewriter.ts'
 import { withLegacyHelpLayout, withoutAdditions } from './help-layout.ts'
 import { legacyCheckOutputs, rewrapped, toLegacyLine, withLegacyThemeList } from './layouts.ts'
 import { ANSWER_PHRASES, legacyWordingsOf, TRANSCRIPT_PHRASES } from './line-rules.ts'
-import { withLegacyTerms } from './terms.ts'
+import { withLegacyTerms, withReportTermsOf030 } from './terms.ts'
 
 /** One way in which an earlier version may have printed some output. */
 export interface EarlierForm {
@@ -38,9 +38,11 @@ export function* earlierForms({ kind, lines, data }: Output): Generator<EarlierF
     ignoresSpacing,
   })
   const guarded = (rewrite: (text: string) => string) => (text: string) => sparingData((masked) => [rewrite(masked)])(text)[0] ?? text
+  const linesOf030 = lines.map(guarded(withReportTermsOf030))
   const layouts = [
     lines,
-    lines.map(guarded(toLegacyLine)),
+    linesOf030,
+    linesOf030.map(guarded(toLegacyLine)),
     withoutAdditions(lines),
     withLegacyHelpLayout(lines),
     withLegacyThemeList(lines),

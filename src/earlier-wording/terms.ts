@@ -35,3 +35,11 @@ export function withHealthTermsOf020(line: string): string {
     .replace(/\bkey range(?=s?\b)/g, 'partition')
     .replace(/\bwrites should fail:/, 'writes fail:')
 }
+
+/** Sentences of version 0.3.0 in reports such as `status`, which have no code that a lab could name instead. */
+export function withReportTermsOf030(line: string): string {
+  return line
+    .replace(/\bno majority \(needs (?=\d)/, 'no majority (')
+    .replace(/\bstrict quorum without /, 'fallback nodes for ')
+    .replace(/\bthe command ring call\b/, 'the commands ring and merkle call')
+}

@@ -5,7 +5,7 @@ export const glossary: readonly GlossaryEntry[] = [
   { word: 'ring', means: 'a circle of key hashes, split into key ranges; each key range is stored on several nodes' },
   {
     word: 'key-range',
-    means: 'a part of the ring. The paper, the setting partitions and the commands ring and merkle call it a partition',
+    means: 'a part of the ring. The paper, the setting partitions and the command ring call it a partition',
   },
   { word: 'worst', means: 'in the header, the key range with the fewest replicas that some node can reach' },
   { word: 'replica', means: 'one of the N nodes that keep a key: the first N on its preference list' },

@@ -110,7 +110,7 @@ export const dynamo: MachineMode = {
   chaos: dynamoChaos,
   display: {
     banner: {
-      claim: 'keep each key on three of them',
+      claim: 'share the keys on a hash ring',
       tries: ['put cart eggs', 'kill replica(cart,1)', 'get cart'],
       partsApart: true,
       keeps: { word: 'ring', means: 'the owners of the ring, and the replicas of recently used keys' },

@@ -17,7 +17,7 @@ export function predictMajorityHealth({ members, isUp, isLinked, isImpaired }: F
   const largest = Math.max(0, ...reached.map((side) => side.length))
   if (largest < needed) {
     const why =
-      up.length < needed ? `${up.length} of ${members.length} up, ${needed} needed` : `no majority (${needed} of ${members.length})`
+      up.length < needed ? `${up.length} of ${members.length} up, ${needed} needed` : `no majority (needs ${needed} of ${members.length})`
     return { state: 'unhealthy', uncertain: isImpaired, spare: 0, why }
   }
   const hasCleanSides = reached.every((side) => side.every((a) => side.every((b) => a === b || isLinked(a, b))))

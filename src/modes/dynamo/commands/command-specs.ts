@@ -33,7 +33,7 @@ export const dynamoCommands: readonly ModeCommandSpec[] = [
   {
     name: 'merkle',
     usage: ['merkle S S'],
-    help: 'compares the hash trees of two nodes: which partitions and keys differ, and how many hashes were compared',
+    help: 'compares the hash trees of two nodes: which key ranges and keys differ, and how many hashes were compared',
     examples: ['merkle n1 n2'],
     kind: 'view',
     args: { A: 'nodes', B: 'nodes' },

@@ -69,12 +69,12 @@ function formatReport(
 ): string[] {
   const keys = shared.reduce((sum, [root]) => sum + root.keys, 0)
   const equal = shared.length - rows.length - cost.unwalked
-  const table = rows.length === 0 ? [] : formatTable(['partition', `keys ${left}`, `keys ${right}`, 'differ', 'such as'], rows)
-  const more = cost.unwalked === 0 ? [] : [`${plural(cost.unwalked, 'more partition')} differ${cost.unwalked === 1 ? 's' : ''}`]
+  const table = rows.length === 0 ? [] : formatTable(['key range', `keys ${left}`, `keys ${right}`, 'differ', 'such as'], rows)
+  const more = cost.unwalked === 0 ? [] : [`${plural(cost.unwalked, 'more key range')} differ${cost.unwalked === 1 ? 's' : ''}`]
   const below = cost.keyHashes === 0 ? '' : ` and ${plural(cost.keyHashes, 'key hash', 'key hashes')}`
   return [
     ...wrapText(
-      `${left} and ${right} share ${plural(shared.length, 'partition')}: ${equal} equal, ${rows.length + cost.unwalked} different`,
+      `${left} and ${right} share ${plural(shared.length, 'key range')}: ${equal} equal, ${rows.length + cost.unwalked} different`,
     ),
     ...table,
     ...more,

@@ -172,9 +172,11 @@ function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly Endp
     const also = uncounted.length > 0 ? `; ${counting} do not count ${abbreviateIds(uncounted)}` : ''
     // A ring of at most N nodes has none left that could be a fallback.
     const hasFallback = settings === undefined || statuses.some(({ members }) => members.length > parseDynamoOptions(settings).n)
+    const isStrict = settings !== undefined && parseDynamoOptions(settings).quorum === 'strict'
+    const quorum = isStrict ? 'strict quorum without' : 'fallback nodes for'
     return {
       kind: 'degraded',
-      why: `${hasFallback ? 'fallback nodes' : 'no fallback node'} for ${describeDownNodes(statuses, unavailable)}${also}`,
+      why: `${hasFallback ? quorum : 'no fallback node for'} ${describeDownNodes(statuses, unavailable)}${also}`,
     }
   }
   for (const status of statuses) {

@@ -65,7 +65,7 @@ function degradationReason(view: FaultView, { ids, promotable }: Membership, lin
 /** Explains why there is no quorum. In a joint configuration, describes the voter set that lacks its majority. */
 function noQuorumReason({ voterSets }: Membership, up: readonly EndpointId[]): string {
   const missing = voterSets.find(({ voters, quorum }) => voters.filter((id) => up.includes(id)).length < quorum)
-  if (missing === undefined) return `no majority (${voterSets[0]?.quorum} of ${voterSets[0]?.voters.length})`
+  if (missing === undefined) return `no majority (needs ${voterSets[0]?.quorum} of ${voterSets[0]?.voters.length})`
   const { voters, quorum } = missing
   return `${voters.filter((id) => up.includes(id)).length} of ${voters.length} up, ${quorum} needed`
 }

@@ -163,13 +163,13 @@ describe('merkle', () => {
     const cluster = new FakeCluster(3, { partitions: '4' })
     for (let i = 0; i < 300; i++) cluster.put(`key${i}`, copyOf('v'))
     expect(await lines(cluster, 'merkle', { A: ['n1'], B: ['n2'] })).toEqual([
-      'n1 and n2 share 4 partitions: 4 equal, 0 different',
+      'n1 and n2 share 4 key ranges: 4 equal, 0 different',
       '4 tree hashes compared, for 300 keys',
     ])
     cluster.node('n2').copies.delete('key7')
     cluster.node('n1').copies.set('key8', copyOf('w'))
     const shown = await lines(cluster, 'merkle', { A: ['n1'], B: ['n2'] })
-    expect(shown[0]).toMatch(/^n1 and n2 share 4 partitions: [23] equal, [12] different$/)
+    expect(shown[0]).toMatch(/^n1 and n2 share 4 key ranges: [23] equal, [12] different$/)
     const listed = shown.join(' ')
     expect(listed).toMatch(/key7/)
     expect(listed).toMatch(/key8/)

@@ -158,6 +158,12 @@ describe('cluster health summary', () => {
     expect(concern()).toEqual({ kind: 'degraded', why: 'fallback nodes for n3 n4 n5' })
   })
 
+  it('names no fallback nodes under a strict quorum', () => {
+    const cluster = new FakeCluster(5, { quorum: 'strict' })
+    cluster.node('n1').down = ['n3']
+    expect(summarizeDynamoCluster(cluster.nodes(), cluster.settings).concern).toEqual({ kind: 'degraded', why: 'strict quorum without n3' })
+  })
+
   it('names an isolated node, not the peers that it suspects', () => {
     const cluster = new FakeCluster(5)
     const concern = () => summarizeDynamoCluster(cluster.nodes()).concern
