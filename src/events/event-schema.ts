@@ -93,6 +93,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     predicted: fields({ state: health, uncertain: boolean, spare: number, why: text }),
     why: optional(text),
     faults: list(text),
+    remedy: optional(text),
     answering: optional(list(text)),
   }),
   tempo: fields({

@@ -156,6 +156,8 @@ export type SampleEvent =
       readonly unconfirmed?: boolean
       /** The active faults, one line each. */
       readonly faults: readonly string[]
+      /** The command to suggest if lost disks keep `recover` from working. */
+      readonly remedy?: string
       /** The endpoints that serve clients. Absent in runs of older versions. */
       readonly answering?: readonly EndpointId[]
     }

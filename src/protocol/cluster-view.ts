@@ -53,6 +53,8 @@ export interface ProtocolTimeout {
 /** A cluster state that needs the user's help to recover from. `why` is a message that names the command to use. */
 export interface DeadEnd {
   readonly code: string
+  /** The command that leads out of it, such as `reset`. */
+  readonly remedy?: string
   readonly why: string
 }
 

@@ -15,10 +15,12 @@ export function controllerDeadEnd(helpers: readonly NodeView[]): DeadEnd | null 
   const intact = wipedStatus.council.filter((id) => !ids.includes(id))
   // The controller can still recover if a majority of replicas have their disks, or if none has: then all restart from scratch.
   if (2 * intact.length > wipedStatus.council.length || intact.length === 0) return null
-  const remedy = `to rebuild their state from the servers, type "wipe ${intact.join(' ')}", then "recover"`
+  const remedy = `wipe ${intact.join(' ')}`
+  const advice = `to rebuild their state from the servers, type "${remedy}", then "recover"`
   return {
     code: 'lost',
-    why: `${ids.join(' ')} lost the disk and cannot vote, so ${wipedStatus.council.join(' ')} have no majority: ${remedy}`,
+    remedy,
+    why: `${ids.join(' ')} lost the disk and cannot vote, so ${wipedStatus.council.join(' ')} have no majority: ${advice}`,
   }
 }
 

@@ -83,6 +83,8 @@ export interface Scene extends VerdictScene {
   } | null
   readonly predicted: Extract<SampleEvent, { type: 'cluster' }>['predicted'] | null
   readonly faults: readonly string[]
+  /** The command to suggest if lost disks keep `recover` from working. */
+  readonly remedy?: string | undefined
   /** The endpoints that serve clients; null if not reported. */
   readonly answering: readonly EndpointId[] | null
   /** When a server, a link or the leader last changed; null if none has. */

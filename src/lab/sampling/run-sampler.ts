@@ -8,6 +8,7 @@ import { separateStyles } from '../../events/view-styles.ts'
 import type { NetworkReport } from '../../network/types.ts'
 import type { InvariantRow } from '../../protocol/display-types.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
+import { deadEndOf } from '../run/dead-end.ts'
 import { emitSample, emitViolation } from '../run/recording/event-emitters.ts'
 import type { EventStream } from '../run/recording/event-stream.ts'
 import type { RunPort } from '../run/run-interface.ts'
@@ -189,6 +190,8 @@ export class RunSampler {
     const { leader, term, facts = null, tolerates } = this.#run.summary()
     const { state, uncertain, spare, why } = this.#run.health.lastPredicted
     const { answering, observed, healthy } = this.#run.health
+    const faults = this.#run.faults()
+    const remedy = faults.length === 0 ? undefined : deadEndOf(this.#run)?.remedy
     const sample = {
       type: 'cluster',
       leader,
@@ -198,7 +201,8 @@ export class RunSampler {
       predicted: { state, uncertain, spare, why },
       why: observed.why,
       ...(observed.state === 'healthy' && !healthy && { unconfirmed: true }),
-      faults: this.#run.faults(),
+      faults,
+      ...(remedy !== undefined && { remedy }),
       ...(answering !== null && { answering }),
     } as const
     return this.#changes.ifChanged(sample)

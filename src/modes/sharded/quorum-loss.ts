@@ -13,6 +13,7 @@ export function deadEnd(view: FaultView): DeadEnd | null {
   const groups = lostGroups.map(([group]) => group).join(' ')
   return {
     code: 'lost',
+    remedy: 'reset',
     why: `${lost} lost the disk and cannot vote, so no majority is left in ${groups}: the keys there are lost. Type "reset" to start a new cluster`,
   }
 }

@@ -54,6 +54,7 @@ export function nextTourStep(scene: Scene, { tried, checked, lesson }: TourProgr
   const { banner, faultCount, faults, observed, predicted } = scene
   if (lesson !== null) return `play ${lesson}`
   if (banner === null || observed === null) return null
+  if (scene.remedy !== undefined) return scene.remedy
   const conflictStep = conflictingWriteSteps(scene).find(({ id }) => !tried.has(id))
   if (conflictStep !== undefined) return conflictStep.line
   const wroteConflict = CONFLICTING_WRITES.some((id) => tried.has(id))
@@ -115,6 +116,7 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress): strin
   const { observed, predicted, faults, faultCount, banner } = scene
   if (observed === null) return ''
   if (scene.slowMotion?.speed === 0) return '"step" advances time · "pending" lists the messages · "drop N" drops one'
+  if (scene.remedy !== undefined) return `the lost disks cannot be restored · to go on, type "${scene.remedy}"`
   if (faults.length === 0) {
     const checkTip = faultCount > 0 && !checked ? 'type "check" to test the guarantees' : ''
     const tip = verdict === null || (verdict === 'valid' && isPassOutdated(scene)) ? checkTip : VERDICT_TIPS[verdict]

@@ -35,6 +35,7 @@ test('failover=manual: promoting a wiped primary is refused, and the suggested s
     outcome: 'fail',
     why: 'n1 lost its disk; n2 has the data: promote n2',
   })
+  expect(deadEnd(without('n1'), monitors(cluster))?.remedy).toBe('promote n2')
   expect(deadEnd(without('n1'), monitors(cluster))?.why).toMatch(/: promote n2$/)
   // No advice is given while n2 is down too: it might have been wiped without the monitor knowing yet.
   expect(deadEnd(without('n1', 'n2'), monitors(cluster))).toBe(null)

@@ -1,10 +1,11 @@
 /** Executes `recover`: undoes all faults, waits for health, and reports what it did. */
-import { controllerDeadEnd } from '../../../protocol/controller-majority-loss.ts'
+
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { DeadEnd, FaultView, NodeView } from '../../../protocol/mode.ts'
+import type { NodeView } from '../../../protocol/mode.ts'
 import { NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
 import { displayedReason } from '../../language/answers/failure-reason-rewording.ts'
 import { describeClockFaults, describeDiskFaults } from '../../run/active-faults.ts'
+import { cannotVoteText, deadEndOf, nodesWithLostDisk } from '../../run/dead-end.ts'
 import type { Run } from '../../run/run.ts'
 import { abortableDelay, type CommandScope } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, outcomeOfError } from '../command-outcome.ts'
@@ -62,34 +63,6 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
 export function outageExcuseOf(run: Run): string | null {
   if (run.mode.health.excuseOutage === undefined || run.processViews().some(({ state }) => state !== 'live')) return null
   return run.mode.health.excuseOutage(processesOf(run).some((id) => run.cluster.lostDisk(id)))
-}
-
-function nodesWithLostDisk(run: Run): readonly EndpointId[] {
-  return processesOf(run).filter((id) => run.lostForGood(id))
-}
-
-function cannotVoteText(lost: readonly EndpointId[]): string {
-  return `${lost.join(' ')} lost the disk and cannot vote`
-}
-
-/** Returns the reason if lost disks make recovery impossible even with every other fault undone; otherwise null. */
-function deadEndOf(run: Run): DeadEnd | null {
-  const { mode, cluster, settings } = run
-  const lost = nodesWithLostDisk(run)
-  const helpers = cluster.helperViews()
-  const view: FaultView = {
-    members: cluster.ids,
-    settings,
-    nodes: run.views(),
-    helpersDown: [],
-    isUp: (id) => !lost.includes(id),
-    isOpen: () => true,
-    isLinked: () => true,
-    isImpaired: false,
-  }
-  if (mode.health.findDeadEnd !== undefined) return mode.health.findDeadEnd(view, helpers) ?? controllerDeadEnd(helpers)
-  if (lost.length === 0 || mode.health.predict(view).state !== 'unhealthy') return controllerDeadEnd(helpers)
-  return { code: 'lost', why: `${cannotVoteText(lost)}, so no majority is left: the data is lost. Type "reset" to start a new cluster` }
 }
 
 /** Whether the cluster is as healthy as it can be while some nodes cannot return. */

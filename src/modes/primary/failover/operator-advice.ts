@@ -27,18 +27,21 @@ export function failoverDeadEndOf(state: FailoverState): DeadEnd | null {
     if (!isManual || map.primary === null || !failureDetector.hasLostDisk(map.primary)) return null
     return {
       code: 'no-primary',
+      remedy: `promote ${best}`,
       why: `the primary ${map.primary} lost its disk, and failover=manual; ${best} has the data: promote ${best}`,
     }
   }
   if (inSync.length === 0 && !electable.every((id) => failureDetector.hasLostDisk(id))) return null
   const lost = `${abbreviateIds(electable.filter((id) => failureDetector.hasLostDisk(id)))} lost the disk`
   const outOfSync = electable.filter((id) => !failureDetector.hasLostDisk(id) && failureDetector.pingOf(id)?.last !== 0)
-  if (outOfSync.length === 0) return { code: 'lost', why: `${lost}, and no server that can be the primary has the data: only reset helps` }
+  if (outOfSync.length === 0)
+    return { code: 'lost', remedy: 'reset', why: `${lost}, and no server that can be the primary has the data: only reset helps` }
   // Advise wiping the monitors: a monitor with no stored state picks the primary by comparing the servers' logs alone.
-  const remedy = `wipe ${monitors.join(' ')}, then recover`
+  const remedy = `wipe ${monitors.join(' ')}`
   return {
     code: 'lost',
-    why: `${lost}, and ${abbreviateIds(outOfSync)} may lack acknowledged writes; to go on from the longest log that is left: ${remedy}`,
+    remedy,
+    why: `${lost}, and ${abbreviateIds(outOfSync)} may lack acknowledged writes; to go on from the longest log that is left: ${remedy}, then recover`,
   }
 }
 
