@@ -2,7 +2,7 @@
 import type { EventColumns } from '../history/event-columns.ts'
 import { DEFAULT_LEADER_LABELS } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
-import type { LabWarning } from '../report/warning.ts'
+import type { LabNote, LabWarning } from '../report/warning.ts'
 import type { Answer, LabEvent } from './answer-types.ts'
 import { BackgroundWork } from './exercised/background-work.ts'
 import { UnusedNames } from './exercised/unused-names.ts'
@@ -66,6 +66,7 @@ export class Session {
   readonly commitTimestamps = new Map<EndpointId | null, string | number>()
   /** Where the session tested less than it seems to. The list outlives a `reset`. */
   readonly warnings: LabWarning[] = []
+  readonly notes: LabNote[] = []
   readonly background = new BackgroundWork()
   readonly unusedNames = new UnusedNames()
   readonly pending = new Set<PendingCommand>()
@@ -203,6 +204,7 @@ export class Session {
     this.forgetRun()
     this.#blockMarks.length = 0
     this.warnings.length = 0
+    this.notes.length = 0
     this.elections = 0
     this.faults = 0
     this.mark = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }

@@ -7,7 +7,7 @@ import type { LabEvent } from '../events/event-types.ts'
 import type { ResultFacts } from '../protocol/machine.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Exercised } from './exercised.ts'
-import type { LabWarning } from './warning.ts'
+import type { LabNote, LabWarning } from './warning.ts'
 
 export type CaseStatus = 'passed' | 'failed' | 'unknown' | 'skipped' | 'environment'
 
@@ -242,6 +242,8 @@ export interface SuiteResult {
   readonly departure?: readonly string[]
   /** Where the lab tested less than it seems to. Absent if there is nothing. */
   readonly warnings?: readonly LabWarning[]
+  /** Commands that may have done something else than their author meant. Absent if there are none. */
+  readonly notes?: readonly LabNote[]
   /** Set if a warning leaves the lab without a verdict. */
   readonly strict?: true
   /** Absent if no cluster ran, and in the results of earlier versions. */

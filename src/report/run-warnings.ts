@@ -1,6 +1,6 @@
-/** Collects the warnings of a whole run, for the reporters that show them in one list. */
+/** Collects the warnings and notes of a whole run, for the reporters that show them in one list. */
 import type { RunResult } from './result.ts'
-import type { LabWarning } from './warning.ts'
+import type { LabNote, LabWarning } from './warning.ts'
 
 export interface RunWarning extends LabWarning {
   /** Whether the warning leaves its lab or the run without a verdict. */
@@ -8,7 +8,7 @@ export interface RunWarning extends LabWarning {
 }
 
 /** Keeps the first of equal warnings. The rounds and modes of a lab repeat its warnings, and every shard repeats those of the run. */
-export function distinctWarnings<Warning extends LabWarning>(warnings: readonly Warning[]): readonly Warning[] {
+export function distinctWarnings<Warning extends LabWarning | LabNote>(warnings: readonly Warning[]): readonly Warning[] {
   const distinct = new Map<string, Warning>()
   for (const warning of warnings) {
     const key = JSON.stringify([warning.code, warning.file, warning.line, warning.message])
@@ -26,4 +26,8 @@ export function selectionWarningsOf({ warnings = [], strict }: RunResult): reado
 export function warningsOfRun(run: RunResult): readonly RunWarning[] {
   const ofLabs = run.suites.flatMap(({ warnings = [], strict }) => warnings.map((one) => ({ ...one, strict: strict === true })))
   return distinctWarnings([...selectionWarningsOf(run), ...ofLabs].sort((a, b) => Number(b.strict) - Number(a.strict)))
+}
+
+export function notesOfRun({ suites }: RunResult): readonly LabNote[] {
+  return distinctWarnings(suites.flatMap(({ notes = [] }) => notes))
 }

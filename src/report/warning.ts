@@ -31,6 +31,11 @@ export interface LabWarning {
   readonly line?: number
 }
 
+/** Says that a command may have done something else than its author meant. Unlike a warning, it never changes a verdict. */
+export interface LabNote extends Omit<LabWarning, 'code'> {
+  readonly code: 'sleep-number' | 'join-bridges-partition'
+}
+
 /** Returns the warnings of one file in the order of their lines, each once. */
 export function warningsOfFile(file: string, warnings: readonly LabWarning[]): readonly LabWarning[] {
   const distinct = new Map(warnings.map((warning) => [`${warning.line} ${warning.code} ${warning.message}`, { ...warning, file }]))

@@ -295,6 +295,7 @@ class SuiteRunner {
       checks,
       outOfScope: this.#outOfScope,
       warnings: lab?.session.warnings ?? [],
+      notes: lab?.session.notes,
       exercised: lab?.exercised,
       application: this.#application,
       evidence: this.#evidence,

@@ -40,6 +40,7 @@ export interface SuiteResultInput {
   readonly outOfScope?: readonly string[]
   /** The session's warnings. Those of the blocks are added to them. */
   readonly warnings: readonly LabWarning[]
+  readonly notes?: SuiteResult['notes']
   /** Whether the caller demands strictness. The lab's front matter can demand it too. */
   readonly strict?: boolean | undefined
   readonly appFlags?: string | undefined
@@ -70,6 +71,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...input.warnings,
     ...blocks.flatMap((block) => block.warnings),
   ])
+  const notes = (input.notes ?? []).map((note) => ({ ...note, file }))
   const cases = blocks.map((block) => block.result(witness.stalls))
   const unprepared = unpreparedReason(cases)
   const isAboutApplication = unprepared !== undefined && hasApp(labRun.settings)
@@ -87,6 +89,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     checks: isAboutApplication ? checks.map(withoutServerFailure) : checks,
     ...(outOfScope.length === 0 ? {} : { outOfScope }),
     ...(warnings.length > 0 && { warnings }),
+    ...(notes.length > 0 && { notes }),
     ...((input.strict === true || lab.strict) && { strict: true }),
     ...(exercised !== undefined && { exercised }),
     verdicts,

@@ -6,8 +6,9 @@ import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
 import { tablesOf } from '../run-tables.ts'
-import { type RunWarning, warningsOfRun } from '../run-warnings.ts'
+import { notesOfRun, type RunWarning, warningsOfRun } from '../run-warnings.ts'
 import type { Table } from '../table.ts'
+import type { LabNote } from '../warning.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
 import { describeEarlyEnd, failureLocation, failureSummary, incidentLine, incidentTitle } from './reporter-phrases.ts'
 import { locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
@@ -35,6 +36,7 @@ export function githubAnnotations(run: RunResult): readonly string[] {
   return [
     ...workflowCommands('error', errors),
     ...workflowCommands('warning', warnings.filter(({ strict }) => !strict).map(annotationOfWarning)),
+    ...workflowCommands('notice', notesOfRun(run).map(annotationOfNote)),
   ]
 }
 
@@ -42,7 +44,11 @@ function annotationOfWarning({ code, message, file, line = 1, strict }: RunWarni
   return { file, line, title: `warning ${code}`, message: strict ? `${message}\n${NO_VERDICT_WHEN_STRICT}` : message }
 }
 
-function workflowCommands(level: 'error' | 'warning', annotations: readonly Annotation[]): readonly string[] {
+function annotationOfNote({ code, message, file, line = 1 }: LabNote): Annotation {
+  return { file, line, title: `note ${code}`, message }
+}
+
+function workflowCommands(level: 'error' | 'warning' | 'notice', annotations: readonly Annotation[]): readonly string[] {
   return annotations
     .slice(0, MAX_ANNOTATIONS)
     .map(
@@ -82,7 +88,7 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
 export function githubStepSummary(run: RunResult): string {
   const [[head = '', rule = '', ...rows] = [], ...others] = tablesOf(run, 'document').map(markdownTable)
   const lines = [head, rule]
-  const warnings = warningList(warningsOfRun(run))
+  const warnings = [...warningList(warningsOfRun(run)), ...messageList('**Notes**', notesOfRun(run))]
   let length = warnings.join('\n').length
   for (const [at, row] of rows.entries()) {
     length += row.length
@@ -102,13 +108,17 @@ export function githubStepSummary(run: RunResult): string {
 }
 
 function warningList(warnings: readonly RunWarning[]): readonly string[] {
-  if (warnings.length === 0) return []
-  const items = warnings
-    .slice(0, MAX_SUMMARY_WARNINGS)
-    .map((warning) => `- ${escapeCell(`${warning.code}: ${locatedMessage(warning)}`.slice(0, MAX_WARNING_CHARS))}`)
-  const others = warnings.length - items.length
   const consequence = warnings.some(({ strict }) => strict) ? ` (${NO_VERDICT_WHEN_STRICT})` : ''
-  return ['', `**Warnings**${consequence}`, '', ...items, ...(others === 0 ? [] : [`- and ${others} more`])]
+  return messageList(`**Warnings**${consequence}`, warnings)
+}
+
+function messageList(heading: string, messages: readonly (RunWarning | LabNote)[]): readonly string[] {
+  if (messages.length === 0) return []
+  const items = messages
+    .slice(0, MAX_SUMMARY_WARNINGS)
+    .map((one) => `- ${escapeCell(`${one.code}: ${locatedMessage(one)}`.slice(0, MAX_WARNING_CHARS))}`)
+  const others = messages.length - items.length
+  return ['', heading, '', ...items, ...(others === 0 ? [] : [`- and ${others} more`])]
 }
 
 /** The title takes the place of the first column's name. */

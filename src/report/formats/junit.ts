@@ -11,7 +11,7 @@ import type { CaseResult, CaseStatus, RunResult, SuiteResult } from '../result.t
 import { runName } from '../run-name.ts'
 import { tablesOf } from '../run-tables.ts'
 import { selectionWarningsOf } from '../run-warnings.ts'
-import type { LabWarning } from '../warning.ts'
+import type { LabNote, LabWarning } from '../warning.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
 import {
   describeEarlyEnd,
@@ -22,7 +22,7 @@ import {
   incidentLine,
   incidentTitle,
 } from './reporter-phrases.ts'
-import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
+import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT, noteLine, warningLine } from './scope-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
@@ -94,8 +94,9 @@ function warningCase(warning: LabWarning): TestCase {
   return { name: `warning ${code}`, file, line, seconds: 0, status: 'unknown', type: 'unknown', message, body }
 }
 
-function warningOutput(warnings: readonly LabWarning[]): readonly string[] {
-  return warnings.length === 0 ? [] : [`    <system-err>${escapeText(warnings.map(warningLine).join('\n'))}</system-err>`]
+function warningOutput(warnings: readonly LabWarning[], notes: readonly LabNote[] = []): readonly string[] {
+  const lines = [...warnings.map(warningLine), ...notes.map(noteLine)]
+  return lines.length === 0 ? [] : [`    <system-err>${escapeText(lines.join('\n'))}</system-err>`]
 }
 
 /** Returns an extra suite without tests, whose output is the tables that compare modes or configurations, if there are any. */
@@ -132,7 +133,7 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     '    </properties>',
     ...cases.flatMap((item) => caseLines(item, classname)),
     `    <system-out>${escapeText(transcript(suite))}</system-out>`,
-    ...warningOutput(suite.warnings ?? []),
+    ...warningOutput(suite.warnings ?? [], suite.notes),
     '  </testsuite>',
   ]
 }

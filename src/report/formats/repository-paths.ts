@@ -27,6 +27,7 @@ export function withRepositoryPaths(run: RunResult, root: string | null, cwd = p
     suites: run.suites.map((suite) => ({
       ...suite,
       ...warningsOf(suite),
+      ...(suite.notes && { notes: suite.notes.map((note) => ({ ...note, file: toRepositoryPath(suite.file) })) }),
       file: toRepositoryPath(suite.file),
       cases: suite.cases.map((one) => ({ ...one, file: toRepositoryPath(one.file) })),
     })),

@@ -4,7 +4,7 @@ import { FAULT_KINDS } from '../../protocol/mode-chaos.ts'
 import { plural } from '../../util/plural.ts'
 import type { Exercised } from '../exercised.ts'
 import type { CommandResult, SuiteResult } from '../result.ts'
-import type { LabWarning } from '../warning.ts'
+import type { LabNote, LabWarning } from '../warning.ts'
 
 /** Chaos strikes with dozens of different commands. The JSON result lists them all. */
 const MAX_NAMED_FAULTS = 3
@@ -13,13 +13,17 @@ const MAX_NAMED_LINES = 5
 export const NO_VERDICT_WHEN_STRICT = 'a strict run gives no verdict if there is a warning'
 
 /** Formats as `file:line: message`, which editors and terminals turn into a link. */
-export function locatedMessage({ file, line, message }: LabWarning): string {
+export function locatedMessage({ file, line, message }: LabWarning | LabNote): string {
   if (file === undefined) return message
   return `${file}${line === undefined ? '' : `:${line}`}: ${message}`
 }
 
 export function warningLine(warning: LabWarning): string {
   return `warning: ${locatedMessage(warning)} [${warning.code}]`
+}
+
+export function noteLine(note: LabNote): string {
+  return `note: ${locatedMessage(note)} [${note.code}]`
 }
 
 /** Formats as `kill n2, sleep n1 (2 times); 12 operations succeeded during the faults, 30 after`. */

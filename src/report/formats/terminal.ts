@@ -11,7 +11,7 @@ import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
 import { tablesOf } from '../run-tables.ts'
-import { warningsOfRun } from '../run-warnings.ts'
+import { notesOfRun, warningsOfRun } from '../run-warnings.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
 import {
   commandAtEarlyEnd,
@@ -25,7 +25,14 @@ import {
   stallLine,
   withoutLog,
 } from './reporter-phrases.ts'
-import { chaosCoverageLines, describeExercised, earlierWordingNote, NO_VERDICT_WHEN_STRICT, warningLine } from './scope-phrases.ts'
+import {
+  chaosCoverageLines,
+  describeExercised,
+  earlierWordingNote,
+  NO_VERDICT_WHEN_STRICT,
+  noteLine,
+  warningLine,
+} from './scope-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
 
@@ -191,6 +198,7 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
     '',
     ...chaosCoverageLines(run.suites),
     ...failedTimingLines(run),
+    ...notesOfRun(run).map(noteLine),
     ...warnings.map(warningLine),
     ...(warnings.some(({ strict }) => strict) ? [`${STATUS_GLYPHS.unknown} ${NO_VERDICT_WHEN_STRICT}`] : []),
     ...unwritten,

@@ -9,11 +9,11 @@ import { simulationNotes } from '../formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
 import { tablesOf, withSimulationColumn } from '../run-tables.ts'
-import { warningsOfRun } from '../run-warnings.ts'
+import { notesOfRun, warningsOfRun } from '../run-warnings.ts'
 import type { Table } from '../table.ts'
 import { html } from './html.ts'
 import { tableSection } from './sections/table.ts'
-import { warningsSection } from './sections/warnings.ts'
+import { noteParagraphs, warningsSection } from './sections/warnings.ts'
 import { badgeToneOf, statusBadge } from './status-badge.ts'
 import { PAGE_STYLES } from './styles.ts'
 
@@ -38,7 +38,7 @@ export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
 <title>${`${passed} of ${plural(run.suites.length, 'lab')} passed`}</title><style>${PAGE_STYLES}td:not(:last-child),th{overflow-wrap:normal}td .sign,thead th{white-space:nowrap}</style></head>
 <body><header><p class="outcome">${statusBadge(badgeToneOf(outcome), outcome)}</p><h1>${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}</h1>
 ${applications.map((name) => html`<p>application <strong>${name}</strong></p>`)}<p class="note">${run.startedAt}, splitbrain ${run.version}, Node ${run.node}, ${run.platform}${run.patience === 1 ? '' : `, patience ${run.patience}`}</p>${(run.missing ?? []).map((why) => html`<p>${why}</p>`)}</header>
-<main>${warningsSection(warnings, { strict: warnings.some(({ strict }) => strict) })}<table><thead><tr><th scope="col">lab</th><th scope="col">mode</th><th scope="col">result</th><th scope="col" class="number">time</th>${head.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
+<main>${warningsSection(warnings, { strict: warnings.some(({ strict }) => strict) })}${noteParagraphs(notesOfRun(run))}<table><thead><tr><th scope="col">lab</th><th scope="col">mode</th><th scope="col">result</th><th scope="col" class="number">time</th>${head.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
 <tbody>${pages.map(({ suite, file }, at) => {
     const result = suiteLabel(suite)
     const name = `${suite.title}${suite.round > 1 ? `, round ${suite.round}` : ''}`

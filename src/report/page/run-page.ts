@@ -22,7 +22,7 @@ import { throughputLatencySection } from './sections/throughput-latency.ts'
 import { timelineSection } from './sections/timeline.ts'
 import { isSimulated, outcomeBadge, runOutcomeLabel, verdictsSection } from './sections/verdicts.ts'
 import { collectHighlights, violationsSection } from './sections/violations.ts'
-import { warningsSection } from './sections/warnings.ts'
+import { noteParagraphs, warningsSection } from './sections/warnings.ts'
 import { statusBadge } from './status-badge.ts'
 import { HATCH_PATTERNS, PAGE_STYLES } from './styles.ts'
 
@@ -57,7 +57,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
 ${HATCH_PATTERNS}
 ${header(recording, title)}
 <main>${causeSection(recording.explanation)}
-${warningsSection(recording.result?.warnings ?? [], { strict: recording.result?.strict === true })}${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
+${warningsSection(recording.result?.warnings ?? [], { strict: recording.result?.strict === true })}${noteParagraphs(recording.result?.notes ?? [])}${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
 ${diagnosesSection(recording.result)}${comparisonSections(recording)}${reproductionHelp(recording)}
 ${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarge / 1e6).toFixed(1)} MB, which is over the size limit even at the lowest level of detail.</p>`}
 ${recording.explanation.trace?.hasOwnTime ? html`<p><strong>From here on, the page shows the seed's whole run.</strong> Its times differ from those of the steps at the top, and so may its nodes and values.</p>` : null}

@@ -149,6 +149,7 @@ export const isSavedResult = fields<SavedResult>({
   outOfScope: optional(list(text)),
   departure: optional(list(text)),
   warnings: optional(list(isWarning)),
+  notes: optional(list(isWarning)),
   strict: optional(boolean),
   exercised: optional(exercised),
   simulated: optional(fields({ timing: number, hash: optional(text) })),

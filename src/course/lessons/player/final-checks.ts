@@ -42,6 +42,7 @@ export async function runLessonChecks(
     checks,
     outOfScope,
     warnings: lab.session.warnings,
+    notes: lab.session.notes,
     exercised: lab.exercised,
     verdicts,
     operations,

@@ -1,4 +1,5 @@
 /** Executes `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe` on node processes. */
+
 import type { PowerLoss } from '../../../cluster/disk-faults.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
@@ -8,6 +9,7 @@ import type { ProcessCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
 import { type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
+import { withReportedNote } from '../reported-note.ts'
 import { classifyFaultChange, faultRecord } from './fault-classification.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
@@ -42,7 +44,15 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
   }
   if (command.name === 'sleep' && command.forMs !== null) void wakeLater(run, targets, command.forMs)
   const notes = skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
-  return ok(`${actionText(command, who)}${lossText}${notes}${undoHint(command, names)}`)
+  const outcome = ok(`${actionText(command, who)}${lossText}${notes}${undoHint(command, names)}`)
+  if (!looksLikeShellSleep(command)) return outcome
+  const { text } = command.nodes
+  const message = `"sleep ${text}" freezes the node ${names}. To wait, write "wait ${text}s". If you mean the node, write "sleep ${names}"`
+  return withReportedNote(scope, outcome, { code: 'sleep-number', message })
+}
+
+function looksLikeShellSleep(command: ProcessCommand): boolean {
+  return command.name === 'sleep' && command.forMs === null && /^\d+$/.test(command.nodes.text)
 }
 
 function recordReversal(scope: CommandScope, { name }: ProcessCommand, targets: readonly EndpointId[]): void {

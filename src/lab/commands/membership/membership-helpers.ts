@@ -7,6 +7,7 @@ import { retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
 import type { CommandScope } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal, unknown } from '../command-outcome.ts'
+import { withReportedNote } from '../reported-note.ts'
 
 /**
  * Stops a node's process while holding the node's lock. The data handoff before it is not locked, so that `kill` still works during the
@@ -18,14 +19,22 @@ export function retireUnderLock(run: Run, node: EndpointId): Promise<void> {
   })
 }
 
-/** The outcome of a `join` that succeeded. A new node is on no side of a partition or cut, so the note says if it connects two sides. */
-export function joined({ run: { plan, cluster } }: CommandScope, node: EndpointId, text: string): CommandOutcome {
+/** The outcome of a `join` that succeeded. */
+export function joined(scope: CommandScope, node: EndpointId, text: string): CommandOutcome {
+  return withBridgeNote(scope, node, ok(text))
+}
+
+/** A new node is on no side of a partition or cut, so the note says if it connects two sides. */
+export function withBridgeNote(scope: CommandScope, node: EndpointId, outcome: CommandOutcome): CommandOutcome {
+  const { plan, cluster } = scope.run
   const reached = cluster.ids.filter((id) => id !== node && plan.isLinked(node, id))
   for (const one of reached) {
     const other = reached.find((id) => id !== one && !plan.isLinked(one, id))
-    if (other !== undefined) return { ...ok(text), note: `${node} reaches both ${one} and ${other}, so data can cross the network fault` }
+    if (other === undefined) continue
+    const message = `${node} reaches both ${one} and ${other}, so data can cross the network fault`
+    return withReportedNote(scope, outcome, { code: 'join-bridges-partition', message })
   }
-  return ok(text)
+  return outcome
 }
 
 /** Returns the id of the node to join. A variable is not resolved as a node set, because that would reject a node that has left. */
@@ -70,5 +79,6 @@ export function unconfirmedChange(
 ): CommandOutcome {
   const state = `the ${change} of ${node} is not confirmed yet, so its process keeps running`
   const undo = change === 'join' ? `; undo: leave ${node}` : ''
-  return unknown(errorCodeOf(result), `${state}: ${errorReasonOf(scope, result)}${undo}`)
+  const outcome = unknown(errorCodeOf(result), `${state}: ${errorReasonOf(scope, result)}${undo}`)
+  return change === 'join' ? withBridgeNote(scope, node, outcome) : outcome
 }

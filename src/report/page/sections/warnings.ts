@@ -1,6 +1,6 @@
-/** The list of warnings at the top of a run's page and of the index page. */
-import { locatedMessage, NO_VERDICT_WHEN_STRICT } from '../../formats/scope-phrases.ts'
-import type { LabWarning } from '../../warning.ts'
+/** The warnings and notes at the top of a run's page and of the index page. */
+import { locatedMessage, NO_VERDICT_WHEN_STRICT, noteLine } from '../../formats/scope-phrases.ts'
+import type { LabNote, LabWarning } from '../../warning.ts'
 import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
 
 /** A bound on the page's size. The JSON result lists all warnings. */
@@ -15,4 +15,8 @@ export function warningsSection(warnings: readonly LabWarning[], { strict }: { r
 <p>This run tested less than it seems to${strict ? `, and ${NO_VERDICT_WHEN_STRICT}` : ''}.</p>
 <ul class="facts">${items}</ul>
 ${warnings.length > MAX_WARNINGS ? html`<p class="note">Not shown: ${warnings.length - MAX_WARNINGS} more.</p>` : EMPTY_HTML}</section>`
+}
+
+export function noteParagraphs(notes: readonly LabNote[]): readonly Html[] {
+  return notes.slice(0, MAX_WARNINGS).map((note) => html`<p>${truncateText(noteLine(note), MAX_LINE_CHARS)}</p>\n`)
 }

@@ -1,0 +1,11 @@
+/** Notes that the author of a lab file must see, although `run` shows no answers. */
+import type { LabNote } from '../../report/warning.ts'
+import type { CommandScope } from './command-context.ts'
+import type { CommandOutcome } from './command-outcome.ts'
+
+/** Adds the note to the answer, and to the lab's result. A line that `every` repeats is reported once. */
+export function withReportedNote({ session, author, line }: CommandScope, outcome: CommandOutcome, note: LabNote): CommandOutcome {
+  const isReported = session.notes.some((known) => known.code === note.code && known.line === line)
+  if (author === 'person' && !isReported) session.notes.push({ ...note, ...(line !== undefined && { line }) })
+  return { ...outcome, note: note.message }
+}

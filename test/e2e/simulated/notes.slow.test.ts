@@ -1,0 +1,27 @@
+/** Commands that are easily misread get a note in each output of `run`, and a strict run still passes. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+
+const PARTITION = '> partition n1 n2 | n3 n4'
+
+test.each([
+  ['raft', ['> put a 1', '> sleep 2'], ['sleep-number']],
+  ['raft', ['> put a 1', '> after 1s sleep 2', '> wait 2s'], ['sleep-number']],
+  ['raft', ['> sleep n2', '> sleep 3 for=1s', '> wait 2s'], []],
+  ['dynamo', [PARTITION, '> join n5', '> wait 5s'], ['join-bridges-partition']],
+  ['dynamo', ['> join n5'], []],
+])('%s: %j has the notes %j', async (mode, lines, codes) => {
+  const folder = freshFolder()
+  const read = (file: string): string => readFileSync(join(folder, 'report', file), 'utf8')
+  const head = ['---', `mode: ${mode}`, 'nodes: 4', 'seed: 1', '---', '# A lab', '```lab', '> put a 0']
+  writeFileSync(join(folder, 'a.md'), [...head, ...lines, '> get a timeout=10s', 'ok *', '```', ''].join('\n'))
+  const { code, out } = await runBuilt(['run', 'a.md', '--simulated', '--strict', '--report', 'report'], '', folder)
+  expect(code, out).toBe(0)
+  const { notes = [] } = JSON.parse(read('result.json')).suites[0]
+  expect(notes).toMatchObject(codes.map((noteCode) => ({ code: noteCode, file: 'a.md', line: head.length + 2 })))
+  const pages = readdirSync(join(folder, 'report')).filter((name) => name.endsWith('.html'))
+  expect(pages).not.toEqual([])
+  for (const output of [out, read('junit.xml'), ...pages.map(read)]) for (const noteCode of codes) expect(output).toContain(`[${noteCode}]`)
+})
