@@ -134,5 +134,5 @@ test.each([
 
 test("a course term does not hide a setting of a user's protocol", () => {
   const settings = raft.settings.slice(0, 1).map((setting) => ({ ...setting, name: 'fanout' }))
-  expect(lines('fanout', { ...raft, source: 'gossip.ts', settings })[0]).toContain('fanout=')
+  expect(lines('fanout', { ...raft, source: { path: '/gossip.ts', compiled: '' }, settings })[0]).toContain('fanout=')
 })
