@@ -53,13 +53,19 @@ export function availabilityOf(
   return [...cells.values()].sort((a, b) => a.sinceNs - b.sinceNs || (a.group < b.group ? -1 : 1))
 }
 
+interface Completion {
+  readonly type: string
+  readonly error?: string | undefined
+  readonly served?: boolean | undefined
+}
+
 /** A failure because of the data, such as a lock that is held or a cas that found another value, is an answer too. */
-export function isServedBy({ type, error }: { readonly type: string; readonly error?: string | undefined }): boolean {
-  return type === 'ok' || (type === 'fail' && isDataError(error))
+export function isServedBy({ type, error, served }: Completion): boolean {
+  return type === 'ok' || (type === 'fail' && (served === true || isDataError(error)))
 }
 
 function isServed({ outcome, completion }: HistoryOperation): boolean {
-  return isServedBy({ type: outcome, error: completion?.error })
+  return isServedBy({ type: outcome, error: completion?.error, served: completion?.served })
 }
 
 function addOperation(cell: AvailabilityCell, operation: HistoryOperation): AvailabilityCell {
@@ -108,13 +114,19 @@ function checkAvailable(history: readonly HistoryEvent[], atNs: number): Verdict
   if (operations.length === 0) return { verdict: 'unknown', why: 'no operations were recorded', witness: [], ...counts }
   const [first, ...others] = operations.filter((operation) => !isAnsweredInTime(operation))
   if (first === undefined) return { verdict: 'valid', why: `${summary(operations)}, each within a second`, witness: [], ...counts }
-  const more = others.length === 0 ? '' : `, and ${others.length} more were not`
-  const why = `${nameOfOperation(first)}, asked at ${formatHistoryTime(first.invoke.time)}, was not answered within a second${more}: ${summary(operations)}`
+  const isRefused = first.outcome === 'fail' && endedInTime(first)
+  const what = isRefused ? `was refused (${first.completion?.error ?? 'no reason'})` : 'was not answered within a second'
+  const more = others.length === 0 ? '' : `, and ${others.length} more were not${isRefused ? ' served in time' : ''}`
+  const why = `${nameOfOperation(first)}, asked at ${formatHistoryTime(first.invoke.time)}, ${what}${more}: ${summary(operations)}`
   return { verdict: 'invalid', why, witness: eventsOfOperations([first]), ...counts }
 }
 
 function isAnsweredInTime(operation: HistoryOperation): boolean {
-  return isServed(operation) && (operation.completion?.time ?? 0) - operation.invoke.time <= RESPONSE_DEADLINE_NS
+  return isServed(operation) && endedInTime(operation)
+}
+
+function endedInTime({ invoke, completion }: HistoryOperation): boolean {
+  return (completion?.time ?? 0) - invoke.time <= RESPONSE_DEADLINE_NS
 }
 
 function summary(operations: readonly HistoryOperation[]): string {

@@ -14,6 +14,7 @@ const ABOUT_CLUSTER = 32
 const ABOUT_OWN = 64
 const IS_FINAL = 128
 const HAS_TXN = 256
+const IS_SERVED = 512
 const BLOCK_BITS = 12
 const BLOCK_ROWS = 1 << BLOCK_BITS
 const ROW_BITS = BLOCK_ROWS - 1
@@ -62,6 +63,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
       (lineage === undefined ? 0 : HAS_LINEAGE) |
       (facts === undefined ? 0 : HAS_FACTS) |
       (txn === undefined ? 0 : HAS_TXN) |
+      (event.served === true ? IS_SERVED : 0) |
       (final === true ? IS_FINAL : 0) |
       (about === undefined ? 0 : about === 'own' ? ABOUT_OWN : ABOUT_CLUSTER)
     const text = encodePayload(event)
@@ -126,6 +128,10 @@ export class EventColumns implements Iterable<HistoryEvent> {
     return this.#has(at, HAS_TXN)
   }
 
+  isMarkedServedAt(at: number): boolean {
+    return this.#has(at, IS_SERVED)
+  }
+
   clientAt(at: number): string | undefined {
     return this.#strings.lookup(this.#cell(at, CLIENT))
   }
@@ -150,6 +156,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
       ...(error === undefined ? {} : { error }),
       ...(this.#has(at, ABOUT_CLUSTER) ? { about: 'cluster' } : {}),
       ...(this.#has(at, ABOUT_OWN) ? { about: 'own' } : {}),
+      ...(this.isMarkedServedAt(at) ? { served: true } : {}),
       ...(this.#has(at, IS_FINAL) ? { final: true } : {}),
       ...decodePayload(text, this.#cell(at, KIND)),
     }

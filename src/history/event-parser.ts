@@ -38,6 +38,7 @@ export function parseEventFields(
   if (typeof node === 'string') event.node = node
   if (typeof error === 'string') event.error = error
   if (about === 'cluster' || about === 'own') event.about = about
+  if (fields.served === true) event.served = true
   if (final === true) event.final = final
   if (typeof was === 'string' || was === null) event.was = was
   if (lineage !== undefined) event.lineage = parseLineage(lineage, makeError)

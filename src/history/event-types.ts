@@ -39,6 +39,8 @@ export interface HistoryEvent {
   readonly client?: string
   readonly node?: string
   readonly error?: string
+  /** Marks a `fail` whose error the protocol has declared to be an answer. */
+  readonly served?: true
   /** Marks a cluster administration event such as `promote n2`, or a protocol's own operation. Data checkers ignore both. */
   readonly about?: 'cluster' | 'own'
   /** Marks an operation of a test's final phase, which runs after all faults have ended. */

@@ -17,6 +17,8 @@ export interface RecorderOptions {
   readonly sink?: HistorySink
   /** Maximum number of events kept for the checkers. Defaults to 2 million. */
   readonly limit?: number | undefined
+  /** A failure with one of these codes is marked as `served`, so that the history can be judged without its protocol. */
+  readonly answerCodes?: readonly string[] | undefined
   /** Called once when the limit is reached. All later events are dropped, so the history remains a valid prefix. */
   readonly onFull?: (why: string) => void
 }
@@ -199,7 +201,9 @@ export class HistoryRecorder {
     return { ...event, time: this.#watermarkNs }
   }
 
-  #buffer(entry: Entry): void {
+  #buffer(given: Entry): void {
+    const isAnswer = given.type === 'fail' && this.#options.answerCodes?.includes(given.error ?? '') === true
+    const entry: Entry = isAnswer ? { ...given, served: true } : given
     if (entry.type !== 'fault') for (const listener of this.#listeners) listener(entry)
     if (!this.#full) this.#buffered.push(entry)
   }

@@ -115,7 +115,13 @@ export type HealthConcern =
   /** The cluster is healthy. If `settling` is set, it explains why some nodes may not respond yet, although all are present. */
   | { readonly kind: 'none'; readonly settling?: string }
   /** Health is reduced or uncertain. `nodes` lists the missing nodes. If other nodes then stop responding too, the lab blames these. */
-  | { readonly kind: 'degraded' | 'unclear'; readonly why: string; readonly nodes?: readonly EndpointId[] }
+  | {
+      readonly kind: 'degraded' | 'unclear'
+      readonly why: string
+      readonly nodes?: readonly EndpointId[]
+      /** The time that a known backlog needs. `recover` waits that much longer. */
+      readonly endsInMs?: number
+    }
 
 export type ReadSource = 'lead' | 'one' | 'several'
 
@@ -278,6 +284,10 @@ export interface ModeHealth {
 
 /** What clients can store, and how the lab sends, shows and checks their operations. */
 export interface ModeData {
+  /** The mode's own error codes that are the answers of a working system, beside those of `data-errors.ts`. */
+  readonly answerCodes?: readonly string[] | undefined
+  /** The operations that may rightly get no answer, as when they wait for a lock. */
+  readonly mayWait?: readonly string[] | undefined
   /** Set if the mode's clients run the multi-key transactions of `models/transactions.ts`. Those need not be listed in `operations`. */
   readonly transactions?: TransactionSupport
   /** Set if the load, and the commands `write` and `read`, send HTTP requests. */

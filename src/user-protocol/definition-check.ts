@@ -279,6 +279,7 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
     ),
   progress: fields({ quorum, partialPartitions: flag, except: listOf(text), eachOperation: flag }, 'quorum'),
   probe: (value, keys) => (value === false ? undefined : request(value, keys)),
+  answerCodes: listOf(text),
   view: synchronous,
   summary: synchronous,
   describe: synchronous,

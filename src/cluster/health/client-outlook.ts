@@ -9,7 +9,15 @@ import type { FaultView, HealthState, Mode, PredictedHealth, ProtocolTimeout, Se
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import { formatDuration } from '../../util/units.ts'
-import { deliveryRate, faultView, type MonitoredCluster, type NetworkFaults, type ObservedHealth, proxyHelpers } from './health-rules.ts'
+import {
+  deliveryRate,
+  describeLostHelpers,
+  faultView,
+  type MonitoredCluster,
+  type NetworkFaults,
+  type ObservedHealth,
+  proxyHelpers,
+} from './health-rules.ts'
 
 export interface OutlookInput {
   readonly mode: Mode
@@ -19,6 +27,8 @@ export interface OutlookInput {
   /** The clients that are open, those of a running load included. */
   readonly clients: readonly EndpointId[]
   readonly sync: SyncMode
+  /** Whether the probe shows an outage. */
+  readonly isProbeFailing?: boolean
 }
 
 export interface ClientOutlook {
@@ -28,6 +38,8 @@ export interface ClientOutlook {
   /** Names the timeout that a delay exceeds; null if none does. */
   readonly exceededTimeout: string | null
   readonly areClientsCutOff: boolean
+  /** Whether some client cannot reach some process. */
+  readonly hasHinderedClient: boolean
   /** The processes to which each client can send requests. Null if some client reaches them all. */
   readonly clientReach: ReadonlyMap<EndpointId, readonly EndpointId[]> | null
 }
@@ -56,7 +68,7 @@ export function worseOf(health: ObservedHealth, other: ObservedHealth | null): O
 export function clientOutlookOf(input: OutlookInput): ClientOutlook {
   const { mode, cluster, network, settings } = input
   const view = faultView(cluster, network, settings)
-  const base = mode.health.predict(view)
+  const base = countingHelpers(input, view, mode.health.predict(view))
   const links = clientLinkObstacle(input)
   const delay = delayObstacle(input, view)
   const quorum = base.writes === 'none' ? noWrites(base.why) : null
@@ -73,8 +85,24 @@ export function clientOutlookOf(input: OutlookInput): ClientOutlook {
     limit,
     exceededTimeout: delay?.why ?? null,
     areClientsCutOff: links?.state === 'unhealthy',
+    hasHinderedClient: links !== null,
     clientReach: links === null ? null : clientReachOf(input),
   }
+}
+
+function countingHelpers(
+  { mode, cluster, network, isProbeFailing }: OutlookInput,
+  view: FaultView,
+  base: PredictedHealth,
+): PredictedHealth {
+  const lost = base.state === 'healthy' ? describeLostHelpers(mode, cluster, network) : null
+  if (lost !== null) return { ...base, state: 'degraded', why: lost }
+  // A protocol does not say whether its helpers can serve alone, as a database behind its caches can. Only its probe rules that out.
+  const up = (view.helpers ?? []).map(({ id }) => id).filter(view.isUp)
+  const mayServeAlone = typeof mode.health.serviceProbe === 'object' && up.length > 0 && isProbeFailing === false
+  return base.state === 'unhealthy' && mayServeAlone
+    ? { ...base, state: 'degraded', why: `${base.why}, but ${abbreviateIds(up)} may serve` }
+    : base
 }
 
 function certain(state: HealthState, why: string): Obstacle {
@@ -128,7 +156,7 @@ function poorLinkObstacle({ mode, network }: OutlookInput, view: FaultView): Obs
   return possible(state, 'some links deliver too few messages')
 }
 
-function isInReach(network: NetworkFaults, client: EndpointId, id: EndpointId): boolean {
+export function isInReach(network: NetworkFaults, client: EndpointId, id: EndpointId): boolean {
   return roundTripMs(network, client, id) < DEFAULT_OPERATION_TIMEOUT_MS
 }
 

@@ -4,17 +4,21 @@
  */
 
 import { PROBE_GRACE_MS } from '../../events/scene/probe-grace-period.ts'
-import { abbreviateIds, isHelper } from '../../protocol/endpoint-ids.ts'
+import { WRITE } from '../../models/id-workload.ts'
+import { isDataError } from '../../protocol/data-errors.ts'
+import { abbreviateIds, isHelper, isUserClient } from '../../protocol/endpoint-ids.ts'
 import { describeLiars } from '../../protocol/lying-nodes.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
-import { type ClientOutlook, clientOutlookOf, worseOf } from './client-outlook.ts'
+import { type ClientOutlook, clientOutlookOf, isInReach, worseOf } from './client-outlook.ts'
 import { HealthProbe, type ProbeOptions, SERVICE, SMALL_CLUSTER_NODES } from './health-probe.ts'
 import {
   answerWindowMs,
+  canExchange,
   classifyHealth,
   classifyService,
+  describeLostHelpers,
   hasCutLink,
   type NetworkFaults,
   type ObservedHealth,
@@ -53,6 +57,8 @@ export interface HealthOptions extends ProbeOptions {
 }
 
 const FINDING_AFTER_MS = 5_000
+/** The codes of a wrong or abandoned request, which say nothing about the cluster. */
+const CLIENT_ERRORS: readonly unknown[] = ['malformed', 'unsupported', 'in-transaction', 'no-transaction', 'stopped']
 /**
  * Predicting the health of a large cluster takes tens of milliseconds, so a prediction is reused for this many times as long as it took to
  * compute.
@@ -73,6 +79,8 @@ export class HealthMonitor {
   readonly #limitEvidence = new LimitEvidence()
   readonly #openedMs: number
   #down = { ids: '', sinceMs: Number.NEGATIVE_INFINITY }
+  /** The host's time before which the nodes' statuses are outdated; null once an evaluation has seen newer ones. */
+  #statusesSinceMs: number | null = null
   #hasFirstRound = false
   #hasReported = false
   #evaluatedMs: number
@@ -126,7 +134,7 @@ export class HealthMonitor {
 
   /** Whether the cluster is healthy according to probes sent after the latest fault or repair. */
   get healthy(): boolean {
-    return this.#observed.state === 'healthy' && this.#probe.unproven().length === 0
+    return this.#observed.state === 'healthy' && this.#probe.unproven().length === 0 && this.#statusesSinceMs === null
   }
 
   /** The state that the probe alone shows. */
@@ -166,7 +174,7 @@ export class HealthMonitor {
   /** The observed state, and those that it may still turn out to be because it rests on probes from before the latest fault or repair. */
   get possibleStates(): readonly HealthState[] {
     const { cluster, clock } = this.#options
-    const isAllDown = cluster.views().every(({ state }) => state !== 'live')
+    const isAllDown = this.#probedState === 'unhealthy' && cluster.views().every(({ state }) => state !== 'live')
     const withoutProbe = isAllDown ? 'unhealthy' : this.#down.ids === '' ? 'healthy' : 'degraded'
     return possibleStatesOf({
       observed: this.#observed.state,
@@ -211,10 +219,26 @@ export class HealthMonitor {
     this.evaluate()
   }
 
+  /** Call while a process is down that is about to start again. */
+  onProcessStopped(): void {
+    this.#cachedOutlook = null
+    this.evaluate()
+  }
+
+  /** Call after a change of members or roles. The cluster is not known to be healthy until each node has reported again. */
+  awaitNewStatuses(): void {
+    if (this.#options.clock.speed > 0) this.#statusesSinceMs = performance.now()
+  }
+
   /** Call with each operation whose outcome depends only on the cluster. The next evaluation uses it. */
   onOperation(operation: FinishedOperation): void {
-    this.#operations.add(operation)
-    this.#limitEvidence.addOperation(operation)
+    const { f, error } = operation
+    const { answerCodes, mayWait, http } = this.#options.mode.data ?? {}
+    // An application's failures are judged by its own checks, and need not be those of the servers.
+    if (CLIENT_ERRORS.includes(error) || (error === 'timeout' && mayWait?.includes(f)) || (http?.isApplication && f === WRITE)) return
+    const judged = error !== null && (isDataError(error) || answerCodes?.includes(error)) ? { ...operation, isAnswer: true } : operation
+    this.#operations.add(judged)
+    this.#limitEvidence.addOperation(judged)
   }
 
   /** Call when a server that was not paused has stalled for `ms`. */
@@ -227,6 +251,7 @@ export class HealthMonitor {
     const nowMs = clock.nowMs()
     this.#discountOwnStall(nowMs)
     this.#probe.syncTargets()
+    this.#noteNewStatuses()
     const probed = mode.health.serviceProbe === undefined ? this.#observeNodes(nowMs) : this.#observeService(nowMs)
     if (probed === null) return
     const before = { observed: this.#observed, predicted: this.#outlook.predicted }
@@ -264,6 +289,13 @@ export class HealthMonitor {
     if (text !== null) onEvent({ type: 'finding', time, text })
   }
 
+  #noteNewStatuses(): void {
+    if (this.#statusesSinceMs === null) return
+    const waitedMs = performance.now() - this.#statusesSinceMs
+    const isOutdated = this.#options.cluster.views().some(({ status, statusAgeMs }) => status !== null && statusAgeMs >= waitedMs)
+    if (!isOutdated || waitedMs > this.detectionMs) this.#statusesSinceMs = null
+  }
+
   #limitAt(nowMs: number): ObservedHealth | null {
     const { cluster, network } = this.#options
     const { limit, predicted } = this.#outlook
@@ -271,8 +303,11 @@ export class HealthMonitor {
     const limited = this.#limitEvidence.update(limit, { probed: this.#probedState, writesSucceed, nowNs: nowMs * 1e6 })
     if (limited !== null) return limited
     const hasFaults = cluster.isImpaired || this.#down.ids !== '' || network.describe().length > 0
-    const why = this.#operations.describeFailures({ nowMs, hasFaults, areExpected: predicted.state !== 'healthy' })
-    return why === null ? null : { state: 'degraded', why }
+    const hasLoad = !this.#options.clients().every(isUserClient)
+    const failures = this.#operations.limit({ nowMs, hasFaults, hasLoad, areExpected: predicted.state !== 'healthy' })
+    // If the faults hit only some keys or clients, the load may be using just those.
+    const isPartial = predicted.writes === 'some' || this.#outlook.hasHinderedClient
+    return failures !== null && isPartial ? { ...failures, state: 'degraded' } : failures
   }
 
   /** A cluster that serves through some nodes is degraded, even if no client reaches those. Returns null if some client may be served. */
@@ -289,7 +324,7 @@ export class HealthMonitor {
   }
 
   #observeNodes(nowMs: number): ObservedHealth | null {
-    const { cluster, mode } = this.#options
+    const { cluster, mode, network } = this.#options
     const { watched } = this.#probe
     const down = this.#trackStopped(nowMs)
     this.#probe.markStopped(down)
@@ -304,13 +339,17 @@ export class HealthMonitor {
     const members = probed.filter((id) => !isHelper(id))
     const helpers = proxyHelpers(mode, cluster).flatMap(({ id, state }) => {
       if (state !== 'live') return [{ id, up: false }]
-      return probed.includes(id) ? [{ id, up: true }] : []
+      return probed.includes(id) ? [{ id, up: true, reaches: members.filter((node) => isInReach(network, id, node)) }] : []
     })
     const unproven = this.#probe.unproven().filter((id) => members.includes(id))
     const { state, uncertain } = this.#outlook.predicted
     // An outage lasts until a node answers, even if the faults have been repaired.
     const expectsOutage = (state === 'unhealthy' && !uncertain) || previous === 'unhealthy'
-    return classifyHealth({ nowMs, members, helpers, down, answeredMs, unproven, concern, previous, expectsOutage })
+    const proven = members.filter((id) => !unproven.includes(id))
+    const isOverdue = proven.length > 0 && state !== 'healthy' && this.sinceChangeMs > PROBE_GRACE_MS
+    const cutOff = isOverdue ? unproven.filter((id) => !proven.some((other) => canExchange(network, id, other))) : []
+    const lostHelpers = describeLostHelpers(mode, cluster, network)
+    return classifyHealth({ nowMs, members, helpers, down, answeredMs, unproven, cutOff, lostHelpers, concern, previous, expectsOutage })
   }
 
   #trackStopped(nowMs: number): EndpointId[] {
@@ -338,6 +377,8 @@ export class HealthMonitor {
       down,
       isCut: hasCutLink(cluster, network),
       previous: this.#probedState,
+      awaitsHelper: nowMs - this.#down.sinceMs < PROBE_GRACE_MS && cluster.helperViews().some(({ state }) => state === 'live'),
+      areClientsServed: this.#operations.allSucceed,
       ...probe,
     })
     if (health.state !== 'healthy' || this.#options.mode.driver !== undefined) return health
@@ -370,7 +411,15 @@ export class HealthMonitor {
     const fromMs = performance.now()
     if (this.#cachedOutlook !== null && fromMs < this.#cachedOutlook.untilMs) return this.#cachedOutlook.outlook
     const { mode, cluster, network, settings, sync } = this.#options
-    const outlook = clientOutlookOf({ mode, cluster, network, settings, sync, clients: this.#options.clients() })
+    const outlook = clientOutlookOf({
+      mode,
+      cluster,
+      network,
+      settings,
+      sync,
+      clients: this.#options.clients(),
+      isProbeFailing: this.#probedState === 'unhealthy',
+    })
     const nowMs = performance.now()
     if (cluster.ids.length > SMALL_CLUSTER_NODES)
       this.#cachedOutlook = { outlook, untilMs: nowMs + (nowMs - fromMs) * PREDICTION_CACHE_FACTOR }

@@ -1,11 +1,11 @@
 /** Pure rules that derive the cluster's health from probe results and active faults. */
 
 import type { LinkRules } from '../../network/types.ts'
+import { isAppCopy } from '../../protocol/application/app-spec.ts'
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, HealthConcern, HealthState, Mode, NodeView, PredictedHealth, Settings } from '../../protocol/mode.ts'
-import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import type { DiskFault } from '../../runtime/process/ipc-messages.ts'
 
 /** How long a probe reply counts as recent. It is longer than an election, so that a leader change is not an outage. */
@@ -27,6 +27,10 @@ export interface ProbeView {
   readonly answeredMs: ReadonlyMap<EndpointId, number>
   /** Nodes whose last reply was to a probe sent before the latest fault or repair. */
   readonly unproven?: readonly EndpointId[]
+  /** Those unproven nodes whose silence a cut link explains, so that it counts before the answer window has passed. */
+  readonly cutOff?: readonly EndpointId[]
+  /** The result of `describeLostHelpers`. */
+  readonly lostHelpers?: string | null
   /** Problems that the nodes report themselves, from `ModeHealth.summarize`. */
   readonly concern: HealthConcern
   readonly previous: HealthState
@@ -37,6 +41,8 @@ export interface ProbeView {
 export interface HelperView {
   readonly id: EndpointId
   readonly up: boolean
+  /** The nodes that this proxy's links reach in time. Default: all. */
+  readonly reaches?: readonly EndpointId[]
 }
 
 export interface ObservedHealth {
@@ -52,17 +58,19 @@ export function answerWindowMs(nodes: number): number {
 export function classifyHealth(view: ProbeView): ObservedHealth {
   const { nowMs, members, helpers, down = [], answeredMs, unproven = [], concern, previous } = view
   if (members.every((id) => down.includes(id))) return { state: 'unhealthy', why: 'no node is up' }
+  if (helpers.length > 0 && !helpers.some(({ up }) => up))
+    return { state: 'unhealthy', why: `${helpers[0]?.id} is down: no node is reachable` }
   const windowMs = answerWindowMs(members.length)
   const silenceMs = (id: EndpointId): number => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY)
-  const silent = members.filter((id) => silenceMs(id) > windowMs)
+  const silent = members.filter((id) => silenceMs(id) > windowMs || view.cutOff?.includes(id))
   if (answeredMs.size === 0) return { state: 'unhealthy', why: 'no answer through any node yet' }
   if (silent.length === members.length) return { state: 'unhealthy', why: `no answer through any node in ${Math.round(windowMs / 1000)} s` }
   if (view.expectsOutage === true && members.every((id) => silenceMs(id) > EXPECTED_OUTAGE_MS))
     return { state: 'unhealthy', why: `no answer through any node in ${EXPECTED_OUTAGE_MS / 1000} s` }
-  // A proxy can lose several probes in a row to the nodes behind it, and still serve most clients.
+  // A proxy can lose many probes in a row to the nodes behind it, and still serve clients through those that answer.
   const isHindered = (silent.length > 0 || concern.kind === 'degraded') && view.expectsOutage !== true
-  const proxyWindowMs = windowMs + (isHindered ? DEFAULT_OPERATION_TIMEOUT_MS : 0)
-  const unreachable = helpers.filter(({ id, up }) => !up || silenceMs(id) > proxyWindowMs)
+  const mayServe = ({ reaches = members }: HelperView): boolean => isHindered && reaches.some((id) => !silent.includes(id))
+  const unreachable = helpers.filter((helper) => !helper.up || (silenceMs(helper.id) > windowMs && !mayServe(helper)))
   const [first] = unreachable
   if (first !== undefined) {
     const why = `${first.id} ${first.up ? 'does not answer' : 'is down'}`
@@ -72,6 +80,7 @@ export function classifyHealth(view: ProbeView): ObservedHealth {
   }
   if (silent.length > 0) return { state: 'degraded', why: explainSilence(silent, concern) }
   if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }
+  if (view.lostHelpers != null) return { state: 'degraded', why: view.lostHelpers }
   // While the nodes' state is unclear, as during an election, recent replies do not prove that the cluster has recovered. So do not upgrade
   // it to healthy.
   if (concern.kind === 'unclear' && previous !== 'healthy') return { state: 'degraded', why: concern.why }
@@ -91,20 +100,29 @@ export interface ServiceView {
   readonly isServed: boolean | null
   /** Whether the last reply was to a probe sent after the latest fault or repair. */
   readonly isProven: boolean
+  /** Whether a running helper may still answer the first probe after the latest fault. */
+  readonly awaitsHelper?: boolean
+  /** Whether the clients' own operations have succeeded since then. */
+  readonly areClientsServed?: boolean
   readonly refusal: string | null
   readonly previous: HealthState
 }
 
 /** Classifies a cluster that is probed as a whole (`ModeHealth.serviceProbe`). */
-export function classifyService({ nodes, down, liars, isCut, isServed, isProven, refusal, previous }: ServiceView): ObservedHealth {
+export function classifyService(view: ServiceView): ObservedHealth {
+  const { nodes, down, liars, isCut, isServed, isProven, refusal, previous } = view
   // If all nodes are down, the cluster is unhealthy unless a probe was answered since the fault. A client's cache or a proxy can still
   // answer.
-  if (nodes.every((id) => down.includes(id)) && !(isServed === true && isProven)) return { state: 'unhealthy', why: 'no node is up' }
+  if (nodes.every((id) => down.includes(id)) && !(isServed === true && (isProven || view.awaitsHelper === true)))
+    return { state: 'unhealthy', why: 'no node is up' }
   if (isServed === false) {
     const why = refusal === null ? `no answer to the probe in ${ANSWER_WINDOW_MS / 1000} s` : `the probe fails with ${refusal}`
     return { state: 'unhealthy', why }
   }
-  const service = isServed === null ? '; there is no probe' : isProven ? '; clients are served' : ''
+  // Under a fault, the probe's request may succeed while the others fail.
+  const isWhole = down.length === 0 && liars == null && !isCut
+  const served = isWhole || view.areClientsServed === true ? '; clients are served' : '; the probe is answered'
+  const service = isServed === null ? '; there is no probe' : isProven ? served : ''
   if (down.length > 0) return { state: 'degraded', why: `${abbreviateIds(down)} ${down.length === 1 ? 'is' : 'are'} down${service}` }
   if (liars != null) return { state: 'degraded', why: `${liars}${service}` }
   if (isCut) return { state: 'degraded', why: `links are cut${service}` }
@@ -112,10 +130,28 @@ export function classifyService({ nodes, down, liars, isCut, isServed, isProven,
   return { state: 'healthy', why: `all processes are up${service}` }
 }
 
-/** Whether the network link between any two of the cluster's processes is blocked. */
+/** Whether the network link between any two of the cluster's processes is blocked, or loses every message. */
 export function hasCutLink(cluster: MonitoredCluster, network: NetworkFaults): boolean {
   const ids = [...cluster.ids, ...cluster.helperViews().map(({ id }) => id)]
-  return ids.some((a, at) => ids.slice(at + 1).some((b) => !network.isLinked(a, b)))
+  return ids.some((a, at) => ids.slice(at + 1).some((b) => !canExchange(network, a, b)))
+}
+
+/** Whether messages can pass in both directions. A link that loses or corrupts every message is as good as cut. */
+export function canExchange(network: NetworkFaults, a: EndpointId, b: EndpointId): boolean {
+  return network.isLinked(a, b) && delivers(network, a, b) && delivers(network, b, a)
+}
+
+function delivers(network: NetworkFaults, from: EndpointId, to: EndpointId): boolean {
+  return !network.isImpaired || deliveryRate(network.rules(from, to)) > 0
+}
+
+/** Names the helpers that are down, or else those that reach no node; null if there are none. The user's application is a client. */
+export function describeLostHelpers({ driver }: Pick<Mode, 'driver'>, cluster: MonitoredCluster, network: NetworkFaults): string | null {
+  const helpers = cluster.helperViews().filter(({ id }) => driver === undefined || !isAppCopy(id))
+  const down = helpers.filter(({ state }) => state !== 'live')
+  const lost = down.length > 0 ? down : helpers.filter(({ id }) => !cluster.ids.some((node) => canExchange(network, id, node)))
+  if (lost.length === 0) return null
+  return `${abbreviateIds(lost.map(({ id }) => id))} ${lost.length === 1 ? 'is' : 'are'} ${down.length > 0 ? 'down' : 'cut off'}`
 }
 
 /**
@@ -149,10 +185,7 @@ export interface NetworkFaults {
   readonly isImpaired: boolean
 }
 
-/**
- * Returns the auxiliary processes through which clients send their requests (proxies). Other auxiliary processes are left out, since
- * clients do not directly notice their outage.
- */
+/** Returns the helpers through which clients send their requests (proxies). */
 export function proxyHelpers(mode: Pick<Mode, 'topology'>, cluster: Pick<MonitoredCluster, 'helperViews'>): readonly NodeView[] {
   return cluster.helperViews().filter(({ id }) => helperKindOf(mode, id)?.inRequestPath === true)
 }
@@ -167,9 +200,6 @@ export function faultView(cluster: MonitoredCluster, network: NetworkFaults, set
   const helpers = cluster.helperViews()
   const processes = [...nodes, ...helpers]
   const up = new Set(processes.flatMap(({ id, state }) => (state === 'live' && !cluster.lostDisk(id) ? [id] : [])))
-  const { isImpaired } = network
-  // A link that loses or corrupts every message is as good as cut.
-  const delivers = (from: EndpointId, to: EndpointId): boolean => !isImpaired || deliveryRate(network.rules(from, to)) > 0
   return {
     members: cluster.ids,
     settings,
@@ -177,9 +207,9 @@ export function faultView(cluster: MonitoredCluster, network: NetworkFaults, set
     helpers,
     helpersDown: helpers.flatMap(({ id, state }) => (state === 'live' ? [] : [id])),
     isUp: (id) => up.has(id),
-    isOpen: (from, to) => network.isOpen(from, to) && delivers(from, to),
-    isLinked: (a, b) => network.isLinked(a, b) && delivers(a, b) && delivers(b, a),
-    isImpaired: isImpaired || cluster.isImpaired,
+    isOpen: (from, to) => network.isOpen(from, to) && delivers(network, from, to),
+    isLinked: (a, b) => canExchange(network, a, b),
+    isImpaired: network.isImpaired || cluster.isImpaired,
   }
 }
 

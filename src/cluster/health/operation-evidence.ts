@@ -1,10 +1,14 @@
-/** Tracks what the clients' own reads and writes have shown since the latest fault or repair. The probe only reads, so it cannot show this. */
+/** Derives health from the outcomes of the clients' own operations. The probe only reads, and adds no load, so it cannot show this. */
+import type { ObservedHealth } from './health-rules.ts'
 
 export interface FinishedOperation {
   readonly f: string
   readonly client?: string | undefined
   /** The error code; null if the operation succeeded. */
   readonly error: string | null
+  /** Set if the error is a working system's answer, such as the conflict of a `cas`. */
+  readonly isAnswer?: boolean
+  readonly isOfLoad?: boolean
   readonly timeoutMs: number
   readonly startMs: number
   readonly endMs: number
@@ -13,7 +17,7 @@ export interface FinishedOperation {
 type OperationKind = 'reads' | 'writes' | 'requests'
 
 const WRITES: readonly string[] = ['put', 'del', 'cas', 'add', 'mul', 'append']
-/** The codes with which a cluster fails to serve. Other errors, such as a `cas` that finds another value, are answers. */
+/** The codes with which a client gives up on reaching a server that can answer. */
 const OUTAGE_CODES: readonly string[] = [
   'timeout',
   'no-leader',
@@ -26,61 +30,84 @@ const OUTAGE_CODES: readonly string[] = [
   'no-place',
   'no-server',
 ]
-/** With a shorter timeout, an operation can fail in a working cluster. */
+/** With a shorter timeout, a single operation can fail in a working cluster. */
 const MIN_TIMEOUT_MS = 1_000
 /** Failures count once they have gone on for this long. It is longer than an election, so that a leader change is not an outage. */
 const MIN_FAILING_MS = 2_000
 /** Without an active fault, failures count only for this long, since nothing may follow that would show their end. */
 const EXPIRY_MS = 2_000
+/** A single refusal, or one wait for a lock, can be by design. This many are not. */
+const MIN_REPEATS = 3
+/** Failures between successes count while they are at least this share of the operations. */
+const MIN_FAILING_SHARE = 0.05
+/** This many failures without any success between them are an outage. */
+const OUTAGE_FAILURES = 10
 
 export function isOutageCode(code: string | null | undefined): boolean {
   return code != null && OUTAGE_CODES.includes(code)
 }
 
 /** Whether the operation got no service, although it waited long enough for a working cluster. */
-export function isUnserved({ error, timeoutMs }: FinishedOperation): boolean {
-  return isOutageCode(error) && timeoutMs >= MIN_TIMEOUT_MS
+export function isUnserved({ error, isAnswer, timeoutMs }: FinishedOperation): boolean {
+  return error !== null && isAnswer !== true && timeoutMs >= MIN_TIMEOUT_MS
 }
 
 interface FailureRun {
   readonly startMs: number
-  readonly endMs: number
-  readonly error: string
+  readonly firstEndMs: number
+  readonly count: number
+  readonly latest: FinishedOperation
 }
 
-interface FailureContext {
+export interface FailureContext {
   readonly nowMs: number
   readonly hasFaults: boolean
+  readonly hasLoad: boolean
   /** Whether the prediction is worse than healthy, so that one failure is enough to confirm it. */
   readonly areExpected: boolean
 }
 
 export class OperationEvidence {
+  /** The time of the latest fault or repair. */
   #sinceMs = Number.NEGATIVE_INFINITY
   /** The failures since the last success of each kind. */
   readonly #failures = new Map<OperationKind, FailureRun>()
+  /** The failures since the last served operation of any kind. */
+  #consecutive: FailureRun | undefined
+  /** The failures since their share was last too small, and the number of operations that were served meanwhile. */
+  #frequent: FailureRun | undefined
+  #servedMeanwhile = 0
   readonly #succeeded = new Set<OperationKind>()
   readonly #isClientServed = new Map<string | undefined, boolean>()
 
-  /** Forgets all operations that began before `nowMs`. */
+  /** Forgets the operations that began before `nowMs`. A load that gets no service counts until it does, since overload outlasts a repair. */
   reset(nowMs: number): void {
     this.#sinceMs = nowMs
     this.#failures.clear()
     this.#succeeded.clear()
     this.#isClientServed.clear()
+    this.#frequent = undefined
+    if (this.#consecutive?.latest.isOfLoad !== true) this.#consecutive = undefined
   }
 
   add(operation: FinishedOperation): void {
-    const { f, client, error, startMs, endMs } = operation
+    const { f, client, error, isAnswer, isOfLoad, startMs } = operation
     const kind = f === 'get' ? 'reads' : WRITES.includes(f) ? 'writes' : 'requests'
+    const isServed = error === null || isAnswer === true
+    if (isServed) this.#consecutive = undefined
     if (startMs < this.#sinceMs) return
-    if (error === null) {
+    if (isServed) {
       this.#failures.delete(kind)
-      this.#succeeded.add(kind)
+      if (error === null) this.#succeeded.add(kind)
       this.#isClientServed.set(client, true)
-    } else if (isUnserved(operation)) {
+      this.#servedMeanwhile++
+      if (this.#failingShare < MIN_FAILING_SHARE) this.#frequent = undefined
+    } else if (isUnserved(operation) || isOfLoad === true) {
       if (kind !== 'writes') this.#isClientServed.set(client, false)
-      this.#failures.set(kind, { startMs: this.#failures.get(kind)?.startMs ?? startMs, endMs, error })
+      this.#failures.set(kind, extended(this.#failures.get(kind), operation))
+      this.#consecutive = extended(this.#consecutive, operation)
+      this.#frequent = extended(this.#frequent, operation)
+      if (this.#frequent.count === 1) this.#servedMeanwhile = 0
     }
   }
 
@@ -94,15 +121,40 @@ export class OperationEvidence {
     return this.#succeeded.has('writes') && !this.#failures.has('writes')
   }
 
-  /** Describes the operations that keep failing; null if there are none. */
-  describeFailures({ nowMs, hasFaults, areExpected }: FailureContext): string | null {
-    const lasting = [...this.#failures].filter(
-      // A mode's own request may wait by design, as for a lock, so its failure counts only under a fault.
-      ([kind, { startMs, endMs }]) =>
-        (areExpected || ((hasFaults || kind !== 'requests') && endMs - startMs >= MIN_FAILING_MS)) &&
-        (hasFaults || nowMs - endMs < EXPIRY_MS),
-    )
-    const [first] = lasting
-    return first === undefined ? null : `the latest ${lasting.map(([kind]) => kind).join(' and ')} failed (${first[1].error})`
+  /** Whether an operation has succeeded, and no kind of operation is failing. */
+  get allSucceed(): boolean {
+    return this.#succeeded.size > 0 && this.#failures.size === 0
   }
+
+  /** Returns the best health that the failures allow; null if they allow any. */
+  limit({ nowMs, hasFaults, hasLoad, areExpected }: FailureContext): ObservedHealth | null {
+    // While all clients of a load wait, its next failure comes only after a whole timeout.
+    const isRecent = ({ latest }: FailureRun): boolean => nowMs - latest.endMs < EXPIRY_MS + (hasLoad ? latest.endMs - latest.startMs : 0)
+    const lasts = ({ startMs, latest }: FailureRun): boolean => latest.endMs - startMs >= MIN_FAILING_MS
+    const all = this.#consecutive
+    if (all !== undefined && hasLoad && all.count >= OUTAGE_FAILURES && lasts(all) && isRecent(all))
+      return { state: 'unhealthy', why: `all of the latest requests failed (${all.latest.error})` }
+    const lasting = [...this.#failures].filter(([kind, run]) => {
+      const isClear = isOutageCode(run.latest.error) && (hasFaults || kind !== 'requests')
+      return (areExpected || (lasts(run) && (isClear || run.count >= MIN_REPEATS))) && (hasFaults || isRecent(run))
+    })
+    const [first] = lasting
+    if (first !== undefined)
+      return { state: 'degraded', why: `the latest ${lasting.map(([kind]) => kind).join(' and ')} failed (${first[1].latest.error})` }
+    const some = this.#frequent
+    if (some === undefined || some.count < MIN_REPEATS || some.latest.endMs - some.firstEndMs < MIN_FAILING_MS || !isRecent(some))
+      return null
+    return { state: 'degraded', why: `some requests fail (${some.latest.error})` }
+  }
+
+  get #failingShare(): number {
+    const failed = this.#frequent?.count ?? 0
+    return failed / (failed + this.#servedMeanwhile)
+  }
+}
+
+/** A failure that began long after the previous one starts a new run. */
+function extended(run: FailureRun | undefined, latest: FinishedOperation): FailureRun {
+  if (run !== undefined && latest.startMs - run.latest.endMs < EXPIRY_MS) return { ...run, count: run.count + 1, latest }
+  return { startMs: latest.startMs, firstEndMs: latest.endMs, count: 1, latest }
 }

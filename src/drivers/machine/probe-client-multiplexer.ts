@@ -73,7 +73,8 @@ export class ProbeMachine implements Machine {
 function isInputFor(node: EndpointId, input: Input): boolean {
   switch (input.kind) {
     case 'message':
-      return input.from === node
+      // A proxy that passes on the answer to a probe names the probe's target.
+      return ((input.message as { probed?: unknown }).probed ?? input.from) === node
     case 'control':
       return input.control.type === 'invoke' && input.control.operation.via === node
     case 'start':

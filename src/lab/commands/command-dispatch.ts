@@ -48,7 +48,7 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'remove':
     case 'promote':
     case 'transfer':
-      return executeMembership(scope, command)
+      return executeMembership(scope, command).finally(() => scope.run.health.awaitNewStatuses())
     case 'partition':
     case 'isolate':
     case 'cut':
@@ -128,6 +128,6 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'nothing':
       return ok()
     case 'mode-command':
-      return executeModeCommand(scope, command)
+      return executeModeCommand(scope, command).finally(() => command.kind === 'view' || scope.run.health.awaitNewStatuses())
   }
 }

@@ -34,13 +34,14 @@ export function holdsIn({ claim, not }: Expectation, state: HealthState): boolea
 const MIN_HEALTH_STATE_MS = 1_000
 
 /**
- * If the observed health differs from the predicted health, marks the result as undecided until that state has lasted
+ * If the predicted health would decide the claim otherwise than the observed health, marks the result as undecided until that state has lasted
  * `MIN_HEALTH_STATE_MS`. A busy host can cause such a difference briefly.
  */
-export function debounceHealth({ run }: CommandScope, { claim }: Expectation, evaluation: ClaimEvaluation): ClaimEvaluation {
+export function debounceHealth({ run }: CommandScope, expectation: Expectation, evaluation: ClaimEvaluation): ClaimEvaluation {
+  const { claim } = expectation
   if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || evaluation.undecided) return evaluation
   const { observed, predicted } = run.health
-  if (predicted.uncertain || predicted.state === observed.state) return evaluation
+  if (predicted.uncertain || holdsIn(expectation, predicted.state) === holdsIn(expectation, observed.state)) return evaluation
   if (run.clock.nowNs() - observed.since >= MIN_HEALTH_STATE_MS * 1e6) return evaluation
   return {
     holds: false,

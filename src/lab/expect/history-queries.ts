@@ -28,7 +28,7 @@ export function countLoadConflicts(history: EventColumns, baseline: Baseline): n
 }
 
 function isServedAt(history: EventColumns, at: number): boolean {
-  return isServedBy({ type: history.typeAt(at), error: history.errorAt(at) })
+  return isServedBy({ type: history.typeAt(at), error: history.errorAt(at), served: history.isMarkedServedAt(at) })
 }
 
 function countCompletions(

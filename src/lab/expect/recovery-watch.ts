@@ -67,7 +67,7 @@ export class RecoveryWatch {
     this.#open.delete(client)
     this.#counts.ended++
     if (error !== 'timeout') this.#slowestNs = Math.max(this.#slowestNs, time - invoke.time)
-    if (isServedBy({ type, error })) {
+    if (isServedBy(event)) {
       this.#inARow++
       for (const party of node === undefined ? [client] : [client, node])
         this.#served.set(party, { firstNs: this.#served.get(party)?.firstNs ?? time, latestBeginNs: invoke.time })

@@ -143,7 +143,13 @@ export class Run implements RunPort {
     this.sceneTracker = new SceneTracker(this.events, options)
     const onFull = (why: string): void => this.events.emit('note', why)
     const onUnwritable = (error: Error): void => this.#fail(error)
-    this.history = new HistoryLog(this.folder.history, { nowNs, onFull, onUnwritable, limit: options.historyEvents })
+    this.history = new HistoryLog(this.folder.history, {
+      nowNs,
+      onFull,
+      onUnwritable,
+      limit: options.historyEvents,
+      answerCodes: options.mode.data?.answerCodes,
+    })
     this.#stalls = new StallReporter(this.events, this.ending)
     const stopStalls = watchStalls(
       (stall) => this.#onStall(stall),

@@ -15,6 +15,7 @@ export default p.define({
   operations,
   workload,
   probe: { f: 'jobs' },
+  answerCodes: ['not-down'],
   settings: {
     cores: { default: 4, kind: 'count', min: 1, max: 16, fixed: true, help: 'cores of each machine' },
     racks: {

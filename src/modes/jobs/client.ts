@@ -110,14 +110,15 @@ export class JobsClient extends DisklessMachine {
     else this.#finish(pending, { outcome: 'fail', code: 'malformed', why: `servers of this mode do jobs, and no ${operation.f}` })
   }
 
-  /** Implements `get`, which only the lab's health probe uses: pings the node until it replies. */
-  #ping(pending: PendingOperation, to: EndpointId): void {
+  /** Implements `get`, which only the lab's health probe uses: pings a server through any balancer, or any server through a balancer. */
+  #ping(pending: PendingOperation, probed: EndpointId): void {
     pending.attempts++
-    pending.cancel =
-      this.#rpc?.call(to, { type: 'ping' }, (response) => {
-        if (response === null) this.#ping(pending, to)
-        else this.#finish(pending, { outcome: 'ok', value: null, node: to })
-      }) ?? pending.cancel
+    const onReply = (): void => this.#finish(pending, { outcome: 'ok', value: null, node: probed })
+    const balancers = this.#balancers.includes(probed) ? [probed] : this.#balancers
+    const cancels = balancers.map((balancer) => this.#rpc?.call(balancer, { type: 'ping', probed }, onReply, true))
+    pending.cancel = () => {
+      for (const cancel of cancels) cancel?.()
+    }
   }
 
   #submitToCoordinator(pending: PendingOperation): void {

@@ -38,6 +38,8 @@ interface RunningJob extends QueuedJob {
 export interface JobServerStatus {
   readonly role: 'server'
   readonly waiting: number
+  /** How long the waiting jobs will take, at their mean durations. */
+  readonly backlogMs?: number
   readonly running: number
   readonly done: number
   readonly refused: number
@@ -117,10 +119,12 @@ export class JobServer extends DisklessMachine {
 
   inspect({ what }: InspectQuery): unknown {
     if (what !== 'status') return null
-    const { queue, slots } = this.#options.now
+    const { queue, slots, workUs: usual } = this.#options.now
+    const meanUs = valueForServer(usual, this.#serverIndex)
     const status: JobServerStatus = {
       role: 'server',
       waiting: this.#waiting.length,
+      backlogMs: Math.round(this.#waiting.reduce((sum, { workUs }) => sum + (workUs ?? meanUs), 0) / slots / MS),
       running: this.#running.length,
       done: this.#done,
       refused: this.#refused,

@@ -5,6 +5,7 @@ import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterSummary, HealthConcern, NodeView, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
 import { clusterSubject, processSubject } from '../../protocol/mode-subjects.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { MAX_STATUS_AGE_MS, UNKNOWN } from '../shared/node-status-readers.ts'
 import type { BalancerStatus } from './balancer/load-balancer.ts'
 import { coordinatorStatusRow } from './mapreduce/view.ts'
@@ -77,7 +78,7 @@ export function summarize(nodes: readonly NodeView[]): ClusterSummary {
   return {
     leader: null,
     term: null,
-    concern: concernOf(full),
+    concern: concernOf(servers, full),
     facts: [
       { name: 'waiting', value: String(sum(({ waiting }) => waiting)), ...(full.length > 0 ? { warn: true as const } : {}) },
       { name: 'done/s', value: String(sum(({ perSecond }) => perSecond)) },
@@ -89,9 +90,14 @@ function isFull({ waiting, bound, running, slots }: JobServerStatus): boolean {
   return running >= slots && waiting >= Math.max(1, bound)
 }
 
-function concernOf(full: readonly EndpointId[]): HealthConcern {
-  if (full.length === 0) return { kind: 'none' }
-  return { kind: 'degraded', why: `${abbreviateIds(full)} ${full.length === 1 ? 'is full and refuses' : 'are full and refuse'} jobs` }
+function concernOf(servers: readonly (JobServerStatus & { readonly id: EndpointId })[], full: readonly EndpointId[]): HealthConcern {
+  const behind = servers.filter(({ backlogMs = 0 }) => backlogMs >= DEFAULT_OPERATION_TIMEOUT_MS).map(({ id }) => id)
+  if (full.length + behind.length === 0) return { kind: 'none' }
+  const why =
+    full.length === 0
+      ? `a new job waits over ${DEFAULT_OPERATION_TIMEOUT_MS / 1000} s at ${abbreviateIds(behind)}`
+      : `${abbreviateIds(full)} ${full.length === 1 ? 'is full and refuses' : 'are full and refuse'} jobs`
+  return { kind: 'degraded', why, endsInMs: Math.max(...servers.map(({ backlogMs = 0 }) => backlogMs)) }
 }
 
 export function jobsStatusRow({ id, state, status }: NodeView): NodeStatusRow {

@@ -23,6 +23,7 @@ export default p.define({
   operations,
   workload,
   probe: { f: 'ls' },
+  answerCodes: ['stale', 'not-open', 'no-space'],
   settings: {
     writes: {
       default: 'unstable',

@@ -29,10 +29,14 @@ export function predictShardedHealth(view: FaultView): PredictedHealth {
   if (first !== undefined) return { state: 'degraded', uncertain, spare: 0, why: `${first[0]}: ${first[1].why}`, writes: 'some' }
   const degraded = predictions.find(([, { state }]) => state === 'degraded')
   if (degraded !== undefined) return { state: 'degraded', uncertain, spare, why: `${degraded[0]}: ${degraded[1].why}` }
-  // Health is about plain operations, which need t0 only for keys that its prepared transactions have locked.
   if (view.helpersDown.includes(SINGLE_COORDINATOR))
-    return { state: 'healthy', uncertain, spare, why: `${SINGLE_COORDINATOR} down: no transaction can commit` }
-  return { state: 'healthy', uncertain, spare, why: controllerFault ?? `all ${view.members.length} up and linked` }
+    return { state: 'degraded', uncertain, spare, why: `${SINGLE_COORDINATOR} down: no transaction can commit` }
+  return {
+    state: view.helpersDown.length === 0 ? 'healthy' : 'degraded',
+    uncertain,
+    spare,
+    why: controllerFault ?? `all ${view.members.length} up and linked`,
+  }
 }
 
 /** Returns the members that can lead their group: those that run and are linked with a majority of it. */

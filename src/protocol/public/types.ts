@@ -121,6 +121,8 @@ export interface Definition<M extends Message = Message> {
   readonly progress?: Progress
   /** The request used to test whether the system works, or false for none. It must change nothing. Default: `get`, if supported. */
   readonly probe?: Request | false
+  /** The codes of `me.fail` that are answers of a working system, such as `sold-out`. Others count against health and availability. */
+  readonly answerCodes?: readonly string[]
   /** The lines of the protocol's own view on the screen, the most important first. `world` includes the clients used at the prompt. */
   view?(world: World): readonly Line[]
   readonly explore?: ExploreOptions

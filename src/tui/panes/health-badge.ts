@@ -27,6 +27,7 @@ export function healthBadge(
   if (state !== 'unhealthy' && isOutageImminent) return { row: pending('likely unhealthy'), why: predicted.why }
   if (state !== 'healthy') return { row: [badge], why }
   const trouble = predicted === null || predicted.state === 'healthy' ? null : predicted.why
-  if (observed.unconfirmed === true) return { row: pending('checking'), why: trouble ?? 'waiting for the nodes to answer' }
+  const outlook = predicted?.state === 'degraded' && !predicted.uncertain ? 'likely degraded' : 'checking'
+  if (observed.unconfirmed === true) return { row: pending(outlook), why: trouble ?? 'waiting for the nodes to answer' }
   return trouble === null ? { row: [badge], why } : { row: [badge, span(' so far, but')], why: trouble }
 }

@@ -66,7 +66,10 @@ function requestArguments(program: Program, request: ModeRequest): Arguments {
 
 export function dataOf(program: Program): ModeData {
   const { operations } = program
+  const { answerCodes, recovers } = program.definition
   return {
+    answerCodes,
+    mayWait: typeof recovers === 'object' ? recovers.mayWait : undefined,
     validateRequest: (request, cluster) => validate(program, operations[request.f], requestArguments(program, request), cluster),
     operationTimeoutMs: (f) => operations[f]?.timeoutMs,
     formatResult(request, value) {

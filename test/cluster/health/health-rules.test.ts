@@ -46,24 +46,16 @@ describe('observed health', () => {
     })
   })
 
-  test('a proxy gets more time while it has to try several silent nodes', () => {
-    const view = { nowMs: 10_000, members, helpers: [{ id: 'b0', up: true }], concern: { kind: 'none' }, previous: 'degraded' } as const
-    const stateAt = (ageMs) =>
-      classifyHealth({
-        ...view,
-        answeredMs: new Map([
-          ['n1', 10_000],
-          ['b0', 10_000 - ageMs],
-        ]),
-      }).state
-    expect([5_000, 5_001].map(stateAt)).toEqual(['degraded', 'unhealthy'])
+  test('among silent nodes, a silent proxy is an outage only if it reaches none that answers', () => {
+    const view = { nowMs: 10_000, members, answeredMs: new Map([['n1', 10_000]]), concern: { kind: 'none' }, previous: 'degraded' } as const
+    const stateWith = (reaches) => classifyHealth({ ...view, helpers: [{ id: 'b0', up: true, reaches }] }).state
+    expect([['n1'], ['n2']].map(stateWith)).toEqual(['degraded', 'unhealthy'])
   })
 
-  test('a proxy gets more time while the nodes report a problem, unless the faults allow no service', () => {
-    const answeredMs = new Map([...everyone, ['b0', 7_000] as const])
-    const concern = { kind: 'degraded', why: 'n1 cannot reach n2' } as const
-    const view = { nowMs: 10_000, members, helpers: [{ id: 'b0', up: true }], answeredMs, concern, previous: 'degraded' } as const
-    expect([false, true].map((expectsOutage) => classifyHealth({ ...view, expectsOutage }).state)).toEqual(['degraded', 'unhealthy'])
+  test('among silent nodes, a silent proxy is an outage only if it reaches none that answers', () => {
+    const view = { nowMs: 10_000, members, answeredMs: new Map([['n1', 10_000]]), concern: { kind: 'none' }, previous: 'degraded' } as const
+    const stateWith = (reaches) => classifyHealth({ ...view, helpers: [{ id: 'b0', up: true, reaches }] }).state
+    expect([['n1'], ['n2']].map(stateWith)).toEqual(['degraded', 'unhealthy'])
   })
 
   test('a second of silence is an outage only if the faults explain it', () => {

@@ -18,7 +18,7 @@ test.each([
   ['a timeout', PUT, true],
   ['a success after the default timeout', { ...PUT, error: null, timeoutMs: 60_000, endMs: 20_000 }, true],
   ['a prompt success', { ...PUT, error: null, endMs: 5 }, false],
-  ['a conflict', { ...PUT, error: 'conflict' }, false],
+  ['a conflict', { ...PUT, error: 'conflict', isAnswer: true }, false],
   ['a very short timeout', { ...PUT, timeoutMs: 1, endMs: 1 }, false],
 ])('%s confirms the limit or not', (_, operation, confirms) => {
   const evidence = underLimit()

@@ -77,10 +77,13 @@ function recordReversal(scope: CommandScope, { name }: ProcessCommand, targets: 
 }
 
 /** Applies the command to the nodes. Returns a description of the data lost by `powercut`, or else an empty string. */
-async function apply({ cluster, observer }: Run, command: ProcessCommand, targets: readonly EndpointId[]): Promise<string> {
+async function apply({ cluster, observer, health }: Run, command: ProcessCommand, targets: readonly EndpointId[]): Promise<string> {
   switch (command.name) {
-    case 'kill':
     case 'restart':
+      // A restart can be over between two periodic evaluations.
+      await cluster.restart(targets, async () => health.onProcessStopped())
+      return ''
+    case 'kill':
     case 'sleep':
     case 'wake':
       await cluster[command.name](targets)

@@ -41,7 +41,9 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   // A process that has just restarted may not have reported yet whether it can vote, and a monitor's last report may precede a `promote`.
   const helpers = run.mode.health.findDeadEnd === undefined ? [] : run.cluster.helperViews().map(({ id }) => id)
   await Promise.all(processesOf(run).map((id) => (run.cluster.lostDisk(id) || helpers.includes(id) ? run.cluster.refresh(id) : null)))
-  const timeoutMs = (outageExcuseOf(run) === null ? RECOVER_TIMEOUT_MS : EXCUSED_TIMEOUT_MS) * session.patience
+  const { concern } = run.summary()
+  const backlogMs = concern.kind === 'none' ? 0 : (concern.endsInMs ?? 0)
+  const timeoutMs = (outageExcuseOf(run) === null ? RECOVER_TIMEOUT_MS + backlogMs : EXCUSED_TIMEOUT_MS) * session.patience
   const endNs = run.clock.nowNs() + timeoutMs * 1e6
   // A node that lost its disk stays out only if the mode cannot re-admit it. If the mode can, keep waiting for full health.
   const staysLost = run.mode.health.hasRecoveredFromDiskLoss === undefined && nodesWithLostDisk(run).length > 0

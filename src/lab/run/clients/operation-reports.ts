@@ -13,7 +13,7 @@ export function pairLoadEvents(timeoutMs: number, report: (operation: FinishedOp
   return ({ type, client, time, f, error = null, about, txn }) => {
     const atMs = time / 1e6
     if (type === 'invoke') startsMs.set(client, atMs)
-    else if (about === undefined && txn === undefined)
-      report({ f, client, error, timeoutMs, startMs: startsMs.get(client) ?? atMs, endMs: atMs })
+    else if (about !== 'cluster' && txn === undefined)
+      report({ f, client, error, isOfLoad: true, timeoutMs, startMs: startsMs.get(client) ?? atMs, endMs: atMs })
   }
 }

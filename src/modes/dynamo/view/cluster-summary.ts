@@ -195,5 +195,7 @@ function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly Endp
   for (const { id, departure } of statuses)
     if (departure !== null && departure.waitsFor.length > 0)
       return { kind: 'degraded', why: `${id} leaves and waits for ${abbreviateIds(departure.waitsFor)}` }
-  return { kind: 'none' }
+  // Data starts to move only when gossip has told the nodes of a change.
+  const lists = new Set(statuses.map(({ members }) => [...members].sort().join()))
+  return lists.size > 1 ? { kind: 'degraded', why: 'some nodes do not know the new members yet' } : { kind: 'none' }
 }

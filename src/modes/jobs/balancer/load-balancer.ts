@@ -12,6 +12,7 @@ import { JobInbox, type ReplyAddress } from '../rpc/rpc-receiver.ts'
 import { LiveJobsOptions } from '../settings.ts'
 import { situations } from '../situations.ts'
 import { ServerPicker, updateEwma } from './balancing-policies.ts'
+import { relayProbe } from './probe-relay.ts'
 
 /** Maximum number of unanswered jobs at one balancer; further jobs are refused as overloaded. */
 const MAX_JOBS = 2_000
@@ -57,6 +58,7 @@ export class LoadBalancer extends DisklessMachine {
   readonly #options: LiveJobsOptions
   readonly #bug: JobsBug
   readonly #random: Random
+  readonly #servers: readonly EndpointId[]
   readonly #upstreams: readonly Upstream[]
   readonly #picker: ServerPicker
   #rpc: RpcCaller | null = null
@@ -78,6 +80,7 @@ export class LoadBalancer extends DisklessMachine {
     this.#options = new LiveJobsOptions(settings)
     this.#bug = parseJobsBug(bug)
     this.#random = random
+    this.#servers = nodes
     this.#upstreams = nodes.map((node, place) => ({
       ...{ id: node, place, open: 0, failures: 0, told: 0 },
       ...{ latencyUs: null, lastEndUs: 0, isSilent: false },
@@ -128,6 +131,11 @@ export class LoadBalancer extends DisklessMachine {
   protected override receive(from: EndpointId, raw: unknown): void {
     const body = parseRpcBody(raw)
     if (body === undefined) return
+    const relayed = relayProbe(from, body, this.#servers)
+    if (relayed !== null) {
+      this.output.send.push(...relayed)
+      return
+    }
     const upstream = this.#upstreams.find(({ id }) => id === from)
     if (upstream?.isSilent === true) reached(situations.serverBack)
     if (upstream !== undefined) upstream.isSilent = false

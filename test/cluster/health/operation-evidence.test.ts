@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import { OperationEvidence } from '../../../src/cluster/health/operation-evidence.ts'
+
+/** Plays one outcome each 100 ms: `.` succeeds, `x` is refused, `a` is refused as an answer, `!` is a repair, and a space is a pause. */
+function stateAfter(outcomes, hasLoad = true) {
+  const evidence = new OperationEvidence()
+  for (const [index, outcome] of [...outcomes].entries()) {
+    const operation = { f: 'job', isOfLoad: hasLoad, timeoutMs: 3_000, startMs: index * 100, endMs: index * 100 + 1 }
+    if (outcome === '!') evidence.reset(index * 100)
+    else if (outcome !== ' ') evidence.add({ ...operation, error: outcome === '.' ? null : 'busy', isAnswer: outcome === 'a' })
+  }
+  return evidence.limit({ nowMs: outcomes.length * 100, hasFaults: false, hasLoad, areExpected: false })?.state ?? 'healthy'
+}
+
+test.each([
+  ['all fail', 'x'.repeat(25), 'unhealthy'],
+  ['all fail, but only briefly', 'x'.repeat(15), 'healthy'],
+  ['all are answered with a refusal', 'a'.repeat(25), 'healthy'],
+  ['a repair alone ends no outage', `${'x'.repeat(25)}!`, 'unhealthy'],
+  ['a success after a repair does', `${'x'.repeat(25)}!.`, 'healthy'],
+  ['one in four fails', 'x...'.repeat(8), 'degraded'],
+  ['the failures have ended', 'x...'.repeat(8) + '.'.repeat(20), 'healthy'],
+  ['one in thirty fails', `${'.'.repeat(29)}x`.repeat(5), 'healthy'],
+])('under a load, %s', (_, outcomes, state) => {
+  expect(stateAfter(outcomes)).toBe(state)
+})
+
+test('typed refusals count only if they follow each other', () => {
+  expect([11, 30].map((pause) => stateAfter(`${' '.repeat(pause)}x`.repeat(3), false))).toEqual(['degraded', 'healthy'])
+})

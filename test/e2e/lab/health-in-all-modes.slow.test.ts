@@ -1,0 +1,67 @@
+/** Tests health under overload, faults of helpers, quick restarts and changes of members, through the built command. */
+import { readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+
+const FIXTURES = join(ROOT, 'test/fixtures/health')
+const MUST_FAIL = ['restart-all.md', 'jobs-all-broken.md']
+
+describe.each([
+  ['simulated', ['--simulated'], {}],
+  ['real', [], { tags: 'deep' }],
+])('on the %s computer', (_, flags, options) => {
+  test.each(readdirSync(FIXTURES))('%s', options, async (name) => {
+    const { code, out } = await runBuilt(['run', join(FIXTURES, name), '--strict', ...flags])
+    expect(code, out).toBe(MUST_FAIL.includes(name) ? 1 : 0)
+  })
+})
+
+async function run(front, commands, dir = freshFolder()) {
+  const lines = commands.split('; ').map((command) => `> ${command}`)
+  writeFileSync(join(dir, 'a.md'), ['---', ...front.split(', '), 'seed: 1', '---', '```lab', ...lines, '```'].join('\n'))
+  const { code, out, err } = await runBuilt(['run', 'a.md', '--simulated', '--json', '-'], '', dir)
+  return { code, err, suite: JSON.parse(out || '{}').suites?.[0] }
+}
+
+test.each([
+  ['mode: jobs', 'cut b0 | n1; expect degraded; link b0 | all loss=100%; expect unhealthy'],
+  ['mode: jobs, balancers: 2', 'cut b1 | all; expect degraded; expect predicted = degraded'],
+  ['mode: jobs', 'kill q0; expect degraded; expect predicted = degraded'],
+  ['mode: jobs, tries: 1', 'set broken=n1; load start rate=20/s; wait 3s; expect degraded for 3s'],
+  ['mode: jobs, work: 500ms', 'load start rate=20/s clients=64; expect unhealthy within 15s; set policy=least; expect unhealthy for 2s'],
+  ['mode: jobs, work: 1s', 'load start rate=20/s clients=64; wait 7s; load stop; expect not healthy for 6s'],
+  ['mode: sharded', 'put a 1; isolate v0; expect degraded; expect predicted = degraded'],
+  ['mode: primary, controller: raft', 'put a 1; kill v2; expect degraded within 10s for 3s'],
+  ['mode: gfs', 'append log a; kill all; expect unhealthy within 10s; expect predicted = unhealthy'],
+  ['mode: raft', 'put a 1; partition follower | rest; expect degraded within 800ms'],
+  ['mode: raft', 'put a 1; always not unhealthy; leave follower; expect healthy for 1s'],
+])('%s: %s', async (front, commands) => {
+  const { code, err } = await run(front, commands)
+  expect(code, err).toBe(0)
+})
+
+test.each([
+  ['mode: raft, nodes: 3', 'n1 n2'],
+  ['mode: dynamo', 'n1'],
+  ['mode: sharded', 'v0'],
+  ['mode: memcache', 'd0'],
+])('%s: a restart of %s breaks "always healthy"', async (front, ids) => {
+  const { suite } = await run(front, `put a 1; always healthy; restart ${ids}`)
+  expect(suite.checks).toContainEqual(expect.objectContaining({ name: 'always healthy', verdict: 'invalid' }))
+})
+
+test.each([
+  ['', 'expect unhealthy; expect unserved-ops > 50; expect not available', 1],
+  ["answerCodes: ['sold-out']", 'expect healthy for 1s; expect unserved-ops = 0; expect recovered; expect available', 0],
+])('a protocol with { %s } that refuses all requests but the first', async (declared, claims, checkCode) => {
+  const dir = freshFolder()
+  const source = `import { protocol } from 'splitbrain/protocol'
+const p = protocol()
+const n1 = p.role({ disk: { sold: 0 } }, { request: (me, op) => (me.disk.sold++ === 0 ? me.ok(op) : me.fail(op, 'sold-out')) })
+export default p.define({ roles: { n1 }, operations: { buy: {} }, ${declared} })`
+  writeFileSync(join(dir, 'shop.js'), source)
+  const { code, err, suite } = await run('mode: ./shop.js', `load start rate=20/s; wait 4s; ${claims}`, dir)
+  expect(code, err).toBe(0)
+  expect((await runBuilt(['check', join(suite.folder, 'history.jsonl'), '--model', 'available'])).code).toBe(checkCode)
+})
