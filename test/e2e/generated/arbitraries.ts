@@ -1,7 +1,6 @@
-/** Generates plans of labs for Raft and Dynamo. Every fault and setting is one under which the mode keeps its guarantees. */
+/** Generates plans of labs. Every fault and setting is one under which the mode keeps its guarantees. */
 import fc from 'fast-check'
-
-export type ModeName = 'raft' | 'dynamo'
+import { isAskedByNode, type ModeName, profileOf } from './mode-profiles.ts'
 
 export interface LabPlan {
   readonly mode: ModeName
@@ -10,7 +9,7 @@ export interface LabPlan {
   readonly settings: Readonly<Record<string, string>>
   /** Commands of every kind, which run without a pause. A step can have several lines. */
   readonly steps: readonly string[]
-  /** Faults without random effects, under which the cluster settles. */
+  /** Faults and overloads without random effects, under which the cluster settles. */
   readonly lastingFaults: readonly string[]
   /** Subjects that the settled cluster is asked about, with and without `not`. */
   readonly subjects: readonly string[]
@@ -32,36 +31,18 @@ export function nodeIds(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `n${index + 1}`)
 }
 
-const SETTINGS: Readonly<Record<ModeName, Readonly<Record<string, Text>>>> = {
-  raft: {
-    preset: oneOf('fast', 'default'),
-    'pre-vote': oneOf('on', 'off'),
-    sync: oneOf('always', 'batch'),
-    'snapshot-after': oneOf('20', '100'),
-    'keep-tail': oneOf('5', '50'),
-    inflight: oneOf('1', '4'),
-    reads: oneOf('index', 'lease'),
-  },
-  dynamo: {
-    r: oneOf('1', '2', '3'),
-    w: oneOf('1', '2', '3'),
-    quorum: oneOf('sloppy', 'strict'),
-    sync: oneOf('always', 'batch'),
-    strategy: oneOf('1', '2', '3'),
-    'read-repair': oneOf('async', 'blocking', 'off'),
-    'hinted-handoff': oneOf('on', 'off'),
-    detector: oneOf('local', 'swim'),
-    coordination: oneOf('client', 'server'),
-  },
-}
-
 function vocabularyOf(mode: ModeName, count: number) {
   const ids = nodeIds(count)
   const isRaft = mode === 'raft'
+  const isCore = isAskedByNode(mode)
+  const { helpers, read, write, steps, overloads } = profileOf(mode)
+  const processes = [...ids, ...helpers]
+  const links = processes.flatMap((a) => processes.filter((b) => a !== b).flatMap((b) => [`${a} | ${b}`, `${a} -> ${b}`]))
+  const ifAny = (texts: readonly string[]): Text[] => (texts.length === 0 ? [] : [fc.noShrink(oneOf(...texts))])
   const id = oneOf(...ids)
   const newcomer = `n${count + 1}`
   const node = isRaft ? fc.oneof(id, oneOf('leader', 'follower')) : id
-  const several = fc.subarray(ids, { minLength: 1, maxLength: count - 1 }).map((some) => some.join(' '))
+  const several = fc.subarray(ids, { minLength: 1, maxLength: isCore ? count - 1 : count }).map((some) => some.join(' '))
   const nodes = fc.oneof(node, several)
   const key = oneOf('a', 'b', 'k1')
   const value = oneOf('1', '2', '3', '4', '5')
@@ -72,7 +53,9 @@ function vocabularyOf(mode: ModeName, count: number) {
   const lastingFault = fc.oneof(
     text`${oneOf('kill', 'sleep', 'isolate', 'powercut')} ${nodes}`,
     text`partition ${nodes} | rest`,
-    text`cut ${oneOf(...ids.flatMap((a) => ids.filter((b) => a !== b).flatMap((b) => [`${a} | ${b}`, `${a} -> ${b}`])))}`,
+    ...ifAny(links.map((link) => `cut ${link}`)),
+    text`link ${oneOf('all | all', 'n1 | rest', ...helpers.map((helper) => `${helper} | all`))} loss=100%`,
+    ...ifAny(helpers.flatMap((helper) => [`kill ${helper}`, `sleep ${helper}`, `isolate ${helper}`, `cut ${helper} | all`])),
     text`disk ${nodes} ${oneOf('full', 'fail', 'slow=20ms', 'slow=4s')}`,
   )
   const fault = fc.oneof(
@@ -85,15 +68,17 @@ function vocabularyOf(mode: ModeName, count: number) {
     text`link ${node} | rest ${oneOf('loss=30%', 'delay=80ms jitter=40ms', 'delay=400ms', 'dup=30%', 'reorder=30%', 'corrupt=10%')}`,
     // A lease tolerates any jump of the wall clock, but only a small drift.
     text`clock ${node} ${oneOf('+5s', '-5s', 'drift=1%')}`,
-    // Raft tolerates the loss of a minority's disks, so it is always the same node.
-    ...(isRaft ? [oneOf(`wipe n${count}`)] : []),
   )
   const request = fc.oneof(
     text`put ${key} ${value}`,
     text`${oneOf('get', 'get', 'del')} ${key}`,
     ...(isRaft ? [text`cas ${key} ${value} ${value}`, text`add ${key} ${value}`, text`${oneOf('lock', 'unlock')} door`] : []),
   )
-  const operation = text`${request} as=${client} ${fc.oneof(oneOf(''), text`via=${id}`)} ${oneOf('', 'timeout=500ms')} ${oneOf('', '&')}`
+  const operation = isCore
+    ? text`${request} as=${client} ${fc.oneof(oneOf(''), text`via=${id}`)} ${oneOf('', 'timeout=500ms')} ${oneOf('', '&')}`
+    : text`${oneOf(read(1), write(1), write(2))} as=${client} ${oneOf('', '&')}`
+  // A Dynamo node that leaves while it is dead may take the only copy of a write with it.
+  const joins = [`join ${newcomer}`, `join ${newcomer}\n${isRaft ? '' : 'recover\n'}leave ${newcomer}`]
   const step = fc.oneof(
     { weight: 5, arbitrary: operation },
     { weight: 5, arbitrary: fault },
@@ -102,40 +87,44 @@ function vocabularyOf(mode: ModeName, count: number) {
       weight: 2,
       arbitrary: fc.oneof(oneOf('heal', 'undo', 'release', 'link clear', 'recover'), text`${oneOf('restart', 'wake')} ${nodes}`),
     },
-    { weight: 2, arbitrary: text`load start clients=${oneOf('1', '3')} keys=${oneOf('2', '10')} rate=${oneOf('10/s', '40/s')}` },
+    {
+      weight: 2,
+      arbitrary: text`load start clients=${oneOf('1', '3')} ${isCore ? text`keys=${oneOf('2', '10')} rate=${oneOf('10/s', '40/s')}` : oneOf('rate=10/s')}`,
+    },
     text`chaos start every=${oneOf('300ms', '1s')} hold=${oneOf('500ms', '2s')} keep=${oneOf('majority', 'none')}`,
     text`after ${duration} ${oneOf('kill', 'restart', 'isolate')} ${id}`,
-    isRaft ? text`transfer ${id}` : text`set ${oneOf('r', 'w')}=${oneOf('1', '2', '3')}`,
-    // A Dynamo node that leaves while it is dead may take the only copy of a write with it.
-    oneOf(`join ${newcomer}`, ...(isRaft ? [`join ${newcomer}\nleave ${newcomer}`] : [])),
-    oneOf('status', 'nodes', 'links', 'keys', 'peek a', 'metrics', 'mark', 'load stop', 'check nothing-lost'),
+    ...ifAny(steps).map((arbitrary) => ({ weight: 2, arbitrary })),
+    ...ifAny(isCore ? joins : []),
+    oneOf('status', 'nodes', 'links', 'metrics', 'mark', 'load stop', ...(isCore ? ['keys', 'peek a', 'check nothing-lost'] : [])),
   )
   const subject = fc.oneof(
     health,
     text`predicted = ${health}`,
     text`${oneOf('failed', 'acked', 'unserved-ops')} ${oneOf('=', '<', '>=')} ${oneOf('1', '2')}`,
-    text`local(a, ${fc.oneof(id, oneOf('all'))}) = ${value}`,
+    ...(isCore ? [text`local(a, ${fc.oneof(id, oneOf('all'))}) = ${value}`] : []),
     ...(isRaft ? [text`leader = ${id}`, text`role(${fc.oneof(id, oneOf('all', 'n1,n2'))}) = ${oneOf('leader', 'follower')}`] : []),
   )
   const unchanged = oneOf(
     ...['healthy', 'not degraded', 'not unhealthy', 'ribbon = healthy', 'unserved-ops = 0', 'unknown = 0', 'not unserved-ops > 0'],
     ...(isRaft ? ['elections = 0', 'not elections > 0', 'leader = $leader', 'term = $term'] : []),
   )
-  return { step, lastingFault, subject, unchanged }
+  const lasting = fc.oneof({ weight: 4, arbitrary: lastingFault }, ...ifAny(overloads))
+  return { step, lasting, lastingFault, subject, unchanged }
 }
 
 export function labPlans(mode: ModeName, nodes: number): fc.Arbitrary<LabPlan> {
-  const { step, lastingFault, subject, unchanged } = vocabularyOf(mode, nodes)
+  const { step, lasting, lastingFault, subject, unchanged } = vocabularyOf(mode, nodes)
+  const choices = Object.entries(profileOf(mode).settings).map(([name, values]) => [name, oneOf(...values)])
   return fc.record({
     mode: fc.constant(mode),
     nodes: fc.constant(nodes),
     seed: fc.noShrink(fc.integer({ min: 1, max: 99_999 })),
-    steps: fc.array(step, { maxLength: 20, size: 'max' }),
+    steps: fc.array(step, { maxLength: isAskedByNode(mode) ? 20 : 8, size: 'max' }),
     // A saved session doubles the cost of a lab.
-    isSaved: fc.nat(3).map((draw) => draw === 3),
+    isSaved: fc.nat(isAskedByNode(mode) ? 3 : 15).map((draw) => draw === 3),
     earlyClaim: fc.option(fc.noShrink(fc.record({ fault: lastingFault, claim: unchanged })), { freq: 10 }),
     subjects: fc.array(fc.noShrink(subject), { maxLength: 6, size: 'max' }),
-    lastingFaults: fc.array(lastingFault, { maxLength: 3, size: 'max' }),
-    settings: fc.record(SETTINGS[mode], { requiredKeys: [] }) as fc.Arbitrary<Record<string, string>>,
+    lastingFaults: fc.array(lasting, { maxLength: 3, size: 'max' }),
+    settings: fc.record(Object.fromEntries(choices), { requiredKeys: [] }) as fc.Arbitrary<Record<string, string>>,
   })
 }

@@ -4,7 +4,7 @@ import type { LabPlan } from './arbitraries.ts'
 import { writeLab } from './lab-text.ts'
 import { violationsOf } from './properties.ts'
 import { runLabs } from './run-labs.ts'
-import { describeFinding, findingsOf } from './search.ts'
+import { describeFinding, findingsOf, MODES } from './search.ts'
 
 const LIMIT_MS = 180_000
 const EMPTY: LabPlan = {
@@ -24,8 +24,8 @@ async function violatedProperties(plans: readonly Partial<LabPlan>[]): Promise<s
   return runs.map((run) => violationsOf(run).map(({ property }) => property))
 }
 
-test('the labs of fixed seeds have every property', { timeout: LIMIT_MS }, async () => {
-  expect((await findingsOf([3, 6])).map(describeFinding)).toEqual([])
+test('the labs of fixed seeds have every property', { timeout: 2 * LIMIT_MS }, async () => {
+  expect((await findingsOf([...MODES.keys()])).map(describeFinding)).toEqual([])
 })
 
 test('a deliberate bug fails the lab, and all outputs agree on its violation', { timeout: LIMIT_MS }, async () => {

@@ -3,13 +3,17 @@
 import { isDeepStrictEqual } from 'node:util'
 import { ANSWER_WINDOW_MS } from '../../../src/cluster/health/health-rules.ts'
 import { summariseVerdicts } from '../../../src/events/history-verdicts.ts'
+import { isDataError } from '../../../src/protocol/data-errors.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../../src/protocol/time.ts'
 import type { CommandResult } from '../../../src/report/result.ts'
+import { isAskedByNode } from './mode-profiles.ts'
 import type { LabRun, Suite } from './run-labs.ts'
 
 const commandsOf = (suite: Suite): CommandResult[] => suite.cases.flatMap(({ commands }) => commands)
 const commandAt = ({ suite }: LabRun, line: number): CommandResult | undefined => commandsOf(suite).find((each) => each.line === line)
 const succeeded = (result: CommandResult | undefined): boolean => result !== undefined && !/^(fail|unknown|refused)\b/.test(result.actual)
+const isServed = (result: CommandResult | undefined): boolean =>
+  succeeded(result) || isDataError(/^fail ([\w-]+)/.exec(result?.actual ?? '')?.[1])
 const describe = ({ line, command, actual }: CommandResult): string => `line ${line}: ${command} → ${actual}`
 
 function differences(pairs: Readonly<Record<string, readonly [unknown, unknown]>>): string[] {
@@ -29,7 +33,7 @@ function passes({ lab, suite }: LabRun): string[] {
     ...suite.incidents.filter(({ explained }) => explained === null).map(({ text }) => text),
     ...differences({
       'the result': [suite.status, 'passed'],
-      [promised]: [suite.checks.find(({ name }) => name === promised)?.verdict, 'valid'],
+      ...(isAskedByNode(lab.plan.mode) && { [promised]: [suite.checks.find(({ name }) => name === promised)?.verdict, 'valid'] }),
     }),
   ]
 }
@@ -45,24 +49,27 @@ function lacksCopies({ actual }: CommandResult): boolean {
   return reached !== wanted || /^hints +[1-9]/m.test(actual)
 }
 
-/** The badge of a settled cluster agrees with the gets and puts that are then made through each node. */
+/** The badge of a settled cluster agrees with the gets and puts that are then made: through each node, or by old and new clients. */
 function badge(run: LabRun): string[] {
-  const { lines } = run.lab
+  const { lines, plan } = run.lab
   const status = commandAt(run, lines.status)
   if (status === undefined) return []
   const state = /^observed +(\w+)/.exec(status.actual)?.[1] ?? ''
-  const [gets = 0, puts = 0] = [lines.gets, lines.puts].map((all) => all.filter((line) => succeeded(commandAt(run, line))).length)
-  const takesPuts = lines.puts.map((line) => commandAt(run, line)).every((each) => succeeded(each) || isRedirect(each))
-  const servesAll = gets === lines.gets.length && puts > 0 && takesPuts
+  const countServed = (all: readonly number[]): number => all.filter((line) => isServed(commandAt(run, line))).length
+  const [gets = 0, puts = 0] = [lines.gets, lines.puts].map(countServed)
+  const takesPuts = lines.puts.map((line) => commandAt(run, line)).every((each) => isServed(each) || isRedirect(each))
+  const balanced = countServed(lines.balanced)
+  const servesAll = gets === lines.gets.length && puts > 0 && takesPuts && balanced === lines.balanced.length
   const hasUnservedKey = lines.sameKeyGets.some((all) => all.every((line) => !succeeded(commandAt(run, line))))
-  const isBalancerSlow = lines.balanced.some((line) => (commandAt(run, line)?.ms ?? 0) > ANSWER_WINDOW_MS)
+  const isBalancerUseless = lines.balanced.length > 0 && balanced === 0
+  const lacksRedundancy = isAskedByNode(plan.mode) ? lacksCopies(status) : plan.lastingFaults.length > 0
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
-    degraded: gets + puts > 0 && (!servesAll || lacksCopies(status)),
-    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerSlow,
+    degraded: gets + puts > 0 && (!servesAll || lacksRedundancy),
+    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless,
   }
   if (agrees[state] === true) return []
-  return [`${gets} gets and ${puts} puts of ${lines.gets.length} each succeeded after ${describe(status)}`]
+  return [`${gets} of ${lines.gets.length} reads and ${puts} of ${lines.puts.length} writes were served after ${describe(status)}`]
 }
 
 /** In a settled cluster, `expect X` and `expect not X` do not both pass. */
@@ -110,6 +117,7 @@ const DATA_ERRORS = ['differs', 'not-a-number', 'held', 'not-held']
 
 /** The header, the comparison table, JSON and JUnit agree with `splitbrain check` of the history file, and with counts made from it. */
 function outputs({ lab, suite, junit, tableRow, events, history, checkExitCode }: LabRun): string[] {
+  if (!isAskedByNode(lab.plan.mode)) return []
   const verdict = CHECK_VERDICTS[checkExitCode ?? -1]
   const ofClients = history.filter(({ client }) => client !== undefined && !FINAL_READER.test(client))
   const count = (type: string): number => ofClients.filter((event) => event.type === type).length

@@ -7,6 +7,7 @@ import type { SuiteResult } from '../../../src/report/result.ts'
 import { type Element, parseXml } from '../../report/xml-validator.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import type { GeneratedLab } from './lab-text.ts'
+import { isAskedByNode } from './mode-profiles.ts'
 
 export type Suite = SuiteResult & { readonly status: string }
 
@@ -46,7 +47,7 @@ export async function runLabs(labs: readonly GeneratedLab[], timing = 1): Promis
       tableRow: lines[lines.lastIndexOf(`${file} (simulated)`) + 2]?.split(/ {2,}/) ?? [],
       events: readJsonLines(join(suite.folder, 'events.jsonl')),
       history: readJsonLines(historyFile),
-      checkExitCode: (await runBuilt(['check', historyFile, '--model', 'kv'], '', dir)).code,
+      checkExitCode: isAskedByNode(lab.plan.mode) ? (await runBuilt(['check', historyFile, '--model', 'kv'], '', dir)).code : null,
     })
   }
   const saved = readdirSync(join(dir, 'saved')).length > 0 ? (await runFolder(dir, 'saved', timing)).suites : []

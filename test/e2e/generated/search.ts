@@ -2,6 +2,7 @@
 import fc from 'fast-check'
 import { type LabPlan, labPlans } from './arbitraries.ts'
 import { writeLab } from './lab-text.ts'
+import { type ModeName, PROFILES } from './mode-profiles.ts'
 import { type Violation, violationsOf } from './properties.ts'
 import { runLabs } from './run-labs.ts'
 
@@ -12,8 +13,15 @@ export interface Finding {
   readonly labText: string
 }
 
-/** Consecutive seeds take turns through both modes, with three to five nodes. */
-const plansOf = (seed: number): fc.Arbitrary<LabPlan> => labPlans(seed % 2 === 0 ? 'raft' : 'dynamo', 3 + (seed % 3))
+export const MODES = Object.keys(PROFILES) as ModeName[]
+
+/** Consecutive seeds take turns through the modes, and through each mode's sizes. */
+function plansOf(seed: number): fc.Arbitrary<LabPlan> {
+  const mode = MODES[seed % MODES.length] as ModeName
+  const { sizes } = PROFILES[mode]
+  return labPlans(mode, sizes[seed % sizes.length] as number)
+}
+
 /** With equal parameters, `fc.sample` and `fc.check` begin with the same plan. */
 const parametersOf = (seed: number) => ({ seed, numRuns: 1, unbiased: true })
 
