@@ -26,6 +26,7 @@ import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
 import { type VerdictCoverage, verdictCoverageOf } from './expect/checks/unchecked-operations.ts'
 import { newestKeys } from './expect/history-queries.ts'
+import { stateBeforeFault } from './expect/state-before-fault.ts'
 import type { LabServices } from './injected-services.ts'
 import type { LabPort } from './lab-interface.ts'
 import type { ParsedCommand } from './language/command-ast.ts'
@@ -244,13 +245,21 @@ export class Lab implements LabPort {
     // Both end connections, as a fault does.
     const isRestart = command.name === 'restart' || (command.name === 'recover' && earlierFault !== null)
     if (isSwitchover || isRestart || classifyFaultChange(command) === 'fault') run.lastFault = command.text
+    const { recentFault } = run
+    const before = classifyFaultChange(command) === 'fault' && author === 'person' ? stateBeforeFault(run, recentFault) : null
+    if (classifyFaultChange(command) !== null) run.recentFault = null
     const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
+    if (author === 'person') run.networkFaults.onCommand(command, work)
     const done = await (classifyFaultChange(command) === null ? work : this.always.duringFault(work))
     if (done.status === 'refused') {
       takeUseBack?.()
+      run.recentFault ??= recentFault
       if (run.lastFault === command.text) run.lastFault = earlierFault
     }
-    if (isSwitchover && done.status === 'ok' && run === this.#subscribedRun) this.#tally.struck(run, command.text, author)
+    if (before !== null && done.status === 'ok') run.recentFault = { ...before, atNs: run.clock.nowNs() }
+    // Unlike `leave`, `remove` takes a node away without a handover.
+    if ((isSwitchover || command.name === 'remove') && done.status === 'ok' && run === this.#subscribedRun)
+      this.#tally.struck(run, command.text, author)
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
     const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {
@@ -358,8 +367,8 @@ export class Lab implements LabPort {
       this.#placeholderScene = emptyScene(mode.name, initialNodeIds(mode, nodes, settings), mode.display?.banner)
       try {
         const { folder } = this
-        const record = this.#sessionRecord(this.always.brokenIn(this.#run))
         this.session.stopRepeating()
+        const record = await this.#sessionRecord(this.always.brokenIn(this.#run))
         await this.beforeReset?.({ ...this.#scope(this.#stopping.signal, 'lab'), line })
         await endSession(this.#run, record)
         const next = await this.#openNext(options)
@@ -408,7 +417,7 @@ export class Lab implements LabPort {
     const closers = new CleanupStack()
     closers.push(
       () => this.#dashboard?.close(),
-      () => (ended ? this.#run.close() : endSession(this.#run, this.#sessionRecord(judged))),
+      async () => (ended ? this.#run.close() : endSession(this.#run, await this.#sessionRecord(judged))),
       () => this.#stopping.abort(),
       () => this.session.stopRepeating(),
       async () => {
@@ -421,8 +430,8 @@ export class Lab implements LabPort {
   }
 
   /** Ends the cluster's background work, and returns what the session adds to the cluster's result. */
-  #sessionRecord(alwaysResults: readonly AlwaysResult[]): SessionRecord {
-    this.session.warnOfUntested(this.#run.history.events())
+  async #sessionRecord(alwaysResults: readonly AlwaysResult[]): Promise<SessionRecord> {
+    await this.session.warnOfUntested(this.#run)
     return { alwaysResults, warnings: this.session.warnings, exercised: this.exercised }
   }
 

@@ -36,10 +36,15 @@ export interface PendingCommand {
   readonly work: Promise<unknown>
 }
 
+interface EndingRun {
+  readonly history: { events(): EventColumns }
+  readonly networkFaults: { finish(): Promise<readonly LabWarning[]> }
+}
+
 export type ScheduleKind = 'every' | 'fault'
 
 /** The commands that neither change the cluster nor wait for it. An `expect` may wait, and then says so itself. */
-const OBSERVING_COMMANDS: readonly string[] = [
+export const OBSERVING_COMMANDS: readonly string[] = [
   'expect',
   'always',
   'let',
@@ -122,9 +127,10 @@ export class Session {
     if (!this.warnings.some(isRepeated)) this.warnings.push(warning)
   }
 
-  /** Warns about the background work that has not succeeded, and the names that were never used. Call it when the cluster's history ends. */
-  warnOfUntested(history: EventColumns): void {
-    for (const warning of [...this.background.takeWarnings(), ...this.unusedNames.takeWarnings(history)]) this.warn(warning)
+  /** Warns about background work that has not succeeded, unused names and faults without effect. Call it when the cluster's history ends. */
+  async warnOfUntested({ history, networkFaults }: EndingRun): Promise<void> {
+    for (const warning of [...this.background.takeWarnings(), ...this.unusedNames.takeWarnings(history.events())]) this.warn(warning)
+    for (const warning of await networkFaults.finish()) this.warn(warning)
   }
 
   /** Returns a function that takes the use back, for a command that is then refused. */

@@ -216,6 +216,13 @@ export class NetworkPlan {
     for (const impairments of this.#impairments.values()) impairments.clear()
   }
 
+  copyWithoutFaults(): NetworkPlan {
+    const copy = new NetworkPlan()
+    copy.#endpoints.push(...this.#endpoints)
+    for (const [helper, node] of this.#hosts) copy.placeBeside(helper, node)
+    return copy
+  }
+
   /** Returns a plan with the same endpoints, and only the user's faults. */
   copyUserFaults(): NetworkPlan {
     const copy = new NetworkPlan()

@@ -145,6 +145,7 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
     const first = this.#schedule(bytes, nowMs, latencyMs, damaged)
     if (!isDuplicated) return first
     this.counts.duplicated++
+    this.touched.duplicate++
     return [...first, ...this.#schedule(bytes, nowMs, latencyMs, damaged)]
   }
 
@@ -197,6 +198,7 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
   /** Applies reordering: holds this datagram back to be overtaken, or lets it overtake the one that was held back. */
   #depart(datagram: LinkDatagram<P>, nowMs: number): LinkDatagram<P>[] {
     if (datagram.reorders && this.#deferred === null && !this.#rules.cut && !this.#rules.hold) {
+      this.touched.reorder++
       this.#deferred = datagram
       this.#deferredUntilMs = nowMs + REORDER_WAIT_MS
       return []
@@ -218,6 +220,7 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
     }
     if (!this.#holdBudget.enter(datagram.bytes.length)) return [this.#dropInFlight('queue-full', datagram)]
     this.countHeld()
+    this.touched.hold++
     this.#held.push(datagram)
     return []
   }
@@ -231,9 +234,11 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
     if (rules.rate === 0) {
       if (waitMs === 0) return this.#depart(datagram, nowMs)
     } else {
+      this.touched.rate++
       this.#drain(nowMs)
       if (this.#backlogBytes + charged > this.#medium.rateQueueBytes) return [this.#drop('rate', bytes, nowMs)]
     }
+    if (waitMs > latencyMs) this.touched.delay++
     if (!this.#flightBudget.enter(bytes.length)) return [this.#drop('queue-full', bytes, nowMs)]
     if (rules.rate === 0) return [datagram]
     this.#backlogBytes += charged
@@ -258,6 +263,7 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
 
   #corrupt(arrived: P): P {
     this.counts.corrupted++
+    this.touched.corrupt++
     return this.#medium.corrupt(arrived, this.#random)
   }
 }

@@ -1,10 +1,12 @@
 /** The links of one network and the queue of their delayed messages. Pure: the caller supplies the time, and does the sending. */
+
 import type { EndpointId } from '../protocol/machine.ts'
 import { seededRandom } from '../protocol/random.ts'
 import { Heap } from '../util/heap.ts'
 import { type DelaySample, DelaySampler } from './delay-sampler.ts'
 import { Link, type LinkDatagram, type LinkMedium, type Payload } from './link-model.ts'
-import type { FateCounts, LinkCounters, LinkUpdate } from './types.ts'
+import { touchCountsOf } from './link-statistics.ts'
+import type { FateCounts, LinkCounters, LinkUpdate, TouchCounts } from './types.ts'
 
 export type DatagramFate = Exclude<LinkDatagram['fate'], 'travels'>
 
@@ -22,6 +24,8 @@ export interface LinkTransport<P extends Payload, W> {
 }
 
 export class LinkScheduler<P extends Payload, W extends ScheduledLink<P>> {
+  /** The counts from just before the latest `apply`. */
+  touched: TouchCounts = {}
   readonly #seed: string
   readonly #medium: LinkMedium<P>
   readonly #transport: LinkTransport<P, W>
@@ -87,6 +91,7 @@ export class LinkScheduler<P extends Payload, W extends ScheduledLink<P>> {
 
   /** Replaces the rules of links. A link whose hold ends delivers its held datagrams. */
   apply(updates: readonly LinkUpdate[], nowMs: number): void {
+    this.touched = touchCountsOf([...this.#wires].map(([name, { link }]) => [name, link]))
     const wires = updates.map(({ from, to, rules }) => {
       const wire = this.get(from, to)
       wire.link.setRules(rules, nowMs)

@@ -1,7 +1,24 @@
 /** Counts what became of the traffic of one directed link, whatever carries it. */
-import type { DropReason, LinkCounters } from './types.ts'
+import type { DropReason, FaultRule, LinkCounters, TouchCounts } from './types.ts'
+
+export function touchCountsOf(links: readonly (readonly [name: string, link: LinkStatistics])[]): TouchCounts {
+  const affected = links.filter(([, { touched }]) => Object.values(touched).some((count) => count > 0))
+  return Object.fromEntries(affected.map(([name, { touched }]) => [name, { ...touched }]))
+}
 
 export class LinkStatistics {
+  /** How many messages each rule has affected. A message on a link without faults changes none of them. */
+  readonly touched: Record<FaultRule, number> = {
+    cut: 0,
+    reset: 0,
+    hold: 0,
+    loss: 0,
+    corrupt: 0,
+    duplicate: 0,
+    reorder: 0,
+    rate: 0,
+    delay: 0,
+  }
   protected readonly counts = { passed: 0, bytes: 0, corrupted: 0, duplicated: 0, reordered: 0, held: 0 }
   readonly #dropped: Record<string, number> = {}
 
@@ -15,6 +32,7 @@ export class LinkStatistics {
   }
 
   countDrop(reason: DropReason): void {
+    if (reason === 'cut' || reason === 'loss') this.touched[reason]++
     this.#dropped[reason] = (this.#dropped[reason] ?? 0) + 1
   }
 

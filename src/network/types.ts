@@ -37,13 +37,25 @@ export const OPEN_LINK: LinkRules = {
   shape: 'uniform',
 }
 
+/** The rules that can affect a message. */
+export const FAULT_RULES = ['cut', 'reset', 'hold', 'loss', 'corrupt', 'duplicate', 'reorder', 'rate', 'delay'] as const
+export type FaultRule = (typeof FAULT_RULES)[number]
+
+/** How many messages each rule has affected, by link (`from>to`). A link without any is absent. */
+export type TouchCounts = Readonly<Record<string, Readonly<Record<FaultRule, number>>>>
+
+export function isRuleActive(rules: LinkRules, rule: FaultRule): boolean {
+  return rule === 'delay' ? rules.delayMs + rules.jitterMs > 0 || rules.shape !== 'uniform' : Boolean(rules[rule])
+}
+
 export interface LinkUpdate {
   readonly from: EndpointId
   readonly to: EndpointId
   readonly rules: LinkRules
 }
 
-export type DropReason = 'cut' | 'loss' | 'rate' | 'queue-full' | 'unmapped' | 'send-error'
+export const DROP_REASONS = ['cut', 'loss', 'rate', 'queue-full', 'unmapped', 'send-error'] as const
+export type DropReason = (typeof DROP_REASONS)[number]
 
 /** Datagram counts of one link, duplicates included. `dropped` is keyed by `DropReason`. */
 export interface LinkCounters {
@@ -126,6 +138,8 @@ export interface NetworkReport {
 export interface Network {
   /** Applies all updates atomically. Resolves to the time they took effect, in nanoseconds since the run began. */
   apply(updates: readonly LinkUpdate[]): Promise<number>
+  /** Returns the counts from just before the latest `apply` changed the rules. */
+  touched(): TouchCounts
   /**
    * Delivers all held datagrams in order, and counts how many passed or were dropped. Call it before ending a hold with `apply`, which
    * would also deliver them but without counting.

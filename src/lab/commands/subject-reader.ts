@@ -1,6 +1,6 @@
 /** Reads a mode's subject, such as `copies(log)`, from the running cluster. */
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { Mode, SubjectSpec } from '../../protocol/mode.ts'
+import type { ClusterInspector, Mode, SubjectSpec } from '../../protocol/mode.ts'
 import type { SubjectCall } from '../language/command-ast.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import type { Run } from '../run/run.ts'
@@ -29,10 +29,16 @@ export function findSubject(mode: Mode, name: string, isOfNode: boolean): Subjec
 }
 
 /** The result's `of` is the call with its variables filled in. Throws Refusal if a variable does not exist. */
-export async function readSubject(run: Run, session: Session, subject: SubjectSpec, given: SubjectCall['args']): Promise<FactObservation> {
+export async function readSubject(
+  run: Run,
+  session: Session,
+  subject: SubjectSpec,
+  given: SubjectCall['args'],
+  cluster: ClusterInspector = clusterPortOf(run),
+): Promise<FactObservation> {
   const args = given.map((arg) => (typeof arg === 'string' ? arg : String(variableValue(session, arg.variable) ?? 'none')))
   const of = args.length === 0 ? subject.name : `${subject.name}(${args.join(',')})`
-  const result = await subject.read(clusterPortOf(run), ...args)
+  const result = await subject.read(cluster, ...args)
   if (typeof result !== 'object' || result === null) return { of, value: result }
   if ('why' in result) return { of, value: null, silent: result.why }
   return 'whyNone' in result ? { of, value: null, whyNone: result.whyNone } : { of, value: result.join(' '), ids: result }

@@ -1,10 +1,12 @@
 /** Warns about a comparison of the running lab that has held, but could not have failed. */
+
 import { initialNodeIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { findSubject } from '../commands/subject-reader.ts'
 import type { Claim, Expectation, Fact } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
 import { type ComparisonContext, whyConstant } from './constant-comparison.ts'
+import { whyAlwaysZero } from './idle-counters.ts'
 
 export function warnIfConstant(
   scope: CommandScope,
@@ -30,6 +32,13 @@ export function warnIfConstant(
       message: `"${text}" holds only because the value is none, and with these faults it stays none. If you intend that, compare with none`,
       ...place,
     })
+  const whyZero = (): string | null => whyAlwaysZero(run, comparison.fact, Number.isFinite(session.lastElectionNs))
+  // The first election or a second node may still come.
+  if (whyZero() !== null && values.observed.includes(0))
+    session.unusedNames.await(
+      { claim: text, canCount: () => whyZero() === null },
+      { code: 'constant-comparison', message: `"${text}" cannot fail: ${whyZero()}`, ...place },
+    )
   const key = keyOf(run, comparison.fact)
   if (key !== null)
     session.unusedNames.await(

@@ -8,7 +8,9 @@ import type { Run } from '../run/run.ts'
 type Phase = keyof Exercised['succeeded']
 
 export class ExerciseTally {
-  readonly #faults = new Map<string, StruckFault>()
+  #faults = new Map<string, StruckFault>()
+  /** The number of fault commands on the current cluster. */
+  #strikes = 0
   /** The counts of the clusters that `reset` replaced. */
   #earlier: Exercised['succeeded'] = { before: 0, during: 0, after: 0 }
   /** The changes of phase on the current cluster, in time order. */
@@ -20,6 +22,7 @@ export class ExerciseTally {
     const earlier = this.#faults.get(command)
     const byChaos = author === 'chaos' && this.#chaos !== undefined && (earlier === undefined || earlier.byChaos === true)
     this.#faults.set(command, { command, count: (earlier?.count ?? 0) + 1, ...(byChaos && { byChaos }) })
+    this.#strikes++
     this.#enter('during', run.clock.nowNs())
     this.update(run)
   }
@@ -40,16 +43,20 @@ export class ExerciseTally {
   summary(run: Run): Exercised {
     const succeeded = { ...this.#earlier }
     const history = run.history.events()
+    const { unexercised } = run.networkFaults
+    const phases = this.#strikes > unexercised.length ? this.#phases : []
     let phase: Phase = 'before'
     let next = 0
     for (let at = 0; at < history.length; at++) {
       if (history.typeAt(at) !== 'ok' || isSyntheticAt(history, at)) continue
-      for (let change = this.#phases[next]; change !== undefined && change.fromNs <= history.timeAt(at); change = this.#phases[++next])
+      for (let change = phases[next]; change !== undefined && change.fromNs <= history.timeAt(at); change = phases[++next])
         phase = change.phase
       succeeded[phase]++
     }
     return {
-      faults: [...this.#faults.values()],
+      faults: [...this.#faults.values()]
+        .map((fault) => ({ ...fault, count: fault.count - unexercised.filter(({ text }) => text === fault.command).length }))
+        .filter(({ count }) => count > 0),
       succeeded,
       ...(this.#chaos && { chaos: this.#chaos }),
     }
@@ -57,7 +64,8 @@ export class ExerciseTally {
 
   /** Continues on a new cluster, from the summary of the earlier ones. Null starts from nothing. */
   startCluster(earlier: Exercised | null): void {
-    if (earlier === null) this.#faults.clear()
+    this.#faults = new Map(earlier?.faults.map((fault) => [fault.command, fault]))
+    this.#strikes = 0
     this.#earlier = earlier?.succeeded ?? { before: 0, during: 0, after: 0 }
     this.#chaos = earlier?.chaos
     this.#phases = []

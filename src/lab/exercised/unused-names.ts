@@ -1,24 +1,18 @@
 /**
- * Follows the keys and clients that assertions and faults name, and warns about those that no operation has used. They are often typos.
- * An assumption about health waits for an operation in the same way.
+ * Follows the keys that assertions name, and warns about those that no operation has used. They are often typos.
+ * An assumption about health waits for an operation in the same way, and a counter for a sign that it can grow.
  */
 import type { Assumption } from '../../cluster/health/limit-evidence.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { LabWarning } from '../../report/warning.ts'
 
-type Use =
-  | { readonly key: string }
-  | { readonly clients: readonly string[]; readonly sinceNs: number }
-  | { readonly assumption: Assumption }
+type Use = { readonly key: string } | { readonly claim: string; canCount(): boolean } | { readonly assumption: Assumption }
 
 export class UnusedNames {
   /** By the text of the use, since a rule that is polled names its key many times. */
   readonly #awaited = new Map<string, { readonly use: Use; readonly warning: LabWarning }>()
 
-  /**
-   * Keeps `warning` until an operation has the key, one of the clients sends or completes an operation from `sinceNs` on, or the assumption
-   * is confirmed.
-   */
+  /** Keeps `warning` until an operation has the key, the claim's counter can count, or the assumption is confirmed. */
   await(use: Use, warning: LabWarning): void {
     this.#awaited.set(JSON.stringify([use, warning.line]), { use, warning })
   }
@@ -33,15 +27,13 @@ export class UnusedNames {
     this.clear()
     if (awaited.length === 0) return []
     const keys = new Set<string | null>()
-    const lastActiveNs = new Map<string | undefined, number>()
     for (let at = 0; at < history.length; at++) {
       // A transaction's keys are not in this column, so after one any key may have been used.
       if (!history.isAdministrationAt(at)) keys.add(history.keyAt(at) || null)
-      lastActiveNs.set(history.clientAt(at), history.timeAt(at))
     }
     const isUsed = (use: Use): boolean => {
       if ('assumption' in use) return use.assumption.isConfirmed
-      return 'key' in use ? keys.has(use.key) || keys.has(null) : use.clients.some((id) => (lastActiveNs.get(id) ?? -1) >= use.sinceNs)
+      return 'key' in use ? keys.has(use.key) || keys.has(null) : use.canCount()
     }
     return awaited.filter(({ use }) => !isUsed(use)).map(({ warning }) => warning)
   }

@@ -11,7 +11,7 @@ import type { Expectation } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
 import type { CountBaseline } from '../session.ts'
 import { type ClaimEvaluation, type ClaimEvaluator, createEvaluator, FAULT_SETTLE_MS } from './expectation-evaluator.ts'
-import { watchRecentFault } from './recent-fault.ts'
+import { watchFaultWindow, watchRecentFault } from './recent-fault.ts'
 
 const POLL_MS = 100
 /** The interval while a fault command runs. The `restart` of a running node may be over in less than `POLL_MS`. */
@@ -202,7 +202,8 @@ export class AlwaysMonitor {
     await this.#poll(rule)
     // If the last fault is too recent for its effect to show, wait briefly, even if `patient` is false.
     const mayStillChange = watchRecentFault(this.#scope(), rule.expectation)
-    const isEarly = (): boolean => (rule.lastEvaluation?.early === true && run.clock.nowNs() < endNs) || mayStillChange()
+    const isInWindow = watchFaultWindow(this.#scope(), rule.expectation)
+    const isEarly = (): boolean => (rule.lastEvaluation?.early === true && run.clock.nowNs() < endNs) || mayStillChange() || isInWindow()
     while (rule.judgement === null && (isEarly() || (patient && rule.brokenSinceNs !== null)) && !signal.aborted) {
       await abortableDelay(POLL_MS, signal)
       await this.#poll(rule)

@@ -18,13 +18,21 @@ export interface CounterClaim {
 export const FAILURE_COUNTERS: readonly string[] = ['failed-ops', 'unserved-ops', 'unknown']
 export const SUCCESS_COUNTERS: readonly string[] = ['acked', 'ended-ops']
 
-/** Returns null if the expectation is not about a counter. */
-export function counterClaimOf(session: Session, { not, claim }: Expectation): CounterClaim | null {
-  if (claim.kind !== 'comparison') return null
-  const { fact, op, operand } = claim
-  if (fact.kind !== 'count' && fact.kind !== 'application' && fact.kind !== 'acked' && fact.kind !== 'unknown') return null
+/** Whether the expectation is a comparison that, with its `not`, would hold for this value. */
+export function holdsForCount(session: Session, { not, claim }: Expectation, count: number): boolean {
+  if (claim.kind !== 'comparison') return false
+  const { op, operand } = claim
   const wanted = operand.kind === 'variable' ? variableValue(session, operand.name) : operand.kind === 'text' ? operand.text : null
-  const holdsFor = (count: number): boolean => compareValues(count, op, wanted) !== not
+  return compareValues(count, op, wanted) !== not
+}
+
+/** Returns null if the expectation is not about a counter. */
+export function counterClaimOf(session: Session, expectation: Expectation): CounterClaim | null {
+  const { claim } = expectation
+  if (claim.kind !== 'comparison') return null
+  const { fact } = claim
+  if (fact.kind !== 'count' && fact.kind !== 'application' && fact.kind !== 'acked' && fact.kind !== 'unknown') return null
+  const holdsFor = (count: number): boolean => holdsForCount(session, expectation, count)
   return {
     counter: 'name' in fact ? fact.name : fact.kind,
     client: 'client' in fact ? fact.client : null,

@@ -5,6 +5,7 @@
 
 import type { Verdict } from '../../checkers/checker.ts'
 import { namesOneOf } from '../../models/anomaly-names.ts'
+import type { ClusterInspector } from '../../protocol/mode.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { plural } from '../../util/plural.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
@@ -21,12 +22,13 @@ import { findModeCheck, judgeLiveCheck, LIVE_POLL_MS } from './checks/mode-check
 import type { ClaimEvaluation } from './claim-evaluation.ts'
 import { createFactReader, loadConflictsIn } from './fact-reader.ts'
 import { debounceHealth, evaluateHealth } from './health-expectation.ts'
-import { watchRecentFault } from './recent-fault.ts'
+import { awaitLoadUnderFault, holdThroughRecentFault, watchRecentFault } from './recent-fault.ts'
 import { expectRecovered } from './recovery.ts'
 
 export type { ClaimEvaluation }
 
-export type ClaimEvaluator = () => Promise<ClaimEvaluation>
+/** `earlier` is as in `FactReader`. */
+export type ClaimEvaluator = (earlier?: ClusterInspector) => Promise<ClaimEvaluation>
 
 type Comparison = Extract<Claim, { kind: 'comparison' }>
 
@@ -50,10 +52,15 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
     elapsedMs: (run.clock.nowNs() - startNs) / 1e6,
   })
   if (time?.steadyMs !== undefined) return expectSteady(text, evaluateTimed, { byMs: ms, forMs: time.steadyMs, pollMs }, signal)
-  for (;;) {
+  await awaitLoadUnderFault(scope, expectation)
+  for (let isFirst = true; ; isFirst = false) {
     // This is asked first, since the effect may come while the claim is evaluated.
     const isEffectDue = mayStillChange()
-    const { seen: evaluation, elapsedMs } = await evaluateTimed()
+    const { seen } = await evaluateTimed()
+    // A claim that was false at first has become true after the fault.
+    const evaluation = (isFirst && seen.holds ? await holdThroughRecentFault(scope, expectation, evaluate) : null) ?? seen
+    if (signal.aborted && seen.holds) return unknown('interrupted', `${text}: the wait was cancelled`)
+    const elapsedMs = (run.clock.nowNs() - startNs) / 1e6
     // `for` stops at the first evaluation that fails, `within` at the first that holds; both stop at the deadline.
     const isDecided = time?.kind === 'for' ? !evaluation.holds && evaluation.early !== true : evaluation.holds
     // Extend the deadline of `for` until the effect of a recent fault is known.
@@ -159,8 +166,8 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
     const isDecided = compareValues(value, op, wanted, rules) === compareValues(Number.MAX_SAFE_INTEGER, op, wanted, rules)
     return isDecided ? observation : { ...observation, silent: mayGrow }
   }
-  return async () => {
-    const observations = (await reading()).map(decide)
+  return async (earlier) => {
+    const observations = (await reading(earlier)).map(decide)
     const wrong = observations.find(
       ({ value, silent }) => silent === undefined && ((needsValue && value === null) || compareValues(value, op, wanted, rules) === not),
     )
@@ -169,7 +176,8 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
       const actual = `${silent.of} cannot be determined: ${silent.silent}`
       return { holds: false, undecided: true, actual, ...(wrong !== undefined && { counterexample: describe(wrong) }) }
     }
-    if (wrong === undefined) warnIfConstant(scope, expectation, comparison, { wanted, observed: observations.map(({ value }) => value) })
+    if (wrong === undefined && earlier === undefined)
+      warnIfConstant(scope, expectation, comparison, { wanted, observed: observations.map(({ value }) => value) })
     const conflicts = wrong === undefined ? 0 : loadConflictsIn(scope, fact)
     const note = conflicts === 0 ? '' : ` (with ${plural(conflicts, 'conflict')} of the load, which unserved-ops does not count)`
     return { holds: wrong === undefined, undecided: false, actual: `${describe(wrong ?? observations[0])}${note}` }

@@ -1,7 +1,7 @@
 /** Reads the current value of a fact, the left side of a comparison in `expect`. Polling is left to the caller. */
 
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { HealthState } from '../../protocol/mode.ts'
+import type { ClusterInspector, HealthState } from '../../protocol/mode.ts'
 import { minSamplesFor, percentile } from '../../util/percentile.ts'
 import { type CommandScope, resolveNodes } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
@@ -16,7 +16,8 @@ import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-q
 import { countLoadConflicts, countOutcomes, countUnserved, latenciesNs } from './history-queries.ts'
 import { linkCounters, type MetricCounters, nodeCounters, sumCounter, USAGE_METRICS } from './metric-counters.ts'
 
-export type FactReader = () => Promise<readonly FactObservation[]>
+/** With `earlier`, a subject of the mode and `failed` are read from that state of the cluster. */
+export type FactReader = (earlier?: ClusterInspector) => Promise<readonly FactObservation[]>
 
 /** Returns a reader of the fact's current value. Its node set is resolved only once, here. Throws Refusal. */
 export async function createFactReader(scope: CommandScope, fact: Fact): Promise<FactReader> {
@@ -25,19 +26,23 @@ export async function createFactReader(scope: CommandScope, fact: Fact): Promise
     const askedNs = scope.run.clock.nowNs()
     return async () => [observeApplication(scope.run, fact.name, { sinceNs: baselineOf(scope).ns, askedNs })]
   }
-  if (fact.kind !== 'local') return async () => [await observe(scope, fact)]
+  if (fact.kind !== 'local') return async (earlier) => [await observe(scope, fact, earlier)]
   const { ids } = await resolveNodes(scope, fact.nodes)
   return () => Promise.all(ids.map((id) => observeLocalCopy(scope, id, fact.key)))
 }
 
 /** Reads a fact that has a single value. */
-async function observe(scope: CommandScope, fact: Exclude<Fact, { kind: 'mode' | 'local' | 'application' }>): Promise<FactObservation> {
+async function observe(
+  scope: CommandScope,
+  fact: Exclude<Fact, { kind: 'mode' | 'local' | 'application' }>,
+  earlier?: ClusterInspector,
+): Promise<FactObservation> {
   const { run } = scope
   switch (fact.kind) {
     case 'predicted':
       return { of: 'predicted', value: run.health.predicted.state }
     case 'failed':
-      return { of: 'failed', value: run.views().filter((view) => view.state !== 'live').length }
+      return { of: 'failed', value: (earlier?.nodes() ?? run.views()).filter((view) => view.state !== 'live').length }
     case 'ribbon':
       return { of: 'ribbon', value: healthStatesSinceMark(scope).join(' ') }
     case 'anomaly': {
@@ -82,16 +87,16 @@ async function modeFact(scope: CommandScope, fact: Extract<Fact, { kind: 'mode' 
   const { run, session } = scope
   const subject = findSubject(run.mode, fact.name, fact.nodes !== null)
   const ids = fact.nodes === null ? null : (await resolveNodes(scope, fact.nodes)).ids
-  const readOfNode = async (id: EndpointId): Promise<FactObservation> => {
+  const readOfNode = async (id: EndpointId, earlier?: ClusterInspector): Promise<FactObservation> => {
     const state = run.processViews().find((view) => view.id === id)?.state ?? 'dead'
     // Mark the value as unavailable: a plain null would make `= none` pass for a dead node.
     return state === 'live'
-      ? readSubject(run, session, subject, [id])
+      ? readSubject(run, session, subject, [id], earlier)
       : { of: `${fact.name}(${id})`, value: null, silent: `${id} is ${state}` }
   }
-  return async () => {
-    if (subject.readsStatuses) await run.refresh()
-    return Promise.all(ids?.map(readOfNode) ?? [readSubject(run, session, subject, fact.args)])
+  return async (earlier) => {
+    if (subject.readsStatuses && earlier === undefined) await run.refresh()
+    return Promise.all(ids?.map((id) => readOfNode(id, earlier)) ?? [readSubject(run, session, subject, fact.args, earlier)])
   }
 }
 

@@ -1,16 +1,117 @@
-/** Tells whether a claim about the time since the last `mark` holds only because the latest fault has not had its effect yet. */
+/**
+ * Keeps a claim from passing only because the latest fault has not had its effect yet. Every claim waits out the time in which a fault
+ * shows, except those of `skipsWindow`. For some of these, `watchRecentFault` can tell sooner that the effect has come.
+ */
 
 import { isWorse } from '../../cluster/health/client-outlook.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import type { ClusterInspector } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
-import type { CommandScope } from '../commands/command-context.ts'
+import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import type { Expectation } from '../language/command-ast.ts'
-import { counterClaimOf, FAILURE_COUNTERS } from './counter-claims.ts'
+import type { ClaimEvaluation } from './claim-evaluation.ts'
+import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
 import { healthStatesSinceMark } from './fact-reader.ts'
 import { holdsIn } from './health-expectation.ts'
+import { hasInvocation } from './history-queries.ts'
+import { heldBeforeFault, isUnnoticed } from './state-before-fault.ts'
 
 /** An election follows a failure after one or two timeouts, and after one more if the vote is split. */
 const TIMEOUTS_PER_ELECTION = 3
+const POLL_MS = 50
+
+/** Returns a test of whether the user's latest fault is in force, and too recent to have shown. */
+function faultWindow({ run }: CommandScope): () => boolean {
+  const { recentFault: fault, clock, health } = run
+  // Slow motion exists to look at the states in between.
+  return () =>
+    clock.speed >= 1 &&
+    fault !== null &&
+    run.recentFault === fault &&
+    clock.nowNs() - fault.atNs < health.detectionMs * 1e6 &&
+    run.faults().length > 0
+}
+
+/** Returns a test of whether the claim must still wait out the window of the latest fault. */
+export function watchFaultWindow(scope: CommandScope, expectation: Expectation): () => boolean {
+  const isOpen = faultWindow(scope)
+  return () => isOpen() && !skipsWindow(scope, expectation)
+}
+
+function skipsWindow(scope: CommandScope, expectation: Expectation): boolean {
+  const { run, session } = scope
+  const { claim, not, time } = expectation
+  if (time?.kind === 'for') return true
+  if (claim.kind === 'statement') {
+    const { kind } = claim.statement
+    // `not converged` reports an effect. A verdict waits in `awaitLoadUnderFault`.
+    return kind === 'health' || kind === 'verdict' || kind === 'used' || (kind === 'live' && not)
+  }
+  const holdsFor = (count: number): boolean => holdsForCount(session, expectation, count)
+  // Many counters grow without any fault, so a wait would use up a limit that leaves room.
+  const allowsGrowth = (): boolean =>
+    holdsFor(Number.MAX_SAFE_INTEGER) || (claim.operand.kind === 'variable' ? claim.op !== '=' : !holdsFor(0) || holdsFor(1))
+  switch (claim.fact.kind) {
+    // These are fixed by past events, or follow from the fault at once.
+    case 'predicted':
+    case 'offset':
+    case 'order':
+    case 'lamport':
+    case 'sent':
+    case 'timestamp':
+    case 'ratio':
+    case 'acked':
+      return true
+    // These wait in `watchRecentFault` or `awaitLoadUnderFault`.
+    case 'ribbon':
+    case 'unknown':
+    case 'anomaly':
+      return true
+    case 'count':
+      return ['elections', 'faults', 'ended-ops', ...FAILURE_COUNTERS].includes(claim.fact.name) || allowsGrowth()
+    case 'metric':
+      return allowsGrowth()
+    case 'latency':
+      return !run.load.running || holdsFor(Number.MAX_SAFE_INTEGER)
+    case 'application':
+      return claim.fact.name === 'crashes' ? allowsGrowth() : !run.load.running || holdsFor(Number.MAX_SAFE_INTEGER)
+    // An old copy behind a slow link is the fault's effect, and passes by itself.
+    case 'local':
+      return run.plan.isImpaired || (run.recentFault !== null && !isUnnoticed(run, run.recentFault))
+    default:
+      return claimsSameLeader(scope, expectation)
+  }
+}
+
+/** Watches a claim that holds now, if it also held before the latest fault. Returns the evaluation that refutes it, or null. */
+export async function holdThroughRecentFault(
+  scope: CommandScope,
+  expectation: Expectation,
+  evaluate: (earlier?: ClusterInspector) => Promise<ClaimEvaluation>,
+): Promise<ClaimEvaluation | null> {
+  const { run, session, signal } = scope
+  const fault = run.recentFault
+  const isOpen = faultWindow(scope)
+  if (fault === null || !isOpen() || skipsWindow(scope, expectation)) return null
+  // The lab is looking at a request that is under way, whose timeout a wait would use up.
+  if ([...session.pending].some(({ client }) => client !== null)) return null
+  const hasOperated = hasInvocation(run.history.events(), fault.atNs, null)
+  if (!(await heldBeforeFault(run, fault, hasOperated, async (earlier) => (await evaluate(earlier)).holds))) return null
+  for (;;) {
+    await abortableDelay(POLL_MS, signal)
+    const evaluation = await evaluate()
+    // This is asked last, since the claim is not about the time after the next fault or repair.
+    if (signal.aborted || !isOpen()) return null
+    if (!evaluation.holds) return evaluation
+  }
+}
+
+/** A check of the history runs only once, so the load must meet the fault first. A claim of a violation cannot pass too early. */
+export async function awaitLoadUnderFault(scope: CommandScope, { claim, not }: Expectation): Promise<void> {
+  const judgesHistory = claim.kind === 'statement' ? claim.statement.kind === 'verdict' && !not : claim.fact.kind === 'anomaly'
+  const isOpen = faultWindow(scope)
+  while (judgesHistory && scope.run.load.running && isOpen() && !scope.signal.aborted) await abortableDelay(POLL_MS, scope.signal)
+}
 
 /**
  * Returns a test of whether the effect may still come. It concerns the latest fault or repair before this call, so that chaos cannot

@@ -24,7 +24,9 @@ import { pauseWhileSuspended } from '../../util/io/process-suspension.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { KeyedMutex } from '../../util/io/semaphore.ts'
 import type { Client, LoadPlan } from '../../workload/types.ts'
+import { NetworkFaultWatch } from '../exercised/network-fault-watch.ts'
 import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
+import type { RecentFault } from '../expect/state-before-fault.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { membershipCommands } from '../language/commands/membership-syntax.ts'
 import { DataCopy, earlierHistoryPath } from '../resume/data-copy.ts'
@@ -75,6 +77,8 @@ export class Run implements RunPort {
   last: readonly EndpointId[] = []
   /** The newest command that disturbs the cluster, from the moment at which it begins. */
   lastFault: string | null = null
+  /** Null from the start of the next command that injects or undoes a fault. */
+  recentFault: RecentFault | null = null
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
   readonly checked = new Map<string, TimedVerdict>()
@@ -83,6 +87,7 @@ export class Run implements RunPort {
   chaos: ActiveChaos | null = null
   readonly turns = new KeyedMutex()
   readonly applicationLinks = new ApplicationLinks(this)
+  readonly networkFaults = new NetworkFaultWatch(this)
   readonly undoStack = new UndoStack()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)
@@ -265,6 +270,7 @@ export class Run implements RunPort {
   async applyNetwork(fault: Fault): Promise<void> {
     const atNs = await this.network.apply(this.plan.takeUpdates())
     this.history.recorder.fault(fault, atNs)
+    this.networkFaults.update()
     this.applicationLinks.note(atNs)
     await this.#openComponents.clients.reach()
     await this.load.reach((id) => this.plan.reachableFrom(id, this.cluster.ids))

@@ -74,7 +74,7 @@ export async function runFinalChecks(
     }
   }
   await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
-  lab.session.warnOfUntested(run.history.events())
+  await lab.session.warnOfUntested(run)
   // The report needs the messages of the lab's last operations, which no periodic sample has yet.
   if (!signal.aborted) await run.sceneTracker.catchUp()
   return results

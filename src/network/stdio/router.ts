@@ -9,7 +9,7 @@ import type { DelaySample } from '../delay-sampler.ts'
 import type { LinkDatagram, LinkMedium } from '../link-model.ts'
 import { type DatagramFate, LinkScheduler, type ScheduledLink } from '../link-scheduler.ts'
 import { PreciseTimer } from '../precise-timer.ts'
-import type { DropReason, FateCounts, LinkUpdate, Network, NetworkReport, NetworkTrace } from '../types.ts'
+import type { DropReason, FateCounts, LinkUpdate, Network, NetworkReport, NetworkTrace, TouchCounts } from '../types.ts'
 import type { Envelope } from './envelope.ts'
 import { MessageJournal } from './message-journal.ts'
 import { MessageLog } from './message-log.ts'
@@ -211,6 +211,10 @@ export class Router implements Network {
     this.#links.apply(updates, nowMs)
     this.flush()
     return Math.round(nowMs * 1e6)
+  }
+
+  touched(): TouchCounts {
+    return this.#links.touched
   }
 
   async release(): Promise<FateCounts> {

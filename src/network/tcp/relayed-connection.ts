@@ -97,12 +97,14 @@ export class RelayedConnection {
   update(): void {
     const { forward, backward, nowMs } = this.route
     if (forward.rules.reset === true || backward.rules.reset === true) {
+      forward.touched.reset++
       forward.recordDrop('reset', 'cut', nowMs())
       this.close()
       return
     }
     // A real `connect` hangs during a cut, so the server learns of the connection only after the heal.
     if (this.#server === null && !this.isCut) this.#dial()
+    if (this.isWaiting) for (const link of [forward, backward]) link.countBlocked()
     this.#toServer.flush()
     this.#toCaller.flush()
   }

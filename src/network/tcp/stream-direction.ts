@@ -102,9 +102,16 @@ export class StreamDirection {
     const sink = this.#sink
     const canSend = sink !== null && !this.isCut && !this.#link.rules.hold
     if (canSend) this.#sendDue(sink)
+    else if (this.#queue.length > 0) this.#countWaiting()
     this.#isDirect = canSend && !this.#link.isSlowed && this.#queue.length === 0
     if (this.#queuedBytes >= MAX_QUEUED_BYTES) this.#source?.pause()
     else if (!(this.#isDirect && sink?.writableNeedDrain)) this.#source?.resume()
+  }
+
+  #countWaiting(): void {
+    this.#link.countBlocked()
+    this.#reverse.countBlocked()
+    if (this.#link.rules.hold) this.#link.touched.hold++
   }
 
   #onData(source: Socket, bytes: Buffer): void {

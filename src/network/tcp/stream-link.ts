@@ -58,16 +58,26 @@ export class StreamLink extends LinkStatistics {
     return hold || delayMs + jitterMs + loss + rate > 0
   }
 
+  /** Counts a segment or a connection that has to wait, if this link's cut is a reason. */
+  countBlocked(): void {
+    if (this.#rules.cut) this.touched.cut++
+    if (this.#rules.loss === 1) this.touched.loss++
+  }
+
   /** Draws how long a chunk travels. TCP sends a lost segment again, so loss appears as a stall. */
   drawTravelMs(): number {
     const { loss } = this.#rules
     let losses = 0
     while (loss > 0 && loss < 1 && losses < MAX_RETRANSMISSIONS && this.#random.chance(loss)) losses++
-    return drawDelay(this.#rules, this.#random) + RETRANSMIT_MS * (2 ** losses - 1)
+    const delayMs = drawDelay(this.#rules, this.#random)
+    this.touched.loss += losses
+    if (delayMs > 0) this.touched.delay++
+    return delayMs + RETRANSMIT_MS * (2 ** losses - 1)
   }
 
   /** Takes the next turn on a rate-limited link, and returns the time at which these bytes have been sent. */
   reserve(bytes: number, earliestMs: number): number {
+    this.touched.rate++
     this.#busyUntilMs = Math.max(this.#busyUntilMs, earliestMs) + (bytes / this.#rules.rate) * 1000
     return this.#busyUntilMs
   }

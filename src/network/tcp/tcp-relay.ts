@@ -4,11 +4,21 @@
  * A fault applies to a pair of endpoints, so the relay must know who is calling. It tries, in this order: the pair address that was called,
  * the caller's source address, and the socket's owner in /proc.
  */
+
 import type { Socket } from 'node:net'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { Semaphore } from '../../util/io/semaphore.ts'
 import type { DelaySample } from '../delay-sampler.ts'
-import { type FateCounts, type LinkUpdate, type Network, type NetworkReport, OPEN_LINK, type TraceRecord } from '../types.ts'
+import { touchCountsOf } from '../link-statistics.ts'
+import {
+  type FateCounts,
+  type LinkUpdate,
+  type Network,
+  type NetworkReport,
+  OPEN_LINK,
+  type TouchCounts,
+  type TraceRecord,
+} from '../types.ts'
 import { type BypassResult, checkBypass } from './bypass-check.ts'
 import { CallerLookup } from './caller-lookup.ts'
 import { type LinkUsage, measureUsage } from './link-usage.ts'
@@ -84,6 +94,7 @@ export class TcpRelay implements Network {
   readonly #heldUnknown = new WeakSet<RelayedConnection>()
   #onFaultChange: ((isFaulty: boolean) => Promise<void>) | null = null
   #onFailure: (error: Error) => void = () => {}
+  #touched: TouchCounts = {}
   #isFaulty = false
   #hasHadFault = false
   #unknownCallers = 0
@@ -224,6 +235,12 @@ export class TcpRelay implements Network {
   }
 
   async apply(updates: readonly LinkUpdate[]): Promise<number> {
+    // The relay sees neither a refused connection nor a packet that the kernel drops, so it assumes that there was one.
+    for (const link of this.#links.values()) {
+      const { from, to, rules } = link
+      if (rules.reset === true || this.packetLoss.drops(from, to) || this.packetLoss.drops(to, from)) link.countBlocked()
+    }
+    this.#touched = touchCountsOf(this.#knownLinks())
     this.packetLoss.setRules(updates)
     // Packets are dropped before the queues stop. A request that was acknowledged in between would never reach its user timeout.
     if (this.packetLoss.hasCallers) await this.#lossChanges.run(() => this.#updatePacketLoss())
@@ -237,6 +254,10 @@ export class TcpRelay implements Network {
     this.#hasHadFault ||= this.#isFaulty
     if (this.#isFaulty !== wasFaulty) await this.#onFaultChange?.(this.#isFaulty)
     return Math.round(nowMs * 1e6)
+  }
+
+  touched(): TouchCounts {
+    return this.#touched
   }
 
   async release(): Promise<FateCounts> {

@@ -5,7 +5,7 @@ import { type Deferred, deferred } from '../../util/deferred.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import type { SharedClock } from '../../util/io/run-clock.ts'
-import type { UdpRelay } from '../types.ts'
+import type { TouchCounts, UdpRelay } from '../types.ts'
 import { unpackTrace } from './datagram-trace.ts'
 import type { RelayMethods, RelayRequest, RelayResponse, RelayWorkerData } from './relay-worker.ts'
 
@@ -46,11 +46,17 @@ export function startUdpRelay({ seed, clock }: UdpRelayOptions): UdpRelay {
   const thread = spareThread ?? new RelayThread()
   spareThread = null
   thread.begin({ seed: String(seed), clock })
+  let touched: TouchCounts = {}
   return {
     open: (id) => thread.call('open', id),
     attach: (id, realPort) => thread.call('attach', id, realPort),
     detach: (id) => thread.call('detach', id),
-    apply: (updates) => thread.call('apply', updates),
+    async apply(updates) {
+      const applied = await thread.call('apply', updates)
+      touched = applied.touched
+      return applied.atNs
+    },
+    touched: () => touched,
     release: () => thread.call('release'),
     setTransitTime: (ms) => thread.call('setTransitTime', ms),
     transitReport: () => thread.call('transitReport'),

@@ -2,6 +2,7 @@
  * The UDP relay. Each endpoint has one relay socket, whose port is its virtual address. A process sends packets of datagrams, each of which
  * names the virtual addresses of its sender i and its receiver j, and passes the link i → j by itself. The relay never decodes messages.
  */
+
 import { PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { readPacket } from '../../runtime/process/udp/packet.ts'
@@ -11,7 +12,7 @@ import type { DelaySample } from '../delay-sampler.ts'
 import { DATAGRAMS } from '../link-model.ts'
 import { LinkScheduler, type ScheduledLink } from '../link-scheduler.ts'
 import { PreciseTimer } from '../precise-timer.ts'
-import type { FateCounts, LinkCounters, LinkUpdate, TransitReport } from '../types.ts'
+import type { FateCounts, LinkCounters, LinkUpdate, TouchCounts, TransitReport } from '../types.ts'
 import { type PackedTrace, TraceRing } from './datagram-trace.ts'
 import { Egress } from './egress.ts'
 import { ProcessSocket, RelayEndpoint, type RelayLink } from './endpoints.ts'
@@ -106,6 +107,10 @@ export class Relay {
     this.#links.apply(updates, nowMs)
     this.#setTimer()
     return nowMs
+  }
+
+  touched(): TouchCounts {
+    return this.#links.touched
   }
 
   release(): FateCounts {

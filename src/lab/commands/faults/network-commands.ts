@@ -2,7 +2,6 @@
 
 import type { Fault } from '../../../history/event-types.ts'
 import type { NetworkPlan } from '../../../network/fault-plan.ts'
-import { isClient } from '../../../protocol/endpoint-ids.ts'
 import { plural } from '../../../util/plural.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
@@ -10,7 +9,7 @@ import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { classifyFaultChange, faultRecord } from './fault-classification.ts'
 import { recordNetworkFault } from './undo-command.ts'
 
-export async function executeNetwork(scope: CommandScope, command: NetworkCommand): Promise<CommandOutcome> {
+export async function executeNetwork(scope: CommandScope, command: NetworkCommand & { readonly text: string }): Promise<CommandOutcome> {
   const { run } = scope
   await run.sceneTracker.sampleCopiesInPartition()
   switch (command.name) {
@@ -21,13 +20,13 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
     case 'isolate': {
       const { ids } = await resolveNodes(scope, command.nodes)
       for (const id of ids) await ensureClient(scope, id)
-      await inject(scope, faultRecord('isolate', ids), () => run.plan.isolate(ids, scope.author))
+      await inject(scope, faultRecord('isolate', ids), (plan) => plan.isolate(ids, scope.author))
       rememberLastTargets(scope, ids)
       return ok(`isolated ${ids.join(' ')}; undo: heal`)
     }
     case 'cut': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      await inject(scope, faultRecord('cut', [...as, ...bs], text), () => run.plan.cut(as, bs, command.link.oneWay, scope.author), [as, bs])
+      await inject(scope, faultRecord('cut', [...as, ...bs], text), (plan) => plan.cut(as, bs, command.link.oneWay, scope.author))
       const stallsBoth = command.link.oneWay && run.mode.faults?.transport === 'tcp'
       return ok(`cut ${text}${stallsBoth ? '; both directions stall, because TCP needs acknowledgements' : ''}; undo: heal`)
     }
@@ -35,15 +34,17 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
       if (command.closes) {
         const count = run.network.closeConnections?.(as, bs) ?? 0
-        run.recordFault(faultRecord('disconnect', [...as, ...bs], `${text} as=close`))
+        const fault = faultRecord('disconnect', [...as, ...bs], `${text} as=close`)
+        run.recordFault(fault)
+        if (scope.author === 'person') run.networkFaults.record({ text: fault.text, line: scope.line }, count > 0)
         return ok(`closed ${plural(count, 'connection')} between ${text}`)
       }
-      await inject(scope, faultRecord('disconnect', [...as, ...bs], text), () => run.plan.disconnect(as, bs, scope.author), [as, bs])
+      await inject(scope, faultRecord('disconnect', [...as, ...bs], text), (plan) => plan.disconnect(as, bs, scope.author))
       return ok(`disconnected ${text}; undo: heal`)
     }
     case 'hold': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      await inject(scope, faultRecord('hold', [...as, ...bs], text), () => run.plan.hold(as, bs, command.link.oneWay), [as, bs])
+      await inject(scope, faultRecord('hold', [...as, ...bs], text), (plan) => plan.hold(as, bs, command.link.oneWay))
       return ok(`holding ${text}; undo: release`)
     }
     case 'release': {
@@ -57,35 +58,25 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
     case 'heal':
       return command.link === undefined ? heal(scope) : healLink(scope, command.link)
     case 'link':
-      return link(scope, command.change)
+      return link(scope, command.change, command.text)
   }
 }
 
 const REPAIR_COMMANDS: Readonly<Record<string, string>> = { hold: 'release', link: 'link' }
 
-/** Warns later if a side of a fault holds only clients, and they send nothing. The history lacks the requests of `exec` and of an application. */
-function awaitClientTraffic({ run, session, line, author }: CommandScope, { text }: Fault, sides: readonly (readonly string[])[]): void {
-  const clients = sides.find((ids) => ids.every(isClient))
-  if (clients === undefined || author === 'chaos' || run.mode.faults?.transport === 'tcp') return
-  const message = `"${text}" affects only ${clients.join(' ')}, which sent no request after it. Name the client that does, or start the load first`
-  session.unusedNames.await(
-    { clients, sinceNs: run.clock.nowNs() },
-    { code: 'fault-never-struck', message, ...(line !== undefined && { line }) },
-  )
-}
-
-/** `sides` are the groups of endpoints between which the fault lies. */
-async function inject(
-  scope: CommandScope,
-  fault: Fault,
-  changePlan: () => void,
-  sides: readonly (readonly string[])[] = [],
-): Promise<void> {
-  awaitClientTraffic(scope, fault, sides)
-  const before = scope.run.plan.copyUserFaults()
-  changePlan()
+/** `text` names the fault in the lab's result. */
+async function inject(scope: CommandScope, fault: Fault, change: (plan: NetworkPlan) => void, text = fault.text): Promise<void> {
+  const { run, author, line } = scope
+  const before = run.plan.copyUserFaults()
+  change(run.plan)
+  // Chaos draws its links at random, so some of them are idle.
+  if (author === 'person') {
+    const alone = run.plan.copyWithoutFaults()
+    change(alone)
+    run.networkFaults.begin({ text, line }, alone)
+  }
   recordNetworkFault(scope, fault.text, before, REPAIR_COMMANDS[fault.kind] ?? 'heal')
-  await scope.run.applyNetwork(fault)
+  await run.applyNetwork(fault)
 }
 
 function repair({ run }: CommandScope, change: (plan: NetworkPlan) => void): void {
@@ -122,18 +113,22 @@ async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { n
   const { run } = scope
   if (shape.kind === 'named') {
     const fault = faultRecord('partition', [], shape.topology)
-    await inject(scope, fault, () => run.plan.partitionAs(shape.topology, run.cluster.ids))
+    await inject(scope, fault, (plan) => plan.partitionAs(shape.topology, run.cluster.ids))
     return fault
   }
   const groups = await resolveNodeGroups(scope, shape.groups, true)
   for (const id of groups.flat()) await ensureClient(scope, id)
   const fault = faultRecord('partition', groups.flat(), groups.map((group) => group.join(' ')).join(' | '))
-  await inject(scope, fault, () => run.plan.partition(groups, scope.author), groups.length === 2 ? groups : [])
+  await inject(scope, fault, (plan) => plan.partition(groups, scope.author))
   rememberLastTargets(scope, groups[0] ?? [])
   return fault
 }
 
-async function link(scope: CommandScope, change: Extract<NetworkCommand, { name: 'link' }>['change']): Promise<CommandOutcome> {
+async function link(
+  scope: CommandScope,
+  change: Extract<NetworkCommand, { name: 'link' }>['change'],
+  typed: string,
+): Promise<CommandOutcome> {
   const { run } = scope
   if (change.kind === 'clear') {
     repair(scope, (plan) => plan.clearLinks())
@@ -143,7 +138,7 @@ async function link(scope: CommandScope, change: Extract<NetworkCommand, { name:
   const { as, bs, text } = await resolveLinkEnds(scope, change.link)
   const fault = faultRecord('link', [...as, ...bs], text)
   const setRules = (plan: NetworkPlan): void => plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
-  if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, () => setRules(run.plan), [as, bs])
+  if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, setRules, typed)
   else {
     repair(scope, setRules)
     await run.applyNetwork(fault)
