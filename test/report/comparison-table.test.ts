@@ -62,6 +62,13 @@ test('the verdict on the whole history outranks a check during the lab', () => {
   expect(rowOf({ checks: [check({ name: 'termination' })], historyVerdicts: [] }).verdict).toBe('unknown')
 })
 
+test('a table says why a history that no check has judged is unknown', () => {
+  const notesOf = (historyVerdicts: SuiteResult['verdicts']): string | undefined =>
+    tablesOf(run(suite({ configuration: 'raft', checks: [], historyVerdicts })), 'text')[0]?.notes?.join()
+  expect(notesOf([])).toContain('checks: none')
+  expect(notesOf(valid)).not.toContain('checks: none')
+})
+
 test('the result of an earlier version shows only what is certain', () => {
   expect(rowOf({ requests: counts, verdicts: valid })).toMatchObject({
     verdict: 'linearizable unknown',

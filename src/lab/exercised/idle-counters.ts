@@ -1,4 +1,5 @@
 /** Finds the counters that a cluster cannot raise, so that every upper limit on them holds. */
+import { findMode } from '../../modes/core-modes.ts'
 import { DROP_REASONS } from '../../network/types.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { Fact } from '../language/command-ast.ts'
@@ -23,5 +24,7 @@ export function whyAlwaysZero({ mode, cluster, history }: Run, fact: Fact, hasEl
   if (fact.name !== 'elections' || hasElected) return null
   if (mode.source !== undefined && mode.driver === undefined)
     return `this protocol has reported no election. To report one, a new leader calls me.emit('${leaderLabelsOf(mode).event}', {})`
-  return mode.topology?.leaderLabels === undefined ? `${mode.name} mode has no elections` : null
+  // The bundled protocols have roles, but no event for a new leader.
+  const reportsElections = mode.topology?.leaderLabels !== undefined && (mode.driver !== undefined || findMode(mode.name) !== null)
+  return reportsElections ? null : `${mode.name} mode reports no elections`
 }

@@ -96,7 +96,9 @@ export async function holdThroughRecentFault(
   // The lab is looking at a request that is under way, whose timeout a wait would use up.
   if ([...session.pending].some(({ client }) => client !== null)) return null
   const hasOperated = hasInvocation(run.history.events(), fault.atNs, null)
-  if (!(await heldBeforeFault(run, fault, hasOperated, async (earlier) => (await evaluate(earlier)).holds))) return null
+  const { claim } = expectation
+  const readsProcesses = claim.kind === 'comparison' && (claim.fact.kind === 'mode' || claim.fact.kind === 'failed')
+  if (readsProcesses && !(await heldBeforeFault(run, fault, hasOperated, async (earlier) => (await evaluate(earlier)).holds))) return null
   for (;;) {
     await abortableDelay(POLL_MS, signal)
     const evaluation = await evaluate()

@@ -24,7 +24,7 @@ export function stateBeforeFault(run: RunPort, previous: RecentFault | null): Om
   return previous !== null && isUnnoticed(run, previous) ? previous : { nodes: run.views(), helpers: run.cluster.helperViews() }
 }
 
-/** Whether `holdsOn` is known to have been true before the fault. `hasOperated` says that a client has sent a request since. */
+/** Whether a claim that holds now is known to have been true before the fault. `hasOperated` says that a client has sent a request since. */
 export async function heldBeforeFault(
   run: RunPort,
   fault: RecentFault,
@@ -34,6 +34,8 @@ export async function heldBeforeFault(
   const present = clusterPortOf(run)
   const isRecent = isUnnoticed(run, fault)
   const presentView = (id: string): NodeView | undefined => [...run.views(), ...run.cluster.helperViews()].find((view) => view.id === id)
+  const hasStoppedAny = [...fault.nodes, ...fault.helpers].some(({ id, state }) => presentView(id)?.state !== state)
+  if (isRecent && !hasOperated && !hasStoppedAny) return true
   // A cached status may lack the last operations before the fault.
   const updated = (view: NodeView): NodeView => {
     const now = presentView(view.id)

@@ -54,6 +54,26 @@ describeOnLinux('the TCP relay', () => {
     expect(records.map(({ from, type }) => `${from} ${type}`)).toEqual(['n1 connect', 'n1 data', 'n1 close', 'n2 data', 'n2 close'])
   })
 
+  it.each([
+    ['cut', { cut: true }],
+    ['reset', { cut: true, reset: true }],
+    ['hold', { hold: true }],
+    ['loss', { loss: 1 }],
+    ['delay', { delayMs: 5 }],
+    ['rate', { rate: 1000 }],
+  ] as const)('counts what the rule %s has affected, and nothing on an idle link', async (rule, rules) => {
+    const { relay, connected } = await openRelay()
+    const [caller] = await connected('n1', 'n2')
+    await relay.apply(['n1', 'c7'].map((from) => ({ from, to: 'n2', rules: { ...OPEN_LINK, ...rules } })))
+    expect(relay.touched()).toEqual({})
+    caller.socket.write('ping')
+    await until(async () => {
+      await relay.apply([])
+      expect(relay.touched()['n1>n2']?.[rule]).toBeGreaterThan(0)
+    })
+    expect(relay.touched()['c7>n2']?.[rule] ?? 0).toBe(0)
+  })
+
   it('stalls both directions in a one-way cut, and delivers the data and then the end after the heal', async () => {
     const { connected, change, counters } = await openRelay()
     const [caller, server] = await connected('n1', 'n2')

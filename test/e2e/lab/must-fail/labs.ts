@@ -1,0 +1,127 @@
+/** Labs that must not pass. The bundled labs all pass, so only these can reveal a false pass. */
+
+export interface FailingLab {
+  /** Lines of the front matter. The default is Raft on one node. */
+  readonly front?: readonly string[]
+  /** The commands. The one that starts with `!` must fail or get the warning. A line that starts with `=` is an expected answer. */
+  readonly steps: readonly string[]
+  /** The observation that the failure must report, or the code of the warning. */
+  readonly reason: RegExp
+  /** Set if the simulated computer cannot run the lab. */
+  readonly needsProcesses?: true
+}
+
+const PUT = 'put a 1 timeout=20s'
+const SOON = 'within 100ms'
+const THREE = ['nodes: 3']
+const DYNAMO = ['mode: dynamo', 'nodes: 5']
+const SHARDED = ['mode: sharded', 'nodes: 6']
+const COMMIT = ['begin timeout=20s', PUT, 'commit timeout=20s']
+const TIMEOUT = [PUT, 'sleep n1', 'put a 2 timeout=100ms', '=unknown timeout']
+const LOSS = [PUT, 'wipe n1 as=amnesiac', 'restart n1', 'get a timeout=20s']
+const EVENTS = [PUT, 'let a = sent(c0)', PUT, 'let b = sent(c0)']
+const LOAD = ['load start clients=2 rate=20/s timeout=500ms', 'expect acked > 0 within 20s']
+const APPLICATION = {
+  front: ['mode: ./service.yaml', 'app: { start: node app.mjs, write: "POST /orders/{id}", read: GET /orders }'],
+  needsProcesses: true,
+} as const
+const HANG = ['write timeout=20s', 'exec echo hang > orders.txt.bug', 'write timeout=300ms', '=unknown timeout']
+
+/** By the subject's name in `help expect`, or by the kind of a mode's subject. */
+export const SUBJECTS: Readonly<Record<string, FailingLab>> = {
+  healthy: { steps: [PUT, 'kill n1', '!expect healthy within 1s'], reason: /it is unhealthy/ },
+  degraded: { steps: [PUT, `!expect degraded ${SOON}`], reason: /it is healthy/ },
+  unhealthy: { steps: [PUT, `!expect unhealthy ${SOON}`], reason: /it is healthy/ },
+  recovered: { steps: [...LOAD, 'kill n1', '!expect recovered within 1s'], reason: /requests failed/ },
+  predicted: { steps: ['kill n1', `!expect predicted = healthy ${SOON}`], reason: /predicted = unhealthy/ },
+  failed: { steps: ['kill n1', `!expect failed = 0 ${SOON}`], reason: /failed = 1/ },
+  ribbon: { steps: [PUT, 'wait 1s', 'kill n1', `!expect ribbon = healthy ${SOON}`], reason: /ribbon = healthy unhealthy/ },
+  local: { steps: [PUT, `!expect local(a, n1) = 2 ${SOON}`], reason: /local\(a, n1\) = 1/ },
+  elections: { steps: [PUT, 'restart n1', PUT, `!expect elections = 0 ${SOON}`], reason: /elections = 1/ },
+  acked: { steps: [PUT, `!expect acked = 0 ${SOON}`], reason: /acked\(all\) = 1/ },
+  unknown: { steps: [...TIMEOUT, `!expect unknown = 0 ${SOON}`], reason: /unknown\(all\) = 1/ },
+  'failed-ops': { steps: [PUT, 'cas a 5 6', '=fail conflict', `!expect failed-ops = 0 ${SOON}`], reason: /failed-ops = 1/ },
+  'unserved-ops': { steps: [...TIMEOUT, `!expect unserved-ops = 0 ${SOON}`], reason: /unserved-ops = 1/ },
+  'ended-ops': { steps: [...TIMEOUT, `!expect ended-ops = 1 ${SOON}`], reason: /ended-ops = 2/ },
+  faults: { steps: ['kill n1', `!expect faults = 0 ${SOON}`], reason: /faults = 1/ },
+  messages: { front: THREE, steps: [PUT, `!expect messages = 0 ${SOON}`], reason: /messages = [1-9]/ },
+  metric: { steps: [PUT, `!expect metric(datagrams-in) = 0 ${SOON}`], reason: /\) = [1-9]/ },
+  order: { steps: [...EVENTS, `!expect order($a, $b) = after ${SOON}`], reason: /= before/ },
+  sent: { steps: [...EVENTS, `!expect sent(c0) = $a ${SOON}`], reason: /sent\(c0\) = c0:\d/ },
+  lamport: { steps: [...EVENTS, 'let t = lamport($a)', `!expect lamport($b) <= $t ${SOON}`], reason: /lamport\(\$b\) = \d/ },
+  offset: { front: THREE, steps: ['clock n2 +55s', `!expect offset(n1, n2) < 1s ${SOON}`], reason: /\) = 5\d{4}/ },
+  latency: { steps: ['link c0 | n1 delay=100ms', PUT, `!expect latency(mean) < 100ms ${SOON}`], reason: /\) = \d{3}/ },
+  ratio: { steps: [PUT, 'let a = acked', PUT, 'let b = acked', `!expect ratio($b, $a) < 2 ${SOON}`], reason: /\) = 2/ },
+  used: { steps: [PUT, '!expect not used put'], reason: /put was used/ },
+  anomaly: { front: SHARDED, steps: [...COMMIT, '!expect anomaly = G2-item'], reason: /anomaly = none/ },
+  timestamp: {
+    front: SHARDED,
+    steps: [...COMMIT, 'let t = timestamp', ...COMMIT, `!expect timestamp <= $t ${SOON}`],
+    reason: /timestamp = \d/,
+  },
+  outage: { ...APPLICATION, steps: [...HANG, `!expect outage < 200ms ${SOON}`], reason: /outage = \d{3}/ },
+  hung: { ...APPLICATION, steps: [...HANG, `!expect hung = 0 ${SOON}`], reason: /hung = 1/ },
+  crashes: { ...APPLICATION, steps: ['write timeout=20s', `!expect crashes = 1 ${SOON}`], reason: /crashes = 0/ },
+  'of the cluster': { steps: [PUT, `!expect leader = none ${SOON}`], reason: /leader = n1/ },
+  'of a node': { front: THREE, steps: [PUT, `!expect role(all) = leader ${SOON}`], reason: /role\(n\d\) = follower/ },
+  'of a key': { front: DYNAMO, steps: [`${PUT} w=3`, `!expect siblings(a) = 2 ${SOON}`], reason: /siblings\(a\) = 1/ },
+  'of a text': { front: ['mode: gfs', 'nodes: 3'], steps: ['append f x timeout=20s', `!expect replicas(f) = 9 ${SOON}`], reason: /\) = 3/ },
+  'live check': {
+    front: ['mode: dynamo', 'nodes: 3'],
+    steps: [`${PUT} w=3`, 'isolate n3', 'put a 2 via=n1 timeout=20s', `!expect converged ${SOON}`],
+    reason: /n3/,
+  },
+  verdict: { steps: [...LOSS, '!expect linearizable'], reason: /linearizable is invalid/ },
+}
+
+export const RULES: Readonly<Record<string, FailingLab>> = {
+  not: { steps: [PUT, '!expect not linearizable'], reason: /linearizable is valid/ },
+  for: { steps: ['after 200ms kill n1', '!expect failed = 0 for 20s'], reason: /failed = 1/ },
+  'within and for': { steps: ['after 200ms kill n1', `!expect failed = 0 ${SOON} for 20s`], reason: /failed = 1/ },
+  'expected answer': { steps: [PUT, '!get a timeout=20s', '=2'], reason: /^1\b/ },
+  check: { steps: [...LOSS, '!check linearizable'], reason: /invalid/ },
+  always: { steps: [PUT, '!always local(a, n1) = 1', 'put a 2 timeout=20s', PUT], reason: /\) = 2/ },
+  'always on health': { steps: [PUT, '!always healthy', 'kill n1'], reason: /it is unhealthy/ },
+  'always on a count': { steps: [PUT, '!always failed-ops = 0', 'cas a 5 6', '=fail conflict', 'mark'], reason: /failed-ops = 1/ },
+  'always on a verdict': { steps: ['!always linearizable', ...LOSS], reason: /linearizable is invalid/ },
+  'always within': { steps: [`!always failed = 0 ${SOON}`, 'kill n1'], reason: /failed = 1/ },
+}
+
+/** Each claim is true when it is made, and false once the fault has shown. */
+export const EARLY_CLAIMS: Readonly<Record<string, FailingLab>> = {
+  leaders: { front: THREE, steps: [PUT, 'isolate all', '!expect leaders = 1'], reason: /leaders = 0/ },
+  role: {
+    front: THREE,
+    steps: [PUT, 'let old = leader', 'kill followers', `!expect role($old) = leader ${SOON}`],
+    reason: /= (follower|pre-candidate)/,
+  },
+  hints: { front: DYNAMO, steps: ['kill replica(a,2)', PUT, '!expect hints(fallback(a)) = 0'], reason: /\) = 1/ },
+  'a counter': { front: THREE, steps: [PUT, 'isolate all', `!expect metric(links-dropped-cut) = 0 ${SOON}`], reason: /\) = [1-9]/ },
+  'a verdict': { steps: [...LOAD, 'sleep n1', '!expect available'], reason: /available is invalid/ },
+  'a rule': { front: THREE, steps: [PUT, '!always leaders = 1', 'isolate all'], reason: /leaders = 0/ },
+}
+
+const NEVER_STRUCK = /^fault-never-struck$/
+const CONSTANT = /^constant-comparison$/
+const IMPAIRMENTS = ['delay=5ms', 'jitter=5ms', 'loss=100%', 'dup=100%', 'reorder=100%', 'corrupt=100%', 'rate=1mbit']
+export const LINK_FAULTS = ['cut c7 | n1', 'hold c7 | n1', 'partition c7 | n1', ...IMPAIRMENTS.map((rule) => `link c7 | n1 ${rule}`)]
+
+export const WARNINGS: Readonly<Record<string, FailingLab>> = {
+  'a partition that is healed at once': { front: THREE, steps: [PUT, '!partition leader | rest', 'heal', PUT], reason: NEVER_STRUCK },
+  'an isolation that is undone at once': { front: THREE, steps: [PUT, '!isolate leader', 'undo', PUT], reason: NEVER_STRUCK },
+  'a loss that is too rare': { steps: ['!link c0 | n1 loss=0.0001%', PUT, 'link clear'], reason: NEVER_STRUCK },
+  'a fault before a reset': { steps: ['!cut c7 | n1', PUT, 'reset', PUT], reason: NEVER_STRUCK },
+  ...Object.fromEntries(LINK_FAULTS.map((fault) => [`${fault} on an idle link`, { steps: [`!${fault}`, PUT], reason: NEVER_STRUCK }])),
+  'an idle TCP link': { ...APPLICATION, steps: ['!hold c7 | n1', 'write timeout=20s', 'release'], reason: NEVER_STRUCK },
+  'no connection to close': { ...APPLICATION, steps: ['!disconnect c7 | n1 as=close', 'write timeout=20s'], reason: NEVER_STRUCK },
+  'an idle link of Maelstrom': {
+    front: ['mode: maelstrom', 'workload: broadcast', 'bin: ./maelstrom/broadcast.mjs', 'nodes: 2'],
+    steps: ['!cut n0 | n1', 'read via=n0 timeout=20s', 'heal'],
+    reason: NEVER_STRUCK,
+    needsProcesses: true,
+  },
+  'elections in Dynamo mode': { front: DYNAMO, steps: [PUT, '!expect elections = 0'], reason: CONSTANT },
+  'elections that a protocol does not report': { front: ['mode: gfs', 'nodes: 3'], steps: ['!always elections <= 1'], reason: CONSTANT },
+  'messages of one node': { steps: [PUT, '!expect messages < 5'], reason: CONSTANT },
+  'an unknown reason for a drop': { steps: [PUT, '!expect metric(links-dropped-los) = 0'], reason: CONSTANT },
+}

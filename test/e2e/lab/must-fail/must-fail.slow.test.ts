@@ -1,0 +1,105 @@
+/** Runs the labs that must not pass through the built command, on the simulated computer and on real processes. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { commonSubjectsOf } from '../../../../src/lab/language/parser/expectation-parser.ts'
+import { loadMode } from '../../../../src/modes/load-mode.ts'
+import type { SuiteResult } from '../../../../src/report/result.ts'
+import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+import { EARLY_CLAIMS, type FailingLab, LINK_FAULTS, RULES, SUBJECTS, WARNINGS } from './labs.ts'
+
+const SERVICE = 'ports: { client: 17080 }\nnodes: 1\nenv: { HOST: "{real}", PORT: "{port.client}" }\nstart: [node, ./app.mjs]\n'
+/** These run on real processes in every round of CI, and the others in the deep round. */
+const REAL_IN_CI = ['healthy', 'local', 'hung', 'verdict', 'for', 'always', 'leaders', 'hints', 'a partition that is healed at once']
+
+interface Outcome {
+  readonly code: number | null
+  readonly out: string
+  readonly suite: SuiteResult
+  /** The line of the marked command. */
+  readonly line: number
+}
+
+async function runLab({ front = [], steps, needsProcesses }: Omit<FailingLab, 'reason'>, flags: readonly string[]): Promise<Outcome> {
+  const dir = freshFolder()
+  const defaults = ['mode: raft', 'nodes: 1'].filter((usual) => !front.some((line) => line.split(':')[0] === usual.split(':')[0]))
+  const head = ['---', ...defaults, ...front, 'seed: 1', 'checks: none', '---', '```lab']
+  const body = steps.map((step) => (step.startsWith('=') ? step.slice(1) : `> ${step.replace(/^!/, '')}`))
+  writeFileSync(join(dir, 'lab.md'), [...head, ...body, '```', ''].join('\n'))
+  if (needsProcesses) {
+    writeFileSync(join(dir, 'service.yaml'), SERVICE)
+    cpSync(join(ROOT, 'test/fixtures/orders-app.mjs'), join(dir, 'app.mjs'))
+    cpSync(join(ROOT, 'examples/maelstrom'), join(dir, 'maelstrom'), { recursive: true })
+  }
+  const { code, out, err } = await runBuilt(['run', 'lab.md', '--strict', '--json', 'result.json', ...flags], '', dir)
+  expect(code, err).not.toBe(2)
+  const [suite] = JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites
+  return { code, out, suite, line: head.length + steps.findIndex((step) => step.startsWith('!')) + 1 }
+}
+
+function expectFailure({ code, out, suite, line }: Outcome, reason: RegExp): void {
+  const commands = suite.cases.flatMap((block) => block.commands)
+  const lineOf = (rule: string): number | undefined => commands.find(({ command }) => command === rule)?.line
+  const failures = [
+    ...commands.filter(({ passed }) => !passed).map((failed) => [failed.line, failed.actual]),
+    ...suite.checks.filter(({ passed }) => !passed).map(({ name, why }) => [lineOf(name), why]),
+  ]
+  expect([code, failures], out).toEqual([1, [[line, expect.stringMatching(reason)]]])
+}
+
+function expectWarning({ code, out, suite, line }: Outcome, reason: RegExp): void {
+  expect([code, suite.warnings, suite.exercised?.faults], out).toMatchObject([4, [{ line, code: expect.stringMatching(reason) }], []])
+}
+
+test('every kind of subject has a lab that must fail', async () => {
+  const modes = await Promise.all(['raft', 'dynamo', 'primary', 'sharded', 'jobs', 'gfs', 'redis'].map((name) => loadMode(name)))
+  const kinds = modes.flatMap((mode) => [
+    ...commonSubjectsOf(mode).map(([written]) => written.replace(/[( ].*/, '')),
+    ...mode.subjects.map(({ args }) => (args.length === 0 ? 'of the cluster' : `of a ${typeof args === 'string' ? args : 'text'}`)),
+  ])
+  expect(new Set(Object.keys(SUBJECTS))).toEqual(new Set([...kinds, 'live check', 'verdict']))
+})
+
+describe.each([
+  ['a subject', SUBJECTS, expectFailure],
+  ['a rule', RULES, expectFailure],
+  ['an early claim', EARLY_CLAIMS, expectFailure],
+  ['a warning', WARNINGS, expectWarning],
+])('%s', (_, labs, judge) => {
+  for (const [name, lab] of Object.entries(labs)) {
+    if (!lab.needsProcesses) test(`${name}, simulated`, async () => judge(await runLab(lab, ['--simulated']), lab.reason))
+    const tier = REAL_IN_CI.includes(name) ? {} : { tags: 'deep' }
+    test.runIf(!lab.needsProcesses || process.platform === 'linux')(`${name}, on real processes`, tier, async () =>
+      judge(await runLab(lab, []), lab.reason),
+    )
+  }
+})
+
+describe('a similar lab that is right passes strictly', () => {
+  async function faultsOf(steps: readonly string[], ...front: readonly string[]): Promise<readonly string[] | undefined> {
+    const { code, out, suite } = await runLab({ front, steps }, ['--simulated'])
+    expect(code, out).toBe(0)
+    return suite.exercised?.faults.map(({ command }) => command)
+  }
+
+  test('each network fault with a request on its link', async () => {
+    const steps = LINK_FAULTS.flatMap((fault) => [fault, 'put a 1 as=c7', '=*', 'put a 2 as=c7', '=*', 'recover'])
+    expect(await faultsOf(steps)).toEqual(LINK_FAULTS)
+  })
+
+  test('chaos without any request', async () => {
+    expect(await faultsOf(['chaos start faults=cut,loss every=200ms', 'wait 3s', 'chaos stop'], 'nodes: 5')).not.toEqual([])
+  })
+
+  test('a claim about an effect that soon passes', async () => {
+    expect(await faultsOf(['kill leader', 'kill random(1)', 'expect leaders = 0', 'expect leaders = 1'], 'nodes: 5')).toHaveLength(2)
+  })
+
+  test('a claim about the moment before a fault shows, with "for"', async () => {
+    expect(await faultsOf(['isolate all', 'expect leaders = 1 for 10ms', 'expect leaders = 0'], 'nodes: 3')).toHaveLength(1)
+  })
+
+  test('the removal of a node, which counts as a fault', async () => {
+    expect(await faultsOf(['put a 1', 'remove n5'], 'mode: dynamo', 'nodes: 5')).toEqual(['remove n5'])
+  })
+})
