@@ -36,7 +36,7 @@ function notesOf(suites: readonly SuiteResult[]): readonly string[] {
   if (suites.some(({ configurationChanges }) => configurationChanges !== undefined))
     notes.push('changed: the lab used this value in place of the configured one.')
   if (suites.some((suite) => verdictsOf(suite).size === 0 && !hasEndedEarly(suite) && suite.skipped === undefined))
-    notes.push('unknown: no check judged the history. Remove "checks: none" from the lab, or add a "check" command.')
+    notes.push('unknown: no check judged the history. Remove "checks: none", or add a "check".')
   if (suites.some(lacksServiceTime)) notes.push('A result of an earlier version has no availability. Run its lab again.')
   if (suites.some(hasEndedEarly)) notes.push('* The lab ended early, so these figures cover only a part of it.')
   return [...notes, ...simulationNotes(suites)]

@@ -82,6 +82,7 @@ export const RULES: Readonly<Record<string, FailingLab>> = {
   check: { steps: [...LOSS, '!check linearizable'], reason: /invalid/ },
   always: { steps: [PUT, '!always local(a, n1) = 1', 'put a 2 timeout=20s', PUT], reason: /\) = 2/ },
   'always on health': { steps: [PUT, '!always healthy', 'kill n1'], reason: /it is unhealthy/ },
+  'always through a restart': { front: THREE, steps: [PUT, '!always healthy', 'restart all', PUT], reason: /it is (degraded|unhealthy)/ },
   'always on a count': { steps: [PUT, '!always failed-ops = 0', 'cas a 5 6', '=fail conflict', 'mark'], reason: /failed-ops = 1/ },
   'always on a verdict': { steps: ['!always linearizable', ...LOSS], reason: /linearizable is invalid/ },
   'always within': { steps: [`!always failed = 0 ${SOON}`, 'kill n1'], reason: /failed = 1/ },
