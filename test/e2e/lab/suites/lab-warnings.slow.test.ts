@@ -87,7 +87,10 @@ test('health that is only predicted gets a warning, unless an operation confirms
     [PUT, cut, '> expect unhealthy within 10s', '> heal'],
     [PUT, cut, '> expect not healthy within 10s', '> put a 2 timeout=1s', 'fail * OR unknown *', '> heal'],
   ])
-  expect(warnings).toEqual([['unconfirmed-health', '> expect unhealthy within 10s']])
+  expect(warnings).toEqual([
+    ['fault-never-struck', cut],
+    ['unconfirmed-health', '> expect unhealthy within 10s'],
+  ])
 })
 
 test('an outage that the probe confirms needs no operation', { tags: 'deep' }, async () => {
