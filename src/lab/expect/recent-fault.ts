@@ -129,7 +129,9 @@ export function watchRecentFault(scope: CommandScope, expectation: Expectation):
   // Some faults show only after the probe has been answered: a full disk at the next write, a cut link once a failure detector notices.
   // A slow disk shows only once a write has stopped waiting for it.
   const diskMs = Math.min(DEFAULT_OPERATION_TIMEOUT_MS, Math.max(0, ...run.cluster.ids.map((id) => run.cluster.diskOf(id).slowMs)))
-  const isHarmDue = (): boolean => isWithin(health.detectionMs + diskMs) && isWorse(health.predicted.state, health.observed.state)
+  // An outage begins only when the last lease has run out.
+  const leaseMs = health.predicted.state === 'unhealthy' ? (run.mode.health.settleTimeMs?.(run.settings) ?? 0) : 0
+  const isHarmDue = (): boolean => isWithin(health.detectionMs + diskMs + leaseMs) && isWorse(health.predicted.state, health.observed.state)
   if (claim.kind !== 'comparison')
     return () => isHarmDue() && holdsIn(expectation, 'healthy') && !holdsIn(expectation, health.predicted.state)
   // A state enters the ribbon a second after it began.

@@ -46,6 +46,11 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     settings: { reads: 'lease' },
     earlyClaim: { fault: 'isolate leader', claim: 'leader = $leader' },
   },
+  'a primary serves until its lease runs out': {
+    mode: 'primary',
+    settings: { lease: '1s' },
+    earlyClaim: { fault: 'cut v0 | all', claim: 'not unhealthy' },
+  },
   'the header shows a verdict that only the table asked for': { mode: 'dynamo', steps: ['put a 1 as=c1', 'put a 2 as=c2'] },
   'SWIM keeps a peer up behind a cut link': {
     mode: 'dynamo',

@@ -33,7 +33,7 @@ const OLD_CLIENTS = [3, 4, 5, 6]
 
 export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   const { mode, nodes, seed, settings, earlyClaim } = plan
-  const { fixed, read, write, relief } = profileOf(mode)
+  const { fixed, opening, read, write, relief } = profileOf(mode)
   const isCore = isAskedByNode(mode)
   // With a matrix, the run ends with the comparison table.
   const frontMatter = Object.entries({ mode, matrix: mode, nodes, seed, limit: '10m', ...fixed, ...settings })
@@ -46,8 +46,7 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   }
 
   for (const command of isCore ? ['put a 1'] : [write(0), read(0)]) mustSucceed(command)
-  // The final check `locks` is `unknown` if every attempt to take a lock has failed.
-  if (mode === 'raft') mustSucceed('lock door for=1s')
+  for (const command of opening) mustSucceed(command)
   for (const command of plan.steps.flatMap((step) => step.split('\n'))) attempt(command)
   recover()
   // The badge speaks of all members, so a node that may have joined must be one of those that are asked.

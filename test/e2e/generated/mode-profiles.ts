@@ -11,6 +11,8 @@ export interface ModeProfile {
   /** The requests of client number `i`. By default a get and a put. */
   readonly read?: (i: number) => string
   readonly write?: (i: number) => string
+  /** Requests without which a final check would have nothing to judge. */
+  readonly opening?: readonly string[]
   /** The mode's own steps, such as a wipe that it survives, or a change of members. */
   readonly steps?: readonly string[]
   /** Commands that deny service without a fault, and the one that undoes their settings. */
@@ -33,6 +35,7 @@ export const PROFILES = {
       inflight: ['1', '4'],
       reads: ['index', 'lease'],
     },
+    opening: ['lock door for=1s'],
     // Raft tolerates the loss of a minority's disks, so it is always the same node.
     steps: ['wipe n3', 'transfer n1', 'transfer n2'],
   },
@@ -77,7 +80,7 @@ export const PROFILES = {
     overloads: ['set work=500ms\nload start rate=20/s clients=64\nwait 4s', 'set broken=n1,n2'],
     relief: 'set work=20ms broken=none',
   },
-  nfs: { sizes: [1], read: () => 'ls', write: (i) => `create f${i % 4}`, steps: ['create f\nwrite f 0 x\nclose f'] },
+  nfs: { sizes: [1], read: () => 'ls', write: (i) => `create f${i % 4}`, opening: ['create f', 'write f 0 x', 'close f'] },
   memcache: {
     sizes: [2, 3],
     settings: { gutter: ['on', 'off'] },
@@ -112,7 +115,7 @@ export type ModeName = keyof typeof PROFILES
 
 export function profileOf(mode: ModeName): Required<ModeProfile> {
   const requests = { read: (i: number) => `get v${i}`, write: (i: number) => `put v${i} 1` }
-  return { settings: {}, fixed: {}, helpers: [], steps: [], overloads: [], relief: '', ...requests, ...PROFILES[mode] }
+  return { settings: {}, fixed: {}, helpers: [], opening: [], steps: [], overloads: [], relief: '', ...requests, ...PROFILES[mode] }
 }
 
 /** In these modes, any node coordinates a get with `via=`, so the badge is compared with each node's answers. */
