@@ -26,7 +26,7 @@ import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
 import { type VerdictCoverage, verdictCoverageOf } from './expect/checks/unchecked-operations.ts'
 import { newestKeys } from './expect/history-queries.ts'
-import { stateBeforeFault } from './expect/state-before-fault.ts'
+import { afterRepair, stateBeforeFault } from './expect/state-before-fault.ts'
 import type { LabServices } from './injected-services.ts'
 import type { LabPort } from './lab-interface.ts'
 import type { ParsedCommand } from './language/command-ast.ts'
@@ -257,6 +257,7 @@ export class Lab implements LabPort {
       if (run.lastFault === command.text) run.lastFault = earlierFault
     }
     if (before !== null && done.status === 'ok') run.recentFault = { ...before, atNs: run.clock.nowNs() }
+    else if (author === 'person' && classifyFaultChange(command) !== null) run.recentFault ??= afterRepair(run, recentFault)
     // Unlike `leave`, `remove` takes a node away without a handover.
     if ((isSwitchover || command.name === 'remove') && done.status === 'ok' && run === this.#subscribedRun)
       this.#tally.struck(run, command.text, author)

@@ -121,6 +121,8 @@ export type HealthConcern =
       readonly nodes?: readonly EndpointId[]
       /** The time that a known backlog needs. `recover` waits that much longer. */
       readonly endsInMs?: number
+      /** Set if the user's settings are the cause, so that `recover` does not wait for its end. */
+      readonly isConfigured?: true
     }
 
 export type ReadSource = 'lead' | 'one' | 'several'

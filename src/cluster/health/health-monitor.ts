@@ -10,9 +10,10 @@ import { abbreviateIds, isHelper, isUserClient } from '../../protocol/endpoint-i
 import { describeLiars } from '../../protocol/lying-nodes.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import { type ClientOutlook, clientOutlookOf, isInReach, worseOf } from './client-outlook.ts'
-import { HealthProbe, type ProbeOptions, SERVICE, SMALL_CLUSTER_NODES } from './health-probe.ts'
+import { HealthProbe, PROBE_TIMEOUT_MS, type ProbeOptions, SERVICE, SMALL_CLUSTER_NODES } from './health-probe.ts'
 import {
   answerWindowMs,
   canExchange,
@@ -57,6 +58,7 @@ export interface HealthOptions extends ProbeOptions {
 }
 
 const FINDING_AFTER_MS = 5_000
+const SLOW_SERVICE: ObservedHealth = { state: 'degraded', why: `answers take over ${PROBE_TIMEOUT_MS / 1000} s` }
 /** The codes of a wrong or abandoned request, which say nothing about the cluster. */
 const CLIENT_ERRORS: readonly unknown[] = ['malformed', 'unsupported', 'in-transaction', 'no-transaction', 'stopped']
 /**
@@ -81,6 +83,8 @@ export class HealthMonitor {
   #down = { ids: '', sinceMs: Number.NEGATIVE_INFINITY }
   /** The host's time before which the nodes' statuses are outdated; null once an evaluation has seen newer ones. */
   #statusesSinceMs: number | null = null
+  /** The latest operation that was served within its default timeout, but more slowly than the probe allows. */
+  #slowSuccess: FinishedOperation | null = null
   #hasFirstRound = false
   #hasReported = false
   #evaluatedMs: number
@@ -134,7 +138,12 @@ export class HealthMonitor {
 
   /** Whether the cluster is healthy according to probes sent after the latest fault or repair. */
   get healthy(): boolean {
-    return this.#observed.state === 'healthy' && this.#probe.unproven().length === 0 && this.#statusesSinceMs === null
+    return this.#observed.state === 'healthy' && this.haveAllAnswered
+  }
+
+  /** Whether every node has answered the probe, and reported its status, since the latest change. */
+  get haveAllAnswered(): boolean {
+    return this.#probe.unproven().length === 0 && this.#statusesSinceMs === null
   }
 
   /** The state that the probe alone shows. */
@@ -232,11 +241,13 @@ export class HealthMonitor {
 
   /** Call with each operation whose outcome depends only on the cluster. The next evaluation uses it. */
   onOperation(operation: FinishedOperation): void {
-    const { f, error } = operation
+    const { f, error, startMs, endMs } = operation
     const { answerCodes, mayWait, http } = this.#options.mode.data ?? {}
     // An application's failures are judged by its own checks, and need not be those of the servers.
     if (CLIENT_ERRORS.includes(error) || (error === 'timeout' && mayWait?.includes(f)) || (http?.isApplication && f === WRITE)) return
     const judged = error !== null && (isDataError(error) || answerCodes?.includes(error)) ? { ...operation, isAnswer: true } : operation
+    const defaultTimeoutMs = this.#options.mode.data?.operationTimeoutMs?.(f) ?? DEFAULT_OPERATION_TIMEOUT_MS
+    if (error === null && endMs - startMs >= PROBE_TIMEOUT_MS && endMs - startMs < defaultTimeoutMs) this.#slowSuccess = operation
     this.#operations.add(judged)
     this.#limitEvidence.addOperation(judged)
   }
@@ -252,8 +263,9 @@ export class HealthMonitor {
     this.#discountOwnStall(nowMs)
     this.#probe.syncTargets()
     this.#noteNewStatuses()
-    const probed = mode.health.serviceProbe === undefined ? this.#observeNodes(nowMs) : this.#observeService(nowMs)
-    if (probed === null) return
+    const seen = mode.health.serviceProbe === undefined ? this.#observeNodes(nowMs) : this.#observeService(nowMs)
+    if (seen === null) return
+    const probed = seen.state === 'unhealthy' && this.#isOnlySlow() ? SLOW_SERVICE : seen
     const before = { observed: this.#observed, predicted: this.#outlook.predicted }
     this.#probedState = probed.state
     const outlook = this.#predict()
@@ -287,6 +299,13 @@ export class HealthMonitor {
       this.#options.cluster.views().some(({ state, status }) => state === 'live' && status === null)
     const text = this.#outageDetector.check(nowMs, probed, predicted, isRecovering)
     if (text !== null) onEvent({ type: 'finding', time, text })
+  }
+
+  /** Whether the clients' operations show that the probe fails only because it gives up sooner than they do. */
+  #isOnlySlow(): boolean {
+    const slow = this.#slowSuccess
+    if (slow === null || !this.#operations.allSucceed || slow.startMs < Math.max(this.#probe.changedMs, this.#down.sinceMs)) return false
+    return this.#outlook.predicted.state !== 'unhealthy' && slow.endMs > Math.max(...this.#probe.answeredMs.values())
   }
 
   #noteNewStatuses(): void {

@@ -44,7 +44,7 @@ const MAX_PROBE_BURST = SMALL_CLUSTER_NODES
 const MAX_FAILING_PROBES = 8
 /** Average interval between extra probes of nodes that are failing or have not answered since the last fault. */
 const URGENT_INTERVAL_MS = 30
-const PROBE_TIMEOUT_MS = 1_500
+export const PROBE_TIMEOUT_MS = 1_500
 
 /** The pseudo-target that stands for the whole cluster, in modes that are not probed node by node (`ModeHealth.serviceProbe`). */
 export const SERVICE = 'service'
@@ -69,7 +69,8 @@ export class HealthProbe {
   #nextId = 1
   #roundRobinIndex = 0
   watched: readonly EndpointId[]
-  #changedMs = Number.NEGATIVE_INFINITY
+  /** The time of the latest fault or repair. */
+  changedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: ProbeOptions, listener: ProbeListener) {
     this.#options = options
@@ -118,12 +119,12 @@ export class HealthProbe {
 
   /** The time since the latest fault or repair. */
   get sinceChangeMs(): number {
-    return this.#options.clock.nowMs() - this.#changedMs
+    return this.#options.clock.nowMs() - this.changedMs
   }
 
   /** Returns the endpoints that have not answered a probe sent after the latest fault or repair. */
   unproven(): readonly EndpointId[] {
-    return this.watched.filter((id) => (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) < this.#changedMs)
+    return this.watched.filter((id) => (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) < this.changedMs)
   }
 
   /**
@@ -134,13 +135,13 @@ export class HealthProbe {
     if (this.#stopped.has(id)) return false
     const nowMs = this.#options.clock.nowMs()
     if (nowMs - (this.answeredMs.get(id) ?? Number.NEGATIVE_INFINITY) > windowMs) return false
-    const isProven = (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) >= this.#changedMs
-    return isProven || (nowMs - this.#changedMs < PROBE_GRACE_MS && !this.#failing.has(id))
+    const isProven = (this.#answeredProbeSentMs.get(id) ?? Number.NEGATIVE_INFINITY) >= this.changedMs
+    return isProven || (nowMs - this.changedMs < PROBE_GRACE_MS && !this.#failing.has(id))
   }
 
   /** Invalidates earlier replies after a fault or repair, and probes again. */
   reprobeAll(): void {
-    this.#changedMs = this.#options.clock.nowMs()
+    this.changedMs = this.#options.clock.nowMs()
     this.syncTargets()
     for (const id of this.watched.slice(0, MAX_PROBE_BURST)) this.#sendProbe(id)
   }
@@ -218,7 +219,7 @@ export class HealthProbe {
       this.#failing.delete(node)
       this.#stopped.delete(node)
       // The answered probe was sent before the latest fault and proves nothing about it, so send another.
-      if (atMs < this.#changedMs) this.#sendProbe(node)
+      if (atMs < this.changedMs) this.#sendProbe(node)
     } else this.#failing.add(node)
     this.#listener.onProgress()
   }

@@ -6,7 +6,7 @@ import { countLoadConflicts, countOutcomes, hasInvocation, oldestOpenNs } from '
 import type { Expectation } from '../language/command-ast.ts'
 
 /** A request that has waited for this long is not just on its way. */
-const STUCK_NS = 1e9
+export const STUCK_NS = 1e9
 const COUNTS_FROM_MARK = 'cannot fail: it counts from the start of its block or the last "mark"'
 
 /** `isFirst` says that the lab has neither done anything nor waited since the counters started. */

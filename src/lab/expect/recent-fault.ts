@@ -5,15 +5,16 @@
 
 import { isWorse } from '../../cluster/health/client-outlook.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
-import type { ClusterInspector } from '../../protocol/mode.ts'
+import type { ClusterInspector, HealthState } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
+import { STUCK_NS } from '../exercised/counter-warnings.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { ClaimEvaluation } from './claim-evaluation.ts'
 import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
 import { healthStatesSinceMark } from './fact-reader.ts'
 import { holdsIn } from './health-expectation.ts'
-import { hasInvocation } from './history-queries.ts'
+import { hasInvocation, oldestOpenNs } from './history-queries.ts'
 import { heldBeforeFault, isUnnoticed } from './state-before-fault.ts'
 
 /** An election follows a failure after one or two timeouts, and after one more if the vote is split. */
@@ -132,8 +133,12 @@ export function watchRecentFault(scope: CommandScope, expectation: Expectation):
   // An outage begins only when the last lease has run out.
   const leaseMs = health.predicted.state === 'unhealthy' ? (run.mode.health.settleTimeMs?.(run.settings) ?? 0) : 0
   const isHarmDue = (): boolean => isWithin(health.detectionMs + diskMs + leaseMs) && isWorse(health.predicted.state, health.observed.state)
+  // A protocol of unknown tolerance may stop serving under any fault, once its own timeouts have passed.
+  const mayStopServing = (): boolean =>
+    health.predicted.spare < 0 && health.predicted.state !== 'healthy' && isWithin(2 * health.detectionMs + diskMs)
+  const isRefutedBy = (state: HealthState): boolean => holdsIn(expectation, 'healthy') && !holdsIn(expectation, state)
   if (claim.kind !== 'comparison')
-    return () => isHarmDue() && holdsIn(expectation, 'healthy') && !holdsIn(expectation, health.predicted.state)
+    return () => (isHarmDue() && isRefutedBy(health.predicted.state)) || (mayStopServing() && isRefutedBy('unhealthy'))
   // A state enters the ribbon a second after it began.
   if (claim.fact.kind === 'ribbon') return () => isHarmDue() || (isWithin(2 * health.detectionMs) && mayRibbonWorsen(scope))
   // Once a majority has answered again, the cluster has kept its leader or replaced it. A minority can still answer under a lease.
@@ -141,7 +146,10 @@ export function watchRecentFault(scope: CommandScope, expectation: Expectation):
     return () => isWithin(health.detectionMs) && (health.lacksMajorityOfReplies || isWorse(health.predicted.state, health.probedState))
   const counted = counterClaimOf(session, expectation)
   if (counted?.isUpperLimit !== true) return () => false
-  if (FAILURE_COUNTERS.includes(counted.counter)) return () => run.load.running && isWithin(health.detectionMs)
+  // A request that began late in the window gets the time either to end, or to earn the warning `pending-operations`.
+  const hasOpenRequest = (): boolean =>
+    isWithin(health.detectionMs + STUCK_NS / 1e6) && oldestOpenNs(run.history.events(), changedNs) < changedNs + health.detectionMs * 1e6
+  if (FAILURE_COUNTERS.includes(counted.counter)) return () => run.load.running && (isWithin(health.detectionMs) || hasOpenRequest())
   if (counted.counter !== 'elections') return () => false
   const electionMs = TIMEOUTS_PER_ELECTION * (run.mode.health.failureTimeoutMs?.(run.settings) ?? 0)
   return () => session.lastElectionNs < changedNs && isWithin(Math.max(health.detectionMs, electionMs))

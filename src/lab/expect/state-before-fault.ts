@@ -13,6 +13,8 @@ export interface RecentFault {
   /** The processes before the first of them, with their cached statuses. */
   readonly nodes: readonly NodeView[]
   readonly helpers: readonly NodeView[]
+  /** The faults that were in force before the first of them, as `Run.faults` describes them. */
+  readonly earlier: readonly string[]
 }
 
 export function isUnnoticed({ clock }: RunPort, { atNs }: RecentFault): boolean {
@@ -21,7 +23,14 @@ export function isUnnoticed({ clock }: RunPort, { atNs }: RecentFault): boolean 
 
 /** Call before a fault is injected. Sends no query, which would delay the fault. */
 export function stateBeforeFault(run: RunPort, previous: RecentFault | null): Omit<RecentFault, 'atNs'> {
-  return previous !== null && isUnnoticed(run, previous) ? previous : { nodes: run.views(), helpers: run.cluster.helperViews() }
+  return previous !== null && isUnnoticed(run, previous)
+    ? previous
+    : { nodes: run.views(), helpers: run.cluster.helperViews(), earlier: run.faults() }
+}
+
+/** Returns the fault anew if a repair has left some of it in force, and null otherwise. */
+export function afterRepair(run: RunPort, fault: RecentFault | null): RecentFault | null {
+  return fault !== null && run.faults().some((text) => !fault.earlier.includes(text)) ? { ...fault } : null
 }
 
 /** Whether a claim that holds now is known to have been true before the fault. `hasOperated` says that a client has sent a request since. */

@@ -77,7 +77,7 @@ export class Run implements RunPort {
   last: readonly EndpointId[] = []
   /** The newest command that disturbs the cluster, from the moment at which it begins. */
   lastFault: string | null = null
-  /** Null from the start of the next command that injects or undoes a fault. */
+  /** Null while a command injects or undoes a fault, and once this fault is undone. */
   recentFault: RecentFault | null = null
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()

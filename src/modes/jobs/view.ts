@@ -3,13 +3,14 @@
 import type { NodeStatusRow } from '../../protocol/display-types.ts'
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { ClusterSummary, HealthConcern, NodeView, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
+import type { ClusterSummary, HealthConcern, NodeView, Settings, StatusFact, SubjectSpec } from '../../protocol/mode.ts'
 import { clusterSubject, processSubject } from '../../protocol/mode-subjects.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { MAX_STATUS_AGE_MS, UNKNOWN } from '../shared/node-status-readers.ts'
 import type { BalancerStatus } from './balancer/load-balancer.ts'
 import { coordinatorStatusRow } from './mapreduce/view.ts'
 import type { JobServerStatus } from './node.ts'
+import { parseJobsOptions } from './settings.ts'
 
 export function asJobServerStatus(status: unknown): JobServerStatus | null {
   return typeof status === 'object' && status !== null && 'role' in status && status.role === 'server' ? (status as JobServerStatus) : null
@@ -68,7 +69,7 @@ export const subjects: readonly SubjectSpec[] = [
   }),
 ]
 
-export function summarize(nodes: readonly NodeView[]): ClusterSummary {
+export function summarize(nodes: readonly NodeView[], settings: Settings = {}): ClusterSummary {
   const servers = nodes.flatMap(({ id, state, status, statusAgeMs }) => {
     const reported = state === 'live' && statusAgeMs <= MAX_STATUS_AGE_MS ? asJobServerStatus(status) : null
     return reported === null ? [] : [{ id, ...reported }]
@@ -78,7 +79,7 @@ export function summarize(nodes: readonly NodeView[]): ClusterSummary {
   return {
     leader: null,
     term: null,
-    concern: concernOf(servers, full),
+    concern: brokenConcern(nodes, settings) ?? concernOf(servers, full),
     facts: [
       { name: 'waiting', value: String(sum(({ waiting }) => waiting)), ...(full.length > 0 ? { warn: true as const } : {}) },
       { name: 'done/s', value: String(sum(({ perSecond }) => perSecond)) },
@@ -88,6 +89,14 @@ export function summarize(nodes: readonly NodeView[]): ClusterSummary {
 
 function isFull({ waiting, bound, running, slots }: JobServerStatus): boolean {
   return running >= slots && waiting >= Math.max(1, bound)
+}
+
+/** Clients notice broken servers only if a job can use up its tries on them. */
+function brokenConcern(nodes: readonly NodeView[], settings: Settings): HealthConcern | null {
+  const { broken, tries } = parseJobsOptions(settings)
+  const failing = nodes.map(({ id }) => id).filter((id) => broken.includes(id))
+  if (failing.length === 0 || failing.length < Math.min(tries, nodes.length)) return null
+  return { kind: 'degraded', why: `every job fails on ${abbreviateIds(failing)}`, isConfigured: true }
 }
 
 function concernOf(servers: readonly (JobServerStatus & { readonly id: EndpointId })[], full: readonly EndpointId[]): HealthConcern {

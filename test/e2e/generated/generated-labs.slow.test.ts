@@ -51,6 +51,9 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     settings: { lease: '1s' },
     earlyClaim: { fault: 'cut v0 | all', claim: 'not unhealthy' },
   },
+  'a master answers until it misses its chunkservers': { mode: 'gfs', earlyClaim: { fault: 'isolate v0', claim: 'not unhealthy' } },
+  'a job fails on two broken servers in a row': { mode: 'jobs', lastingFaults: ['set broken=n1,n2'] },
+  'lookups that are slower than the probe still succeed': { mode: 'chord', nodes: 5, lastingFaults: ['powercut n1 n4 n5'] },
   'the header shows a verdict that only the table asked for': { mode: 'dynamo', steps: ['put a 1 as=c1', 'put a 2 as=c2'] },
   'SWIM keeps a peer up behind a cut link': {
     mode: 'dynamo',

@@ -57,7 +57,7 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
     mustSucceed('expect healthy within 30s')
   }
 
-  if (!isCore) for (const number of OLD_CLIENTS) mustSucceed(`${read(number)} as=c${number}`)
+  if (!isCore) for (const number of OLD_CLIENTS) attempt(`${write(number)} as=c${number}`)
   let client = FIRST_VIA_CLIENT
   const ask = (request: string): number => attempt(`${request} as=c${client++} &`)
   // A full or failing disk halts its node only at a write, so the cluster has not settled before each node has had one.

@@ -68,11 +68,15 @@ export const PROFILES = {
     sizes: [6],
     settings: { controller: ['one', 'raft'], placement: ['slots', 'directory'] },
     helpers: ['v0'],
+    // These keys lie in both groups.
+    read: (i) => `get ${'abcd'[i % 4]}`,
+    write: (i) => `put ${'abcd'[i % 4]} ${i}`,
     steps: ['wipe n6', 'recover\ndrain g2\nadd g2'],
   },
   jobs: {
     sizes: [2, 3, 4],
-    settings: { policy: ['least', 'pull', 'two-choices'], balancers: ['1', '2'], queue: ['2', '20'], tries: ['1', '2'] },
+    // A queue must hold the twelve requests that test the badge, or they would be an overload of their own.
+    settings: { policy: ['least', 'pull', 'two-choices'], balancers: ['1', '2'], queue: ['12', '50'], tries: ['1', '2'] },
     helpers: ['b0', 'q0'],
     read: (i) => `job r${i}`,
     write: (i) => `job w${i}`,
@@ -86,14 +90,15 @@ export const PROFILES = {
     settings: { gutter: ['on', 'off'] },
     helpers: ['d0', 'g0'],
     steps: ['wipe n1'],
-    overloads: ['set read-time=2s\nload start rate=20/s clients=32 keys=1000\nwait 4s'],
+    overloads: ['set read-time=4s\nload start rate=20/s clients=32\nwait 4s'],
     relief: 'set read-time=5ms',
   },
   bayou: { sizes: [2, 3, 4], read: () => 'calendar', write: (i) => `book m${i} 10 11`, steps: ['meet n1 n2'] },
   borg: { sizes: [3, 4], helpers: ['v0'], read: () => 'jobs', write: (i) => `submit j${i}`, steps: ['wipe n1'] },
   gfs: { sizes: [3, 4, 5], helpers: ['v0'], read: () => 'read log', write: (i) => `append log r${i}` },
   chord: {
-    sizes: [5, 6],
+    // One node starts outside, and Zave's invariant needs four members after another has left.
+    sizes: [6, 7],
     // Chord survives a partition only if no node takes the others for dead.
     fixed: { silence: '10m' },
     read: (i) => `lookup r${i}`,

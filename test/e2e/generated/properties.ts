@@ -1,6 +1,7 @@
 /** What must hold for every generated lab. Each property returns a description of each of its violations. */
 
 import { isDeepStrictEqual } from 'node:util'
+import { isServedBy } from '../../../src/checkers/availability.ts'
 import { ANSWER_WINDOW_MS } from '../../../src/cluster/health/health-rules.ts'
 import { summariseVerdicts } from '../../../src/events/history-verdicts.ts'
 import { isDataError } from '../../../src/protocol/data-errors.ts'
@@ -101,13 +102,13 @@ function hasRecoveredDuring({ events }: LabRun, command: string): boolean {
   )
 }
 
-/** A fault may hit only a few keys. A limit on failures was not premature if it waited, and all operations begun meanwhile succeeded. */
+/** A fault may hit only a few keys. A limit on failures was not premature if it waited, and all operations begun meanwhile were served. */
 function wasServedDuring({ events, history }: LabRun, { command, ms }: CommandResult): boolean {
   if (!/unserved-ops|unknown/.test(command) || ms < ANSWER_WINDOW_MS) return false
   const toNs = events.findLast((event) => event.type === 'answer' && event.command === command)?.time ?? 0
   const begun = history.filter(({ type, time }) => type === 'invoke' && time >= toNs - ms * 1e6 && time <= toNs)
-  const outcomes = begun.map(({ process, time }) => history.find((event) => event.process === process && event.time > time)?.type)
-  return outcomes.length > 0 && outcomes.every((type) => type === 'ok')
+  const outcomes = begun.map(({ process, time }) => history.find((event) => event.process === process && event.time > time))
+  return outcomes.length > 0 && outcomes.every((outcome) => outcome !== undefined && isServedBy(outcome))
 }
 
 const CHECK_VERDICTS: Readonly<Record<number, string>> = { 0: 'valid', 1: 'invalid', 4: 'unknown' }

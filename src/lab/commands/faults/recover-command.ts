@@ -47,7 +47,8 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   const endNs = run.clock.nowNs() + timeoutMs * 1e6
   // A node that lost its disk stays out only if the mode cannot re-admit it. If the mode can, keep waiting for full health.
   const staysLost = run.mode.health.hasRecoveredFromDiskLoss === undefined && nodesWithLostDisk(run).length > 0
-  const hasSettled = (): boolean => run.health.healthy || ((staysLost || refusals.length > 0) && isAsPredicted(run))
+  const isAsConfigured = (): boolean => concern.kind !== 'none' && concern.isConfigured === true && run.health.haveAllAnswered
+  const hasSettled = (): boolean => run.health.healthy || isAsConfigured() || ((staysLost || refusals.length > 0) && isAsPredicted(run))
   while (deadEndOf(run) === null && !hasSettled() && run.clock.nowNs() < endNs && !signal.aborted) await abortableDelay(50, signal)
   const deadEnd = deadEndOf(run)
   const { state, why } = run.health.observed
@@ -57,6 +58,7 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   if (deadEnd !== null) return fail(deadEnd.code, summary([...refusals, displayedReason(run.mode, deadEnd.why)].join('; ')))
   if (refusals.length > 0) return fail('halted', summary(refusals.join('; ')))
   if (state === 'healthy') return ok(actions.length === 0 ? NOTHING_BROKEN : summary('healthy'))
+  if (isAsConfigured()) return ok(summary(`${state} because of its settings: ${why}`))
   if (staysLost && state === 'degraded') return ok(summary(cannotVoteText(nodesWithLostDisk(run))))
   return fail(state, summary(`still ${state} after ${timeoutMs / 1000} s: ${why}`))
 }

@@ -96,6 +96,11 @@ export const EARLY_CLAIMS: Readonly<Record<string, FailingLab>> = {
     steps: [PUT, 'let old = leader', 'kill followers', `!expect role($old) = leader ${SOON}`],
     reason: /= (follower|pre-candidate)/,
   },
+  'after the repair of another fault': {
+    front: THREE,
+    steps: [PUT, 'clock n1 +5s', 'isolate all', 'clock n1 ok', '!expect leaders = 1'],
+    reason: /leaders = 0/,
+  },
   hints: { front: DYNAMO, steps: ['kill replica(a,2)', PUT, '!expect hints(fallback(a)) = 0'], reason: /\) = 1/ },
   'a counter': { front: THREE, steps: [PUT, 'isolate all', `!expect metric(links-dropped-cut) = 0 ${SOON}`], reason: /\) = [1-9]/ },
   'a verdict': { steps: [...LOAD, 'sleep n1', '!expect available'], reason: /available is invalid/ },
