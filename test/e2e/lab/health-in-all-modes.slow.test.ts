@@ -66,3 +66,9 @@ export default p.define({ roles: { n1 }, operations: { buy: {} }, ${declared} })
   expect(code, err).toBe(0)
   expect((await runBuilt(['check', join(suite.folder, 'history.jsonl'), '--model', 'available'])).code).toBe(checkCode)
 })
+
+test('a limit on failures does not pass over a request that began late in its wait', async () => {
+  const load = 'load start clients=1 rate=0.5/s mix=put:100; expect acked > 0 within 20s'
+  const { suite } = await run('mode: raft, nodes: 1', `${load}; disk n1 slow=20s; expect unserved-ops = 0`)
+  expect(suite.warnings).toMatchObject([{ code: 'pending-operations' }])
+})
