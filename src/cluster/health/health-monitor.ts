@@ -146,6 +146,11 @@ export class HealthMonitor {
     return this.#probe.unproven().length === 0 && this.#statusesSinceMs === null
   }
 
+  /** Whether the clients' operations have been served since the latest change, and none is failing. */
+  get areClientsServed(): boolean {
+    return this.#operations.areAllServed
+  }
+
   /** The state that the probe alone shows. */
   get probedState(): HealthState {
     return this.#probedState
@@ -304,7 +309,7 @@ export class HealthMonitor {
   /** Whether the clients' operations show that the probe fails only because it gives up sooner than they do. */
   #isOnlySlow(): boolean {
     const slow = this.#slowSuccess
-    if (slow === null || !this.#operations.allSucceed || slow.startMs < Math.max(this.#probe.changedMs, this.#down.sinceMs)) return false
+    if (slow === null || !this.#operations.areAllServed || slow.startMs < Math.max(this.#probe.changedMs, this.#down.sinceMs)) return false
     return this.#outlook.predicted.state !== 'unhealthy' && slow.endMs > Math.max(...this.#probe.answeredMs.values())
   }
 
@@ -318,12 +323,19 @@ export class HealthMonitor {
   #limitAt(nowMs: number): ObservedHealth | null {
     const { cluster, network } = this.#options
     const { limit, predicted } = this.#outlook
-    const { writesSucceed } = this.#operations
+    // Where the limit is the clients' own links, a read refutes it as well as a write.
+    const writesSucceed = this.#operations.writesSucceed || (this.#outlook.areClientsCutOff && this.areClientsServed)
     const limited = this.#limitEvidence.update(limit, { probed: this.#probedState, writesSucceed, nowNs: nowMs * 1e6 })
     if (limited !== null) return limited
     const hasFaults = cluster.isImpaired || this.#down.ids !== '' || network.describe().length > 0
     const hasLoad = !this.#options.clients().every(isUserClient)
-    const failures = this.#operations.limit({ nowMs, hasFaults, hasLoad, areExpected: predicted.state !== 'healthy' })
+    const failures = this.#operations.limit({
+      nowMs,
+      hasFaults,
+      hasLoad,
+      hasProbe: this.#probe.watched.length > 0,
+      areExpected: predicted.state !== 'healthy',
+    })
     // If the faults hit only some keys or clients, the load may be using just those.
     const isPartial = predicted.writes === 'some' || this.#outlook.hasHinderedClient
     return failures !== null && isPartial ? { ...failures, state: 'degraded' } : failures
@@ -397,7 +409,7 @@ export class HealthMonitor {
       isCut: hasCutLink(cluster, network),
       previous: this.#probedState,
       awaitsHelper: nowMs - this.#down.sinceMs < PROBE_GRACE_MS && cluster.helperViews().some(({ state }) => state === 'live'),
-      areClientsServed: this.#operations.allSucceed,
+      areClientsServed: this.areClientsServed,
       ...probe,
     })
     if (health.state !== 'healthy' || this.#options.mode.driver !== undefined) return health

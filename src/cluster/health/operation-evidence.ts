@@ -40,7 +40,7 @@ const EXPIRY_MS = 2_000
 const MIN_REPEATS = 3
 /** Failures between successes count while they are at least this share of the operations. */
 const MIN_FAILING_SHARE = 0.05
-/** This many failures without any success between them are an outage. */
+/** This many failures without any success between them are an outage, even if the probe is answered. */
 const OUTAGE_FAILURES = 10
 
 export function isOutageCode(code: string | null | undefined): boolean {
@@ -63,6 +63,7 @@ export interface FailureContext {
   readonly nowMs: number
   readonly hasFaults: boolean
   readonly hasLoad: boolean
+  readonly hasProbe: boolean
   /** Whether the prediction is worse than healthy, so that one failure is enough to confirm it. */
   readonly areExpected: boolean
 }
@@ -72,7 +73,7 @@ export class OperationEvidence {
   #sinceMs = Number.NEGATIVE_INFINITY
   /** The failures since the last success of each kind. */
   readonly #failures = new Map<OperationKind, FailureRun>()
-  /** The failures since the last served operation of any kind. */
+  /** The load's failures since the last served operation of any kind. */
   #consecutive: FailureRun | undefined
   /** The failures since their share was last too small, and the number of operations that were served meanwhile. */
   #frequent: FailureRun | undefined
@@ -87,7 +88,6 @@ export class OperationEvidence {
     this.#succeeded.clear()
     this.#isClientServed.clear()
     this.#frequent = undefined
-    if (this.#consecutive?.latest.isOfLoad !== true) this.#consecutive = undefined
   }
 
   add(operation: FinishedOperation): void {
@@ -95,6 +95,7 @@ export class OperationEvidence {
     const kind = f === 'get' ? 'reads' : WRITES.includes(f) ? 'writes' : 'requests'
     const isServed = error === null || isAnswer === true
     if (isServed) this.#consecutive = undefined
+    else if (isOfLoad === true) this.#consecutive = extended(this.#consecutive, operation)
     if (startMs < this.#sinceMs) return
     if (isServed) {
       this.#failures.delete(kind)
@@ -105,7 +106,6 @@ export class OperationEvidence {
     } else if (isUnserved(operation) || isOfLoad === true) {
       if (kind !== 'writes') this.#isClientServed.set(client, false)
       this.#failures.set(kind, extended(this.#failures.get(kind), operation))
-      this.#consecutive = extended(this.#consecutive, operation)
       this.#frequent = extended(this.#frequent, operation)
       if (this.#frequent.count === 1) this.#servedMeanwhile = 0
     }
@@ -121,22 +121,24 @@ export class OperationEvidence {
     return this.#succeeded.has('writes') && !this.#failures.has('writes')
   }
 
-  /** Whether an operation has succeeded, and no kind of operation is failing. */
-  get allSucceed(): boolean {
-    return this.#succeeded.size > 0 && this.#failures.size === 0
+  /** Whether an operation has been served, and no kind of operation is failing. */
+  get areAllServed(): boolean {
+    return this.#isClientServed.size > 0 && this.#failures.size === 0
   }
 
   /** Returns the best health that the failures allow; null if they allow any. */
-  limit({ nowMs, hasFaults, hasLoad, areExpected }: FailureContext): ObservedHealth | null {
+  limit({ nowMs, hasFaults, hasLoad, hasProbe, areExpected }: FailureContext): ObservedHealth | null {
     // While all clients of a load wait, its next failure comes only after a whole timeout.
     const isRecent = ({ latest }: FailureRun): boolean => nowMs - latest.endMs < EXPIRY_MS + (hasLoad ? latest.endMs - latest.startMs : 0)
     const lasts = ({ startMs, latest }: FailureRun): boolean => latest.endMs - startMs >= MIN_FAILING_MS
     const all = this.#consecutive
-    if (all !== undefined && hasLoad && all.count >= OUTAGE_FAILURES && lasts(all) && isRecent(all))
+    if (all !== undefined && hasLoad && all.count >= (hasProbe ? OUTAGE_FAILURES : MIN_REPEATS) && lasts(all) && isRecent(all))
       return { state: 'unhealthy', why: `all of the latest requests failed (${all.latest.error})` }
     const lasting = [...this.#failures].filter(([kind, run]) => {
       const isClear = isOutageCode(run.latest.error) && (hasFaults || kind !== 'requests')
-      return (areExpected || (lasts(run) && (isClear || run.count >= MIN_REPEATS))) && (hasFaults || isRecent(run))
+      return (
+        (areExpected || (lasts(run) && (isClear || Math.max(run.count, all?.count ?? 0) >= MIN_REPEATS))) && (hasFaults || isRecent(run))
+      )
     })
     const [first] = lasting
     if (first !== undefined)

@@ -732,6 +732,12 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     lesson: 'jobs/spike',
   },
   {
+    word: 'backpressure',
+    means: 'a busy server makes its senders slow down, so that its queue stays short',
+    example: 'a balancer sends a job only when the server has a free slot',
+    lesson: 'jobs/one-queue',
+  },
+  {
     word: 'load-shedding',
     means: 'an overloaded server refuses some requests at once, so that it can answer the others in time',
     example: 'a server refuses a job if two are already waiting',

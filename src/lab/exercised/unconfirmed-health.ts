@@ -14,6 +14,15 @@ export async function warnIfOnlyPredicted(scope: CommandScope, expectation: Expe
   const isInTime = (): boolean => run.clock.speed > 0 && run.clock.nowNs() - startNs < run.health.detectionMs * 1e6
   while (!signal.aborted && mayProbeConfirm(scope, expectation) && isInTime()) await abortableDelay(POLL_MS, signal)
   awaitConfirmation(scope, expectation)
+  warnIfUnprobed(scope, expectation)
+}
+
+/** Without a probe, only the clients' operations can show that a cluster serves under a fault. */
+function warnIfUnprobed({ run: { mode, health }, session, line }: CommandScope, expectation: Expectation): void {
+  const deniesOutage = expectation.not && holdsIn(expectation, 'degraded') && holdsIn(expectation, 'healthy')
+  if (!deniesOutage || mode.health.serviceProbe !== 'none' || health.observed.state === 'healthy' || health.areClientsServed) return
+  const message = `"${expectation.text}" is not confirmed, because there is no probe. Put a request before it that succeeds under this fault`
+  session.warn({ code: 'unconfirmed-health', message, ...(line !== undefined && { line }) })
 }
 
 /** Call with each evaluation of an `always` rule. */

@@ -136,9 +136,12 @@ export function watchRecentFault(scope: CommandScope, expectation: Expectation):
   // A protocol of unknown tolerance may stop serving under any fault, once its own timeouts have passed.
   const mayStopServing = (): boolean =>
     health.predicted.spare < 0 && health.predicted.state !== 'healthy' && isWithin(2 * health.detectionMs + diskMs)
+  // A setting can overload a cluster that answers every probe. The requests to an application are no evidence of health.
+  const awaitsLoad = (): boolean =>
+    isWithin(2 * health.detectionMs) && run.load.running && !health.areClientsServed && run.mode.data?.http?.isApplication !== true
   const isRefutedBy = (state: HealthState): boolean => holdsIn(expectation, 'healthy') && !holdsIn(expectation, state)
   if (claim.kind !== 'comparison')
-    return () => (isHarmDue() && isRefutedBy(health.predicted.state)) || (mayStopServing() && isRefutedBy('unhealthy'))
+    return () => (isHarmDue() && isRefutedBy(health.predicted.state)) || ((mayStopServing() || awaitsLoad()) && isRefutedBy('unhealthy'))
   // A state enters the ribbon a second after it began.
   if (claim.fact.kind === 'ribbon') return () => isHarmDue() || (isWithin(2 * health.detectionMs) && mayRibbonWorsen(scope))
   // Once a majority has answered again, the cluster has kept its leader or replaced it. A minority can still answer under a lease.

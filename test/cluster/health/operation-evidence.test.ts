@@ -9,7 +9,7 @@ function stateAfter(outcomes, hasLoad = true) {
     if (outcome === '!') evidence.reset(index * 100)
     else if (outcome !== ' ') evidence.add({ ...operation, error: outcome === '.' ? null : 'busy', isAnswer: outcome === 'a' })
   }
-  return evidence.limit({ nowMs: outcomes.length * 100, hasFaults: false, hasLoad, areExpected: false })?.state ?? 'healthy'
+  return evidence.limit({ nowMs: outcomes.length * 100, hasFaults: false, hasLoad, hasProbe: true, areExpected: false })?.state ?? 'healthy'
 }
 
 test.each([

@@ -34,6 +34,7 @@ test.each([
   ['mode: jobs, work: 1s', 'load start rate=20/s clients=64; wait 7s; load stop; expect not healthy for 6s'],
   ['mode: sharded', 'put a 1; isolate v0; expect degraded; expect predicted = degraded'],
   ['mode: primary, controller: raft', 'put a 1; kill v2; expect degraded within 10s for 3s'],
+  ['mode: dynamo', 'put a 1; load start rate=5/s timeout=10s mix=get:1; link clients | all delay=1600ms; wait 9s; expect degraded'],
   ['mode: gfs', 'append log a; kill all; expect unhealthy within 10s; expect predicted = unhealthy'],
   ['mode: raft', 'put a 1; partition follower | rest; expect degraded within 800ms'],
   ['mode: raft', 'put a 1; always not unhealthy; leave follower; expect healthy for 1s'],
@@ -71,4 +72,23 @@ test('a limit on failures does not pass over a request that began late in its wa
   const load = 'load start clients=1 rate=0.5/s mix=put:100; expect acked > 0 within 20s'
   const { suite } = await run('mode: raft, nodes: 1', `${load}; disk n1 slow=20s; expect unserved-ops = 0`)
   expect(suite.warnings).toMatchObject([{ code: 'pending-operations' }])
+})
+
+test('"healthy" waits for the load after a setting has changed', async () => {
+  const { code } = await run('mode: jobs, checks: none', 'load start rate=20/s; wait 1s; set work=10s; expect healthy')
+  expect(code).toBe(1)
+})
+
+test.each([
+  ['load start rate=20/s; wait 1s', 1, []],
+  ['buy', 0, ['unconfirmed-health']],
+])('without a probe, after "%s", an outage does not pass unseen', async (requests, code, warnings) => {
+  const dir = freshFolder()
+  const source = `import { protocol } from 'splitbrain/protocol'
+const p = protocol()
+const roles = { n1: p.role({}, { request: (me, op) => me.ok(op) }), n2: p.role({}, {}) }
+export default p.define({ roles, nodes: 2, operations: { buy: {} } })`
+  writeFileSync(join(dir, 'shop.js'), source)
+  const result = await run('mode: ./shop.js, checks: none', `${requests}; kill n1; expect not unhealthy`, dir)
+  expect([result.code, (result.suite?.warnings ?? []).map((one) => one.code)], result.err).toEqual([code, warnings])
 })

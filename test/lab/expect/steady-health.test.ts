@@ -26,7 +26,7 @@ async function ask(line: string, seen: readonly (readonly [number, State])[], pr
     timeline: new HealthTimeline(),
     predicted: { state: predicted, uncertain, why: '' },
   }
-  const run = { health, cluster: { ids: [] }, clock: { nowNs: () => Date.now() * 1e6 }, options: { patience: 1 } }
+  const run = { health, mode: { health: {} }, cluster: { ids: [] }, clock: { nowNs: () => Date.now() * 1e6 }, options: { patience: 1 } }
   const scope = { run, session: { patience: 1 }, signal: new AbortController().signal } as unknown as CommandScope
   const parsed = raft === null ? null : parseLine(line, { ...labContext, mode: raft })
   if (parsed?.ok !== true || parsed.command.name !== 'expect') throw new Error(`${line} is no expect`)

@@ -58,7 +58,7 @@ describe('the header', () => {
       /^ ● healthy {2}so far, but 1 of 5 down; can lose 1 more +\? history not judged {3}raft/,
     )
     const observed = { state: 'healthy', why: 'all 5 nodes answer', sinceNs: 0, unconfirmed: true } as const
-    expect(header({ ...healthyScene, observed, predicted })[0]).toMatch(/^ … checking {2}1 of 5 down/)
+    expect(header({ ...healthyScene, observed, predicted })[0]).toMatch(/^ … likely degraded {2}1 of 5 down/)
     expect(header({ ...healthyScene, observed })[0]).toMatch(/^ … checking {2}waiting for the nodes/)
     const over = { state: 'unhealthy', uncertain: false, spare: 0, why: '0 of 5 up, 3 needed' } as const
     expect(header({ ...healthyScene, predicted: over })[0]).toMatch(

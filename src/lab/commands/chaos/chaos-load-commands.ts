@@ -123,9 +123,9 @@ function drainOf({ run, session, signal }: CommandScope): Drain | undefined {
 function watchForSuccess({ run, session, line }: CommandScope, text: string): void {
   const progress = session.background.begin({ kind: 'load', text, line })
   const { starts } = run.load
-  const unlisten = run.history.recorder.listen(({ type, client = '' }) => {
+  const unlisten = run.history.recorder.listen(({ type, served, client = '' }) => {
     if (run.load.starts !== starts) return unlisten()
-    if (type !== 'ok' || !isClient(client) || isUserClient(client)) return
+    if ((type !== 'ok' && served !== true) || !isClient(client) || isUserClient(client)) return
     progress.ended(ok())
     unlisten()
   })

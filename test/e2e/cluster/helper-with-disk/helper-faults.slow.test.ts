@@ -110,7 +110,7 @@ test('each of three helpers has its own disk', async () => {
   ])
 })
 
-test('losing a helper outside the request path leaves the cluster healthy; the mode predicts its effect', async () => {
+test('losing a helper outside the request path degrades the cluster; the mode predicts its effect', async () => {
   const real = await openReal(1, { mode: monitored, command })
   const predict: MachineMode['health']['predict'] = ({ helpersDown, isUp: up }) => ({
     state: helpersDown.length === 0 ? 'healthy' : 'degraded',
@@ -124,5 +124,6 @@ test('losing a helper outside the request path leaves the cluster healthy; the m
   health.onFaultsChanged()
   expect(health.predicted).toMatchObject({ state: 'degraded', why: 'down: v0, up: false' })
   // The health verdict now rests on probes that were sent after the kill.
-  await until('it is healthy still', () => health.healthy)
+  await until('every node has answered', () => health.haveAllAnswered)
+  expect(health.observed.state).toBe('degraded')
 })
