@@ -127,7 +127,7 @@ test("the summary names a lab's own faults beside those of chaos", LONG, async (
   const dir = freshFolder()
   writeFileSync(
     join(dir, 'a.md'),
-    '---\nmode: raft\nseed: 5\n---\n```lab\n> put a 1\n> cut c0 -> n1\n> chaos start faults=auto\n> wait 3s\n```\n',
+    '---\nmode: raft\nseed: 5\n---\n```lab\n> cut c0 -> n1\n> put a 1 timeout=1s\n*\n> put b 1 as=c1\n> chaos start faults=auto\n> wait 3s\n```\n',
   )
   const { suites, err } = await run('run a.md --simulated', dir)
   expect(suites[0].exercised.faults.filter(({ byChaos }) => !byChaos)).toEqual([{ command: 'cut c0 -> n1', count: 1 }])
