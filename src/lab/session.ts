@@ -72,6 +72,8 @@ export class Session {
   /** Where the session tested less than it seems to. The list outlives a `reset`. */
   readonly warnings: LabWarning[] = []
   readonly notes: LabNote[] = []
+  /** Set while a student plays the lab as a lesson. */
+  isPlayed = false
   readonly background = new BackgroundWork()
   readonly unusedNames = new UnusedNames()
   readonly pending = new Set<PendingCommand>()

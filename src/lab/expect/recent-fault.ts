@@ -22,10 +22,11 @@ const TIMEOUTS_PER_ELECTION = 3
 const POLL_MS = 50
 
 /** Returns a test of whether the user's latest fault is in force, and too recent to have shown. */
-function faultWindow({ run }: CommandScope): () => boolean {
+function faultWindow({ run, session }: CommandScope): () => boolean {
   const { recentFault: fault, clock, health } = run
-  // Slow motion exists to look at the states in between.
+  // Slow motion exists to look at the states in between. A played lesson must keep its pace, since a link holds the time of each key.
   return () =>
+    !session.isPlayed &&
     clock.speed >= 1 &&
     fault !== null &&
     run.recentFault === fault &&

@@ -50,6 +50,7 @@ export async function openLessonCluster(lab: Lab, labRun: LabRun, clock: RunCloc
   await waitUntilReady(lab, lab.stopped)
   const startNs = lab.run.clock.nowNs()
   lab.session.markNs = startNs
+  lab.session.isPlayed = true
   const detach = (): Promise<void> => {
     unsubscribe()
     detached.abort()
