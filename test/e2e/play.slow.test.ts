@@ -4,15 +4,16 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { freshFolder, runBuilt } from './built-cli-runner.ts'
 import { openSession, processesOf } from './pseudo-terminal.ts'
 
-const folder = freshFolder()
-const sessions: { end(): void }[] = []
-afterAll(() => {
-  for (const session of sessions) session.end()
-})
+/** Each test has its own folder, so that the processes of a failed test cannot fail the next one. */
+function open(folder, args) {
+  const session = openSession(folder, args, { columns: 120, rows: 36 })
+  onTestFinished(() => session.end())
+  return session
+}
 
 const LESSON = `---
 title: A small lesson
@@ -45,9 +46,9 @@ mine
 `
 
 test('a lesson is played to its verdict', async () => {
+  const folder = freshFolder()
   writeFileSync(join(folder, 'lesson.md'), LESSON)
-  const session = openSession(folder, ['play', 'lesson.md'], { columns: 120, rows: 36 })
-  sessions.push(session)
+  const session = open(folder, ['play', 'lesson.md'])
   await session.sees(/Press 1 or 2/)
   // The choices are shuffled each time, so read the digit from the screen. This first answer is deliberately wrong.
   session.type(/(\d) no\b/.exec(session.text())?.[1] ?? '')
@@ -66,16 +67,17 @@ test('a lesson is played to its verdict', async () => {
   await session.sees(/r Enter tries again from "It/)
   session.type('e\r')
   await session.sees(/expected {2}mine/)
+  await session.sees(/e Enter hides +\? help/)
   session.type('r\r')
-  // The hint of the first failure may still be on the screen, so wait for the second read in the log.
-  await session.sees(/(?:❯ get own timeout=15s +→ none.*){2}/s)
-  await session.sees(/r Enter tries again from "It/)
-  session.type('put own mine\r')
-  await session.sees(/put own mine +→ ok/)
+  // The second failure is not explained yet, which tells its hint from that of the first.
+  await session.sees(/e Enter explains +\? help/)
+  session.type('put own mine timeout=15s\r')
+  await session.sees(/put own mine timeout=15s +→ ok/)
   session.type('\r')
   await session.sees(/Press Enter: the lab/)
   session.type('\r')
-  await session.sees(/One question to try again/)
+  // A frame can arrive in pieces, so wait for the row below the choices.
+  await session.sees(/One question to try again.*Enter skips it\./s)
   session.type(/(\d) yes\b(?![\s\S]*\d yes\b)/.exec(session.text())?.[1] ?? '')
   await session.sees(/✓ linearizable: valid/)
   await session.sees(/1 of 2 steps passed, 0 of 1 predictions right at/)
@@ -93,8 +95,8 @@ test('without a terminal, play prints one line with the command to use instead',
 })
 
 test('a lesson starts from the lab prompt, and the terminal is restored after both exit', async () => {
-  const session = openSession(folder, ['--nodes', '3', '--preset', 'fast'], { columns: 120, rows: 36 })
-  sessions.push(session)
+  const folder = freshFolder()
+  const session = open(folder, ['--nodes', '3', '--preset', 'fast'])
   await session.sees(/● healthy/)
   session.type('learn\r')
   await session.sees(/next: play failures\/how-many-failures/)
