@@ -7,6 +7,7 @@ import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { modeWithSynonym, namesMode } from '../modes/mode-table.ts'
 import { NEEDS_REAL_SERVERS } from '../protocol/application/app-spec.ts'
+import { maskedError } from '../protocol/application/credentials.ts'
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
 import { exitOfError } from '../report/exit-codes.ts'
 import { messageOf } from '../util/error-message.ts'
@@ -52,10 +53,10 @@ export async function main(argv: readonly string[], baseContext: CliContext): Pr
     pending = await claimResults(words, context)
     return await dispatch(words, context)
   } catch (error) {
-    pending?.fail(error)
+    const message = maskedError(messageOf(error), context.env)
+    pending?.fail(error, message)
     if (error instanceof CommanderError || error instanceof OutputRefused) context.watcher?.reportBadFlags()
     if (error instanceof CommanderError) return error.exitCode === 0 ? exit.passed : exit.usage
-    const message = messageOf(error)
     // A multi-line message lists one problem per line, each with its own location, so it gets no prefix.
     printLine(context.stderr, message.includes('\n') ? message : `splitbrain: ${message}`)
     if (context.env.SPLITBRAIN_DEBUG !== undefined && error instanceof Error) printLine(context.stderr, error.stack ?? '')

@@ -202,6 +202,7 @@ export class Lab implements LabPort {
     }
     if (author === 'person') this.session.transcript.push(line)
     const by = scripted ? { author, scripted } : { author }
+    run.credentials.addFromCommand(command.text)
     run.events.emit('command', command.text, { ...by, time: line.startNs })
     run.sceneTracker.noteMentionedKeys(keysMentionedIn(command))
     const key = accessedKeyOf(command)

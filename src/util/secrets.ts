@@ -1,16 +1,19 @@
-/** The texts that a run keeps out of its output: the servers' password, and what a login sends and receives. */
+/** The texts that a run keeps out of its programs' output: the servers' password, the user's credentials, and what a login learns. */
 
 const PASSWORD_MASK = 'PASSWORD'
-const SECRET_MASK = 'SECRET'
+export const SECRET_MASK = 'SECRET'
 /** A shorter text is part of too many words and numbers. Secrets are indexed by this many first characters. */
 const MIN_LENGTH = 4
 /** Some applications send a new cookie with every answer, so only so many of those are remembered. */
 const MAX_SHORT_LIVED = 20_000
+/** A shorter part of a secret, such as a brace of a key file, is not secret by itself. */
+const MIN_PART_LENGTH = 10
 /** A word of this length, with a digit, is taken for a random token. */
 const TOKEN = /[\w-]{20,}/g
 
 export class Secrets {
   readonly #password: string | RegExp | null
+  readonly #credentials: RegExp
   readonly #byStart = new Map<string, Set<string>>()
   readonly #shortLived = new Set<string>()
   /** An application may print a token that the lab never receives, as when a login fails halfway. It is as long as the known ones. */
@@ -18,9 +21,10 @@ export class Secrets {
   #learners = 0
   #delayed: (() => void)[] = []
 
-  constructor(password: string | RegExp | null = null, secrets: readonly string[] = []) {
+  constructor(password: string | RegExp | null = null, ofLogin: readonly string[] = [], credentials: readonly string[] = []) {
     this.#password = password
-    for (const secret of secrets) this.add(secret)
+    this.#credentials = new RegExp(patternOf(credentials), 'g')
+    for (const secret of ofLogin) this.add(secret)
   }
 
   add(secret: string): void {
@@ -53,8 +57,13 @@ export class Secrets {
     return this.#password === null ? text : text.replaceAll(this.#password, mask)
   }
 
-  /** Masks all but the password, which the prompt shows to the user. Overlapping secrets become one mask. */
+  /** Masks all but the password, which the prompt shows to the user. */
   maskAdded(text: string): string {
+    return this.maskLogin(text).replace(this.#credentials, SECRET_MASK)
+  }
+
+  /** Masks what a login sends and receives. Overlapping secrets become one mask. */
+  maskLogin(text: string): string {
     if (this.#byStart.size === 0) return text
     let masked = ''
     let end = 0
@@ -95,10 +104,24 @@ export function percentDecoded(text: string): string {
   }
 }
 
-/** Returns the secret as it appears in plain text, a URL, a form, JSON, and JSON within JSON. */
+/** Returns the source of a regular expression that matches each form of these secrets, and nothing if there is none. */
+export function patternOf(secrets: readonly string[]): string {
+  // Output is masked line by line, so each line of a private key is a secret too.
+  const lines = secrets.flatMap((secret) => secret.split(/\r?\n/).filter(({ length }) => length >= MIN_PART_LENGTH))
+  const longestFirst = [...new Set([...secrets, ...lines].flatMap(formsOf))].sort((a, b) => b.length - a.length)
+  const escaped = (text: string): string => text.replace(/[^\w\s]/g, '\\$&')
+  // An excerpt of a program's line may end inside a secret.
+  const cut = longestFirst.flatMap((form) =>
+    form.length > MIN_PART_LENGTH ? `${escaped(form.slice(0, MIN_PART_LENGTH))}\\S{0,400}(?=…)` : [],
+  )
+  return [...longestFirst.map(escaped), ...cut].join('|') || '(?!)'
+}
+
+/** Returns the secret as it appears in plain text, a URL, a form, JSON, JSON within JSON, and the single quotes of YAML and a shell. */
 function formsOf(secret: string): string[] {
   const inJson = (text: string): string => JSON.stringify(text).slice(1, -1)
   const inUrl = encodeURIComponent(secret.toWellFormed())
   const forms = [secret, percentDecoded(secret), inUrl, inUrl.replaceAll('%20', '+'), inJson(secret), inJson(inJson(secret))]
-  return forms.filter(({ length }) => length >= MIN_LENGTH)
+  const quoted = forms.flatMap((form) => (form.includes("'") ? [form.replaceAll("'", "''"), form.replaceAll("'", "'\\''")] : []))
+  return [...forms, ...quoted].filter(({ length }) => length >= MIN_LENGTH)
 }

@@ -7,7 +7,6 @@ import { basename, dirname, join } from 'node:path'
 import { CommanderError } from 'commander'
 import { exitOfError } from '../../report/exit-codes.ts'
 import { parseRunResult } from '../../report/result-merge.ts'
-import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { isInput, isStoredFile, type Output, OutputRefused, refusalOf } from '../../util/io/output-guard.ts'
 import { type OutputKind, outputKinds } from '../../util/io/output-kinds.ts'
@@ -43,8 +42,8 @@ export class PendingResults {
   }
 
   /** Writes the error into the result files that the command has not written. */
-  fail(cause: unknown): void {
-    const error = { exitCode: cause instanceof CommanderError ? exit.usage : exitOfError(cause), message: messageOf(cause) }
+  fail(cause: unknown, message: string): void {
+    const error = { exitCode: cause instanceof CommanderError ? exit.usage : exitOfError(cause), message }
     // If one output is wrongly named, the others may be too, so no file is created.
     const created = cause instanceof OutputRefused || cause instanceof OutputUnwritable ? [] : CREATED_KINDS
     const unwritten = [...this.#before].filter(([{ path, kind }, before]) =>

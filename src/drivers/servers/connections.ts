@@ -21,6 +21,8 @@ export interface ConnectionContext {
   addressOf(client: EndpointId, member: EndpointId, port: string): Promise<Address>
   /** Resolves when the servers have taken over all changed settings. */
   settingsApplied(): Promise<void>
+  /** Masks the secrets in a failure's text, which goes into the history. */
+  mask?(text: string): string
   /** Is awaited after an operator's command, which may have changed the primary. */
   afterCommand?(): Promise<void>
 }
@@ -58,6 +60,7 @@ export class ServerConnection implements ClientConnection {
     const current = new AbortController()
     this.#current = current
     this.#run(operation, current)
+      .then((outcome) => (outcome.why === undefined ? outcome : { ...outcome, why: this.#context.mask?.(outcome.why) ?? outcome.why }))
       .then((outcome) => this.#isClosed || this.#options.onResult({ attempts: 1, ...outcome, id: operation.id }))
       .catch((error: unknown) => this.#options.onFailure(error))
   }

@@ -130,6 +130,7 @@ export class ServerDriver implements Driver {
       isLinked: (a, b) => relay.isLinked(a, b),
       addressOf: async (client, member, port) => ({ port: host.portOf(member, port), host: await relay.route(client, member) }),
       settingsApplied: () => this.#settingsApplied,
+      mask: (text) => host.secrets.mask(text),
       afterCommand: () => relay.updateRoles(),
     }
     const workload = options.mode.data?.http

@@ -6,7 +6,8 @@ import type { LauncherContext } from '../../cluster/node-handle.ts'
 import type { RunAddresses } from '../../network/tcp/run-addresses.ts'
 import type { TcpRelay } from '../../network/tcp/tcp-relay.ts'
 import { isAppCopy } from '../../protocol/application/app-spec.ts'
-import { writtenSecretsOf } from '../../protocol/application/login-secrets.ts'
+import { loginSecretsOf } from '../../protocol/application/credential-search.ts'
+import { Credentials } from '../../protocol/application/credentials.ts'
 import { assert } from '../../protocol/assert.ts'
 import { initialNodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
@@ -57,7 +58,7 @@ export class Host implements ServerHost {
     this.nodes = initialNodeIds(mode, nodes, settings)
     this.helpers = (mode.topology?.helpers?.(settings) ?? []).filter((id) => !isAppCopy(id))
     this.settings = settings
-    this.secrets = new Secrets(this.password, writtenSecretsOf(settings))
+    this.secrets = new Secrets(this.password, loginSecretsOf(settings), new Credentials(process.env, { mode, settings }).values)
     this.runId = runId
     for (const id of this.members) this.#firstSpawns.set(id, deferred())
     setMaxListeners(0, this.#ending.signal)

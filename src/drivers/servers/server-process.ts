@@ -244,13 +244,14 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
   #onProgramExit(exit: ProgramExit): void {
     const hint = exit.code === 0 ? ' (a server must stay in the foreground)' : ''
     const explained = this.#options.explainExit?.(exit, this.state === 'starting')
-    const report = explained ?? withLogTail(`it ended with ${describeExit(exit)}${hint}`, exit.output)
+    const output = this.#options.filterOutput?.(exit.output) ?? exit.output
+    const report = explained ?? withLogTail(`it ended with ${describeExit(exit)}${hint}`, output)
     this.abortStart(new NodeDidNotStart(this.#options.id, report))
     // The supervisor quotes this reason for a start that has failed, so it then includes the log.
     const why =
       this.state === 'starting' || explained !== undefined
         ? report
-        : [describeExit(exit), ...lastLinesOf(GO_PANIC.exec(exit.output)?.[0] ?? exit.output).slice(-1)].join(': ')
+        : [describeExit(exit), ...lastLinesOf(GO_PANIC.exec(output)?.[0] ?? output).slice(-1)].join(': ')
     this.end(this.isKilled ? KILLED : { reason: 'crashed', why })
   }
 

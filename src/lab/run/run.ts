@@ -12,6 +12,7 @@ import { checkServersInstalled } from '../../drivers/registry.ts'
 import type { Fault, OperationRequest } from '../../history/event-types.ts'
 import { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Network } from '../../network/types.ts'
+import { Credentials } from '../../protocol/application/credentials.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId, OperationResult, ProcessQuery } from '../../protocol/machine.ts'
@@ -65,6 +66,7 @@ export class Run implements RunPort {
   readonly options: RunOptions
   readonly folder: RunFolder
   readonly clock: RunClock
+  readonly credentials: Credentials
   readonly events: EventStream
   readonly history: HistoryLog
   readonly sceneTracker: SceneTracker
@@ -142,7 +144,8 @@ export class Run implements RunPort {
     rmSync(this.folder.speed, { force: true })
     this.clock = new RunClock(startedAt, undefined, this.folder.speed)
     const nowNs = (): number => this.clock.nowNs()
-    this.events = new EventStream(this.folder.events, nowNs)
+    this.credentials = new Credentials(process.env, options)
+    this.events = new EventStream(this.folder.events, nowNs, this.credentials)
     this.timeline = new RunTimeline(options.settings)
     this.events.listen((event) => this.timeline.onEvent(event))
     this.sceneTracker = new SceneTracker(this.events, options)

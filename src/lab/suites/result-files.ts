@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { modeArgument } from '../../modes/load-mode.ts'
 import { packageVersion } from '../../package.ts'
-import { withMaskedLogin } from '../../protocol/application/login-secrets.ts'
+import { Credentials } from '../../protocol/application/credentials.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { RESULT_FORMAT } from '../../report/formats/json.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
@@ -15,14 +15,23 @@ import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-er
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
 import { type AlwaysResult, alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { sessionChecks } from '../expect/checks/unchecked-operations.ts'
+import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { resumeCommandLine } from '../resume/resume-command-line.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import type { Run } from '../run/run.ts'
+import type { RunOptions } from '../run/run-options.ts'
 import { stallOf } from './incident-collector.ts'
 import { healthTimelineOf, operationCountsOf } from './suite-result.ts'
 
 /** How long a closing lab waits for its open transactions to end. Those that remain expire in the store. */
 const END_TRANSACTIONS_MS = 2_000
+
+/** Returns the credentials that the results and the stored text of a lab must not show. */
+export function credentialsOfLab({ parts }: LabRun, run: RunOptions): Credentials {
+  const credentials = new Credentials(process.env, run)
+  for (const { command } of parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))) credentials.addFromCommand(command.text)
+  return credentials
+}
 
 /** Writes `result.json` to the run folder. Pruning reads the status in it, and deletes failed runs last. */
 export function writeSuiteResult(result: SuiteResult): void {
@@ -56,14 +65,14 @@ export async function endSession(run: Run, record: SessionRecord): Promise<void>
  */
 function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: SessionRecord): void {
   const { mode, nodes, seed, given } = run.options
-  const settings = withMaskedLogin(
-    Object.fromEntries(given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name)).map(({ name, value }) => [name, value])),
+  const settings = Object.fromEntries(
+    given.filter(({ name }) => !['mode', 'nodes', 'seed'].includes(name)).map(({ name, value }) => [name, value]),
   )
   const flags = Object.entries(settings).map(([name, value]) => ` --${name} ${shellQuote(value)}`)
   const nowNs = run.clock.nowNs()
   const simulated = labComputer().simulation()
   const events = run.events.recent()
-  writeResultFile(run.folder.path, 'session', {
+  const result: SuiteResult = {
     file: '',
     title: `A session of ${mode.name}`,
     mode: mode.name,
@@ -89,7 +98,8 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
     ...(simulated !== null && { simulated }),
     folder: run.folder.path,
     ms: nowNs / 1e6,
-  })
+  }
+  writeResultFile(run.folder.path, 'session', run.credentials.mask(result))
 }
 
 /** Writes `result.json`, unless the run folder is gone: another lab may have pruned it, or the user deleted it. */

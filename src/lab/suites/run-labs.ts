@@ -27,7 +27,7 @@ import { failuresOf, isSameTest, type SeededTest, writeFailedTests } from './fai
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import type { LabInMode, LabTask, LabTaskOptions, LabTaskOutcome, PortableLabTask } from './lab-task.ts'
 import { pathKindOf } from './markdown-files.ts'
-import { writeSuiteResult } from './result-files.ts'
+import { credentialsOfLab, writeSuiteResult } from './result-files.ts'
 import { allTasks, isSimulated, type RoundOptions, type SuiteTask, subjectsOf, withSeeds } from './round-plan.ts'
 import { howToRunReal, runSimulatedSuite } from './simulated-suite.ts'
 import { runSuite } from './single-lab-runner.ts'
@@ -58,6 +58,9 @@ export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOpt
   readonly onFailures?: (failures: readonly SeededTest[]) => void
 }
 
+/** Only `masked` leaves this module. `result` identifies the test, since a configuration's name may hold a credential. */
+type TaskOutcome = LabTaskOutcome & { readonly masked: SuiteResult }
+
 /** Runs the labs. Rejects up front with UsageError if a file does not parse, or with Refusal if a lab would run itself. */
 export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult> {
   const startedAt = new Date().toISOString()
@@ -79,8 +82,8 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
   refuseUnsimulatable(sources, request)
   // If the process is killed, this first record stays, in which nothing has passed.
   recordFailures(tests, [], request)
-  const results = await runTasks(allTasks(tests, request), request, report, signal)
-  const unrecorded = recordFailures(tests, results.suites, request)
+  const { unmasked, ...results } = await runTasks(allTasks(tests, request), request, report, signal)
+  const unrecorded = recordFailures(tests, unmasked, request)
   if (unrecorded !== null) request.note?.(unrecorded)
   return {
     version: packageVersion(),
@@ -133,8 +136,8 @@ async function runTasks(
   request: RunLabsRequest,
   report: (event: RunEvent) => void,
   signal: AbortSignal,
-): Promise<Pick<RunResult, 'suites' | 'unwritten'>> {
-  const suites: (SuiteResult | undefined)[] = []
+): Promise<Pick<RunResult, 'suites' | 'unwritten'> & { readonly unmasked: readonly SuiteResult[] }> {
+  const suites: (TaskOutcome | undefined)[] = []
   const unwritten: string[] = []
   const answers = new Map<LabSource, RecordedAnswer[]>()
   let stop = false
@@ -157,7 +160,7 @@ async function runTasks(
       const outcome = await running
       if (isPrerequisite) prerequisite = null
       unwritten.push(...outcome.unkept)
-      suites[index] = outcome.result
+      suites[index] = outcome
       hasRun ||= outcome.result.skipped === undefined
       if ('source' in task) answers.set(task.source, [...(answers.get(task.source) ?? []), ...outcome.answers])
       stop ||= signal.aborted || ((request.bail || request.untilFail || isPrerequisite) && exitOfSuite(outcome.result) !== 0)
@@ -166,11 +169,12 @@ async function runTasks(
   }
   await Promise.all(Array.from({ length: Math.max(1, request.jobs) }, worker))
   const ended = suites.filter((suite) => suite !== undefined)
+  const unmasked = ended.map(({ result }) => result)
   for (const [source, given] of request.update ? answers : []) {
-    if (hasAllAnswers(source, ended)) unwritten.push(...collectWriteError(() => rewriteAnswers(source, given)))
+    if (hasAllAnswers(source, unmasked)) unwritten.push(...collectWriteError(() => rewriteAnswers(source, given)))
     else request.note?.(`${source.file} is not updated, because some of its configurations did not run to the end`)
   }
-  return { suites: ended, ...(unwritten.length === 0 ? {} : { unwritten }) }
+  return { suites: ended.map(({ masked }) => masked), unmasked, ...(unwritten.length === 0 ? {} : { unwritten }) }
 }
 
 /** The configurations of a matrix share the expected answers, so the answers of only some would make the others fail. */
@@ -184,17 +188,21 @@ function hasAllAnswers({ file, lab }: LabSource, suites: readonly SuiteResult[])
 async function runTask(
   task: SuiteTask,
   request: RunLabsRequest,
-  report: (event: RunEvent) => void,
+  reportMasked: (event: RunEvent) => void,
   signal: AbortSignal,
-): Promise<LabTaskOutcome> {
+): Promise<TaskOutcome> {
   if ('schedule' in task) {
     const { runScheduleSuite } = await import('./schedule-suite.ts')
-    return { result: await runScheduleSuite(task, report, signal), unkept: [], answers: [] }
+    const result = await runScheduleSuite(task, reportMasked, signal)
+    return { result, masked: result, unkept: [], answers: [] }
   }
   const { source, labRun, timing, of } = task
   const { runSimulated: runner } = request
+  const given = runOptionsForLab(task, { ...request, seed: task.seed })
+  const credentials = credentialsOfLab(labRun, given)
+  const report = (event: RunEvent): void => reportMasked(credentials.mask(event))
   report({ type: 'suite-start', ...suiteIdOf(task), title: source.lab.title, of, ...(timing !== null && { simulated: { timing } }) })
-  const drawsSeed = runOptionsForLab(task, { ...request, seed: task.seed }).settings.seed === 'random'
+  const drawsSeed = given.settings.seed === 'random'
   // A simulated run draws nothing, so its timing stands in for a seed that nobody has chosen.
   const options = { ...request, seed: timing !== null && drawsSeed ? String(timing) : task.seed }
   const outcome =
@@ -204,9 +212,10 @@ async function runTask(
   // The advice for a lab that can be simulated adds flags of `run` to its command.
   const { canBeSimulated, ...plain } = outcome.result
   const result = request.reproduce === undefined ? outcome.result : { ...plain, reproduce: request.reproduce(plain) }
-  const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(result))])]
-  report({ type: 'suite-end', result })
-  return { ...outcome, result, unkept }
+  const masked = credentials.mask(result)
+  const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(masked))])]
+  reportMasked({ type: 'suite-end', result: masked })
+  return { ...outcome, result, masked, unkept }
 }
 
 function suiteIdOf({ source, labRun, round }: LabTask): Pick<SuiteResult, 'file' | 'mode' | 'configuration' | 'round'> {

@@ -1,6 +1,5 @@
 /** Runs one lab in one mode: opens a fresh cluster, runs the blocks in order, then the final checks. */
 
-import { labWithMaskedLogin } from '../../protocol/application/login-secrets.ts'
 import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, ProgramNotInstalled } from '../../util/io/environment-errors.ts'
@@ -23,7 +22,7 @@ import { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
 import { requestSummaryOf } from './request-summary.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
-import { writeLabText } from './result-files.ts'
+import { credentialsOfLab, writeLabText } from './result-files.ts'
 import {
   type ApplicationResult,
   applicationResultOf,
@@ -243,8 +242,8 @@ class SuiteRunner {
 
   /** Saves the lab's text in the current run folder. Each `reset` creates a new folder, which needs its own copy. */
   async #storeLabText({ folder }: Lab): Promise<void> {
-    const { source, run } = this.#options
-    if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, labWithMaskedLogin(source.text, run.settings)))
+    const { source, labRun, run } = this.#options
+    if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, credentialsOfLab(labRun, run).mask(source.text)))
     this.#folder = folder
   }
 

@@ -3,7 +3,6 @@
 import { isLost, listedWrites } from '../../checkers/application/listed-writes.ts'
 import { countSyntheticEvents } from '../../history/earlier-run-writes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
-import { withMaskedLogin } from '../../protocol/application/login-secrets.ts'
 import { isMachineMode } from '../../protocol/machine-mode.ts'
 import { failedCommand } from '../../report/formats/reporter-phrases.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
@@ -83,7 +82,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...(labRun.configuration && { configuration: labRun.configuration.name, configurationIndex: labRun.configuration.index }),
     nodes: run.nodes,
     seed: String(run.seed),
-    settings: withMaskedLogin(Object.fromEntries(run.given.map(({ name, value }) => [name, value]))),
+    settings: Object.fromEntries(run.given.map(({ name, value }) => [name, value])),
     round,
     cases,
     checks: isAboutApplication ? checks.map(withoutServerFailure) : checks,

@@ -11,7 +11,7 @@ export function printableOutput(text: string, secrets: Secrets): string {
   )
 }
 
-/** Returns the name of the file, beside a program's log, that has the end of that log without the secrets of a login. */
+/** Returns the name of the file, beside a program's log, that has the end of that log without the secrets. */
 export function maskedLogName(id: string): string {
   return `${id}.masked.log`
 }

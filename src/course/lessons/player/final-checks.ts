@@ -5,7 +5,7 @@ import type { RunOptions } from '../../../lab/run/run-options.ts'
 import type { BlockState } from '../../../lab/suites/block-state.ts'
 import { runFinalChecks } from '../../../lab/suites/final-checks.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
-import { writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
+import { credentialsOfLab, writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
 import { applicationResultOf, buildSuiteResult, healthTimelineOf, operationCountsOf } from '../../../lab/suites/suite-result.ts'
 import type { SuiteResult } from '../../../report/result.ts'
 import type { LessonCluster } from './cluster-session.ts'
@@ -49,8 +49,9 @@ export async function runLessonChecks(
     healthTimeline,
     application: applicationResultOf(lab),
   })
-  writeLabText(folder, source.text)
-  writeSuiteResult(suite)
+  const credentials = credentialsOfLab(labRun, run)
+  writeLabText(folder, credentials.mask(source.text))
+  writeSuiteResult(credentials.mask(suite))
   lab.run.judged = true
   return suite
 }

@@ -184,7 +184,7 @@ export class Application {
     for (const [at, port] of ports.entries()) this.#addresses.set(this.ids[at] ?? '', { host: '127.0.0.1', port })
     const { spec, credentials } = this
     const { runDir, secrets } = this.#options.host
-    if (credentials?.login.mayLearnSecrets === true) this.#closeMaskedLogs = keepMaskedLogs(runDir, this.ids, secrets)
+    this.#closeMaskedLogs = keepMaskedLogs(runDir, this.ids, secrets)
     await secrets.learn(() => this.#setUp(runner, spec))
     this.#hasBegun = true
     this.#serversReady.resolve()

@@ -1,5 +1,5 @@
 /**
- * Keeps a masked copy of the end of each log of an application that has a login. A report is made later from the run folder, and can mask
+ * Keeps a masked copy of the end of each log of an application. A report is made later from the run folder, and can mask
  * only the servers' password, since the other secrets are stored nowhere.
  */
 import { existsSync, writeFileSync } from 'node:fs'

@@ -1,8 +1,8 @@
 /** Performs a read that is a shell line, such as a query of the database. */
 
 import { LINES } from '../../../protocol/application/answer-statements.ts'
+import { isCredentialName } from '../../../protocol/application/credential-search.ts'
 import { parseJson } from '../../../protocol/application/json-path.ts'
-import { isCredentialName } from '../../../protocol/application/login-secrets.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
 import type { ScriptExit, ScriptRequest } from '../../driver.ts'

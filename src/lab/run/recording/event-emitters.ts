@@ -4,7 +4,6 @@ import type { Cluster } from '../../../cluster/cluster.ts'
 import type { ClusterEvent } from '../../../cluster/cluster-types.ts'
 import type { HealthEvent, HealthMonitor } from '../../../cluster/health/health-monitor.ts'
 import type { SampleEvent } from '../../../events/event-types.ts'
-import { withMaskedLogin } from '../../../protocol/application/login-secrets.ts'
 import type { InvariantRow } from '../../../protocol/display-types.ts'
 import type { DisplayLabels } from '../../../protocol/leader-labels.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
@@ -57,7 +56,7 @@ export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'sta
     nodes,
     ...(mode.topology?.nodeIds && { ids: mode.topology?.nodeIds(nodes, settings) }),
     seed,
-    settings: withMaskedLogin(settings),
+    settings,
     bug,
     bugNodes,
     sync,

@@ -2,6 +2,7 @@
 
 import { closeSync, openSync, write } from 'node:fs'
 import { isSample } from '../../../events/event-types.ts'
+import type { Credentials } from '../../../protocol/application/credentials.ts'
 import { Secrets } from '../../../util/secrets.ts'
 import type { LabEvent } from '../../answer-types.ts'
 
@@ -16,6 +17,7 @@ const MAX_BUFFERED_CHARS = 4_000_000
 export class EventStream {
   readonly #file: number
   readonly #nowNs: () => number
+  readonly #credentials: Credentials | undefined
   readonly #listeners = new Set<(event: LabEvent) => void>()
   readonly #recent: LabEvent[] = []
   readonly #timer: NodeJS.Timeout
@@ -24,9 +26,10 @@ export class EventStream {
   #writing: Promise<void> | null = null
   #closing: Promise<void> | null = null
 
-  constructor(path: string, nowNs: () => number) {
+  constructor(path: string, nowNs: () => number, credentials?: Credentials) {
     this.#file = openSync(path, 'w')
     this.#nowNs = nowNs
+    this.#credentials = credentials
     this.#timer = setInterval(() => this.#flush(), FLUSH_EVERY_MS)
     this.#timer.unref()
   }
@@ -37,24 +40,26 @@ export class EventStream {
     const event: LabEvent = { time: this.#nowNs(), type, ...(text === undefined ? {} : { text }), ...fields }
     const sample = isSample(type)
     if (!sample || this.#buffered.length < MAX_BUFFERED_CHARS) {
-      const line = JSON.stringify(event)
+      const recorded = this.#credentials?.mask(event) ?? event
+      const line = JSON.stringify(recorded)
       const redacted = this.#secrets.maskPassword(line)
-      if (!sample) this.#remember(redacted === line ? event : (JSON.parse(redacted) as LabEvent))
+      if (!sample) this.#remember(redacted === line ? recorded : (JSON.parse(redacted) as LabEvent))
       this.#buffered += `${redacted}\n`
     }
     for (const listener of this.#listeners) listener(event)
   }
 
   /**
-   * Keeps the run's password out of the file and of `recent`, from which reports are made. Listeners still see it.
-   * The other secrets may be any word, even one of an event's own, so they are masked where a program's text enters the lab.
+   * Keeps the run's password, like the credentials, out of the file and of `recent`, from which reports are made. Listeners still see it.
+   * What a login learns may be any word, even one of an event's own, so it is masked where a program's text enters the lab.
    */
   hide(secrets: Secrets): void {
     this.#secrets = secrets
   }
 
+  /** Masks an answer. The user's credentials stay, since a lab may compare one. */
   redact(text: string): string {
-    return this.#secrets.mask(text)
+    return this.#secrets.maskPassword(this.#secrets.maskLogin(text))
   }
 
   listen(listener: (event: LabEvent) => void): () => void {

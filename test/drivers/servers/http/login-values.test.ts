@@ -4,7 +4,6 @@ import { printedValues, valueOfText } from '../../../../src/drivers/servers/http
 import { fillCommand, fillRequest } from '../../../../src/drivers/servers/http/request-values.ts'
 import { parseSelector, RequestError } from '../../../../src/protocol/application/answer-statements.ts'
 import { parseWrite } from '../../../../src/protocol/application/http-requests.ts'
-import { labWithMaskedLogin, withMaskedLogin } from '../../../../src/protocol/application/login-secrets.ts'
 import { parseLogin } from '../../../../src/protocol/application/login-steps.ts'
 import { Secrets } from '../../../../src/util/secrets.ts'
 
@@ -46,26 +45,6 @@ it.each([
   [{ command: 'login', request: 'POST /login' }],
 ])('refuses the login %j', (login) => {
   expect(() => parseLogin(login)).toThrow(RequestError)
-})
-
-it.each([
-  { body: '{"user": {"name": "lab", "password": "hunter \\"2"}}' },
-  { body: 'name=lab&user%5Bpassword%5D=hunter%212' },
-  { body: 'mutation { login(name: "lab", pwd: "hunter2") { token } }' },
-  { body: '{"query": "mutation { login(name: \\"lab\\", password: \\"hunter2\\") { token } }"}' },
-  { request: 'GET /login?name=lab&api_key=hunter2' },
-  { headers: { Authorization: 'Basic hunter2==', Name: 'lab' } },
-  { command: 'create-user --name lab --password hunter2' },
-  { command: "PASS='hunter 2' login lab" },
-  { command: 'curl -u lab:hunter2 localhost' },
-])('masks the password of %j, and not the name', (step) => {
-  const masked = withMaskedLogin({ 'app-login': JSON.stringify([step]) })['app-login'] ?? ''
-  expect([masked.includes('hunter'), masked.includes('lab'), JSON.parse(masked).length]).toEqual([false, true, 1])
-})
-
-it("masks only the login of a lab's text", () => {
-  const lab = (password: string): string => `---\napp:\n  login: POST /in?pass=${password}\nmode: postgres\n---\n> exec postgres -V\n`
-  expect(labWithMaskedLogin(lab('postgres'), { 'app-login': 'POST /in?pass=postgres' })).toBe(lab('SECRET'))
 })
 
 it('masks a token that it was never given, by the length of a known one', () => {

@@ -1,6 +1,6 @@
 /** What follows from the description of an application for its login: which values are used, which stay, and which answers refuse it. */
 import type { AppSpec } from '../../../../protocol/application/app-spec.ts'
-import { isCredentialName } from '../../../../protocol/application/login-secrets.ts'
+import { isCredentialName } from '../../../../protocol/application/credential-search.ts'
 import type { LoginStep } from '../../../../protocol/application/login-steps.ts'
 import { type HttpAnswer, redirectOf } from '../exchange.ts'
 import { namesIn, namesInCommand } from '../request-values.ts'

@@ -48,10 +48,6 @@ export class Login {
     return this.#options.spec.login.length > 0
   }
 
-  get mayLearnSecrets(): boolean {
-    return this.hasSteps || (this.#options.spec.setup !== null && usedNames(this.#options.spec).size > 0)
-  }
-
   get canRenew(): boolean {
     return this.#repeated.length > 0
   }

@@ -1,6 +1,7 @@
 /** Performs one step of a login, and adds its values and cookies to the credentials. */
+
+import { isCredentialName } from '../../../../protocol/application/credential-search.ts'
 import { isRecord, parseJson } from '../../../../protocol/application/json-path.ts'
-import { isCredentialName } from '../../../../protocol/application/login-secrets.ts'
 import type { LoginStep } from '../../../../protocol/application/login-steps.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { HttpRequestTemplate } from '../../../../protocol/mode.ts'
