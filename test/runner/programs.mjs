@@ -18,6 +18,8 @@ export const INSTALL = {
   unzip: 'apt install unzip',
   zsh: 'apt install zsh',
   'node-pty': 'npm ci --include=optional',
+  sqlalchemy: 'apt install python3-sqlalchemy python3-psycopg2',
+  'recipe-libraries': 'npm ci --ignore-scripts --prefix test/e2e/drivers/servers/fixtures/recipes',
   'example-libraries': 'npm ci --ignore-scripts --prefix examples/libraries',
 }
 
