@@ -60,6 +60,11 @@ export class Field {
     return isMap(this.#node) && this.#node.items.some(({ value }) => value !== null)
   }
 
+  /** Whether the value is a placeholder without quotes. `text` then says how to write it. */
+  get isPlaceholder(): boolean {
+    return isMap(this.#node) && this.#node.flow === true && this.#node.items.length === 1 && !this.hasKeys
+  }
+
   get isText(): boolean {
     return isScalar(this.#node) && this.#node.source !== ''
   }
@@ -71,8 +76,8 @@ export class Field {
   /** Returns a scalar exactly as it is written, so that `007` and `no` stay text. `expected` completes the sentence "KEY takes …". */
   text(expected: string): string {
     const node = this.#node
-    if (isMap(node) && node.flow && node.items.length === 1 && node.items[0]?.value === null)
-      this.fail(`in ${this.label}, YAML reads { as the start of a map. Put the text in quotes: "{${excerpt(String(node.items[0].key))}}"`)
+    if (isMap(node) && this.isPlaceholder)
+      this.fail(`in ${this.label}, YAML reads { as the start of a map. Put the text in quotes: "{${excerpt(String(node.items[0]?.key))}}"`)
     if (!isScalar(node) || (node.type === 'PLAIN' && node.source === '')) return this.fail(`${this.label} takes ${expected}`)
     const text = String(node.value)
     if (text.includes('\0')) this.fail(`${this.label} contains a NUL character. Remove it`)

@@ -27,7 +27,7 @@ export function readApp(field: Field): Settings {
 }
 
 export function plainValueOf(field: Field): unknown {
-  if (field.isText) return field.text('a text')
+  if (field.isText || field.isPlaceholder) return field.text('a text')
   if (field.isList) return field.list('a list that is not empty').map(plainValueOf)
   return Object.fromEntries([...field.map('a value')].map(([key, value]) => [key, plainValueOf(value)]))
 }

@@ -44,6 +44,12 @@ describe('the description of an application', () => {
     expect(appSpecOf(appSettingsOf(line))?.commands).toMatchObject([{ argv: ['/bin/sh', '-c', line] }])
   })
 
+  it('suggests quotes for a placeholder that has none', () => {
+    const keys = 'start: ./shop, write: { request: "POST /{id}", headers: { X-Token: {token} } }'
+    expect(() => readApp(readYaml(`{ ${keys} }`))).toThrow('"{token}"')
+    expect(JSON.stringify(parse(`app: { ${keys} }`))).toContain('{token} is a placeholder')
+  })
+
   it('names several commands', () => {
     const settings = readApp(readYaml('start: { web: node server.js, mail-worker: [node, worker.js, 2] }'))
     expect(appSpecOf(settings)?.commands).toMatchObject([

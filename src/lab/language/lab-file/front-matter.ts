@@ -276,7 +276,10 @@ function appEntries({ node, line }: Entry, lineAt: (offset: number) => number, r
     return Object.entries(appSettingsOf(plainValueOf(node))).map(([key, value]) => ({ key, value, line: lines.get(key) ?? line }))
   } catch (error) {
     if (!(error instanceof AppSpecError)) throw error
-    report(lines.get(appSettingName(error.key ?? '')) ?? line, error.message)
+    // YAML reads a placeholder without quotes as a map with one empty key.
+    const [, placeholder] = /:\{"(\w+)":null\}/.exec(JSON.stringify(Object(plainValueOf(node))[error.key ?? ''] ?? null)) ?? []
+    const hint = placeholder === undefined ? '' : `. If {${placeholder}} is a placeholder, put it in quotes`
+    report(lines.get(appSettingName(error.key ?? '')) ?? line, error.message + hint)
     return []
   }
 }
