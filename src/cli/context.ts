@@ -70,28 +70,28 @@ export function printLines(output: TextOutput, lines: readonly string[]): void {
 
 /**
  * Runs `work`, but returns exit code 130 at once on ctrl-c. The work must need no cleanup: its threads and nodes simply end when the
- * process exits. `describeProgress` tells how far the work has come.
+ * process exits. Its signal tells it to begin nothing more until then. `describeProgress` tells how far the work has come.
  */
 export async function untilInterrupt(
   context: CliContext,
-  work: () => Promise<number>,
+  work: (signal: AbortSignal) => Promise<number>,
   describeProgress?: () => string | undefined,
 ): Promise<number> {
   let unsubscribe = (): void => {}
-  let isInterrupted = false
+  const abort = new AbortController()
   const interrupted = new Promise<number>((resolve) => {
     unsubscribe = context.onInterrupt(() => {
-      if (isInterrupted) return context.exit(exit.interrupted)
-      isInterrupted = true
+      if (abort.signal.aborted) return context.exit(exit.interrupted)
+      abort.abort()
       printLine(context.stderr, `stopped; ${describeProgress?.() ?? 'the results above are still valid'}`)
       resolve(exit.interrupted)
     })
   })
   try {
-    return await Promise.race([work(), interrupted])
+    return await Promise.race([work(abort.signal), interrupted])
   } finally {
     // Without a listener, a second SIGINT would kill the process before its exit handlers have removed temporary folders.
-    if (!isInterrupted) unsubscribe()
+    if (!abort.signal.aborted) unsubscribe()
   }
 }
 

@@ -3,6 +3,7 @@ import { formatStall } from '../events/stall-text.ts'
 import { formatStep, formatSteps } from '../events/step-text.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { explainStall } from '../sim/liveness/stall-explanation.ts'
+import { runAtOnce } from '../sim/runner/interruptible.ts'
 import { plural } from '../util/plural.ts'
 import { type DebugCommand, numberOf, takesNothing, wordsOf } from './command-types.ts'
 import { Expression } from './expression.ts'
@@ -87,7 +88,7 @@ export const VIEW_COMMANDS: readonly DebugCommand[] = [
     run({ session: { branch }, width }, rest) {
       takesNothing('why', rest)
       const { mode, bug, ...start } = branch.start
-      const stall = explainStall({ mode, bug, schedule: { ...start, choices: branch.choices() } })
+      const stall = runAtOnce(explainStall({ mode, bug, schedule: { ...start, choices: branch.choices() } }))
       if (stall === null) throw new UsageError('"why" explains only a run that is still stuck after the command "recover"')
       return { lines: [...formatStall(stall, width), ...(stall.step === undefined ? [] : [`to see that step, type goto ${stall.step}`])] }
     },

@@ -102,7 +102,7 @@ async function runSim(context: CliContext, sim: Command, { settings, loadedMode,
   checkOutputs()
   const progress = new ProgressLine(context, false)
   let seedsSoFar = isPlainRange ? 'no seed has finished' : undefined
-  const simulate = async (signal?: AbortSignal): Promise<number> => {
+  const simulate = async (signal: AbortSignal): Promise<number> => {
     const mode = loadedMode !== undefined && flags.stage === undefined ? loadedMode : await modeFromFlag(modeName)
     if (!isMachineMode(mode)) {
       print(`sim: ${needsMachinesMessage(mode, 'the simulator')}`)
@@ -111,7 +111,7 @@ async function runSim(context: CliContext, sim: Command, { settings, loadedMode,
     const overrides = { nodes, settings, scenario }
     return context.modules.simulate({
       ...overrides,
-      ...{ seeds, jobs, shard, trace, minimise, allBugs, coverage, ...saving },
+      ...{ seeds, jobs, shard, trace, minimise, allBugs, coverage, signal, ...saving },
       openFindingFolder: flags.for !== undefined && (out ?? save) === undefined ? () => openFindingFolder(process.cwd()) : undefined,
       repeatAll: flags.repeatAll,
       print: (text) => {
@@ -121,9 +121,9 @@ async function runSim(context: CliContext, sim: Command, { settings, loadedMode,
       onSeedsDone: (text) => {
         seedsSoFar = text
       },
-      search: flags.for === undefined ? undefined : { limitMs: flags.for, signal, showProgress: (text) => progress.show(text) },
+      search: flags.for === undefined ? undefined : { limitMs: flags.for, showProgress: (text) => progress.show(text) },
       minimiseLimits: {
-        ...{ limitMs: flags.minimiseTime, signal },
+        limitMs: flags.minimiseTime,
         onProgress: ({ steps, stepsBefore, runs }) =>
           progress.show(`${steps} of ${stepsBefore} steps left, ${runs} runs; ctrl-c stops and prints the steps`),
       },

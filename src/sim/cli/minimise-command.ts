@@ -7,27 +7,28 @@ import { exit } from '../../util/exit-code-table.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
+import { runWithPauses } from '../runner/interruptible.ts'
 import { formatRefusals } from '../runner/seed-remarks.ts'
 import { noScheduleMessage, scheduleOfDirectedScenario } from '../schedule/directed-schedule.ts'
 import { describeSchedule } from '../schedule/saved-schedule.ts'
-import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
+import { recordSeed } from '../schedule/seed-schedule.ts'
 import { DEFAULT_LIMIT_MS, type ScheduleShrinkOptions, type ShrunkSchedule, shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
 import { drawSimTest } from '../simulation.ts'
 import { printSummary } from './print-summary.ts'
 import { replayCommandLine } from './replay-command-line.ts'
 import { type SaveArgs, saveScheduleRun, saveSeed, savesRun } from './save-run.ts'
 
-export type MinimiseLimits = Pick<ScheduleShrinkOptions, 'limitMs' | 'signal' | 'onProgress'>
+export type MinimiseLimits = Pick<ScheduleShrinkOptions, 'limitMs' | 'onProgress'>
 
 /** Of a trace that is still longer, only the last steps are printed. */
 const MAX_PRINTED_STEPS = 300
 
 /** Shrinks the seed's failure, prints the trace, and saves it if asked to. Returns the exit code. */
 export async function runMinimiseCommand(args: SaveArgs, seed: number, limits: MinimiseLimits = {}): Promise<number> {
-  const { mode, bug = 'none', print } = args
-  const { schedule, violation, refusal, repeats } = scheduleOfSeed({ mode, seed, bug })
-  const shrunk = violation !== null && repeats ? await shrinkSchedule({ mode, bug, schedule, ...limits }) : null
-  if (shrunk !== null) printShrunk(args, shrunk, limits.limitMs)
+  const { mode, bug = 'none', signal, print } = args
+  const { schedule, violation, refusal, repeats } = await runWithPauses(recordSeed({ mode, seed, bug }))
+  const shrunk = violation !== null && repeats ? await shrinkSchedule({ mode, bug, schedule, signal, ...limits }) : null
+  if (shrunk !== null) await printShrunk(args, shrunk, limits.limitMs)
   else if (refusal !== null) for (const line of formatRefusals({ refusals: [{ seed, ...refusal }] })) print(line)
   else if (violation === null) print(`seed ${seed} breaks no rule: there is nothing to minimise`)
   else {
@@ -38,34 +39,33 @@ export async function runMinimiseCommand(args: SaveArgs, seed: number, limits: M
   }
   await saveSeed(args, seed, shrunk)
   if (refusal !== null) return exit.unknown
-  return shrunk?.ended === 'aborted' ? exit.interrupted : violation === null ? exit.passed : exit.failed
+  return signal?.aborted === true ? exit.interrupted : violation === null ? exit.passed : exit.failed
 }
 
 /** Like `runMinimiseCommand`, for the hand-written scenario of a built-in mode's bug. */
 export async function minimiseOwnScenario(args: SaveArgs, limits: MinimiseLimits = {}): Promise<number> {
-  const { mode, bug = 'none' } = args
+  const { mode, bug = 'none', signal } = args
   const schedule = scheduleOfDirectedScenario(mode, bug)
-  const shrunk = schedule && (await shrinkSchedule({ mode, bug, schedule, ...limits }))
+  const shrunk = schedule && (await shrinkSchedule({ mode, bug, schedule, signal, ...limits }))
   if (shrunk === null) {
     args.print(`sim: ${noScheduleMessage(bug)}`)
     return exit.unknown
   }
-  printShrunk(args, shrunk, limits.limitMs)
-  saveScheduleRun(args, shrunk.schedule, `splitbrain sim --mode ${mode.name} --bug ${bug} --scenario ${bug} --minimise`, shrunk)
-  return shrunk.ended === 'aborted' ? exit.interrupted : exit.failed
+  await printShrunk(args, shrunk, limits.limitMs)
+  await saveScheduleRun(args, shrunk.schedule, `splitbrain sim --mode ${mode.name} --bug ${bug} --scenario ${bug} --minimise`, shrunk)
+  return signal?.aborted === true ? exit.interrupted : exit.failed
 }
 
-export function printShrunk(args: SaveArgs, shrunk: ShrunkSchedule, limitMs = DEFAULT_LIMIT_MS): void {
+export async function printShrunk(args: SaveArgs, shrunk: ShrunkSchedule, limitMs = DEFAULT_LIMIT_MS): Promise<void> {
   const { schedule, violation, steps, stepsBefore, runs, ended } = shrunk
-  const { mode, bug, print } = args
+  const { mode, bug, signal, print } = args
   const { seed, changes } = schedule
   if (ended !== 'finished') print(NOT_FULLY_SHRUNK)
   const omitted = Math.max(0, steps - MAX_PRINTED_STEPS)
   const described = describeSchedule({ mode, bug, schedule }, MAX_PRINTED_STEPS)
   const shown = omitted > 0 ? described.steps.slice(-MAX_PRINTED_STEPS) : [...described.starts, ...described.steps]
-  const stall = violation.isStall && ended !== 'aborted' ? explainStall({ mode, bug, schedule }) : null
-  // After ctrl-c the user wants the steps at once.
-  const marked = ended === 'aborted' ? shown : printSummary(args, schedule, shown, stall)
+  const stall = violation.isStall ? await runWithPauses(explainStall({ mode, bug, schedule }), signal) : null
+  const marked = await printSummary(args, schedule, shown, stall)
   for (const line of [BRACKETS_LEGEND, '', ...(omitted > 0 ? [`(${plural(omitted, 'earlier step')} left out)`] : [])]) print(line)
   for (const line of formatSteps(marked, { foldsRetries: true })) print(line)
   print('')

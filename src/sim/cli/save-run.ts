@@ -5,11 +5,12 @@ import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { plural } from '../../util/plural.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
+import { handleSignals, runWithPauses } from '../runner/interruptible.ts'
 import { describeScheduleRun, describeSeed } from '../runner/seed-run-recorder.ts'
 import { type ScheduleInMode, saveSchedule, scheduleFileText, scheduleSteps } from '../schedule/saved-schedule.ts'
 import type { Schedule } from '../schedule/schedule.ts'
 import { ScheduleFileError } from '../schedule/schedule-file.ts'
-import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
+import { recordSeed } from '../schedule/seed-schedule.ts'
 import { type ShrunkSchedule, shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import { replayCommandLine, type SeedChoice } from './replay-command-line.ts'
@@ -29,6 +30,8 @@ export interface SaveArgs extends SeedChoice {
   readonly shrinkingStopped?: boolean | undefined
   /** Receives the summary of a trace, when it has been printed. */
   readonly onSummary?: ((lines: readonly string[]) => void) | undefined
+  /** Aborted by ctrl-c. A shrunk run is then still printed and saved, but not explained. */
+  readonly signal?: AbortSignal | undefined
   print(line: string): void
 }
 
@@ -39,30 +42,42 @@ export function savesRun({ out, save, openFindingFolder }: SaveArgs): boolean {
 /** Saves a seed. With `minimised`, the folder holds only that run. Otherwise it holds the whole run, and the steps of a shrunk one. */
 export async function saveSeed(args: SaveArgs, seed: number, minimised?: ShrunkSchedule | null): Promise<void> {
   if (!savesRun(args)) return
-  const { mode, bug = 'none', print } = args
+  const { mode, bug = 'none', signal, print } = args
   const command = replayCommandLine(args, seed)
   if (minimised) return saveScheduleRun(args, minimised.schedule, `${command} --minimise`, minimised)
-  const { schedule: whole, repeats, violation } = scheduleOfSeed({ mode, seed, bug })
-  const shrunk = repeats && violation !== null ? await shrinkSchedule({ mode, bug, schedule: whole, limitMs: SHRINK_LIMIT_MS }) : null
+  const recorded = await runWithPauses(recordSeed({ mode, seed, bug }), signal)
+  if (recorded === null) return
+  const { schedule: whole, repeats, violation } = recorded
+  const shrunk =
+    repeats && violation !== null ? await shrinkSchedule({ mode, bug, schedule: whole, limitMs: SHRINK_LIMIT_MS, signal }) : null
+  if (shrunk?.ended === 'aborted') return
   if (!repeats && args.openFindingFolder !== undefined) return keepFinding(args, { mode, bug, schedule: whole }, { repeats })
   if (!repeats) print(`sim: no schedule was saved, because the steps of seed ${seed} do not repeat its result when they are replayed`)
   const describe = (): RunDescription => describeSeed({ mode, seed, bug }, `${command} --trace`)
-  write(args, describe, repeats ? (shrunk?.schedule ?? whole) : null, shrunk)
+  await write(args, describe, repeats ? (shrunk?.schedule ?? whole) : null, shrunk)
 }
 
-export function saveScheduleRun(args: SaveArgs, schedule: Schedule, reproduce: string, shrunk?: ShrunkSchedule): void {
-  write(args, () => describeScheduleRun({ mode: args.mode, bug: args.bug, schedule }, reproduce), schedule, shrunk)
+export function saveScheduleRun(args: SaveArgs, schedule: Schedule, reproduce: string, shrunk?: ShrunkSchedule): Promise<void> {
+  return write(args, () => describeScheduleRun({ mode: args.mode, bug: args.bug, schedule }, reproduce), schedule, shrunk)
 }
 
-function write(args: SaveArgs, describe: () => RunDescription, schedule: Schedule | null, shrunk?: ShrunkSchedule | null): void {
-  const { mode, bug, out, save, print } = args
+async function write(
+  args: SaveArgs,
+  describe: () => RunDescription,
+  schedule: Schedule | null,
+  shrunk?: ShrunkSchedule | null,
+): Promise<void> {
+  const { mode, bug, out, save, signal, print } = args
   const shrinkingStopped = shrunk ? shrunk.ended !== 'finished' : args.shrinkingStopped
   const run = schedule && { mode, bug, schedule, shrinkingStopped }
   if (out !== undefined) {
+    await handleSignals()
     const description = describe()
+    await handleSignals()
     const steps = run !== null && description.verdict.verdict === 'invalid' ? scheduleSteps(run, shrunk?.stepsBefore) : null
+    await handleSignals()
     const scheduleText = run && scheduleFileText(run, out.folder)
-    const stall = run && steps && explainStall(run)
+    const stall = run && steps && (await runWithPauses(explainStall(run), signal))
     const unfinished = shrinkingStopped === true && { shrinkingStopped }
     out.save({ ...description, steps: steps && { ...steps, ...unfinished, ...(stall && { stall }) }, scheduleText })
     const hint = (command: string): string => commandHint(`splitbrain ${command} ${shellQuote(out.folder)}`)
@@ -70,6 +85,7 @@ function write(args: SaveArgs, describe: () => RunDescription, schedule: Schedul
     if (scheduleText !== null) print(`step by step: ${hint('debug')}`)
   }
   if (save !== undefined && run !== null) {
+    await handleSignals()
     saveSchedule(save, run)
     print(`saved ${plural(run.schedule.choices.length, 'choice')}. As a test: ${commandHint(`splitbrain run ${shellQuote(save)}`)}`)
   }

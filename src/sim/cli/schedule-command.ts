@@ -6,21 +6,22 @@ import { BRACKETS_LEGEND, formatSteps, hang } from '../../events/step-text.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
+import { runWithPauses } from '../runner/interruptible.ts'
 import { formatDeparture, runRegressionTest, type SavedRun } from '../schedule/regression-test.ts'
 import { MAX_OUTCOMES } from '../schedule/saved-schedule.ts'
 import { printSummary } from './print-summary.ts'
 import { type SaveArgs, saveScheduleRun } from './save-run.ts'
 
-export function runScheduleCommand(args: SavedRun & SaveArgs & { readonly file: string }): number {
+export async function runScheduleCommand(args: SavedRun & SaveArgs & { readonly file: string }): Promise<number> {
   const { file, schedule, print } = args
   const result = runRegressionTest(args)
   const made = { ...schedule, choices: result.run.choices }
   const hidden = schedule.choices.length - MAX_OUTCOMES
   const departure = formatDeparture(result).flatMap((line) => hang(line.startsWith(' ') ? '  ' : '', line.trim(), 9))
   const warning = args.shrinkingStopped === true ? [NOT_FULLY_SHRUNK] : []
-  const stall = result.violation?.isStall ? explainStall({ ...args, schedule: made }) : null
+  const stall = result.violation?.isStall ? await runWithPauses(explainStall({ ...args, schedule: made })) : null
   for (const line of warning) print(line)
-  const steps = result.violation === null ? result.steps : printSummary(args, made, result.steps, stall)
+  const steps = result.violation === null ? result.steps : await printSummary(args, made, result.steps, stall)
   const lines = [
     ...[
       BRACKETS_LEGEND,
@@ -37,6 +38,6 @@ export function runScheduleCommand(args: SavedRun & SaveArgs & { readonly file: 
     `step by step: ${commandHint(`splitbrain debug ${shellQuote(file)}`)}`,
   ]
   for (const line of lines) print(line)
-  saveScheduleRun(args, made, `splitbrain sim --schedule ${shellQuote(file)}`)
+  await saveScheduleRun(args, made, `splitbrain sim --schedule ${shellQuote(file)}`)
   return exit[result.status]
 }

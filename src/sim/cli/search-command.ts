@@ -19,7 +19,6 @@ import { keepFinding, type SaveArgs, saveScheduleRun } from './save-run.ts'
 
 export interface SearchLimits {
   readonly limitMs: number
-  readonly signal?: AbortSignal | undefined
   /** Shows a line that is redrawn. Returns false if the terminal cannot do that. */
   showProgress?(text: string): boolean
 }
@@ -35,8 +34,8 @@ export interface SearchCommandArgs extends SaveArgs, Pick<SearchOptions, 'shard'
 /** The interval of progress lines that cannot be redrawn. */
 const LINE_SECONDS = 10
 
-export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signal, showProgress }: SearchLimits): Promise<number> {
-  const { mode, bug = 'none', nodes, settings, jobs, shard, repeatAll, workerFile, print } = args
+export async function runSearchCommand(args: SearchCommandArgs, { limitMs, showProgress }: SearchLimits): Promise<number> {
+  const { mode, bug = 'none', nodes, settings, jobs, shard, repeatAll, workerFile, signal, print } = args
   const seed = args.seeds === undefined ? randomInt(1, 1_000_000_000) : parseSeed(args.seeds)
   if (seed === null) {
     print(`sim: with --for, --seeds must be a single seed, not ${args.seeds}`)
@@ -88,7 +87,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
   }
   // The search ends at its finding, so a generous limit costs nothing and suits a slower machine.
   const again = `${replayCommandLine(args, found.searchSeed)} --for ${Math.min(24 * 60, Math.ceil(seconds / 6))}m --jobs 1`
-  const shrunk = await shrinkSchedule({ mode, bug, schedule, ...args.minimiseLimits })
+  const shrunk = await shrinkSchedule({ mode, bug, schedule, signal, ...args.minimiseLimits })
   if (shrunk === null) {
     print(`${found.violation.invariant}: ${found.violation.why}`)
     print(
@@ -96,11 +95,11 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, signa
     )
     keepFinding(args, { mode, bug, schedule }, { repeats: false })
   } else {
-    printShrunk(args, shrunk, args.minimiseLimits?.limitMs)
-    saveScheduleRun(args, shrunk.schedule, again, shrunk)
+    await printShrunk(args, shrunk, args.minimiseLimits?.limitMs)
+    await saveScheduleRun(args, shrunk.schedule, again, shrunk)
   }
   print(`again: ${commandHint(again)}`)
-  return shrunk?.ended === 'aborted' ? exit.interrupted : exit.failed
+  return signal?.aborted === true ? exit.interrupted : exit.failed
 }
 
 function formatCounts({ runs, seeds, features }: SearchCounts, isGuided: boolean): string {

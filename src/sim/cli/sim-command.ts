@@ -9,6 +9,7 @@ import { plural } from '../../util/plural.ts'
 import { parseSeedRange } from '../../util/seed-range.ts'
 import { describeFailure, explainRule } from '../invariants/rule-meanings.ts'
 import { explainStuckSeed } from '../liveness/stall-explanation.ts'
+import { runWithPauses } from '../runner/interruptible.ts'
 import { defaultSettings } from '../runner/scenario.ts'
 import { formatRefusals, formatRepeated } from '../runner/seed-remarks.ts'
 import { formatScope } from '../runner/seed-scope.ts'
@@ -53,7 +54,7 @@ const MAX_VACUOUS_SHARE = 0.05
 
 /** Runs the seeds. Exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a refusal, a checker gave up, or too few successes). */
 export async function runSimCommand(args: SimCommandArgs): Promise<number> {
-  const { mode, print } = args
+  const { mode, signal, print } = args
   const { seeds = '1' } = args
   const allSeeds = parseSeeds(seeds)
   if (allSeeds === null) {
@@ -120,13 +121,17 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const simReport = simReportOf({ ...about, seeds: `${from}..${to}`, ...counted(summary.totals.situations) }, summary)
   args.onReport?.(simReport)
   // Print every violation. If the mode's trace shows every step, it is long, so only the first violation gets a trace.
-  for (const [at, result] of summary.invalid.entries()) printViolation(args, result, at === 0, print)
+  for (const [at, result] of summary.invalid.entries()) {
+    await printViolation(args, result, at === 0, print)
+    if (signal?.aborted === true) return exit.interrupted
+  }
   const savedSeed = from === to ? from : summary.invalid[0]?.seed
   if (savedSeed !== undefined) await saveSeed(args, savedSeed)
   else if (args.out !== undefined || args.save !== undefined)
     print(
       `sim: no seed failed, so nothing was saved. If you run a single seed, ${args.out === undefined ? '--save' : '--out'} saves it even when it passes`,
     )
+  if (signal?.aborted === true) return exit.interrupted
   const { coverage } = simReport
   if (coverage !== undefined) for (const line of coverageTable(mode.name, coverage, summary.done)) print(line)
   const { remarks, done } = summary
@@ -188,7 +193,7 @@ function createProgressPrinter(print: (line: string) => void, total: number): (d
   }
 }
 
-function printViolation(args: SimCommandArgs, result: SimResult, isFirst: boolean, print: (line: string) => void): void {
+async function printViolation(args: SimCommandArgs, result: SimResult, isFirst: boolean, print: (line: string) => void): Promise<void> {
   const inFull = isFirst || args.mode.simulation.showsSteps !== true
   const { violation, seed, scenario } = result
   if (violation === undefined) return
@@ -196,7 +201,8 @@ function printViolation(args: SimCommandArgs, result: SimResult, isFirst: boolea
   print(`seed ${seed} (${scenario}) at ${(violation.atUs / 1000).toFixed(3)} ms ${describeFailure(violation.invariant)}: ${violation.why}`)
   const meaning = explainRule(args.mode, violation.invariant)
   if (meaning !== null) print(meaning)
-  if (isFirst && violation.isStall) for (const line of formatStall(explainStuckSeed({ ...args, seed }))) print(line)
+  const stall = isFirst && violation.isStall ? await runWithPauses(explainStuckSeed({ ...args, seed }), args.signal) : null
+  for (const line of formatStall(stall)) print(line)
   if (!inFull) return
   const replayCommand = replayCommandLine(args, seed)
   print(`again: ${commandHint(`${replayCommand} --trace`)}`)

@@ -4,6 +4,7 @@
  */
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { plural } from '../../util/plural.ts'
+import type { Interruptible } from '../runner/interruptible.ts'
 import type { SentMessage } from '../schedule/message-log.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { type Choice, keyOf, nameOf } from '../schedule/schedule.ts'
@@ -27,29 +28,29 @@ export type CriticalStep =
 class OutOfTime extends Error {}
 
 /** The schedule must end with `recover`, and violate liveness there. `endMs` is a `performance.now()` time. */
-export function findCriticalStep(
+export function* findCriticalStep(
   stuck: ScheduleInMode,
   waiting: readonly WaitingClient[],
   endMs: number,
-): CriticalStep & { readonly alsoStuck: readonly WaitingClient['client'][] } {
+): Interruptible<CriticalStep & { readonly alsoStuck: readonly WaitingClient['client'][] }> {
   const futures = new Futures(stuck, waiting, endMs)
-  const critical = bisect(futures, stuck.schedule.choices.length - 1)
+  const critical = yield* bisect(futures, stuck.schedule.choices.length - 1)
   return { ...critical, alsoStuck: [...futures.alsoStuck].sort() }
 }
 
-function bisect(futures: Futures, steps: number): CriticalStep {
+function* bisect(futures: Futures, steps: number): Interruptible<CriticalStep> {
   let after = 0
   let upTo = steps
   try {
-    if (upTo === 0 || !futures.someRecovers(0, true)) return { kind: futures.someRecovers(0, true) ? 'none' : 'start' }
-    if (futures.someRecovers(upTo, false)) return { kind: 'none' }
+    if (!(yield* futures.someRecovers(0, true))) return { kind: 'start' }
+    if (upTo === 0 || (yield* futures.someRecovers(upTo, false))) return { kind: 'none' }
     while (upTo - after > 1) {
       const middle = (after + upTo) >> 1
-      if (futures.someRecovers(middle, true)) after = middle
+      if (yield* futures.someRecovers(middle, true)) after = middle
       else upTo = middle
     }
     // A schedule has no step for a loss. If the step's own lost messages would have saved the run, their loss is the cause.
-    const step = futures.someRecovers(upTo, true) ? upTo : futures.someRecovers(after, false) ? null : after
+    const step = (yield* futures.someRecovers(upTo, true)) ? upTo : (yield* futures.someRecovers(after, false)) ? null : after
     return step === null ? { kind: 'step', step: upTo } : { kind: 'step', step, lost: futures.describeLost(step) }
   } catch (error) {
     if (error instanceof OutOfTime) return { kind: 'range', after, upTo }
@@ -75,9 +76,13 @@ class Futures {
   }
 
   /** With `withLost`, the messages that this step sends may arrive even if the schedule loses them. */
-  someRecovers(step: number, withLost: boolean): boolean {
+  *someRecovers(step: number, withLost: boolean): Interruptible<boolean> {
     const key = `${step} ${withLost}`
-    const recovers = this.#known.get(key) ?? Array.from({ length: FUTURES }).some((_, future) => this.#recovers(step, withLost, future))
+    let recovers = this.#known.get(key) ?? false
+    for (let future = 0; future < FUTURES && !recovers && !this.#known.has(key); future++) {
+      recovers = this.#recovers(step, withLost, future)
+      yield
+    }
     this.#known.set(key, recovers)
     return recovers
   }

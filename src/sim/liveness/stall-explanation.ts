@@ -2,10 +2,11 @@
 import type { StallExplanation } from '../../events/saved-steps.ts'
 import { SECOND } from '../../protocol/time.ts'
 import { plural } from '../../util/plural.ts'
+import type { Interruptible } from '../runner/interruptible.ts'
 import { DescribedRun } from '../schedule/described-run.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { ScheduleRun } from '../schedule/schedule-run.ts'
-import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
+import { recordSeed } from '../schedule/seed-schedule.ts'
 import { type CriticalStep, FUTURES, findCriticalStep } from './critical-step.ts'
 import { describeRepetitions, WINDOW_US } from './repetitions.ts'
 import { waitingClients } from './waiting-clients.ts'
@@ -15,7 +16,7 @@ const LIMIT_MS = 10_000
 const NOBODY_WAITS = 'no operation is waiting, but the nodes never reach the state that the rule requires'
 
 /** Returns null unless the schedule ends with `recover`, and violates liveness there. */
-export function explainStall(given: ScheduleInMode, limitMs = LIMIT_MS): StallExplanation | null {
+export function* explainStall(given: ScheduleInMode, limitMs = LIMIT_MS): Interruptible<StallExplanation | null> {
   const { mode, bug } = given
   if (given.schedule.choices.at(-1)?.does !== 'recover') return null
   const run = new ScheduleRun({ mode, bug, ...given.schedule })
@@ -23,9 +24,11 @@ export function explainStall(given: ScheduleInMode, limitMs = LIMIT_MS): StallEx
   const violation = run.judge()
   if (violation?.isStall !== true || run.choices.at(-1)?.does !== 'recover') return null
   const stuck = { mode, bug, schedule: { ...given.schedule, choices: run.choices } }
+  yield
   const repeats = describeRepetitions(stuck, violation.atUs)
+  yield
   const waiting = waitingClients(run.run.history, violation.atUs)
-  const critical = findCriticalStep(stuck, waiting, performance.now() + limitMs)
+  const critical = yield* findCriticalStep(stuck, waiting, performance.now() + limitMs)
   const others =
     critical.alsoStuck.length === 0
       ? ''
@@ -39,13 +42,14 @@ export function explainStall(given: ScheduleInMode, limitMs = LIMIT_MS): StallEx
 }
 
 /** Like `explainStall`. The steps have the numbers that `debug --seed` shows. */
-export function explainStuckSeed({
+export function* explainStuckSeed({
   mode,
   seed,
   bug,
-}: Omit<ScheduleInMode, 'schedule'> & { readonly seed: number }): StallExplanation | null {
-  const { schedule, repeats } = scheduleOfSeed({ mode, seed, ...(bug !== undefined && { bug }) })
-  return repeats ? explainStall({ mode, bug, schedule }) : null
+}: Omit<ScheduleInMode, 'schedule'> & { readonly seed: number }): Interruptible<StallExplanation | null> {
+  const { schedule, repeats } = yield* recordSeed({ mode, seed, ...(bug !== undefined && { bug }) })
+  yield
+  return repeats ? yield* explainStall({ mode, bug, schedule }) : null
 }
 
 function describeCause({ mode, bug, schedule }: ScheduleInMode, critical: CriticalStep): string {

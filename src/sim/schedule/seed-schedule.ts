@@ -1,4 +1,5 @@
 /** Turns the run of a seed into a schedule. */
+import { type Interruptible, runAtOnce } from '../runner/interruptible.ts'
 import type { RunRefusal } from '../runner/refusal-log.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import { FRESH_CLIENT } from '../sim-test.ts'
@@ -26,6 +27,11 @@ export interface SeedSchedule {
  * Otherwise it holds every step.
  */
 export function scheduleOfSeed(options: SimOptions): SeedSchedule {
+  return runAtOnce(recordSeed(options))
+}
+
+/** Like `scheduleOfSeed`, for a caller that must react to ctrl-c. */
+export function* recordSeed(options: SimOptions): Interruptible<SeedSchedule> {
   const recorder = new ChoiceRecorder()
   const { violation = null, refusal = null } = simulate({ ...options, observer: recorder })
   const { choices, recoveryAt } = recorder
@@ -36,9 +42,11 @@ export function scheduleOfSeed(options: SimOptions): SeedSchedule {
     run.apply(candidate)
     return { schedule: { ...start, choices: run.choices }, violation, refusal, repeats: run.judge()?.invariant === violation?.invariant }
   }
+  yield
   const whole = attempt(choices)
   if (whole.repeats || recoveryAt === null) return whole
   for (const candidate of recoveredPrefixes(recorder, recoveryAt)) {
+    yield
     const recovered = attempt(candidate)
     if (recovered.repeats) return recovered
   }

@@ -1,6 +1,6 @@
 /** Shrinks a failing schedule, or the run of a failing seed, to a short schedule that violates the same rule. */
-import { setImmediate as nextTask } from 'node:timers/promises'
 import { type Random, seededRandom } from '../../protocol/random.ts'
+import { runWithPauses } from '../runner/interruptible.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { ScenarioChanges } from '../runner/scenario.ts'
 import type { Schedule } from '../schedule/schedule.ts'
@@ -26,8 +26,6 @@ import {
 import { type Pass, ShrinkState } from './shrink-state.ts'
 
 export const DEFAULT_LIMIT_MS = 30_000
-/** The search gives way to signals and reports its progress at this interval. */
-const SLICE_MS = 50
 const PAIR_REACH = 4
 /** The search ends when this many runs for each step of the trace have found no shorter one. */
 const SEARCH_RUNS_PER_STEP = 80
@@ -69,20 +67,16 @@ export async function shrinkSchedule(options: ScheduleShrinkOptions & { readonly
   if (runner === null) return null
   const state = new ShrinkState(mode, runner)
   const progress = (): ShrinkProgress => ({ steps: state.best.steps.length, stepsBefore: state.original.steps.length, runs: state.runs })
-  const search = reduce(state)
-  let ended: ShrunkSchedule['ended'] | null = null
-  for (let sliceEndMs = 0; ended === null; ) {
-    if (performance.now() >= sliceEndMs) {
-      onProgress?.(progress())
-      await nextTask()
-      sliceEndMs = performance.now() + SLICE_MS
+  function* withinLimits(search: Pass): Pass<ShrunkSchedule['ended']> {
+    while (performance.now() < endMs && state.work < limitWork) {
+      if (search.next().done === true) return 'finished'
+      yield
     }
-    if (signal?.aborted === true) ended = 'aborted'
-    else if (performance.now() >= endMs || state.work >= limitWork) ended = 'limit'
-    else if (search.next().done === true) ended = 'finished'
+    return 'limit'
   }
+  const ended = (await runWithPauses(withinLimits(reduce(state)), signal, () => onProgress?.(progress()))) ?? 'aborted'
   state.confirmBest()
-  if (ended === 'finished' || state.steps.at(-1)?.choice.does !== 'recover') Array.from(orderCausally(state))
+  if (ended === 'finished' || state.steps.at(-1)?.choice.does !== 'recover') await runWithPauses(orderCausally(state))
   const { steps, changes, violation } = state.confirmed
   const start = { seed: schedule.seed, ...(Object.keys(changes).length > 0 && { changes }) }
   return { schedule: { ...start, choices: steps.map(({ choice }) => choice) }, violation, ...progress(), ended }

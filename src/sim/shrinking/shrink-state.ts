@@ -1,11 +1,12 @@
 /** Judges the plans that the passes propose, and keeps the simplest trace that violates the original rule. */
 import type { FaultModel } from '../fault-model.ts'
+import type { Interruptible } from '../runner/interruptible.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import type { ConfirmedTrace, Plan, Trace } from './plan.ts'
 import type { Candidate, Outcome, PlanRunner } from './plan-runner.ts'
 
 /** A pass yields after each run, so that its caller can stop it. */
-export type Pass<Result = void> = Generator<void, Result, void>
+export type Pass<Result = void> = Interruptible<Result>
 
 /** Starting a cluster costs about as much as this many steps. */
 const START_WORK = 20

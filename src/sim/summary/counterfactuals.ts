@@ -1,4 +1,5 @@
 /** Replays edited copies of a failing schedule, to test what its violation depends on. */
+import type { Interruptible } from '../runner/interruptible.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { ScheduleRun } from '../schedule/schedule-run.ts'
 import { type TraceStep, without } from '../shrinking/plan.ts'
@@ -33,8 +34,9 @@ export class Counterfactuals {
   }
 
   /** Whether the rule is not broken without the step of this number. */
-  isNeeded(step: number): boolean {
-    const isNeeded = this.#needed.get(step) ?? (step > 0 && this.#avoidsViolation(this.#runner.original.steps.toSpliced(step - 1, 1)))
+  *isNeeded(step: number): Interruptible<boolean> {
+    const isNeeded =
+      this.#needed.get(step) ?? (step > 0 && (yield* this.#avoidsViolation(this.#runner.original.steps.toSpliced(step - 1, 1))))
     this.#needed.set(step, isNeeded)
     return isNeeded
   }
@@ -43,26 +45,29 @@ export class Counterfactuals {
    * Whether a step and the sender of its message are needed, and the rule is not broken if the message arrives at once. These tests may use
    * only half of the work, so that some is left for the most telling steps.
    */
-  isLate(step: number): boolean {
+  *isLate(step: number): Interruptible<boolean> {
     const { steps } = this.#runner.original
     const late = steps[step - 1]
-    if (late?.sent === undefined || this.#work > this.#maxWork / 2 || !this.isNeeded(step) || !this.isNeeded(late.sent.by)) return false
-    return this.#avoidsViolation(steps.toSpliced(step - 1, 1).toSpliced(late.sent.by, 0, without(late, 'atUs')))
+    if (late?.sent === undefined || this.#work > this.#maxWork / 2) return false
+    if (!(yield* this.isNeeded(step)) || !(yield* this.isNeeded(late.sent.by))) return false
+    return yield* this.#avoidsViolation(steps.toSpliced(step - 1, 1).toSpliced(late.sent.by, 0, without(late, 'atUs')))
   }
 
   /**
    * A schedule names a message by its position among similar ones, which an edit can shift. So the violation must also stay away when
    * messages are matched by their sender and content, as the shrinker matches them.
    */
-  #avoidsViolation(steps: readonly TraceStep[]): boolean {
+  *#avoidsViolation(steps: readonly TraceStep[]): Interruptible<boolean> {
     if (this.#work >= this.#maxWork) {
       this.wasCutShort = true
       return false
     }
     const { changes, violation } = this.#runner.original
+    yield
     const { trace, work } = this.#runner.inSimulator({ plan: { steps }, changes, maxSteps: steps.length + ADDED_STEPS })
     this.#work += steps.length + work * TURN_COST
     if (trace !== null) return false
+    yield
     const { mode, bug, schedule } = this.#failing
     const run = new ScheduleRun({ mode, bug, ...schedule })
     run.apply(steps.map(({ choice }) => choice))

@@ -57,8 +57,8 @@ export interface RankedStep {
 
 export interface Findings {
   readonly critical: number | undefined
-  /** Tests whether the violation needs the delay of this step's message. */
-  isLate(step: number): boolean
+  /** The numbers of the steps whose message must be late for the rule to break. */
+  readonly late: ReadonlySet<number>
 }
 
 /** Returns the steps, the most telling first. */
@@ -108,7 +108,7 @@ function discountRepeats(ranked: readonly RankedStep[], conflict: Conflict): Ran
   })
 }
 
-function reasonsOf(step: Step, conflict: Conflict, { critical, isLate }: Findings): Reason[] {
+function reasonsOf(step: Step, conflict: Conflict, { critical, late }: Findings): Reason[] {
   const { number, kind, changes, message, process } = step
   const { steps, values } = conflict
   const held = valuesIn(earlierStepsOf(step, steps).at(-1)?.state, values)
@@ -121,7 +121,7 @@ function reasonsOf(step: Step, conflict: Conflict, { critical, isLate }: Finding
     critical: number === critical,
     loses: changes.some((change) => loses(change, step, conflict)),
     fault: kind === 'crash' || kind === 'restart' || kind === 'fault',
-    late: isOvertaken(step, steps) && isLate(number),
+    late: late.has(number),
     duplicate: step.isDuplicate === true,
     ignores: isBetweenServers && valuesIn(message.body, values).some((value) => !kept.includes(value) && !held.includes(value)),
     givesUp: conflict.giveUps.has(number) && kind !== 'recover',
@@ -171,7 +171,7 @@ export function isDurable(path: string): boolean {
  * Whether, while the step's message was on its way, one end crashed or the receiver moved on: it got a newer message from the sender, wrote
  * what this step replaces, or raised again a number that it had raised when it asked for this message.
  */
-function isOvertaken({ message, kind, number, isDuplicate, changes }: Step, steps: readonly Step[]): boolean {
+export function isOvertaken({ message, kind, number, isDuplicate, changes }: Step, steps: readonly Step[]): boolean {
   if (kind !== 'deliver' || message === undefined || isDuplicate) return false
   const grows = ({ before, after }: StateChange): boolean => typeof before === 'number' && typeof after === 'number' && after > before
   const replaced = changes.filter((change) => change.before !== undefined && change.after !== undefined && !grows(change))

@@ -1,10 +1,12 @@
 /** Summarises a failing schedule on one screen: what conflicts, and the most telling of the steps without which the rule is not broken. */
 import type { StallExplanation } from '../../events/saved-steps.ts'
+import type { Step } from '../../events/step-types.ts'
+import type { Interruptible } from '../runner/interruptible.ts'
 import { MAX_OUTCOMES, type ScheduleInMode } from '../schedule/saved-schedule.ts'
-import { findConflict } from './conflict.ts'
+import { type ConflictingOperation, findConflict } from './conflict.ts'
 import { Counterfactuals } from './counterfactuals.ts'
 import { formatEntries } from './step-entries.ts'
-import { type RankedStep, rankSteps } from './step-ranking.ts'
+import { isOvertaken, type RankedStep, rankSteps } from './step-ranking.ts'
 import { formatConflict, formatFooter, SUMMARY_ROWS } from './summary-text.ts'
 
 const MAX_STEPS = 8
@@ -28,16 +30,16 @@ export interface SummaryOptions {
 }
 
 /** The schedule must hold only choices that can be made. Returns null if it violates no rule. */
-export function summariseTrace(failing: ScheduleInMode, { stall, maxWork }: SummaryOptions = {}): TraceSummary | null {
+export function* summariseTrace(failing: ScheduleInMode, { stall, maxWork }: SummaryOptions = {}): Interruptible<TraceSummary | null> {
   const { length } = failing.schedule.choices
   if (length > MAX_OUTCOMES) return { lines: [`No summary: this trace has more than ${MAX_OUTCOMES} steps.`], steps: [], late: [] }
   const conflict = findConflict(failing)
+  yield
   const replays = conflict && Counterfactuals.of(failing, maxWork)
   if (conflict === null || replays === null) return null
-  const ranked = rankSteps(conflict, { critical: stall?.step, isLate: (step) => replays.isLate(step) })
-  const operations = conflict.operations.map((operation) =>
-    operation.steps.every((step) => replays.isNeeded(step)) ? operation : { ...operation, steps: [] },
-  )
+  const ranked = rankSteps(conflict, { critical: stall?.step, late: yield* lateSteps(conflict.steps, replays) })
+  const operations: ConflictingOperation[] = []
+  for (const operation of conflict.operations) operations.push(yield* withNeededSteps(operation, replays))
   const head = formatConflict({ ...conflict, operations })
   const layOut = (chosen: readonly RankedStep[], longEntries = LONG_ENTRIES): string[] => [
     ...head,
@@ -48,7 +50,7 @@ export function summariseTrace(failing: ScheduleInMode, { stall, maxWork }: Summ
   let misfits = 0
   for (const entry of ranked) {
     if (entry.weight === 0 || chosen.length === MAX_STEPS || misfits === MAX_MISFITS) break
-    if (!replays.isNeeded(entry.step.number)) continue
+    if (!(yield* replays.isNeeded(entry.step.number))) continue
     if (layOut([...chosen, entry]).length <= SUMMARY_ROWS) chosen.push(entry)
     else misfits++
   }
@@ -61,6 +63,19 @@ export function summariseTrace(failing: ScheduleInMode, { stall, maxWork }: Summ
     ...late.flatMap(({ message }) => message?.sentIn ?? []),
   ]
   return { lines: layOut(chosen, longEntries), steps: inOrder(named), late: inOrder(late.map(({ number }) => number)) }
+}
+
+/** The last steps are tested first, since the work may not suffice for all. */
+function* lateSteps(steps: readonly Step[], replays: Counterfactuals): Interruptible<Set<number>> {
+  const late = new Set<number>()
+  for (const step of steps.toReversed()) if (isOvertaken(step, steps) && (yield* replays.isLate(step.number))) late.add(step.number)
+  return late
+}
+
+/** An operation keeps the numbers of its steps only if all of them are needed. */
+function* withNeededSteps(operation: ConflictingOperation, replays: Counterfactuals): Interruptible<ConflictingOperation> {
+  for (const step of operation.steps) if (!(yield* replays.isNeeded(step))) return { ...operation, steps: [] }
+  return operation
 }
 
 function inOrder(numbers: readonly number[]): number[] {

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest'
 import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
 import { explainStall } from '../../../src/sim/liveness/stall-explanation.ts'
+import { runAtOnce } from '../../../src/sim/runner/interruptible.ts'
 import { scheduleOfSeed } from '../../../src/sim/schedule/seed-schedule.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
 import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
@@ -21,7 +22,7 @@ const load = (source: string) => loadSimulatedMode('./p.ts', folderWith({ 'p.ts'
 it('blames a step of the client that waits', async () => {
   const mode = await load(QUOTA)
   const { schedule } = scheduleOfSeed({ mode, seed: 5 })
-  const explanation = explainStall({ mode, schedule }, Number.POSITIVE_INFINITY)
+  const explanation = runAtOnce(explainStall({ mode, schedule }, Number.POSITIVE_INFINITY))
   expect(explanation?.waits).toEqual([expect.stringMatching(/^c1: put/)])
   expect(explanation?.cause).toMatch(/^step \d+ \([^)]*c1.*another client \(c2/)
 })

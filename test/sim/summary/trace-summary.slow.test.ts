@@ -4,16 +4,18 @@ import { describe, expect, it } from 'vitest'
 import { loadSchedule } from '../../../src/modes/load-schedule.ts'
 import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
 import { timerCause } from '../../../src/protocol/step-phrases.ts'
+import { runAtOnce } from '../../../src/sim/runner/interruptible.ts'
 import type { ScheduleInMode } from '../../../src/sim/schedule/saved-schedule.ts'
 import type { Choice } from '../../../src/sim/schedule/schedule.ts'
 import { ScheduleRun } from '../../../src/sim/schedule/schedule-run.ts'
 import { findConflict } from '../../../src/sim/summary/conflict.ts'
 import { detailsOf } from '../../../src/sim/summary/step-details.ts'
-import { summariseTrace, type TraceSummary } from '../../../src/sim/summary/trace-summary.ts'
+import { type SummaryOptions, summariseTrace, type TraceSummary } from '../../../src/sim/summary/trace-summary.ts'
 import { textWidth } from '../../../src/util/text-width.ts'
 import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
 
 const load = (name: string) => loadSchedule(`test/fixtures/protocols/summary/${name}.schedule`)
+const summarise = (failing: ScheduleInMode, options?: SummaryOptions) => runAtOnce(summariseTrace(failing, options))
 
 function withChoices(failing: ScheduleInMode, choices: readonly Choice[]): ScheduleInMode {
   return { ...failing, schedule: { ...failing.schedule, choices } }
@@ -27,7 +29,7 @@ function brokenRule({ mode, bug, schedule }: ScheduleInMode): string | undefined
 
 /** Returns the summary, after checking its size and, by replays of its own, each step that it names. */
 function checkedSummary(failing: ScheduleInMode): TraceSummary {
-  const summary = summariseTrace(failing) as TraceSummary
+  const summary = summarise(failing) as TraceSummary
   expect(summary.lines.length).toBeLessThan(24)
   expect(summary.lines.filter((line) => textWidth(line) > 80 || /\p{Cc}/u.test(line))).toEqual([])
   const rule = brokenRule(failing)
@@ -106,13 +108,13 @@ describe('a summary', () => {
 
   it('names no step that it had no work left to test', async () => {
     const failing = await load('commit')
-    expect(summariseTrace(failing, { maxWork: 0 })?.steps).toEqual([])
-    expect(summariseTrace(failing, { maxWork: 1 })?.steps).toHaveLength(1)
+    expect(summarise(failing, { maxWork: 0 })?.steps).toEqual([])
+    expect(summarise(failing, { maxWork: 1 })?.steps).toHaveLength(1)
   })
 
   it('is absent if no rule is broken', async () => {
     const failing = await load('commit')
-    expect(summariseTrace(withChoices(failing, failing.schedule.choices.slice(0, -1)))).toBeNull()
+    expect(summarise(withChoices(failing, failing.schedule.choices.slice(0, -1)))).toBeNull()
   })
 
   it('names the step that breaks a rule of a built-in mode', async () => {
