@@ -12,6 +12,7 @@ import type { DescribedRun } from '../schedule/described-run.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import type { RuleWitness } from '../sim-test.ts'
 import { ReplayedRun } from './replayed-run.ts'
+import { findTimeouts, type Timeout } from './timeouts.ts'
 import { overlap, stringsIn, wordsOf } from './values.ts'
 
 /** Of a larger witness only the last operations or events are taken, since it is the last that breaks the rule. */
@@ -29,6 +30,7 @@ export interface Conflict {
   readonly steps: readonly Step[]
   /** See `ReplayedRun.recovery`. */
   readonly recovery: readonly Step[]
+  readonly timeouts: readonly Timeout[]
   readonly operations: readonly ConflictingOperation[]
   /** The events that the rule rests on, each with the number of the step that emitted it. */
   readonly events: readonly { readonly event: TraceEvent; readonly step: number }[]
@@ -75,6 +77,7 @@ export function findConflict(failing: ScheduleInMode): Conflict | null {
   })
   return {
     ...{ violation, steps, recovery, states },
+    timeouts: findTimeouts([...described.starts, ...steps, ...recovery]),
     operations: operations.map((operation) => ({
       ...operation,
       name: failing.mode.simulation.showsSteps === true ? idOf(operation) : (operation.invoke.client ?? ''),

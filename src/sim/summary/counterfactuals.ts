@@ -1,6 +1,10 @@
 /** Replays edited copies of a failing schedule, to test what its violation depends on. */
+import type { Step, StepMessage, StepPart } from '../../events/step-types.ts'
+import { isClient } from '../../protocol/endpoint-ids.ts'
+import { timerCause } from '../../protocol/step-phrases.ts'
 import type { Interruptible } from '../runner/interruptible.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
+import { type Choice, keyOf } from '../schedule/schedule.ts'
 import { ScheduleRun } from '../schedule/schedule-run.ts'
 import { type TraceStep, without } from '../shrinking/plan.ts'
 import { PlanRunner } from '../shrinking/plan-runner.ts'
@@ -16,27 +20,30 @@ export class Counterfactuals {
   /** Whether a question was answered with false only because the work was used up. */
   wasCutShort = false
   readonly #failing: ScheduleInMode
+  readonly #steps: readonly Step[]
   readonly #runner: PlanRunner
   readonly #needed = new Map<number, boolean>()
   readonly #maxWork: number
   #work = 0
 
-  /** Returns null if the schedule violates no rule. */
-  static of(failing: ScheduleInMode, maxWork = MAX_WORK): Counterfactuals | null {
+  /** `steps` describes the schedule's choices. Returns null if the schedule violates no rule. */
+  static of(failing: ScheduleInMode, steps: readonly Step[], maxWork = MAX_WORK): Counterfactuals | null {
     const runner = PlanRunner.of(failing.mode, failing.bug ?? 'none', failing.schedule)
-    return runner && new Counterfactuals(failing, runner, maxWork)
+    return runner && new Counterfactuals(failing, steps, runner, maxWork)
   }
 
-  private constructor(failing: ScheduleInMode, runner: PlanRunner, maxWork: number) {
+  private constructor(failing: ScheduleInMode, steps: readonly Step[], runner: PlanRunner, maxWork: number) {
     this.#failing = failing
+    this.#steps = steps
     this.#runner = runner
     this.#maxWork = maxWork
   }
 
-  /** Whether the rule is not broken without the step of this number. */
+  /** Whether the rule is not broken without the step of this number, even if its time still passes. */
   *isNeeded(step: number): Interruptible<boolean> {
+    const others = this.#runner.original.steps.toSpliced(step - 1, 1)
     const isNeeded =
-      this.#needed.get(step) ?? (step > 0 && (yield* this.#avoidsViolation(this.#runner.original.steps.toSpliced(step - 1, 1))))
+      this.#needed.get(step) ?? (step > 0 && (yield* this.#avoidsViolation(others)) && !(yield* this.#onlyLetsTimePass(step)))
     this.#needed.set(step, isNeeded)
     return isNeeded
   }
@@ -68,10 +75,42 @@ export class Counterfactuals {
     this.#work += steps.length + work * TURN_COST
     if (trace !== null) return false
     yield
-    const { mode, bug, schedule } = this.#failing
-    const run = new ScheduleRun({ mode, bug, ...schedule })
-    run.apply(steps.map(({ choice }) => choice))
+    const run = this.#replay(steps.map(({ choice }) => choice))
     this.#work += steps.length + run.world.stats.steps * TURN_COST
     return run.judge()?.invariant !== violation.invariant && run.refusal === null
   }
+
+  /**
+   * Whether the rule is still broken without the step, if all other steps keep their times. This replay adds no work, since it follows two
+   * that did.
+   */
+  *#onlyLetsTimePass(number: number): Interruptible<boolean> {
+    const { steps, violation } = this.#runner.original
+    if (number === steps.length || hasTimerThatWouldFireLater(this.#steps[number - 1] as Step, this.#steps)) return false
+    yield
+    const timed = steps.map(({ choice, timeUs }, at) => (at < number || timeUs === undefined ? choice : { ...choice, atUs: timeUs }))
+    return this.#replay(timed.toSpliced(number - 1, 1)).judge()?.invariant === violation.invariant
+  }
+
+  #replay(choices: readonly Choice[]): ScheduleRun {
+    const { mode, bug, schedule } = this.#failing
+    const run = new ScheduleRun({ mode, bug, ...schedule })
+    run.apply(choices)
+    return run
+  }
+}
+
+/**
+ * A due timer fires in the next turn of its process, so a replay that keeps the times cannot leave it out. That matters only for a timer
+ * with an effect: a change, a note, a message that arrives, or in a server its own end, which may change state that is not shown.
+ */
+function hasTimerThatWouldFireLater(step: Step, steps: readonly Step[]): boolean {
+  const { number, kind, process, handlers, parts = [], timers = [] } = step
+  const later = steps.slice(number)
+  if (!later.some((other) => other.process === process || other.kind === 'recover')) return false
+  const arrives = (sent: StepMessage): boolean => later.some(({ message }) => message !== undefined && keyOf(message) === keyOf(sent))
+  const hasEffect = ({ changes, notes, sent }: StepPart): boolean => changes.length + notes.length > 0 || sent.some(arrives)
+  if (kind !== 'timer') return parts.some((part) => part.cause?.startsWith(timerCause('')) && hasEffect(part))
+  const repeats = handlers.every(({ cause }) => timers.some(({ name }) => cause === timerCause(name)))
+  return hasEffect(step) || !(repeats || isClient(process ?? ''))
 }

@@ -3,6 +3,7 @@ import { stateChanges } from '../../events/state-changes.ts'
 import type { ObservedCall, Step } from '../../events/step-types.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { formatOutput } from '../../user-protocol/step-text.ts'
 import type { Json } from '../../util/exact-json.ts'
 import { DescribedRun } from '../schedule/described-run.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
@@ -14,20 +15,31 @@ export class ReplayedRun {
   readonly described: DescribedRun
   /** The number of the step that recorded each event of the history. */
   readonly stepOfEvent = new Map<HistoryEvent | null, number>()
-  /** The handlers of the recovery phase that changed a state, as steps with the number of that phase and without messages. */
+  /**
+   * The handlers of the recovery phase that changed a state, or fired a timer which was pending before it. They are steps with the number
+   * of that phase. Their messages are notes, since it is not known which of them arrive.
+   */
   readonly recovery: Step[] = []
   #callsLeft = 0
+  /** For each process, the names of its timers that were set before the recovery phase and have not fired. */
+  readonly #earlierTimers = new Map<EndpointId, Set<string | undefined>>()
   #running: { readonly call: ObservedCall; readonly id: EndpointId; readonly before: Json } | null = null
 
   constructor({ mode, bug, schedule }: ScheduleInMode) {
     this.described = new DescribedRun({ mode, bug, ...schedule, onHandler: (call, id) => this.#onHandler(call, id) })
     const { run, steps } = this.described
     for (const choice of schedule.choices) {
-      if (choice.does === 'recover') this.#callsLeft = MAX_RECOVERY_CALLS
+      if (choice.does === 'recover') this.#beginRecovery()
       this.described.step(choice)
       for (const event of run.run.history.slice(this.stepOfEvent.size)) this.stepOfEvent.set(event, steps.length)
     }
     this.#endHandler()
+  }
+
+  #beginRecovery(): void {
+    this.#callsLeft = MAX_RECOVERY_CALLS
+    for (const { id } of this.described.run.world.servers)
+      this.#earlierTimers.set(id, new Set(this.described.timersOf(id).map(({ name }) => name)))
   }
 
   #onHandler(call: ObservedCall, id: EndpointId): void {
@@ -43,6 +55,9 @@ export class ReplayedRun {
     const state = this.described.readState(id)
     const changes = before === null || state === null ? [] : stateChanges(before, state)
     const step = { number: choices.length, atUs: nowUs, kind: 'recover', process: id, text: `${id} ${call.cause}` } as const
-    if (changes.length > 0) this.recovery.push({ ...step, handlers: [call], changes, sent: [], notes: [], state })
+    const isEarlierTimer = this.#earlierTimers.get(id)?.delete(call.timer) === true
+    const notes = isEarlierTimer ? formatOutput({ events: [], sends: call.effects?.sends ?? [], ended: null }) : []
+    if (changes.length === 0 && !isEarlierTimer) return
+    this.recovery.push({ ...step, handlers: [call], changes, sent: [], notes, state, timers: this.described.timersOf(id) })
   }
 }

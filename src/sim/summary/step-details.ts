@@ -39,7 +39,8 @@ export function detailsOf({ step, reasons }: RankedStep, conflict: Conflict): De
     const weight = events.find((event) => event.text === text)?.weight ?? 4
     return /^(holds|is about to send) /.test(note) ? [] : [{ text, weight, cause: causeOf(step, (part) => part.notes.includes(note)) }]
   })
-  const isUnchanged = step.kind === 'deliver' && changes.length === 0 && step.state !== null
+  const isTimeout = conflict.timeouts.some(({ firedIn }) => firedIn === step)
+  const isUnchanged = (step.kind === 'deliver' || isTimeout) && changes.length === 0 && step.state !== null
   const isTimed =
     reasons.includes('waits') || conflict.steps.some(({ elapsed }) => elapsed?.reason === 'clock' && elapsed.since === step.number)
   const details: Detail[] = [
@@ -69,16 +70,17 @@ function eventsOf({ number, process }: Step, conflict: Conflict): Detail[] {
 }
 
 /** A message is shown with its fields only if the step has no change to show. */
-function sendsOf(step: Step, { steps, values }: Conflict): Detail[] {
+function sendsOf(step: Step, { steps, values, violation, timeouts }: Conflict): Detail[] {
   const { sent, changes } = step
+  const isAwaited = violation.isStall === true || timeouts.some(({ setIn }) => setIn === step)
   const isUnsynced = step.endsUnsynced === true && changes.some(({ path }) => isDurable(path))
   const arrivals = new Set(steps.flatMap(({ kind, message }) => (kind === 'deliver' && message !== undefined ? [keyOf(message)] : [])))
   const arrives = (copy: StepMessage): boolean => arrivals.has(keyOf(copy))
   return [...groupBy(sent, (copy) => (changes.length === 0 ? formatNamedMessage(copy) : copy.type))].flatMap(([text, copies]) => {
     const receivers = [...groupBy(copies, ({ to }) => to)].map(([to, all]) => (all.some(arrives) ? to : `(${to})`))
-    // A value that reaches no other process is often the reason for a later conflict.
-    const isValueLost = valuesIn(copies, values).length > 0 && !isClient(copies[0]?.to ?? '')
-    const weight = copies.some(arrives) ? (changes.length === 0 || isUnsynced ? 9 : 4.2) : isValueLost ? 6.5 : 0
+    // A message that reaches no other server is often the reason for a later conflict over its value, a timeout or a stuck run.
+    const isMissed = !isClient(copies[0]?.to ?? '') && (valuesIn(copies, values).length > 0 || (isAwaited && !copies[0]?.isRoutine))
+    const weight = copies.some(arrives) ? (changes.length === 0 || isUnsynced ? 9 : 4.2) : isMissed ? 6.5 : 0
     const cause = causeOf(step, (part) => part.sent.some((copy) => keyOf(copy) === keyOf(copies[0] as StepMessage)))
     return weight === 0
       ? []

@@ -23,13 +23,25 @@ export function formatEntries(chosen: readonly RankedStep[], conflict: Conflict,
     const prefix = `* ${String(entry.step.number).padEnd(INDENT - 3)} `
     const rows = formatEntry(prefix, entry, conflict, chosen.indexOf(entry) < longEntries ? 3 : 2, shownFields)
     if (isObject(entry.step.message?.body)) Object.assign(shownFields, entry.step.message.body)
-    const inside = entry.step.kind === 'recover' ? tellingHandlers(conflict) : []
+    const inside = entry.step.kind === 'recover' ? tellingHandlers(conflict, chosen) : []
     return [...rows, ...inside.flatMap((step) => formatEntry('    - ', { step, reasons: [], weight: 0 }, conflict, 2, {}))]
   })
 }
 
+/** Returns the handlers of the recovery phase that touch the conflict, and as far as there is room, the timeouts of the chosen steps. */
+function tellingHandlers(conflict: Conflict, chosen: readonly RankedStep[]): Step[] {
+  const timeouts = chosen.flatMap(({ step }) =>
+    conflict.timeouts.flatMap(({ setIn, firedIn }) => (setIn === step && firedIn.kind === 'recover' ? [firedIn] : [])),
+  )
+  const acting = timeouts.filter(({ changes, notes }) => changes.length + notes.length > 0)
+  // In a stuck run, a timeout that does nothing may be the fault.
+  const shown = acting.length > 0 || conflict.violation.isStall !== true ? acting : timeouts.slice(0, 1)
+  const telling = [...new Set([...conflictingHandlers(conflict), ...shown])].slice(0, MAX_RECOVERY_HANDLERS)
+  return conflict.recovery.filter((step) => telling.includes(step))
+}
+
 /** Returns the first handlers of the recovery phase that lose a value of the conflict, or else the last that write a field which the rule read and names. */
-function tellingHandlers(conflict: Conflict): Step[] {
+function conflictingHandlers(conflict: Conflict): Step[] {
   const those = (does: typeof loses): Step[] =>
     conflict.recovery.filter((step) => step.changes.some((change) => does(change, step, conflict)))
   const losers = those(loses)

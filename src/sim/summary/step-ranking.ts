@@ -4,7 +4,7 @@
  */
 import type { StateChange, Step } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
-import { type Conflict, isRead } from './conflict.ts'
+import { type Conflict, type ConflictingOperation, isRead } from './conflict.ts'
 import { overlap, recordsWith, valuesIn } from './values.ts'
 
 /** What can be remarkable about a step, and its weight. */
@@ -18,6 +18,8 @@ const WEIGHTS = {
   fault: 60,
   /** The step's message arrives after its sender or receiver has crashed, or has changed what the message is about. */
   late: 45,
+  /** The step answers a read of the conflict, or another operation that has no value to follow. */
+  answers: 55,
   duplicate: 30,
   /** The step's message has a value of the conflict, which the receiver neither keeps nor passes on. */
   ignores: 40,
@@ -35,7 +37,7 @@ const WEIGHTS = {
   /** The step makes a number smaller, and does not just reset it to 0. */
   decreases: 20,
   timer: 10,
-  /** The step's timer changes the state and sends. In a shrunk run that is mostly the start of a retry or of a recovery. */
+  /** The step's timer changes the state and sends, or is a timeout with an effect. In a shrunk run that is mostly the start of a retry or of a recovery. */
   timesOut: 35,
   begins: 10,
   changes: 5,
@@ -44,10 +46,10 @@ const WEIGHTS = {
 export type Reason = keyof typeof WEIGHTS
 
 /**
- * The share of a step's weight that goes to earlier steps: the sender of its message and, in its own process, the step that stored a value
- * which it sends, the last writer of a field that it changes, and the last step that changed anything.
+ * The share of a step's weight that goes to earlier steps: the sender of its message and, in its own process, the step that set its
+ * timeout, the step that stored a value which it sends, the last writer of a field that it changes, and the last step that changed anything.
  */
-const SHARES = { sender: 0.6, source: 0.9, writer: 0.4, predecessor: 0.3 }
+const SHARES = { sender: 0.6, setter: 0.6, source: 0.9, writer: 0.4, predecessor: 0.3 }
 
 export interface RankedStep {
   readonly step: Step
@@ -71,12 +73,13 @@ export function rankSteps(conflict: Conflict, findings: Findings): RankedStep[] 
     const fromLater = inherited.get(step) ?? 0
     const earlier = earlierStepsOf(step, steps)
     const sources = {
-      sender: steps[(step.message?.heldSince ?? step.message?.sentIn ?? 0) - 1],
+      sender: senderOf(step, steps),
+      setter: conflict.timeouts.find(({ firedIn }) => firedIn.number === step.number)?.setIn,
       source: sourceOfSent(step, earlier, conflict),
       writer: earlier.findLast((other) => touch(step.changes, other.changes)),
       predecessor: earlier.findLast(({ changes }) => changes.length > 0),
     }
-    for (const name of ['sender', 'source', 'writer', 'predecessor'] as const) {
+    for (const name of ['sender', 'setter', 'source', 'writer', 'predecessor'] as const) {
       const share = SHARES[name] * Math.min(WEIGHTS.critical, Math.max(own, fromLater))
       inherited.set(sources[name], Math.max(inherited.get(sources[name]) ?? 0, share))
     }
@@ -116,12 +119,14 @@ function reasonsOf(step: Step, conflict: Conflict, { critical, late }: Findings)
   const writes = (other: Step): boolean => other.process === process && other.changes.some((change) => isRead(change, other, conflict))
   const isBetweenServers = message !== undefined && !isClient(message.from) && !isClient(message.to)
   const isEmitter = conflict.events.some((emitted) => emitted.step === number)
+  const effects = Number(changes.length > 0) + Number(step.sent.length > 0)
   const facts: Record<Reason, boolean> = {
     conflict: isEmitter || number === steps.length || (writes(step) && !steps.slice(number).some(writes)),
     critical: number === critical,
     loses: changes.some((change) => loses(change, step, conflict)),
     fault: kind === 'crash' || kind === 'restart' || kind === 'fault',
     late: late.has(number),
+    answers: conflict.operations.some((operation) => answersWithoutValue(step, operation, conflict)),
     duplicate: step.isDuplicate === true,
     ignores: isBetweenServers && valuesIn(message.body, values).some((value) => !kept.includes(value) && !held.includes(value)),
     givesUp: conflict.giveUps.has(number) && kind !== 'recover',
@@ -132,11 +137,19 @@ function reasonsOf(step: Step, conflict: Conflict, { critical, late }: Findings)
     waits: step.elapsed?.reason === 'clock',
     switches: changes.some(switches),
     timer: kind === 'timer',
-    timesOut: kind === 'timer' && changes.length > 0 && step.sent.length > 0,
+    timesOut: kind === 'timer' && effects >= (conflict.timeouts.some(({ firedIn }) => firedIn === step) ? 1 : 2),
     begins: kind === 'invoke',
     changes: changes.length > 0,
   }
   return (Object.keys(facts) as Reason[]).filter((reason) => facts[reason])
+}
+
+/**
+ * A write shows in the steps that store its value. Another operation may change nothing, even if it should, as a read that does not write
+ * back. One that ends in the last step does not count, since that step passes weight to its sender.
+ */
+function answersWithoutValue(step: Step, { invoke, steps: [, end = 0] }: ConflictingOperation, { steps, values }: Conflict): boolean {
+  return end < steps.length && senderOf(steps[end - 1], steps) === step && valuesIn(invoke.value, values).length === 0
 }
 
 /** A field of the memory that is cleared while the step answers or ends an operation is bookkeeping, and no loss. */
@@ -189,6 +202,11 @@ function sourceOfSent({ sent, message }: Step, earlier: readonly Step[], { value
   const received = valuesIn(message?.body, values)
   const own = new Set(valuesIn(sent, values).filter((value) => !received.includes(value)))
   return earlier.findLast(({ changes }) => changes.some(({ after }) => valuesIn(after, own).length > 0))
+}
+
+/** Returns the step whose handler made the message that this step delivers. */
+function senderOf(step: Step | undefined, steps: readonly Step[]): Step | undefined {
+  return steps[(step?.message?.heldSince ?? step?.message?.sentIn ?? 0) - 1]
 }
 
 function earlierStepsOf({ number, process }: Step, steps: readonly Step[]): Step[] {

@@ -3,6 +3,7 @@ import { formatCompletion, formatInvocation } from '../../checkers/explain/verdi
 import { hang, TEXT_WIDTH } from '../../events/step-text.ts'
 import { formatValue } from '../../user-protocol/step-text.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
+import type { SimViolation } from '../runner/run-violation.ts'
 import type { Conflict, ConflictingOperation } from './conflict.ts'
 import { changeText, compact } from './step-details.ts'
 
@@ -12,14 +13,21 @@ export const STEP_MARK = '[*]'
 export const INDENT = 6
 const MAX_REASON_ROWS = 4
 const MAX_STATES = 3
+/** The messages of these built-in rules end with sentences that begin with "If", and say how to relax the rule. */
+const RULES_WITH_ADVICE = ['recovers', 'progress']
 
 export function formatConflict({ violation, operations, states }: Conflict): string[] {
-  const reason = wrapWithin('Summary: ', `${violation.invariant}: ${violation.why.split('\n')[0]}`, 2, MAX_REASON_ROWS)
+  const reason = wrapWithin('Summary: ', `${violation.invariant}: ${findingOf(violation)}`, 2, MAX_REASON_ROWS)
   const fields = states.slice(0, MAX_STATES).map(({ process, changes }) => {
     const values = changes.map(({ path, after }) => changeText(after === undefined ? { path } : { path, after }))
     return `${process} ends with ${values.join('; ')}`
   })
   return [...reason, ...[...operations.map(formatOperation), ...fields].flatMap((text) => wrapWithin('  ', text, INDENT, 1))]
+}
+
+/** Returns what happened. Advice on relaxing the rule would take the rows of the steps, and is printed below the trace. */
+function findingOf({ invariant, why }: SimViolation): string {
+  return why.split(RULES_WITH_ADVICE.includes(invariant) ? /\n|\. If / : '\n')[0] ?? ''
 }
 
 function formatOperation({ name, invoke, completion, steps }: ConflictingOperation): string {

@@ -35,7 +35,7 @@ export function* summariseTrace(failing: ScheduleInMode, { stall, maxWork }: Sum
   if (length > MAX_OUTCOMES) return { lines: [`No summary: this trace has more than ${MAX_OUTCOMES} steps.`], steps: [], late: [] }
   const conflict = findConflict(failing)
   yield
-  const replays = conflict && Counterfactuals.of(failing, maxWork)
+  const replays = conflict && Counterfactuals.of(failing, conflict.steps, maxWork)
   if (conflict === null || replays === null) return null
   const ranked = rankSteps(conflict, { critical: stall?.step, late: yield* lateSteps(conflict.steps, replays) })
   const operations: ConflictingOperation[] = []

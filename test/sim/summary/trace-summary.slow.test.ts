@@ -89,6 +89,7 @@ describe('a summary', () => {
     ['one-ballot-field', 'the step that gives an old value a new ballot', [22], []],
     ['retry-after-refusal', 'the timeout that repeats the operation', [29], []],
     ['counter', 'the update that was overtaken', [7, 11], [11]],
+    ['quorum', 'the answer of the read that does not write back', [4, 8, 13], []],
   ])('of %s names %s', async (name, _, steps, late) => {
     const summary = checkedSummary(await load(name))
     expect(summary.steps).toEqual(expect.arrayContaining(steps))
@@ -104,6 +105,34 @@ describe('a summary', () => {
     const { steps } = checkedSummary(withChoices(failing, failing.schedule.choices.toSpliced(7, 0, ...noise)))
     expect(steps).toContain(13)
     expect(steps.filter((step) => step === 8 || step === 9)).toEqual([])
+  })
+
+  it('leaves out a step that only lets time pass', async () => {
+    const failing = await load('lease')
+    expect(failing.schedule.choices[5]).toMatchObject({ does: 'timer', node: 'c4' })
+    expect(checkedSummary(failing).steps).toEqual([2, 3, 4, 7, 9, 10])
+  })
+
+  it('keeps a timer that would fire in a later step of its process', async () => {
+    const role = `p.role({ memory: { hasExpired: false, late: false } }, {
+      request(me, op) { if (op.value === 'v1') me.after('expire', 100); me.memory.late = me.memory.hasExpired; me.ok(op, null) },
+      timers: { expire(me) { me.memory.hasExpired = true } } })`
+    const failing = await oneNode(role, 'always: { early: (w) => !w.all(node)[0].memory.late }', ['v1', 'v2'])
+    const choices = failing.schedule.choices.toSpliced(2, 0, { does: 'timer', node: 'n1' })
+    expect(checkedSummary(withChoices(failing, choices)).steps).toContain(3)
+  })
+
+  it.each([
+    ['lost-request', []],
+    ['lost-reply', [{ does: 'deliver', from: 'n1', to: 'n2', type: 'audit', nth: 1 }]],
+  ] as const)('of a stuck run names the message and its timeout, and gives no advice: %s', async (_, more) => {
+    const stuck = await load('stuck-lock')
+    const failing = withChoices(stuck, stuck.schedule.choices.toSpliced(2, 0, ...more))
+    const text = checkedSummary(failing).lines.join(' ').replace(/ +/g, ' ')
+    expect(text).toContain(more.length === 0 ? 'audit to (n2)' : 'audit to n2')
+    expect(text).toMatch(/- n1 fires the timer callTimeout_n2: .*unavailable/)
+    expect(findConflict(failing)?.violation.why).toContain('recovers: false')
+    expect(text).not.toContain('recovers: false')
   })
 
   it('names no step that it had no work left to test', async () => {
