@@ -84,11 +84,23 @@ export interface LogLine {
   readonly isError: boolean
 }
 
+/** How a command of the application ended. */
+export interface ApplicationExit {
+  /** Null if a signal ended it. */
+  readonly code: number | null
+  /** The line with which its runtime reported an uncaught error, if there is one. */
+  readonly error: string | undefined
+  /** The end of its output, without secrets. */
+  readonly lastLines: readonly string[]
+}
+
 /** What the driver has seen of the application, apart from its answers. */
 export interface ApplicationRecord {
   servers(): Promise<readonly ServerUse[]>
   /** Returns a sample of its output, without secrets. */
   log(): readonly LogLine[]
+  /** The first time that a copy ended by itself. */
+  readonly firstCrash: ApplicationExit | undefined
 }
 
 /** A shell line that runs as a client. */

@@ -166,7 +166,11 @@ export class ServerDriver implements Driver {
 
   get applicationRecord(): ApplicationRecord | undefined {
     if (this.application.spec === null) return undefined
-    return { servers: () => Promise.all(this.nodes.map((id) => this.#useOf(id))), log: () => this.application.logLines() }
+    return {
+      servers: () => Promise.all(this.nodes.map((id) => this.#useOf(id))),
+      log: () => this.application.logLines(),
+      firstCrash: this.application.firstCrash,
+    }
   }
 
   get secrets(): Secrets {

@@ -1,4 +1,5 @@
 /** Names the mistakes of an application that did not pass a lab, from what the lab saw. It changes no verdict. */
+import type { ApplicationExit } from '../../drivers/driver.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../../models/id-workload.ts'
 import { suiteLabel, unexplainedIncidents } from '../../report/exit-codes.ts'
@@ -41,22 +42,23 @@ function findingsOf(suite: SuiteResult, evidence: Evidence): readonly Finding[] 
   return [service, lost, doubled].filter((finding) => finding !== null)
 }
 
-function explainCrash(suite: SuiteResult, { crashNs, writes, log }: Evidence): Finding | null {
+function explainCrash(suite: SuiteResult, { crashNs, crash, writes, log }: Evidence): Finding | null {
   const death = unexplainedIncidents(suite).find(({ kind }) => kind === 'death')
   if (crashNs === undefined || death === undefined) return null
   const period = { fromNs: crashNs - AROUND_NS, toNs: crashNs + AROUND_NS }
   const lines = log.filter(({ time }) => time >= period.fromNs && time <= period.toNs).map(({ text }) => text)
   const seen = withoutLog(death.text)
   const write = writes.find(({ outcome, completion }) => outcome !== 'ok' && (completion?.time ?? 0) >= period.fromNs)
-  const cause = death.lastFault === undefined ? 'unexplained' : causeOfCrash(seen, [death.text, ...lines].join('\n'))
+  const cause = death.lastFault === undefined || crash === undefined ? 'unexplained' : causeOfCrash(crash, lines)
   return { cause, seen: death.lastFault === undefined ? `before any fault, ${seen}` : seen, write, ...period }
 }
 
-function causeOfCrash(exit: string, output: string): Cause {
+function causeOfCrash({ code, error, lastLines }: ApplicationExit, log: readonly string[]): Cause {
+  const output = [error ?? '', ...lastLines, ...log].join('\n')
   if (UNHANDLED_EVENT.test(output)) return 'unhandled-event'
-  // The output may also have errors that the application has handled. So it counts only if the exit quotes no error.
-  if (CANNOT_CONNECT.test(exit.includes(', after "') ? exit : output)) return 'cannot-connect'
-  return /\bcode 0\b/.test(exit) ? 'clean-exit' : 'uncaught-error'
+  // The output may also have errors that the application has handled. So it counts only if no uncaught error is known.
+  if (CANNOT_CONNECT.test(error ?? output)) return 'cannot-connect'
+  return code === 0 ? 'clean-exit' : 'uncaught-error'
 }
 
 function explainStall(evidence: Evidence): Finding {

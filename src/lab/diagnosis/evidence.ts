@@ -1,15 +1,14 @@
 /** Collects what a lab saw of an application: its requests, its connections to the servers, and its log. */
 
 import { isLost, listedWrites } from '../../checkers/application/listed-writes.ts'
-import type { LogLine, ServerUse } from '../../drivers/driver.ts'
+import type { ApplicationExit, LogLine, ServerUse } from '../../drivers/driver.ts'
 import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'
 import { WRITE } from '../../models/id-workload.ts'
 import { appIds } from '../../protocol/application/app-spec.ts'
 import type { HttpRequestTemplate } from '../../protocol/mode.ts'
 import type { Span } from '../../report/outage.ts'
 import { rpoTest } from '../expect/application-facts.ts'
-import { stallOf } from '../expect/checks/stalled-work.ts'
-import { firstStateAfter, unusedDatabaseOf } from '../expect/checks/state-before-restart.ts'
+import { unusedDatabaseOf } from '../expect/checks/database-use.ts'
 import type { Run } from '../run/run.ts'
 
 /** The state when a lab's last command has ended. The final checks then undo the faults, and restart the application. */
@@ -38,6 +37,7 @@ export interface Evidence extends LastState {
   readonly unusedDatabase: string | undefined
   /** When a process of the application first ended by itself. */
   readonly crashNs: number | undefined
+  readonly crash: ApplicationExit | undefined
   readonly log: readonly LogLine[]
 }
 
@@ -50,13 +50,14 @@ export async function lastStateOf(run: Run): Promise<LastState | null> {
 export function collectEvidence(run: Run, state: LastState | null): Evidence | undefined {
   const { http, transactions } = run.mode.data ?? {}
   if (state === null || http === undefined) return undefined
+  const { applicationState } = run
   const history = run.history.settle()
   const listed = listedWrites(history)
   const isWithinRpo = rpoTest(run)
   const writes = pairOperations(history).filter(({ f, invoke }) => f === WRITE && invoke.about === 'own')
-  const stalledNs = stallOf(run)?.witness[0]?.time
+  const stalledNs = applicationState.stall?.witness[0]?.time
   const stalled = writes.find(({ invoke }) => invoke.time === stalledNs)
-  const atStall = stalled && firstStateAfter(run, stalled.invoke.time)
+  const atStall = stalled && applicationState.firstStateAfter(stalled.invoke.time)
   const copies = appIds(run.settings)
   return {
     ...state,
@@ -68,11 +69,12 @@ export function collectEvidence(run: Run, state: LastState | null): Evidence | u
     failovers: run.driver.primaryRecord?.failovers ?? [],
     doubled: listed.filter(({ count }) => count > 1).map(({ write }) => write),
     stalled,
-    servesRead: firstStateAfter(run, state.endNs)?.servesRead === true,
+    servesRead: applicationState.firstStateAfter(state.endNs)?.servesRead === true,
     hasWorker: http.hasWorker === true,
     isPooled: transactions !== undefined,
     unusedDatabase: unusedDatabaseOf(run),
     crashNs: run.history.recorder.faults().find(({ kind, nodes }) => kind === 'exit' && nodes.some((id) => copies.includes(id)))?.time,
+    crash: run.driver.applicationRecord?.firstCrash,
     log: run.driver.applicationRecord?.log() ?? [],
   }
 }

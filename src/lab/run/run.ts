@@ -36,6 +36,7 @@ import { resumeRun } from '../resume/resume-run.ts'
 import { describeActiveFaults } from './active-faults.ts'
 import { AppSupervisor } from './app-supervisor.ts'
 import { ApplicationLinks } from './application-links.ts'
+import { ApplicationState } from './application-state.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
 import { labComputer } from './host/lab-computer.ts'
@@ -89,6 +90,7 @@ export class Run implements RunPort {
   chaos: ActiveChaos | null = null
   readonly turns = new KeyedMutex()
   readonly applicationLinks = new ApplicationLinks(this)
+  readonly applicationState = new ApplicationState()
   readonly networkFaults = new NetworkFaultWatch(this)
   readonly undoStack = new UndoStack()
   readonly members = new MembershipClient(this)

@@ -111,15 +111,17 @@ describe('writes that do not recover', () => {
 })
 
 describe('a crash', () => {
-  const crashed = (text) => ({ incidents: [{ kind: 'death', text, explained: null, lastFault: 'kill primary' }] })
+  const crashed = { incidents: [{ kind: 'death', text: 'a1 crashed', explained: null, lastFault: 'kill primary' }] }
   it.each([
-    ['unhandled-event', 'exit code 1', "throw er; // Unhandled 'error' event"],
-    ['cannot-connect', 'exit code 1', 'Error: connect ECONNREFUSED'],
-    ['uncaught-error', 'exit code 1, after "Error: read ECONNRESET"', 'handled: connect ECONNREFUSED'],
-    ['clean-exit', 'exit code 0', 'bye'],
-    ['uncaught-error', 'exit code 1', 'TypeError: socket is null'],
+    ['unhandled-event', { code: 1 }, "throw er; // Unhandled 'error' event"],
+    ['cannot-connect', { code: 1 }, 'Error: connect ECONNREFUSED'],
+    ['uncaught-error', { code: 1, error: 'Error: read ECONNRESET' }, 'handled: connect ECONNREFUSED'],
+    ['clean-exit', { code: 0 }, 'bye'],
+    ['uncaught-error', { code: 1 }, 'TypeError: socket is null'],
   ])('has the cause %s, which also explains the failed writes', (cause, exit, output) => {
-    expect(causesOf({ writes: failing('oops'), crashNs: 10 * SECOND, log: [line(10, output)] }, crashed(exit))).toEqual([cause])
+    expect(
+      causesOf({ writes: failing('oops'), crashNs: 10 * SECOND, crash: { lastLines: [], ...exit }, log: [line(10, output)] }, crashed),
+    ).toEqual([cause])
   })
 })
 

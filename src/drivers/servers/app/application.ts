@@ -10,7 +10,7 @@ import { deferred } from '../../../util/deferred.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../../util/io/environment-errors.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
 import { printableOutput } from '../../../util/io/program-output.ts'
-import type { LogLine, ScriptExit, ScriptRequest } from '../../driver.ts'
+import type { ApplicationExit, LogLine, ScriptExit, ScriptRequest } from '../../driver.ts'
 import { fillEnvironment } from '../caller-environment.ts'
 import type { Host } from '../host.ts'
 import { CredentialStore } from '../http/login/credential-store.ts'
@@ -22,7 +22,7 @@ import { withTimeout } from '../waiting.ts'
 import { AppOutput } from './app-output.ts'
 import { checkPath, chooseAppPorts, findListener, listeningPorts } from './app-ports.ts'
 import { CommandGroup } from './command-group.ts'
-import { explainExit } from './exit-explanation.ts'
+import { type ExplainedExit, explainExit } from './exit-explanation.ts'
 import { keepMaskedLogs } from './masked-logs.ts'
 import { TimedLog } from './timed-log.ts'
 
@@ -59,6 +59,7 @@ export class Application {
   readonly credentials: CredentialStore | undefined
   /** The time from when the servers were ready until all copies were. */
   startMs = 0
+  firstCrash: ApplicationExit | undefined
   readonly #options: ApplicationOptions
   readonly #addresses = new Map<EndpointId, Address>()
   readonly #processes = new Map<EndpointId, ServerProcess>()
@@ -99,8 +100,9 @@ export class Application {
     const output = new AppOutput(host.secrets, show, onOverflow, (line) => this.#log.add(id, line, host.nowNs()))
     let env: Environment = {}
     let lookAtMs = 0
+    let ending: ExplainedExit | undefined
     let isWanted = (): boolean => true
-    const explain = (command: AppCommand | null, exit: ProgramExit, isStarting: boolean): string =>
+    const explain = (command: AppCommand | null, exit: ProgramExit, isStarting: boolean): ExplainedExit =>
       explainExit(command?.name ?? null, { ...exit, output: printableOutput(exit.output, host.secrets) }, isStarting)
     const group = new CommandGroup({
       commands: spec.commands,
@@ -113,7 +115,7 @@ export class Application {
       },
       outlives: (command, exit) => {
         const goesOn = spec.isSupervised && spec.commands.length > 1 && process.state !== 'starting' && isWanted()
-        if (goesOn) this.#onCommandCrash(id, spec, command.name ?? '', explain(command, exit, false))
+        if (goesOn) this.#onCommandCrash(id, spec, command.name ?? '', explain(command, exit, false).text)
         return goesOn
       },
     })
@@ -126,7 +128,10 @@ export class Application {
       address: undefined,
       filterOutput: (text) => printableOutput(text, host.secrets),
       readyText: () => readyTextOf(spec, this.addressOf(id).port),
-      explainExit: (exit, isStarting) => explain(group.endedBy, exit, isStarting),
+      explainExit: (exit, isStarting) => {
+        ending = explain(group.endedBy, exit, isStarting)
+        return ending.text
+      },
       system: {
         readyTimeoutMs: spec.withinMs,
         prepare: async () => {
@@ -153,7 +158,10 @@ export class Application {
       },
       openFronts: async () => {},
       onLeadership: () => {},
-      onExit,
+      onExit: (exit) => {
+        if (exit.reason !== 'killed') this.firstCrash ??= ending
+        onExit(exit)
+      },
     })
     this.#processes.set(id, process)
     this.#groups.set(id, group)

@@ -6,9 +6,6 @@ import { httpServersOf } from '../../run/http-servers.ts'
 import type { Run } from '../../run/run.ts'
 import { announceWait } from './final-reads.ts'
 
-/** The state of each run at its last restart. Only a later write or fault calls for another. */
-const restartedAt = new WeakMap<Run, string>()
-
 /** Returns a text that changes with each recorded write and each fault. */
 export function progressOf(run: Run): string {
   const history = run.history.settle()
@@ -20,7 +17,13 @@ export function mayAnswerFromMemory(run: Run, { isApplication, read }: HttpWorkl
 }
 
 export function isFreshlyRestarted(run: Run): boolean {
-  return restartedAt.get(run) === progressOf(run)
+  return run.applicationState.restartedAt === progressOf(run)
+}
+
+/** Call it once the application has finished its queued work. */
+export async function noteStateBeforeRestart(run: Run, servesRead: boolean): Promise<void> {
+  const servers = await run.driver.applicationRecord?.servers()
+  if (servers !== undefined) run.applicationState.beforeRestarts.push({ atNs: run.clock.nowNs(), servers, servesRead })
 }
 
 /** Restarts the running copies. Returns why that was not possible, or null. */
@@ -36,6 +39,6 @@ export async function clearMemory(run: Run, workload: HttpWorkload): Promise<str
     return `the restart before the last read failed (${messageOf(error)}); ${advice}`
   }
   await run.refresh()
-  restartedAt.set(run, progressOf(run))
+  run.applicationState.restartedAt = progressOf(run)
   return null
 }

@@ -15,18 +15,18 @@ import type { HttpWorkload } from '../../../protocol/mode.ts'
 import { plural } from '../../../util/plural.ts'
 import type { Run } from '../../run/run.ts'
 import { rpoTest } from '../application-facts.ts'
-import { clearMemory, isFreshlyRestarted, mayAnswerFromMemory } from './application-memory.ts'
+import { clearMemory, isFreshlyRestarted, mayAnswerFromMemory, noteStateBeforeRestart } from './application-memory.ts'
+import { unusedDatabaseOf } from './database-use.ts'
 import { settle, unknownUntil } from './final-reads.ts'
-import { describeFailure, forgetAnswers, Reader, type ReadPlan } from './listing-reader.ts'
+import { describeFailure, Reader, type ReadPlan } from './listing-reader.ts'
 import { checkRetryAdvice } from './mode-checks.ts'
-import { noteStall, stallOf } from './stalled-work.ts'
-import { noteStateBeforeRestart, unusedDatabaseOf } from './state-before-restart.ts'
+import { noteStall } from './stalled-work.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
 export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
-  const earlier = name === WORK_COMPLETES ? stallOf(run) : undefined
+  const earlier = name === WORK_COMPLETES ? run.applicationState.stall : undefined
   const verdict = earlier ?? (await readAndJudge(run, workload, name))
-  const stall = stallOf(run)
+  const { stall } = run.applicationState
   const atNs = run.clock.nowNs()
   const unused = unusedDatabaseOf(run)
   if (unused !== undefined) return { atNs, verdict: withLeftOut(verdict, [unused]) }
@@ -81,7 +81,7 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   if (needsFreshRead || (!answers.isChanging && mayHaveStalled(run, workload, plan, unlisted))) {
     const before = answers.round
     memory = await clearMemory(run, workload)
-    forgetAnswers(run)
+    run.applicationState.unchangedSince = undefined
     reader = new Reader(run, workload, plan)
     answers = await reader.awaitFinalAnswers()
     if (plan.waits && unsettled === null && memory === null) noteStall(run, workload, { unlisted, before, after: answers.round })

@@ -27,13 +27,6 @@ export interface Round {
   readonly failed: ReadonlyMap<EndpointId, OperationResult>
 }
 
-/** Since when each run's answers have been the same, so that a second check does not wait for them again. */
-const unchangedSince = new WeakMap<Run, { readonly state: string; readonly ms: number }>()
-/** The result of each run's last test write, so that a second check of the same state needs none. */
-const lastTestWrites = new WeakMap<Run, { readonly state: string; readonly hasGrown: boolean }>()
-/** The runs in which a read has taken half of its first limit. */
-const hasSlowReads = new WeakSet<Run>()
-
 const SLOW_READ_ADVICE = 'If the read is only slow, run with --patience 3, or give a faster "request:" or a "command:" under "read:"'
 
 export function describeFailure(server: EndpointId, { code, why = 'no answer' }: OperationResult): string {
@@ -47,11 +40,6 @@ export interface ReadPlan {
   readonly required: readonly string[]
   /** Whether to wait for missing ids. Under a fault or a load, a check usually does not. */
   readonly waits: boolean
-}
-
-/** Makes the next reads wait anew, as they must after a restart. */
-export function forgetAnswers(run: Run): void {
-  unchangedSince.delete(run)
 }
 
 export class Reader {
@@ -75,6 +63,7 @@ export class Reader {
   async awaitFinalAnswers(): Promise<{ readonly round: Round; readonly isChanging: boolean }> {
     const run = this.#run
     const { patience } = run.options
+    const { applicationState } = run
     const catchUpMs = this.#workload.read?.catchUpMs ?? 0
     const startMs = run.clock.nowMs()
     for (let isAnnounced = false; ; ) {
@@ -85,8 +74,8 @@ export class Reader {
       const missing = Math.max(0, ...[...round.listed.values()].map((ids) => this.#missingFrom(ids).length))
       const sizes = [...round.listed].map(([server, ids]) => `${server}:${ids.length}`)
       const state = [this.#plan.acknowledged.length, run.history.recorder.faults().length, isDisturbed, missing, ...sizes].join()
-      if (unchangedSince.get(run)?.state !== state) unchangedSince.set(run, { state, ms: run.clock.nowMs() })
-      const unchangedMs = (askedMs - (unchangedSince.get(run)?.ms ?? askedMs)) / patience
+      if (applicationState.unchangedSince?.state !== state) applicationState.unchangedSince = { state, ms: run.clock.nowMs() }
+      const unchangedMs = (askedMs - applicationState.unchangedSince.ms) / patience
       const failures = [...round.failed.values()].filter(({ code }) => code !== UNUSABLE)
       const unansweredMs = UNANSWERED_MS[isDisturbed ? 'disturbed' : 'quiet']
       const isSilent = failures.some(({ code }) => code === 'timeout')
@@ -128,9 +117,9 @@ export class Reader {
     const proven = judge(FULL_EVIDENCE)
     if (proven.verdict === 'unknown') return proven
     const state = progressOf(run)
-    const last = lastTestWrites.get(run)
+    const last = run.applicationState.lastTestWrite
     const hasGrown = last?.state === state ? last.hasGrown : await this.#growsByTestWrite(server, listing)
-    lastTestWrites.set(run, { state, hasGrown })
+    run.applicationState.lastTestWrite = { state, hasGrown }
     return withNotes(hasGrown ? proven : stated, ['the lab sent one extra write, to test whether the read returns all records'])
   }
 
@@ -230,9 +219,9 @@ export class Reader {
   async #read(via: EndpointId, key: string, reader: number, recorded: boolean): Promise<OperationResult> {
     const run = this.#run
     const client = await run.client(finalReadClients[reader % finalReadClients.length] ?? '')
-    const timeoutMs = READ_TIMEOUT_MS[hasSlowReads.has(run) ? 'slow' : 'first'] * run.options.patience
+    const timeoutMs = READ_TIMEOUT_MS[run.applicationState.hasSlowReads ? 'slow' : 'first'] * run.options.patience
     const result = await client.invoke({ f: READ, key, value: null, about: 'own', via, timeoutMs }, { recorded, until: run.ending })
-    if (result.endNs - result.startNs > (READ_TIMEOUT_MS.first / 2) * 1e6) hasSlowReads.add(run)
+    if (result.endNs - result.startNs > (READ_TIMEOUT_MS.first / 2) * 1e6) run.applicationState.hasSlowReads = true
     return result
   }
 }

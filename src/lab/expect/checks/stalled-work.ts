@@ -1,23 +1,15 @@
 /** Recognises a stalled worker: acknowledged writes that the read lists only once the application has been restarted. */
 import { listedWrites, stalledUntilRestart } from '../../../checkers/application/listed-writes.ts'
-import type { Verdict } from '../../../checkers/checker.ts'
 import { nothingJudged } from '../../../checkers/scope.ts'
 import { NOTHING_LOST, READ, WORK_COMPLETES } from '../../../models/id-workload.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
 import type { Run } from '../../run/run.ts'
 import type { Round } from './listing-reader.ts'
 
-/** The restart that proves a stall also ends it, so each run keeps the verdict. */
-const stalls = new WeakMap<Run, Verdict>()
-
-export function stallOf(run: Run): Verdict | undefined {
-  return stalls.get(run)
-}
-
 /** Yields the checks, and then `work-completes` if the reads of `nothing-lost` have come upon a stall, or a possible one. */
 export function* withStallCheck(run: Run, names: readonly string[]): Generator<string> {
   yield* names
-  if (names.includes(NOTHING_LOST) && !names.includes(WORK_COMPLETES) && stalls.has(run)) yield WORK_COMPLETES
+  if (names.includes(NOTHING_LOST) && !names.includes(WORK_COMPLETES) && run.applicationState.stall !== undefined) yield WORK_COMPLETES
 }
 
 interface ReadsAroundRestart {
@@ -32,7 +24,7 @@ export function noteStall(run: Run, { read, hasWorker }: HttpWorkload, { unliste
   const [earlier, later] = [idsOf(before), idsOf(after)]
   const resumed = new Set(unlisted.filter((id) => later.has(id)))
   // A list that has also dropped ids may be one page, in another order.
-  if (resumed.size === 0 || [...earlier].some((id) => !later.has(id)) || stallOf(run)?.verdict === 'invalid') return
+  if (resumed.size === 0 || [...earlier].some((id) => !later.has(id)) || run.applicationState.stall?.verdict === 'invalid') return
   const history = run.history.settle()
   const writes = listedWrites(history)
   const stalled = writes.filter(({ id }) => resumed.has(id))
@@ -43,10 +35,9 @@ export function noteStall(run: Run, { read, hasWorker }: HttpWorkload, { unliste
     history.fAt(at) === READ && history.timeAt(at) > (newestListedNs ?? 0) && history.timeAt(at) < stalledNs
   const mayBeCached =
     hasWorker !== true && read?.needsRestart === true && (newestListedNs === undefined || history.count('invoke', couldFillCache) > 0)
-  stalls.set(
-    run,
-    mayBeCached ? nothingJudged(MAY_BE_CACHED) : stalledUntilRestart(stalled, writes, (read?.catchUpMs ?? 0) * run.options.patience),
-  )
+  run.applicationState.stall = mayBeCached
+    ? nothingJudged(MAY_BE_CACHED)
+    : stalledUntilRestart(stalled, writes, (read?.catchUpMs ?? 0) * run.options.patience)
 }
 
 const MAY_BE_CACHED =
