@@ -55,12 +55,16 @@ export interface VerdictCaveat {
   readonly text: string
 }
 
+/** From a replaced primary's last write as the primary, until it could take no more. */
+export interface Failover extends Span {
+  readonly oldPrimary: EndpointId
+}
+
 /** What a client that always knows the primary has seen of it. */
 export interface PrimaryRecord {
   /** The periods in which the primary took no write from the application's side of the network. */
   readonly outages: readonly Span[]
-  /** One span for each replaced primary: from its last write as the primary, until it could take no more. */
-  readonly failovers: readonly Span[]
+  readonly failovers: readonly Failover[]
 }
 
 /** How the copies of the application use one node. */
@@ -84,6 +88,25 @@ export interface LogLine {
   readonly isError: boolean
 }
 
+/** One occurrence of a write's id in a request of the application. */
+export interface SentId {
+  readonly server: EndpointId
+  /** When the server answered the request without an error, and its transaction had committed; null if that never happened. */
+  readonly confirmedNs: number | null
+}
+
+/** What the application has sent to the servers. */
+export interface ApplicationTraffic {
+  /** Also empty if the application encodes its ids, as with Base64. */
+  sendsOf(id: string): readonly SentId[]
+  /** When it sent each request, in order. Pings, handshakes and the requests of its start do not count. */
+  readonly requestsNs: readonly number[]
+  /** The size of those that differ from all earlier ones in more than numbers. */
+  readonly novelBytes: number
+  /** Whether it has ever subscribed, or used a command that waits for jobs. */
+  readonly awaitsJobs: boolean
+}
+
 /** How a command of the application ended. */
 export interface ApplicationExit {
   /** Null if a signal ended it. */
@@ -99,6 +122,8 @@ export interface ApplicationRecord {
   servers(): Promise<readonly ServerUse[]>
   /** Returns a sample of its output, without secrets. */
   log(): readonly LogLine[]
+  /** Undefined if the lab does not know the servers' protocol. */
+  readonly traffic: ApplicationTraffic | undefined
   /** The first time that a copy ended by itself. */
   readonly firstCrash: ApplicationExit | undefined
 }

@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path'
 import type { LauncherContext, NodeLauncher } from '../../cluster/node-handle.ts'
 import { keepsData } from '../../modes/servers/settings.ts'
 import type { PacketLoss } from '../../network/tcp/packet-loss.ts'
+import type { ConnectionObserver, ServerSide } from '../../network/tcp/relayed-connection.ts'
 import { TcpRelay } from '../../network/tcp/tcp-relay.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -28,6 +29,7 @@ import { checkAppNeeds } from './app/app-needs.ts'
 import { Application, checkAppFolder } from './app/application.ts'
 import { describeOtherStores, type OtherStore } from './app/other-store.ts'
 import { PrimaryWatch } from './app/primary-watch.ts'
+import { TrafficWatch } from './app/traffic-watch.ts'
 import { BypassWatch } from './bypass-watch.ts'
 import { CallerEnvironments } from './caller-environment.ts'
 import { type ConnectionContext, connectProbe, ServerConnection } from './connections.ts'
@@ -61,14 +63,16 @@ export async function openServerDriver(options: DriverOptions, createSystem: Cre
   const host = new Host(options)
   const system = await createSystem(host)
   const otherStores = await describeOtherStores(host)
+  let driver: ServerDriver | undefined
   const relay = await TcpRelay.open({
     seed: options.seed,
     nowMs: () => options.clock.nowNs() / 1e6,
     onWarning: (text) => warn(host, text),
-    observe: (to, connection) => system.observe?.(to, connection),
+    observe: (to, connection, from) => driver?.observe(to, connection, from) ?? [],
   })
   try {
-    return new ServerDriver(options, host, system, relay, await addMembers(relay, host, system), otherStores)
+    driver = new ServerDriver(options, host, system, relay, await addMembers(relay, host, system), otherStores)
+    return driver
   } catch (error) {
     await relay.close()
     throw error
@@ -82,6 +86,7 @@ export class ServerDriver implements Driver {
   readonly createOperationSources?: (plan: LoadPlan) => readonly OperationSource[]
   primaryRecord: PrimaryWatch | undefined
   readonly #http: HttpClients | undefined
+  readonly #traffic: TrafficWatch | undefined
   readonly #options: DriverOptions
   readonly #host: Host
   readonly #system: ServerSystem
@@ -150,6 +155,12 @@ export class ServerDriver implements Driver {
       })
     this.#http = http
     if (http !== undefined) this.createOperationSources = (plan) => http.operationSources(plan)
+    if (http !== undefined && system.wirePatterns !== undefined)
+      this.#traffic = new TrafficWatch(system.wirePatterns, {
+        isId: (value) => http.isId(value),
+        isServing: () => this.application.ids.some((id) => this.application.isLive(id)),
+        nowNs: () => options.clock.nowNs(),
+      })
   }
 
   get nodes(): readonly EndpointId[] {
@@ -169,12 +180,20 @@ export class ServerDriver implements Driver {
     return {
       servers: () => Promise.all(this.nodes.map((id) => this.#useOf(id))),
       log: () => this.application.logLines(),
+      traffic: this.#traffic,
       firstCrash: this.application.firstCrash,
     }
   }
 
   get secrets(): Secrets {
     return this.#host.secrets
+  }
+
+  /** Returns the observers of a client's new connection. An unidentified caller may be the application. */
+  observe(to: EndpointId, connection: ServerSide, from: EndpointId | null): readonly ConnectionObserver[] {
+    const isOfApplication = isNode(to) && (from === null || this.application.ids.includes(from))
+    const observers = [this.#system.observe?.(to, connection), isOfApplication ? this.#traffic?.observe(to) : undefined]
+    return observers.filter((observer) => observer !== undefined)
   }
 
   async accessPoints(client: EndpointId): Promise<readonly AccessPoint[]> {
@@ -340,7 +359,7 @@ export class ServerDriver implements Driver {
   async #useOf(id: EndpointId): Promise<ServerUse> {
     const copies = this.application.ids
     const isPrimary = id === this.#environments.writer
-    const wasPrimary = !isPrimary && this.primaryRecord?.replaced.has(id) === true
+    const wasPrimary = !isPrimary && this.primaryRecord?.failovers.some(({ oldPrimary }) => oldPrimary === id) === true
     const isSilent = !this.#host.isLive(id) || copies.some((copy) => !this.network.isLinked(copy, id))
     return { id, isPrimary, wasPrimary, isSilent, ...(await this.network.usage(copies, id)) }
   }

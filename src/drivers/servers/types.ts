@@ -164,6 +164,19 @@ export interface Session {
   close(): void
 }
 
+/**
+ * Recognises the few things in a server's protocol by which the lab judges an application. Each function gets the bytes of one read from
+ * a socket, as latin1.
+ */
+export interface WirePatterns {
+  /** Whether the bytes only open, test, reset or close a connection. */
+  isRoutine(request: string): boolean
+  /** Whether the bytes wait for jobs or messages, as a worker does. */
+  awaitsJobs(request: string): boolean
+  /** What the bytes say of the requests before them; null while their transaction is open. */
+  outcomeOf(reply: string): 'confirmed' | 'refused' | null
+}
+
 export interface ServerSystem {
   /** The nodes' port numbers by name: `{ client: 12379, peer: 12380 }`. */
   readonly ports: Readonly<Record<string, number>>
@@ -239,6 +252,7 @@ export interface ServerSystem {
   connect?(client: ClientContext, node: EndpointId): Promise<Session>
   /** Is offered each connection of a client or an application to a member, when the relay has accepted it. */
   observe?(id: EndpointId, connection: ServerSide): ConnectionObserver
+  readonly wirePatterns?: WirePatterns
   /** Answers an operation such as `commit` for a client that has no open transaction; null if the operation needs none. */
   refuseWithoutTransaction?(operation: Operation): Outcome | null
   /** Returns a shell command that connects the system's usual client, such as `psql`, to the address. `status` prints it. */

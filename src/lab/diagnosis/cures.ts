@@ -10,7 +10,7 @@ const CLOSE_SILENT = 'A timeout on the server does not help, and TCP keepalive d
 export const CURES = {
   'unused-database': [
     'unused-database',
-    'Give the application the address in DATABASE_URL or REDIS_URL, under "env:" if it reads another variable. Choose a write that uses this database.',
+    'Give the application the address in DATABASE_URL or REDIS_URL, under "env:" if it reads another variable. Choose a write that uses this database for more than a ping.',
   ],
   'still-starting': [
     'not-ready',
@@ -73,7 +73,7 @@ export const CURES = {
   ],
   'not-replicated': [
     'lost-writes',
-    'Wait until a replica has the write: with a synchronous standby and synchronous_commit=on, or with WAIT in Redis. Or allow such losses with app-rpo.',
+    'Wait until a replica has the write: with a synchronous standby and synchronous_commit=on, or with WAIT in Redis. Or allow such losses with "rpo: 1s" in the file of the application.',
   ],
   'not-stored': ['lost-writes', 'The write must store {id} before it answers, and the read must list every stored id.'],
   retried: [

@@ -73,12 +73,9 @@ function explainStall(evidence: Evidence): Finding {
   return silent.length > 0 ? finding('worker-on-silent-server', `${seen}, and ${describeSilence(silent)}`) : finding('worker-stopped', seen)
 }
 
-function explainLoss({ lost, failovers, lastFault }: Evidence): Finding {
+function explainLoss({ lost, unreplicated, lastFault }: Evidence): Finding {
   const seen = `${plural(lost.length, 'acknowledged write is', 'acknowledged writes are')} not in the last read`
-  const isAtFailover = ({ invoke: { time } }: HistoryOperation): boolean =>
-    failovers.some(({ fromNs, toNs }) => time >= fromNs - AROUND_NS && time <= toNs)
-  // An application that does not wait for the database also loses the writes that it takes while there is no primary.
-  if (lost.length > 0 && lost.every(isAtFailover))
+  if (lost.length > 0 && unreplicated.length === lost.length)
     return { cause: 'not-replicated', seen: `${seen}, all from the last moments of the old primary`, ...around(lost[0]) }
   return { cause: lastFault === null ? 'not-stored' : 'early-answer', seen, ...around(lost[0]) }
 }

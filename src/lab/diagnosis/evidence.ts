@@ -6,10 +6,12 @@ import { type HistoryOperation, pairOperations } from '../../history/operation-p
 import { WRITE } from '../../models/id-workload.ts'
 import { appIds } from '../../protocol/application/app-spec.ts'
 import type { HttpRequestTemplate } from '../../protocol/mode.ts'
-import type { Span } from '../../report/outage.ts'
-import { rpoTest } from '../expect/application-facts.ts'
 import { unusedDatabaseOf } from '../expect/checks/database-use.ts'
+import { lossCausesOf } from '../expect/failover-losses.ts'
 import type { Run } from '../run/run.ts'
+
+/** Replication is blamed only for writes of this long before a failover. The cure offers the same time as `rpo`. */
+const REPLICATION_LAG_MS = 1_000
 
 /** The state when a lab's last command has ended. The final checks then undo the faults, and restart the application. */
 export interface LastState {
@@ -24,8 +26,8 @@ export interface Evidence extends LastState {
   /** In the order of their invocations. */
   readonly writes: readonly HistoryOperation[]
   readonly lost: readonly HistoryOperation[]
-  /** One span for each replaced primary, which ends when it could take no more writes. */
-  readonly failovers: readonly Span[]
+  /** Those of `lost` that a primary had, shortly before it was replaced. */
+  readonly unreplicated: readonly HistoryOperation[]
   readonly doubled: readonly HistoryOperation[]
   /** The first write that was finished only after a restart of the application. */
   readonly stalled: HistoryOperation | undefined
@@ -53,7 +55,8 @@ export function collectEvidence(run: Run, state: LastState | null): Evidence | u
   const { applicationState } = run
   const history = run.history.settle()
   const listed = listedWrites(history)
-  const isWithinRpo = rpoTest(run)
+  const [allowedCause, recentCause] = [lossCausesOf(run), lossCausesOf(run, REPLICATION_LAG_MS)]
+  const lost = listed.flatMap((one) => (isLost(one) && allowedCause(one.write) !== 'replication' ? [one.write] : []))
   const writes = pairOperations(history).filter(({ f, invoke }) => f === WRITE && invoke.about === 'own')
   const stalledNs = applicationState.stall?.witness[0]?.time
   const stalled = writes.find(({ invoke }) => invoke.time === stalledNs)
@@ -65,8 +68,8 @@ export function collectEvidence(run: Run, state: LastState | null): Evidence | u
     ...(atStall !== undefined && atStall.atNs < state.endNs && { servers: atStall.servers }),
     request: http.write,
     writes,
-    lost: listed.filter((one) => isLost(one) && !isWithinRpo(one)).map(({ write }) => write),
-    failovers: run.driver.primaryRecord?.failovers ?? [],
+    lost,
+    unreplicated: lost.filter((write) => recentCause(write) === 'replication'),
     doubled: listed.filter(({ count }) => count > 1).map(({ write }) => write),
     stalled,
     servesRead: applicationState.firstStateAfter(state.endNs)?.servesRead === true,

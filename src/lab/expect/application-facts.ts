@@ -1,7 +1,6 @@
 /** Measures what the users of an application saw, for `expect outage`, `hung` and `crashes`, and for a lab's result. */
-import type { ListedWrite } from '../../checkers/application/listed-writes.ts'
 import { WRITE } from '../../models/id-workload.ts'
-import { appIds, appSpecOf } from '../../protocol/application/app-spec.ts'
+import { appIds } from '../../protocol/application/app-spec.ts'
 import { OutageTracker, type Span } from '../../report/outage.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import type { FactObservation } from '../commands/subject-reader.ts'
@@ -67,14 +66,6 @@ export function countCrashes({ history, settings }: Run, sinceNs = 0): number {
   const copies = appIds(settings)
   const exits = history.recorder.faults().filter(({ kind, time }) => kind === 'exit' && time >= sinceNs)
   return exits.filter(({ nodes }) => nodes.some((id) => copies.includes(id))).length
-}
-
-/** Returns a test of whether a write was under way so shortly before a failover that `app-rpo` allows its loss. */
-export function rpoTest({ settings, driver }: Run): (write: ListedWrite) => boolean {
-  const rpoMs = appSpecOf(settings)?.rpoMs ?? null
-  const failovers = driver.primaryRecord?.failovers ?? []
-  return ({ write: { invoke, completion } }) =>
-    rpoMs !== null && failovers.some(({ fromNs, toNs }) => invoke.time <= toNs && (completion ?? invoke).time >= fromNs - rpoMs * 1e6)
 }
 
 /** A value is final once the writes that were under way at `askedNs` have ended. */

@@ -12,7 +12,8 @@ import { shellQuote } from '../../util/io/command-hint.ts'
 import { withDiagnoses } from '../diagnosis/diagnose.ts'
 import type { Evidence } from '../diagnosis/evidence.ts'
 import { applicationWarnings, scriptWarnings } from '../exercised/script-warnings.ts'
-import { countCrashes, databaseOutages, rpoTest, tallyWrites } from '../expect/application-facts.ts'
+import { countCrashes, databaseOutages, tallyWrites } from '../expect/application-facts.ts'
+import { lossCausesOf } from '../expect/failover-losses.ts'
 import { demandsRecovery } from '../language/command-ast-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { formatConfiguration } from '../language/lab-file/matrix.ts'
@@ -157,7 +158,8 @@ export function applicationResultOf({ run }: { readonly run: Run }): Application
   const ofDatabase = databaseOutages(run)
   const writes = listedWrites(run.history.events())
   const missing = writes.filter(isLost)
-  const withinRpo = missing.filter(rpoTest(run)).length
+  const causeOf = lossCausesOf(run)
+  const withinRpo = missing.filter(({ write }) => causeOf(write) === 'replication').length
   return {
     crashes,
     outage: { ...outage, ...(unclear > 0 && { unclear }), ...(ofDatabase && { databaseMs: tracker.overlapMs(ofDatabase) }) },

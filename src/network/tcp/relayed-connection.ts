@@ -28,7 +28,7 @@ export interface ConnectionRoute {
   /** Called with the local port of the relay's connection to the server. */
   onDialed(port: number): void
   onClosed(connection: RelayedConnection): void
-  observe(connection: ServerSide): ConnectionObserver | undefined
+  observe(connection: ServerSide): readonly ConnectionObserver[]
 }
 
 /** Closes the waiting connections whose callers have given up, so that their requests never reach a server. */
@@ -50,7 +50,7 @@ export class RelayedConnection {
   readonly #toServer: StreamDirection
   readonly #toCaller: StreamDirection
   readonly #acceptedMs: number
-  readonly #observer: ConnectionObserver | undefined
+  readonly #observers: readonly ConnectionObserver[]
   #server: Socket | null = null
   #isClosed = false
 
@@ -59,8 +59,10 @@ export class RelayedConnection {
     this.route = route
     this.#caller = caller
     this.#acceptedMs = route.nowMs()
-    this.#observer = route.observe(this)
-    this.#toServer = new StreamDirection(route.forward, route.backward, route.nowMs, (bytes) => this.#observer?.onSent(bytes))
+    this.#observers = route.observe(this)
+    this.#toServer = new StreamDirection(route.forward, route.backward, route.nowMs, (bytes) => {
+      for (const observer of this.#observers) observer.onSent(bytes)
+    })
     this.#toCaller = new StreamDirection(route.backward, route.forward, route.nowMs)
     this.#toServer.readFrom(caller)
     this.#toCaller.writeTo(caller)
@@ -116,7 +118,7 @@ export class RelayedConnection {
     for (const direction of [this.#toServer, this.#toCaller]) direction.discard()
     end(this.#caller)
     if (this.#server !== null) end(this.#server)
-    this.#observer?.onClosed()
+    for (const observer of this.#observers) observer.onClosed()
     this.route.onClosed(this)
   }
 
@@ -161,7 +163,7 @@ export class RelayedConnection {
   #readFrom(server: Socket): void {
     server.on('close', () => this.#onSocketClosed())
     this.#toCaller.readFrom(server)
-    if (this.#observer !== undefined) server.on('data', this.#observer.onReceived)
+    for (const { onReceived } of this.#observers) server.on('data', onReceived)
   }
 
   #dial(): void {

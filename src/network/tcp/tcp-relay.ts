@@ -44,8 +44,8 @@ export interface TcpRelayOptions {
   nowMs(): number
   /** Takes a sentence for the user when the relay holds an unknown caller, or has too many connections. */
   onWarning?(text: string): void
-  /** Is offered each new connection to a member, except those of other members. */
-  observe?(to: EndpointId, connection: ServerSide): ConnectionObserver | undefined
+  /** Is offered each new connection to a member, except those of other members. `from` is null for an unidentified caller. */
+  observe?(to: EndpointId, connection: ServerSide, from: EndpointId | null): readonly ConnectionObserver[]
 }
 
 /** The member and port to which a new connection goes. */
@@ -415,7 +415,7 @@ export class TcpRelay implements Network {
       outlivesCaller: from === UNKNOWN,
       nowMs: this.#options.nowMs,
       onDialed: (localPort) => this.shortConnections.addRelaySource({ host: source, port: localPort }),
-      observe: (observed) => (this.#members.has(from) ? undefined : this.#options.observe?.(to, observed)),
+      observe: (observed) => (this.#members.has(from) ? [] : (this.#options.observe?.(to, observed, from === UNKNOWN ? null : from) ?? [])),
       onClosed: (closed) => {
         this.#connections.delete(closed)
         this.packetLoss.paths.delete(closed)

@@ -42,7 +42,17 @@ function resultOf(evidence, suite = {}) {
     { cases: [{ status: 'failed' }], checks: [], verdicts: [], incidents: [], cut: 'none', recovered: 'no', cure: 'auto', ...suite },
     {
       ...{ endNs: END, lastFault: 'kill primary', request: { method: 'POST', path: '/orders/{id}' }, servers: [primary(busy)] },
-      ...{ writes: good, lost: [], failovers: [], doubled: [], log: [], servesRead: false, hasWorker: false, isPooled: false, ...evidence },
+      ...{
+        writes: good,
+        lost: [],
+        unreplicated: [],
+        doubled: [],
+        log: [],
+        servesRead: false,
+        hasWorker: false,
+        isPooled: false,
+        ...evidence,
+      },
     },
   )
 }
@@ -127,8 +137,8 @@ describe('a crash', () => {
 
 it.each([
   ['early-answer', 'nothing-lost', { lost: [good[3]] }],
-  ['early-answer', 'nothing-lost', { lost: good.slice(3), failovers: [{ fromNs: 6 * SECOND, toNs: 6 * SECOND }] }],
-  ['not-replicated', 'nothing-lost', { lost: [good[3]], failovers: [{ fromNs: 6 * SECOND, toNs: 6 * SECOND }] }],
+  ['early-answer', 'nothing-lost', { lost: good.slice(3), unreplicated: [good[3]] }],
+  ['not-replicated', 'nothing-lost', { lost: [good[3]], unreplicated: [good[3]] }],
   ['not-stored', 'nothing-lost', { lost: [good[3]], lastFault: null }],
   ['retried', 'no-duplicates', { doubled: [good[3]] }],
   ['job-repeated', 'no-duplicates', { doubled: [good[3]], hasWorker: true }],

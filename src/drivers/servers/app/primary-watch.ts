@@ -4,7 +4,7 @@
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { SLOW_NS } from '../../../report/outage.ts'
-import type { PrimaryRecord } from '../../driver.ts'
+import type { Failover, PrimaryRecord } from '../../driver.ts'
 
 /** The resolution of the measurement. */
 const INTERVAL_MS = 50
@@ -32,8 +32,7 @@ interface PendingWrite {
 
 export class PrimaryWatch implements PrimaryRecord {
   readonly outages: GrowingSpan[] = []
-  readonly failovers: GrowingSpan[] = []
-  readonly replaced = new Set<EndpointId>()
+  readonly failovers: Failover[] = []
   readonly #servers: WatchedServers
   /** The writes that are under way, by server. */
   readonly #writing = new Map<EndpointId, PendingWrite>()
@@ -74,9 +73,8 @@ export class PrimaryWatch implements PrimaryRecord {
   }
 
   #noteFailover(successor: EndpointId, nowNs: number): void {
-    const failover = { fromNs: this.#acknowledgedNs, toNs: this.#unreachableNs ?? nowNs }
+    const failover = { oldPrimary: this.#primary, fromNs: this.#acknowledgedNs, toNs: this.#unreachableNs ?? nowNs }
     this.failovers.push(failover)
-    this.replaced.add(this.#primary)
     if (this.#unreachableNs === null) this.#deposed.set(this.#primary, failover)
     const write = this.#writing.get(this.#primary)
     if (write !== undefined && this.#outage === null) write.replacedNs ??= nowNs

@@ -40,13 +40,15 @@ export class HttpClients {
   readonly #writtenByUser = new Set<string>()
   readonly #resent = new Map<string, number>()
   readonly #usualAnswer = new UsualAnswer()
+  readonly #firstId: number
   #hasSeenFault = false
   #nextId: number
 
   constructor(options: HttpClientsOptions) {
     const { workload, host, system, application, servers } = options
     this.#options = options
-    this.#nextId = firstIdOf(host.runId)
+    this.#firstId = firstIdOf(host.runId)
+    this.#nextId = this.#firstId
     const knownTo = (client: EndpointId): Omit<ListingContext, 'read'> => ({
       written: finalReadClients.includes(client) ? this.#written : this.#writtenByUser,
       resent: this.#resent,
@@ -85,6 +87,11 @@ export class HttpClients {
       const connect: ServerSystem['connect'] = async ({ id }, server) => commandSession({ ...command, ...knownTo(id), server })
       this.#readContext = { ...servers, system: { ...this.#context.system, connect } }
     }
+  }
+
+  /** Whether a write has been given this number as its id. */
+  isId(value: number): boolean {
+    return value >= this.#firstId && value < this.#nextId
   }
 
   /** Ends the time in which answers serve as examples of success. */

@@ -17,6 +17,7 @@ import { readState } from './replication-state.ts'
 import { createSchema, PROBE_TABLE } from './schema.ts'
 import { isReadOnlyTransaction, PostgresSession, refuseWithoutTransaction } from './session.ts'
 import { transact } from './transaction.ts'
+import { postgresWirePatterns } from './wire-patterns.ts'
 
 /** Not 5432, which an installed server may hold on all addresses. */
 const PORT = 15432
@@ -130,6 +131,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
     route,
     connect,
     observe: (id, connection) => sessions.observe(id, connection),
+    wirePatterns: postgresWirePatterns,
     refuseWithoutTransaction,
     inspect: async (id, about) => (about === TRANSACTIONS_QUERY.about ? readOpenTransactions(admin, id, latestTransactions) : null),
     readOperations: READ_OPERATIONS,

@@ -26,6 +26,7 @@ import { askForPrimary, countOnlineReplicas, hasLinkToPrimary, parseInfo, readGr
 import { SentinelRouter } from './router.ts'
 import { RedisSession } from './session.ts'
 import { handOverRedis, type RedisAccess, setTimeouts } from './switchover.ts'
+import { redisWirePatterns } from './wire-patterns.ts'
 
 export const REDIS_PROGRAM: ProgramSpec = {
   names: ['redis-server', 'valkey-server'],
@@ -42,6 +43,7 @@ export class RedisSystem implements ServerSystem {
   readonly logFiles = /\.aof$/
   readonly ports = { redis: 16479 }
   readonly helperPorts = { sentinel: 26479 }
+  readonly wirePatterns = redisWirePatterns
   readonly commands: NonNullable<ServerSystem['commands']>
 
   readonly #host: ServerHost

@@ -9,23 +9,27 @@ import {
   listedWrites,
 } from '../../../checkers/application/listed-writes.ts'
 import type { Verdict } from '../../../checkers/checker.ts'
+import { countsOf, valid } from '../../../checkers/operation-helpers.ts'
 import { nothingJudged, withLeftOut, withNotes } from '../../../checkers/scope.ts'
 import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../../../models/id-workload.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
 import { plural } from '../../../util/plural.ts'
 import type { Run } from '../../run/run.ts'
-import { rpoTest } from '../application-facts.ts'
+import { lossCausesOf } from '../failover-losses.ts'
 import { clearMemory, isFreshlyRestarted, mayAnswerFromMemory, noteStateBeforeRestart } from './application-memory.ts'
-import { unusedDatabaseOf } from './database-use.ts'
+import { acknowledgedWrites, leavesNoWork, unusedDatabaseOf } from './database-use.ts'
 import { settle, unknownUntil } from './final-reads.ts'
 import { describeFailure, Reader, type ReadPlan } from './listing-reader.ts'
 import { checkRetryAdvice } from './mode-checks.ts'
 import { noteStall } from './stalled-work.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
+const UNCLEAR_LOSS =
+  'The lab cannot tell whether replication or the application caused that. Check that the application answers only after the database has, and passes its errors on'
+
 export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
   const earlier = name === WORK_COMPLETES ? run.applicationState.stall : undefined
-  const verdict = earlier ?? (await readAndJudge(run, workload, name))
+  const verdict = earlier ?? judgeWithoutRead(run, workload, name) ?? (await readAndJudge(run, workload, name))
   const { stall } = run.applicationState
   const atNs = run.clock.nowNs()
   const unused = unusedDatabaseOf(run)
@@ -34,21 +38,40 @@ export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: 
   return { atNs, verdict: name === WORK_COMPLETES ? stall : withNotes(verdict, name === NOTHING_LOST ? [stall.why] : []) }
 }
 
+/**
+ * A read between two faults could fill a cache, whose old answer would later look like a stall or a loss. So `work-completes` does not
+ * read if the traffic shows that no work is left. Under a fault it does, since the read may have a connection of its own that hangs.
+ */
+function judgeWithoutRead(run: Run, workload: HttpWorkload, name: string): Verdict | undefined {
+  const isQuiet = !run.load.running && run.chaos === null && run.faults().length === 0
+  if (name !== WORK_COMPLETES || workload.hasWorker === true || !isQuiet || !mayAnswerFromMemory(run, workload) || !leavesNoWork(run))
+    return undefined
+  const writes = acknowledgedWrites(run)
+  return {
+    ...valid(`${plural(writes.length, 'acknowledged write')}, each confirmed by the database before its answer; no worker is active`),
+    ...countsOf(writes),
+  }
+}
+
 function judgeWrites(run: Run, { hasWorker = false }: HttpWorkload, name: string, evidence: Evidence): Verdict {
   const writes = listedWrites(run.history.settle())
   if (name === NO_DUPLICATES) return checkNoDuplicates(writes, evidence)
-  const excused = new Set(writes.filter(isLost).filter(rpoTest(run)))
-  const judged = writes.filter((write) => !excused.has(write))
+  const causeOf = lossCausesOf(run)
+  const causes = writes.filter(isLost).map(({ write }) => causeOf(write))
+  const [excused = 0, unclear = 0] = ['replication', 'unclear'].map((wanted) => causes.filter((cause) => cause === wanted).length)
+  const judged = writes.filter((listed) => !isLost(listed) || causeOf(listed.write) === 'other')
   const verdict = (name === WORK_COMPLETES ? checkWorkCompletes : checkWritesKept)(judged, evidence, { hasWorker })
-  return withNotes(verdict, excused.size === 0 ? [] : [`a failover lost ${plural(excused.size, 'write')}, which app-rpo allows`])
+  const doubt = `${plural(unclear, 'acknowledged write is', 'acknowledged writes are')} missing after a failover. ${UNCLEAR_LOSS}`
+  const notes = excused === 0 ? [] : [`a failover lost ${plural(excused, 'write')}, which app-rpo allows`]
+  return withNotes(withLeftOut(verdict, unclear === 0 ? [] : [doubt]), notes)
 }
 
 function planReads(run: Run, name: string): ReadPlan {
   const acknowledged = listedWrites(run.history.settle()).filter(({ write }) => write.outcome === 'ok')
-  const isWithinRpo = rpoTest(run)
+  const causeOf = lossCausesOf(run)
   return {
     acknowledged: acknowledged.map(({ id }) => id),
-    required: acknowledged.filter((write) => !isWithinRpo(write)).map(({ id }) => id),
+    required: acknowledged.filter(({ write }) => causeOf(write) !== 'replication').map(({ id }) => id),
     // A worker must go on while the old primary is still away. The end of that fault could free it, and hide the stall.
     waits: name === WORK_COMPLETES ? !run.load.running && run.chaos === null : checkRetryAdvice(run) === null,
   }

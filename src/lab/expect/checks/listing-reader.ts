@@ -36,7 +36,7 @@ export function describeFailure(server: EndpointId, { code, why = 'no answer' }:
 
 export interface ReadPlan {
   readonly acknowledged: readonly string[]
-  /** The acknowledged ids that the read must list: all but those whose loss `app-rpo` allows. */
+  /** The acknowledged ids that the read must list: all but those whose loss `app-rpo` would allow. */
   readonly required: readonly string[]
   /** Whether to wait for missing ids. Under a fault or a load, a check usually does not. */
   readonly waits: boolean
