@@ -326,6 +326,8 @@ export class HealthMonitor {
     // Where the limit is the clients' own links, a read refutes it as well as a write.
     const writesSucceed = this.#operations.writesSucceed || (this.#outlook.areClientsCutOff && this.areClientsServed)
     const limited = this.#limitEvidence.update(limit, { probed: this.#probedState, writesSucceed, nowNs: nowMs * 1e6 })
+    const unreached = this.#whyProbeMisleads()
+    if (unreached !== null) return { state: 'unhealthy', why: unreached }
     if (limited !== null) return limited
     const hasFaults = cluster.isImpaired || this.#down.ids !== '' || network.describe().length > 0
     const hasLoad = !this.#options.clients().every(isUserClient)
@@ -339,6 +341,17 @@ export class HealthMonitor {
     // If the faults hit only some keys or clients, the load may be using just those.
     const isPartial = predicted.writes === 'some' || this.#outlook.hasHinderedClient
     return failures !== null && isPartial ? { ...failures, state: 'degraded' } : failures
+  }
+
+  /** No fault cuts the probe's links, so a protocol's probe may be answered by a process that is cut off from every client. */
+  #whyProbeMisleads(): string | null {
+    const { mode, cluster } = this.#options
+    const { answeredBy } = this.#probe
+    const reached = [...(this.#outlook.clientReach?.values() ?? [[answeredBy]])].flat()
+    if (mode.health.serviceProbe === undefined || answeredBy === undefined || reached.includes(answeredBy)) return null
+    const reachesLive = [...cluster.views(), ...cluster.helperViews()].some(({ id, state }) => state === 'live' && reached.includes(id))
+    const isOutage = reachesLive ? this.#operations.areNoneServed : !this.areClientsServed && !this.#outlook.areClientsCutOff
+    return isOutage ? `no client reaches ${answeredBy}, which answers the probe` : null
   }
 
   /** A cluster that serves through some nodes is degraded, even if no client reaches those. Returns null if some client may be served. */

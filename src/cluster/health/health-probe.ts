@@ -64,6 +64,8 @@ export class HealthProbe {
   readonly #stopped = new Set<EndpointId>()
   /** The error code with which the last probe was refused; null unless it definitely failed. */
   refusal: string | null = null
+  /** The process that gave the latest successful answer, if the client says so. */
+  answeredBy: EndpointId | undefined
   #endpoint: ProbeConnection | null = null
   #stopTimer: CancelTimer | null = null
   #nextId = 1
@@ -206,11 +208,12 @@ export class HealthProbe {
     this.#endpoint.invoke({ id, ...request, timeoutUs: PROBE_TIMEOUT_MS * 1000 })
   }
 
-  #onResult({ id, outcome, code }: OperationResult): void {
+  #onResult({ id, outcome, code, node: server }: OperationResult): void {
     const probe = this.#pending.get(id)
     if (probe === undefined) return
     const { node, atMs } = probe
     this.#pending.delete(id)
+    if (outcome === 'ok') this.answeredBy = server
     this.refusal = outcome === 'fail' ? (code ?? null) : null
     // A proxy that replies `no-quorum` counts as healthy: the problem lies with the nodes behind it, which are probed separately.
     if (outcome === 'ok' || (isHelper(node) && code === 'no-quorum')) {

@@ -79,6 +79,7 @@ export class OperationEvidence {
   #frequent: FailureRun | undefined
   #servedMeanwhile = 0
   readonly #succeeded = new Set<OperationKind>()
+  readonly #failedClients = new Set<string | undefined>()
   readonly #isClientServed = new Map<string | undefined, boolean>()
 
   /** Forgets the operations that began before `nowMs`. A load that gets no service counts until it does, since overload outlasts a repair. */
@@ -87,6 +88,7 @@ export class OperationEvidence {
     this.#failures.clear()
     this.#succeeded.clear()
     this.#isClientServed.clear()
+    this.#failedClients.clear()
     this.#frequent = undefined
   }
 
@@ -104,6 +106,7 @@ export class OperationEvidence {
       this.#servedMeanwhile++
       if (this.#failingShare < MIN_FAILING_SHARE) this.#frequent = undefined
     } else if (isUnserved(operation) || isOfLoad === true) {
+      this.#failedClients.add(client)
       if (kind !== 'writes') this.#isClientServed.set(client, false)
       this.#failures.set(kind, extended(this.#failures.get(kind), operation))
       this.#frequent = extended(this.#frequent, operation)
@@ -124,6 +127,11 @@ export class OperationEvidence {
   /** Whether an operation has been served, and no kind of operation is failing. */
   get areAllServed(): boolean {
     return this.#isClientServed.size > 0 && this.#failures.size === 0
+  }
+
+  /** Whether several clients have failed, and none was served. A single client may just insist on a node that is cut off. */
+  get areNoneServed(): boolean {
+    return this.#failedClients.size > 1 && ![...this.#isClientServed.values()].includes(true)
   }
 
   /** Returns the best health that the failures allow; null if they allow any. */
