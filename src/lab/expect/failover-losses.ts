@@ -18,6 +18,8 @@ export interface FailoverRecord {
   readonly failovers: readonly Failover[]
   readonly traffic: Pick<ApplicationTraffic, 'sendsOf'> | undefined
   readonly acknowledged: readonly HistoryOperation[]
+  /** Whether a commit waits for a standby, unless the application switches that off. */
+  readonly isSynchronous?: boolean
 }
 
 /** What the writes before the first failover looked like. */
@@ -33,8 +35,9 @@ interface UsualWrite {
 export function lossCausesOf(run: Run, withinMs = appSpecOf(run.settings)?.rpoMs ?? null): (write: HistoryOperation) => LossCause {
   const { primaryRecord, applicationRecord } = run.driver
   if (withinMs === null || primaryRecord === undefined) return () => 'other'
+  const isSynchronous = Number(run.settings['sync-standbys']) > 0
   return lossCauses(
-    { failovers: primaryRecord.failovers, traffic: applicationRecord?.traffic, acknowledged: acknowledgedWrites(run) },
+    { failovers: primaryRecord.failovers, traffic: applicationRecord?.traffic, acknowledged: acknowledgedWrites(run), isSynchronous },
     withinMs,
   )
 }
@@ -53,7 +56,7 @@ function causeAt(
   { oldPrimary, fromNs, toNs }: Failover,
   write: HistoryOperation,
   usual: UsualWrite,
-  { traffic }: FailoverRecord,
+  { traffic, isSynchronous }: FailoverRecord,
 ): LossCause {
   const sends = traffic?.sendsOf(idOf(write)) ?? []
   const confirmed = sends.filter(
@@ -64,7 +67,7 @@ function causeAt(
     return endOf(write) <= toNs + MARGIN_NS + usual.durationNs ? 'replication' : 'unclear'
   if (usual.confirmations > 0 || sends.length > 0) return 'other'
   // The id may still have reached the primary in another encoding, as in a job whose worker stores it as text.
-  if (usual.isVisible) return 'unclear'
+  if (usual.isVisible || isSynchronous === true) return 'unclear'
   return endOf(write) <= Math.max(fromNs, toNs - MARGIN_NS) ? 'replication' : 'unclear'
 }
 

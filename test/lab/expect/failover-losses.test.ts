@@ -29,3 +29,14 @@ it.each([
   const causeOf = lossCauses({ failovers: [FAILOVER], traffic, acknowledged: [write('usual', 1, 1.01), lost] }, 1000)
   expect(causeOf(lost)).toBe(cause)
 })
+
+it('does not blame replication by the time alone if a standby is synchronous', () => {
+  const lost = write('lost', 9.5, 9.51)
+  const record = {
+    failovers: [FAILOVER],
+    traffic: { sendsOf: () => [] },
+    acknowledged: [write('usual', 1, 1.01), lost],
+    isSynchronous: true,
+  }
+  expect(lossCauses(record, 1000)(lost)).toBe('unclear')
+})

@@ -1,7 +1,7 @@
 /** Follows the ids of the writes through the application's connections to the servers. It keeps times and sizes, and no data. */
-import { crc32 } from 'node:zlib'
 import type { ConnectionObserver } from '../../../network/tcp/relayed-connection.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { crc32 } from '../../../util/io/native-crc32.ts'
 import type { ApplicationTraffic, SentId } from '../../driver.ts'
 import type { WirePatterns } from '../types.ts'
 
@@ -83,7 +83,7 @@ export class TrafficWatch implements ApplicationTraffic {
   #noteRequest(request: string): void {
     if (!this.#application.isServing()) return
     if (this.requestsNs.length < MAX_REQUESTS) this.requestsNs.push(this.#application.nowNs())
-    const shape = crc32(request.replace(/\d+/g, '0'))
+    const shape = crc32(Buffer.from(request.replace(/\d+/g, '0'), 'latin1'))
     if (this.#shapes.has(shape)) return
     if (this.#shapes.size < MAX_SHAPES) this.#shapes.add(shape)
     this.novelBytes += request.length
