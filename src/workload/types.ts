@@ -34,9 +34,14 @@ export interface KeyDistribution {
   readonly zipf: boolean
 }
 
+/** The shortest time between two requests of the spare clients. It is well below any idle timeout of a connection. */
+export const SPARE_INTERVAL_MS = 100
+
 /** The parameters of `load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10`. */
 export interface LoadPlan {
   readonly clients: readonly EndpointId[]
+  /** Further clients, which send only while all of `clients` wait for their answers. */
+  readonly spareClients?: readonly EndpointId[]
   readonly keys: number
   /** Operations per second over all clients; 0 means that each client sends as soon as it is answered. */
   readonly rate: number

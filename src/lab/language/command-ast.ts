@@ -297,6 +297,8 @@ export type DisturbanceCommand =
             readonly spread: 'even' | 'zipf'
             /** Set if the mix has transactions. */
             readonly transactions?: { readonly isolation?: string }
+            /** Set if requests keep arriving while all clients wait. */
+            readonly isSteady?: true
             readonly timeoutMs: number
           }
         | { readonly kind: 'set'; readonly ratePerSecond: number }

@@ -21,7 +21,7 @@ const FINAL_READ_MS = 1000
 
 export interface RunningLoadOptions extends LoadOptions, LoadSchedulerOptions {
   connect(options: ConnectionOptions): Promise<ClientConnection>
-  /** One operation source for each client of the plan. Default: the lab's key-value operations. */
+  /** One operation source for each client of the plan, and then for each spare client. Default: the lab's key-value operations. */
   readonly sources?: readonly OperationSource[] | undefined
 }
 
@@ -35,8 +35,9 @@ export class RunningLoad implements LoadGenerator {
   /** Resolves when all clients are connected and running. If one cannot connect, closes the others and rejects. */
   static async start(options: RunningLoadOptions): Promise<RunningLoad> {
     const load = new RunningLoad(options)
+    const { clients, spareClients = [] } = options.plan
     try {
-      await settleAll(options.plan.clients.map((id, index) => load.#addClient(id, options.sources?.[index])))
+      await settleAll([...clients, ...spareClients].map((id, index) => load.#addClient(id, options.sources?.[index])))
     } catch (error) {
       await load.#close()
       throw error

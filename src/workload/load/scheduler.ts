@@ -4,7 +4,7 @@ import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { LatencyHistogram } from '../latency-histogram.ts'
-import type { GeneratedOperation, LoadPlan, LoadReport, OperationSource } from '../types.ts'
+import { type GeneratedOperation, type LoadPlan, type LoadReport, type OperationSource, SPARE_INTERVAL_MS } from '../types.ts'
 import { OperationGenerator, type OperationGeneratorOptions } from './operation-generator.ts'
 
 /** Receives a load client's operations. Results come back through `LoadScheduler.finish`. */
@@ -36,7 +36,9 @@ const NS_PER_SECOND = 1_000_000_000
 
 export class LoadScheduler {
   readonly #options: LoadSchedulerOptions
-  readonly #clients: LoadClient[] = []
+  readonly #clients = new Map<EndpointId, LoadClient>()
+  readonly #regular: LoadClient[] = []
+  readonly #spare: LoadClient[] = []
   readonly #latencies = new LatencyHistogram()
   #events: HistoryEvent[] = []
   #counts = { ok: 0, fail: 0, info: 0 }
@@ -47,6 +49,10 @@ export class LoadScheduler {
   #startNs = 0
   #issued = 0
   #running = false
+  #firstBeginNs: number | null = null
+  #lastBeginNs = 0
+  /** The mean time between two successes, up to the latest one. */
+  #successIntervalNs = Number.POSITIVE_INFINITY
 
   constructor(options: LoadSchedulerOptions) {
     this.#options = options
@@ -67,7 +73,10 @@ export class LoadScheduler {
         epoch,
         draw,
       })
-    this.#clients.push({ id, sink, generator, backoffUntilNs: 0, current: null })
+    const loadClient: LoadClient = { id, sink, generator, backoffUntilNs: 0, current: null }
+    const group = plan.spareClients?.includes(id) === true ? this.#spare : this.#regular
+    group.push(loadClient)
+    this.#clients.set(id, loadClient)
   }
 
   start(): void {
@@ -92,24 +101,29 @@ export class LoadScheduler {
   issueDue(): void {
     if (!this.#running) return
     const nowNs = this.#options.clock.nowNs()
-    for (let free = this.#clients.length; free > 0 && this.#isDue(nowNs); free--) {
-      const loadClient = this.#clients[this.#nextClient++ % this.#clients.length]
+    for (let free = this.#regular.length; free > 0 && this.#isDue(nowNs); free--) {
+      const loadClient = this.#regular[this.#nextClient++ % this.#regular.length]
       if (loadClient !== undefined && loadClient.current === null && loadClient.backoffUntilNs <= nowNs) this.#begin(loadClient)
     }
+    const spare = this.#isSpareDue(nowNs) ? this.#spare.find(isIdle) : undefined
+    if (spare !== undefined) this.#begin(spare)
   }
 
   finish(client: EndpointId, result: OperationResult): void {
-    const loadClient = this.#clients.find(({ id }) => id === client)
+    const loadClient = this.#clients.get(client)
     const current = loadClient?.current
     if (loadClient === undefined || current === null || current === undefined || current.id !== result.id) return
     const endNs = this.#options.clock.nowNs()
     loadClient.current = null
     loadClient.generator.recordResult(current.choice, result)
     this.#counts[result.outcome]++
-    if (result.outcome === 'ok') this.#latencies.record(endNs - current.startNs)
+    if (result.outcome === 'ok') {
+      this.#latencies.record(endNs - current.startNs)
+      this.#successIntervalNs = (endNs - (this.#firstBeginNs ?? endNs)) / this.#counts.ok
+    }
     this.#events.push(completionEvent(client, current.request, result, endNs))
     if (result.outcome === 'fail' && result.was === undefined) loadClient.backoffUntilNs = endNs + BACKOFF_NS
-    else if (this.#running && this.#rate === 0) this.#begin(loadClient)
+    else if (this.#running && this.#rate === 0 && this.#regular.includes(loadClient)) this.#begin(loadClient)
   }
 
   drain(): void {
@@ -118,18 +132,18 @@ export class LoadScheduler {
 
   /** Starts one more operation on an idle client, if there is one, even after `drain`. */
   issue(operation: GeneratedOperation): void {
-    const idle = this.#clients.find(({ current }) => current === null)
+    const idle = this.#regular.find(isIdle)
     if (idle !== undefined) this.#begin(idle, operation)
   }
 
   get isBusy(): boolean {
-    return this.#clients.some(({ current }) => current !== null)
+    return ![...this.#clients.values()].every(isIdle)
   }
 
   /** Ends all in-flight operations with an unknown outcome (`info`), since they may still take effect. */
   abandon(why: string): void {
     this.drain()
-    for (const { id, current } of this.#clients) {
+    for (const { id, current } of this.#clients.values()) {
       if (current !== null) this.finish(id, { id: current.id, outcome: 'info', code: 'stopped', why, attempts: 1 })
     }
   }
@@ -154,6 +168,12 @@ export class LoadScheduler {
     return this.#issued + 1 <= due
   }
 
+  /** Spare clients send at no more than half the rate at which operations have succeeded, so that a slow server can clear its backlog. */
+  #isSpareDue(nowNs: number): boolean {
+    const intervalNs = Math.max(SPARE_INTERVAL_MS * 1e6, 2 * this.#successIntervalNs)
+    return nowNs - this.#lastBeginNs >= intervalNs && !this.#regular.some(isIdle) && this.#isDue(nowNs)
+  }
+
   #dueBy(nowNs: number): number {
     return ((nowNs - this.#startNs) * this.#rate) / NS_PER_SECOND
   }
@@ -166,7 +186,13 @@ export class LoadScheduler {
     const startNs = clock.nowNs()
     loadClient.current = { id, choice, request, startNs }
     this.#issued++
+    this.#firstBeginNs ??= startNs
+    this.#lastBeginNs = startNs
     this.#events.push(invokeEvent(loadClient.id, request, startNs))
     loadClient.sink.invoke(id, request)
   }
+}
+
+function isIdle({ current }: LoadClient): boolean {
+  return current === null
 }

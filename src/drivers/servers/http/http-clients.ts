@@ -130,12 +130,12 @@ export class HttpClients {
   }
 
   /** Each client keeps to its share of the copies, so that a copy which hangs does not hold up the requests to the others. */
-  operationSources({ clients }: LoadPlan): readonly OperationSource[] {
-    return clients.map((_, index) => {
+  operationSources({ clients, spareClients = [] }: LoadPlan): readonly OperationSource[] {
+    return [...clients, ...spareClients].map((_, index) => {
       let turn = 0
       const target = (): EndpointId | undefined => {
         const copies = this.#copiesInService()
-        const share = copies.filter((_id, at) => at % clients.length === index % copies.length)
+        const share = copies.filter((_id, at) => at % clients.length === (index % copies.length) % clients.length)
         return share[turn++ % share.length]
       }
       return {

@@ -6,7 +6,7 @@ import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { plural } from '../../../util/plural.ts'
 import { formatOpsRate } from '../../../util/units.ts'
-import type { Drain } from '../../../workload/types.ts'
+import { type Drain, SPARE_INTERVAL_MS } from '../../../workload/types.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import type { Run } from '../../run/run.ts'
@@ -88,6 +88,8 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     const outcome = ok(`rate=${formatOpsRate(rate)}`)
     return rate === change.ratePerSecond ? outcome : { ...outcome, note: 'the setting "app-rate" replaces the rate of every load' }
   }
+  if (change.isSteady === true && run.mode.data?.http?.isApplication !== true)
+    throw new Refusal('arrivals=steady needs an application with a write request. Name one under "app:", or leave this option out')
   const isDriverLoad = run.mode.load?.clients !== undefined
   const { transactions, mix } = change
   const timeoutMs = change.timeoutMs * scope.session.patience
@@ -96,10 +98,14 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     const failure = await (await import('../transactions/load-accounts.ts')).openAccounts(run, change.keys, timeoutMs)
     if (failure !== null) return failure
   }
+  // This many spare clients never run out, since the first one has timed out when the last one sends.
+  const spares = change.isSteady === true ? Math.ceil(timeoutMs / SPARE_INTERVAL_MS) : 0
+  const ids = Array.from({ length: change.clients + spares }, (_, i) => `l${i + 1}`)
   await run.startLoad({
     ...(transactions !== undefined && { transactions }),
     ...(isDriverLoad && { firstValue: firstUnusedInteger(run.history.settle()) }),
-    clients: Array.from({ length: change.clients }, (_, i) => `l${i + 1}`),
+    clients: ids.slice(0, change.clients),
+    ...(spares > 0 && { spareClients: ids.slice(change.clients) }),
     keys: change.keys,
     rate,
     mix,
