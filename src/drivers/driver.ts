@@ -119,6 +119,8 @@ export interface ApplicationExit {
 
 /** What the driver has seen of the application, apart from its answers. */
 export interface ApplicationRecord {
+  /** How long the first start of the application took. */
+  readonly startMs: number
   servers(): Promise<readonly ServerUse[]>
   /** Returns a sample of its output, without secrets. */
   log(): readonly LogLine[]
@@ -184,6 +186,8 @@ export interface Driver {
   runScript?(request: ScriptRequest): Promise<ScriptExit>
   /** Starts a crashed command of an application's copy again. Resolves to false if the copy has ended or restarted since the crash. */
   restartCommand?(id: EndpointId, command: string): Promise<boolean>
+  /** Gives the next start of an application's copy this much more time to become ready. */
+  extendNextStart?(id: EndpointId, ms: number): void
   /** Lets the connections that the lab's own process makes to advertised addresses count as those of `caller`. */
   addInProcessCaller?(caller: EndpointId): void
   /** Set if a cut drops the TCP packets of users' programs: see `PacketLoss`. */

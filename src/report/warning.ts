@@ -33,7 +33,7 @@ export interface LabWarning {
 
 /** Says that a command may have done something else than its author meant. Unlike a warning, it never changes a verdict. */
 export interface LabNote extends Omit<LabWarning, 'code'> {
-  readonly code: 'sleep-number' | 'join-bridges-partition'
+  readonly code: 'sleep-number' | 'join-bridges-partition' | 'not-restarted'
 }
 
 /** Returns the warnings of one file in the order of their lines, each once. */

@@ -178,6 +178,7 @@ export class ServerDriver implements Driver {
   get applicationRecord(): ApplicationRecord | undefined {
     if (this.application.spec === null) return undefined
     return {
+      startMs: this.application.startMs,
       servers: () => Promise.all(this.nodes.map((id) => this.#useOf(id))),
       log: () => this.application.logLines(),
       traffic: this.#traffic,
@@ -219,6 +220,10 @@ export class ServerDriver implements Driver {
 
   restartCommand(id: EndpointId, command: string): Promise<boolean> {
     return this.application.restartCommand(id, command)
+  }
+
+  extendNextStart(id: EndpointId, ms: number): void {
+    this.application.extendNextStart(id, ms)
   }
 
   addInProcessCaller(caller: EndpointId): void {

@@ -42,7 +42,7 @@ export const CURES = {
   ],
   'silent-server': [
     'writes-hang',
-    `Set a timeout in the client for connecting and for each request, and close a connection that exceeds it. ${CLOSE_SILENT}`,
+    `Set a timeout in the client for connecting and for each request, and close a connection that exceeds it. An idle timeout never expires while requests keep coming. ${CLOSE_SILENT}`,
   ],
   'timeout-keeps-connection': [
     'writes-hang',
@@ -55,6 +55,10 @@ export const CURES = {
   'stuck-client': ['writes-hang', `Give the handshake and each request a deadline, and replace a connection that exceeds it. ${NEWEST}`],
   'exhausted-pool': ['exhausted-pool', `${RELEASE} ${NEWEST}`],
   'no-reconnect': ['no-new-connection', `${RECONNECT} ${NEWEST}`],
+  'failed-start': [
+    'no-new-connection',
+    'If the database is down at the start, repeat the first connection and all that depends on it until they succeed, or exit. Do not keep a failed attempt for later requests.',
+  ],
   'uncaught-in-client': [
     'no-new-connection',
     `An uncaught error can interrupt the client before it connects again. Add a listener for the event "error" to every client. ${NEWEST}`,

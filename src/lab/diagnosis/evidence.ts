@@ -19,6 +19,8 @@ export interface LastState {
   readonly servers: readonly ServerUse[]
   /** The last fault as it was typed; null if there was none. */
   readonly lastFault: string | null
+  /** Whether a deployed copy has acknowledged no write since its start. */
+  readonly isDeploying: boolean
 }
 
 export interface Evidence extends LastState {
@@ -46,7 +48,8 @@ export interface Evidence extends LastState {
 /** Resolves to null if no writes go through an application. */
 export async function lastStateOf(run: Run): Promise<LastState | null> {
   if (run.mode.data?.http?.isApplication !== true || run.driver.applicationRecord === undefined) return null
-  return { endNs: run.clock.nowNs(), lastFault: run.lastFault, servers: await run.driver.applicationRecord.servers() }
+  const isDeploying = appIds(run.settings).some((id) => run.supervisor.isDeploying(id))
+  return { endNs: run.clock.nowNs(), lastFault: run.lastFault, isDeploying, servers: await run.driver.applicationRecord.servers() }
 }
 
 export function collectEvidence(run: Run, state: LastState | null): Evidence | undefined {

@@ -112,6 +112,8 @@ function explainAfterFault(trouble: Trouble, evidence: Evidence): Explanation | 
   const { waiting, failed, mentions } = trouble
   if (evidence.lastFault === null || waiting.length + failed.length === 0) return null
   const what = describeTrouble(trouble)
+  if (evidence.isDeploying)
+    return { cause: 'failed-start', seen: `${what}, and none has succeeded since the application was started again` }
   const matching = (cause: Cause, pattern: RegExp, seen: string): Explanation | null => {
     const write = failed.findLast((one) => pattern.test(answerOf(one)))
     return mentions(pattern) ? { cause, seen, write } : null

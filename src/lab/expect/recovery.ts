@@ -1,5 +1,6 @@
 /** Evaluates `expect recovered`: the load's clients are served again, steadily and through every copy of the application. */
 
+import { appSpecOf } from '../../protocol/application/app-spec.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../commands/command-outcome.ts'
@@ -14,14 +15,16 @@ const POLL_MS = 50
 /** How long no request may fail after the recovery. */
 const STEADY_MS = 1_000
 
-/** The time counts from this command. With `not`, the expectation holds if the recovery does not come in that time. */
+/** The time counts from this command, or from when the deployed copies are ready. With `not`, the expectation holds if the recovery does not come in that time. */
 export async function expectRecovered({ run, session, signal }: CommandScope, { not, time, text }: Expectation): Promise<CommandOutcome> {
   const clients = await run.load.clients()
   if (clients.length === 0) throw new Refusal('the condition "recovered" needs a running load. Type "load start" before the fault')
   const ms = time?.ms ?? 0
   const isUninterrupted = time?.kind === 'for' && !not
   const startNs = run.clock.nowNs()
-  const deadlineNs = startNs + ms * (not ? 1 : session.patience) * 1e6
+  const allowedNs = ms * (not ? 1 : session.patience) * 1e6
+  const readyByNs = startNs + (appSpecOf(run.settings)?.withinMs ?? 0) * 1e6
+  let deadlineNs = startNs + allowedNs
   const steadyNs = (isUninterrupted ? ms : (time?.steadyMs ?? STEADY_MS)) * 1e6
   const watch = new RecoveryWatch(clients, run.mode.data?.http?.write)
   let at: number | undefined
@@ -35,6 +38,7 @@ export async function expectRecovered({ run, session, signal }: CommandScope, { 
       }
       for (; at < history.length; at++) watch.add(history.eventAt(at))
     }
+    if (!isUninterrupted && awaitsDeployedCopy(run)) deadlineNs = Math.min(run.clock.nowNs(), readyByNs) + allowedNs
     const servers = serversInService(run)
     const recoveredNs = watch.recoveredNs(servers)
     // `for` sets no deadline for an answer: each request that began in its time has its own timeout.
@@ -61,9 +65,15 @@ export async function expectRecovered({ run, session, signal }: CommandScope, { 
   return unknown('interrupted', `${text}: ${why}`)
 }
 
-/** Returns the copies of the application that must answer: all but those that the user has taken out. One that crashed counts. */
+function awaitsDeployedCopy(run: Run): boolean {
+  return run.processViews().some(({ id, state }) => state !== 'live' && run.supervisor.isDeploying(id))
+}
+
+/** Returns the copies of the application that must answer: all but those that the user has taken out. One that crashed or is being deployed counts. */
 function serversInService(run: Run): readonly EndpointId[] {
   const workload = run.mode.data?.http
   if (workload?.isApplication !== true) return []
-  return httpServersOf(run, workload).flatMap(({ id, state }) => (state === 'live' || hasCrashed(run, id) ? [id] : []))
+  return httpServersOf(run, workload).flatMap(({ id, state }) =>
+    state === 'live' || hasCrashed(run, id) || run.supervisor.isDeploying(id) ? [id] : [],
+  )
 }

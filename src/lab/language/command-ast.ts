@@ -190,7 +190,9 @@ export interface TransactionCommand {
 }
 
 export type ProcessCommand =
-  | { readonly name: 'kill' | 'restart' | 'wake'; readonly nodes: SetExpr }
+  | { readonly name: 'kill' | 'wake'; readonly nodes: SetExpr }
+  /** With `isDeployment`, the nodes are copies of the application, which may wait or exit at their start. */
+  | { readonly name: 'restart'; readonly nodes: SetExpr; readonly isDeployment?: true }
   /** A null `forMs` pauses the nodes until `wake`. */
   | { readonly name: 'sleep'; readonly nodes: SetExpr; readonly forMs: number | null }
   | { readonly name: 'powercut'; readonly nodes: SetExpr; readonly torn: boolean }

@@ -107,7 +107,7 @@ export class Run implements RunPort {
   #components: RunComponents | null = null
   /** A random id carried in every datagram, so that datagrams from other processes on the host are rejected. */
   readonly runId = randomInt(1, 0xffffffff)
-  readonly #supervisor = new AppSupervisor(this)
+  readonly supervisor = new AppSupervisor(this)
   readonly #ending = new AbortController()
   readonly #stalls: StallReporter
   readonly #closers = new CleanupStack()
@@ -434,12 +434,18 @@ export class Run implements RunPort {
     if (event.type === 'node')
       this.observer?.onEvent({ ...this.#originOf(event.node), ...(event.incarnation && { incarnation: event.incarnation }) }, event.event)
     if (event.type === 'exit') this.observer?.onCrash(this.#originOf(event.node))
+    if (event.type === 'exit' && this.supervisor.isDeploying(event.node)) {
+      this.events.emit('note', `${event.node} exited before it had acknowledged a write, which is no crash`)
+      this.health.onFaultsChanged()
+      void this.supervisor.onExit(event.node, event.command)
+      return
+    }
     emitClusterEvent(this.events, this.mode, event, this.#components === null)
     if (event.type !== 'exit') return
     if (this.#components === null && this.options.resumeFrom !== undefined)
       this.damaged.set(event.node, 'it started with the disk of an earlier run, which may be damaged')
     this.recordFault({ kind: 'exit', nodes: [event.node], text: `${event.node} ${event.reason}` })
-    void this.#supervisor.onExit(event.node, event.command)
+    void this.supervisor.onExit(event.node, event.command)
   }
 
   #onHealthEvent(event: HealthEvent): void {

@@ -66,6 +66,7 @@ export class Application {
   readonly #groups = new Map<EndpointId, CommandGroup>()
   /** The running copies that are not ready, because the command that listens has crashed. */
   readonly #unready = new Set<EndpointId>()
+  readonly #extraStartMs = new Map<EndpointId, number>()
   readonly #serversReady = deferred<void>()
   readonly #log = new TimedLog()
   #hasBegun = false
@@ -99,6 +100,8 @@ export class Application {
     const onOverflow = (): void => show(`(more output is left out here; type "stderr ${id}" to see its end)`)
     const output = new AppOutput(host.secrets, show, onOverflow, (line) => this.#log.add(id, line, host.nowNs()))
     let env: Environment = {}
+    const withinMs = spec.withinMs + (this.#extraStartMs.get(id) ?? 0)
+    this.#extraStartMs.delete(id)
     let lookAtMs = 0
     let ending: ExplainedExit | undefined
     let isWanted = (): boolean => true
@@ -133,11 +136,11 @@ export class Application {
         return ending.text
       },
       system: {
-        readyTimeoutMs: spec.withinMs,
+        readyTimeoutMs: withinMs,
         prepare: async () => {
           await this.#serversReady.promise
           env = await this.#environmentOf(id, spec)
-          lookAtMs = performance.now() + spec.withinMs - LAST_LOOK_MS
+          lookAtMs = performance.now() + withinMs - LAST_LOOK_MS
         },
         launch: (isStillWanted) => {
           isWanted = isStillWanted
@@ -168,6 +171,11 @@ export class Application {
     this.credentials?.noteRestart(id)
     this.#unready.delete(id)
     return process
+  }
+
+  /** See `Driver.extendNextStart`. */
+  extendNextStart(id: EndpointId, ms: number): void {
+    this.#extraStartMs.set(id, ms)
   }
 
   /** See `Driver.restartCommand`. */

@@ -1,6 +1,7 @@
 /** Executes `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe` on node processes. */
 
 import type { PowerLoss } from '../../../cluster/disk-faults.ts'
+import { appIds } from '../../../protocol/application/app-spec.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -33,6 +34,7 @@ export async function executeProcess(scope: CommandScope, command: ProcessComman
 async function perform(scope: CommandScope, command: ProcessCommand, resolved: ResolvedSet): Promise<CommandOutcome> {
   const { run } = scope
   const { targets, skipped } = selectTargets(scope, command, resolved)
+  if (command.name === 'restart' && command.isDeployment === true) return deploy(scope, targets)
   const names = targets.join(' ')
   const who = targets.map((id) => describeNode(scope, id)).join(' ')
   const lossText = await apply(run, command, targets)
@@ -49,6 +51,21 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
   const { text } = command.nodes
   const message = `"sleep ${text}" freezes the node ${names}. To wait, write "wait ${text}s". If you mean the node, write "sleep ${names}"`
   return withReportedNote(scope, outcome, { code: 'sleep-number', message })
+}
+
+async function deploy(scope: CommandScope, targets: readonly EndpointId[]): Promise<CommandOutcome> {
+  const { run, signal } = scope
+  const { read, isApplication = false } = run.mode.data?.http ?? {}
+  if (!isApplication || targets.some((id) => !appIds(run.settings).includes(id)))
+    throw new Refusal('as=deployment needs the copies of an application with a write request, as in "restart apps as=deployment"')
+  const names = targets.join(' ')
+  // An application has this line if it cannot be restarted, for example because its start empties the tables.
+  if (read?.needsRestart === false && !('command' in read.source)) {
+    const message = `the start of ${names} was not tested. To test it, remove "restart: false" under "read:"`
+    return withReportedNote(scope, ok(`left ${names} running`), { code: 'not-restarted', message })
+  }
+  await run.supervisor.deploy(targets, signal)
+  return ok(`deployed ${names}`)
 }
 
 function looksLikeShellSleep(command: ProcessCommand): boolean {

@@ -50,4 +50,4 @@ type PlainCommandName =
   | 'undo'
   | 'mark'
   | 'quit'
-type NodeSetCommandName = 'kill' | 'restart' | 'wake' | 'log' | 'stderr' | 'promote' | 'transfer' | 'honest'
+type NodeSetCommandName = 'kill' | 'wake' | 'log' | 'stderr' | 'promote' | 'transfer' | 'honest'

@@ -6,7 +6,17 @@ const NODES: ArgSpec = { kind: 'nodes' }
 
 export const processCommands: readonly CommandDefinition[] = inGroup('processes', [
   nodeSetCommand('kill', 'kills node processes (SIGKILL), but keeps their data on disk', 'kill leader', 'kill n1 n2', 'kill random(2)'),
-  nodeSetCommand('restart', 'starts nodes again with their disks; live ones are killed first', 'restart last', 'restart dead'),
+  {
+    name: 'restart',
+    usage: ['restart S'],
+    help: 'starts nodes again with their disks; live ones are killed first',
+    examples: ['restart last', 'restart dead'],
+    args: [NODES],
+    options: [
+      { name: 'as', kind: 'choice', choices: ['deployment'], help: 'the copies of an application may wait or exit at their start' },
+    ],
+    parse: (cursor) => ({ name: 'restart', nodes: cursor.nodes(), ...(cursor.text('as') === 'deployment' && { isDeployment: true }) }),
+  },
   {
     name: 'sleep',
     usage: ['sleep S [for=T]'],
