@@ -88,8 +88,6 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     const outcome = ok(`rate=${formatOpsRate(rate)}`)
     return rate === change.ratePerSecond ? outcome : { ...outcome, note: 'the setting "app-rate" replaces the rate of every load' }
   }
-  if (change.isSteady === true && run.mode.data?.http?.isApplication !== true)
-    throw new Refusal('arrivals=steady needs an application with a write request. Name one under "app:", or leave this option out')
   const isDriverLoad = run.mode.load?.clients !== undefined
   const { transactions, mix } = change
   const timeoutMs = change.timeoutMs * scope.session.patience

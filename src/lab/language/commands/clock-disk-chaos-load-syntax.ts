@@ -9,7 +9,7 @@ import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { allSettings, MAX_NODES, readSetting, requireMode } from '../setting-parser.ts'
 import { type CommandDefinition, inGroup, plainCommand } from './command-definition.ts'
-import type { ArgSpec } from './command-spec.ts'
+import type { ArgSpec, OptionSpec } from './command-spec.ts'
 import { diskCommand } from './disk-syntax.ts'
 import { allowedChaosFaults } from './refused-faults.ts'
 import { isolationOption } from './transaction-syntax.ts'
@@ -30,6 +30,13 @@ function defaultMix(mode: Mode): readonly (readonly [string, number])[] {
   ]
 }
 
+const ARRIVALS: OptionSpec = {
+  name: 'arrivals',
+  kind: 'choice',
+  choices: ['steady'],
+  help: 'while all clients wait, further ones send up to 10 writes a second',
+}
+
 /** Adapts the help of `load` to a mode whose driver chooses the operations and keys. */
 function withDriverLoad(command: CommandDefinition, clients: number): CommandDefinition {
   return {
@@ -44,7 +51,10 @@ function withDriverLoad(command: CommandDefinition, clients: number): CommandDef
 }
 
 export function withModeLoadMix(command: CommandDefinition, mode: Mode): CommandDefinition {
-  if (mode.load?.clients !== undefined) return withDriverLoad(command, mode.load?.clients)
+  if (mode.load?.clients !== undefined) {
+    const load = withDriverLoad(command, mode.load.clients)
+    return mode.data?.http?.isApplication === true ? { ...load, options: [...load.options, ARRIVALS] } : load
+  }
   const names = [...new Set([...LOAD_OPERATIONS.filter((name) => mode.operations.includes(name)), ...Object.keys(mode.load?.mix ?? {})])]
   const shown = defaultMix(mode)
     .map(([name, weight]) => `${name}:${weight}`)
@@ -161,12 +171,6 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
           help: 'even: all keys are used equally often; zipf: key N is used 1/N as often as the first',
         },
         { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'timeout of a request; 3s by default' },
-        {
-          name: 'arrivals',
-          kind: 'choice',
-          choices: ['steady'],
-          help: 'while all clients wait for an application, further clients send up to 10 writes a second',
-        },
       ],
       parse: parseLoad,
     },
