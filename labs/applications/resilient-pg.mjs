@@ -13,5 +13,6 @@ pool.on('error', (error) => console.log(`connection lost: ${error.message}`))
 const save = (id) => pool.query('INSERT INTO orders (id) VALUES ($1) ON CONFLICT DO NOTHING', [id])
 const list = async () => (await pool.query('SELECT id FROM orders')).rows.map((row) => row.id)
 
+// 8-all-down: if the database is down, this ends the process, so that it never listens without its table.
 await pool.query('CREATE TABLE IF NOT EXISTS orders (id text PRIMARY KEY)')
 serve({ save, list })

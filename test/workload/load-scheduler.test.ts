@@ -29,7 +29,8 @@ function desk(plan: Partial<LoadPlan> = {}): Desk {
       crew.finish(operation.client, { id: operation.id, outcome: 'ok', attempts: 1, ...result })
     },
   }
-  for (const client of plan.clients ?? PLAN.clients) crew.add(client, { invoke: (id) => void asked.push({ client, id }) })
+  for (const client of [...(plan.clients ?? PLAN.clients), ...(plan.spareClients ?? [])])
+    crew.add(client, { invoke: (id) => void asked.push({ client, id }) })
   return made
 }
 
@@ -160,4 +161,37 @@ test('operations in flight at the end are recorded as unknown, and late answers 
   const { events, info, ok } = made.crew.report()
   expect(events.map(({ type, error }) => `${type} ${error ?? ''}`.trim())).toEqual(['invoke', 'info stopped'])
   expect([info, ok]).toEqual([1, 0])
+})
+
+/** Runs a load for a minute against a server that works on one request at a time, and hangs from second 10 to second 20. */
+function loadThroughHang(serviceMs: number): { readonly sentMs: readonly number[]; readonly spareMs: number[]; readonly waiting: number } {
+  const spareClients = Array.from({ length: 250 }, (_, at) => `l${at + 3}`)
+  const load = desk({ rate: 100, spareClients })
+  const sentMs: number[] = []
+  let [answered, workedMs] = [0, 0]
+  load.crew.start()
+  for (let ms = 0; ms < 60_000; ms += 2) {
+    load.nowNs = ms * MS
+    if (answered < load.asked.length && (ms < 10_000 || ms >= 20_000)) workedMs += 2
+    if (workedMs >= serviceMs) {
+      load.answer(answered++)
+      workedMs = 0
+    }
+    load.crew.issueDue()
+    while (sentMs.length < load.asked.length) sentMs.push(ms)
+  }
+  const spareMs = sentMs.filter((_, at) => spareClients.includes(load.asked[at].client))
+  return { sentMs, spareMs, waiting: load.asked.length - answered }
+}
+
+test('spare clients send ten requests a second during a hang, and none outside it', () => {
+  const { sentMs, spareMs } = loadThroughHang(2)
+  expect(Math.max(...sentMs.slice(1).map((ms, at) => ms - sentMs[at]))).toBe(100)
+  expect(spareMs.filter((ms) => ms < 10_000 || ms > 20_300)).toEqual([])
+})
+
+test.each([50, 300, 700])('a server that needs %i ms for each request clears the backlog of a hang', (serviceMs) => {
+  const { spareMs, waiting } = loadThroughHang(serviceMs)
+  expect(spareMs.length).toBeGreaterThan(5)
+  expect(waiting).toBeLessThanOrEqual(PLAN.clients.length)
 })

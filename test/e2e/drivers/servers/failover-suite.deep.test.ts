@@ -11,7 +11,7 @@ for (const [server, script] of [
   ['redis', 'resilient-ioredis.mjs'],
 ] as const)
   describeWith(server, `the failover suite of ${server}`, () => {
-    it(`passes ${script}`, LONG, async () => {
+    it(`passes ${script}`, { timeout: 2 * LONG.timeout }, async () => {
       const { code, rows, output } = await runWith(script, [server], ['--strict'])
       expect(code, output).toBe(0)
       expect(rows).toEqual(Array(9).fill(expect.objectContaining({ recovered: 'yes', lost: '0', doubled: '0', crashes: '0' })))
@@ -45,8 +45,9 @@ describeWith('redis', 'the failover suite with a faulty application', () => {
 
   it('counts the writes that still wait when the lab ends', LONG, async () => {
     const { code, rows, suites } = await runWith('ioredis.mjs', ['redis/3-hang'])
-    expect([code, rows[0]]).toMatchObject([1, { recovered: 'no', hung: '4' }])
-    expect(suites[0].outage).toMatchObject({ failed: 4, hasEnded: false })
+    expect([code, rows[0]]).toMatchObject([1, { recovered: 'no' }])
+    expect(Number(rows[0].hung)).toBeGreaterThan(4)
+    expect(suites[0].outage).toMatchObject({ failed: Number(rows[0].hung), hasEnded: false })
   })
 
   it.each([

@@ -149,3 +149,44 @@ describeWith('postgres', 'a write that asynchronous replication loses', () => {
     expect([code, suite.writeCounts], out).toMatchObject([exitCode, counts])
   })
 })
+
+describe.runIf(process.platform === 'linux').concurrent('an application that is deployed during an outage', () => {
+  /** The file `down` stands for the outage. `atStart` is what the application does about it. */
+  const deploy = (atStart, keys = {}, lastSteps = []) =>
+    runLab({ start: `if [ -e down ]; then touch tried; ${atStart}; fi; exec node app.mjs`, ...keys }, [
+      ...[WRITE, '> exec touch down', '> restart apps as=deployment', '> exec until [ -e tried ]; do sleep 0.05; done', '> exec rm down'],
+      ...['> load start rate=100/s', '> expect recovered within 5s', '> load stop', ...lastSteps],
+    ])
+
+  for (const [name, atStart, options] of [
+    ['exits', 'exit 1', {}],
+    ['waits', 'while [ -e down ]; do sleep 0.05; done', DEEP],
+    ['listens, and then exits', 'echo crash > failed.txt.bug; export ORDERS=failed.txt', {}],
+  ])
+    it(`passes if it ${name}`, options, async () => {
+      const { code, out, suite } = await deploy(atStart)
+      expect([code, suite.crashes ?? 0, suite.incidents], out).toEqual([0, 0, []])
+    })
+
+  it('fails if it comes up, and never works', async () => {
+    const { code, out, suite } = await deploy('echo broken-a1 > failed.txt.bug; export ORDERS=failed.txt')
+    expect([code, suite.diagnoses], out).toMatchObject([1, [{ cause: 'failed-start' }]])
+  })
+
+  it('fails if it crashes after its first write', DEEP, async () => {
+    const { code, out, suite } = await deploy('exit 1', {}, [
+      bug('crash'),
+      WRITE,
+      'unknown *',
+      bug('none'),
+      '> expect crashes = 1 within 20s',
+    ])
+    expect([code, suite.cases[0].status, suite.incidents], out).toMatchObject([1, 'passed', [{ kind: 'death', explained: null }]])
+  })
+
+  it('is left running if its read has "restart: false"', DEEP, async () => {
+    const start = 'rm -f orders.txt; exec node app.mjs'
+    const { code, out, suite } = await runLab({ start, read: { ...READ, restart: false } }, [WRITE, '> restart apps as=deployment', WRITE])
+    expect([code, suite.notes], out).toMatchObject([0, [{ code: 'not-restarted' }]])
+  })
+})
