@@ -26,7 +26,9 @@ async function ship(job) {
 }
 
 // The defaults are 30 s, 30 s and 5 s. With these, a job that a failover interrupts is found again within the time of a lesson.
-const worker = new Worker('orders', ship, { connection: redis, lockDuration: 2000, stalledInterval: 1000, drainDelay: 1 })
+const timing = { lockDuration: 2000, stalledInterval: 1000, drainDelay: 1 }
+// By default a job fails for good when it is interrupted a second time. One that is safe to repeat needs no such limit.
+const worker = new Worker('orders', ship, { connection: redis, ...timing, maxStalledCount: corrected ? 1000 : 1 })
 for (const source of [redis, queue, worker]) source.on('error', (error) => console.log(error.message))
 
 // The first correction: BullMQ ignores a job whose id it already has. The id may not be a plain number.
