@@ -126,8 +126,8 @@ export interface ApplicationRecord {
   log(): readonly LogLine[]
   /** Undefined if the lab does not know the servers' protocol. */
   readonly traffic: ApplicationTraffic | undefined
-  /** The first time that a copy ended by itself. */
-  readonly firstCrash: ApplicationExit | undefined
+  /** The latest time that a copy ended by itself. */
+  readonly lastExit: ApplicationExit | undefined
 }
 
 /** A shell line that runs as a client. */

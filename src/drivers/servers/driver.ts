@@ -182,7 +182,7 @@ export class ServerDriver implements Driver {
       servers: () => Promise.all(this.nodes.map((id) => this.#useOf(id))),
       log: () => this.application.logLines(),
       traffic: this.#traffic,
-      firstCrash: this.application.firstCrash,
+      lastExit: this.application.lastExit,
     }
   }
 

@@ -80,7 +80,7 @@ export function collectEvidence(run: Run, state: LastState | null): Evidence | u
     isPooled: transactions !== undefined,
     unusedDatabase: unusedDatabaseOf(run),
     crashNs: run.history.recorder.faults().find(({ kind, nodes }) => kind === 'exit' && nodes.some((id) => copies.includes(id)))?.time,
-    crash: run.driver.applicationRecord?.firstCrash,
+    crash: applicationState.firstCrash,
     log: run.driver.applicationRecord?.log() ?? [],
   }
 }

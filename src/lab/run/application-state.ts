@@ -1,6 +1,6 @@
 /** What the checks of writes over HTTP remember from one check of a run to the next. */
 import type { Verdict } from '../../checkers/checker.ts'
-import type { ServerUse } from '../../drivers/driver.ts'
+import type { ApplicationExit, ServerUse } from '../../drivers/driver.ts'
 
 export interface StateBeforeRestart {
   readonly atNs: number
@@ -20,6 +20,8 @@ export class ApplicationState {
   unchangedSince: { readonly state: string; readonly ms: number } | undefined
   /** The result of the last test write, so that a second check of the same state needs none. */
   lastTestWrite: { readonly state: string; readonly hasGrown: boolean } | undefined
+  /** The first exit of a copy that counts as a crash. */
+  firstCrash: ApplicationExit | undefined
   /** Whether a read has taken half of its first time limit. */
   hasSlowReads = false
 

@@ -12,6 +12,7 @@ import { checkServersInstalled } from '../../drivers/registry.ts'
 import type { Fault, OperationRequest } from '../../history/event-types.ts'
 import { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Network } from '../../network/types.ts'
+import { isAppCopy } from '../../protocol/application/app-spec.ts'
 import { Credentials } from '../../protocol/application/credentials.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
@@ -445,6 +446,7 @@ export class Run implements RunPort {
     if (this.#components === null && this.options.resumeFrom !== undefined)
       this.damaged.set(event.node, 'it started with the disk of an earlier run, which may be damaged')
     this.recordFault({ kind: 'exit', nodes: [event.node], text: `${event.node} ${event.reason}` })
+    if (this.#components !== null && isAppCopy(event.node)) this.applicationState.firstCrash ??= this.driver.applicationRecord?.lastExit
     void this.supervisor.onExit(event.node, event.command)
   }
 

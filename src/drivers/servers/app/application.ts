@@ -59,7 +59,7 @@ export class Application {
   readonly credentials: CredentialStore | undefined
   /** The time from when the servers were ready until all copies were. */
   startMs = 0
-  firstCrash: ApplicationExit | undefined
+  lastExit: ApplicationExit | undefined
   readonly #options: ApplicationOptions
   readonly #addresses = new Map<EndpointId, Address>()
   readonly #processes = new Map<EndpointId, ServerProcess>()
@@ -162,7 +162,7 @@ export class Application {
       openFronts: async () => {},
       onLeadership: () => {},
       onExit: (exit) => {
-        if (exit.reason !== 'killed') this.firstCrash ??= ending
+        if (exit.reason !== 'killed') this.lastExit = ending
         onExit(exit)
       },
     })
