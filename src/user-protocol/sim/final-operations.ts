@@ -155,19 +155,11 @@ export class FinalOperations {
 
   /** Lets the client write. If it drew only operations that might wait, it tries the others, and then another client may. */
   #write(phase: FinalPhase, client: Id): Unanswered | null {
-    const requests = this.#requests
-    const first = requests.retry(phase, () => requests.drawWrite(client), { client })
-    if (first === null || !this.#isWaitingPlausible(first.kinds)) return first
-    let unexcused = first.kinds.every((f) => mayWait(this.#program, f)) ? null : first
-    for (const f of Object.keys(this.#program.operations)) {
-      const sender = requests.isWrite(f) && !first.kinds.includes(f) ? requests.senderOf(f, phase) : undefined
-      if (sender === undefined) continue
-      const from = sender === FRESH_CLIENT ? client : sender
-      const stalled = requests.retry(phase, requests.ofKind(f, from), { client: from })
-      if (stalled === null || !this.#isWaitingPlausible(stalled.kinds)) return stalled
-      if (!mayWait(this.#program, f)) unexcused ??= stalled
+    const senderOf = (f: string): Id | undefined => {
+      const sender = this.#requests.senderOf(f, phase)
+      return sender === FRESH_CLIENT ? client : sender
     }
-    return unexcused
+    return this.#requests.retryAnyWrite(phase, client, { triesOthers: this.#judgesEach, senderOf })
   }
 
   /** An old client may wait as the new one does. If the new one is served, it may just have come when a lease ended. */

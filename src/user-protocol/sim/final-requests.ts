@@ -5,6 +5,7 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase } from '../../sim/sim-test.ts'
 import { isKeyValue, type Program } from '../resolved-definition.ts'
+import { isWaitingPlausible, mayWait } from './operation-rules.ts'
 import { RECOVERY_US, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
 import type { CustomWorkload } from './workload.ts'
 
@@ -30,6 +31,16 @@ export interface RetryOptions {
   /** Whether no violation depends on the result. See `RecoveryWait.isOverForRemark`. */
   readonly isForRemark?: boolean
   readonly atLeastUs?: number
+}
+
+export interface WriteOptions {
+  /** Whether the other writes are tried after one that might rightly wait. */
+  readonly triesOthers: boolean
+  /** Returns the client that sends this write, or undefined if none does. */
+  senderOf(f: string): Id | undefined
+  /** The writes that must not be sent. */
+  readonly except?: readonly string[]
+  aim?(next: NextRequest): NextRequest
 }
 
 /** Why a series of requests was given up. */
@@ -141,6 +152,27 @@ export class FinalRequests {
         timeoutUs = Math.min(timeoutUs * 2, 8 * FIRST_TIMEOUT_US + Math.max(this.#limits.baseUs - RECOVERY_US, 4 * wait.longestIdleUs))
       else phase.advance(wait.pollUs(4 * POLL_US))
     }
+  }
+
+  /**
+   * Gets any one write answered, and returns null. It begins with those that the client draws, and tries each other write while all so far
+   * might rightly wait. If none is answered, it returns a series that `mayWait` does not excuse.
+   */
+  retryAnyWrite(phase: FinalPhase, client: Id, options: WriteOptions): Unanswered | null {
+    const { triesOthers, senderOf, except = [], aim = (next) => next } = options
+    const program = this.#program
+    const unanswered: Unanswered[] = []
+    const writes = Object.keys(program.operations).filter((f) => this.isWrite(f) && !except.includes(f))
+    // Null stands for the writes that the client draws, which could be among the exceptions.
+    for (const f of except.length === 0 ? [null, ...writes] : writes) {
+      if (f !== null && unanswered.some(({ kinds }) => kinds.includes(f))) continue
+      const sender = f === null ? client : senderOf(f)
+      if (sender === undefined) continue
+      const stalled = this.retry(phase, aim(f === null ? () => this.drawWrite(sender) : this.ofKind(f, sender)), { client: sender })
+      if (stalled === null || !triesOthers || !stalled.kinds.every((kind) => isWaitingPlausible(program, kind))) return stalled
+      unanswered.push(stalled)
+    }
+    return unanswered.find(({ kinds }) => !kinds.every((f) => mayWait(program, f))) ?? null
   }
 
   /** Some requests fail even in a working system, such as acquiring a held lock, or a `cas` that finds another value. */

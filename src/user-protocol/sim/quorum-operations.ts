@@ -4,7 +4,7 @@ import { classifyCuts, describeLastingFaults, type LastingFaults } from '../../s
 import { FRESH_CLIENT } from '../../sim/sim-test.ts'
 import type { Program } from '../resolved-definition.ts'
 import type { FinalPhase, FinalRequests, NextRequest, Unanswered } from './final-requests.ts'
-import { isWaitingPlausible, mayWait, mustAnswer } from './operation-rules.ts'
+import { mayWait, mustAnswer } from './operation-rules.ts'
 import { mayPin } from './scenario.ts'
 
 export class QuorumOperations {
@@ -53,22 +53,12 @@ export class QuorumOperations {
   }
 
   #checkSomeWrite(judgesEach: boolean): Unanswered | null {
-    const requests = this.#requests
-    const writes = (): string[] =>
-      Object.keys(this.#program.operations).filter(
-        (f) => requests.isWrite(f) && !this.#except.includes(f) && requests.senderOf(f, this.#phase) === FRESH_CLIENT,
-      )
-    const hasExceptions = this.#except.length > 0
-    let stalled = hasExceptions ? null : this.#firstUnanswered([() => requests.drawWrite(FRESH_CLIENT)])
-    if (!hasExceptions && (stalled === null || !judgesEach)) return stalled
-    for (const f of writes()) {
-      if (stalled?.kinds.every((kind) => isWaitingPlausible(this.#program, kind)) === false) break
-      if (stalled?.kinds.includes(f)) continue
-      const next = this.#firstUnanswered([requests.ofKind(f, FRESH_CLIENT)])
-      if (next === null) return null
-      if (stalled === null || !mayWait(this.#program, f)) stalled = next
-    }
-    return stalled?.kinds.every((kind) => mayWait(this.#program, kind)) === true ? null : stalled
+    return this.#requests.retryAnyWrite(this.#phase, FRESH_CLIENT, {
+      triesOthers: judgesEach || this.#except.length > 0,
+      senderOf: (f) => (this.#requests.senderOf(f, this.#phase) === FRESH_CLIENT ? FRESH_CLIENT : undefined),
+      except: this.#except,
+      aim: (next) => this.#aimed(next),
+    })
   }
 
   /**
