@@ -173,7 +173,7 @@ export interface Faults {
 export interface Recovers {
   /** If false, a client that lived through the faults may be refused for good. */
   readonly oldClients?: boolean
-  /** The operations that must each be answered, or true for all that the workload sends. The summary only names another one. */
+  /** The operations that must be answered for each key, or true for all that the workload sends. The summary only names another one. */
   readonly mustAnswer?: boolean | readonly string[]
   /** The operations that may rightly get no answer, as when they wait for a lock. */
   readonly mayWait?: readonly string[]

@@ -91,8 +91,11 @@ export interface Scenario {
   readonly maxFaultPhaseUs: number
   /** If the fault phase is longer than this, all faults end after each such time, and stay away for as long. */
   readonly longestFaultUs?: number
-  /** For a protocol of the public API. 1: recovery waits for 30 s and any one write, so that an older schedule file keeps its result. */
-  readonly livenessRules?: 1 | 2
+  /**
+   * For a protocol of the public API, so that an older schedule file keeps its result. 1: recovery waits for 30 s and any one write. 2: it
+   * waits for long timers, and judges each operation. 3: it also judges each key.
+   */
+  readonly livenessRules?: 1 | 2 | 3
   readonly timerLateUs: number
   readonly thinkUs: number
   readonly timeoutUs: number

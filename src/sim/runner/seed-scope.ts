@@ -20,6 +20,8 @@ export interface UnservedOperation {
   readonly firstSeed: number
   /** The code with which its last request ended there, unless that timed out. */
   readonly code?: string | undefined
+  /** The key that was not served there, if other requests of the operation were. */
+  readonly key?: string | undefined
 }
 
 /** Only the seeds of a protocol of the public API have a scope. An empty list is absent, unless noted. */
@@ -36,7 +38,7 @@ export interface SeedScope {
 export const SEED_SCOPE_FIELDS = {
   longestFaultMs: optional(number),
   timersNotOutlasted: optional(list(fields<TimerLength>({ name: text, ms: number, node: text }))),
-  notServed: optional(list(fields<UnservedOperation>({ f: text, seeds: number, firstSeed: number, code: optional(text) }))),
+  notServed: optional(list(fields<UnservedOperation>({ f: text, seeds: number, firstSeed: number, code: optional(text), key: optional(text) }))),
   notSent: optional(list(text)),
 }
 
@@ -63,8 +65,9 @@ export function mergeScopes(scopes: readonly SeedScope[]): SeedScope {
 }
 
 export function formatScope({ longestFaultMs = 0, timersNotOutlasted = [], notServed = [], notSent = [] }: SeedScope): string[] {
-  const lines = notServed.map(({ f, seeds, firstSeed, code }) => {
-    const fate = code === undefined ? 'gets no answer, from any client' : `ends with ${code}, for every client`
+  const lines = notServed.map(({ f, seeds, firstSeed, code, key }) => {
+    const everyone = code === undefined ? 'from any client' : 'for every client'
+    const fate = `${code === undefined ? 'gets no answer' : `ends with ${code}`}, ${key === undefined ? everyone : `for a key such as ${key}`}`
     const advice = `If it must be answered, set recovers: { mustAnswer: ['${f}'] }`
     return `not served: after the faults of ${plural(seeds, 'seed')} (first: ${firstSeed}), ${f} ${fate}. ${advice}`
   })

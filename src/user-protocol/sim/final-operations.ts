@@ -23,15 +23,18 @@ const ADVICE =
 
 export type OperationsInFlight = Pick<ObservedCluster, 'removeDeadlines' | 'isInFlight' | 'hasReply'>
 
+type StuckKey = Unanswered & { readonly key: string }
+
 export class FinalOperations {
-  /** The operations that got no answer after the faults, and need none. */
-  readonly notServed = new Map<string, Unanswered>()
+  /** The operations that got no answer after the faults, and need none. With `key`, other keys were served. */
+  readonly notServed = new Map<string, Unanswered & Partial<StuckKey>>()
   /** The operations that must be answered, but that the workload did not send. Null until `checkEach` has run. */
   notSent: string[] | null = null
   readonly #program: Program
   readonly #requests: FinalRequests
   readonly #cluster: OperationsInFlight
   readonly #judgesEach: boolean
+  readonly #judgesKeys: boolean
   /** The operations that were in flight when the faults ended, and that must be answered. */
   #inFlight: readonly Op[] = []
   /** The length of the history when the fault phase ended, and when the last lasting fault did. */
@@ -43,6 +46,7 @@ export class FinalOperations {
     this.#requests = new FinalRequests(program, workload, scenario.seed, limits)
     this.#cluster = cluster
     this.#judgesEach = scenario.livenessRules !== 1
+    this.#judgesKeys = this.#judgesEach && scenario.livenessRules !== 2
   }
 
   /** Only `at-least-once` promises an answer to each operation. An `at-most-once` write is lost for good if its node crashes. */
@@ -86,8 +90,9 @@ export class FinalOperations {
   }
 
   /**
-   * Sends each operation that has had no answer since the faults, and returns why one of them breaks `recovers`, or null. Call it last: a
-   * request that rightly waits may stay in a queue of the protocol, and so keep another rule from coming true.
+   * Sends each operation that has had no answer since the faults, and then each for its unanswered keys. Returns why one of them breaks
+   * `recovers`, or null. Call it last: a request that rightly waits may stay in a queue of the protocol, and so keep another rule from
+   * coming true.
    */
   checkEach(phase: FinalPhase): string | null {
     if (!this.#judgesEach || this.#program.definition.recovers === false) return null
@@ -101,12 +106,44 @@ export class FinalOperations {
       const stalled = client === undefined ? null : this.#send(phase, f, client)
       if (stalled !== null && required.includes(f)) return explainUnanswered(stalled)
     }
-    return this.#checkReads(phase, requests.readsOfKeysSince(written))
+    const stalled = this.#checkReads(phase, requests.readsOfKeysSince(written))
+    return stalled ?? (this.#judgesKeys ? this.#checkKeys(phase) : null)
   }
 
   /** Sends requests until one succeeds, and returns null. Otherwise returns for how long it tried. */
   tryAnything(phase: FinalPhase): string | null {
     return this.#requests.retry(phase, () => this.#requests.draw(FRESH_CLIENT), { acceptsRefusal: false })?.waited ?? null
+  }
+
+  #checkKeys(phase: FinalPhase): string | null {
+    for (const f of Object.keys(this.#program.operations)) {
+      if (mayWait(this.#program, f) || this.notServed.has(f)) continue
+      const isRequired = mustAnswer(this.#program).includes(f)
+      const stalled = this.#firstStuckKey(phase, f, !isRequired)
+      if (stalled !== null && isRequired) return explainStuckKey(f, stalled)
+      if (stalled !== null) this.notServed.set(f, stalled)
+    }
+    return null
+  }
+
+  /** A workload may reserve a key for one client. So if the new client never draws it, the one that was left without an answer tries. */
+  #firstStuckKey(phase: FinalPhase, f: string, isForRemark: boolean): StuckKey | null {
+    const requests = this.#requests
+    for (const [key, oldClient] of requests.unansweredKeys(f)) {
+      // The request for an earlier key may have had this one too.
+      if (!requests.unansweredKeys(f).has(key)) continue
+      const mayRetry = this.#servesOldClients && phase.oldClients.includes(oldClient) && !phase.isBusy(oldClient)
+      const fresh = requests.ofKey(f, key, FRESH_CLIENT)
+      const next = fresh ?? (mayRetry ? requests.ofKey(f, key, oldClient) : null)
+      const stalled = next === null ? null : requests.retry(phase, next, { client: fresh === null ? oldClient : FRESH_CLIENT, isForRemark })
+      if (stalled !== null) return { ...stalled, key }
+    }
+    return null
+  }
+
+  get #servesOldClients(): boolean {
+    const { recovers } = this.#program.definition
+    return typeof recovers !== 'object' || recovers.oldClients !== false
   }
 
   /** An operation may have a timeout as long as a long fault and the time before it. */
@@ -194,8 +231,7 @@ export class FinalOperations {
   }
 
   #checkOldClients(phase: FinalPhase): string | null {
-    const { recovers } = this.#program.definition
-    if (typeof recovers === 'object' && recovers.oldClients === false) return null
+    if (!this.#servesOldClients) return null
     const later = this.#requests.entries.slice(this.#earlierEntries)
     const served = new Set(later.filter(({ f, outcome }) => outcome === 'ok' && this.#requests.isWrite(f)).map(({ client }) => client))
     for (const client of phase.oldClients) {
@@ -218,6 +254,10 @@ export class FinalOperations {
     }
     return null
   }
+}
+
+function explainStuckKey(f: string, { waited, text, key }: StuckKey): string {
+  return `${waited} after the last fault, ${text}, though other requests are served. Look for a lock or other state that a fault left behind for ${key}. If ${f} may wait as a lock does, name it in recovers.mayWait, and not in recovers.mustAnswer`
 }
 
 function explainUnanswered({ waited, text, kinds }: Unanswered): string {

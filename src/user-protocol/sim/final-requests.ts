@@ -4,16 +4,18 @@ import type { HistoryEntry, Id } from '../../protocol/public/types.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import { type ClientRequest, FRESH_CLIENT, type RecoveryPhase } from '../../sim/sim-test.ts'
+import { toOp } from '../operations.ts'
 import { isKeyValue, type Program } from '../resolved-definition.ts'
 import { isWaitingPlausible, mayWait } from './operation-rules.ts'
 import { RECOVERY_US, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
+import { keysOf } from './request-keys.ts'
 import type { CustomWorkload } from './workload.ts'
 
 export const POLL_US = 50 * MS
 export const FIRST_TIMEOUT_US = SECOND
 const MAX_FINAL_READS = 8
-/** How often the workload is sampled for a write, for the operations that it sends at all, and for one that it is known to send. */
-const DRAWS = { write: 8, kinds: 60, oneKind: 2000 }
+/** How often the workload is sampled for a write, for the operations that it sends at all, for one that it is known to send, and for keys. */
+const DRAWS = { write: 8, kinds: 60, oneKind: 2000, keys: 2000 }
 /** The requests of one operation recur after this many, so that two waits for it try the same keys. */
 const VARIANTS = 4
 
@@ -63,6 +65,8 @@ export class FinalRequests {
   readonly #seed: number
   readonly #limits: WaitLimits
   #sampledKinds: Set<string> | null = null
+  /** For each client, the requests that were sampled in search of a key. */
+  readonly #samples = new Map<Id, { readonly f: string; readonly keys: readonly string[] }[]>()
 
   constructor(program: Program, workload: CustomWorkload, seed: number, limits: WaitLimits) {
     this.random = seededRandom(`${seed}/recovery`)
@@ -97,8 +101,20 @@ export class FinalRequests {
 
   /** Returns the operations of which no request has been answered since this entry of the history. */
   unansweredSince(entry: number): string[] {
-    const answered = this.entries.slice(entry).filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'fail' && this.#mayFail(f)))
+    const answered = this.entries.slice(entry).filter((entry) => this.#isAnswered(entry))
     return Object.keys(this.#program.operations).filter((name) => !answered.some(({ f }) => f === name))
+  }
+
+  /** Returns the keys whose last request of this operation got no answer, each with the client of that request. */
+  unansweredKeys(f: string): Map<string, Id> {
+    const unanswered = new Map<string, Id>()
+    for (const entry of this.entries.filter((other) => other.f === f)) {
+      for (const key of keysOf(entry)) {
+        if (this.#isAnswered(entry)) unanswered.delete(key)
+        else unanswered.set(key, entry.client)
+      }
+    }
+    return unanswered
   }
 
   /**
@@ -124,6 +140,24 @@ export class FinalRequests {
         if (request.f === f || left === 0) return request
       }
     }
+  }
+
+  /**
+   * Returns a series of requests of one operation and key, or null if the workload does not give the client one. They are drawn and not
+   * copied from the history, since the protocol may rely on values that never recur.
+   */
+  ofKey(f: string, key: string, client: Id): NextRequest | null {
+    const drawSample = (at: number): ClientRequest => this.#workload.draw(client, seededRandom(`${this.#seed}/keys/${at}`))
+    const samples = this.#samples.get(client) ?? []
+    this.#samples.set(client, samples)
+    for (let at = 0; at < DRAWS.keys; at++) {
+      if (at === samples.length) {
+        const op = toOp(drawSample(at), client, 0, this.#program)
+        samples.push({ f: op.f, keys: keysOf(op) })
+      }
+      if (samples[at]?.f === f && samples[at]?.keys.includes(key)) return () => drawSample(at)
+    }
+    return null
   }
 
   beginWait(phase: FinalPhase): RecoveryWait {
@@ -173,6 +207,10 @@ export class FinalRequests {
       unanswered.push(stalled)
     }
     return unanswered.find(({ kinds }) => !kinds.every((f) => mayWait(program, f))) ?? null
+  }
+
+  #isAnswered({ f, outcome }: HistoryEntry): boolean {
+    return outcome === 'ok' || (outcome === 'fail' && this.#mayFail(f))
   }
 
   /** Some requests fail even in a working system, such as acquiring a held lock, or a `cas` that finds another value. */

@@ -268,11 +268,12 @@ class CustomSimTest implements SimTest {
       {
         notServed: [...notServed]
           .filter(([f]) => !mayWait(this.#program, f))
-          .map(([f, { code }]) => ({
+          .map(([f, { code, key }]) => ({
             f,
             seeds: 1,
             firstSeed: this.scenario.seed,
             ...(code !== undefined && { code }),
+            ...(key !== undefined && { key }),
           })),
       },
       notSent !== null && typeof recovers === 'object' && Array.isArray(recovers.mustAnswer) ? { notSent } : {},
@@ -358,7 +359,7 @@ class CustomSimTest implements SimTest {
   }
 
   #requireAnswersWithoutFaults(): void {
-    const { seed, nodes, settings, livenessRules = 2 } = this.scenario
+    const { seed, nodes, settings, livenessRules = 3 } = this.scenario
     const { refusalsAreMistakes } = this.#cluster
     const drawTest: Simulation['drawTest'] = (mode, _, changes) =>
       new CustomSimTest(mode, this.#program, seed, changes, { refusalsAreMistakes }, true)

@@ -11,6 +11,9 @@ import type { Program } from '../resolved-definition.ts'
 import { drawRequest } from '../rules-and-workload.ts'
 import type { CustomScenario } from './scenario.ts'
 
+/** Matches the `unique` of a request, such as `c1-7`, with its client and its serial number. */
+export const UNIQUE_VALUE = /\b(c\d+)-([1-9]\d{0,8})/g
+
 export class CustomWorkload implements Workload {
   /** The history of operations, in order of invocation. Times are in milliseconds. */
   readonly entries: HistoryEntry[] = []
@@ -46,7 +49,7 @@ export class CustomWorkload implements Workload {
 
   onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void {
     // The requests of a schedule were not drawn here, and the recovery phase must not use their unique values again.
-    for (const [, owner = '', serial] of JSON.stringify(request).matchAll(/\b(c\d+)-([1-9]\d{0,8})/g))
+    for (const [, owner = '', serial] of JSON.stringify(request).matchAll(UNIQUE_VALUE))
       this.#serials.set(owner, Math.max(Number(serial), this.#serials.get(owner) ?? 0))
     const op = toOp(request, client, 0, this.#program)
     this.#newest.set(client, { op, at: this.entries.length, startMs: nowUs / 1000 })
