@@ -1,6 +1,6 @@
 /** Reads a schedule file, and loads the mode that it names. */
 import { usesProtocolApi } from '../protocol/machine-mode.ts'
-import { defaultSettings } from '../sim/runner/scenario.ts'
+import { DEFAULT_CLOCK_SPREAD_MS, defaultSettings } from '../sim/runner/scenario.ts'
 import { readScheduleFile } from '../sim/schedule/saved-schedule.ts'
 import { type ParsedScheduleFile, ScheduleFileError } from '../sim/schedule/schedule-file.ts'
 import type { SimulatedMode } from '../sim/simulation.ts'
@@ -35,8 +35,8 @@ export async function loadSchedule(fileOrFolder: string, overrides: ScheduleOver
     )
   const { settings } = parsed.schedule.changes ?? {}
   const changes = {
-    // A file without this line is from before the rules changed.
-    ...(usesProtocolApi(mode) && { livenessRules: 1 as const }),
+    // A file without these lines is from before the rules changed, and before some seeds had equal clocks.
+    ...(usesProtocolApi(mode) && { livenessRules: 1 as const, clockSpreadMs: DEFAULT_CLOCK_SPREAD_MS }),
     ...parsed.schedule.changes,
     // A setting that the protocol has gained since the file was saved takes its default.
     ...(settings !== undefined && { settings: { ...defaultSettings(mode), ...settings } }),

@@ -125,6 +125,8 @@ export interface SimTest extends Partial<ProcessViews> {
   readonly minOkOps: number
   /** The fault phase is extended while fewer than this many operations have succeeded. Default: `minOkOps`. */
   readonly wantedOkOps?: number
+  /** Whether the idle clients begin their requests in the same millisecond. It may change during the run. */
+  readonly sendsTogether?: boolean
   /** Lets the test wrap the mode's state machines, and returns the wrapped mode to run. Called once, before the run. */
   instrument?(mode: MachineMode, run: RunAccess): MachineMode
   /** Returns the error to report in place of the one that ended the run. */

@@ -43,6 +43,8 @@ export const ALL_FAULTS = [
 ] as const
 export type FaultName = (typeof ALL_FAULTS)[number]
 
+export const DEFAULT_CLOCK_SPREAD_MS = 1000
+
 export interface Scenario {
   readonly seed: number
   readonly nodes: readonly EndpointId[]
@@ -58,7 +60,7 @@ export interface Scenario {
   /** Whether socket buffers are unlimited, for a protocol that assumes that no message is lost. */
   readonly lossless?: boolean
   readonly syncUs: readonly [number, number]
-  /** Each process's clock starts ahead of the simulator's by a random time up to this long. Default: 1000. */
+  /** Each process's clock starts ahead of the simulator's by a random time up to this long. Default: `DEFAULT_CLOCK_SPREAD_MS`. */
   readonly clockSpreadMs?: number
   /**
    * Only for a schedule made from a trace of `explore`: clocks stand still, except in a `timer` choice. That advances the process's own clock

@@ -378,9 +378,17 @@ export class SimRun implements RecoveryPhase {
     return client
   }
 
+  /** Clients that send together wait for the next multiple of the mean think time, in whole milliseconds. */
+  #drawThinkUs(): number {
+    const { thinkUs } = this.#pace
+    if (this.#test.sendsTogether !== true) return this.#random.between(1, thinkUs * 2)
+    const periodUs = Math.ceil(thinkUs / MS) * MS
+    return periodUs - (this.nowUs % periodUs)
+  }
+
   #scheduleRequest(client: SimClientState): void {
     const { timeoutUs } = this.#test.scenario
-    this.#world.at(this.nowUs + this.#random.between(1, this.#pace.thinkUs * 2), () => {
+    this.#world.at(this.nowUs + this.#drawThinkUs(), () => {
       // Send only if the client is idle. A scripted fault may have given it a request, whose completion will schedule the next one.
       if (!this.#isLoadRunning || client.pending !== null) return
       const extraTimeoutUs = this.#pace.blockingClients.includes(client.id) ? Math.max(0, this.#pace.noTimeoutUntilUs - this.nowUs) : 0

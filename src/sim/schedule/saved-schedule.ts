@@ -123,7 +123,7 @@ export function scheduleFileText({ mode, bug = 'none', schedule, shrinkingStoppe
   const { run } = described
   for (const choice of withTimerNames(run, schedule.choices.slice(0, MAX_OUTCOMES))) described.step(choice)
   run.apply(withTimerNames(run, schedule.choices.slice(MAX_OUTCOMES)))
-  const { nodes, spares, clients, settings, directed, livenessRules } = drawSimTest(mode, schedule.seed, schedule.changes).scenario
+  const { nodes, spares, clients, settings, directed, livenessRules, clockSpreadMs } = drawSimTest(mode, schedule.seed, schedule.changes).scenario
   const changes = { nodes, ...(spares.length > 0 && { spares }), clients, settings, ...(directed !== undefined && { directed }) }
   const text = formatScheduleFile({
     mode:
@@ -132,7 +132,7 @@ export function scheduleFileText({ mode, bug = 'none', schedule, shrinkingStoppe
     violates: run.judge()?.invariant ?? null,
     schedule: {
       seed: schedule.seed,
-      changes: { ...changes, ...(livenessRules !== undefined && { livenessRules }), ...schedule.changes },
+      changes: { ...changes, ...(livenessRules !== undefined && { livenessRules, clockSpreadMs }), ...schedule.changes },
       choices: run.choices,
     },
     shrinkingStopped,

@@ -9,7 +9,7 @@ import { MS, minutesBegun } from '../../protocol/time.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
 import { Heap } from '../../util/heap.ts'
 import type { InvariantChecker, SimNodeView } from '../invariants/invariant-checker.ts'
-import type { MemberChange, Scenario } from '../runner/scenario.ts'
+import { DEFAULT_CLOCK_SPREAD_MS, type MemberChange, type Scenario } from '../runner/scenario.ts'
 import { SimClock } from './clock.ts'
 import { SentMessages } from './datagram-decoder.ts'
 import type { SurvivingBytes } from './disk.ts'
@@ -462,7 +462,7 @@ export class World implements SimEnvironment {
     }
     const random = seededRandom(`${seed}/${id}/host`)
     const files = seededRandom(`${seed}/${id}/files`)
-    const clock = new SimClock(random.between(0, scenario.clockSpreadMs ?? 1000) * MS, 1)
+    const clock = new SimClock(random.between(0, scenario.clockSpreadMs ?? DEFAULT_CLOCK_SPREAD_MS) * MS, 1)
     const durable = role === 'node' || (role === 'helper' && helperKindOf(mode, id)?.hasDisk === true)
     const endpoint = new SimEndpoint({
       id,

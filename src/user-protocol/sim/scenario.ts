@@ -6,7 +6,7 @@ import type { Faults } from '../../protocol/public/types.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import type { FaultModel } from '../../sim/fault-model.ts'
-import type { FaultName, Scenario } from '../../sim/runner/scenario.ts'
+import { DEFAULT_CLOCK_SPREAD_MS, type FaultName, type Scenario } from '../../sim/runner/scenario.ts'
 import { FAULT_FREE_NETWORK, type NetworkProfile } from '../../sim/world/network.ts'
 import type { Program } from '../resolved-definition.ts'
 import type { SeedConfiguration } from './configuration.ts'
@@ -15,6 +15,8 @@ import { drawLiars } from './liars.ts'
 export type AllowedFaults = Required<Omit<Faults, 'liars' | 'long' | 'longestMs' | 'settings'>>
 
 export interface CustomScenario extends Scenario {
+  readonly clockSpreadMs: number
+  readonly livenessRules: NonNullable<Scenario['livenessRules']>
   readonly keys: readonly string[]
   /** The probability that an operation is pinned to one node, which tests stale leaders and followers. */
   readonly pinned: number
@@ -79,6 +81,9 @@ const MIN_HOLD_US = 5 * MS
 /** Roughly how many operations the clients issue while faults are injected. It bounds the cost of simulating and checking a seed. */
 const OPERATIONS_PER_SEED = 90
 
+/** Real clocks under NTP often show the same millisecond. So all clocks start equal in the seeds 7, 17, 27, and so on. */
+const EQUAL_CLOCKS = { firstSeed: 7, period: 10 }
+
 export function drawScenario(mode: MachineMode, program: Program, seed: number, configuration: SeedConfiguration): CustomScenario {
   const { size: fixedSize, settings, directed } = configuration
   const random = seededRandom(`${seed}/scenario`)
@@ -93,6 +98,7 @@ export function drawScenario(mode: MachineMode, program: Program, seed: number, 
   const faultPhaseUs = drawUs(pace.phase)
   const longestUs = longestFaultUs(program)
   const clientCount = Object.keys(program.operations).length === 0 ? 0 : random.between(2, 5)
+  const hasEqualClocks = directed === undefined && (seed - EQUAL_CLOCKS.firstSeed) % EQUAL_CLOCKS.period === 0
   return {
     seed,
     nodes: nodeIds(size),
@@ -107,6 +113,7 @@ export function drawScenario(mode: MachineMode, program: Program, seed: number, 
       [200, 2 * MS],
       [1 * MS, 10 * MS],
     ] as const),
+    clockSpreadMs: hasEqualClocks ? 0 : DEFAULT_CLOCK_SPREAD_MS,
     faults: drawSwarm(random, allowed, program.helpers.length > 0, pace.name === 'burst'),
     minMembers: size,
     stopLeaverChance: 0,

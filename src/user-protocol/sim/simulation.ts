@@ -168,9 +168,15 @@ class CustomSimTest implements SimTest {
     return [
       plural(nodes.length, 'node'),
       directed === undefined ? `${plural(clients.length, 'client')}, ${preset}` : `scenario ${directed}`,
+      ...(this.sendsTogether ? ['equal clocks'] : []),
       ...(this.#hasLongFaults ? ['then a long fault'] : []),
       ...(changed.length === 0 ? [] : [`with the settings ${changed.join(', ')}`]),
     ].join(', ')
+  }
+
+  /** Only code that reads a clock can tell that two requests share a millisecond. Other code keeps the more varied random times. */
+  get sendsTogether(): boolean {
+    return this.scenario.clockSpreadMs === 0 && this.#cluster.time.hasReadClock
   }
 
   get faultModel(): FaultModel {
@@ -359,7 +365,7 @@ class CustomSimTest implements SimTest {
   }
 
   #requireAnswersWithoutFaults(): void {
-    const { seed, nodes, settings, livenessRules = 3 } = this.scenario
+    const { seed, nodes, settings, livenessRules, clockSpreadMs } = this.scenario
     const { refusalsAreMistakes } = this.#cluster
     const drawTest: Simulation['drawTest'] = (mode, _, changes) =>
       new CustomSimTest(mode, this.#program, seed, changes, { refusalsAreMistakes }, true)
@@ -368,7 +374,7 @@ class CustomSimTest implements SimTest {
       seed,
       bug: this.#run?.bug ?? 'none',
       skipsFaultPhase: true,
-      changes: { nodes, settings, livenessRules, network: FAULT_FREE_NETWORK },
+      changes: { nodes, settings, livenessRules, clockSpreadMs, network: FAULT_FREE_NETWORK },
     })
     this.refusals.first ??= refusal
     this.refusals.stopIfRefused()
