@@ -399,6 +399,29 @@ export interface AssertProtocolOptions {
   readonly repeatAll?: boolean
 }
 
+/** What a pass of `assertProtocol` left out. Each list is empty if there is nothing to say. */
+export interface ProtocolPass {
+  /** The operations that got no answer after the faults, and that neither `mustAnswer` nor `mayWait` names. */
+  readonly notServed: readonly UnservedOperation[]
+  /** The operations in a list `recovers.mustAnswer` that the workload never sent. */
+  readonly notSent: readonly string[]
+  /** Up to ten timers that no fault outlasted, the longest first, each with a process that set it. */
+  readonly timersNotOutlasted: readonly { readonly name: string; readonly ms: number; readonly node: string }[]
+  /** All of these as the lines `not served: …` and `not tested: …` that `splitbrain sim` prints. */
+  readonly leftOut: readonly string[]
+}
+
+export interface UnservedOperation {
+  readonly f: string
+  /** In how many seeds it got no answer, and the first of them. */
+  readonly seeds: number
+  readonly firstSeed: number
+  /** The code with which its last request ended in that seed, unless it timed out. */
+  readonly code?: string | undefined
+  /** The key that was not served in that seed, if other requests of the operation were. */
+  readonly key?: string | undefined
+}
+
 /** The error of `assertProtocol`. For a violation, its message has the shrunk trace and the command that opens the debugger. */
 export interface ProtocolFailure extends Error {
   /** `invalid` and `unknown` are verdicts. `usage`: the file or an option is wrong. `environment`: the simulator could not finish. */
@@ -408,7 +431,7 @@ export interface ProtocolFailure extends Error {
 }
 
 /**
- * Simulates a protocol as `splitbrain sim` does, and rejects with a ProtocolFailure unless it passes. `file` is a path from the working
- * directory, or a file URL.
+ * Simulates a protocol as `splitbrain sim` does, and rejects with a ProtocolFailure unless it passes. Resolves with what the pass left
+ * out. `file` is a path from the working directory, or a file URL.
  */
-export declare function assertProtocol(file: string | { readonly href: string }, options?: AssertProtocolOptions): Promise<void>
+export declare function assertProtocol(file: string | { readonly href: string }, options?: AssertProtocolOptions): Promise<ProtocolPass>

@@ -6,6 +6,7 @@ import type * as Api from '../api-types.ts'
 import { type FindingFolder, openFindingFolder } from '../lab/run/recording/run-folder.ts'
 import { packagePath } from '../package.ts'
 import type { SimReport } from '../sim/cli/json-report.ts'
+import { formatScope } from '../sim/runner/seed-scope.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { bundlePath } from '../util/io/bundle-paths.ts'
 import { shellQuote } from '../util/io/command-hint.ts'
@@ -38,13 +39,14 @@ export const assertProtocol: typeof Api.assertProtocol = async (file, options = 
   const flags = [`--mode=${path}`, ...flagsOf(options)]
   if (options.for === undefined) return assertSeeds(path, flags, seedRange(options.seeds ?? DEFAULT_SEEDS))
   if (options.seeds !== undefined) throw new TypeError('assertProtocol accepts either the option "seeds" or the option "for", but not both')
-  const search = await runSavingSim([...flags, `--for=${options.for}`])
-  if (search.exitCode !== exit.passed) throw failure(path, search)
+  const search = await runSavingSim([...flags, `--for=${options.for}`, '--json=-'])
+  if (search.exitCode !== exit.passed) throw failure(path, { ...search, stdout: '' })
+  return passOf(JSON.parse(search.stdout))
 }
 
-async function assertSeeds(path: string, flags: readonly string[], seeds: string): Promise<void> {
+async function assertSeeds(path: string, flags: readonly string[], seeds: string): Promise<Api.ProtocolPass> {
   const { exitCode, stdout: json, stderr } = await runSim([...flags, `--seeds=${seeds}`, '--json=-'])
-  if (exitCode === exit.passed) return
+  if (exitCode === exit.passed) return passOf(JSON.parse(json))
   if (exitCode === exit.failed && json !== '') {
     const { invalid }: SimReport = JSON.parse(json)
     const shrunk = await runSavingSim([...flags, `--seeds=${invalid[0]}`, '--minimise'])
@@ -52,6 +54,11 @@ async function assertSeeds(path: string, flags: readonly string[], seeds: string
   }
   // A failure that cannot be shrunk still counts. The range's own output has its trace and its debug command.
   throw failure(path, { exitCode, stdout: '', stderr })
+}
+
+function passOf(report: SimReport): Api.ProtocolPass {
+  const { notServed = [], notSent = [], timersNotOutlasted = [] } = report
+  return { notServed, notSent, timersNotOutlasted, leftOut: formatScope(report) }
 }
 
 function pathOf(file: string | { readonly href: string }): string {
