@@ -38,7 +38,9 @@ export interface SeedScope {
 export const SEED_SCOPE_FIELDS = {
   longestFaultMs: optional(number),
   timersNotOutlasted: optional(list(fields<TimerLength>({ name: text, ms: number, node: text }))),
-  notServed: optional(list(fields<UnservedOperation>({ f: text, seeds: number, firstSeed: number, code: optional(text), key: optional(text) }))),
+  notServed: optional(
+    list(fields<UnservedOperation>({ f: text, seeds: number, firstSeed: number, code: optional(text), key: optional(text) })),
+  ),
   notSent: optional(list(text)),
 }
 

@@ -123,7 +123,11 @@ export function scheduleFileText({ mode, bug = 'none', schedule, shrinkingStoppe
   const { run } = described
   for (const choice of withTimerNames(run, schedule.choices.slice(0, MAX_OUTCOMES))) described.step(choice)
   run.apply(withTimerNames(run, schedule.choices.slice(MAX_OUTCOMES)))
-  const { nodes, spares, clients, settings, directed, livenessRules, clockSpreadMs } = drawSimTest(mode, schedule.seed, schedule.changes).scenario
+  const { nodes, spares, clients, settings, directed, livenessRules, clockSpreadMs } = drawSimTest(
+    mode,
+    schedule.seed,
+    schedule.changes,
+  ).scenario
   const changes = { nodes, ...(spares.length > 0 && { spares }), clients, settings, ...(directed !== undefined && { directed }) }
   const text = formatScheduleFile({
     mode:

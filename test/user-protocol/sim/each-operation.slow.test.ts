@@ -2,6 +2,7 @@ import { type Definition, protocol } from 'splitbrain/protocol'
 import { describe, expect, test } from 'vitest'
 import { mergeScopes } from '../../../src/sim/runner/seed-scope.ts'
 import { ScheduleRun } from '../../../src/sim/schedule/schedule-run.ts'
+import type { ClientRequest } from '../../../src/sim/sim-test.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
 import { simulated, singleServer } from './protocols.ts'
 
@@ -185,6 +186,43 @@ describe('recovers', () => {
   test('names a required operation that the workload never sends', async () => {
     const { scope } = await seeds(neverAnswers({ workload: () => ({ f: 'hello' }), recovers: { mustAnswer: ['census'] } }), 3)
     expect(scope.notSent).toEqual(['census'])
+  })
+})
+
+describe('a key that was left unanswered', () => {
+  /** n1 never answers a request that names `stuck`. The schedule leaves one such request of c1 without an answer. */
+  async function brokenRule(first: ClientRequest, changes: Partial<Definition>) {
+    const p = protocol()
+    const server = p.role({}, { request: (me, op) => (JSON.stringify(op).includes('stuck') ? undefined : me.ok(op)) })
+    const definition = p.define({ roles: { n1: server }, operations: ['put'], checks: [], recovers: { mustAnswer: true }, ...changes })
+    const run = new ScheduleRun({ mode: await simulated(definition), seed: 1 })
+    run.apply([{ does: 'invoke', client: 'c1', request: first, timeoutUs: 1000 }, { does: 'recover' }])
+    return run.judge()?.invariant
+  }
+  const put = { f: 'put', key: 'stuck', value: 'c1-1' }
+  const rarely = (random): string => (random.chance(0.01) ? 'stuck' : 'free')
+
+  test('must be served, unless its operation may wait', async () => {
+    const workload = ({ random, unique }) => ({ f: 'put', key: rarely(random), value: unique })
+    expect(await brokenRule(put, { workload })).toBe('recovers')
+    expect(await brokenRule(put, { workload, recovers: { mustAnswer: true, mayWait: ['put'] } })).toBeUndefined()
+  })
+
+  test('may be an argument, beside others that never recur', async () => {
+    const operations = { move: { options: { to: '', id: '', amount: 0 } } }
+    const workload = ({ random, unique }) => ({ f: 'move', args: { to: rarely(random), id: unique, amount: random.between(1, 1e9) } })
+    const move = { f: 'move', key: '', value: JSON.stringify({ to: 'stuck', id: 'c1-1', amount: 1 }) }
+    expect(await brokenRule(move, { operations, workload })).toBe('recovers')
+  })
+
+  test('is tried by its old client if the workload reserves it, unless old clients may be refused', async () => {
+    const workload = ({ client, random, unique }) => ({ f: 'put', key: client === 'c1' ? rarely(random) : 'free', value: unique })
+    expect(await brokenRule(put, { workload })).toBe('recovers')
+    expect(await brokenRule(put, { workload, recovers: { mustAnswer: true, oldClients: false } })).toBeUndefined()
+  })
+
+  test('is not sent again if the workload never repeats it', async () => {
+    expect(await brokenRule(put, { workload: ({ unique }) => ({ f: 'put', key: unique, value: unique }) })).toBeUndefined()
   })
 })
 
