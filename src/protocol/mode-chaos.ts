@@ -53,6 +53,8 @@ export interface ChaosProfile {
   readonly variations?: readonly (readonly Settings[])[]
   /** Whether its own operations must all be answered after the faults. `unstated` gives a round no verdict if they are not. Default: `all`. */
   readonly answers?: 'all' | 'some' | 'unstated'
+  /** The operations that must be served for every key after the faults, and the time that this may take. */
+  readonly mustAnswer?: { readonly operations: readonly string[]; readonly withinMs: number | undefined }
   /** The checks of what the system promises that an ordinary lab does not run at its end. */
   readonly checks?: readonly string[]
   /** The values of `load start mix=` that rounds take in turn. Default: mixes of the keys, locks, queues and transactions that it has. */

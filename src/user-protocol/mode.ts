@@ -88,7 +88,7 @@ export function toMode(program: Program): CustomMode {
       helpers: () => program.helpers,
     },
     faults: { ...(Object.keys(definition.lies ?? {}).length > 0 && { lies: liesOf(definition.lies ?? {}) }) },
-    chaos: (_settings, nodes) => ({ ...chaosProfileOf(definition, nodes), checks: chaosChecks }),
+    chaos: (_settings, nodes) => ({ ...chaosProfileOf(program, nodes), checks: chaosChecks }),
     health: {
       // The lab counts a node towards quorums right after a disk loss. The protocol itself must decide what that node may do (`me.lostDisk`).
       refillsAfterDiskLoss: true,

@@ -10,6 +10,7 @@ import { checksInUse, hasHttpWrites } from '../expect/checks/check-runner.ts'
 import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
 import { withStallCheck } from '../expect/checks/stalled-work.ts'
+import { checkStuckKeys, RECOVERS_CHECK } from '../expect/checks/stuck-keys.ts'
 import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
@@ -72,6 +73,8 @@ export async function runFinalChecks(
         return [{ name, ...verdict, passed: isExcused || verdict.verdict === wanted }]
       })
     }
+    if (lab.exercised.chaos !== undefined && termination?.verdict === 'valid' && !hasExcusedBug)
+      await runWithTimeout(RECOVERS_CHECK, () => checkStuckKeys(run))
   }
   await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
   await lab.session.warnOfUntested(run)

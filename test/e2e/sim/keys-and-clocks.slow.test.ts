@@ -36,3 +36,13 @@ test('nodes that start in the same millisecond tie, but not in a schedule from b
   expect(await exitCode('--schedule apart.schedule')).toBe(0)
   expect(await exitCode('--mode ./same-millisecond.js --seeds 7 --set fixed=true')).toBe(0)
 })
+
+test.each([
+  ['false', 1, ['recovers']],
+  ['true', 0, []],
+])('with fixed=%s, a round of chaos ends with %i on a key that is always busy', async (fixed, code, invalid) => {
+  const flags = `--mode ./busy-key.js --set fixed=${fixed} --simulated --seed 1 --rounds 1 --json -`
+  const ran = await runBuilt(['chaos', ...flags.split(' ')], '', folder)
+  const [{ checks }] = JSON.parse(ran.out).suites
+  expect([ran.code, checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name)]).toEqual([code, invalid])
+})
