@@ -18,7 +18,7 @@ import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
 import type { CommandAuthor, CommandOrigin, CommandScope } from './commands/command-context.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
 import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './commands/command-outcome.ts'
-import { classifyFaultChange, NOTHING_BROKEN, resolvedFaultText } from './commands/faults/fault-classification.ts'
+import { classifyFaultChange, NOTHING_BROKEN, repeatableFaultText, resolvedFaultText } from './commands/faults/fault-classification.ts'
 import { EndlessWaitGuard } from './commands/stopped-time/endless-wait-guard.ts'
 import { clientOfCommand } from './commands/transactions/open-transactions.ts'
 import { ExerciseTally } from './exercised/exercise-tally.ts'
@@ -272,7 +272,13 @@ export class Lab implements LabPort {
         if (change === 'fault' || restartsLive) this.#tally.struck(run, resolved, author)
         else this.#tally.update(run)
       }
-      run.events.emit(change, text, { command: resolved, beganNs, ...(restartsLive && { restartsLive }) })
+      const whole = repeatableFaultText(command, newFaults)
+      run.events.emit(change, text, {
+        command: resolved,
+        ...(whole !== resolved && { resolved: whole }),
+        beganNs,
+        ...(restartsLive && { restartsLive }),
+      })
     }
     return done
   }

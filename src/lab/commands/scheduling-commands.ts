@@ -139,10 +139,11 @@ async function runAndReport(
   signal: AbortSignal,
   runInner: NestedCommandRunner,
 ): Promise<void> {
+  const sinceNs = run.clock.nowNs()
   try {
     const done = await runInner(command, signal)
     const answer = formatAnswer({ ...done, ms: 0 }, answerFormatOf(command)).join('\n')
-    run.events.emit('scheduled', `${command.text}: ${answer}`, { status: done.status })
+    run.events.emit('scheduled', `${command.text}: ${answer}`, { status: done.status, command: command.text, sinceNs })
   } catch (error) {
     run.events.emit('note', `${command.text}: ${messageOf(error)}`)
   }

@@ -104,6 +104,19 @@ export function resolvedFaultText(command: ParsedCommand, recorded: readonly Fau
   return recorded.findLast(({ kind }) => kind === command.name)?.text ?? command.text
 }
 
+/** Like `resolvedFaultText`, but with both the nodes and the options, so that the text repeats the fault. */
+export function repeatableFaultText(command: ParsedCommand, recorded: readonly FaultEvent[]): string {
+  const resolved = resolvedFaultText(command, recorded)
+  const record = recorded.findLast(({ kind }) => kind === command.name)
+  if (command.name === 'powercut' && command.torn) return `${resolved} torn`
+  if (command.name === 'wipe' && command.amnesiac) return `${resolved} as=amnesiac`
+  if (command.name === 'restart' && command.isDeployment === true) return `${resolved} as=deployment`
+  if (record === undefined) return resolved
+  if (command.name === 'link') return [record.text.replace(/ \S+=.*/, ''), ...(resolved.match(/\S+=\S+/g) ?? [])].join(' ')
+  if (command.name !== 'clock' && command.name !== 'disk') return resolved
+  return resolved.replace(` ${command.nodes.text} `, () => ` ${record.nodes.join(' ')} `)
+}
+
 /** Whether a `link` command only sets zeros, such as `loss=0% delay=0ms`, and so undoes a fault instead of injecting one. */
 function clearsImpairment(impairment: LinkImpairmentChange): boolean {
   return Object.values(impairment).every((amount) => amount === 0 || amount === 'uniform')

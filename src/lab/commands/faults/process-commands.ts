@@ -203,7 +203,7 @@ async function wakeIfUnchanged(run: Run, asleep: ReadonlyMap<EndpointId, string 
   try {
     await run.cluster.wake(ids)
     run.recordFault(faultRecord('wake', ids))
-    run.events.emit('undone', `${ids.join(' ')} woke`)
+    run.events.emit('undone', `${ids.join(' ')} woke`, { command: `wake ${ids.join(' ')}` })
   } catch (error) {
     run.events.emit('note', `could not wake ${ids.join(' ')}: ${String(error)}`)
   }
