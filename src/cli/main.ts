@@ -37,7 +37,7 @@ import { onStopSignal } from './stop-signals.ts'
 const SETTING_FLAG_COMMANDS = new Set(['sim', 'debug', 'explore'])
 
 /** The subcommands that start a cluster or several threads. */
-const THREADED_COMMANDS = new Set(['run', 'chaos', 'play', 'mark', 'sim'])
+const THREADED_COMMANDS = new Set(['run', 'chaos', 'minimise', 'play', 'mark', 'sim'])
 
 /** Runs the CLI and returns the exit code. Never rejects: every error becomes one line on standard error. */
 export async function main(argv: readonly string[], baseContext: CliContext): Promise<number> {

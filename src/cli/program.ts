@@ -13,6 +13,7 @@ import { addChaosFlags } from './flags/chaos-flags.ts'
 import { addDebugFlags } from './flags/debug-flags.ts'
 import { addExploreFlags } from './flags/explore-flags.ts'
 import { addMarkFlags } from './flags/mark-flags.ts'
+import { type MinimiseFlags, minimiseTimeOption } from './flags/minimise-flags.ts'
 import { addRunFlags } from './flags/run-flags.ts'
 import { addPlayFlags, addReplayFlags, addTopFlags } from './flags/screen-flags.ts'
 import { SettingFlags } from './flags/setting-flags.ts'
@@ -95,6 +96,14 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   const chaos = program.command('chaos').description('attack a system with faults, and check its guarantees')
   addChaosFlags(chaos)
   chaos.action(async () => done(await (await import('./commands/chaos.ts')).chaosCommand(context, chaos.opts())))
+  program
+    .command('minimise')
+    .description('shrink a failed run to a short lab')
+    .argument('[run]', 'a run folder, its name, or a prefix of its name', 'latest')
+    .addOption(minimiseTimeOption())
+    .action(async (name: string, { minimiseTime }: MinimiseFlags) =>
+      done(await (await import('./commands/minimise.ts')).minimiseCommand(context, name, minimiseTime)),
+    )
   const play = program.command('play').description('follow a lesson step by step, beside a live cluster')
   addPlayFlags(play)
   play.action(async (file: string | undefined) => done(await (await import('./commands/play.ts')).playCommand(context, file, play.opts())))

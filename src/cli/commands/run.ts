@@ -3,6 +3,7 @@
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
+import { isShrinkable } from '../../lab/minimise/violation.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
 import { shortLabPath } from '../../lab/suites/bundled-labs.ts'
 import { readFailedTests } from '../../lab/suites/failed-tests.ts'
@@ -19,7 +20,8 @@ import { runName } from '../../report/run-name.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { shellQuote } from '../../util/io/command-hint.ts'
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { displayPath } from '../../util/io/user-script-files.ts'
 import { plural } from '../../util/plural.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, type TextOutput, withStopSignal } from '../context.ts'
 import { configurationOptions } from '../flags/configuration-flags.ts'
@@ -39,7 +41,9 @@ export async function runCommand(
 ): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')
   const { context } = progress
-  const request = { ...(await toRequest(context, paths, flags)), ...options }
+  const shrinkable: SuiteResult[] = []
+  const onUnmasked = (result: SuiteResult): void => void (isShrinkable(result) && shrinkable.push(result))
+  const request = { ...(await toRequest(context, paths, flags)), ...options, onUnmasked }
   // When a report goes to standard output, human-readable output goes to standard error.
   const stream = flags.json === '-' || flags.junit === '-' ? 'stderr' : 'stdout'
   const humanOutput = context[stream]
@@ -54,6 +58,7 @@ export async function runCommand(
       (event) => {
         if (event.type === 'suite-end') progress.done(suiteName(event.result))
         printLines(humanOutput, fitToTerminal(context, progressLines(forTerminal(event, request), request.jobs)))
+        if (event.type === 'suite-end' && flags.minimise !== true) printLines(humanOutput, minimiseHint(event.result, shrinkable))
         if (event.type === 'suite-start') progress.begin(suiteName(event), event.of)
         if (event.type === 'suite-end') pages?.add(event.result)
       },
@@ -72,7 +77,14 @@ export async function runCommand(
   const reportsCode = writeReports(context, run, outputs)
   const pagesCode = pages === null ? 0 : await finishPages(context, run, pages)
   if (context.workflow !== undefined) reportToGithub(context, context.workflow[stream], run)
+  if (flags.minimise === true && !run.suites.some(({ cut }) => cut === 'interrupted'))
+    await (await import('./minimise.ts')).minimiseAfterRun({ ...baseContext, stdout: baseContext[stream] }, run, shrinkable[0], flags)
   return combineExitCodes([exitOfRun(run), pagesCode, reportsCode])
+}
+
+function minimiseHint({ folder }: SuiteResult, shrinkable: readonly SuiteResult[]): string[] {
+  if (folder === null || shrinkable.at(-1)?.folder !== folder) return []
+  return [`    shrink    ${commandHint(`splitbrain minimise ${shellQuote(displayPath(folder))}`)}`]
 }
 
 /**

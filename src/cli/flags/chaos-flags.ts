@@ -14,6 +14,8 @@ const OF_RUN = [
   'json',
   'junit',
   'report',
+  'minimise',
+  'minimiseTime',
   'simulated',
   'timing',
   'folder',
@@ -45,5 +47,5 @@ export function addChaosFlags(command: Command): void {
     .option('--keep-going', 'run the remaining rounds after one has failed')
   const run = new Command()
   addRunFlags(run)
-  for (const option of run.options) if (OF_RUN.some((name) => name === option.name())) command.addOption(option)
+  for (const option of run.options) if (OF_RUN.some((name) => name === option.attributeName())) command.addOption(option)
 }

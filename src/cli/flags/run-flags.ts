@@ -4,11 +4,12 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { parseOpsRate } from '../../util/units.ts'
+import { addMinimiseFlags, type MinimiseFlags } from './minimise-flags.ts'
 import { parseCiSliceFlag, parseJobCount, parseNodeCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
 import { addFolderFlag, type FolderFlag } from './shared-flags.ts'
 import { addSimulatedFlags, type SimulatedFlags } from './simulated-flags.ts'
 
-export interface RunFlags extends FolderFlag, SimulatedFlags {
+export interface RunFlags extends FolderFlag, MinimiseFlags, SimulatedFlags {
   readonly tag: readonly string[]
   readonly shard?: CiSlice
   readonly jobs: number
@@ -121,6 +122,7 @@ export function addRunFlags(command: Command): void {
     .option('--check', 'parse only')
     .option('--update', 'replace the expected answers in the lab files with the actual answers')
     .option('--list', 'list the labs without running them')
+  addMinimiseFlags(command)
   addSimulatedFlags(command)
   addFolderFlag(command)
 }

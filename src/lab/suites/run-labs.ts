@@ -54,6 +54,8 @@ export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOpt
   readonly labsOnly?: boolean
   /** Whether to store what did not pass, for `--failed`. */
   readonly recordsFailures?: boolean
+  /** Receives each lab's result with its credentials, for a caller that runs the lab again. */
+  readonly onUnmasked?: (result: SuiteResult) => void
   /** Receives what has not passed, before the first test and after the last. */
   readonly onFailures?: (failures: readonly SeededTest[]) => void
 }
@@ -212,6 +214,7 @@ async function runTask(
   // The advice for a lab that can be simulated adds flags of `run` to its command.
   const { canBeSimulated, ...plain } = outcome.result
   const result = request.reproduce === undefined ? outcome.result : { ...plain, reproduce: request.reproduce(plain) }
+  request.onUnmasked?.(result)
   const masked = credentials.mask(result)
   const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(masked))])]
   reportMasked({ type: 'suite-end', result: masked })

@@ -80,10 +80,12 @@ export function exitSummaryLines({ counts, scene, nowMs, run, setup, judged, aga
   const verdict = verdictOf(judged, broken) ?? unpromisedViolation(scene) ?? uncheckedVerdict(scene.invariants, counts)
   const replayHint = `replay it: ${commandHint(`splitbrain replay${run === null || run === '' ? '' : ` ${run}`}${hasViolation ? ' --at broke' : ''}`)}`
   const simulated = simulationFlags(scene.timing === undefined ? null : { timing: scene.timing })
+  const canShrink = judged.some(({ verdict, expected }) => verdict === 'invalid' && expected !== true)
   const oneLine = `${verdict} · ${replayHint}`
   return [
     fits(fullStatus) ? fullStatus : shortStatus,
     ...(run === null ? [verdict] : fits(oneLine) ? [oneLine] : [verdict, replayHint]),
+    ...(run === null || !canShrink ? [] : [`shrink it: ${commandHint(`splitbrain minimise${run === '' ? '' : ` ${run}`}`)}`]),
     ...(setup === null ? [] : [`run it again: ${commandHint(again === '' ? rerunLine(setup) + simulated : again)}${where}`]),
   ]
 }

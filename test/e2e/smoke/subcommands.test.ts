@@ -80,6 +80,16 @@ const SUITES = {
     test('passes a durable register', async () => expect(await exits(0, `${attack('right')} --rounds 1`)).toContain('linearizable'))
     test('finds a lost write', async () => expect(await exits(1, attack('wrong'))).toContain('invalid'))
   },
+  minimise() {
+    test('shrinks a session to the writes that conflict, and the read that shows it', async () => {
+      const cwd = freshFolder()
+      const input = 'put other 0\nput a 1 as=c1\nput a 2 as=c2\ncheck linearizable'
+      await exits(1, '--mode dynamo --nodes 3 --simulated', { input, cwd })
+      const commands = (await exits(0, 'minimise', { cwd })).match(/(?<=^> ).*/gm)
+      expect(commands).toEqual(['put a 1 as=c1', 'put a 2 as=c2', 'get a'])
+    })
+    test('refuses a run without a violation', async () => void (await exits(2, 'minimise', { cwd: await recordedRun() })))
+  },
   play() {
     test.each([
       ['right.md', /✓ get city/],
