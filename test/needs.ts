@@ -38,7 +38,7 @@ const FINDERS: Partial<Record<Program, () => boolean>> = {
   chromium: () => findChromium() !== undefined,
   'node-pty': canLoadPty,
   sqlalchemy: () => ['sqlalchemy', 'psycopg2'].every((name) => existsSync(`/usr/lib/python3/dist-packages/${name}`)),
-  'recipe-libraries': () => existsSync(join(import.meta.dirname, 'e2e/drivers/servers/fixtures/recipes/node_modules')),
+  'recipe-libraries': () => existsSync(join(import.meta.dirname, '../.ci/recipe-libraries/node_modules')),
   'example-libraries': () => existsSync(join(import.meta.dirname, '../examples/libraries/node_modules')),
 }
 

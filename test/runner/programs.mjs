@@ -19,7 +19,7 @@ export const INSTALL = {
   zsh: 'apt install zsh',
   'node-pty': 'npm ci --include=optional',
   sqlalchemy: 'apt install python3-sqlalchemy python3-psycopg2',
-  'recipe-libraries': 'npm ci --ignore-scripts --prefix test/e2e/drivers/servers/fixtures/recipes',
+  'recipe-libraries': 'npm ci --ignore-scripts --prefix .ci/recipe-libraries',
   'example-libraries': 'npm ci --ignore-scripts --prefix examples/libraries',
 }
 

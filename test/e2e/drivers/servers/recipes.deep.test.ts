@@ -5,8 +5,8 @@ import { expect, it } from 'vitest'
 import { describeWith, needs } from '../../../needs.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
-const FIXTURES = join(import.meta.dirname, 'fixtures/recipes')
-const UNREPLICATED = join(FIXTURES, 'unreplicated-write.md')
+const LIBRARIES = join(ROOT, '.ci/recipe-libraries/node_modules')
+const UNREPLICATED = join(import.meta.dirname, 'fixtures/unreplicated-write.md')
 const SECTIONS = readFileSync(join(ROOT, 'docs/reference/client-options.md'), 'utf8').split(/^#+ /m)
 
 const section = (heading) => SECTIONS.find((text) => text.startsWith(`${heading}\n`))
@@ -148,7 +148,7 @@ async function outcome(context, source, lab, keys = {}) {
   const isPython = source.startsWith('import os')
   needs(isPython ? 'sqlalchemy' : 'recipe-libraries', context)
   const start = isPython ? [process.env.RECIPE_PYTHON ?? '/usr/bin/python3', 'app.py'] : ['node', 'app.mjs']
-  symlinkSync(join(FIXTURES, 'node_modules'), join(dir, 'node_modules'))
+  symlinkSync(LIBRARIES, join(dir, 'node_modules'))
   writeFileSync(join(dir, start[1]), source)
   writeFileSync(join(dir, 'app.yaml'), JSON.stringify({ start, write: 'POST /orders/{id}', read: 'GET /orders', ...keys }))
   const { code, out, err } = await runBuilt(['run', lab, '--app-file', 'app.yaml', '--json', 'result.json'], '', dir)
