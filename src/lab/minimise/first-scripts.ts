@@ -46,7 +46,6 @@ export function firstScripts(recording: Recording, violation: Violation): FirstS
 
 /** When the violation came about. `knownMs` is the time by which it was certain. */
 interface Span {
-  readonly beginMs: number
   readonly endMs: number
   readonly knownMs: number
 }
@@ -56,7 +55,7 @@ function spanOf(events: readonly HistoryEvent[], witness: readonly RecordedReque
   const times = events.map(({ time }) => time / 1e6)
   const early = times.filter((ms) => ms < finalMs)
   const endMs = early.at(-1) ?? noticedMs ?? commands.at(-1)?.endMs ?? 0
-  return { beginMs: early[0] ?? endMs, endMs, knownMs: times.at(-1) ?? noticedMs ?? Number.POSITIVE_INFINITY }
+  return { endMs, knownMs: times.at(-1) ?? noticedMs ?? Number.POSITIVE_INFINITY }
 }
 
 /** Returns choices among the commands of chaos: each episode near the violation, then several together, then all. */

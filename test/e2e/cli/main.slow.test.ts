@@ -199,6 +199,7 @@ describe('run', () => {
       {
         paths: ['labs', 'a.md'],
         note: expect.any(Function),
+        onUnmasked: expect.any(Function),
         stdin: null,
         strict: false,
         tags: ['ci', 'fast'],
