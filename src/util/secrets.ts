@@ -114,7 +114,11 @@ export function patternOf(secrets: readonly string[]): string {
   const cut = longestFirst.flatMap((form) =>
     form.length > MIN_PART_LENGTH ? `${escaped(form.slice(0, MIN_PART_LENGTH))}\\S{0,400}(?=…)` : [],
   )
-  return [...longestFirst.map(escaped), ...cut].join('|') || '(?!)'
+  // Encoders of URLs and forms differ in which characters they escape.
+  const anyEncoding = (char: string): string =>
+    `(?:${escaped(char)}|${char === ' ' ? '\\+|' : ''}(?:%[\\dA-Fa-f]{2}){${new TextEncoder().encode(char).length}})`
+  const encoded = secrets.flatMap((secret) => (secret.length >= MIN_LENGTH && /\W/.test(secret) ? secret.replace(/\W/gu, anyEncoding) : []))
+  return [...longestFirst.map(escaped), ...encoded, ...cut].join('|') || '(?!)'
 }
 
 /** Returns the secret as it appears in plain text, a URL, a form, JSON, JSON within JSON, and the single quotes of YAML and a shell. */

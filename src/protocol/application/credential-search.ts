@@ -53,9 +53,8 @@ function secretsOfVariable(name: string, text: string, isCredential: IsCredentia
 function secretsOfText(text: string, isCredential: IsCredential): string[] {
   const isForm = /^[^\s={]+=\S*$/.test(text)
   const matches = [FIELD, OPTION, DIRECTIVE].flatMap((pattern) => [...text.matchAll(pattern)])
-  const fields = isForm
-    ? text.split('&').map((field) => field.split(/=(.*)/))
-    : matches.map(([, name, ...values]) => [name, values.find(Boolean)])
+  const ofForm = isForm ? text.split('&').map((field) => field.split(/=(.*)/)) : []
+  const fields = [...ofForm, ...matches.map(([, name, ...values]) => [name, values.find(Boolean)])]
   const written = fields.flatMap(([name = '', value]) => (value && isCredential(name, value) ? [value] : []))
   const decoded = written.map((value) => (isForm ? percentDecoded(value.replaceAll('+', ' ')) : String(parseJson(`"${value}"`) ?? value)))
   const afterScheme = [...text.matchAll(/authorization: *\w+ +([^\s"']+)/gi), ...text.matchAll(USER_AND_PASSWORD)]

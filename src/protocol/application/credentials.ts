@@ -35,10 +35,10 @@ export class Credentials {
     this.#isEnabled = run === undefined || run.mode.driver !== undefined
     this.#names = (inherited.SPLITBRAIN_SECRETS ?? '').toLowerCase().match(/[\w.-]+/g) ?? []
     if (!this.#isEnabled) return
-    // Of other inherited variables only the URLs are searched, since a commit message may read like `session: timeout`.
+    // Of other inherited variables only URLs and connection strings are searched, since a commit message may read like `session: timeout`.
     for (const [name, value = ''] of Object.entries(inherited))
       if (this.#isCredential(name, value) && !SYSTEM_VARIABLE.test(name)) this.#search('env', { [name]: value })
-      else for (const url of value.match(/:\/\/\S+/g) ?? []) this.#search('url', url)
+      else for (const text of value.match(/^[\w ]+=[^;\n]*;.*|:\/\/\S+/g) ?? []) this.#search('text', text)
     if (run === undefined) return
     const { mode, settings } = run
     this.#add(loginSecretsOf(settings))

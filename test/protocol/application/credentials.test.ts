@@ -57,6 +57,12 @@ it('masks each line of a private key, and a secret that an excerpt has cut', () 
   expect(credentials.mask(['line kqhkiG9w0BAQEF', 'got ghp_012345678…'])).toEqual(['line SECRET', 'got SECRET…'])
 })
 
+it('masks the key in a connection string, written or inherited', () => {
+  const text = 'AccountName=shop;AccountKey=hunter2==;EndpointSuffix=local'
+  for (const credentials of [of({ 'app-env': JSON.stringify({ STORAGE: text }) }), of({}, { STORAGE: text })])
+    expect(credentials.mask(text)).toBe(text.replace('hunter2==', 'SECRET'))
+})
+
 it('masks nothing in a mode of our own', () => {
   expect(of({}, { TOKEN: 'Oslo-2026' }, {}).mask('put city Oslo-2026')).toBe('put city Oslo-2026')
 })
@@ -66,7 +72,14 @@ it('masks any value of a variable, however it is quoted', () => {
     fc.property(fc.string(), (rest) => {
       const secret = `hush-1${rest.replaceAll('{', '')}`
       const env = JSON.stringify({ API_TOKEN: secret })
-      const texts = [secret, env, JSON.stringify(env), shellQuote(env), encodeURIComponent(secret)]
+      const texts = [
+        secret,
+        env,
+        JSON.stringify(env),
+        shellQuote(env),
+        encodeURIComponent(secret),
+        String(new URLSearchParams({ p: secret })),
+      ]
       expect(of({ 'app-env': env }).mask(texts).join()).not.toContain('hush')
     }),
   )
