@@ -29,10 +29,11 @@ export const removeLastUndos: Edits = (script) => {
   return [...(undos.length > 1 ? [undos] : []), ...undos.map((undo) => [undo])].map((removed) => without(script, removed))
 }
 
-/** Removes the load of a session whose typed requests may suffice. */
+/** Removes the load of a session whose typed requests may suffice, or else all that follows the start of the first load. */
 export const removeLoad: Edits = (script) => {
   const load = script.lines.filter(({ kind }) => kind === 'load')
-  return load.length > 0 && script.lines.some(({ kind }) => kind === 'request') ? [without(script, load)] : []
+  const choices = [script.lines.some(({ kind }) => kind === 'request') ? load : [], load.slice(1)]
+  return choices.flatMap((removed) => (removed.length === 0 ? [] : without(script, removed)))
 }
 
 /** Removes all short pauses, and then each pause. */
@@ -134,6 +135,6 @@ export function withFirstWrite(script: Script): Script | null {
   const firstFault = script.lines.findIndex(({ kind }) => kind === 'fault')
   if (write === undefined || firstFault < 0 || script.lines.indexOf(write) < firstFault) return null
   const [word, key] = write.text.split(' ')
-  const first = pinnedLine('request', { add: `add ${key} 1`, append: `append ${key} v0;` }[word ?? ''] ?? `put ${key} v0`)
+  const first = pinnedLine('request', { add: `add ${key} 1`, append: `append ${key} first;` }[word ?? ''] ?? `put ${key} first`)
   return { ...script, lines: [first, ...mapLines(script, (_, at) => (at === 0 ? { pauseMs: 0 } : {})).lines] }
 }

@@ -62,13 +62,17 @@ export async function minimise({ recording, run, limitMs, jobs, signal, onProgre
   const shrinker = new Shrinker({ recording, replayer, isSimulated, jobs, signal: searching.signal, onProgress: show })
   try {
     await shrinker.run()
-    const stoppedBy = signal.aborted ? 'interrupt' : searching.signal.aborted ? 'time-limit' : null
+    const isCutShort = searching.signal.aborted
     show('trying the result')
     const lab = await new Finish(replayer, shrinker.conditions, jobs, ending.signal).best(
       [...shrinker.results.values()],
       !recording.limitsFaults,
     )
-    return { lab, replays: replayer.count, stoppedBy: signal.aborted ? 'interrupt' : stoppedBy }
+    return {
+      lab,
+      replays: replayer.count,
+      stoppedBy: signal.aborted ? 'interrupt' : isCutShort || ending.signal.aborted ? 'time-limit' : null,
+    }
   } finally {
     searching.release()
     ending.release()
