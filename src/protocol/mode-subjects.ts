@@ -21,6 +21,8 @@ export interface SubjectSpec {
   readonly awaitsSuccessor?: true
   /** Whether to leave this value of a node out of the table that the `nodes` command prints. */
   readonly hiddenInTable?: true
+  /** Whether the value counts requests under way. `expect` then does not wait for a recent fault, which would use up their timeouts. */
+  readonly countsOpenRequests?: true
   read(cluster: ClusterInspector, ...args: string[]): SubjectResult | Promise<SubjectResult>
 }
 

@@ -8,6 +8,7 @@ import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { ClusterInspector, HealthState } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
+import { findSubject } from '../commands/subject-reader.ts'
 import { STUCK_NS } from '../exercised/counter-warnings.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { ClaimEvaluation } from './claim-evaluation.ts'
@@ -80,8 +81,10 @@ function skipsWindow(scope: CommandScope, expectation: Expectation): boolean {
     // An old copy behind a slow link is the fault's effect, and passes by itself.
     case 'local':
       return run.plan.isImpaired || (run.recentFault !== null && !isUnnoticed(run, run.recentFault))
+    case 'mode':
+      return findSubject(run.mode, claim.fact.name, claim.fact.nodes !== null).countsOpenRequests ?? claimsSameLeader(scope, expectation)
     default:
-      return claimsSameLeader(scope, expectation)
+      return false
   }
 }
 

@@ -20,7 +20,12 @@ export const postgres: Mode = serverMode({
     { name: 'wal', from: 'offset', help: 'bytes of write-ahead log (WAL) written (primary) or received (standby)' },
     { name: 'lag', from: 'lag', help: 'how many bytes of the write-ahead log the standby has not received yet' },
     { name: 'follows', help: 'the server from which the standby is streaming now' },
-    { name: 'waiting-commits', isHidden: true, help: 'how many commits of clients wait for a synchronous standby' },
+    {
+      name: 'waiting-commits',
+      isHidden: true,
+      countsOpenRequests: true,
+      help: 'how many commits of clients wait for a synchronous standby',
+    },
   ],
   operations: [...SERVER_OPERATIONS, 'mul', ...bankCommands.map(({ name }) => name), 'promote', 'switchover', 'rejoin'],
   checks: ['nothing-lost', 'linearizable', 'transactions'],

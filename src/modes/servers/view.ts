@@ -15,6 +15,8 @@ export interface ServerColumn {
   readonly from?: 'term' | 'offset' | 'lag'
   /** Set if only `expect` has the value, and the table does not. */
   readonly isHidden?: true
+  /** As in `SubjectSpec`. */
+  readonly countsOpenRequests?: true
 }
 
 const nodeSubject = nodeSubjectBuilder(asServerStatus)
@@ -35,7 +37,8 @@ export function serverSubjects(labels: LeaderLabels | null, columns: readonly Se
     ...columns.map((column) => {
       // `term` names the cluster's highest term, so the term of one node needs another name, as in primary mode.
       const name = column.name === labels?.term ? `${column.name}-known` : column.name
-      return nodeSubject(name, column.help, (status, _id, nodes) => readColumn(column, status, nodes))
+      const subject = nodeSubject(name, column.help, (status, _id, nodes) => readColumn(column, status, nodes))
+      return column.countsOpenRequests ? { ...subject, countsOpenRequests: column.countsOpenRequests } : subject
     }),
   ]
 }
