@@ -99,7 +99,7 @@ test('the record of a run has the options, the nodes and the end of each fault',
 describeWith('redis', 'real servers', () => {
   test('a lost write of Redis shrinks to one fault in real time', { tags: 'deep' }, async () => {
     const dir = freshFolder()
-    const steps = ['load start clients=4 keys=2 mix=append rate=40/s', 'link n2 | n3 delay=20ms', 'wait 500ms', 'link clear']
+    const steps = ['load start clients=4 keys=2 mix=append:100 rate=40/s', 'link n2 | n3 delay=20ms', 'wait 500ms', 'link clear']
     const split = ['partition n1 l1 l2 | n2 n3 l3 l4', 'expect primary != n1 within 30s', 'wait 2s', 'heal', 'wait 1s']
     writeFileSync(join(dir, 'lab.md'), `---\nmode: redis\npreset: fast\n---\n~~~lab\n> ${[...steps, ...split].join('\n> ')}\n~~~\n`)
     expect(await exitCode(dir, 'run lab.md --minimise')).toBe(1)
