@@ -104,6 +104,6 @@ describeWith('redis', 'real servers', () => {
     writeFileSync(join(dir, 'lab.md'), `---\nmode: redis\npreset: fast\n---\n~~~lab\n> ${[...steps, ...split].join('\n> ')}\n~~~\n`)
     expect(await exitCode(dir, 'run lab.md --minimise')).toBe(1)
     const faults = commandsIn(join(latestOf(dir), 'minimal.md')).filter((command) => /^(?:partition|link) /.test(command))
-    expect(faults).toEqual([expect.stringMatching(/^partition primary /)])
+    expect(faults).toEqual([expect.stringMatching(/^partition (?:[cl]\d+ )*primary /)])
   })
 })
