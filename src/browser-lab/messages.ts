@@ -3,6 +3,7 @@ import type { MessageRecord } from '../events/event-types.ts'
 import type { Scene } from '../events/scene/scene.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Area } from '../tui/screen/types.ts'
+import type { MenuLesson } from './menu-lesson.ts'
 import type { PageContent } from './pack/page-content.ts'
 import type { Press, Recording } from './run/recording.ts'
 
@@ -46,16 +47,6 @@ export interface Moment {
 export type TimelineMark =
   | { readonly atMs: number; readonly kind: 'command'; readonly text: string }
   | { readonly atMs: number; readonly kind: 'health'; readonly state: HealthState | null }
-
-export interface MenuLesson {
-  readonly name: string
-  readonly title: string
-  /** The heading under which it is listed. */
-  readonly week: string
-  readonly minutes: number
-  /** `run`: played to its end. `learnt`: and every question was answered correctly. */
-  readonly status: 'new' | 'begun' | 'run' | 'learnt'
-}
 
 export type ToWorker =
   | {

@@ -1,5 +1,6 @@
 /** What the page knows of the open lab. */
-import type { MenuLesson, Moment, PictureScene, TimelineMark } from '../messages.ts'
+import type { MenuLesson } from '../menu-lesson.ts'
+import type { Moment, PictureScene, TimelineMark } from '../messages.ts'
 import type { Setup } from '../run/recording.ts'
 
 export type Phase =

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { type LessonInfo, lessonList, lessonStatus, nextLesson } from '../../course/lessons/catalogue.ts'
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
 import { readProgress, saveProgress } from '../../course/lessons/progress-store.ts'
-import type { FromWorker, MenuLesson } from '../messages.ts'
+import type { MenuLesson } from '../menu-lesson.ts'
+import type { FromWorker } from '../messages.ts'
 import { PROGRESS } from './worker-files.ts'
 
 export function listLessons(): readonly LessonInfo[] {

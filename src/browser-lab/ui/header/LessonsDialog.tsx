@@ -1,7 +1,7 @@
 /** Lists the page's lessons by week, with the user's progress. */
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { MenuLesson } from '../../messages.ts'
+import type { MenuLesson } from '../../menu-lesson.ts'
 import { Dialog } from '../Dialog.tsx'
 import { lessonOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'

@@ -1,5 +1,5 @@
 /** Arranges the lessons for their dialog. */
-import type { MenuLesson } from '../../messages.ts'
+import type { MenuLesson } from '../../menu-lesson.ts'
 
 /** Returns the lessons that contain every word of the query, by week, in the course's order. */
 export function lessonsByWeek(lessons: readonly MenuLesson[], query: string): ReadonlyMap<string, readonly MenuLesson[]> {
