@@ -1,61 +1,14 @@
 /** Uses the page in Chromium as a student would, and checks that Node makes the same run of each link. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Page } from 'playwright-core'
 import { beforeAll, expect, it } from 'vitest'
 import { LIMITS } from '../../../src/browser-lab/run/recording.ts'
-import { CURE_COMMANDS, STORY_COMMANDS } from '../../../src/browser-lab/ui/guide/story.ts'
-import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, screenText, stateOf, storedProgress, writePage } from './built-page.ts'
-import { replayInNode } from './node-runs.ts'
+import { answerTo, button, CALM, command, copyAndReplay, download, POLL, shows, TEST_MS, type } from './page-actions.ts'
 
-const TEST_MS = 300_000
-const POLL = { timeout: 120_000, interval: 100 }
-/** Without gliding messages, the browser leaves the processor to the real clusters of other tests. */
-const CALM = { reducedMotion: 'reduce', permissions: ['clipboard-read', 'clipboard-write'] } as const
 const END = 'build=0.0.1-old&hash=0123456789abcdef'
-
-const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
-const shows = (page: Page, selector: string) => page.locator(selector).first().waitFor({ state: 'attached', timeout: POLL.timeout })
-
-async function command(page: Page, target: string, line: string): Promise<void> {
-  await page.locator(target).click()
-  await page.locator(`[data-command="${line}"]`).click()
-}
-
-async function type(page: Page, line: string): Promise<void> {
-  await page.locator('.xterm').click()
-  await page.keyboard.type(line)
-  await page.keyboard.press('Enter')
-}
-
-async function answerTo(page: Page, line: string) {
-  const answer = async () => (await stateOf(page)).scene?.commands.findLast(({ text }) => text === line)?.answer ?? undefined
-  await expect.poll(answer, POLL).toBeDefined()
-  return answer()
-}
-
-/** Returns the copied link, and what Node makes of it. Fails unless that is the same run. */
-async function copyAndReplay(page: Page) {
-  await page.evaluate(() => navigator.clipboard.writeText(''))
-  await button(page, 'Copy link').click()
-  const read = () => page.evaluate(() => navigator.clipboard.readText())
-  await expect.poll(read, POLL).toContain('#')
-  const link = await read()
-  const inNode = await replayInNode(new URL(link).hash.slice(1))
-  expect(inNode.hash).toBe(inNode.recording.origin?.hash)
-  return { link, ...inNode, lines: inNode.recording.inputs.flatMap((input) => input.line ?? []) }
-}
-
-async function download(page: Page): Promise<string> {
-  const coming = page.waitForEvent('download')
-  await button(page, 'Download as lab').click()
-  const file = join(freshFolder(), 'session.md')
-  await (await coming).saveAs(file)
-  await page.getByRole('dialog').press('Escape')
-  return file
-}
 
 describeInChromium('the page', (visit) => {
   let url: string
@@ -172,43 +125,6 @@ describeInChromium('the page', (visit) => {
 
         await page.goBack()
         await shows(page, 'main[data-phase=running] [data-node=n2][data-state=dead]')
-      },
-      CALM,
-    ),
-  )
-
-  it("plays the README's story, opens the proof, and cures it", { timeout: TEST_MS }, () =>
-    visit(
-      url,
-      async (page) => {
-        const blocks = [...readFileSync(join(ROOT, 'README.md'), 'utf8').matchAll(/^reset [^`]*(?=\n```)/gm)]
-        expect(blocks.map(([text]) => text.split('\n'))).toEqual([STORY_COMMANDS, CURE_COMMANDS])
-        await opened(page)
-        await button(page, 'Watch a story').click()
-        await button(page, 'Show the cure').waitFor(POLL)
-        await shows(page, 'main[data-verdict=invalid]')
-        expect(await page.getByRole('region', { name: 'Proof' }).innerText()).toContain('put seat Ada')
-        const { out } = await runBuilt(['run', await download(page), '--simulated', '--json', '-'])
-        expect(JSON.parse(out).suites[0].cases.map(({ status }) => status)).toEqual(['passed'])
-
-        await button(page, 'Show the cure').click()
-        await shows(page, 'main[data-verdict=unknown]')
-        expect(await answerTo(page, 'get seat via=n2')).toMatchObject({ value: 'Ada' })
-        expect(await answerTo(page, 'check linearizable')).toMatchObject({ status: 'ok' })
-        await shows(page, 'main[data-verdict=valid]')
-        const { answers } = await copyAndReplay(page)
-        const reads = answers.filter(({ line }) => /^(?:get|check)/.test(line)).map(({ status, value }) => [status, value === 'free'])
-        expect(reads).toEqual([
-          ...[
-            ['ok', true],
-            ['fail', false],
-          ],
-          ...[
-            ['fail', false],
-            ['ok', false],
-            ['ok', false],
-          ],
-        ])
       },
       CALM,
     ),
