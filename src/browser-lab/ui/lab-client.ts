@@ -24,7 +24,16 @@ export class LabClient {
     (text) => this.send({ type: 'keys', text }),
     () => this.#sendView(),
   )
-  state: LabState = { ...NO_RUN, session: 0, phase: { name: 'starting' }, setup: null, lessons: [], link: null }
+  state: LabState = {
+    ...NO_RUN,
+    session: 0,
+    phase: { name: 'starting' },
+    setup: null,
+    lessons: [],
+    link: null,
+    isShared: false,
+    isPictureAlone: false,
+  }
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
   /** The progress of this visit, in case the browser stores none. */
@@ -66,6 +75,10 @@ export class LabClient {
     this.#open({ recording: newRecording(setup), next: { lines } })
   }
 
+  openLesson(lesson: string): void {
+    this.start({ lesson })
+  }
+
   /** Starts the shown mode or lesson again, or the page's first lab if that could not be opened. */
   startAgain(): void {
     const { phase, scene } = this.state
@@ -81,6 +94,10 @@ export class LabClient {
 
   send(message: ToWorker): void {
     this.#worker?.postMessage(message)
+  }
+
+  setPictureAlone(isPictureAlone: boolean): void {
+    this.#update({ isPictureAlone })
   }
 
   setScheme(scheme: ColourScheme): void {
@@ -104,7 +121,14 @@ export class LabClient {
     const progress = { ...this.#progress, ...loadProgress() }
     this.send({ type: 'open', request, content, progress, history: this.#history, size: this.terminal.size, scheme: this.#scheme })
     this.send({ type: 'visibility', isHidden: document.hidden })
-    this.#update({ ...NO_RUN, session: this.state.session + 1, phase: { name: 'starting' }, setup: request.recording.setup, link })
+    this.#update({
+      ...NO_RUN,
+      session: this.state.session + 1,
+      phase: { name: 'starting' },
+      setup: request.recording.setup,
+      link,
+      isShared: link !== null,
+    })
   }
 
   #receive(message: FromWorker, { recording }: SessionRequest): void {

@@ -21,6 +21,10 @@ export interface LabState {
   readonly lessons: readonly MenuLesson[]
   /** Set if the replay of a link gave another run: the build that made the link. */
   readonly differsFrom: string | null
+  /** Whether the run began as another person's link. Such a run never adds to the user's progress. */
+  readonly isShared: boolean
+  /** Whether the page shows the picture without the terminal. */
+  readonly isPictureAlone: boolean
   /** The link that was opened, until the run goes past its end. */
   readonly link: { readonly fragment: string; readonly untilMs: number } | null
 }
