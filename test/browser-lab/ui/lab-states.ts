@@ -12,7 +12,7 @@ export function momentAt(atMs: number, change: Partial<Moment> = {}): Moment {
 
 export function stateWith(change: Partial<LabState> = {}): LabState {
   const run = { phase: { name: 'running' }, setup: { mode: 'raft' }, scene: sceneWith(), moment: momentAt(1000), marks: [] } as const
-  return { ...run, session: 1, lessons: [], differsFrom: null, link: null, ...change }
+  return { ...run, session: 1, lessons: [], differsFrom: null, isShared: false, isPictureAlone: false, link: null, ...change }
 }
 
 export const STOPPED_TIME = { slowMotion: { speed: 0, messages: [] } } as const
