@@ -3,6 +3,7 @@
  * directly follow an HTML line such as `<details>`; otherwise lab commands there would be skipped silently. The content of comments,
  * `<pre>`, `<script>` and the like is still not parsed.
  */
+/// <reference path="./markdown-it.d.ts" />
 import type MarkdownIt from 'markdown-it'
 import ParserBlock from 'markdown-it/lib/parser_block.mjs'
 import htmlBlock from 'markdown-it/lib/rules_block/html_block.mjs'
@@ -71,6 +72,14 @@ export function readBlocks(lines: readonly string[]): readonly MarkdownBlock[] {
   const tokens: Token[] = []
   parser.parse(`${lines.join('\n')}\n`, library, {}, tokens)
   return blocksOf(buildTree(tokens))
+}
+
+/** Replaces each quote and list with the blocks inside it. */
+export function leafBlocks(blocks: readonly MarkdownBlock[]): readonly MarkdownBlock[] {
+  return blocks.flatMap((block) => {
+    if (block.kind === 'list') return block.items.flatMap((item) => leafBlocks(item.blocks))
+    return block.kind === 'quote' ? leafBlocks(block.blocks) : block
+  })
 }
 
 interface TokenNode {
