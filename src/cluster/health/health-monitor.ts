@@ -71,6 +71,11 @@ const PREDICTION_CACHE_FACTOR = 20
  * node it means that the machine is overloaded.
  */
 const STALL_MS = 750
+/**
+ * The host's time between two evaluations in slow motion. The probe's timer runs in lab time, so at speed 1/20 it causes an evaluation only
+ * every 5 s, while the screen shows the nodes' statuses at once.
+ */
+const SLOW_MOTION_EVALUATION_MS = 250
 
 export class HealthMonitor {
   readonly timeline = new HealthTimeline()
@@ -85,6 +90,7 @@ export class HealthMonitor {
   #statusesSinceMs: number | null = null
   /** The latest operation that was served within its default timeout, but more slowly than the probe allows. */
   #slowSuccess: FinishedOperation | null = null
+  #slowMotionTimer: NodeJS.Timeout | undefined
   #hasFirstRound = false
   #hasReported = false
   #evaluatedMs: number
@@ -99,6 +105,9 @@ export class HealthMonitor {
   static async open(options: HealthOptions): Promise<HealthMonitor> {
     const monitor = new HealthMonitor(options)
     await monitor.#probe.open()
+    monitor.#slowMotionTimer = setInterval(() => {
+      if (options.clock.speed < 1) monitor.evaluate()
+    }, SLOW_MOTION_EVALUATION_MS)
     return monitor
   }
 
@@ -448,6 +457,7 @@ export class HealthMonitor {
   }
 
   close(): Promise<void> {
+    clearInterval(this.#slowMotionTimer)
     return this.#probe.close()
   }
 

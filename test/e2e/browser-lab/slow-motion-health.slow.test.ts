@@ -1,0 +1,36 @@
+/** Checks in virtual time that the health badge keeps up with the picture at speed 1/20. */
+import { expect, it } from 'vitest'
+import type { RecordedRun } from '../../../src/browser-lab/run/recorded-run.ts'
+import { give, withRun } from './node-runs.ts'
+
+/** One evaluation and one sample, each due every 250 ms. */
+const MAX_LAG_MS = 500
+
+async function timeUntil(run: RecordedRun, holds: () => boolean): Promise<number> {
+  const fromMs = run.nowMs
+  while (!holds()) await run.tick()
+  return run.nowMs - fromMs
+}
+
+it('gives another reason as soon as a new leader is drawn', () =>
+  withRun({ mode: 'raft' }, async (run) => {
+    const { lab } = run
+    await give(run, 'speed 1/20')
+    await give(run, 'kill leader')
+    await timeUntil(run, () => lab.scene.leader === null)
+    const { why } = lab.scene.observed
+    await timeUntil(run, () => lab.scene.leader !== null)
+    expect(await timeUntil(run, () => lab.scene.observed.why !== why)).toBeLessThanOrEqual(MAX_LAG_MS)
+  }))
+
+it("follows the nodes' own reports through a partition and its repair", () =>
+  withRun({ mode: 'dynamo' }, async (run) => {
+    const { lab } = run
+    await give(run, 'speed 1/20')
+    await give(run, 'partition n1 | rest')
+    await timeUntil(run, () => lab.run.summary().concern.kind === 'degraded')
+    expect(await timeUntil(run, () => lab.scene.observed.state === 'degraded')).toBeLessThanOrEqual(MAX_LAG_MS)
+    await give(run, 'heal')
+    await timeUntil(run, () => lab.run.summary().concern.kind === 'none' && lab.run.health.haveAllAnswered)
+    expect(await timeUntil(run, () => lab.scene.observed.state === 'healthy')).toBeLessThanOrEqual(MAX_LAG_MS)
+  }))
