@@ -26,7 +26,7 @@ export function App(): JSX.Element {
   }))
   const [isPictureAlone, setPictureAlone] = useState(false)
   const story = useStory()
-  const proof = useProof(story.progress?.status === 'playing')
+  const proof = useProof(story.progress)
   return (
     <main {...facts} class={isPictureAlone ? 'picture-alone' : undefined}>
       <Header isPictureAlone={isPictureAlone} setPictureAlone={setPictureAlone} startStory={story.start} />

@@ -1,9 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import type { PictureScene } from '../../../src/browser-lab/messages.ts'
 import { invitationOf } from '../../../src/browser-lab/ui/guide/invitation.ts'
-import { CURE_COMMANDS, STORY_COMMANDS } from '../../../src/browser-lab/ui/guide/story.ts'
-import { advanceStory, beginStep, type StoryProgress } from '../../../src/browser-lab/ui/guide/story-progress.ts'
+import { STEPS, STORY_COMMANDS } from '../../../src/browser-lab/ui/guide/story.ts'
+import {
+  FIRST_PROGRESS,
+  followRun,
+  goBack,
+  goNext,
+  type StoryProgress,
+  shownStep,
+} from '../../../src/browser-lab/ui/guide/story-progress.ts'
 import type { LabState } from '../../../src/browser-lab/ui/lab-state.ts'
+import { TO_NOW } from '../../../src/browser-lab/ui/time/time-controls.ts'
 import { startingNode } from '../../../src/events/scene/scene.ts'
 import { momentAt, STOPPED_TIME, sceneWith, stateWith } from './lab-states.ts'
 
@@ -40,40 +48,63 @@ describe('the invitation', () => {
 })
 
 describe('the story', () => {
-  const answered = (text: string, answer: unknown, atNs = 1): LabState =>
-    stateWith({ scene: sceneWith({ commands: [{ atNs, text, author: 'person', answer }] }) })
   const READ = STORY_COMMANDS.indexOf('get seat via=n3')
-  const reading = beginStep('break', READ, stateWith()).progress
-  const afterRead = (value: string): StoryProgress =>
-    advanceStory(reading, answered('get seat via=n3', { status: 'ok', value }))?.progress as StoryProgress
+  const HOLD = [{ type: 'hold', isHeld: true }]
+  const at = (atMs: number, endMs = atMs): LabState => stateWith({ moment: momentAt(atMs, { endMs }) })
+  const answered = (atMs: number, text: string, answer: unknown): LabState => ({
+    ...at(atMs),
+    scene: sceneWith({ commands: [{ atNs: atMs, text, author: 'person', answer }] }),
+  })
+  /** Step n begins at n seconds, and is answered 200 ms later. */
+  const begun = (index: number): StoryProgress => (index === 0 ? FIRST_PROGRESS : goNext(done(index - 1), at(index * 1000)).progress)
+  const done = (index: number, answer = STEPS[index].expects): StoryProgress => {
+    const progress = begun(index)
+    return followRun(progress, answered(index * 1000 + 200, progress.awaited.line, answer)).progress
+  }
 
-  it('waits for the answer, and then for the reader', () => {
-    expect(advanceStory(reading, answered('get seat via=n3', null))).toBeNull()
-    const read = afterRead('free')
-    expect(advanceStory(read, stateWith())).toBeNull()
-    expect(advanceStory(read, stateWith({ moment: momentAt(9000) }))?.lines).toEqual(['check linearizable'])
+  it('waits for the answer and its picture, and then for the reader', () => {
+    expect(followRun(begun(1), answered(1200, STEPS[1].line, null))).toBeNull()
+    expect([goNext(begun(1), at(9000)), goNext(done(1), at(1220)), followRun(done(1), at(1220))]).toEqual([null, null, null])
+    expect(goNext(done(1), at(2000)).messages).toEqual([TO_NOW, { type: 'submit', lines: [STEPS[2].line] }])
   })
 
-  it('gives no command in the past or in stopped time', () => {
-    expect(advanceStory(afterRead('free'), stateWith({ moment: momentAt(9000, { endMs: 9500 }) }))).toBeNull()
-    expect(advanceStory(afterRead('free'), stateWith({ moment: momentAt(9000), scene: sceneWith(STOPPED_TIME) }))).toBeNull()
+  it('holds the run once, and again after a visit to the past', () => {
+    const { progress, messages } = followRun(done(1), at(2000))
+    expect([messages, followRun(progress, at(900_000))]).toEqual([HOLD, null])
+    expect(followRun(followRun(progress, at(500, 2000)).progress, at(2000)).messages).toEqual(HOLD)
+  })
+
+  it.each([
+    [1000, 0, 'answered', undefined, 2000],
+    [1100, 1, 'running', 1000, 2000],
+    [1200, 1, 'answered', 1000, 3000],
+    [3000, 2, 'answered', 2000, TO_NOW.atMs],
+  ])('shows the step of the past moment %i, and only seeks from there', (atMs, index, status, backMs, nextMs) => {
+    const past = at(atMs, 4000)
+    expect(shownStep(done(3), past)).toEqual({ index, status })
+    expect(goBack(done(3), past)?.messages[0].atMs).toBe(backMs)
+    expect(goNext(done(3), past).messages).toEqual([{ type: 'seek', atMs: nextMs }])
+  })
+
+  it('lets stopped time go on with Next', () => {
+    expect(goNext(begun(1), stateWith({ scene: sceneWith(STOPPED_TIME) })).messages).toEqual([{ type: 'submit', lines: ['speed 1/20'] }])
   })
 
   it('stops if an answer is not the one that its caption tells', () => {
-    expect(afterRead('Ada').status).toBe('strayed')
-    expect(advanceStory(afterRead('Ada'), stateWith({ moment: momentAt(9000) }))).toBeNull()
+    const strayed = done(READ, { status: 'ok', value: 'Ada' })
+    expect([shownStep(strayed, at(9000)).status, shownStep(strayed, at(1000, 9000)).status]).toEqual(['strayed', 'answered'])
+    expect(goNext(strayed, at(9000))).toBeNull()
   })
 
   it('does not take an earlier answer for that of its own command', () => {
-    const before = answered('speed 1/20', { status: 'ok' })
-    const { progress, lines } = beginStep('cure', 0, before)
-    expect(lines).toEqual([CURE_COMMANDS[0], 'speed 1/20'])
-    expect(advanceStory(progress, before)).toBeNull()
-    expect(advanceStory(progress, answered('speed 1/20', { status: 'ok' }, 2))?.progress.nextAtMs).toBeGreaterThan(1000)
+    const before = answered(9000, 'speed 1/20', { status: 'ok' })
+    const { progress } = goNext(done(STORY_COMMANDS.length - 1), before)
+    expect(followRun(progress, before)).toBeNull()
+    expect(followRun(progress, answered(9500, 'speed 1/20', { status: 'ok' })).progress.answeredAtMs.at(-1)).toBe(9500)
   })
 
-  it('ends with the check', () => {
-    const { progress } = beginStep('break', STORY_COMMANDS.length - 1, stateWith())
-    expect(advanceStory(progress, answered('check linearizable', { status: 'fail' }))?.progress.status).toBe('ended')
+  it('lets the run go on after the last step', () => {
+    const last = done(STEPS.length - 1)
+    expect([goNext(last, at(90_000)), followRun(last, at(90_000))]).toEqual([null, null])
   })
 })

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { proofBlocks } from '../../../src/browser-lab/ui/status/proof-blocks.ts'
-import { followViolations, type ProofInput, type ProofState } from '../../../src/browser-lab/ui/status/proof-state.ts'
+import { followViolations, type ProofInput, type ProofState, violationsToOpen } from '../../../src/browser-lab/ui/status/proof-state.ts'
 import { needsCheck, verdictOf, violationsOf } from '../../../src/browser-lab/ui/status/verdict.ts'
 import type { VerdictRow } from '../../../src/events/history-verdicts.ts'
+import { sceneWith, stateWith } from './lab-states.ts'
 
 describe('the verdict', () => {
   it.each<[Partial<VerdictRow>, string, boolean]>([
@@ -22,7 +23,7 @@ describe('the verdict', () => {
 describe('the proof', () => {
   const closed: ProofState = { session: 1, opener: null, known: [] }
   const follow = (state: ProofState, change: Partial<ProofInput> = {}): ProofState =>
-    followViolations(state, { session: 1, violations: ['linearizable'], isPast: false, waits: false, ...change })
+    followViolations(state, { session: 1, violations: ['linearizable'], isPast: false, ...change })
   const dismissed: ProofState = { ...follow(closed), opener: null }
 
   it('opens once for each violation, also after a visit to the past', () => {
@@ -37,9 +38,15 @@ describe('the proof', () => {
     expect(follow(dismissed, { session: 2 }).opener).toBe('violation')
   })
 
-  it('waits for the end of the story, and closes when the violation has gone', () => {
-    const waiting = follow(closed, { waits: true })
-    expect([waiting.opener, follow(waiting).opener]).toEqual([null, 'violation'])
+  it('opens by itself only for a broken promise, and never in a lesson', () => {
+    const row: VerdictRow = { check: 'durable', verdict: 'invalid', why: '', upToNs: 1, coverage: 'whole', isRequired: true }
+    const verdicts = [row, { ...row, check: 'linearizable', notPromised: 'no promise' }]
+    const scene = sceneWith({ verdicts, invariants: [{ name: 'one leader', holds: false, why: '' }] })
+    expect(violationsToOpen(stateWith({ scene }), null)).toEqual(['durable', 'one leader'])
+    expect(violationsToOpen(stateWith({ scene, setup: { lesson: 'dynamo/cart' } }), null)).toEqual([])
+  })
+
+  it('closes when the violation has gone', () => {
     expect(follow(follow(closed), { violations: [] }).opener).toBeNull()
   })
 

@@ -3,19 +3,27 @@ import './guide.css'
 import type { ComponentChildren, JSX } from 'preact'
 import { IconButton } from '../IconButton.tsx'
 import { sentence } from '../sentence.ts'
-import { isInPast, lessonOf, speedOf } from '../shown-lab.ts'
+import { isInPast, speedOf } from '../shown-lab.ts'
 import { playOrPause, TO_NOW, WATCHING_SPEED } from '../time/time-controls.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { invitationOf } from './invitation.ts'
-import { STORY } from './story.ts'
-import { type StoryProgress, stepOf } from './story-progress.ts'
+import { STEPS, stepAt } from './story.ts'
+import { goNext, shownStep } from './story-progress.ts'
 import type { Story } from './use-story.ts'
 
+interface Action {
+  readonly label: string
+  readonly isCommand?: boolean
+  readonly isDisabled?: boolean
+  perform(): void
+}
+
 interface Guidance {
-  readonly kind: 'none' | 'past' | 'stopped' | 'link' | 'story' | 'lesson' | 'invitation' | 'hint'
+  readonly kind: 'none' | 'past' | 'stopped' | 'link' | 'story' | 'invitation' | 'hint'
   readonly heading?: ComponentChildren
   readonly text: string
-  readonly action?: { readonly label: string; readonly isCommand?: boolean; perform(): void }
+  readonly back?: Action
+  readonly action?: Action
   close?(): void
 }
 
@@ -23,21 +31,27 @@ const HINT = 'Click a node, a link or a message. Each click becomes a command.'
 const TIME_IS_STOPPED = 'Time is stopped. "Step" goes to the next event.'
 
 export function GuideBar({ story }: { readonly story: Story }): JSX.Element {
-  const [ofRun, ofLab] = [useRunGuidance(), useLabGuidance()]
-  const { kind, heading, text, action, close } = ofRun ?? (story.progress === null ? ofLab : storyGuidance(story, story.progress))
+  const [ofStory, ofRun, ofLab] = [useStoryGuidance(story), useRunGuidance(), useLabGuidance()]
+  const { kind, heading, text, back, action, close } = ofStory ?? ofRun ?? ofLab
   return (
     <section class="guide-bar" aria-label="Guide" data-kind={kind}>
       <p aria-live="polite" aria-atomic="true">
         {heading !== undefined && <b>{heading} </b>}
         {text}
       </p>
-      {action !== undefined && (
-        <button type="button" class="primary" onClick={action.perform}>
-          {action.isCommand === true ? <code>{action.label}</code> : action.label}
-        </button>
-      )}
+      {back !== undefined && <ActionButton action={back} />}
+      {action !== undefined && <ActionButton action={action} look="primary" />}
       {close !== undefined && <IconButton icon="close" label="Leave the story" class="quiet icon-only" onClick={close} />}
     </section>
+  )
+}
+
+/** The button uses `aria-disabled`, because a `disabled` one would lose the keyboard's focus at each step of the story. */
+function ActionButton({ action, look }: { readonly action: Action; readonly look?: string }): JSX.Element {
+  return (
+    <button type="button" class={look} aria-disabled={action.isDisabled} onClick={action.perform}>
+      {action.isCommand === true ? <code>{action.label}</code> : action.label}
+    </button>
   )
 }
 
@@ -66,42 +80,39 @@ function useRunGuidance(): Guidance | null {
 
 function useLabGuidance(): Guidance {
   const client = useClient()
-  const lesson = useLab((state) => {
-    const name = lessonOf(state)
-    return name === null ? null : (state.lessons.find((each) => each.name === name)?.title ?? '')
-  })
   const { text, label, line } = useLab(({ scene, marks }) => {
     if (scene === null) return { text: '' }
     const invitation = invitationOf(scene, marks)
     return { text: invitation?.text, label: invitation?.action?.label, line: invitation?.action?.line }
   })
   const isTimeStopped = useLab((state) => speedOf(state) === 0)
-  const { passed, next } = useLab(({ moment }) => ({ passed: moment?.lessonEnd?.passed, next: moment?.lessonEnd?.next ?? null }))
-  if (passed !== undefined) {
-    const action = next !== null && { action: { label: 'Next lesson', perform: () => client.start({ lesson: next }) } }
-    const text = passed ? 'The lesson is over, and all its checks passed.' : 'The lesson is over, but not all its checks passed.'
-    return { kind: 'lesson', heading: lesson, text, ...action }
-  }
-  if (lesson !== null)
-    return { kind: 'lesson', heading: lesson, text: isTimeStopped ? TIME_IS_STOPPED : 'Read the lesson in the terminal.' }
   if (isTimeStopped && line === undefined) return { kind: 'hint', text: TIME_IS_STOPPED }
   if (text === undefined) return { kind: 'hint', text: HINT }
   if (label === undefined || line === undefined) return { kind: text === '' ? 'none' : 'invitation', text }
   return { kind: 'invitation', text, action: { label, isCommand: label === line, perform: () => client.submit(line) } }
 }
 
-function storyGuidance({ start, cure, leave: close }: Story, progress: StoryProgress): Guidance {
-  const { part, index, status, nextAtMs } = progress
-  const { before, after } = stepOf(progress)
+/** Returns null outside the story, and at the end of a run that cannot go on. */
+function useStoryGuidance(story: Story): Guidance | null {
+  const { progress } = story
+  const shown = useLab((state) => {
+    const { name } = state.phase
+    if (progress === null || name === 'closed' || (name === 'stopped' && !isInPast(state))) return null
+    return { ...shownStep(progress, state), hasNext: goNext(progress, state) !== null }
+  })
+  if (shown === null) return null
+  const { index, status, hasNext } = shown
+  const common = { kind: 'story', back: { label: 'Back', isDisabled: index === 0, perform: story.back }, close: story.leave } as const
   if (status === 'strayed') {
     const text = 'The cluster has changed, so it gave another answer than in the story.'
-    return { kind: 'story', text, action: { label: 'Start the story again', perform: start }, close }
+    return { ...common, text, action: { label: 'Restart', perform: story.start } }
   }
+  const { before, after } = stepAt(index)
+  const isOver = status === 'answered' && index === STEPS.length - 1
   return {
-    kind: 'story',
-    heading: <span class="story-step">{`${index + 1}/${STORY[part].length}`}</span>,
-    text: nextAtMs === null ? before : after,
-    ...(status === 'ended' && part === 'break' && { action: { label: 'Show the cure', perform: cure } }),
-    close,
+    ...common,
+    heading: <span class="story-step">{`${index + 1}/${STEPS.length}`}</span>,
+    text: status === 'running' ? before : after,
+    action: isOver ? { label: 'Finish', perform: story.leave } : { label: 'Next', isDisabled: !hasNext, perform: story.next },
   }
 }

@@ -1,58 +1,111 @@
-/** Plays the story: it gives a command, waits for the answer, and leaves time to read the caption. */
+/** Plays the story: it gives a command, waits for the answer, and holds the run until the reader goes on. */
 import type { CommandScene } from '../../../events/scene/scene.ts'
 import type { Answer } from '../../../lab/answer-types.ts'
+import type { ToWorker } from '../../messages.ts'
 import type { LabState } from '../lab-state.ts'
 import { isInPast, speedOf } from '../shown-lab.ts'
-import { STORY, type StoryPart, type StoryStep } from './story.ts'
+import { TO_NOW } from '../time/time-controls.ts'
+import { STEPS, stepAt } from './story.ts'
 
 const STORY_SPEED = 'speed 1/20'
-/** The time to read a caption. It is counted in the run's time, which stands still while the page is hidden or in the past. */
-const READING_MS = 900
-const READING_MS_PER_LETTER = 35
+/** A step goes on for this long after its answer, because the picture and the verdict are sampled only every 250 ms. */
+const SETTLE_MS = 500
 
+/** All times are those of `Moment`. A step includes the moment at which it was left. */
 export interface StoryProgress {
-  readonly part: StoryPart
-  readonly index: number
-  /** `strayed`: a command gave another answer than the captions tell, because the user has changed the cluster. */
-  readonly status: 'playing' | 'ended' | 'strayed'
-  /** The command whose answer ends the step, and when it was last given before the step. */
+  /** When the reader went on from each step. The length is the index of the newest step. */
+  readonly leftAtMs: readonly number[]
+  /** When each step was answered. The newest step may have no entry yet. */
+  readonly answeredAtMs: readonly number[]
+  /** The command whose answer ends the newest step, and when it was last given before that step. */
   readonly awaited: { readonly line: string; readonly earlierNs: number | undefined }
-  /** When the next step begins; null until the answer has come. */
-  readonly nextAtMs: number | null
+  /** Whether that answer is not the one that the caption tells, because the user has changed the cluster. */
+  readonly hasStrayed: boolean
+  /** The story holds the run once for each visit to the present, so that Play and the user's own commands still work. */
+  readonly hasHeld: boolean
 }
 
 export interface StoryMove {
   readonly progress: StoryProgress
-  readonly lines: readonly string[]
+  readonly messages: readonly ToWorker[]
 }
 
-export function stepOf({ part, index }: Pick<StoryProgress, 'part' | 'index'>): StoryStep {
-  return STORY[part][index] as StoryStep
+export interface ShownStep {
+  readonly index: number
+  readonly status: 'running' | 'answered' | 'strayed'
 }
 
-/** `state` is null for a session that is yet to start. */
-export function beginStep(part: StoryPart, index: number, state: LabState | null): StoryMove {
-  const { line } = stepOf({ part, index })
-  // Each part begins with a `reset`, which the new cluster's scene does not list. The `speed` after it shows that it has ended.
-  const lines = index === 0 ? [line, STORY_SPEED] : [line]
-  const last = lines.at(-1) as string
-  const awaited = { line: last, earlierNs: state === null ? undefined : newest(state, last)?.atNs }
-  return { progress: { part, index, status: 'playing', awaited, nextAtMs: null }, lines }
+export const FIRST_LINES: readonly string[] = linesOf(0)
+export const FIRST_PROGRESS: StoryProgress = {
+  leftAtMs: [],
+  answeredAtMs: [],
+  awaited: { line: STORY_SPEED, earlierNs: undefined },
+  hasStrayed: false,
+  hasHeld: false,
 }
 
-/** Returns null while there is nothing to do. */
-export function advanceStory(progress: StoryProgress, state: LabState): StoryMove | null {
-  const { part, index, status, awaited, nextAtMs } = progress
-  const { moment } = state
-  if (status !== 'playing' || moment === null || state.phase.name !== 'running' || isInPast(state)) return null
-  if (nextAtMs !== null) return moment.atMs >= nextAtMs && speedOf(state) > 0 ? beginStep(part, index + 1, state) : null
+/** Returns the step of the shown moment, which may be in the past. */
+export function shownStep({ leftAtMs, answeredAtMs, hasStrayed }: StoryProgress, state: LabState): ShownStep {
+  const atMs = state.moment?.atMs ?? 0
+  const index = isInPast(state) ? leftAtMs.filter((leftMs) => leftMs < atMs).length : leftAtMs.length
+  if (atMs < (answeredAtMs[index] ?? Number.POSITIVE_INFINITY)) return { index, status: 'running' }
+  return { index, status: hasStrayed && index === leftAtMs.length ? 'strayed' : 'answered' }
+}
+
+/** Call this on each change of the state. Returns null while there is nothing to do. */
+export function followRun(progress: StoryProgress, state: LabState): StoryMove | null {
+  const { leftAtMs, answeredAtMs, awaited, hasHeld } = progress
+  if (isInPast(state)) return hasHeld ? { progress: { ...progress, hasHeld: false }, messages: [] } : null
+  // The nodes' timers would otherwise run on, and a slow reader would find another cluster than a fast one.
+  if (!hasHeld && waitsForReader(progress, state))
+    return { progress: { ...progress, hasHeld: true }, messages: [{ type: 'hold', isHeld: true }] }
+  if (state.moment === null || answeredAtMs.length > leftAtMs.length) return null
   const command = newest(state, awaited.line)
   if (command === undefined || command.atNs === awaited.earlierNs || command.answer === null) return null
-  const { expects, after } = stepOf(progress)
+  const { expects } = stepAt(leftAtMs.length)
   const answer = command.answer as Answer
   const isExpected = answer.status === expects.status && (expects.value === undefined || answer.value === expects.value)
-  const next = !isExpected ? 'strayed' : index === STORY[part].length - 1 ? 'ended' : 'playing'
-  return { progress: { ...progress, status: next, nextAtMs: moment.atMs + READING_MS + after.length * READING_MS_PER_LETTER }, lines: [] }
+  return { progress: { ...progress, answeredAtMs: [...answeredAtMs, state.moment.atMs], hasStrayed: !isExpected }, messages: [] }
+}
+
+/** Shows the end of the previous step. Returns null in the first step. */
+export function goBack(progress: StoryProgress, state: LabState): StoryMove | null {
+  const { index } = shownStep(progress, state)
+  return index === 0 ? null : showEndOf(index - 1, progress)
+}
+
+/** Shows the next answer if it is stored, and otherwise begins the next step. Returns null while a step runs, and at the end. */
+export function goNext(progress: StoryProgress, state: LabState): StoryMove | null {
+  const { index, status } = shownStep(progress, state)
+  const target = status === 'running' ? index : index + 1
+  if (target > progress.leftAtMs.length && waitsForReader(progress, state)) return beginStep(target, progress, state)
+  if (isInPast(state)) return showEndOf(target, progress)
+  return status === 'running' && speedOf(state) === 0 ? { progress, messages: [{ type: 'submit', lines: [STORY_SPEED] }] } : null
+}
+
+function waitsForReader({ leftAtMs, answeredAtMs, hasStrayed }: StoryProgress, { moment, phase }: LabState): boolean {
+  const answeredMs = answeredAtMs[leftAtMs.length]
+  if (answeredMs === undefined || moment === null || phase.name !== 'running') return false
+  return !hasStrayed && answeredAtMs.length < STEPS.length && moment.endMs >= answeredMs + SETTLE_MS
+}
+
+function showEndOf(index: number, progress: StoryProgress): StoryMove {
+  const atMs = progress.leftAtMs[index]
+  return { progress, messages: [atMs === undefined ? TO_NOW : { type: 'seek', atMs }] }
+}
+
+function beginStep(index: number, progress: StoryProgress, state: LabState): StoryMove {
+  const lines = linesOf(index)
+  const line = lines.at(-1) as string
+  const awaited = { line, earlierNs: newest(state, line)?.atNs }
+  const leftAtMs = [...progress.leftAtMs, state.moment?.endMs ?? 0]
+  return { progress: { ...progress, leftAtMs, awaited, hasHeld: false }, messages: [TO_NOW, { type: 'submit', lines }] }
+}
+
+function linesOf(index: number): readonly string[] {
+  const { line } = stepAt(index)
+  // The new cluster's scene does not list its `reset`. The `speed` after it shows that it has ended.
+  return line.startsWith('reset') ? [line, STORY_SPEED] : [line]
 }
 
 function newest({ scene }: LabState, line: string): CommandScene | undefined {

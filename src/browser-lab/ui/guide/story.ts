@@ -8,9 +8,8 @@ export interface StoryStep {
   /** The caption once it has answered. It is true only of the expected answer. */
   readonly after: string
   readonly expects: Pick<Answer, 'status' | 'value'>
+  readonly opensProof?: true
 }
-
-export type StoryPart = 'break' | 'cure'
 
 const OK = { status: 'ok' } as const
 const WRITE_FREE = {
@@ -32,7 +31,7 @@ const BOOK = {
   expects: OK,
 }
 
-export const STORY: Readonly<Record<StoryPart, readonly StoryStep[]>> = {
+const STORY: Readonly<Record<'break' | 'cure', readonly StoryStep[]>> = {
   break: [
     {
       line: 'reset mode=dynamo nodes=3 w=2 r=1',
@@ -54,13 +53,14 @@ export const STORY: Readonly<Record<StoryPart, readonly StoryStep[]>> = {
       before: 'The checker reads the history.',
       after: 'Ada has booked the seat, but n3 says that it is free. This is a stale read.',
       expects: { status: 'fail' },
+      opensProof: true,
     },
   ],
   cure: [
     {
       line: 'reset r=2',
       before: 'The story starts again, with r=2.',
-      after: 'With r=2, each read meets a replica that has the write.',
+      after: 'Now the cure: with r=2, each read meets a replica that has the write.',
       expects: OK,
     },
     WRITE_FREE,
@@ -80,6 +80,12 @@ export const STORY: Readonly<Record<StoryPart, readonly StoryStep[]>> = {
       expects: OK,
     },
   ],
+}
+
+export const STEPS: readonly StoryStep[] = [...STORY.break, ...STORY.cure]
+
+export function stepAt(index: number): StoryStep {
+  return STEPS[index] as StoryStep
 }
 
 /** The README's two blocks of commands. */

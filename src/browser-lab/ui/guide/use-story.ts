@@ -1,13 +1,15 @@
 /** Connects the story to the client. The story ends with its session. */
 import { useState } from 'preact/hooks'
 import type { LabClient } from '../lab-client.ts'
+import { isInPast } from '../shown-lab.ts'
 import { useClient } from '../use-lab.ts'
-import { advanceStory, beginStep, type StoryMove, type StoryProgress } from './story-progress.ts'
+import { FIRST_LINES, FIRST_PROGRESS, followRun, goBack, goNext, type StoryProgress } from './story-progress.ts'
 
 export interface Story {
   readonly progress: StoryProgress | null
   start(): void
-  cure(): void
+  next(): void
+  back(): void
   leave(): void
 }
 
@@ -24,19 +26,23 @@ function playStory(client: LabClient, show: (progress: StoryProgress | null) => 
     playing = progress && { session: client.state.session, progress }
     show(progress)
   }
-  const perform = (move: StoryMove | null): void => {
+  const perform = (decide: typeof followRun): void => {
+    const move = playing && decide(playing.progress, client.state)
     if (move === null) return
     keep(move.progress)
-    if (move.lines.length > 0) client.submit(...move.lines)
+    for (const message of move.messages) client.send(message)
   }
   client.listen(() => {
-    if (playing?.session === client.state.session) perform(advanceStory(playing.progress, client.state))
+    if (playing?.session === client.state.session) perform(followRun)
     else if (playing !== null) keep(null)
   })
   const start = (): void => {
-    const move = beginStep('break', 0, null)
-    client.start({ mode: 'dynamo' }, move.lines)
-    keep(move.progress)
+    client.start({ mode: 'dynamo' }, FIRST_LINES)
+    keep(FIRST_PROGRESS)
   }
-  return { start, cure: () => perform(beginStep('cure', 0, client.state)), leave: () => keep(null) }
+  const leave = (): void => {
+    keep(null)
+    if (!isInPast(client.state)) client.send({ type: 'hold', isHeld: false })
+  }
+  return { start, next: () => perform(goNext), back: () => perform(goBack), leave }
 }
