@@ -7,8 +7,10 @@ import { type LabSource, loadLabs } from '../../lab/suites/lab-loader.ts'
 import { type CourseWeek, formatIndex, INDEX_FILE, type ListedLesson, readCourseWeeks } from '../../lab/suites/lesson-index.ts'
 import { modeTable } from '../../modes/mode-table.ts'
 import { packageVersion } from '../../package.ts'
+import { isFolder } from '../../util/io/make-folder.ts'
 import { whyNotCommand, whyNotMode, whyNotNodes } from '../run/page-rules.ts'
 import { LIMITS } from '../run/recording.ts'
+import { formatFigureWarning, type PackedFigures, packFigures } from './packed-figures.ts'
 import type { PageContent } from './page-content.ts'
 
 /** The most text that a page's labs may have together. The bundled lessons have about a tenth of it. */
@@ -16,6 +18,7 @@ export const MAX_LAB_BYTES = 10_000_000
 
 export interface PackedLabs {
   readonly content: Omit<PageContent, 'build' | 'notices'>
+  readonly figures: PackedFigures['figures']
   readonly lessons: readonly string[]
   readonly leftOut: readonly { readonly file: string; readonly why: string }[]
 }
@@ -40,6 +43,9 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
     note(
       `${source.file}: anyone can read its solutions and hidden checks in the page. For students, pack the file that "mark --blank" writes`,
     )
+  const texts = packed.map(({ lesson, source }) => ({ lesson: lesson.name, file: source.file, text: source.text }))
+  const { figures, warnings } = packFigures(texts, paths.filter(isFolder))
+  for (const warning of warnings) note(formatFigureWarning(warning))
   const weeks: readonly CourseWeek[] = isCourse
     ? course.map((week) => ({ ...week, lessons: week.lessons.filter(({ name }) => lessons.includes(name)) }))
     : [{ title: 'Labs', lessons: packed.map(({ lesson }) => lesson), coming: [] }]
@@ -51,6 +57,7 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
   const modes = modeTable.filter(({ name }) => whyNotMode(name) === null).map(({ name, summary }) => ({ name, summary }))
   return {
     content: { modes, firstLesson: isCourse ? null : (lessons[0] ?? null), files },
+    figures,
     lessons,
     leftOut: judged.flatMap(({ source, lesson, why }) => (why === null ? [] : [{ file: isCourse ? lesson.name : source.file, why }])),
   }

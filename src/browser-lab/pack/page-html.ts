@@ -5,7 +5,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { packageVersion } from '../../package.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { BROWSER_LAB_BEGINNING } from '../../util/io/output-kinds.ts'
-import { DATA_IDS, type PageContent } from './page-content.ts'
+import { DATA_IDS, type PageContent, type PageFigure } from './page-content.ts'
 
 interface BuiltShell {
   readonly firstScript: string
@@ -16,7 +16,7 @@ interface BuiltShell {
 
 /**
  * The page may make no request, and only its own scripts run. They start the worker from a blob, in which Ink's layout engine is
- * WebAssembly. xterm.js writes styles at run time; a style cannot load anything under this policy.
+ * WebAssembly. xterm.js writes styles at run time; a style cannot load anything under this policy. Figures are data URLs.
  */
 function policyFor(scripts: readonly string[]): string {
   const hashes = scripts.map((script) => `'sha256-${createHash('sha256').update(script).digest('base64')}'`)
@@ -24,6 +24,7 @@ function policyFor(scripts: readonly string[]): string {
     "default-src 'none'",
     `script-src ${hashes.join(' ')} 'wasm-unsafe-eval'`,
     'worker-src blob:',
+    'img-src data:',
     "style-src 'unsafe-inline'",
     "base-uri 'none'",
     "form-action 'none'",
@@ -33,7 +34,7 @@ function policyFor(scripts: readonly string[]): string {
 }
 
 /** The same build and content give the same bytes. Users' text is only in the compressed data, so it can never become markup. */
-export function pageHtml(content: Omit<PageContent, 'build' | 'notices'>): string {
+export function pageHtml(content: Omit<PageContent, 'build' | 'notices'>, figures: readonly PageFigure[] = []): string {
   const worker = readFileSync(bundlePath('page-worker.js.gz'))
   const {
     firstScript,
@@ -55,6 +56,7 @@ export function pageHtml(content: Omit<PageContent, 'build' | 'notices'>): strin
     data(DATA_IDS.worker, worker),
     `<script id="first">${firstScript}</script>`,
     data(DATA_IDS.content, gzipSync(JSON.stringify({ ...content, build, notices }), { level: 9 })),
+    data(DATA_IDS.figures, gzipSync(JSON.stringify(figures))),
     `<script>${script}</script></body></html>\n`,
   ].join('\n')
 }

@@ -1,6 +1,6 @@
 /** `splitbrain page [LAB…]`: writes the lab for browsers as one HTML file. */
 import { writeFileSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { dirname, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { MAX_LAB_BYTES, type PackedLabs, packLabs } from '../../browser-lab/pack/packed-labs.ts'
 import { pageHtml } from '../../browser-lab/pack/page-html.ts'
@@ -18,11 +18,11 @@ export async function pageCommand(context: CliContext, paths: readonly string[],
     throw new UsageError('page reads and writes only named files. Name a file instead of "-"')
   if (isFolder(out)) throw new UsageError(`--out ${out} is a folder; name a file`)
   guardOutputs([{ option: '--out', path: out, kind: outputKinds.browserLab }])
-  const { content, lessons, leftOut } = await packLabs(paths, (text) => printLine(context.stderr, text))
+  const { content, figures, lessons, leftOut } = await packLabs(paths, (text) => printLine(context.stderr, text))
   if (lessons.length === 0) throw new UsageError(['none of these labs can run in a browser:', ...leftOutLines(leftOut)].join('\n'))
   if (Buffer.byteLength(Object.values(content.files).join('')) > MAX_LAB_BYTES)
     throw new UsageError(`the labs have over ${MAX_LAB_BYTES / 1e6} MB of text together. Put fewer into one page`)
-  const html = pageHtml(content)
+  const html = pageHtml(content, [...figures.values()])
   try {
     makeFolder(dirname(resolve(out)))
     writeFileSync(out, html)
@@ -33,6 +33,9 @@ export async function pageCommand(context: CliContext, paths: readonly string[],
   for (const line of leftOutLines(leftOut)) printLine(context.stdout, line)
   printLine(context.stdout, `wrote ${out} (${(Buffer.byteLength(html) / 1e6).toFixed(1)} MB) with ${plural(lessons.length, 'lesson')}`)
   if (paths.length > 0) for (const name of lessons) printLine(context.stdout, `  #lesson=${name}`)
+  // The user should see every file that a lab from someone else has put into the page.
+  if (figures.size > 0) printLine(context.stdout, `the page contains ${plural(figures.size, 'figure')}:`)
+  for (const path of figures.keys()) printLine(context.stdout, `  ${relative('.', path)}`)
   printLine(context.stdout, `open ${pathToFileURL(resolve(out)).href}`)
   return exit.passed
 }

@@ -1,5 +1,7 @@
 /** Renders a lesson's headings, paragraphs, lists, tables, quotes, code, emphasis and links as HTML, and the rest as plain text. */
+
 import { type MarkdownBlock, readBlocks } from '../../util/markdown/block-parser.ts'
+import { figureLabel } from '../../util/markdown/figure-label.ts'
 import { findFrontMatter, splitLines } from '../../util/markdown/front-matter.ts'
 import { EMPTY_HTML, type Html, html } from './html.ts'
 
@@ -83,7 +85,7 @@ function table([head = [], ...body]: readonly (readonly string[])[]): Html {
 }
 
 const INLINE =
-  /(?<ticks>`+)(?<code>[^`].*?|)\k<ticks>(?!`)|\*\*(?<strong>\S(?:[^*]*\S)?)\*\*|(?<![\w*])\*(?<em>\S(?:[^*]*\S)?)\*(?!\w)|(?<!\w)_(?<em2>\S(?:[^_]*\S)?)_(?!\w)|\[(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/gs
+  /(?<ticks>`+)(?<code>[^`].*?|)\k<ticks>(?!`)|\*\*(?<strong>\S(?:[^*]*\S)?)\*\*|(?<![\w*])\*(?<em>\S(?:[^*]*\S)?)\*(?!\w)|(?<!\w)_(?<em2>\S(?:[^_]*\S)?)_(?!\w)|!\[(?<alt>[^[\]]*)\](?:\((?<source>(?:[^()]|\([^()]*\))*)\)|\[[^[\]]*\])|\[(?!!\[)(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/gs
 
 export function renderInline(text: string): Html {
   const parts: Html[] = []
@@ -95,11 +97,12 @@ export function renderInline(text: string): Html {
   return html`${parts}${text.slice(at)}`
 }
 
-function renderInlineMatch({ code, strong, em, em2, label, target }: Readonly<Record<string, string | undefined>>): Html {
+function renderInlineMatch({ code, strong, em, em2, alt, source, label, target }: Readonly<Record<string, string | undefined>>): Html {
   if (code !== undefined) return html`<code>${code}</code>`
   if (strong !== undefined) return html`<strong>${renderInline(strong)}</strong>`
   const emphasis = em ?? em2
   if (emphasis !== undefined) return html`<em>${renderInline(emphasis)}</em>`
+  if (alt !== undefined) return html`<em>${figureLabel(alt, source)}</em>`
   if (label === undefined || target === undefined) return EMPTY_HTML
   return /^https?:\/\//.test(target) ? html`<a href="${target}" rel="noreferrer">${renderInline(label)}</a>` : html`${renderInline(label)}`
 }

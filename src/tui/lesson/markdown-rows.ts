@@ -1,5 +1,7 @@
 /** Renders Markdown as wrapped terminal rows: paragraphs, lists, tables, quotes, code and emphasis. Other syntax is shown verbatim. */
+
 import { type MarkdownBlock, readBlocks } from '../../util/markdown/block-parser.ts'
+import { figureLabel } from '../../util/markdown/figure-label.ts'
 import { splitLines } from '../../util/markdown/front-matter.ts'
 import { cutToWidth, printable, textWidth } from '../../util/text-width.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
@@ -120,18 +122,19 @@ function joinTableCells(cells: readonly StyledRow[], widths: readonly number[]):
 }
 
 const INLINE =
-  /(`+)(?<code>.+?)\1(?!`)|\*\*(?<strong>\S(?:.*?\S)?)\*\*|(?<![\w*])\*(?<em>[^\s*](?:[^*]*[^\s*])?)\*(?!\w)|(?<![\w_])_(?<under>[^\s_](?:[^_]*[^\s_])?)_(?!\w)|\[(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/u
+  /(`+)(?<code>.+?)\1(?!`)|\*\*(?<strong>\S(?:.*?\S)?)\*\*|(?<![\w*])\*(?<em>[^\s*](?:[^*]*[^\s*])?)\*(?!\w)|(?<![\w_])_(?<under>[^\s_](?:[^_]*[^\s_])?)_(?!\w)|!\[(?<alt>[^[\]]*)\](?:\((?<source>(?:[^()]|\([^()]*\))*)\)|\[[^[\]]*\])|\[(?!!\[)(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/u
 
 /** Parses inline markup. Without colour the backticks and asterisks are kept, so that no information is lost. */
 function inlineSpans(text: string, style: Style, tone: Tone): readonly Span[] {
   const spans: Span[] = []
   let rest = text
   for (let found = INLINE.exec(rest); found !== null; found = INLINE.exec(rest)) {
-    const { code, strong, em, under, label, target } = found.groups ?? {}
+    const { code, strong, em, under, alt, source, label, target } = found.groups ?? {}
     if (found.index > 0) spans.push(span(rest.slice(0, found.index), tone))
     const emphasis = strong ?? em ?? under
     if (code !== undefined) spans.push(span(style.colour ? code : `\`${code}\``, 'accent'))
     else if (emphasis !== undefined) spans.push(span(style.colour ? emphasis.replaceAll('`', '') : found[0], 'bold'))
+    else if (alt !== undefined) spans.push(span(figureLabel(alt, source), 'dim'))
     else spans.push(span(label ?? '', tone), span(` (${target ?? ''})`, 'dim'))
     rest = rest.slice(found.index + found[0].length)
   }

@@ -23,6 +23,11 @@ describe('the Markdown of a lesson', () => {
     ['a fence of another kind is code', '```js\na < b\n```', '<pre><code>a &lt; b</code></pre>'],
     ['a link to the web is one', '[a](https://example.org/x)', '<p><a href="https://example.org/x" rel="noreferrer">a</a></p>'],
     ['a link to a script, or to a file, is its words', '[a](javascript:alert(1)) [b](../x.md)', '<p>a) b</p>'],
+    [
+      'a figure loads nothing',
+      '![a <b>](https://example.org/x.png)',
+      '<p><em>[Figure: a &lt;b&gt;, in https://example.org/x.png]</em></p>',
+    ],
     ['markup is text', 'a <b onclick="x">c</b> & d', '<p>a &lt;b onclick=&quot;x&quot;&gt;c&lt;/b&gt; &amp; d</p>'],
     ['a fence that is never closed ends with the file', '```\na', '<pre><code>a</code></pre>'],
   ])('%s', (_, text, expected) => {

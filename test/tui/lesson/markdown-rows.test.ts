@@ -85,3 +85,12 @@ test('a word with several styles is broken only at the end of a row', () => {
   expect(text(wrapSpans([span('ab'), span('cd', 'bold'), span('ef gh')], 6))).toEqual(['abcdef', 'gh'])
   expect(text(wrapSpans([span('a '), span(' b', 'bold')], 9))).toEqual(['a b'])
 })
+
+test.each([
+  ['![Two quorums](my figure (2).svg)', '[Figure: Two quorums, in my figure (2).svg]'],
+  ['![Two quorums][overlap]', '[Figure: Two quorums]'],
+  ['![](data:image/png;base64,AAAA)', '[Figure]'],
+  ['`![a](b.svg)`', '![a](b.svg)'],
+])('the figure %s is shown as %s', (markdown, shown) => {
+  expect(drawn(markdown, 80)).toEqual([shown])
+})

@@ -35,7 +35,7 @@ export function Figure({ figure: { lesson, source, alt } }: { readonly figure: R
       {isEnlarged && (
         <Dialog title={name} onClose={() => setEnlarged(false)}>
           {/* biome-ignore lint/a11y/noNoninteractiveTabindex: with the focus here, the arrow keys scroll a figure wider than the screen */}
-          <img src={url} alt={name} tabIndex={0} />
+          <img src={url} alt="The enlarged figure" tabIndex={0} />
         </Dialog>
       )}
     </span>
