@@ -197,8 +197,8 @@ export class LessonGuide implements Guide {
   }
 
   /**
-   * Handles a digit key as the answer to a question. If the question is scrolled out of view, only scrolls to it. Returns false for other
-   * keys.
+   * Handles a digit key as the answer to a question. If that choice of a new question is still below the pane, only scrolls to it.
+   * Returns false for other keys.
    */
   #choose(text: string, at: number): boolean {
     const part = this.#player.state.lesson.parts[at]
@@ -207,9 +207,15 @@ export class LessonGuide implements Guide {
     const again = phase.kind === 'asking' && phase.again !== undefined
     const choice = /^[1-9]$/.test(text) ? choiceOrder(this.#player.state, at, again)[Number(text) - 1] : undefined
     if (part?.kind !== 'predict' || choice === undefined) return false
-    if (this.#atEnd) this.#player.handleInput({ type: 'choose', choice })
+    if (again || this.#atEnd || this.#showsChoice(text)) this.#player.handleInput({ type: 'choose', choice })
     else this.#scrollBy(Number.MAX_SAFE_INTEGER)
     return true
+  }
+
+  /** The open question is the last part of the lesson's rows. The pane's last row is taken by the count of further rows. */
+  #showsChoice(digit: string): boolean {
+    const row = this.#rendered?.lesson.rows.findLastIndex(([label]) => label?.text.trim() === digit) ?? -1
+    return row >= 0 && row < this.#top + this.#height - 1
   }
 
   #render({ columns, rows: height }: Area, style: Style): RenderedLesson {
@@ -259,7 +265,8 @@ export class LessonGuide implements Guide {
     const reading = isReading(phase) && !isWrongAttempt
     const kind = reading ? 'reading' : phase.kind
     const more = phase.kind === 'turn' ? `${phase.line} ${phase.shown}` : 'explained' in phase && phase.explained
-    const place = `${kind} ${currentPartIndex(this.#player.state)} ${more} ${isWrongAttempt && notice.lines}`
+    const review = phase.kind === 'asking' && phase.again !== undefined && `${phase.at} ${phase.again.wrong}`
+    const place = `${kind} ${currentPartIndex(this.#player.state)} ${more} ${review} ${isWrongAttempt && notice.lines}`
     const last = Math.max(0, length - this.#height)
     if (phase.kind === 'running') this.#top = Math.min(last, Math.max(0, (focus ?? 0) - CONTEXT_ROWS))
     else if (place !== this.#scrollKey)

@@ -409,6 +409,21 @@ test('a digit scrolls an off-screen question into view before it can answer it',
   expect(guide.keys).toBe('Enter shows more · ctrl-b back')
 })
 
+test('a digit answers at once exactly if its choice is visible, in a pane of any height', () => {
+  for (let height = 2; height < 12; height++) {
+    const { player, guide, rows } = guided()
+    player.state = startPlay(
+      lessonFrom(
+        '---\nmode: raft\n---\n# T\nText.\n```predict\nWho?\n- [ ] a\n- [ ] b\n- [ ] c\n- [x] d\nbecause: so.\n```\n```lab\n> get a\n```\n',
+      ),
+    )
+    player.take(...asked)
+    const isVisible = rows(height).some((row) => row.startsWith('   1 '))
+    guide.key(letter('1'))
+    expect(player.said, `${height} rows`).toEqual(isVisible ? ['choose'] : [])
+  }
+})
+
 test('rows fit every pane size, also in ASCII, and the summary says how to resume', () => {
   const { guide, rows } = guided(...wrong)
   for (const columns of [12, 30, 80])
@@ -479,8 +494,12 @@ because: a majority has voted.
     '',
     'Press 1 or 2. Enter skips it.',
   ])
+  rows(9)
   guide.key(letter('1'))
-  expect(rows()).toContain('✗ Not that one. A majority is up.')
+  expect(rows(9)).toContain('✗ Not that one. A majority is up.')
+  expect(rows(9).at(-1)).not.toMatch(/^↓/)
+  // The student may look for the answer in the text above.
+  guide.key({ type: 'key', name: 'ctrl-b' })
   guide.key(letter('2'))
   expect(player.state.phase.kind).toBe('judging')
 })
