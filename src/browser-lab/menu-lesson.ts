@@ -1,10 +1,19 @@
 /** A lesson as the page lists it. */
+import type { TermNames } from '../lab/language/glossary-entry.ts'
+
 export interface MenuLesson {
   readonly name: string
   readonly title: string
   /** The heading under which it is listed. */
   readonly week: string
+  /** The lesson's folder, such as `jobs`, and its title, such as `Load balancing`. Both may be empty. */
+  readonly theme: string
+  readonly themeTitle: string
+  /** The glossary's terms for which `learn` names this lesson. */
+  readonly terms: readonly TermNames[]
   readonly minutes: number
+  /** When the lesson was last played, in Unix milliseconds; 0 if never or unknown. */
+  readonly playedAtMs: number
   /** `run`: played to its end. `learnt`: and every question was answered correctly. */
   readonly status: 'new' | 'begun' | 'run' | 'learnt'
 }

@@ -208,7 +208,7 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
   },
   {
     word: 'byzantine',
-    also: ['byzantine-fault', 'byzantine-failure', 'byzantine-node'],
+    also: ['byzantine-fault', 'byzantine-failure', 'byzantine-node', 'byzantine-generals'],
     means: 'a fault in which a server sends wrong information, or tells different servers different things',
     example: 'one server votes twice in the same term',
     lesson: 'byzantine/votes-twice',

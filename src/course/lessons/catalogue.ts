@@ -9,6 +9,7 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { estimateLessonMs } from './duration-estimates.ts'
+import { isOfTheme, isOfWeek } from './lesson-lookup.ts'
 import type { NextLesson } from './player/state.ts'
 import { type LessonProgress, learntOf } from './progress-store.ts'
 
@@ -155,7 +156,7 @@ export function weekOrThemeLines(
     query === null
       ? rowsOfWeek(lessons.find(({ name }) => name === next?.name)?.week ?? lessons[0]?.week)
       : /^\d+$/.test(query)
-        ? rowsOfWeek(lessons.find(({ week }) => week.startsWith(`Week ${Number(query)}:`))?.week)
+        ? rowsOfWeek(lessons.find((lesson) => isOfWeek(lesson, query))?.week)
         : themeRows(lessons, query)
   if (rows.length === 0) return null
   return [
@@ -177,7 +178,8 @@ export function themesOf(lessons: readonly LessonInfo[]): readonly string[] {
   return [...new Set(lessons.map(({ theme }) => theme))]
 }
 
-function themeRows(lessons: readonly LessonInfo[], theme: string): readonly string[] {
+function themeRows(lessons: readonly LessonInfo[], query: string): readonly string[] {
+  const theme = lessons.find((lesson) => isOfTheme(lesson, query))?.theme ?? query
   const own = lessons.filter((lesson) => lesson.theme === theme)
   return own.length === 0 ? [] : [themeTitles().get(theme) ?? theme, ...rowsOf(own)]
 }

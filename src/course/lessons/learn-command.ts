@@ -17,27 +17,22 @@ export function learnAbout(
 ): { readonly lines: readonly string[] } | { readonly why: string } {
   const lessons = loadLessons(env)
   if (theme === 'all') return { lines: lessonLines(lessons, undefined, at) }
-  const lines = weekOrThemeLines(lessons, resolveTheme(lessons, theme), undefined, at)
+  const lines = weekOrThemeLines(lessons, theme, undefined, at)
   if (lines !== null) return { lines }
-  const definitions = theme === null ? [] : glossaryLines(theme, at)
+  const definitions = theme === null ? [] : glossaryLines(lessons, theme, at)
   if (definitions.length > 0) return { lines: definitions }
   return {
     why: `there is no week or theme ${theme ?? ''}; available: weeks 1 to 13, and the themes ${themesOf(lessons).filter(Boolean).join(', ')}`,
   }
 }
 
-function glossaryLines(query: string, at: PlayPlace): readonly string[] {
+function glossaryLines(lessons: readonly LessonInfo[], query: string, at: PlayPlace): readonly string[] {
   const course = findCourseTerm(query)
   if (course === undefined) return allDefinitions([...modes.values()], query)
   const { word, means, lesson } = course
+  // A page may have only some of the lessons.
+  if (lesson !== null && !lessons.some(({ name }) => name === lesson)) return [`${word}: ${means}`]
   return [`${word}: ${means}`, lesson === null ? NO_LESSON : `a lesson that shows it: ${playLine({ name: lesson }, at)}`]
-}
-
-/** Resolves the user's query to a theme name, accepting plurals: `elections` finds the theme `election`. */
-function resolveTheme(lessons: readonly LessonInfo[], query: string | null): string | null {
-  if (query === null) return null
-  const word = query.toLowerCase()
-  return themesOf(lessons).find((theme) => theme !== '' && (theme === word || `${theme}s` === word)) ?? query
 }
 
 export function nextToLearn(env: Env): string | null {

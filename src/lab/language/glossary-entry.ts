@@ -10,6 +10,8 @@ export interface CourseTerm extends GlossaryEntry {
   readonly inMode?: Readonly<Record<string, Pick<CourseTerm, 'example' | 'lesson'> & { readonly means?: string }>>
 }
 
+export type TermNames = Pick<CourseTerm, 'word' | 'also'>
+
 export const NO_LESSON = 'no lesson covers this topic, and Splitbrain does not implement it'
 
 /** Whether `query` names the term `word` or its plural, ignoring case and separators: `Stale reads` matches `stale-read`. */
@@ -21,6 +23,6 @@ export function matchesTerm(query: string, word: string): boolean {
   return [term, ...plurals].includes(normalise(query))
 }
 
-export function findTerm(terms: readonly CourseTerm[], query: string): CourseTerm | undefined {
+export function findTerm<T extends TermNames>(terms: readonly T[], query: string): T | undefined {
   return terms.find(({ word, also = [] }) => [word, ...also].some((name) => matchesTerm(query, name)))
 }

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { lessonsByWeek } from '../../../src/browser-lab/ui/header/lesson-menu.ts'
 import { sentence } from '../../../src/browser-lab/ui/sentence.ts'
 import { shallowEqual } from '../../../src/browser-lab/ui/shallow-equal.ts'
 import { fragmentOf } from '../../../src/browser-lab/ui/shown-lab.ts'
@@ -15,20 +14,6 @@ describe("the address bar's fragment", () => {
   it('keeps a refused link', () => {
     expect(fragmentOf(stateWith({ setup: null, link: { fragment: 'nonsense', untilMs: 0 } }))).toBe('nonsense')
   })
-})
-
-it('lists the lessons that have all words of a search, by week', () => {
-  const lesson = (name: string, title: string, week: string) => ({ name, title, week, minutes: 3, status: 'new' }) as const
-  const [kill, split, hints] = [
-    lesson('a', 'Kill the leader', 'Elections'),
-    lesson('b', 'Split vote', 'Elections'),
-    lesson('c', 'Hints', 'Dynamo'),
-  ]
-  expect([...lessonsByWeek([kill, split, hints], '')]).toEqual([
-    ['Elections', [kill, split]],
-    ['Dynamo', [hints]],
-  ])
-  expect([...lessonsByWeek([kill, split, hints], ' LEADER elect')]).toEqual([['Elections', [kill]]])
 })
 
 it('compares selected state one level deep', () => {

@@ -1,22 +1,28 @@
-/** Lists the page's lessons by week, with the user's progress. */
+/** Lists the page's lessons with the user's progress: the one to continue, the first path and the weeks, or the results of a search. */
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
+import { plural } from '../../../util/plural.ts'
+import { firstPath, isUnfinished, lessonToContinue } from '../../first-path.ts'
 import type { MenuLesson } from '../../menu-lesson.ts'
 import { Dialog } from '../Dialog.tsx'
 import { lessonOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
-import { lessonsByWeek } from './lesson-menu.ts'
+import { indexLessons, MAX_QUERY_LENGTH, searchLessons } from './lesson-search.ts'
 
 const STATUS_TEXTS: Readonly<Record<MenuLesson['status'], string>> = { new: '', begun: '◐ begun', run: '● played', learnt: '✓ learnt' }
 
+interface ListProps {
+  readonly lessons: readonly MenuLesson[]
+  open(lesson: string): void
+}
+
 export function LessonsDialog({ onOpen, onClose }: { onOpen(): void; onClose(): void }): JSX.Element {
   const client = useClient()
-  const { lessons, current } = useLab((state) => ({ lessons: state.lessons, current: lessonOf(state) }))
+  const { lessons } = useLab((state) => ({ lessons: state.lessons }))
   const [query, setQuery] = useState('')
-  const weeks = [...lessonsByWeek(lessons, query)]
   const open = (lesson: string): void => {
     onOpen()
-    client.start({ lesson })
+    client.openLesson(lesson)
   }
   return (
     <Dialog title="Lessons" isWide onClose={onClose}>
@@ -25,33 +31,99 @@ export function LessonsDialog({ onOpen, onClose }: { onOpen(): void; onClose(): 
           type="search"
           aria-label="Find a lesson"
           placeholder="Find a lesson"
+          maxLength={MAX_QUERY_LENGTH}
           onInput={(event) => setQuery(event.currentTarget.value)}
         />
-        <p class="muted">A lesson is learnt when you have played it, and answered every question correctly.</p>
       </div>
-      {weeks.length === 0 && <p>{lessons.length === 0 ? 'The list comes when the lab has started.' : 'No lesson has these words.'}</p>}
-      <form method="dialog">
-        {weeks.map(([week, ofWeek]) => (
-          <section key={week}>
-            <h3>{week}</h3>
-            <div class="menu-list">
-              {ofWeek.map(({ name, title, minutes, status }) => (
-                <button
-                  type="submit"
-                  key={name}
-                  data-name={name}
-                  data-status={status}
-                  aria-current={name === current}
-                  onClick={() => open(name)}
-                >
-                  <span>{title}</span> <small class="lesson-status">{STATUS_TEXTS[status]}</small>{' '}
-                  <small class="muted">{minutes} min</small>
-                </button>
-              ))}
-            </div>
-          </section>
-        ))}
-      </form>
+      {lessons.length === 0 ? (
+        <p>The list comes when the lab has started.</p>
+      ) : (
+        <form method="dialog" class="lesson-menu">
+          {query.trim() === '' ? <Overview lessons={lessons} open={open} /> : <Results lessons={lessons} query={query} open={open} />}
+        </form>
+      )}
+      <p class="muted">A lesson is learnt when you have played it, and answered every question correctly.</p>
     </Dialog>
+  )
+}
+
+function Overview({ lessons, open }: ListProps): JSX.Element {
+  const path = firstPath(lessons)
+  if (path.length === 0) return <LessonList lessons={lessons} open={open} />
+  const next = lessonToContinue(lessons)
+  return (
+    <>
+      {next !== undefined && (
+        <button type="submit" class="primary" data-continue={next.name} onClick={() => open(next.name)}>
+          {lessons.every(({ status }) => status === 'new') ? 'Start' : 'Continue'}: {next.title}
+        </button>
+      )}
+      <section class="first-path">
+        <h3>
+          For beginners <PlayedCount lessons={path} />
+        </h3>
+        <LessonList lessons={path} open={open} />
+      </section>
+      <h3>All lessons</h3>
+      {[...new Set(lessons.map(({ week }) => week))].map((week) => {
+        const ofWeek = lessons.filter((lesson) => lesson.week === week)
+        return (
+          <details key={week}>
+            <summary>
+              {week} <PlayedCount lessons={ofWeek} />
+            </summary>
+            <LessonList lessons={ofWeek} listedAbove={path} open={open} />
+          </details>
+        )
+      })}
+    </>
+  )
+}
+
+function PlayedCount({ lessons }: Pick<ListProps, 'lessons'>): JSX.Element {
+  const played = lessons.filter((lesson) => !isUnfinished(lesson)).length
+  return (
+    <small class="muted played-count">{played === 0 ? plural(lessons.length, 'lesson') : `${played} of ${lessons.length} played`}</small>
+  )
+}
+
+function Results({ lessons, query, open }: ListProps & { readonly query: string }): JSX.Element {
+  const { files } = useClient().content
+  const index = useMemo(() => indexLessons(lessons, files), [lessons, files])
+  const found = useMemo(() => searchLessons(index, query), [index, query])
+  return (
+    <>
+      <p role="status">{found.length === 0 ? 'No lesson has these words. Try fewer words, or others.' : plural(found.length, 'lesson')}</p>
+      <LessonList lessons={found} showsWeek open={open} />
+    </>
+  )
+}
+
+interface LessonListProps extends ListProps {
+  /** These lessons get no `data-name` here, so that a name selects one button. */
+  readonly listedAbove?: readonly MenuLesson[]
+  readonly showsWeek?: boolean
+}
+
+function LessonList({ lessons, listedAbove = [], showsWeek = false, open }: LessonListProps): JSX.Element {
+  const current = useLab(lessonOf)
+  return (
+    <div class="menu-list">
+      {lessons.map((lesson) => (
+        <button
+          type="submit"
+          key={lesson.name}
+          data-name={listedAbove.includes(lesson) ? undefined : lesson.name}
+          data-status={lesson.status}
+          aria-current={lesson.name === current}
+          onClick={() => open(lesson.name)}
+        >
+          <span>
+            {lesson.title} {showsWeek && <small class="muted lesson-week">{lesson.week}</small>}
+          </span>{' '}
+          <small class="lesson-status">{STATUS_TEXTS[lesson.status]}</small> <small class="muted">{lesson.minutes} min</small>
+        </button>
+      ))}
+    </div>
   )
 }
