@@ -33,6 +33,7 @@ import type { ParsedCommand } from './language/command-ast.ts'
 import { innermostCommand, mayStillHappenSuffix, typedNameOf } from './language/command-classification.ts'
 import { builtInName } from './language/commands/command-table.ts'
 import type { SessionToSave as SavedSession } from './language/lab-file/session-export.ts'
+import { type Offers, offersAll } from './language/offers.ts'
 import type { LanguageContext } from './language/parse-context.ts'
 import { errorInPartialLine, parseLine } from './language/parser/command-parser.ts'
 import { describeProblem, describeProblemWithoutColumn } from './language/parser/parse-errors.ts'
@@ -90,6 +91,9 @@ export class Lab implements LabPort {
 
   /** Called before a `reset` replaces the cluster. The session no longer follows that cluster, and the `always` rules are paused. */
   beforeReset: ((scope: CommandScope) => Promise<void>) | null = null
+
+  /** Limits help and completion. A host that refuses some commands, as the page does, sets it. */
+  offers: Offers = offersAll
 
   #dashboard: DashboardEndpoint | null = null
 
@@ -152,6 +156,7 @@ export class Lab implements LabPort {
       variables: [...this.session.variables.keys()],
       checkers: [...checkCatalog.values()],
       courseTerms: this.services.course?.terms ?? [],
+      offers: this.offers,
     }
   }
 

@@ -1,11 +1,26 @@
 /** Decides which modes and commands the page runs. It applies to typed lines, to links, and to the labs that a page is made of. */
+
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
+import type { Offers } from '../../lab/language/offers.ts'
 import { lessonNames } from '../../lab/suites/lesson-index.ts'
 import { findModeEntry } from '../../modes/mode-table.ts'
 import { LIMITS, Refused, type Setup } from './recording.ts'
 
 /** The options of a mode's commands whose values are paths. */
 const FILE_OPTIONS = ['files', 'out']
+/** The commands and options that `whyNotCommand` refuses, and the keys that quit or that the browser takes. */
+const NOT_OFFERED = new Set([
+  'save',
+  'exec',
+  'run',
+  'report',
+  'quit',
+  'file=',
+  ...FILE_OPTIONS.map((name) => `${name}=`),
+  'ctrl-d',
+  'ctrl-l',
+  'ctrl-r',
+])
 const NO_FILES = 'the page has no files and runs no programs'
 
 /** `name` is the name of a built-in mode, or the path of a user's file. Returns null if the page has the mode. */
@@ -45,6 +60,12 @@ export function whyNotCommand(command: ParsedCommand): string | null {
       return option === undefined ? null : `${NO_FILES}, so it has no ${option}=`
     }
   }
+}
+
+export const pageOffers: Offers = (input) => {
+  if (/^mode=./.test(input)) return whyNotMode(input.slice('mode='.length)) === null
+  if (input.startsWith('play ')) return lessonNames().includes(input.slice('play '.length))
+  return !NOT_OFFERED.has(input)
 }
 
 /** Throws Refused unless the page has the mode or the lesson. */

@@ -1,5 +1,4 @@
 /** Connects the terminal's full screen to a recorded run, and to the moment that the page shows. */
-import { nextLesson } from '../../course/lessons/catalogue.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import { lessonNames } from '../../lab/suites/lesson-index.ts'
 import { LessonGuide, type PlayerPort } from '../../tui/lesson/lesson-pane.ts'
@@ -9,10 +8,12 @@ import { LiveSceneSource } from '../../tui/screen/live-scene-source.ts'
 import type { SceneSource } from '../../tui/screen/types.ts'
 import { isUsageError, type LabPort } from '../../tui/session/lab-interface.ts'
 import { views } from '../../tui/views/registry.ts'
+import { lessonToContinue } from '../first-path.ts'
 import type { NextInput } from '../messages.ts'
+import { pageOffers } from '../run/page-rules.ts'
 import type { Press } from '../run/recording.ts'
 import type { InputGate } from './input-gate.ts'
-import { listLessons } from './lesson-progress.ts'
+import { listLessons, menuLessons } from './lesson-progress.ts'
 import type { OpenedRun } from './open-run.ts'
 import type { PageTerminal } from './page-terminal.ts'
 
@@ -37,6 +38,7 @@ export class PageScreen {
   constructor(options: PageScreenOptions) {
     this.#options = options
     const { run, terminal, history, now, remember, failed, divert } = options
+    run.lab.offers = pageOffers
     const lab = this.#labPort()
     class LastingScreen extends LabScreen {
       override leave(code: number): void {
@@ -54,8 +56,9 @@ export class PageScreen {
       guide: run.player === null ? null : new LessonGuide(this.#playerPort(run.player)),
       lessons: {
         whyNot: async (name) => (lessonNames().includes(name) ? null : `this page has no lesson ${name}; "learn all" lists its lessons`),
-        next: async () => nextLesson(listLessons(), null)?.name ?? null,
+        next: async () => lessonToContinue(menuLessons())?.name ?? null,
       },
+      offers: pageOffers,
       divert: (lines) => divert({ lines }),
     })
   }

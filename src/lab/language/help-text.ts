@@ -8,6 +8,7 @@ import { faultRefusal } from './commands/refused-faults.ts'
 import { type CourseTerm, findTerm, NO_LESSON } from './glossary-entry.ts'
 import { OPTIONS_HEADING, wrapHelpLine } from './help-layout.ts'
 import { describePlaceholders, formatOption, longValueLists } from './help-placeholders.ts'
+import { offeredCommands, offersAll } from './offers.ts'
 import type { LanguageContext } from './parse-context.ts'
 import { describedChecks, liveCheckNames, modesOf, otherModeHint } from './parse-context.ts'
 import { parseLine } from './parser/command-parser.ts'
@@ -28,14 +29,18 @@ const FAULT_GROUPS: readonly string[] = ['processes', 'network', 'clock and disk
 /** Topics whose help pages exist only in the TUI. */
 const SCREEN_TOPICS: readonly string[] = ['keys', 'signs', 'views']
 
+export function offeredCommandsOf({ mode, offers }: LanguageContext): readonly CommandSpec[] {
+  return offeredCommands(commandsOf(mode), offers)
+}
+
 export function helpTopics(context: LanguageContext): string[] {
-  const groups = groupsOf(context.mode).map((group) => group.replaceAll(' ', '-'))
+  const groups = groupsOf(context).map((group) => group.replaceAll(' ', '-'))
   const words = [...glossaryTermsOf(context).map(({ word }) => word), ...describedChecks(context).map(({ name }) => name)]
   const others = [
     ...(context.courseTerms ?? []).flatMap(({ also = [] }) => also),
     ...modesOf(context).flatMap(({ display: { glossary = [] } = {} }) => glossary.map(({ word }) => word)),
   ]
-  return [...new Set([...commandsOf(context.mode).map(({ name }) => name), ...groups, ...OTHER_TOPICS, ...words, ...others])]
+  return [...new Set([...offeredCommandsOf(context).map(({ name }) => name), ...groups, ...OTHER_TOPICS, ...words, ...others])]
 }
 
 /** Returns the help for a topic, or the overview if the topic is null. */
@@ -45,11 +50,12 @@ export function helpFor(topic: string | null, context: LanguageContext): HelpRes
 }
 
 function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResult {
-  if (topic === null) return { ok: true, lines: overview(context.mode) }
+  if (topic === null) return { ok: true, lines: overview(context) }
   const word = topic.trim().toLowerCase()
-  if (word === 'start') return { ok: true, lines: overview(context.mode) }
-  if (word === 'faults') return { ok: true, lines: faultsHelp(context.mode) }
-  const spec = commandsOf(context.mode).find(({ name }) => name === word)
+  if (context.offers?.(word) === false) return { ok: true, lines: [`"${word}" does not work here. Type "help" to list the commands`] }
+  if (word === 'start') return { ok: true, lines: overview(context) }
+  if (word === 'faults') return { ok: true, lines: faultsHelp(context) }
+  const spec = offeredCommandsOf(context).find(({ name }) => name === word)
   if (SCREEN_TOPICS.includes(word))
     return {
       ok: true,
@@ -63,8 +69,8 @@ function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResu
   if (word === 'sets' || word === 'nodesets' || word === 'node sets') return { ok: true, lines: setsHelp(context.mode) }
   if (spec?.name === 'expect') return { ok: true, lines: [...commandHelp(spec, context), '', ...subjectsHelp(context)] }
   if (spec !== undefined) return { ok: true, lines: [...commandHelp(spec, context), ...glossaryLinesFor(spec, context)] }
-  const group = groupsOf(context.mode).find((item) => item === word || item.replaceAll(' ', '-') === word)
-  if (group !== undefined) return { ok: true, lines: groupHelp(group, context.mode) }
+  const group = groupsOf(context).find((item) => item === word || item.replaceAll(' ', '-') === word)
+  if (group !== undefined) return { ok: true, lines: groupHelp(group, context) }
   if (word === 'words') return { ok: true, lines: twoColumns(glossaryTermsOf(context).map(({ word, means }) => [word, means])) }
   const elsewhere =
     faultRefusal(context.mode, word) ?? otherModeHint(context, word, (mode) => hasCommand(mode, word), undefined, modesSharing(word))
@@ -90,7 +96,7 @@ function wordHelp(word: string, context: LanguageContext): readonly string[] {
   const course = courseTermOf(word, context)
   const own = findScreenTerms(context.mode, word)
   const terms = own.length > 0 || course === undefined ? own : [course]
-  const lines = [...terms.map(formatTerm), ...(course === undefined ? [] : [exampleOf(course), lessonOf(course)])]
+  const lines = [...terms.map(formatTerm), ...(course === undefined ? [] : [exampleOf(course), ...lessonOf(course, context)])]
   const check = describedChecks(context).find(({ name }) => name === word.replaceAll(' ', '-'))
   if (check === undefined) return lines.length > 0 ? lines : definitionsByMode(word, context)
   // The word names a check, so show the check's description, after the glossary entry if there is one.
@@ -126,7 +132,7 @@ function glossaryLinesFor({ name }: CommandSpec, context: LanguageContext): read
   if (course === undefined) return []
   // If the glossary's example is a valid command, omit it here: it is already listed among the command's examples.
   const example = canBeTyped(course.example, context) ? [] : [exampleOf(course)]
-  return [`meaning of ${formatTerm(course)}`, ...example, lessonOf(course)]
+  return [`meaning of ${formatTerm(course)}`, ...example, ...lessonOf(course, context)]
 }
 
 function formatTerm({ word, means }: GlossaryEntry): string {
@@ -137,8 +143,9 @@ function exampleOf({ example }: CourseTerm): string {
   return `  for example: ${example}`
 }
 
-function lessonOf({ lesson }: CourseTerm): string {
-  return lesson === null ? `  ${NO_LESSON}` : `  a lesson that shows it: play ${lesson}`
+function lessonOf({ lesson }: CourseTerm, { offers = offersAll }: LanguageContext): readonly string[] {
+  if (lesson === null) return [`  ${NO_LESSON}`]
+  return offers(`play ${lesson}`) ? [`  a lesson that shows it: play ${lesson}`] : []
 }
 
 function canBeTyped(line: string, { mode, modes }: LanguageContext): boolean {
@@ -149,17 +156,18 @@ function unknownTopic(word: string, context: LanguageContext): HelpResult {
   const synonym = Object.hasOwn(COMMAND_SYNONYMS, word) ? COMMAND_SYNONYMS[word] : undefined
   const near = synonym ?? nearestWord(word, helpTopics(context))
   const message = `no help on "${word.slice(0, 40)}". Type "help" to list the topics`
-  return near === undefined ? { ok: false, message } : { ok: false, message, nearest: near }
+  return near === undefined || context.offers?.(near) === false ? { ok: false, message } : { ok: false, message, nearest: near }
 }
 
-function groupsOf(mode: Mode): string[] {
-  const used = new Set(commandsOf(mode).map(({ group }) => group))
+function groupsOf(context: LanguageContext): string[] {
+  const used = new Set(offeredCommandsOf(context).map(({ group }) => group))
   return COMMAND_GROUPS.filter((group) => used.has(group))
 }
 
-function overview(mode: Mode): string[] {
-  const rows = groupsOf(mode).map((group): [string, string] => {
-    const names = commandsOf(mode).filter((spec) => spec.group === group)
+function overview(context: LanguageContext): string[] {
+  const { mode } = context
+  const rows = groupsOf(context).map((group): [string, string] => {
+    const names = offeredCommandsOf(context).filter((spec) => spec.group === group)
     return [group, names.map(({ name }) => name).join(' ')]
   })
   return [
@@ -170,17 +178,18 @@ function overview(mode: Mode): string[] {
   ]
 }
 
-function groupHelp(group: string, mode: Mode): string[] {
+function groupHelp(group: string, context: LanguageContext): string[] {
+  const { mode } = context
   return twoColumns(
-    commandsOf(mode)
+    offeredCommandsOf(context)
       .filter((spec) => spec.group === group)
       .flatMap((spec) => spec.usage.map((form, i): [string, string] => [form, i === 0 ? withModeRoleNames(mode, spec.help) : ''])),
   )
 }
 
-function faultsHelp(mode: Mode): string[] {
-  const groups = groupsOf(mode).filter((group) => FAULT_GROUPS.includes(group))
-  return groups.flatMap((group, at) => [...(at === 0 ? [] : ['']), ...groupHelp(group, mode)])
+function faultsHelp(context: LanguageContext): string[] {
+  const groups = groupsOf(context).filter((group) => FAULT_GROUPS.includes(group))
+  return groups.flatMap((group, at) => [...(at === 0 ? [] : ['']), ...groupHelp(group, context)])
 }
 
 function commandHelp(spec: CommandSpec, context: LanguageContext): string[] {

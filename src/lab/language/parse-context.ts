@@ -4,6 +4,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { finalChecksOf, liveChecksOf, ownChecksOf } from '../../protocol/mode-checks.ts'
 import type { CourseTerm } from './glossary-entry.ts'
+import { type Offers, offersAll } from './offers.ts'
 
 /** Returns a user's protocol by its path (spelled as in the command or file) or an on-demand mode by its name, or why it is unusable. */
 export type ProtocolLookup = (path: string) => Mode | string
@@ -22,6 +23,8 @@ export interface LanguageContext {
   readonly checkers?: readonly CheckDescription[]
   /** The course's glossary, for `help WORD`. If omitted, only the terms of the modes and the screen are known. */
   readonly courseTerms?: readonly CourseTerm[]
+  /** If omitted, help and completion offer everything. */
+  readonly offers?: Offers
 }
 
 export interface CheckDescription {
@@ -54,13 +57,16 @@ export function otherModeHint(
   unloadedOwners: readonly string[] = [],
 ): string | undefined {
   const owners = [...new Set([...otherModesWith(context, has), ...unloadedOwners.filter((name) => name !== context.mode.name)])]
-  const [first] = owners
-  if (first === undefined) return undefined
+  if (owners.length === 0) return undefined
+  const { offers = offersAll } = context
+  const offered = owners.filter((name) => offers(`mode=${name}`))
+  const [first] = offered
+  if (first === undefined) return `${ownershipText(word, owners)}, which cannot run here`
   const { data: { unsupported = {} } = {} } = context.mode
   const why = Object.hasOwn(unsupported, word) ? unsupported[word] : instead
   // Someone who tests an external program has no use for another mode.
   if (context.mode.driver !== undefined && why !== undefined) return `${word} does not work here: ${why}`
-  return `${ownershipText(word, owners)}${why === undefined ? '' : `: ${why}`}. To start a new cluster that supports it, type: reset mode=${first}`
+  return `${ownershipText(word, offered)}${why === undefined ? '' : `: ${why}`}. To start a new cluster that supports it, type: reset mode=${first}`
 }
 
 /**

@@ -3,8 +3,8 @@
 import { isService } from '../../protocol/endpoint-ids.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { ArgKind, CommandSpec, OptionSpec } from './commands/command-spec.ts'
-import { commandsOf } from './commands/command-table.ts'
-import { helpTopics } from './help-text.ts'
+import { helpTopics, offeredCommandsOf } from './help-text.ts'
+import { offersAll } from './offers.ts'
 import { checkNames, type LanguageContext, modesOf } from './parse-context.ts'
 import { commonSubjectsOf } from './parser/expectation-parser.ts'
 import { REPLICA_SET_KINDS, setWordsOf } from './parser/node-set-parser.ts'
@@ -74,7 +74,7 @@ function insideQuotes(head: string): boolean {
 function cursorPositionOf(words: readonly string[], context: LanguageContext): CursorPosition | 'command' | null {
   const [name, ...rest] = words
   if (name === undefined) return 'command'
-  const spec = commandsOf(context.mode).find((item) => item.name === name)
+  const spec = offeredCommandsOf(context).find((item) => item.name === name)
   if (spec === undefined) return null
   if (spec.args.at(-1)?.kind === 'command' && rest.length > 0) return rest[0] === 'stop' ? null : cursorPositionOf(rest.slice(1), context)
   const isOption = (word: string): boolean => spec.group !== 'say' && /^[A-Za-z][\w-]*=/.test(word)
@@ -112,7 +112,7 @@ function candidatesForKind(kind: ArgKind, before: readonly string[], context: La
     case 'event':
       return [...(names.variables ?? []).map((name) => `$${name}`), ...(names.events ?? [])]
     case 'command':
-      return commandsOf(context.mode).map(({ name }) => name)
+      return offeredCommandsOf(context).map(({ name }) => name)
     case 'expectation':
       return expectWords(before, context, names)
     case 'binding':
@@ -178,7 +178,9 @@ function optionValues(name: string, spec: CommandSpec, context: LanguageContext,
   if (option !== undefined) return valuesOf(option, context, names)
   const setting = spec.args.some(({ kind }) => kind === 'setting') ? settingsAt(context).find((item) => item.name === name) : undefined
   if (setting === undefined) return []
-  return setting.kind === 'on-off' ? ['on', 'off'] : (setting.choices ?? [setting.defaultValue])
+  const { offers = offersAll } = context
+  const values = setting.kind === 'on-off' ? ['on', 'off'] : (setting.choices ?? [setting.defaultValue])
+  return values.filter((value) => offers(`${name}=${value}`))
 }
 
 function valuesOf(option: OptionSpec, { mode }: LanguageContext, names: CompletionNames): readonly string[] {

@@ -1,5 +1,7 @@
 /** The help pane, which replaces the screen's body and shows one topic at a time. */
+
 import type { Scene } from '../../events/scene/scene.ts'
+import { type Offers, offersAll } from '../../lab/language/offers.ts'
 import type { DisplayLabels } from '../../protocol/leader-labels.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { textWidth } from '../../util/text-width.ts'
@@ -21,9 +23,10 @@ export interface HelpInput {
   readonly views: readonly BodyView[]
   /** The command that opens this lab's dashboard in another terminal, or null. */
   readonly dashboard: string | null
+  readonly offers?: Offers | undefined
 }
 
-function startTopic(banner: ModeBanner | null): HelpTopic {
+function startTopic(banner: ModeBanner | null, offers: Offers): HelpTopic {
   const [first, last] = banner?.triesHelp ?? ['writes a key', 'reads the key: is it still there?']
   const descriptions = [first, 'injects a fault; "help sets" shows how to name nodes', last]
   return {
@@ -35,26 +38,28 @@ function startTopic(banner: ModeBanner | null): HelpTopic {
       ['check', 'checks the store for violated guarantees'],
       ['load start', 'starts constant reads and writes, until "load stop"'],
       ['help TOPIC', 'explains a command, setting or fact'],
-      ['save FILE', 'saves your commands as a lab file'],
+      ...(offers('save') ? [['save FILE', 'saves your commands as a lab file'] as const] : []),
     ],
   }
 }
 
-const KEYS_TOPIC: HelpTopic = {
-  name: 'keys',
-  lines: [
-    ['Tab', 'completes a word; repeat for more'],
-    ['right arrow', 'accepts the grey suggestion after the cursor'],
-    ['up, down, ctrl-r', 'command history; ctrl-r searches it'],
-    ['PgUp, PgDn, wheel', 'scroll; End (empty prompt): newest output'],
-    ['1 to 6', 'switch views if the prompt is empty'],
-    ['Space', 'freezes or resumes the screen; the nodes keep running'],
-    ['- + 0 .', '- slow motion, + faster, 0 stops time, . steps to the next event'],
-    ['/', 'filters rows by these words; !word excludes a word'],
-    ['Esc', 'node list: arrows select, k kills, r restarts, s, p, h; i returns'],
-    ['ctrl-c', 'stops the newest command, or the step of a lesson; twice quits'],
-    ['ctrl-d, ctrl-l', 'quits; redraws'],
-  ],
+function keysTopic(offers: Offers): HelpTopic {
+  return {
+    name: 'keys',
+    lines: [
+      ['Tab', 'completes a word; repeat for more'],
+      ['right arrow', 'accepts the grey suggestion after the cursor'],
+      offers('ctrl-r') ? ['up, down, ctrl-r', 'command history; ctrl-r searches it'] : ['up, down', 'command history'],
+      ['PgUp, PgDn, wheel', 'scroll; End (empty prompt): newest output'],
+      ['1 to 6', 'switch views if the prompt is empty'],
+      ['Space', 'freezes or resumes the screen; the nodes keep running'],
+      ['- + 0 .', '- slow motion, + faster, 0 stops time, . steps to the next event'],
+      ['/', 'filters rows by these words; !word excludes a word'],
+      ['Esc', 'node list: arrows select, k kills, r restarts, s, p, h; i returns'],
+      ['ctrl-c', `stops the newest command, or the step of a lesson${offers('quit') ? '; twice quits' : ''}`],
+      ...(offers('ctrl-d') && offers('ctrl-l') ? [['ctrl-d, ctrl-l', 'quits; redraws'] as const] : []),
+    ],
+  }
 }
 
 function faultsTopic(refused: readonly string[]): HelpTopic {
@@ -102,11 +107,15 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopi
   }
 }
 
-function topicsOf(views: readonly BodyView[], { banner, refusedFaults, facts, leaderLabels }: Scene, style: Style): readonly HelpTopic[] {
+function topicsOf(
+  { views, offers = offersAll }: HelpInput,
+  { banner, refusedFaults, facts, leaderLabels }: Scene,
+  style: Style,
+): readonly HelpTopic[] {
   const viewsTopic: HelpTopic = { name: 'views', lines: views.map((view) => viewHelpEntry(view, banner)) }
   return [
-    startTopic(banner),
-    KEYS_TOPIC,
+    startTopic(banner, offers),
+    keysTopic(offers),
     faultsTopic(refusedFaults ?? []),
     // A mode with facts of its own has no single leader and log.
     glyphsTopic(facts === null ? leaderLabels : null, style),
@@ -115,7 +124,7 @@ function topicsOf(views: readonly BodyView[], { banner, refusedFaults, facts, le
 }
 
 export function helpSheet(input: HelpInput, { scene, area, style }: SheetRequest): Sheet {
-  const topics = topicsOf(input.views, scene, style)
+  const topics = topicsOf(input, scene, style)
   const at = ((input.topic % topics.length) + topics.length) % topics.length
   const lines = topics[at]?.lines ?? []
   const width = Math.max(...lines.map(([term]) => textWidth(term))) + 4

@@ -1,4 +1,5 @@
 /** The bottom rows of the screen: the input line, completions or errors, and key hints. */
+import { type Offers, offersAll } from '../../lab/language/offers.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { cutToWidth, ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { type EditorState, isSearchFailing } from '../prompt/line-editor.ts'
@@ -73,6 +74,7 @@ function completionSpans(candidates: readonly string[], chosen: number, cells: n
 }
 
 export interface KeyHintsInput {
+  readonly offers?: Offers | undefined
   readonly speed?: number | undefined
   readonly state: ScreenState
   readonly views: readonly BodyView[]
@@ -114,8 +116,14 @@ function speedHints(speed: number): readonly KeyHint[] {
   ]
 }
 
-export function keysRow({ state, views, banner, guide, speed = 1 }: KeyHintsInput, columns: number, style: Style): StyledRow {
-  return hintsRow(hintsOf(state, [...speedHints(speed), ...viewHints(views, banner, columns)], guide, style), state.view, columns)
+export function keysRow(
+  { state, views, banner, guide, speed = 1, offers = offersAll }: KeyHintsInput,
+  columns: number,
+  style: Style,
+): StyledRow {
+  const hints = hintsOf(state, [...speedHints(speed), ...viewHints(views, banner, columns)], guide, style)
+  const offered = hints.filter(([key]) => offers(key))
+  return hintsRow(offered, state.view, columns)
 }
 
 /** Renders the key hints, with the current view's key highlighted. Hints that do not fit are dropped from the right. */

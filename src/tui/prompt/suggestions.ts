@@ -1,7 +1,9 @@
 /** Guidance for new users: the welcome banner, the suggested next command, and the tip below the prompt. */
+
 import { summariseVerdicts } from '../../events/history-verdicts.ts'
 import { networkSidesOf } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
+import { type Offers, offersAll } from '../../lab/language/offers.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { wrapWords } from '../../util/text-width.ts'
@@ -112,7 +114,7 @@ function isPassOutdated(scene: Scene): boolean {
 }
 
 /** Returns a tip on what to do next that fits in 80 columns, or an empty string. */
-export function tipText(scene: Scene, { checked, verdict }: TourProgress): string {
+export function tipText(scene: Scene, { checked, verdict }: TourProgress, offers: Offers = offersAll): string {
   const { observed, predicted, faults, faultCount, banner } = scene
   if (observed === null) return ''
   if (scene.slowMotion?.speed === 0) return '"step" advances time · "pending" lists the messages · "drop N" drops one'
@@ -122,7 +124,7 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress): strin
     const tip = verdict === null || (verdict === 'valid' && isPassOutdated(scene)) ? checkTip : VERDICT_TIPS[verdict]
     // A user who has tried several faults by hand is ready for random ones.
     if (tip === VERDICT_TIPS.valid && faultCount >= FAULTS_BEFORE_CHAOS) return `${tip} · for more: "chaos start faults=auto"`
-    return tip === '' ? '' : `${tip} · "save FILE" keeps this as a lab`
+    return tip === '' || !offers('save') ? tip : `${tip} · "save FILE" keeps this as a lab`
   }
   if (conflictingWriteSteps(scene).length > 0) return 'both sides accept writes: write on each with its own client, then heal'
   if (observed.state === 'unhealthy') return 'undo one fault with "restart", "wake" or "heal", or all with "recover"'

@@ -1,6 +1,7 @@
 /** A pure function from the screen's model to the frame's props and cursor position. */
 
 import type { Scene } from '../../events/scene/scene.ts'
+import type { Offers } from '../../lab/language/offers.ts'
 import { plural } from '../../util/plural.ts'
 import { helpSheet } from '../panes/help-pane.ts'
 import { mainScreenViewLines } from '../panes/mode-view.ts'
@@ -26,6 +27,7 @@ export interface ScreenModel {
   readonly heldSeconds: number | null
   /** The command that opens this lab's dashboard in another terminal, or null. */
   readonly dashboard: string | null
+  readonly offers?: Offers | undefined
   readonly state: ScreenState
   readonly items: readonly TranscriptItem[]
   readonly done: TourProgress
@@ -45,13 +47,13 @@ export function promptSuggestion({ scene, state, done, guide }: Pick<ScreenModel
 }
 
 /** What the area between header and prompt is drawn from, in the live lab and in a replay. */
-export type BodyModel = Pick<ScreenModel, 'scene' | 'state' | 'items' | 'views' | 'dashboard' | 'nowMs'>
+export type BodyModel = Pick<ScreenModel, 'scene' | 'state' | 'items' | 'views' | 'dashboard' | 'offers' | 'nowMs'>
 
 /** Returns the open overlay or the selected view; undefined for the main lab view. */
-function bodyViewOf({ state: { view, help, answer }, views, dashboard }: BodyModel): BodyView | undefined {
+function bodyViewOf({ state: { view, help, answer }, views, dashboard, offers }: BodyModel): BodyView | undefined {
   const overlay = (name: string, sheet: (request: SheetRequest) => Sheet): BodyView =>
     sheetView({ digit: OVERLAY_VIEW, name, help: '', begins: 'top', sheet })
-  if (help !== null) return overlay('help', (request) => helpSheet({ topic: help, views, dashboard }, request))
+  if (help !== null) return overlay('help', (request) => helpSheet({ topic: help, views, dashboard, offers }, request))
   if (answer !== null) return overlay('answer', (request) => answerSheet(answer, request))
   return views.find(({ digit }) => digit === view)
 }
@@ -98,11 +100,11 @@ export function isLongAnswer(item: CommandItem, view: string, layout: ScreenLayo
 const ALL_ROWS = 1_000_000
 
 /** Returns the tip below the prompt. `hidden` is the number of rows of the newest result that have scrolled off the top. */
-function currentTip({ scene, state, done, guide }: ScreenModel, hidden: number, { ascii }: Style): string {
+function currentTip({ scene, state, done, guide, offers }: ScreenModel, hidden: number, { ascii }: Style): string {
   const { filter } = viewState(state)
   if (filter !== '' && state.focus !== 'filter') return `filter: ${filter} · / edits it, / then Esc clears it`
   if (hidden > 0) return `${ascii ? '^' : '↑'} ${plural(hidden, 'more row')} above: PgUp`
-  if (guide === null) return tipText(scene, done)
+  if (guide === null) return tipText(scene, done, offers)
   if (state.view === LAB_VIEW || visibleView(state) !== guide.view) return ''
   return `the lesson shows view ${state.view}${guide.takesDigits === true ? '' : '; 1 shows the servers'}`
 }
@@ -121,14 +123,18 @@ export function layoutOf({ scene, state, guide }: ScreenModel, size: Area): Scre
 }
 
 export function buildFrame(model: ScreenModel, size: Area, style: Style): ScreenFrame {
-  const { scene, state, views, guide, heldSeconds } = model
+  const { scene, state, views, guide, heldSeconds, offers } = model
   const layout = layoutOf(model, size)
   const { hidden, ...body } = renderBody(model, layout, style)
   const prompt = promptRow(state, promptSuggestion(model), size.columns, style)
   const parts = {
     prompt: prompt.row,
     hint: hintRow(state, currentTip(model, hidden, style), size.columns),
-    keys: keysRow({ state, views, speed: scene.slowMotion?.speed, banner: scene.banner, guide: guide?.keys ?? null }, size.columns, style),
+    keys: keysRow(
+      { state, views, offers, speed: scene.slowMotion?.speed, banner: scene.banner, guide: guide?.keys ?? null },
+      size.columns,
+      style,
+    ),
   }
   const bottom = layout.bottom.map((part) => parts[part])
   const guideRows = guide === null || layout.guide === null ? [] : guide.rows(layout.guide, style)

@@ -137,8 +137,9 @@ export class LabScreen extends ScreenHost {
       this.leave(SIGNAL_EXIT_CODES.SIGINT)
       return
     }
-    this.#quitArmedUntilMs = now + DOUBLE_INTERRUPT_MS
     if (!cleared && this.#options.guide?.interrupt() !== true) this.#pending.stopNewest()
+    if (this.#options.offers?.('quit') === false) return
+    this.#quitArmedUntilMs = now + DOUBLE_INTERRUPT_MS
     this.#showHint(QUIT_HINT)
   }
 
@@ -219,12 +220,13 @@ export class LabScreen extends ScreenHost {
     const live = this.#liveScene()
     const scene = this.#frozenScene ?? live
     const heldSeconds = this.#frozenScene === null ? null : Math.floor((live.nowNs - scene.nowNs) / 1e9)
-    const { views, guide } = this.#options
+    const { views, guide, offers } = this.#options
     const dashboard = this.#lab.dashboard?.command ?? null
     return {
       scene,
       heldSeconds,
       dashboard,
+      offers,
       state: this.#state,
       items: this.#options.source.transcript ?? this.#transcript.items,
       views,

@@ -1,5 +1,7 @@
 /** The interfaces that plug into the full-screen lab: the source of cluster state, the views and the lesson pane. */
+
 import type { Scene } from '../../events/scene/scene.ts'
+import type { Offers } from '../../lab/language/offers.ts'
 import type { Style, StyledRow } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import type { TranscriptItem } from '../transcript/transcript-items.ts'
@@ -81,6 +83,8 @@ export interface LabScreenOptions {
   readonly views: readonly BodyView[]
   readonly guide: Guide | null
   readonly lessons: LessonCatalog
+  /** Limits the help pane, the tips and the key hints. By default they offer everything. */
+  readonly offers?: Offers
   remember(line: string): void
   /** Sees submitted lines before the lesson and the lab do. Returns true if it has taken them over. */
   divert?(lines: readonly string[]): boolean
