@@ -2,16 +2,22 @@
 import { labTextOf } from '../../lab/commands/saved-session.ts'
 import { commandNameOfLine } from '../../lab/language/command-classification.ts'
 import type { FromWorker } from '../messages.ts'
+import { shownChecksOf } from './shown-checks.ts'
 import type { Frame } from './timeline.ts'
 
 /** The page's slow motion is for watching, and would only make the lab twenty times longer. Steps need their stopped time, though. */
-export async function labDownloadOf({ session, isAfterReset }: Frame): Promise<FromWorker> {
+export async function labDownloadOf(frame: Frame): Promise<FromWorker> {
+  const { session, isAfterReset } = frame
   const given = session.transcript.slice(0, session.length)
   const hasSteps = given.some(({ text }) => commandNameOfLine(text) === 'step')
   const transcript = hasSteps ? given : given.filter(({ text }) => commandNameOfLine(text) !== 'speed')
-  const saved = await labTextOf({ ...session, transcript, length: transcript.length }, 'session.md')
+  const checks = shownChecksOf(frame)
+  // A check may read the keys, which it cannot do in stopped time.
+  const closing = hasSteps && checks.lines.length > 0 ? { ...checks, lines: [{ text: 'speed 1' }, ...checks.lines] } : checks
+  const saved = await labTextOf({ ...session, transcript, length: transcript.length }, 'session.md', closing)
   if (!saved.ok) return { type: 'declined', why: saved.why }
   const caveats = [
+    ...checks.lines.map(({ text }) => `The line "${text}" fails if the new run has another result than this one.`),
     ...(isAfterReset ? ['The lab begins after the last reset.'] : []),
     ...(hasSteps ? ['It has steps, so it keeps its slow motion.'] : []),
     ...(saved.caveat === undefined ? [] : [saved.caveat]),

@@ -3,8 +3,9 @@ import { dirname, relative } from 'node:path'
 import type { Mode } from '../../protocol/mode.ts'
 import type { LabPort } from '../lab-interface.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
+import type { PrintedAnswer } from '../language/answers/answer-matching.ts'
 import { commandNameOfLine } from '../language/command-classification.ts'
-import type { SaveResult, SessionToSave } from '../language/lab-file/session-export.ts'
+import type { SaveResult, SessionToSave, TranscriptEntry } from '../language/lab-file/session-export.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { mapPaths } from '../run/options-from-settings.ts'
 import type { TranscriptLine } from '../session.ts'
@@ -19,15 +20,25 @@ export interface SavableSession extends Pick<LabPort, 'setup'> {
   readonly nowNs: number
 }
 
+/** Commands that the user did not give. The lab runs them after all others have ended. */
+export interface ClosingLines {
+  /** A line without an expected answer must succeed. */
+  readonly lines: readonly { readonly text: string; readonly answer?: PrintedAnswer['answer'] }[]
+  readonly notBeforeNs: number
+  /** The checks to add to the mode's final checks. `run` prints their verdicts, but says nothing of an `expect` that holds. */
+  readonly checks: readonly string[]
+}
+
 export function savableSession({ run, session, setup }: LabPort, nowNs = run.clock.nowNs()): SavableSession {
   const { measured, transcript } = session
   return { mode: run.options.mode, setup, measured, transcript, length: transcript.length, nowNs }
 }
 
 /** A user's protocol or program is named by its path relative to `file`. */
-export async function labTextOf(savable: SavableSession, file: string): Promise<SaveResult> {
+export async function labTextOf(savable: SavableSession, file: string, closing?: ClosingLines): Promise<SaveResult> {
   const { mode } = savable
-  const session = sessionToSave(savable)
+  const given = sessionToSave(savable)
+  const session = closing === undefined ? given : withClosingLines(given, closing)
   // The parsers of lab files, Markdown and YAML are imported on first use, to keep start-up short.
   const [{ saveLab }, { labContext }] = await Promise.all([
     import('../language/lab-file/session-export.ts'),
@@ -37,6 +48,15 @@ export async function labTextOf(savable: SavableSession, file: string): Promise<
   const context = { ...labContext, protocolAt: () => mode }
   if (mode.source === undefined) return saveLab({ ...session, settings }, context)
   return saveLab({ ...session, settings, mode: relative(dirname(file), mode.source.path).replace(/^(?!\.\.\/)/, './') }, context)
+}
+
+function withClosingLines(session: SessionToSave, { lines, notBeforeNs, checks }: ClosingLines): SessionToSave {
+  const atMs = session.transcript.reduce((latest, { endMs }) => Math.max(latest, endMs), notBeforeNs / 1e6)
+  const closing = lines.map(
+    ({ text, answer = { status: 'ok' } }): TranscriptEntry => ({ text, startMs: atMs, endMs: atMs, printed: { answer, lines: [] } }),
+  )
+  const settings = checks.length === 0 ? session.settings : [...session.settings, { name: 'checks', value: checks.join(',') }]
+  return { ...session, settings, transcript: [...session.transcript, ...closing] }
 }
 
 /** A command that was still pending is saved with an unknown outcome. */
