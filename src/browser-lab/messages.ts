@@ -17,6 +17,8 @@ export interface SessionRequest {
   readonly next?: NextInput
   /** Whether to show the end of the recording and wait there, as for a link. */
   readonly waits?: boolean
+  /** Whether the run began as another person's link, and so must not add to the user's progress. */
+  readonly isShared?: boolean
 }
 
 /** The scene without its long lists. */
@@ -84,8 +86,10 @@ export type FromWorker =
   | { readonly type: 'lessons'; readonly lessons: readonly MenuLesson[] }
   | { readonly type: 'progress'; readonly files: Readonly<Record<string, string>> }
   | { readonly type: 'typed'; readonly line: string }
-  /** Asks for a new session: for `play`, or for an input in the past. `abandoned` is then the link to the end of this run. */
-  | { readonly type: 'reopen'; readonly request: SessionRequest; readonly abandoned?: string }
+  /** Asks for a new session: for `play`, or for an input in the past. */
+  | { readonly type: 'reopen'; readonly request: SessionRequest }
+  /** The link from which a reload continues. `hasInput` is set if it has an input that the last one lacked. */
+  | { readonly type: 'checkpoint'; readonly fragment: string; readonly hasInput: boolean; readonly isLessonOver: boolean }
   | { readonly type: 'link'; readonly fragment: string }
   /** `caveat` says what the lab does not repeat. */
   | { readonly type: 'lab'; readonly text: string; readonly caveat?: string }

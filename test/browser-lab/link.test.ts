@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isLine, linkOf, parseLink } from '../../src/browser-lab/run/link.ts'
+import { isLine, linkOf, namesPictureAlone, parseLink, withView } from '../../src/browser-lab/run/link.ts'
 import { LIMITS, LINE_INPUTS, NUMBER_INPUTS, PLAIN_INPUTS, Refused, TICK_MS } from '../../src/browser-lab/run/recording.ts'
 import { codePoint } from '../code-point.ts'
 
@@ -12,7 +12,14 @@ const input = fc.oneof(
   fc.record({ type: fc.constantFrom(...PLAIN_INPUTS) }),
 )
 const recording = fc
-  .tuple(fc.oneof(fc.constant({ mode: 'raft' }), fc.record({ lesson: line })), fc.array(fc.tuple(input, fc.nat(50))))
+  .tuple(
+    fc.oneof(
+      fc.constant({ mode: 'raft' }),
+      line.map((value) => ({ mode: 'raft', settings: { nodes: '3', retry: value } })),
+      fc.record({ lesson: line }),
+    ),
+    fc.array(fc.tuple(input, fc.nat(50))),
+  )
   .map(([setup, steps]) => {
     let atMs = 0
     const inputs = steps.map(([one, ticks]) => {
@@ -36,7 +43,23 @@ describe('a link', () => {
   })
 
   it('is a recording or is refused, whatever its text', () => {
-    const piece = fc.constantFrom('mode=raft', 'lesson=', '&', 'do=', 'cancel=', '20', ':', '%', '%0A', '-', '__proto__=', END, 'x')
+    const piece = fc.constantFrom(
+      'mode=raft',
+      'lesson=',
+      '&',
+      'do=',
+      'cancel=',
+      '20',
+      ':',
+      '%',
+      '%0A',
+      '-',
+      '__proto__=',
+      END,
+      'x',
+      '&r=1',
+      '&view=picture',
+    )
     const property = fc.property(fc.string({ unit: piece, maxLength: 14 }), (text) => {
       try {
         expect(parseLink(linkOf(parseLink(text)))).toEqual(parseLink(text))
@@ -52,7 +75,27 @@ describe('a link', () => {
     expect(parseLink('lesson=election/split-vote').setup).toEqual({ lesson: 'election/split-vote' })
   })
 
+  it('may name settings and the view, in any order', () => {
+    const property = fc.property(fc.shuffledSubarray(['mode=dynamo', 'nodes=3', 'r=1', 'view=picture'], { minLength: 4 }), (fields) => {
+      const link = fields.join('&')
+      expect(parseLink(link)).toEqual({ setup: { mode: 'dynamo', settings: { nodes: '3', r: '1' } }, inputs: [], untilMs: 0 })
+      expect([link, withView(link, false)].map(namesPictureAlone)).toEqual([true, false])
+    })
+    fc.assert(property)
+  })
+
+  it('does not become a handwritten one if it is cut within its settings', () => {
+    const link = linkOf({ ...parseLink(`mode=raft&${END}`), setup: { mode: 'raft', settings: { nodes: '12', seed: '34' } } })
+    for (let length = 'mode=raft&u'.length; length < link.length; length++) expect(() => parseLink(link.slice(0, length))).toThrow(Refused)
+  })
+
   it.each([
+    ['a setting for a lesson', 'lesson=a&nodes=3'],
+    ['a setting twice', 'mode=raft&nodes=3&nodes=4'],
+    ['a setting without a value', 'mode=raft&nodes'],
+    ['a second line in a setting', 'mode=raft&bug=a%0Ab'],
+    ['a mode and a lesson', 'mode=raft&lesson=a'],
+    ['an unknown view', 'mode=raft&view=pic'],
     ['a protocol file', 'mode=./mine.ts'],
     ['too long a run', `mode=raft&${END.replace('1000', String(LIMITS.ms + TICK_MS))}`],
     ['an endless run', `mode=raft&${END.replace('1000', '9'.repeat(400))}`],

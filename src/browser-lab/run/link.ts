@@ -1,6 +1,7 @@
 /**
  * A recording as the fragment of a URL: `mode=raft&do=1200:kill+n1&until=5000&build=…&hash=…`. A browser never sends a fragment to the
- * server. The hash comes last, so a link that was cut short is recognised.
+ * server. The settings follow `until`, and the hash comes last, so a link that was cut short is recognised.
+ * A handwritten link has no run, and its fields may have any order: `mode=dynamo&nodes=3&view=picture`.
  */
 import {
   LIMITS,
@@ -10,6 +11,7 @@ import {
   PLAIN_INPUTS,
   type Recording,
   Refused,
+  type Setup,
   TICK_MS,
   type TimedInput,
 } from './recording.ts'
@@ -17,38 +19,79 @@ import {
 const HASH = /^[0-9a-f]{16}$/
 const BUILD = /^[\w.+-]{1,60}$/
 const MODE = /^[a-z]{1,30}$/
+const SETTING = /^[a-z][\w-]{0,60}$/i
 /** Control characters could drive the terminal, and a line break would start a second line in a downloaded lab. */
 const CONTROL = /[\p{Cc}\u2028\u2029]/u
 const CUT_SHORT = 'The link is incomplete or damaged. Ask for the whole link'
+const PICTURE_ALONE = 'view=picture'
+const LAB_FIELDS: readonly string[] = ['mode', 'lesson']
+/** The fields that only a recorded run has. A free lab has no lesson keys, so `retry` can be a mode's setting, as it is in gfs mode. */
+const RUN_FIELDS: readonly string[] = ['do', 'cancel', 'until', 'build', 'hash']
+const LESSON_RUN_FIELDS: readonly string[] = [...RUN_FIELDS, ...LINE_INPUTS, ...NUMBER_INPUTS, ...PLAIN_INPUTS]
+
+type Field = readonly [name: string, value: string]
 
 export function linkOf({ setup, inputs, untilMs, origin }: Recording): string {
-  const fields = new URLSearchParams({ ...setup })
+  const fields = new URLSearchParams('mode' in setup ? { mode: setup.mode } : { lesson: setup.lesson })
   for (const input of inputs) {
     const argument = 'line' in input ? `:${input.line}` : 'index' in input ? `:${input.index}` : ''
     fields.append(input.type, `${input.atMs}${argument}`)
   }
-  if (origin !== undefined)
-    for (const [name, value] of Object.entries({ until: String(untilMs), build: origin.build, hash: origin.hash }))
-      fields.append(name, value)
+  const settings = 'mode' in setup ? setup.settings : undefined
+  const rest = origin === undefined ? settings : { until: String(untilMs), ...settings, build: origin.build, hash: origin.hash }
+  for (const [name, value] of Object.entries(rest ?? {})) fields.append(name, value)
   return fields.toString().replaceAll('%3A', ':').replaceAll('%2F', '/')
 }
 
-/** Throws Refused if the text is no link, or passes a limit. It does not look at what the commands do. */
+/** Returns the link with `view=picture`, or without it. The view is no part of a recording. */
+export function withView(fragment: string, isPictureAlone: boolean): string {
+  const others = fragment.split('&').filter((field) => field !== '' && field !== PICTURE_ALONE)
+  return (isPictureAlone ? [...others, PICTURE_ALONE] : others).join('&')
+}
+
+export function namesPictureAlone(fragment: string): boolean {
+  return fragment.split('&').includes(PICTURE_ALONE)
+}
+
+/** Throws Refused if the text is no link, or passes a limit. It does not look at what the settings and the commands do. */
 export function parseLink(fragment: string): Recording {
   if (fragment.length > LIMITS.linkLength) throw new Refused(`The link has over ${LIMITS.linkLength} characters, which is the page's limit`)
-  const [[kind, name] = ['', ''], ...fields] = [...new URLSearchParams(fragment)]
-  if (kind === 'mode' ? !MODE.test(name) : kind !== 'lesson' || !isLine(name))
-    throw new Refused('The link names no mode and no lesson. Examples: #mode=dynamo, #lesson=election/split-vote')
-  const setup = kind === 'mode' ? { mode: name } : { lesson: name }
-  if (fields.length === 0) return newRecording(setup)
-  const { until = '', build = '', hash = '' } = Object.fromEntries(fields.splice(-3))
+  const all = [...new URLSearchParams(withView(fragment, false))]
+  if (all.some(([name]) => name === 'view')) throw new Refused(`The link names an unknown view. Write ${PICTURE_ALONE}, or leave it out`)
+  const lab = labOf(all.filter(([name]) => LAB_FIELDS.includes(name)))
+  const fields = all.filter(([name]) => !LAB_FIELDS.includes(name))
+  const runFields = 'mode' in lab ? RUN_FIELDS : LESSON_RUN_FIELDS
+  if (!fields.some(([name]) => runFields.includes(name))) return newRecording(withSettings(lab, fields))
+  const { build = '', hash = '' } = Object.fromEntries(fields.splice(-2))
+  const untilAt = fields.findIndex(([name]) => name === 'until')
+  const [[, until] = ['', ''], ...settings] = untilAt < 0 ? [] : fields.splice(untilAt)
   if (!BUILD.test(build) || !HASH.test(hash)) throw new Refused(CUT_SHORT)
   const untilMs = timeOf(until)
   if (untilMs > LIMITS.ms) throw new Refused(`The link's run lasts over ${LIMITS.ms / 60_000} minutes, which is the page's limit`)
   if (fields.length > LIMITS.inputs) throw new Refused(`The link has over ${LIMITS.inputs} commands, which is the page's limit`)
   const inputs = fields.map(inputOf)
   if (inputs.some(({ atMs }, at) => atMs >= untilMs || atMs < (inputs[at - 1]?.atMs ?? 0))) throw new Refused(CUT_SHORT)
-  return { setup, inputs, untilMs, origin: { build, hash } }
+  return { setup: withSettings(lab, settings), inputs, untilMs, origin: { build, hash } }
+}
+
+function labOf(fields: readonly Field[]): Setup {
+  if (fields.length > 1) throw new Refused('The link names more than one mode or lesson. Keep only one')
+  const [kind, name] = fields[0] ?? ['', '']
+  if (kind === 'mode' && MODE.test(name)) return { mode: name }
+  if (kind === 'lesson' && isLine(name)) return { lesson: name }
+  throw new Refused('The link names no mode and no lesson. Examples: #mode=dynamo, #lesson=election/split-vote')
+}
+
+function withSettings(lab: Setup, fields: readonly Field[]): Setup {
+  const settings = new Map<string, string>()
+  for (const [name, value] of fields) {
+    if (!SETTING.test(name) || RUN_FIELDS.includes(name) || !isLine(value))
+      throw new Refused(`${CUT_SHORT}. If you wrote it yourself, give each setting a name and a value, as in nodes=3`)
+    if ('lesson' in lab) throw new Refused(`A lesson has its own settings. Remove ${name}= from the link`)
+    if (settings.has(name)) throw new Refused(`The link has ${name}= twice. Keep only one`)
+    settings.set(name, value)
+  }
+  return settings.size === 0 ? lab : { ...lab, settings: Object.fromEntries(settings) }
 }
 
 export function isLine(text: string): boolean {
@@ -60,7 +103,7 @@ function timeOf(text: string): number {
   return Number(text)
 }
 
-function inputOf([type, value]: readonly [string, string]): TimedInput {
+function inputOf([type, value]: Field): TimedInput {
   const [time = '', argument] = value.split(/:(.*)/s)
   const atMs = timeOf(time)
   const isOneOf = <T extends string>(types: readonly T[], text: string): text is T => (types as readonly string[]).includes(text)

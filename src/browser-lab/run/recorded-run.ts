@@ -140,7 +140,10 @@ export class RecordedRun {
 }
 
 async function openOn({ guest }: SimulatedLab, setup: Setup, { saver = NO_SAVER, baseDir }: RunOptions): Promise<OpenedLab> {
-  if ('mode' in setup) return { lab: await guest.openLab({ mode: setup.mode, seed: DEFAULT_TIMING, baseDir }), player: null }
+  if ('mode' in setup) {
+    const settings = { seed: String(DEFAULT_TIMING), ...setup.settings }
+    return { lab: await guest.openLab({ mode: setup.mode, settings, baseDir }), player: null }
+  }
   const request = { file: setup.lesson, mode: null, until: undefined, seed: null, patience: 1, baseDir, saver }
   const { open, player } = await guest.prepareLesson(request)
   return { lab: await open(), player }

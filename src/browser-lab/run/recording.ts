@@ -15,7 +15,10 @@ export const LIMITS = {
   fileBytes: 256 * 2 ** 20,
 } as const
 
-export type Setup = { readonly mode: string } | { readonly lesson: string }
+/** Settings as a link spells them, such as `{ nodes: '3' }`. */
+export type Settings = Readonly<Record<string, string>>
+
+export type Setup = { readonly mode: string; readonly settings?: Settings } | { readonly lesson: string }
 
 /** `do` gives a line to the lab, and `try` offers it to the lesson as the command that it asked for. */
 export const LINE_INPUTS = ['do', 'try'] as const

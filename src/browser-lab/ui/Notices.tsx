@@ -5,6 +5,8 @@ import { IconButton } from './IconButton.tsx'
 import { sentence } from './sentence.ts'
 import { useClient, useLab, useNews } from './use-lab.ts'
 
+const LOST_RUN = 'The earlier run cannot be continued. The page or the lesson may have changed since then.'
+
 /** A notice ends with its session. */
 export function Notices(): JSX.Element {
   const session = useLab((state) => state.session)
@@ -17,15 +19,16 @@ export function Notices(): JSX.Element {
 
 function SessionNotices(): JSX.Element {
   const { build } = useClient().content
-  const differsFrom = useLab((state) => state.differsFrom)
+  const difference = useLab(({ differsFrom, hasLostRun }) => {
+    if (hasLostRun) return LOST_RUN
+    return differsFrom === null ? null : differenceText(differsFrom, build)
+  })
   const [declined, setDeclined] = useState<string | null>(null)
   const [isDifferenceRead, setDifferenceRead] = useState(false)
   useNews((news) => news.type === 'declined' && setDeclined(news.why))
   return (
     <>
-      {differsFrom !== null && !isDifferenceRead && (
-        <Notice onClose={() => setDifferenceRead(true)} text={differenceText(differsFrom, build)} />
-      )}
+      {difference !== null && !isDifferenceRead && <Notice onClose={() => setDifferenceRead(true)} text={difference} />}
       {declined !== null && <Notice onClose={() => setDeclined(null)} text={sentence(declined)} />}
     </>
   )

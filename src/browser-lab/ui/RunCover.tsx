@@ -14,7 +14,7 @@ export function RunCover(): JSX.Element | null {
     case 'replaying':
       return (
         <section class="run-cover" aria-label="Replay">
-          <h2>{isLink ? 'Replaying the shared run' : 'Replaying up to this moment'}</h2>
+          <h2>{isLink ? 'Replaying the shared run' : 'Returning to where you were'}</h2>
           <progress aria-label="Progress of the replay" value={phase.atMs} max={phase.untilMs} />
           <p>{`${formatElapsed(phase.atMs * 1e6)} of ${formatElapsed(phase.untilMs * 1e6)}`}</p>
           <button type="button" onClick={startAgain}>

@@ -2,11 +2,13 @@
 import { messageOf } from '../../util/error-message.ts'
 import type { ColourScheme, FromWorker, Moment, SessionRequest, ToWorker } from '../messages.ts'
 import type { PageContent } from '../pack/page-content.ts'
-import { parseLink } from '../run/link.ts'
+import { linkOf, namesPictureAlone, parseLink, withView } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
 import type { LabState } from './lab-state.ts'
+import { LessonRuns } from './lesson-runs.ts'
 import type { PageData } from './page-data.ts'
-import { shownSetup } from './shown-lab.ts'
+import { labDigestOf, recordingOf, type SavedRun } from './saved-run.ts'
+import { lessonOf, shownSetup } from './shown-lab.ts'
 import { loadProgress, storeProgress } from './stored-progress.ts'
 import { TerminalPane } from './terminal/terminal-pane.ts'
 
@@ -17,7 +19,16 @@ const FIRST_SPEED = 'speed 1/20'
 /** What happens once, and is no part of the state. */
 export type LabNews = Extract<FromWorker, { readonly type: 'link' | 'lab' | 'declined' }>
 
-const NO_RUN = { scene: null, moment: null, marks: [], differsFrom: null } as const
+const NO_RUN = {
+  scene: null,
+  moment: null,
+  marks: [],
+  differsFrom: null,
+  link: null,
+  saved: null,
+  isShared: false,
+  hasLostRun: false,
+} as const
 
 export class LabClient {
   readonly terminal = new TerminalPane(
@@ -30,12 +41,14 @@ export class LabClient {
     phase: { name: 'starting' },
     setup: null,
     lessons: [],
-    link: null,
-    isShared: false,
+    historyEntry: 0,
     isPictureAlone: false,
   }
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
+  readonly #lessonRuns = new LessonRuns(location.pathname)
+  /** Set during the replay of a saved run. It is called if the replay fails or gives another run. */
+  #giveUpResuming: (() => void) | null = null
   /** The progress of this visit, in case the browser stores none. */
   #progress: Readonly<Record<string, string>> = {}
   #history: readonly string[] = []
@@ -57,33 +70,35 @@ export class LabClient {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Opens what the fragment of a URL names. An empty one opens the page's first lab. */
-  openLink(fragment: string): void {
-    const { firstLesson, modes } = this.#data.content
+  /** Opens what the fragment of a URL names, or else the page's first lab. `saved` is the run that this address showed before. */
+  openLink(fragment: string, saved: SavedRun | null = null): void {
+    const view = { isPictureAlone: namesPictureAlone(fragment) }
     try {
-      const first = firstLesson === null ? { mode: modes[0]?.name ?? '' } : { lesson: firstLesson }
-      const recording = fragment === '' ? newRecording(first) : parseLink(fragment)
-      if (recording.untilMs === 0) this.start(recording.setup)
-      else this.#open({ recording, waits: true }, { fragment, untilMs: recording.untilMs })
+      const recording = withView(fragment, false) === '' ? newRecording(this.#firstSetup) : parseLink(fragment)
+      const { setup, untilMs } = recording
+      if (untilMs > 0) this.#open({ recording, waits: true, isShared: true }, { ...view, link: { fragment, untilMs } })
+      else this.#resume(setup, view, saved)
     } catch (error) {
-      this.#close(messageOf(error), { ...NO_RUN, session: this.state.session + 1, setup: null, link: { fragment, untilMs: 0 } })
+      this.#close(messageOf(error), { ...NO_RUN, ...view, session: this.state.session + 1, setup: null, link: { fragment, untilMs: 0 } })
     }
   }
 
-  /** Starts a new run, and then gives it `lines`. A lesson sets its own speed. */
-  start(setup: Setup, lines: readonly string[] = 'mode' in setup ? [FIRST_SPEED] : []): void {
-    this.#open({ recording: newRecording(setup), next: { lines } })
+  /** Starts a new run, and then gives it `lines`. After a shared run, the user's own run of the lesson is kept until the first input. */
+  start(setup: Setup, lines?: readonly string[]): void {
+    if ('lesson' in setup && !this.state.isShared) this.#lessonRuns.set(setup.lesson, null)
+    this.#open(newRequest(setup, lines), this.#entryFor(setup))
   }
 
+  /** Continues the user's own unfinished run of the lesson, or else starts it. */
   openLesson(lesson: string): void {
-    this.start({ lesson })
+    this.#resume({ lesson }, this.#entryFor({ lesson }))
   }
 
-  /** Starts the shown mode or lesson again, or the page's first lab if that could not be opened. */
+  /** Starts the shown mode or lesson again, or opens the page's first lab if that could not be opened. */
   startAgain(): void {
     const { phase, scene } = this.state
     const setup = shownSetup(this.state)
-    if (setup === null || (phase.name === 'closed' && scene === null)) this.openLink('')
+    if (setup === null || (phase.name === 'closed' && scene === null)) this.#resume(this.#firstSetup, this.#entryFor(this.#firstSetup))
     else this.start(setup)
   }
 
@@ -110,8 +125,38 @@ export class LabClient {
     this.send({ type: 'view', size: this.terminal.size, scheme: this.#scheme })
   }
 
+  get #firstSetup(): Setup {
+    const { firstLesson, modes } = this.content
+    return firstLesson === null ? { mode: modes[0]?.name ?? '' } : { lesson: firstLesson }
+  }
+
+  /** Each other mode or lesson gets an entry in the browser's history, and so does a run after a shared one. */
+  #entryFor(next: Setup): Partial<LabState> {
+    const { setup, isShared, historyEntry } = this.state
+    const isSame = setup !== null && !isShared && linkOf(newRecording(setup)) === linkOf(newRecording(next))
+    return isSame ? {} : { historyEntry: historyEntry + 1 }
+  }
+
+  /** Opens the first of these that works: the run of the history's entry, the user's stored run of the lesson, and a new run. */
+  #resume(setup: Setup, change: Partial<LabState>, ofEntry: SavedRun | null = null): void {
+    const saved = ofEntry ?? ('lesson' in setup ? this.#lessonRuns.get(setup.lesson) : null)
+    const recording = saved === null ? newRecording(setup) : recordingOf(saved, this.content)
+    const giveUp = (): void => {
+      if ('lesson' in setup && ofEntry === null) this.#lessonRuns.set(setup.lesson, null)
+      this.#resume(setup, { ...change, hasLostRun: true })
+    }
+    const isShared = saved?.isShared === true
+    if (recording === null) giveUp()
+    else if (recording.inputs.length === 0 && !isShared) this.#open(newRequest(setup), change)
+    else {
+      this.#open({ recording, isShared }, change)
+      this.#giveUpResuming = giveUp
+    }
+  }
+
   /** Ending the old worker frees all its memory, and stops any computation. */
-  #open(request: SessionRequest, link: LabState['link'] = null): void {
+  #open(request: SessionRequest, change: Partial<LabState>): void {
+    this.#giveUpResuming = null
     this.#worker?.terminate()
     const worker = this.#data.startWorker()
     this.#worker = worker
@@ -121,17 +166,17 @@ export class LabClient {
     const progress = { ...this.#progress, ...loadProgress() }
     this.send({ type: 'open', request, content, progress, history: this.#history, size: this.terminal.size, scheme: this.#scheme })
     this.send({ type: 'visibility', isHidden: document.hidden })
-    this.#update({
-      ...NO_RUN,
-      session: this.state.session + 1,
-      phase: { name: 'starting' },
-      setup: request.recording.setup,
-      link,
-      isShared: link !== null,
-    })
+    const { recording, isShared = false } = request
+    const { setup } = recording
+    const saved = { fragment: linkOf(recording), labDigest: labDigestOf(setup, content), isShared }
+    this.#update({ ...NO_RUN, session: this.state.session + 1, phase: { name: 'starting' }, setup, saved, isShared, ...change })
   }
 
   #receive(message: FromWorker, { recording }: SessionRequest): void {
+    if (this.#giveUpResuming !== null && (message.type === 'closed' || (message.type === 'ready' && message.differs))) {
+      this.#giveUpResuming()
+      return
+    }
     switch (message.type) {
       case 'output':
         this.terminal.write(message.text)
@@ -140,6 +185,7 @@ export class LabClient {
         this.#update({ phase: { name: 'replaying', atMs: message.atMs, untilMs: message.untilMs } })
         break
       case 'ready':
+        this.#giveUpResuming = null
         this.#update({ phase: { name: 'running' }, differsFrom: message.differs ? (recording.origin?.build ?? '') : null })
         break
       case 'moment':
@@ -157,20 +203,51 @@ export class LabClient {
       case 'typed':
         this.#history = [...this.#history, message.line].slice(-MAX_HISTORY)
         break
+      case 'checkpoint':
+        this.#save(message)
+        break
       case 'reopen':
-        // The address bar keeps this link in the browser's history, so that Back returns to the abandoned run.
-        if (message.abandoned !== undefined) this.#update({ link: { fragment: message.abandoned, untilMs: 0 } })
-        this.#open(message.request)
+        this.#reopen(message.request)
+        break
+      case 'link':
+        this.#tell({ type: 'link', fragment: withView(message.fragment, this.state.isPictureAlone) })
         break
       case 'stopped':
+        this.#forgetLessonRun()
         this.#update({ phase: { name: 'stopped', why: message.why } })
         break
       case 'closed':
+        this.#forgetLessonRun()
         this.#close(message.why)
         break
       default:
         this.#tell(message)
     }
+  }
+
+  /** An input in the past gets a new entry in the browser's history, so that Back returns to the abandoned run. */
+  #reopen(request: SessionRequest): void {
+    const { isShared, historyEntry } = this.state
+    if (request.recording.origin === undefined) this.start(request.recording.setup)
+    else this.#open({ ...request, isShared }, { historyEntry: historyEntry + 1 })
+  }
+
+  /** If a lesson is open in several tabs, the stored run is that of the tab with the latest input. */
+  #save({ fragment, hasInput, isLessonOver }: Extract<FromWorker, { readonly type: 'checkpoint' }>): void {
+    const [before, lesson] = [this.state.saved, lessonOf(this.state)]
+    if (before === null) return
+    const saved = { ...before, fragment }
+    if (lesson !== null && !saved.isShared) {
+      if (hasInput && !isLessonOver) this.#lessonRuns.set(lesson, saved)
+      else this.#lessonRuns.replace(lesson, before, isLessonOver ? null : saved)
+    }
+    this.#update({ saved })
+  }
+
+  /** A run that cannot go on would fail again on the next visit. */
+  #forgetLessonRun(): void {
+    const [saved, lesson] = [this.state.saved, lessonOf(this.state)]
+    if (saved !== null && lesson !== null) this.#lessonRuns.replace(lesson, saved, null)
   }
 
   #show(moment: Moment): void {
@@ -188,7 +265,7 @@ export class LabClient {
   #close(why: string, change: Partial<LabState> = {}): void {
     this.#worker?.terminate()
     this.#worker = null
-    this.#update({ ...change, phase: { name: 'closed', why } })
+    this.#update({ ...change, saved: null, phase: { name: 'closed', why } })
   }
 
   #update(change: Partial<LabState>): void {
@@ -199,4 +276,9 @@ export class LabClient {
   #tell(news: LabNews | null): void {
     for (const listener of this.#listeners) listener(news)
   }
+}
+
+/** A lesson sets its own speed. */
+function newRequest(setup: Setup, lines: readonly string[] = 'mode' in setup ? [FIRST_SPEED] : []): SessionRequest {
+  return { recording: newRecording(setup), next: { lines } }
 }

@@ -2,6 +2,7 @@
 import type { MenuLesson } from '../menu-lesson.ts'
 import type { Moment, PictureScene, TimelineMark } from '../messages.ts'
 import type { Setup } from '../run/recording.ts'
+import type { SavedRun } from './saved-run.ts'
 
 export type Phase =
   | { readonly name: 'starting' | 'running' }
@@ -25,6 +26,12 @@ export interface LabState {
   readonly isShared: boolean
   /** Whether the page shows the picture without the terminal. */
   readonly isPictureAlone: boolean
+  /** What a reload continues. Null if the lab has failed. */
+  readonly saved: SavedRun | null
+  /** Whether this session stands in for a saved run that could not be continued. */
+  readonly hasLostRun: boolean
+  /** Increases when the browser's Back button should return to the run before. */
+  readonly historyEntry: number
   /** The link that was opened, until the run goes past its end. */
   readonly link: { readonly fragment: string; readonly untilMs: number } | null
 }

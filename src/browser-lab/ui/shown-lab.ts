@@ -1,11 +1,11 @@
 /** Facts about the shown lab that several parts of the page derive from the state. */
-import { linkOf } from '../run/link.ts'
+import { linkOf, withView } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
 import type { LabState } from './lab-state.ts'
 
-/** The mode is the scene's, since `reset` can change it. */
+/** The mode is the scene's, since `reset` can change it. The link's settings apply only to the link's mode. */
 export function shownSetup({ setup, scene }: LabState): Setup | null {
-  return setup !== null && 'mode' in setup && scene !== null ? { mode: scene.mode } : setup
+  return setup !== null && 'mode' in setup && scene !== null && scene.mode !== setup.mode ? { mode: scene.mode } : setup
 }
 
 export function lessonOf({ setup }: LabState): string | null {
@@ -28,5 +28,5 @@ export function hasRun({ phase }: LabState): boolean {
 /** The fragment that opens the same mode or lesson again, or the same run as long as that is still the link's. */
 export function fragmentOf(state: LabState): string {
   const setup = shownSetup(state)
-  return state.link?.fragment ?? (setup === null ? '' : linkOf(newRecording(setup)))
+  return withView(state.link?.fragment ?? (setup === null ? '' : linkOf(newRecording(setup))), state.isPictureAlone)
 }

@@ -22,7 +22,7 @@ addEventListener('message', ({ data }) => {
     return
   }
   installFiles(data.content.files, data.progress)
-  opening = openRun(data.request.recording, post).then(async (opened) => new (await import('./session.ts')).Session(opened, data, post))
+  opening = openRun(data.request, post).then(async (opened) => new (await import('./session.ts')).Session(opened, data, post))
   opening.then((session) => session.run(data.request)).catch((error: unknown) => post({ type: 'closed', why: messageOf(error) }))
 })
 

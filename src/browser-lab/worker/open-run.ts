@@ -1,10 +1,9 @@
 /** Opens a session's run, and shows a new cluster as soon as it is healthy. The screen's code is loaded only afterwards. */
 import type { LabEvent } from '../../events/event-types.ts'
-import type { FromWorker } from '../messages.ts'
+import type { FromWorker, SessionRequest } from '../messages.ts'
 import { PACKAGE_FOLDER } from '../pack/page-content.ts'
 import { checkSetup } from '../run/page-rules.ts'
 import { RecordedRun } from '../run/recorded-run.ts'
-import type { Recording } from '../run/recording.ts'
 import { Playhead } from './playhead.ts'
 
 /** A new cluster runs as fast as it can until it is healthy, but for no longer than this. */
@@ -17,11 +16,15 @@ export interface OpenedRun {
   readonly earlyEvents: readonly LabEvent[]
 }
 
-export async function openRun({ setup, untilMs }: Recording, post: (message: FromWorker) => void): Promise<OpenedRun> {
+export async function openRun({ recording, isShared = false }: SessionRequest, post: (message: FromWorker) => void): Promise<OpenedRun> {
+  const { setup, untilMs } = recording
   checkSetup(setup)
-  // Merely opening a link must not change the user's progress, so nothing is saved during the replay.
+  if ('mode' in setup && setup.settings !== undefined)
+    await (await import('../run/setup-settings.ts')).checkSettings(setup.mode, setup.settings)
+  // No progress is saved during a replay, which may turn out to differ from what the user did.
   let isLive = (): boolean => false
-  const saver = 'lesson' in setup ? (await import('./lesson-progress.ts')).createSaver(setup.lesson, () => isLive(), post) : undefined
+  const saver =
+    'lesson' in setup ? (await import('./lesson-progress.ts')).createSaver(setup.lesson, () => !isShared && isLive(), post) : undefined
   const run = await RecordedRun.open(setup, { saver, baseDir: PACKAGE_FOLDER })
   isLive = () => run.nowMs > untilMs || run.inputs.at(-1)?.atMs === untilMs
   const playhead = new Playhead(run)

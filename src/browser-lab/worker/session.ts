@@ -15,6 +15,7 @@ import type { RecordedRun } from '../run/recorded-run.ts'
 import { LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/recording.ts'
 import { replay } from '../run/replay.ts'
 import { yogaLoaded } from '../substitutes/yoga-layout.ts'
+import { Checkpoints } from './checkpoints.ts'
 import { InputGate } from './input-gate.ts'
 import { labDownloadOf } from './lab-download.ts'
 import { menuLessons } from './lesson-progress.ts'
@@ -40,6 +41,7 @@ export class Session {
   readonly #run: RecordedRun
   readonly #build: string
   readonly #post: Post
+  readonly #checkpoints: Checkpoints
   readonly #gate: InputGate
   readonly #playhead: Playhead
   readonly #terminal: PageTerminal
@@ -55,6 +57,7 @@ export class Session {
     this.#run = run
     this.#build = content.build
     this.#post = post
+    this.#checkpoints = new Checkpoints(run, content.build, post)
     this.#gate = new InputGate(run)
     this.#playhead = playhead
     this.#terminal = new PageTerminal((text) => post({ type: 'output', text }))
@@ -143,6 +146,7 @@ export class Session {
     try {
       await this.#run.tick()
       this.#afterTick()
+      this.#checkpoints.note(this.#playhead.present)
       this.#postMoment()
     } catch (error) {
       this.#state = 'stopped'
@@ -220,8 +224,8 @@ export class Session {
   }
 
   #continueFromPast(next: NextInput): void {
-    const { frame, present } = this.#playhead
-    this.#end({ type: 'reopen', request: { recording: this.#recordingUpTo(frame), next }, abandoned: linkOf(this.#recordingUpTo(present)) })
+    const { frame } = this.#playhead
+    this.#end({ type: 'reopen', request: { recording: this.#recordingUpTo(frame), next } })
   }
 
   /** A mistyped line must not discard the rest of the run. A lesson takes single letters, and variables depend on the run. */

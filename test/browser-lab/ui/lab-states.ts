@@ -12,7 +12,19 @@ export function momentAt(atMs: number, change: Partial<Moment> = {}): Moment {
 
 export function stateWith(change: Partial<LabState> = {}): LabState {
   const run = { phase: { name: 'running' }, setup: { mode: 'raft' }, scene: sceneWith(), moment: momentAt(1000), marks: [] } as const
-  return { ...run, session: 1, lessons: [], differsFrom: null, isShared: false, isPictureAlone: false, link: null, ...change }
+  return {
+    ...run,
+    session: 1,
+    lessons: [],
+    differsFrom: null,
+    isShared: false,
+    isPictureAlone: false,
+    saved: null,
+    hasLostRun: false,
+    historyEntry: 0,
+    link: null,
+    ...change,
+  }
 }
 
 export const STOPPED_TIME = { slowMotion: { speed: 0, messages: [] } } as const

@@ -12,7 +12,7 @@ const KEYS = [
   ['← →', 'On the slider: the previous or the next event.'],
   ['Home End', 'On the slider: the start of the run, or now.'],
   ['Ctrl+C', 'In the terminal: copies selected text, or else stops a command.'],
-  ['Ctrl+R', 'Reloads the page, except on a Mac. That ends the run.'],
+  ['Ctrl+R', 'Reloads the page, except on a Mac. The run continues.'],
 ] as const
 
 export function AboutDialog({ onClose }: { onClose(): void }): JSX.Element {

@@ -1,0 +1,33 @@
+/** A run in the form in which the browser keeps it: in an entry of its history, and for a lesson also in its storage. */
+import { fnv1a } from '../../util/fnv1a.ts'
+import type { PageContent } from '../pack/page-content.ts'
+import { parseLink } from '../run/link.ts'
+import { type Recording, Refused, type Setup } from '../run/recording.ts'
+
+export interface SavedRun {
+  /** The recording, as a link. */
+  readonly fragment: string
+  /** A digest of the lesson's text. The recording's hash covers only datagrams, so it would miss an edited question. */
+  readonly labDigest: number
+  readonly isShared: boolean
+}
+
+export function isSavedRun(value: unknown): value is SavedRun {
+  const { fragment, labDigest, isShared }: Record<string, unknown> = Object(value)
+  return typeof fragment === 'string' && typeof labDigest === 'number' && typeof isShared === 'boolean'
+}
+
+export function labDigestOf(setup: Setup, { files }: PageContent): number {
+  return 'lesson' in setup ? fnv1a(0, files[`labs/${setup.lesson}.md`] ?? '') : 0
+}
+
+/** Returns null if this page cannot read the recording, or has another text of its lesson. */
+export function recordingOf({ fragment, labDigest }: SavedRun, content: PageContent): Recording | null {
+  try {
+    const recording = parseLink(fragment)
+    return recording.inputs.length === 0 || labDigest === labDigestOf(recording.setup, content) ? recording : null
+  } catch (error) {
+    if (error instanceof Refused) return null
+    throw error
+  }
+}
