@@ -13,11 +13,12 @@ export async function labDownloadOf(frame: Frame): Promise<FromWorker> {
   const transcript = hasSteps ? given : given.filter(({ text }) => commandNameOfLine(text) !== 'speed')
   const checks = shownChecksOf(frame)
   // A check may read the keys, which it cannot do in stopped time.
-  const closing = hasSteps && checks.lines.length > 0 ? { ...checks, lines: [{ text: 'speed 1' }, ...checks.lines] } : checks
+  const closing = hasSteps && checks.lines.length > 0 ? { ...checks, lines: ['speed 1', ...checks.lines] } : checks
   const saved = await labTextOf({ ...session, transcript, length: transcript.length }, 'session.md', closing)
   if (!saved.ok) return { type: 'declined', why: saved.why }
   const caveats = [
-    ...checks.lines.map(({ text }) => `The line "${text}" fails if the new run has another result than this one.`),
+    ...checks.lines.map((line) => `The line "${line}" fails if the new run has another result than this one.`),
+    ...checks.onlyReported.map((check) => `Read the verdict on "${check}" yourself: the lab also passes without this violation.`),
     ...(isAfterReset ? ['The lab begins after the last reset.'] : []),
     ...(hasSteps ? ['It has steps, so it keeps its slow motion.'] : []),
     ...(saved.caveat === undefined ? [] : [saved.caveat]),

@@ -5,25 +5,25 @@ import type { ClosingLines } from '../../lab/commands/saved-session.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { Frame } from './timeline.ts'
 
-/** The invariants are no subject of `expect`. */
-const BROKEN_INVARIANT: ClosingLines['lines'][number] = {
-  text: `check ${INVARIANTS_CHECK}`,
-  answer: { status: 'fail', verdicts: [{ name: INVARIANTS_CHECK, verdict: 'invalid' }] },
+export interface ShownChecks extends ClosingLines {
+  /** The violated checks that `run` reports, but that a lab of this mode cannot name in an `expect`. */
+  readonly onlyReported: readonly string[]
 }
 
 /** A check of the nodes' state, such as `converged`, is left out. Its verdict holds only for the moment of its command, which is saved. */
-export function shownChecksOf({ scene: { verdicts = [], invariants }, session }: Frame): ClosingLines {
+export function shownChecksOf({ scene: { verdicts = [], invariants }, session }: Frame): ShownChecks {
   const ofHistory = verdicts.filter(({ check }) => checkCatalog.has(check))
   const passed = ofHistory.filter(({ verdict, isRequired }) => verdict === 'valid' && isRequired)
   const violated: { readonly check: string; readonly upToNs: number }[] = ofHistory.filter(({ verdict }) => verdict === 'invalid')
   const liveRules = verdicts.map(({ check }) => liveRuleName(check))
   const breaksInvariant = invariants.some(({ name, holds }) => holds === false && !liveRules.includes(name))
-  if (breaksInvariant && session.mode.checks.includes(INVARIANTS_CHECK)) violated.push({ check: INVARIANTS_CHECK, upToNs: session.nowNs })
+  const { checks, observers } = session.mode
+  if (breaksInvariant && observers?.createInvariantWatch !== undefined) violated.push({ check: INVARIANTS_CHECK, upToNs: session.nowNs })
+  const names = violated.map(({ check }) => check)
+  const isExpectable = (check: string): boolean => check !== INVARIANTS_CHECK || checks.includes(check)
   return {
-    lines: [
-      ...violated.map(({ check }) => (check === INVARIANTS_CHECK ? BROKEN_INVARIANT : { text: `expect not ${check}` })),
-      ...passed.map(({ check }) => ({ text: `expect ${check}` })),
-    ],
+    onlyReported: names.filter((check) => !isExpectable(check)),
+    lines: [...names.filter(isExpectable).map((check) => `expect not ${check}`), ...passed.map(({ check }) => `expect ${check}`)],
     checks: [...violated, ...passed].map(({ check }) => check),
     // A load can cause a violation long after the last command.
     notBeforeNs: Math.max(0, ...violated.map(({ upToNs }) => upToNs)),

@@ -3,7 +3,6 @@ import { dirname, relative } from 'node:path'
 import type { Mode } from '../../protocol/mode.ts'
 import type { LabPort } from '../lab-interface.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
-import type { PrintedAnswer } from '../language/answers/answer-matching.ts'
 import { commandNameOfLine } from '../language/command-classification.ts'
 import type { SaveResult, SessionToSave, TranscriptEntry } from '../language/lab-file/session-export.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
@@ -20,10 +19,9 @@ export interface SavableSession extends Pick<LabPort, 'setup'> {
   readonly nowNs: number
 }
 
-/** Commands that the user did not give. The lab runs them after all others have ended. */
+/** Commands that the user did not give. The lab runs them after all others have ended, and they must succeed. */
 export interface ClosingLines {
-  /** A line without an expected answer must succeed. */
-  readonly lines: readonly { readonly text: string; readonly answer?: PrintedAnswer['answer'] }[]
+  readonly lines: readonly string[]
   readonly notBeforeNs: number
   /** The checks to add to the mode's final checks. `run` prints their verdicts, but says nothing of an `expect` that holds. */
   readonly checks: readonly string[]
@@ -53,7 +51,7 @@ export async function labTextOf(savable: SavableSession, file: string, closing?:
 function withClosingLines(session: SessionToSave, { lines, notBeforeNs, checks }: ClosingLines): SessionToSave {
   const atMs = session.transcript.reduce((latest, { endMs }) => Math.max(latest, endMs), notBeforeNs / 1e6)
   const closing = lines.map(
-    ({ text, answer = { status: 'ok' } }): TranscriptEntry => ({ text, startMs: atMs, endMs: atMs, printed: { answer, lines: [] } }),
+    (text): TranscriptEntry => ({ text, startMs: atMs, endMs: atMs, printed: { answer: { status: 'ok' }, lines: [] } }),
   )
   const settings = checks.length === 0 ? session.settings : [...session.settings, { name: 'checks', value: checks.join(',') }]
   return { ...session, settings, transcript: [...session.transcript, ...closing] }
