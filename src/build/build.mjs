@@ -35,13 +35,15 @@ const mendBlessed = {
 
 /**
  * Leaves out markdown-it's tables of HTML entities (`&auml;`). Decoding them would delay every
- * command that reads a lab, and only the block parser is used.
+ * command that reads a lab, so entities stay text.
  */
 const withoutEntities = {
   name: 'without-entities',
   setup({ onLoad, onResolve }) {
     onResolve({ filter: /^entities$/ }, ({ path }) => ({ path, namespace: 'without-entities' }))
-    onLoad({ filter: /.*/, namespace: 'without-entities' }, () => ({ contents: 'export const decodeHTML = (text) => text' }))
+    onLoad({ filter: /.*/, namespace: 'without-entities' }, () => ({
+      contents: 'export const decodeHTML = String, decodeHTMLStrict = String',
+    }))
   },
 }
 

@@ -1,8 +1,8 @@
 /** Parses inline Markdown, and the definitions of reference links. HTML comments are dropped; other HTML and entities stay text. */
 import type MarkdownIt from 'markdown-it'
-import BundledMarkdownIt from 'markdown-it/dist/index.cjs.js'
 import * as helpers from 'markdown-it/lib/helpers/index.mjs'
 import ParserBlock from 'markdown-it/lib/parser_block.mjs'
+import ParserInline from 'markdown-it/lib/parser_inline.mjs'
 import type Token from 'markdown-it/lib/token.mjs'
 import { leafBlocks, MAX_DEPTH, type MarkdownBlock } from './block-parser.ts'
 
@@ -28,8 +28,7 @@ const parseLinkDestination: typeof helpers.parseLinkDestination = (text, start, 
   return path?.includes(' ') ? { ...strict, ok: true, pos: start + path.length, str: path } : strict
 }
 
-// The inline parser's own module imports a function that the build's stand-in for `entities` lacks.
-const inlineParser = new BundledMarkdownIt().inline as unknown as MarkdownIt['inline']
+const inlineParser = new ParserInline()
 // The build leaves out the tables of entities.
 inlineParser.ruler.disable('entity')
 const definitionParser = new ParserBlock()
