@@ -7,6 +7,7 @@ import type { LabTaskOutcome, PortableLabTask } from '../lab/suites/lab-task.ts'
 import type { RunEvent } from '../report/result.ts'
 
 export { setLabComputer } from '../lab/run/host/lab-computer.ts'
+export { observation } from '../runtime/process/run-observer.ts'
 
 const course = async () => (await import('../course/bundled-course.ts')).bundledCourse
 

@@ -70,7 +70,7 @@ export class DepartureSampler {
 }
 
 /** Decodes departing datagrams. */
-class DepartureReader {
+export class DepartureReader {
   readonly #mode: Pick<Mode, 'display'>
   readonly #probeTraffic = new ProbeTraffic()
   readonly #routineFilter: MessageFilter | undefined
@@ -80,7 +80,7 @@ class DepartureReader {
     this.#routineFilter = mode.display?.createRoutineFilter?.()
   }
 
-  read({ from, to, sentMs, dueMs, isDropped, bytes }: Departure, down: readonly EndpointId[]): MessageInFlight[] {
+  read({ from, to, sentMs, dueMs, isDropped, bytes }: Omit<Departure, 'id'>, down: readonly EndpointId[]): MessageInFlight[] {
     const decoded = messagesOfDatagram(bytes, MAX_PER_DATAGRAM)
     const messages = decoded.length > 0 ? decoded : [{ type: describeDatagram(bytes, bytes.length) }]
     const lostAt = isDropped ? 'link' : down.includes(to) ? 'receiver' : null

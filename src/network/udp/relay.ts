@@ -5,6 +5,7 @@
 
 import { PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { observation } from '../../runtime/process/run-observer.ts'
 import { readPacket } from '../../runtime/process/udp/packet.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { afterSocketReads, LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
@@ -198,8 +199,14 @@ export class Relay {
 
   #admit(wire: RelayLink, bytes: Uint8Array, nowMs: number, transitMs: number): void {
     const { link } = wire
-    if (transitMs === 0 || link.from === PROBE || link.to === PROBE) this.#links.admit(wire, bytes, nowMs)
-    else this.transit.record(link, this.#links.admit(wire, bytes, nowMs, Math.max(0, transitMs - link.rules.delayMs)))
+    const isSlowed = transitMs > 0 && link.from !== PROBE && link.to !== PROBE
+    const passages = this.#links.admit(wire, bytes, nowMs, isSlowed ? Math.max(0, transitMs - link.rules.delayMs) : 0)
+    if (isSlowed) this.transit.record(link, passages)
+    if (observation.observer === null) return
+    for (const { fate, releaseAtMs } of passages) {
+      const delayMs = fate === 'travels' ? releaseAtMs - nowMs : 0
+      observation.observer.onDatagram({ from: link.from, to: link.to, bytes, delayMs, isDropped: fate !== 'travels' && fate !== 'passed' })
+    }
   }
 
   #setTimer(): void {

@@ -203,7 +203,8 @@ export class NodeCore {
     return query.what === 'offset' ? this.#offsetProbes.sample(query.of, query.fresh) : this.#machine.inspect(query)
   }
 
-  progress(nowUs: number): NodeProgress {
+  /** Without a time, returns the progress at the latest turn. */
+  progress(nowUs = this.#nowUs): NodeProgress {
     return this.#machine.progress?.(nowUs) ?? {}
   }
 

@@ -22,6 +22,7 @@ import { HALT_CODE, type HostStatus, type NodeConfig, type ToChild, type Watched
 import { toWatchedKey } from './key-value-preview.ts'
 import { OrphanGuard } from './orphan-guard.ts'
 import { ParentChannel } from './parent-channel.ts'
+import { observation } from './run-observer.ts'
 import { SkewedClock } from './skewed-clock.ts'
 import { type Addresses, UdpEndpoint } from './udp/udp-event-loop.ts'
 
@@ -83,7 +84,14 @@ export class NodeProgram {
       const options = {
         core,
         clock: this.#clock,
-        onTurn: (turn: Turn) => this.#onTurn(turn, leaderLabelsOf(mode).event),
+        onTurn: (turn: Turn) => {
+          this.#onTurn(turn, leaderLabelsOf(mode).event)
+          observation.observer?.onTurn(core.id, () => ({
+            status: core.inspect({ what: 'status' }),
+            progress: core.progress(),
+            copy: this.#watchedCopy(core),
+          }))
+        },
         onFailure: (error: unknown) => this.#halt(error),
       }
       const endpoint = await UdpEndpoint.open(options)

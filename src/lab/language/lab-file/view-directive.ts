@@ -5,7 +5,7 @@ const SHARED_VIEW_KEYS: ReadonlyMap<string, string> = new Map(
   Object.entries({ cluster: '1', messages: '2', links: '3', events: '5', invariants: '6' }),
 )
 /** The number key that opens the mode's own view in the TUI. The view's name comes from `ModeBanner.keeps`. */
-const MODE_VIEW_KEY = '4'
+export const MODE_VIEW_KEY = '4'
 
 export type ViewName = string
 

@@ -1,0 +1,31 @@
+/**
+ * Lets the owner of a simulated computer see every datagram and every turn of a node. That works because the computer's processes share
+ * this module; a real process never has an observer. An observer must not read the lab's clock, which would change the run.
+ */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { NodeProgress } from '../../protocol/node-progress.ts'
+import type { WatchedKey } from './ipc-messages.ts'
+
+export interface ObservedNode {
+  readonly status: unknown
+  readonly progress: NodeProgress
+  readonly copy: WatchedKey | null
+}
+
+export interface ObservedDatagram {
+  readonly from: EndpointId
+  readonly to: EndpointId
+  /** The bytes are valid only during the call. */
+  readonly bytes: Uint8Array
+  /** The delay that its link gives it. */
+  readonly delayMs: number
+  readonly isDropped: boolean
+}
+
+export interface RunObserver {
+  onDatagram(datagram: ObservedDatagram): void
+  /** `read` computes the node's state after the turn. */
+  onTurn(id: EndpointId, read: () => ObservedNode): void
+}
+
+export const observation: { observer: RunObserver | null } = { observer: null }
