@@ -5,8 +5,7 @@
 
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import type { BlockProgress, StepProgress } from '../../course/lessons/player/state.ts'
-import { rephraseForScreen } from '../../lab/language/answers/answer-format.ts'
-import { isBookkeeping } from '../../lab/language/command-classification.ts'
+import { groupSteps, isCheckStep, shortAnswerOf } from '../../course/lessons/player/step-display.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
@@ -64,20 +63,6 @@ function untilFailed(steps: readonly StepProgress[], progress: BlockProgress | u
 function untilStudentTask(steps: readonly StepProgress[]): readonly StepProgress[] {
   const taskIndex = steps.findIndex(({ yours, status }) => yours === true && status === 'waiting')
   return taskIndex < 0 ? steps : steps.slice(0, taskIndex + 1)
-}
-
-const isCheckStep = ({ command, yours }: StepProgress): boolean => yours !== true && isBookkeeping(command)
-
-/** Groups consecutive check steps into one row; with `open`, every step gets its own row. A check with a description starts a new group. */
-export function groupSteps(steps: readonly StepProgress[], open: boolean): readonly (readonly StepProgress[])[] {
-  const groups: StepProgress[][] = []
-  for (const step of steps) {
-    const last = groups.at(-1)
-    const joins = !open && last?.[0] !== undefined && isCheckStep(last[0]) && isCheckStep(step) && step.says === undefined
-    if (joins) last.push(step)
-    else groups.push([step])
-  }
-  return groups
 }
 
 function groupRows(group: readonly StepProgress[], options: BlockRowOptions, isUpcoming: boolean): readonly StyledRow[] {
@@ -140,10 +125,7 @@ function todoRows(progress: BlockProgress | undefined, columns: number, style: S
 
 function stepRows({ command, status, answer }: StepProgress, { columns, style }: BlockRowOptions): readonly StyledRow[] {
   const mark = STEP_MARKS[status]
-  // Shorten the result: strip the leading `ok` and the undo hint, and omit the result of `set`, which only echoes the command.
-  const answerLines = rephraseForScreen(answer)
-    .map((line) => printable(line.replace(/^ok\b,? ?/, '').replace(/; undo: .*$/, '')))
-    .filter((line) => line !== '' && command !== `set ${line}`)
+  const answerLines = shortAnswerOf({ command, answer })
   const tone = status === 'failed' ? 'bad' : 'dim'
   const words = hangingIndent(
     `${MARGIN}${glyphFor(mark.sign, style)} `,

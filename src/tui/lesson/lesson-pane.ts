@@ -3,6 +3,7 @@
 import { playLine } from '../../course/lessons/catalogue.ts'
 import { progressCounts, resumeCommand } from '../../course/lessons/lesson-builder.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
+import { currentPartIndex } from '../../course/lessons/player/position.ts'
 import { choiceOrder } from '../../course/lessons/player/questions.ts'
 import { requestedView } from '../../course/lessons/player/requested-view.ts'
 import type { PlayPhase, PlayState } from '../../course/lessons/player/state.ts'
@@ -12,7 +13,7 @@ import type { Area, Guide } from '../screen/types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { fitRow, type Style, type StyledRow, span } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
-import { currentPartIndex, type LessonRows, lessonRows } from './lesson-rows.ts'
+import { type LessonRows, lessonRows } from './lesson-rows.ts'
 import { beginsWithTask, formatChoiceKeys, lessonPanelRows, lessonSummaryLines } from './status-panel.ts'
 
 /** The part of `LessonPlayer` that the lesson pane uses. Tests supply a fake. */

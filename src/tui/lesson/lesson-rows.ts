@@ -2,7 +2,7 @@
  * Renders a lesson up to the student's position: text, finished command blocks with their results, and answers. The next block is dimmed.
  */
 
-import { nextStopIndex } from '../../course/lessons/player/reducer.ts'
+import { currentPartIndex } from '../../course/lessons/player/position.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
 import { glyphFor } from '../style/glyphs.ts'
@@ -23,23 +23,6 @@ export interface LessonRows {
 }
 
 const MARGIN = '  '
-
-export function currentPartIndex({ phase, lesson, until }: PlayState): number {
-  switch (phase.kind) {
-    case 'opening':
-      return nextStopIndex(lesson, until ?? 0)
-    case 'rebuilding':
-      return nextStopIndex(lesson, phase.plan.to)
-    case 'judging':
-    case 'done':
-    case 'broken':
-      return lesson.parts.length
-    case 'asking':
-      return phase.again === undefined ? phase.at : lesson.parts.length
-    default:
-      return phase.at
-  }
-}
 
 /** Renders the lesson so far. `roomy` allows decorative rows. `open` gives each check its own row instead of one summary row. */
 export function lessonRows(

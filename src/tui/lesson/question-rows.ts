@@ -2,6 +2,7 @@
 
 import { choiceOrder } from '../../course/lessons/player/questions.ts'
 import type { PlayPhase, PlayState } from '../../course/lessons/player/state.ts'
+import { capitalise } from '../../course/lessons/player/step-display.ts'
 import type { Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../style/styled-text.ts'
@@ -90,9 +91,4 @@ export function retryQuestionRows(
     ...questionRows(state, at, true, wrong, columns, style),
     ...(why === null ? [] : hangingIndent(`${glyphFor('failed', style)} `, inlineRows(why, columns - 2, style), 'bad')),
   ]
-}
-
-/** Capitalises the first letter, unless the text starts with a node or client id. */
-function capitalise(text: string): string {
-  return /^[a-z]\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
 }

@@ -7,6 +7,7 @@ import { playCommand, progressCounts } from '../../course/lessons/lesson-builder
 import { hasAnswers } from '../../course/lessons/player/questions.ts'
 import { retryStartIndex } from '../../course/lessons/player/reducer.ts'
 import type { LessonOutcome, PlayPhase, PlayState } from '../../course/lessons/player/state.ts'
+import { joinWithAnd } from '../../course/lessons/player/step-display.ts'
 import { lessonHasTodo } from '../../course/lessons/player/submission-export.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
@@ -206,10 +207,6 @@ export function lessonSummaryLines(state: PlayState, next: LessonOutcome['next']
         ]),
     ...(next === null ? [] : [`Next: ${next.title}: ${playLine(next, at)}${flags}`]),
   ]
-}
-
-function joinWithAnd(items: readonly string[]): string {
-  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`
 }
 
 function formatSeconds(ms: number): string {

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { initialSteps } from '../../../src/course/lessons/player/reducer.ts'
+import { groupSteps } from '../../../src/course/lessons/player/step-display.ts'
 import { whyConstant } from '../../../src/lab/exercised/constant-comparison.ts'
 import { withNestedCommands } from '../../../src/lab/language/command-ast-queries.ts'
 import type { LabStep } from '../../../src/lab/language/lab-file/lab-file-types.ts'
 import { bundledLabName, labsFolder, resolveLabPath, shortLabPath } from '../../../src/lab/suites/bundled-labs.ts'
 import { loadLabs, readLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
-import { groupSteps } from '../../../src/tui/lesson/block-rows.ts'
 
 const warnings: unknown[] = []
 const bundledLabs = await loadLabs({ paths: [labsFolder()], stdin: null, tags: [], warn: (warning) => warnings.push(warning) })

@@ -25,7 +25,7 @@ import { runLessonChecks } from './final-checks.ts'
 import { findTodoIndex, reducePlay, startPlay } from './reducer.ts'
 import { RebuildProgress } from './replay-progress-bar.ts'
 import { LessonTaskTracker } from './requested-command-tracker.ts'
-import type { NextLesson, PlayEffect, PlayInput, PlayState, RebuildPlan } from './state.ts'
+import type { NextLesson, PlayEffect, PlayInput, PlayState, RebuildPlan, Variables } from './state.ts'
 import { exportSubmission, lessonHasTodo } from './submission-export.ts'
 
 export interface PlayerOptions {
@@ -50,6 +50,10 @@ const RESET_POLL_MS = 50
  */
 function ignoreUsageError(error: unknown): void {
   if (!(error instanceof UsageError)) throw error
+}
+
+function variablesOf({ session }: Lab): Variables {
+  return new Map([...session.variables].map(([name, value]) => [name, [value].flat().join(' ') || 'none']))
 }
 
 export class LessonPlayer {
@@ -170,7 +174,8 @@ export class LessonPlayer {
   async #setUpStage(lab: Lab): Promise<LessonCluster> {
     const stage = await openLessonCluster(lab, this.#options.labRun, this.#clock, {
       beforeStep: (on, block, step) => this.#beforeStep(on, block, step),
-      onStepChecked: (block, { line, passed, actual }) => {
+      onStepChecked: (block, { line, passed, actual, command }) => {
+        if (commandNameOfLine(command) === 'let') this.#dispatch({ type: 'variables', variables: variablesOf(lab) })
         const answer = actual === '' ? [] : actual.split('\n')
         if (!this.#isRebuilding) this.#dispatch({ type: 'step-ended', at: this.#indexOf(block), line, passed, answer })
       },

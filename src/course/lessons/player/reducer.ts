@@ -25,6 +25,7 @@ export function startPlay(lesson: Lesson, until: number | null = null, shuffle: 
     meddled: [],
     dataChanges: [],
     until,
+    variables: new Map(),
   }
 }
 
@@ -64,6 +65,8 @@ export function reducePlay(state: PlayState, input: PlayInput): PlayTransition {
       return withoutEffects(onStepBegun(state, input))
     case 'step-ended':
       return withoutEffects(withStep(state, input.at, input.line, { status: input.passed ? 'passed' : 'failed', answer: input.answer }))
+    case 'variables':
+      return withoutEffects({ ...state, variables: new Map([...state.variables, ...input.variables]) })
     case 'block-ended':
       return onBlockEnded(withResult(state, input.at, input.result), input)
     case 'block-over':
@@ -282,7 +285,12 @@ function isFirstStep({ blocks }: PlayState, { at, line }: Extract<PlayInput, { t
 function onStepBegun(state: PlayState, { at, line, command }: Extract<PlayInput, { type: 'step-begun' }>): PlayState {
   const { phase } = state
   const resumed = phase.kind === 'turn' ? { ...state, notice: null, phase: { kind: 'running', at: phase.at } as const } : state
-  return withStep(resumed, at, line, { status: 'running', ...(command !== undefined && { command }) })
+  const { variables } = state
+  return withStep(resumed, at, line, {
+    status: 'running',
+    ...(variables.size > 0 && { variables }),
+    ...(command !== undefined && { command }),
+  })
 }
 
 function withStep(state: PlayState, at: number, line: number, change: Partial<StepProgress>): PlayState {

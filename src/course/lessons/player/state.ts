@@ -15,6 +15,9 @@ export interface Lesson {
   readonly blockMs: ReadonlyMap<number, number>
 }
 
+/** The values of the lab's variables as a student would type them, by their names without `$`. */
+export type Variables = ReadonlyMap<string, string>
+
 export interface StepProgress {
   readonly line: number
   readonly command: string
@@ -23,6 +26,8 @@ export interface StepProgress {
   /** The lesson's caption for the step. If the student must type the step (`yours` is set), this is the task's description. */
   readonly says?: string
   readonly yours?: true
+  /** The variables when the step began. A later step may set them again. */
+  readonly variables?: Variables
 }
 
 export interface BlockProgress {
@@ -108,6 +113,8 @@ export interface PlayState {
   /** The student's changes that the `recover` command cannot undo: writes to the store, and blocks left unfinished. */
   readonly dataChanges: readonly string[]
   readonly until: number | null
+  /** The latest value of each variable. A text may still name one that a `reset` has removed. */
+  readonly variables: Variables
 }
 
 export type PlayInput =
@@ -133,6 +140,7 @@ export type PlayInput =
       readonly passed: boolean
       readonly answer: readonly string[]
     }
+  | { readonly type: 'variables'; readonly variables: Variables }
   /** All commands of the block have run. `changes` holds the student's changes during it. */
   | { readonly type: 'block-ended'; readonly at: number; readonly result: CaseResult; readonly changes?: StudentChanges | null }
   /** The block's background commands have now finished too. `result` is its final result, which they may have changed. */
