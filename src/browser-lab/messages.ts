@@ -1,19 +1,20 @@
 /** The messages between the page and its worker. A worker runs one session; the page starts a new worker for the next. */
+
 import type { MessageRecord } from '../events/event-types.ts'
 import type { Scene } from '../events/scene/scene.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Area } from '../tui/screen/types.ts'
+import type { LessonInput, LessonView } from './lesson/lesson-view.ts'
 import type { MenuLesson } from './menu-lesson.ts'
 import type { PageContent } from './pack/page-content.ts'
-import type { Press, Recording } from './run/recording.ts'
+import type { NextInput } from './run/next-input.ts'
+import type { Recording } from './run/recording.ts'
 
 export type ColourScheme = 'light' | 'dark'
 
-/** What the user did in the past, and is done once the replay has reached that moment. */
-export type NextInput = { readonly lines: readonly string[] } | { readonly press: Press }
-
 export interface SessionRequest {
   readonly recording: Recording
+  /** What the user did in the past, and is done once the replay has reached that moment. */
   readonly next?: NextInput
   /** Whether to show the end of the recording and wait there, as for a link. */
   readonly waits?: boolean
@@ -37,8 +38,10 @@ export interface Moment {
   readonly labNs: number
   /** Whether `atMs` stands still because the user has paused in the past, or because a link waits at its end. */
   readonly isHeld: boolean
-  /** The number of choices of the question that the lesson asks. Absent if it asks none. */
-  readonly choices?: number
+  /** The speed at which stored moments are played: the past, and a lesson's steps. */
+  readonly playbackSpeed: number
+  /** Set while a fine trace is played: the time in which the scene's messages are given. Their `speed` is then 1. */
+  readonly flightNs?: number
   /** Set once the lesson is over: whether all its steps and final checks passed, and the lesson to play next. */
   readonly lessonEnd?: { readonly passed: boolean; readonly next: string | null }
   /** Absent if it has not changed. */
@@ -72,6 +75,8 @@ export type ToWorker =
   | { readonly type: 'skip'; readonly direction: 1 | -1 }
   /** Holds the shown moment, or lets it move on: through the past, and then into the present. */
   | { readonly type: 'hold'; readonly isHeld: boolean }
+  | { readonly type: 'playback-speed'; readonly speed: number }
+  | { readonly type: 'lesson'; readonly action: LessonInput }
   /** A hidden page does not run. */
   | { readonly type: 'visibility'; readonly isHidden: boolean }
   | { readonly type: 'export'; readonly as: 'link' | 'lab' }
@@ -82,6 +87,7 @@ export type FromWorker =
   /** The session takes input. `differs` is set if the replay did not give the recorded hash. */
   | { readonly type: 'ready'; readonly differs: boolean }
   | { readonly type: 'moment'; readonly moment: Moment }
+  | { readonly type: 'lesson'; readonly view: LessonView }
   | { readonly type: 'marks'; readonly marks: readonly TimelineMark[] }
   | { readonly type: 'lessons'; readonly lessons: readonly MenuLesson[] }
   | { readonly type: 'progress'; readonly files: Readonly<Record<string, string>> }

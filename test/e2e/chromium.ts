@@ -41,8 +41,8 @@ function watch(page: Page, url: string): string[] {
     void dialog.dismiss()
   })
   page.on('request', (request) => {
-    // A blob is data of the page itself.
-    if (request.url().split('#')[0] !== url.split('#')[0] && !request.url().startsWith('blob:')) wrong.push(request.url())
+    // A blob or a data URL is part of the page itself.
+    if (request.url().split('#')[0] !== url.split('#')[0] && !/^(?:blob|data):/.test(request.url())) wrong.push(request.url())
   })
   return wrong
 }

@@ -2,12 +2,14 @@
  * A lab on a simulated computer that moves tick by tick, and records its inputs. The same recording gives the same run, in a browser and
  * in Node. For that, all inputs of a tick must be given in one synchronous stretch, and nothing else may call into the lab's clock.
  */
+
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
 import type { Answer } from '../../lab/answer-types.ts'
 import type { Lab } from '../../lab/lab.ts'
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
 import { DEFAULT_TIMING } from '../../protocol/timing-seed.ts'
+import type { RunObserver } from '../../runtime/process/run-observer.ts'
 import { boot, type SimulatedLab } from '../../simulated-lab/boot.ts'
 import { isLine } from './link.ts'
 import { whyNotCommand } from './page-rules.ts'
@@ -74,6 +76,15 @@ export class RecordedRun {
 
   get hash(): string {
     return this.#booted.computer.hash
+  }
+
+  /** Whether a command of the user waits for its answer. */
+  get isAnswering(): boolean {
+    return this.#unanswered.size > 0
+  }
+
+  observe(observer: RunObserver): void {
+    this.#booted.guest.observation.observer = observer
   }
 
   /** Returns the recording up to an earlier tick, at which the computer had this hash. */

@@ -10,13 +10,14 @@ import { useClient, useLab } from './use-lab.ts'
 export function PictureBox(): JSX.Element {
   const client = useClient()
   const { scene, moment, isLive } = useLab((state) => ({ scene: state.scene, moment: state.moment, isLive: hasRun(state) }))
+  const lessonPart = useLab(({ lesson }) => (lesson === null ? undefined : lesson.wantsData ? 'data' : 'cluster'))
   const shown = useRef<{ readonly scene: PictureScene; readonly moment: Moment } | null>(null)
   const submit = useCallback((...lines: readonly string[]) => client.submit(...lines), [client])
   const hold = useCallback((isHeld: boolean) => client.send({ type: 'hold', isHeld }), [client])
   if (scene !== null && moment !== null) shown.current = { scene, moment }
   return (
     <div class="picture-box" inert={!isLive}>
-      {shown.current !== null && <Picture {...shown.current} submit={submit} hold={hold} />}
+      {shown.current !== null && <Picture {...shown.current} lessonPart={lessonPart} submit={submit} hold={hold} />}
     </div>
   )
 }

@@ -22,6 +22,7 @@ export type LabNews = Extract<FromWorker, { readonly type: 'link' | 'lab' | 'dec
 const NO_RUN = {
   scene: null,
   moment: null,
+  lesson: null,
   marks: [],
   differsFrom: null,
   link: null,
@@ -190,6 +191,9 @@ export class LabClient {
         break
       case 'moment':
         this.#show(message.moment)
+        break
+      case 'lesson':
+        this.#update({ lesson: message.view })
         break
       case 'marks':
         this.#update({ marks: message.marks })

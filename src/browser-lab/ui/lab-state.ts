@@ -1,4 +1,5 @@
 /** What the page knows of the open lab. */
+import type { LessonView } from '../lesson/lesson-view.ts'
 import type { MenuLesson } from '../menu-lesson.ts'
 import type { Moment, PictureScene, TimelineMark } from '../messages.ts'
 import type { Setup } from '../run/recording.ts'
@@ -18,6 +19,7 @@ export interface LabState {
   readonly setup: Setup | null
   readonly scene: PictureScene | null
   readonly moment: Moment | null
+  readonly lesson: LessonView | null
   readonly marks: readonly TimelineMark[]
   readonly lessons: readonly MenuLesson[]
   /** Set if the replay of a link gave another run: the build that made the link. */

@@ -37,6 +37,7 @@ export async function openRun({ recording, isShared = false }: SessionRequest, p
       playhead.capture()
     }
     unlisten()
+    playhead.toPresent()
     post({ type: 'moment', moment: playhead.nextMoment() })
   }
   return { run, playhead, earlyEvents }

@@ -1,5 +1,6 @@
 /** Connects the terminal's full screen to a recorded run, and to the moment that the page shows. */
 import type { PlayState } from '../../course/lessons/player/state.ts'
+import type { Answer } from '../../lab/answer-types.ts'
 import { lessonNames } from '../../lab/suites/lesson-index.ts'
 import { LessonGuide, type PlayerPort } from '../../tui/lesson/lesson-pane.ts'
 import { recordedTranscript } from '../../tui/replay/recorded-transcript.ts'
@@ -9,7 +10,7 @@ import type { SceneSource } from '../../tui/screen/types.ts'
 import { isUsageError, type LabPort } from '../../tui/session/lab-interface.ts'
 import { views } from '../../tui/views/registry.ts'
 import { lessonToContinue } from '../first-path.ts'
-import type { NextInput } from '../messages.ts'
+import type { NextInput } from '../run/next-input.ts'
 import { pageOffers } from '../run/page-rules.ts'
 import type { Press } from '../run/recording.ts'
 import type { InputGate } from './input-gate.ts'
@@ -23,6 +24,7 @@ export interface PageScreenOptions extends OpenedRun {
   readonly history: readonly string[]
   now(): number
   remember(line: string): void
+  onCommand(line: string, answer: Promise<Answer>): void
   /** Sees each input first. Returns true if it has taken it over, because the input cannot go to the present of this run. */
   divert(input: NextInput): boolean
   /** Called instead of leaving the screen, which would lose the run. */
@@ -77,13 +79,17 @@ export class PageScreen {
     const { run, gate, playhead, earlyEvents } = this.#options
     const { lab } = run
     return {
-      do: (line, { signal } = {}) => gate.command(line, signal),
+      do: (line, { signal } = {}) => {
+        const answer = gate.command(line, signal)
+        this.#options.onCommand(line, answer)
+        return answer
+      },
       on(name, listener) {
         lab.on(name, listener)
         for (const event of earlyEvents) listener(event)
       },
       get scene() {
-        return playhead.isInPast ? playhead.frame.scene : lab.scene
+        return playhead.isBehind ? playhead.frame.scene : lab.scene
       },
       nowNs: () => playhead.frame.labNs,
       complete: (line, cursor) => lab.complete(line, cursor),
@@ -101,7 +107,7 @@ export class PageScreen {
         return live.scene
       },
       get transcript() {
-        return playhead.isInPast ? recordedTranscript(playhead.frame.scene) : undefined
+        return playhead.isBehind ? recordedTranscript(playhead.frame.scene) : undefined
       },
       listen: (changed) => {
         this.#listeners.add(changed)
@@ -114,7 +120,7 @@ export class PageScreen {
     const { playhead } = this.#options
     return {
       get state() {
-        return playhead.isInPast ? (playhead.frame.lesson as PlayState) : player.state
+        return playhead.isBehind ? (playhead.lesson as PlayState) : player.state
       },
       subscribe: (listener) => player.subscribe(listener),
       advance: () => this.press({ type: 'advance' }),

@@ -1,10 +1,16 @@
-/** The moment that the screen and the picture show: the present of the run, or a stored frame of its past. */
-
+/**
+ * The moment that the screen and the picture show. In a free lab that is the present of the run, unless the user goes back. A lesson's step
+ * is computed ahead, and the playhead follows at a pace that can be watched. So `atMs` ≤ `seenMs` ≤ `present.atMs`.
+ */
+import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { savableSession } from '../../lab/commands/saved-session.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import type { Moment, PictureScene } from '../messages.ts'
+import { FineTrace } from '../playback/fine-trace.ts'
+import { TracePlayer } from '../playback/trace-player.ts'
+import { withTracedNodes } from '../playback/traced-scene.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { TICK_MS } from '../run/recording.ts'
 import { type Frame, Timeline } from './timeline.ts'
@@ -15,71 +21,125 @@ export class Playhead {
   readonly timeline = new Timeline()
   /** The end of the last whole tick. A run that has stopped within a tick may be ahead of it. */
   present: Frame
+  /** The latest stored frame that is not after `atMs`. */
+  frame: Frame
+  atMs = 0
+  /** The latest moment that has been shown, which the user takes for the present. */
+  seenMs = 0
   isHeld = false
+  /** The speed at which stored moments are played. */
+  speed = 1
   readonly #run: RecordedRun
-  /** Null in the present. */
-  #past: { readonly atMs: number; readonly frame: Frame } | null = null
-  #sentScene: Scene | null = null
+  readonly #trace: FineTrace | null
+  #player: TracePlayer | null = null
+  /** The moment at which playing ends and is held. */
+  #untilMs = Number.POSITIVE_INFINITY
+  #sent: readonly unknown[] = []
 
   constructor(run: RecordedRun) {
     this.#run = run
+    this.#trace = run.player === null ? null : new FineTrace(run)
     this.present = this.capture()
+    this.frame = this.present
+    this.toPresent()
   }
 
+  /** Whether the user has gone back in time. */
   get isInPast(): boolean {
-    return this.#past !== null
+    return this.atMs < this.seenMs
   }
 
-  get frame(): Frame {
-    return this.#past?.frame ?? this.present
+  /** Whether the run has gone further than the shown moment. */
+  get isBehind(): boolean {
+    return this.atMs < this.present.atMs
   }
 
-  /** Call this after each tick of the run. */
+  get lesson(): PlayState | null {
+    return (this.#player?.point ?? this.frame).lesson
+  }
+
+  /** Call this after each tick of the run. It does not move the playhead. */
   capture(): Frame {
     const { nowMs: atMs, labNs, hash, lab, player } = this.#run
     // During a reset the lab time is 0, but the session is still that of the old cluster.
     const session = lab.resetting && this.present !== undefined ? this.present.session : savableSession(lab, labNs)
     this.present = { atMs, labNs, hash, scene: lab.scene, lesson: player?.state ?? null, session, isAfterReset: lab.earlier.length > 0 }
     this.timeline.add(this.present)
+    this.#trace?.endTick()
     return this.present
   }
 
+  toPresent(): void {
+    this.#jumpTo(this.present.atMs)
+  }
+
+  /** Shows the latest stored frame that is not after `atMs`, and holds it. Any time from `seenMs` on means the present. */
   seek(atMs: number): void {
-    const frame = atMs >= this.present.atMs ? undefined : this.timeline.at(atMs)
-    this.#past = frame === undefined ? null : { atMs: frame.atMs, frame }
-    this.isHeld = frame !== undefined
+    this.#jumpTo(atMs >= this.seenMs ? this.present.atMs : this.#frameAt(atMs).atMs)
+    this.isHeld = this.isInPast
   }
 
   skip(direction: 1 | -1): void {
-    this.seek(this.timeline.notable(this.frame.atMs, direction)?.atMs ?? this.present.atMs)
+    this.#jumpTo(this.timeline.notable(this.frame.atMs, direction)?.atMs ?? this.present.atMs)
+    this.isHeld = this.isBehind
   }
 
-  /** Moves one tick through the past. */
-  playPast(): void {
-    const atMs = (this.#past?.atMs ?? this.present.atMs) + TICK_MS
-    const frame = atMs >= this.present.atMs ? undefined : this.timeline.at(atMs)
-    this.#past = frame === undefined ? null : { atMs, frame }
+  /** Plays a period of the past. */
+  playAgain(fromMs: number, untilMs: number): void {
+    this.seek(fromMs)
+    this.#untilMs = untilMs
+    this.isHeld = false
+  }
+
+  /** Plays one tick of real time. */
+  play(): void {
+    const untilMs = Math.min(this.#untilMs, this.present.atMs)
+    if (this.#player?.isInTrace !== true) this.#player = this.#playerAt(this.atMs)
+    this.#player?.play(TICK_MS, this.speed, untilMs)
+    this.#show(this.#player?.atMs ?? Math.min(untilMs, this.atMs + TICK_MS * this.speed))
+    if (this.atMs >= this.#untilMs) this.seek(this.#untilMs)
   }
 
   /** Returns the message for the picture. It has the scene only if that differs from the last message's. */
   nextMoment(): Moment {
-    const { frame, isHeld } = this
-    const atMs = this.#past?.atMs ?? frame.atMs
+    const { frame, atMs, isHeld, speed } = this
     const labNs = frame.labNs + (atMs - frame.atMs) * 1e6 * (frame.scene.slowMotion?.speed ?? 1)
-    const isNew = frame.scene !== this.#sentScene
-    this.#sentScene = frame.scene
-    const scene = isNew && { scene: pictureSceneOf(frame.scene) }
-    return { atMs, endMs: this.present.atMs, labNs, isHeld, ...lessonFactsOf(frame), ...scene }
+    const { point: { scene, nodes } = { ...frame, nodes: null }, messages = [], flightNs = 0 } = this.#player ?? {}
+    const sources = nodes === null ? [scene] : [scene, nodes, messages]
+    const isNew = sources.length !== this.#sent.length || sources.some((source, at) => source !== this.#sent[at])
+    this.#sent = sources
+    const moment = { atMs, endMs: this.seenMs, labNs, isHeld, playbackSpeed: speed, ...lessonEndOf(this.lesson) }
+    if (nodes === null) return { ...moment, ...(isNew && { scene: pictureSceneOf(scene) }) }
+    const traced = (): Scene => ({ ...withTracedNodes(scene, nodes, atMs), nowNs: labNs, messages: [], slowMotion: { speed: 1, messages } })
+    return { ...moment, flightNs, ...(isNew && { scene: pictureSceneOf(traced()) }) }
+  }
+
+  #jumpTo(atMs: number): void {
+    this.#untilMs = Number.POSITIVE_INFINITY
+    this.#player = this.#playerAt(atMs)
+    this.#show(atMs)
+  }
+
+  #playerAt(atMs: number): TracePlayer | null {
+    const index = this.#trace?.indexAt(atMs) ?? null
+    return this.#trace === null || index === null ? null : new TracePlayer(this.#trace, index, this.#player?.flightNs ?? 0)
+  }
+
+  #show(atMs: number): void {
+    this.atMs = atMs
+    this.seenMs = Math.max(this.seenMs, atMs)
+    this.frame = this.#frameAt(atMs)
+  }
+
+  #frameAt(atMs: number): Frame {
+    return (atMs >= this.present.atMs ? undefined : this.timeline.at(atMs)) ?? this.present
   }
 }
 
-function lessonFactsOf({ lesson: play }: Frame): Pick<Moment, 'choices' | 'lessonEnd'> {
-  if (play?.phase.kind === 'done') {
-    const { suite, next } = play.phase.outcome
-    return { lessonEnd: { passed: exitOfSuite(suite) === exit.passed, next: next?.name ?? null } }
-  }
-  const part = play?.phase.kind === 'asking' ? play.lesson.parts[play.phase.at] : undefined
-  return part?.kind === 'predict' ? { choices: part.choices.length } : {}
+function lessonEndOf(play: PlayState | null): Pick<Moment, 'lessonEnd'> {
+  if (play?.phase.kind !== 'done') return {}
+  const { suite, next } = play.phase.outcome
+  return { lessonEnd: { passed: exitOfSuite(suite) === exit.passed, next: next?.name ?? null } }
 }
 
 function pictureSceneOf({ events, throughput, messages, unseen, marks, healthTimeline, traffic, commands, ...rest }: Scene): PictureScene {

@@ -8,8 +8,10 @@ import { isQuitCommand } from '../../tui/prompt/input-conventions.ts'
 import { isUsageError } from '../../tui/session/lab-interface.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { residentBytes } from '../../util/io/procfs.ts'
-import type { FromWorker, NextInput, SessionRequest, ToWorker } from '../messages.ts'
+import type { LessonInput } from '../lesson/lesson-view.ts'
+import type { FromWorker, SessionRequest, ToWorker } from '../messages.ts'
 import { linkOf } from '../run/link.ts'
+import type { NextInput } from '../run/next-input.ts'
 import { whyNotCommand } from '../run/page-rules.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/recording.ts'
@@ -19,18 +21,18 @@ import { Checkpoints } from './checkpoints.ts'
 import { InputGate } from './input-gate.ts'
 import { labDownloadOf } from './lab-download.ts'
 import { menuLessons } from './lesson-progress.ts'
+import { LessonReader } from './lesson-reader.ts'
 import type { OpenedRun } from './open-run.ts'
+import { Pacer } from './pacer.ts'
 import { PageScreen } from './page-screen.ts'
 import { PageTerminal } from './page-terminal.ts'
 import type { Playhead } from './playhead.ts'
-import { differNotably, type Frame } from './timeline.ts'
+import type { Frame } from './timeline.ts'
 
 type OpenMessage = Extract<ToWorker, { readonly type: 'open' }>
 export type SessionMessage = Exclude<ToWorker, OpenMessage>
 type Post = (message: FromWorker) => void
 
-/** In stopped time the computer rests after this long without news, so that a pause does not lengthen the link. */
-const REST_AFTER_MS = 5_000
 /** A run that falls further behind real time stays behind, instead of racing to catch up. */
 const MAX_LAG_MS = 250
 const REPORT_REPLAY_MS = 100
@@ -46,10 +48,10 @@ export class Session {
   readonly #playhead: Playhead
   readonly #terminal: PageTerminal
   readonly #page: PageScreen
+  readonly #pacer: Pacer
+  readonly #reader: LessonReader | null
   /** Added to the screen's clock, so that its limit on events per second treats a replay like the first run. */
   #skippedMs = 0
-  #newsAtMs = 0
-  #isHidden = false
   #state: 'replaying' | 'running' | 'stopped' | 'over' = 'replaying'
   #postedMarks: unknown = null
 
@@ -60,12 +62,15 @@ export class Session {
     this.#checkpoints = new Checkpoints(run, content.build, post)
     this.#gate = new InputGate(run)
     this.#playhead = playhead
+    this.#pacer = new Pacer({ run, playhead, gate: this.#gate, canRun: () => this.#state === 'running', tick: () => this.#tick() })
+    this.#reader = 'lesson' in run.setup ? new LessonReader(run.setup.lesson, playhead) : null
     this.#terminal = new PageTerminal((text) => post({ type: 'output', text }))
     this.#terminal.setView(size, scheme)
     this.#page = new PageScreen({
       ...{ run, gate: this.#gate, playhead, earlyEvents, terminal: this.#terminal, history },
       now: () => performance.now() + this.#skippedMs,
       remember: (line) => this.#state === 'running' && post({ type: 'typed', line }),
+      onCommand: (line, answer) => this.#reader?.showCommand(line, answer),
       divert: (input) => this.#divert(input),
       quit: () => post({ type: 'declined', why: NO_QUIT }),
       failed: (error) => this.#end({ type: 'closed', why: messageOf(error) }),
@@ -96,11 +101,12 @@ export class Session {
     // Only `play` leaves the screen.
     void screen.run().then(() => this.#end({ type: 'reopen', request: { recording: newRecording({ lesson: screen.lesson ?? '' }) } }))
     this.#state = 'running'
+    this.#playhead.toPresent()
     this.#playhead.isHeld = waits
     this.#postMoment()
     this.#post({ type: 'ready', differs: recording.origin !== undefined && recording.origin.hash !== this.#run.hash })
     setTimeout(() => this.#post({ type: 'lessons', lessons: menuLessons() }))
-    if (next !== undefined) this.#gate.pass(() => ('lines' in next ? screen.submit(next.lines) : this.#page.press(next.press)))
+    if (next !== undefined) this.#gate.pass(() => this.#give(next))
     await this.#followRealTime()
   }
 
@@ -130,16 +136,11 @@ export class Session {
   }
 
   async #step(): Promise<void> {
-    const [run, playhead] = [this.#run, this.#playhead]
-    const given = run.inputs.length
-    this.#gate.open(() => this.#state === 'running' && !playhead.isInPast)
-    const hasInput = run.inputs.length > given
-    if (hasInput) this.#newsAtMs = run.nowMs
-    if (hasInput && !playhead.isInPast) playhead.isHeld = false
-    const mayMove = !playhead.isHeld && !this.#isHidden
-    // A recording ends between two ticks, before their inputs. So an input is always followed by a tick.
-    if (this.#state === 'running' && (hasInput || (mayMove && !playhead.isInPast && !this.#isResting))) await this.#tick()
-    else if (mayMove && playhead.isInPast) this.#moveInPast(() => playhead.playPast())
+    const { frame, isBehind } = this.#playhead
+    const hasMoved = await this.#pacer.step()
+    if (isBehind && this.#playhead.frame !== frame) this.#page.redraw()
+    if (hasMoved || this.#playhead.frame !== frame) this.#postMoment()
+    else this.#postLesson()
   }
 
   async #tick(): Promise<void> {
@@ -147,7 +148,6 @@ export class Session {
       await this.#run.tick()
       this.#afterTick()
       this.#checkpoints.note(this.#playhead.present)
-      this.#postMoment()
     } catch (error) {
       this.#state = 'stopped'
       this.#post({ type: 'stopped', why: messageOf(error) })
@@ -156,16 +156,10 @@ export class Session {
 
   #afterTick(): void {
     const [before, after] = [this.#playhead.present, this.#playhead.capture()]
-    // A `step` moves stopped time through routine events, which are not notable.
-    if (before.labNs !== after.labNs || before.lesson !== after.lesson || differNotably(before.scene, after.scene))
-      this.#newsAtMs = after.atMs
+    this.#pacer.afterTick(before, after)
+    this.#reader?.afterTick(before, after)
     if (after.atMs % MEASURE_FILES_MS === 0 && residentBytes() > LIMITS.fileBytes)
       throw new Refused(`its logs and its history have reached the page's limit of ${LIMITS.fileBytes / 2 ** 20} MB`)
-  }
-
-  get #isResting(): boolean {
-    const { scene, atMs } = this.#playhead.present
-    return scene.slowMotion?.speed === 0 && atMs - this.#newsAtMs > REST_AFTER_MS && !this.#gate.hasCommand
   }
 
   #handle(message: SessionMessage): void {
@@ -190,13 +184,32 @@ export class Session {
         playhead.isHeld = message.isHeld
         this.#postMoment()
         break
+      case 'playback-speed':
+        playhead.speed = message.speed
+        this.#postMoment()
+        break
+      case 'lesson':
+        this.#moveInPast(() => this.#act(message.action))
+        break
       case 'visibility':
-        this.#isHidden = message.isHidden
+        this.#pacer.isHidden = message.isHidden
         break
       case 'export':
         if (message.as === 'link') this.#post({ type: 'link', fragment: linkOf(this.#recordingUpTo(playhead.frame)) })
         else void labDownloadOf(playhead.frame).then(this.#post)
     }
+  }
+
+  #act(action: LessonInput): void {
+    if (!('move' in action)) this.#give(action)
+    else if (action.move === 'flow') this.#pacer.toggleFlow()
+    else if (action.move === 'skip' && !this.#playhead.isInPast) this.#pacer.skip()
+    else this.#reader?.move(action.move)
+  }
+
+  #give(input: NextInput): void {
+    if ('lines' in input) this.#page.screen.submit(input.lines)
+    else this.#page.press(input.press)
   }
 
   #moveInPast(move: () => void): void {
@@ -219,7 +232,17 @@ export class Session {
     if (mistake !== null) this.#post({ type: 'declined', why: mistake })
     else if (this.#playhead.isInPast) this.#continueFromPast(next)
     else if (this.#state === 'stopped') this.#post({ type: 'declined', why: 'this run has stopped. Move back in time, or start again' })
-    else return false
+    else return this.#pacer.motion !== 'flowing' && this.#deferInLesson(next)
+    return true
+  }
+
+  /** An input during a step takes effect at the step's end, however much of the step the student has watched. */
+  #deferInLesson(next: NextInput): boolean {
+    const { lesson, isBehind } = this.#playhead
+    if (lesson === null || !(isBehind || this.#pacer.isComputing) || ('press' in next && next.press.type === 'stop')) return false
+    // A key during a step must not answer what the student has yet to see.
+    this.#pacer.skip('press' in next && lesson.phase.kind === 'running' ? undefined : () => this.#give(next))
+    this.#postMoment()
     return true
   }
 
@@ -240,6 +263,12 @@ export class Session {
     if (marks !== this.#postedMarks) this.#post({ type: 'marks', marks })
     this.#postedMarks = marks
     this.#post({ type: 'moment', moment: this.#playhead.nextMoment() })
+    this.#postLesson()
+  }
+
+  #postLesson(): void {
+    const view = this.#reader?.nextView(this.#pacer.motion) ?? null
+    if (view !== null) this.#post({ type: 'lesson', view })
   }
 
   #end(message: FromWorker): void {

@@ -38,13 +38,25 @@ export class Timeline {
   /** The number of frames that have been thinned already. They come first. */
   #older = 0
   #notable = 0
+  /** The frame of the previous tick, whether it was stored or not. */
+  #previous: Frame | null = null
 
   add(frame: Frame): void {
+    const previous = this.#previous
+    this.#previous = frame
+    // A lesson's Back returns to the very moment before the student's input.
+    if (previous !== null && previous.lesson?.phase !== frame.lesson?.phase) {
+      if (this.#frames.at(-1)?.atMs === previous.atMs) this.#frames.pop()
+      this.#store(previous, true)
+    }
+    if (frame.atMs - (this.#frames.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY) >= RECENT_SPACING_MS) this.#store(frame, false)
+  }
+
+  #store(frame: Frame, isNotable: boolean): void {
     const last = this.#frames.at(-1)
-    if (last !== undefined && frame.atMs - last.atMs < RECENT_SPACING_MS) return
     const { scene } = frame
     const trimmed = { ...scene, messages: scene.messages.slice(-KEPT_BATCHES), unseen: scene.unseen.slice(-KEPT_BATCHES) }
-    this.#frames.push({ ...frame, scene: trimmed, isNotable: last !== undefined && differNotably(last.scene, scene) })
+    this.#frames.push({ ...frame, scene: trimmed, isNotable: isNotable || (last !== undefined && differNotably(last.scene, scene)) })
     const state = scene.observed?.state ?? null
     if (state !== (last?.scene.observed?.state ?? null)) this.mark({ atMs: frame.atMs, kind: 'health', state })
     if (this.#frames.length - this.#older > RECENT_FRAMES) this.#thin()

@@ -15,6 +15,7 @@ export function stateWith(change: Partial<LabState> = {}): LabState {
   return {
     ...run,
     session: 1,
+    lesson: null,
     lessons: [],
     differsFrom: null,
     isShared: false,

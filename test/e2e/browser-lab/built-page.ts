@@ -34,14 +34,3 @@ export async function storedProgress(page: Page, lesson: string): Promise<Lesson
   const key = `splitbrain/progress/${lesson.replaceAll('/', '--')}.json`
   return JSON.parse(await page.evaluate((name) => localStorage.getItem(name) ?? 'null', key))
 }
-
-/** Presses Enter, which scrolls through the last text and then starts the final checks, until the lesson is over. */
-export async function finishLesson(page: Page) {
-  const end = async () => {
-    await page.evaluate(() => globalThis.splitbrain.send({ type: 'keys', text: '\r' }))
-    const { moment, phase } = await stateOf(page)
-    return phase.name === 'running' ? moment?.lessonEnd : phase
-  }
-  await expect.poll(end, { timeout: WAIT.timeout, interval: 100 }).toBeDefined()
-  return end()
-}

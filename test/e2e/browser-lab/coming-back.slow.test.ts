@@ -1,4 +1,5 @@
 /** Opens handwritten and shared links in Chromium, and returns to runs by reload, by Back and on a later visit. */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
@@ -6,7 +7,8 @@ import { beforeAll, expect, it } from 'vitest'
 import { parseLink } from '../../../src/browser-lab/run/link.ts'
 import { freshFolder } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
-import { finishLesson, opened, stateOf, storedProgress, writePage } from './built-page.ts'
+import { opened, stateOf, storedProgress, writePage } from './built-page.ts'
+import { takeLesson } from './lesson-student.ts'
 import { answerTo, CALM, copyAndReplay, POLL, TEST_MS } from './page-actions.ts'
 
 const LAB = '---\nmode: raft\nnodes: 3\n---\n# Mine\n\nWrite.\n\n```lab\n> put a 1\n```\n\nRead.\n\n```lab\n> get a\n1\n```\n'
@@ -81,7 +83,7 @@ describeInChromium('coming back to the page', (visit) => {
     await sessionAfter(page, 'history.back()')
     await reload(page)
     expect(await keysOf(page)).toEqual(['first'])
-    await finishLesson(page)
+    await takeLesson(page)
     expect((await storedProgress(page, 'mine'))?.finishedAt).toEqual(expect.any(String))
     await sessionAfter(page, "splitbrain.openLesson('mine')")
     expect(await keysOf(page)).toEqual([])
@@ -99,7 +101,7 @@ describeInChromium('coming back to the page', (visit) => {
     expect(await reload(page)).toMatchObject({ isShared: true })
     expect(await keysOf(page)).toEqual(['theirs', 'more'])
     await submitInPast(page, 'put past mine')
-    expect(await finishLesson(page)).toMatchObject({ passed: true })
+    expect(await takeLesson(page)).toMatchObject({ passed: true })
     expect(await storage()).toEqual(before)
     expect(await sessionAfter(page, "splitbrain.openLesson('mine')")).toMatchObject({ isShared: false })
     expect(await keysOf(page)).toEqual(['own'])

@@ -1,11 +1,14 @@
 /** Uses the page in Chromium as a student would, and checks that Node makes the same run of each link. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
 import { LIMITS } from '../../../src/browser-lab/run/recording.ts'
+import { seriousFindings } from '../accessibility.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
-import { opened, screenText, stateOf, storedProgress, writePage } from './built-page.ts'
+import { opened, screenText, stateOf, writePage } from './built-page.ts'
+import { action, react, takeLesson } from './lesson-student.ts'
 import { answerTo, button, CALM, command, copyAndReplay, download, POLL, shows, TEST_MS, type } from './page-actions.ts'
 
 const END = 'build=0.0.1-old&hash=0123456789abcdef'
@@ -21,6 +24,7 @@ describeInChromium('the page', (visit) => {
       url,
       async (page) => {
         await shows(page, 'main[data-phase=running][data-health=healthy] [data-node=n1][data-role=leader]')
+        expect(await seriousFindings(page)).toEqual([])
         await command(page, '[data-node=n1]', 'kill n1')
         await shows(page, '[data-node=n1][data-state=dead]')
         await expect.poll(() => screenText(page), POLL).toContain('kill n1')
@@ -130,31 +134,6 @@ describeInChromium('the page', (visit) => {
     ),
   )
 
-  it('plays a whole lesson by keyboard, and keeps the progress', { timeout: TEST_MS }, () =>
-    visit(
-      url,
-      async (page) => {
-        const lesson = 'election/kill-the-leader'
-        await opened(page)
-        await button(page, 'Lessons').click()
-        await page.locator(`[data-name="${lesson}"]`).click()
-        await shows(page, `main[data-phase=running][data-lesson="${lesson}"]`)
-        const pressKey = async () => {
-          const { moment } = await stateOf(page)
-          const key = moment?.choices ? /(\d) a pause a little longer/.exec(await screenText(page))?.[1] : 'Enter'
-          if (moment?.lessonEnd === undefined && key !== undefined) await page.keyboard.press(key)
-          return moment?.lessonEnd
-        }
-        await expect.poll(pressKey, { ...POLL, interval: 300 }).toMatchObject({ passed: true })
-        expect((await copyAndReplay(page)).lesson?.phase.kind).toBe('done')
-        await page.reload()
-        await expect.poll(async () => (await opened(page)).lessons.find(({ name }) => name === lesson)?.status, POLL).toMatch(/run|learnt/)
-        expect((await storedProgress(page, lesson))?.finishedAt).toEqual(expect.any(String))
-      },
-      CALM,
-    ),
-  )
-
   it("refuses a stranger's link that passes a limit or names a file, and says if a run differs", { timeout: TEST_MS }, () =>
     visit(
       url,
@@ -199,11 +178,9 @@ describeInChromium('the page', (visit) => {
       await writePage(['mine.md'], folder),
       async (page) => {
         await shows(page, 'main[data-phase=running][data-lesson=mine]')
-        const pressEnter = async () => {
-          await button(page, 'Enter').click()
-          return (await stateOf(page)).moment?.lessonEnd
-        }
-        await expect.poll(pressEnter, POLL).toMatchObject({ passed: false })
+        expect(await takeLesson(page)).toEqual({ failure: expect.stringContaining(markup) })
+        await react(page, () => action(page, 'continue').click())
+        expect(await takeLesson(page)).toMatchObject({ passed: false })
         await button(page, 'Lessons').click()
         expect(await page.locator('[data-name]').allInnerTexts()).toEqual([expect.stringContaining(markup)])
         expect(await page.locator('img').count()).toBe(0)

@@ -1,12 +1,12 @@
 /**
- * Plays each lesson of the default page in Node, opens its link in Chromium, and finishes it there. Equal hashes show that the browser
- * sent the same datagrams at the same times. `LESSONS` is a pattern that selects some.
+ * Takes each lesson of the default page in Chromium through its HTML controls, and replays its link in Node. Equal hashes show that the
+ * browser sent the same datagrams at the same times, and that its fine trace changed nothing. `LESSONS` is a pattern that selects some.
  */
 import { beforeAll, expect, it } from 'vitest'
 import { packLabs } from '../../../src/browser-lab/pack/packed-labs.ts'
-import { linkOf } from '../../../src/browser-lab/run/link.ts'
-import { finishLesson, opened, storedProgress, writePage } from '../../e2e/browser-lab/built-page.ts'
-import { playUntilFinalChecks, withRun } from '../../e2e/browser-lab/node-runs.ts'
+import { storedProgress, writePage } from '../../e2e/browser-lab/built-page.ts'
+import { takeLesson } from '../../e2e/browser-lab/lesson-student.ts'
+import { CALM, copyAndReplay } from '../../e2e/browser-lab/page-actions.ts'
 import { describeInChromium } from '../../e2e/chromium.ts'
 
 const { lessons } = await packLabs([], () => {})
@@ -17,18 +17,16 @@ describeInChromium('each packed lesson', (visit) => {
     url = await writePage()
   })
 
-  it.each(lessons.filter((name) => new RegExp(process.env.LESSONS ?? '').test(name)))('%s', async (lesson) => {
-    const link = await withRun({ lesson }, async (run) => {
-      await playUntilFinalChecks(run)
-      expect(run.player?.state.phase.kind).toBe('ready')
-      return linkOf(run.recording('node'))
-    })
-    await visit(`${url}#${link}`, async (page) => {
-      expect(await opened(page)).toMatchObject({ phase: { name: 'running' }, differsFrom: null })
-      expect(await storedProgress(page, lesson)).toBeNull()
-      expect(await finishLesson(page)).toMatchObject({ passed: true })
-      const progress = await storedProgress(page, lesson)
-      expect(progress?.steps).toBe(progress?.of)
-    })
-  })
+  it.each(lessons.filter((name) => new RegExp(process.env.LESSONS ?? '').test(name)))('%s', (lesson) =>
+    visit(
+      `${url}#lesson=${lesson}`,
+      async (page) => {
+        expect(await takeLesson(page)).toEqual({ passed: true, next: expect.any(String) })
+        const progress = await storedProgress(page, lesson)
+        expect([progress.steps, progress.learnt]).toEqual([progress.of, progress.asked])
+        expect((await copyAndReplay(page)).lesson?.phase.kind).toBe('done')
+      },
+      CALM,
+    ),
+  )
 })

@@ -40,7 +40,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
         <ModeMenu />
         <IconButton icon="lessons" label="Lessons" onClick={openLessons} />
         {client.content.modes.some(({ name }) => name === 'dynamo') && (
-          <IconButton icon="play" label="Watch a story" onClick={startStory} />
+          <IconButton icon="play" label="Watch a story" class="story-button" onClick={startStory} />
         )}
       </nav>
       <IconButton

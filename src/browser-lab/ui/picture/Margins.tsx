@@ -1,9 +1,11 @@
 /** What surrounds the cluster: its buttons, the newest answers and the legend. */
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+
 import type { JSX } from 'preact'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { shownCommands } from './answers.ts'
+import type { PanelKind } from './frame.ts'
 import { MessageShape } from './Motion.tsx'
 import { canPartition, isAllowed, partitionCommand } from './menus.ts'
 
@@ -34,6 +36,27 @@ export function Tools({ scene, isChoosing, togglePartition, listMessages, run }:
       )}
       <button type="button" data-tool="messages" aria-haspopup="menu" onClick={listMessages}>
         Messages…
+      </button>
+    </div>
+  )
+}
+
+const PANEL_NAMES: Partial<Record<PanelKind, string>> = { logs: 'Logs', ring: 'Ring', tasks: 'Tasks' }
+
+interface TabsProps {
+  readonly kind: PanelKind
+  readonly showsData: boolean
+  choose(showsData: boolean): void
+}
+
+export function Tabs({ kind, showsData, choose }: TabsProps): JSX.Element {
+  return (
+    <div class="tools tabs">
+      <button type="button" aria-pressed={!showsData} onClick={() => choose(false)}>
+        Nodes
+      </button>
+      <button type="button" aria-pressed={showsData} onClick={() => choose(true)}>
+        {PANEL_NAMES[kind] ?? 'Data'}
       </button>
     </div>
   )

@@ -40,12 +40,14 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
           'data-node': id,
           'data-role': role ?? '',
           'data-state': STATE_WORDS[state],
+        }
+        const aria = {
           'aria-label': accessibleName(node, scene, side < 0 ? null : sideName(side)),
           ...(chosen === null ? { 'aria-haspopup': 'menu' as const } : { 'aria-pressed': chosen.includes(id) }),
         }
         return (
           <g key={id}>
-            <DiscButton disc={seat} attributes={attributes} press={() => open({ kind: 'node', id }, seat)}>
+            <DiscButton disc={seat} attributes={attributes} aria={aria} press={() => open({ kind: 'node', id }, seat)}>
               <Face node={node} scene={scene} seat={seat} side={side} isChosen={chosen?.includes(id) === true} />
             </DiscButton>
             <Caption node={node} scene={scene} place={seat.caption} em={seating.em} />
@@ -56,7 +58,8 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
         <DiscButton
           key={id}
           disc={disc}
-          attributes={{ class: 'client', 'data-client': id, 'aria-label': `${id}, client`, 'aria-haspopup': 'menu' }}
+          attributes={{ class: 'client', 'data-client': id }}
+          aria={{ 'aria-label': `${id}, client`, 'aria-haspopup': 'menu' }}
           press={() => open({ kind: 'client', id }, disc)}
         >
           <rect class="body" x="-30" y="-25" width="60" height="42" rx="6" />
@@ -73,11 +76,13 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
 interface DiscButtonProps {
   readonly disc: Disc
   readonly attributes: Readonly<Record<string, string | boolean>>
+  readonly aria: Readonly<Record<string, string | boolean>>
   readonly children: ComponentChildren
   press(): void
 }
 
-function DiscButton({ disc, attributes, press, children }: DiscButtonProps): JSX.Element {
+/** The button is a transparent disc over the drawing, whose abbreviations and badges would make a poor name for it. */
+function DiscButton({ disc, attributes, aria, press, children }: DiscButtonProps): JSX.Element {
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.key !== 'Enter' && event.key !== ' ') return
     event.preventDefault()
@@ -86,11 +91,19 @@ function DiscButton({ disc, attributes, press, children }: DiscButtonProps): JSX
   }
   const transform = `translate(${coordinates(disc)}) scale(${disc.radius / UNIT})`
   return (
-    // biome-ignore lint/a11y/useSemanticElements: SVG has no button element.
-    <g {...attributes} role="button" tabindex={0} transform={transform} onClick={press} onKeyDown={onKeyDown}>
-      <circle class="hit" r={UNIT * Math.max(1.2, MIN_TOUCH_RADIUS / disc.radius)} />
+    <g {...attributes} transform={transform}>
       <circle class="focus-ring" r={UNIT * 1.36} />
       {children}
+      {/* biome-ignore lint/a11y/useSemanticElements: SVG has no button element. */}
+      <circle
+        {...aria}
+        class="hit"
+        role="button"
+        tabindex={0}
+        r={UNIT * Math.max(1.3, MIN_TOUCH_RADIUS / disc.radius)}
+        onClick={press}
+        onKeyDown={onKeyDown}
+      />
     </g>
   )
 }

@@ -3,18 +3,18 @@ import './picture.css'
 import './cluster.css'
 import './panel.css'
 import type { JSX } from 'preact'
-import { useMemo, useRef } from 'preact/hooks'
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
 import { Animation } from './animation.ts'
 import { clientsOf } from './answers.ts'
 import { useReducedMotion, useSize } from './browser-state.ts'
 import { DataPanel } from './DataPanel.tsx'
-import { frameOf, panelKindOf, panelRowsOf } from './frame.ts'
+import { crampedFrameOf, frameOf, isCramped, panelKindOf, panelRowsOf } from './frame.ts'
 import type { Box, Size } from './geometry.ts'
 import { useInteraction } from './interaction.ts'
 import { Links } from './Links.tsx'
-import { Answers, Legend, PartitionBar, Tools } from './Margins.tsx'
+import { Answers, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
 import { MenuList } from './MenuList.tsx'
 import { Motion } from './Motion.tsx'
 import { menuOf } from './menus.ts'
@@ -26,6 +26,8 @@ import { seatingOf } from './seats.ts'
 export interface PictureProps {
   readonly scene: PictureScene
   readonly moment: Moment
+  /** Set in a lesson, whose card has the answers. A cramped picture shows this part, until the user chooses the other. */
+  readonly lessonPart?: 'cluster' | 'data' | undefined
   /** Runs commands as if they were pasted at the prompt. */
   submit(...lines: readonly string[]): void
   /** Holds the shown moment or lets it move on, so that a message stays while its menu is open. */
@@ -42,38 +44,56 @@ export function Picture(props: PictureProps): JSX.Element {
   )
 }
 
-function SizedPicture({ scene, moment, submit, hold, size }: PictureProps & { readonly size: Size }): JSX.Element {
+function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: PictureProps & { readonly size: Size }): JSX.Element {
   const [{ popover, chosen }, { open, choose, run, togglePartition, close }] = useInteraction({ isHeld: moment.isHeld, submit, hold })
   const animation = useMemo(() => new Animation(), [])
   const isStill = useReducedMotion()
   animation.show(scene, moment)
+
+  const [prefersData, setPrefersData] = useState(false)
+  useLayoutEffect(() => setPrefersData(lessonPart === 'data'), [lessonPart])
+  const hasTabs = isCramped(size) && panelKindOf(scene) !== 'none'
+  const showsCluster = !hasTabs || !prefersData || chosen !== null
+  const hasAnswers = lessonPart === undefined || chosen !== null
 
   const clients = useRef<{ readonly ids: readonly EndpointId[]; readonly atNs: number }>({ ids: [], atNs: 0 })
   const { frame, seating } = useMemo(() => {
     // An earlier time means a new cluster, or a moment before some of the clients appeared.
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
-    const frame = frameOf(size, panelKindOf(scene), panelRowsOf(scene))
+    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, panelKindOf(scene), panelRowsOf(scene))
     const cast = { processes: scene.nodes.map(({ id }) => id), groups: scene.parts?.groups.map(({ nodes }) => nodes) ?? [], clients: ids }
     return { frame, seating: seatingOf(cast, frame.stage, frame.em) }
-  }, [scene, size])
+  }, [scene, size, hasAnswers])
 
   // Moments come much more often than scenes, and change only the motion layer.
   const still = useMemo(
     () => (
       <>
-        <svg class="cluster" width={frame.stage.width} height={frame.stage.height} aria-label="The cluster">
-          <Links scene={scene} seating={seating} open={open} />
-          <Nodes scene={scene} seating={seating} chosen={chosen} open={open} />
-        </svg>
-        <div class="answers" style={placeAt(frame.answers)}>
-          {chosen === null ? <Answers scene={scene} /> : <PartitionBar scene={scene} chosen={chosen} run={run} />}
-        </div>
-        <div class={frame.isPanelBeside ? 'data-box beside' : 'data-box'} style={placeAt(frame.panel)}>
-          <DataPanel scene={scene} frame={frame} />
-        </div>
+        {showsCluster && (
+          <svg class="cluster" width={frame.stage.width} height={frame.stage.height} aria-label="The cluster">
+            <Links scene={scene} seating={seating} open={open} />
+            <Nodes scene={scene} seating={seating} chosen={chosen} open={open} />
+          </svg>
+        )}
+        {showsCluster && hasAnswers && (
+          <div class="answers" style={placeAt(frame.answers)}>
+            {chosen === null ? <Answers scene={scene} /> : <PartitionBar scene={scene} chosen={chosen} run={run} />}
+          </div>
+        )}
+        {panelKindOf(scene) !== 'none' && !(hasTabs && showsCluster) && (
+          <section
+            // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the panel
+            tabIndex={0}
+            aria-label="The nodes' data"
+            class={frame.isPanelBeside ? 'data-box beside' : 'data-box'}
+            style={placeAt(frame.panel)}
+          >
+            <DataPanel scene={scene} frame={frame} />
+          </section>
+        )}
         <div class="footer" style={placeAt(frame.footer)}>
-          <Legend scene={scene} />
+          {hasTabs ? <Tabs kind={panelKindOf(scene)} showsData={!showsCluster} choose={setPrefersData} /> : <Legend scene={scene} />}
           <Tools
             {...{ scene, run, togglePartition }}
             isChoosing={chosen !== null}
@@ -82,7 +102,7 @@ function SizedPicture({ scene, moment, submit, hold, size }: PictureProps & { re
         </div>
       </>
     ),
-    [scene, frame, seating, chosen, open, run, togglePartition],
+    [scene, frame, seating, hasTabs, showsCluster, hasAnswers, chosen, open, run, togglePartition],
   )
 
   const subject = popover?.subject
@@ -90,7 +110,9 @@ function SizedPicture({ scene, moment, submit, hold, size }: PictureProps & { re
     // biome-ignore lint/a11y/noStaticElementInteractions: Escape cancels the choice of a partition from any of the buttons inside.
     <div class="sized" style={{ fontSize: `${frame.em}px` }} onKeyDown={({ key }) => key === 'Escape' && close()}>
       {still}
-      <Motion {...{ animation, seating, isStill, open }} selected={subject?.kind === 'message' ? subject.flight.key : null} />
+      {showsCluster && (
+        <Motion {...{ animation, seating, isStill, open }} selected={subject?.kind === 'message' ? subject.flight.key : null} />
+      )}
       {popover !== null && subject !== undefined && (
         <Popover key={`${popover.at.x} ${popover.at.y}`} at={popover.at} gap={2.9 * frame.em} within={size} close={close}>
           {subject.kind === 'request' ? (

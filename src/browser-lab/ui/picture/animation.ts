@@ -20,11 +20,19 @@ interface Timer {
   readonly deadlineNs: number
 }
 
+type ShownTime = Pick<Moment, 'labNs' | 'atMs' | 'flightNs'>
+
+export function clockOf({ slowMotion }: PictureScene): 'session' | 'lab' | 'trace' {
+  return slowMotion === undefined ? 'session' : slowMotion.speed < 1 ? 'lab' : 'trace'
+}
+
 export class Animation {
   /** Lab time in slow motion. At speed 1 it is the session's time, by which the sample is played. */
   #shownNs = 0
   #targetNs = 0
   #atMs = 0
+  /** Set if the messages have a clock of their own. The timers then follow this lab time. */
+  #timerNs: number | null = null
   #scene: PictureScene | null = null
   #batch = ''
   #flights: readonly Flight[] = []
@@ -41,7 +49,8 @@ export class Animation {
 
   /** The share of its longest timeout that each timer has left. */
   get timers(): readonly (readonly [id: EndpointId, left: number])[] {
-    return [...this.#timers].map(([id, { deadlineNs, maxMs }]) => [id, clamp((deadlineNs - this.#shownNs) / 1e6 / maxMs, 0, 1)])
+    const nowNs = this.#timerNs ?? this.#shownNs
+    return [...this.#timers].map(([id, { deadlineNs, maxMs }]) => [id, clamp((deadlineNs - nowNs) / 1e6 / maxMs, 0, 1)])
   }
 
   get isMoving(): boolean {
@@ -49,10 +58,10 @@ export class Animation {
     return this.#shownNs < this.#targetNs && (hasFlight || this.#timers.size > 0)
   }
 
-  show(scene: PictureScene, { labNs, atMs }: Moment): void {
+  show(scene: PictureScene, { labNs, atMs, flightNs }: ShownTime): void {
     const { slowMotion } = scene
-    const targetNs = slowMotion === undefined ? atMs * 1e6 : labNs
-    const isSameClock = this.#scene !== null && (slowMotion === undefined) === (this.#scene.slowMotion === undefined)
+    const targetNs = slowMotion === undefined ? atMs * 1e6 : (flightNs ?? labNs)
+    const isSameClock = this.#scene !== null && clockOf(scene) === clockOf(this.#scene)
     const hasJumped = !isSameClock || targetNs < this.#shownNs - SETTLED_NS || Math.abs(atMs - this.#atMs) > MAX_GAP_MS
     if (hasJumped) {
       this.#flights = []
@@ -61,6 +70,7 @@ export class Animation {
     } else if (!this.isMoving) this.#shownNs = this.#targetNs
     this.#targetNs = targetNs
     this.#atMs = atMs
+    this.#timerNs = flightNs === undefined ? null : labNs
     if (scene === this.#scene && !hasJumped) return
     this.#scene = scene
     this.#timers = this.#timersOf(scene)

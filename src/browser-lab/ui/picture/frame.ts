@@ -14,6 +14,8 @@ export interface Frame {
   readonly isPanelBeside: boolean
 }
 
+const MIN_EM = 12
+const MIN_STAGE_EM = 17
 const ANSWERS_EM = 3.4
 const FOOTER_EM = 2.5
 const MIN_FOOTER_PX = 38
@@ -25,9 +27,30 @@ export function panelKindOf({ nodes, ring, keys, tasks, drawn = [] }: PictureSce
   return drawn.length > 0 ? 'drawn' : 'none'
 }
 
+/** Whether the box is too small to show the cluster and the panel together. */
+export function isCramped({ width, height }: Size): boolean {
+  return width < 560 && height < 380
+}
+
+/** Fills a cramped box with the cluster or with the panel. */
+export function crampedFrameOf({ width, height }: Size, hasAnswers: boolean): Frame {
+  const footer = { x: 0, y: height - MIN_FOOTER_PX, width, height: MIN_FOOTER_PX }
+  const answers = { x: 0, y: footer.y - ANSWERS_EM * MIN_EM, width, height: ANSWERS_EM * MIN_EM }
+  const stage = { x: 0, y: 0, width, height: hasAnswers ? answers.y : footer.y + 4 }
+  // A lower stage keeps its proportions, so that the nodes do not overlap.
+  return {
+    em: Math.min(MIN_EM, stage.height / MIN_STAGE_EM),
+    stage,
+    answers,
+    panel: { ...stage, height: footer.y },
+    footer,
+    isPanelBeside: false,
+  }
+}
+
 /** `rows` is the number of rows that the panel would like to show. */
 export function frameOf({ width, height }: Size, kind: PanelKind, rows: number): Frame {
-  const em = clamp(Math.min(width / 46, height / 35), 12, 30)
+  const em = clamp(Math.min(width / 46, height / 35), MIN_EM, 30)
   const body = height - Math.max(MIN_FOOTER_PX, FOOTER_EM * em)
   // A mode's own view is made for a terminal, so it needs a wide panel.
   const isPanelBeside = kind !== 'none' && width > (kind === 'drawn' ? 1.75 : 1.1) * height

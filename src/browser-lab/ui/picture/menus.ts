@@ -1,9 +1,11 @@
 /** The menus of the picture: which commands a click on a node, a client, a link or a message offers. */
+
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import { quoteIfNeeded } from '../../../lab/language/parser/tokenizer.ts'
 import { isNode, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
+import { clockOf } from './animation.ts'
 import type { Flight } from './flights.ts'
 import { describeLink, isIsolated, linkOf, mendCommands, reconnectCommands, stateOfLink } from './network.ts'
 import { STATE_WORDS } from './node-look.ts'
@@ -165,13 +167,14 @@ function nameOf({ number, label }: Flight): string {
   return number === undefined ? label : `#${number} ${label}`
 }
 
-function messageMenu(flight: Flight, { labNs }: MenuContext): Menu {
+function messageMenu(flight: Flight, { labNs, scene }: MenuContext): Menu {
   const { number, from, to, stop, sample } = flight
   const title = `${nameOf(flight)}, from ${from} to ${to}`
   if (sample !== undefined)
     return { title, note: 'This message is already over. To catch one, slow time down.', body: sample.body, items: [SLOW_DOWN] }
   if (stop?.why === 'link') return { title, note: 'The network loses this message.', items: [] }
   if (stop?.why === 'receiver') return { title, note: `This message is lost, because ${to} is down.`, items: [] }
+  if (clockOf(scene) === 'trace') return { title, note: 'This message is already over. The picture shows it slowly.', items: [] }
   if (!isPending(flight, labNs)) return { title, note: 'This message has arrived.', items: [] }
   if (number === undefined) return { title, note: 'A routine message needs a number before you can read or drop it.', items: [NUMBER_ALL] }
   const items: MenuItem[] = [
@@ -183,7 +186,7 @@ function messageMenu(flight: Flight, { labNs }: MenuContext): Menu {
 
 function messagesMenu({ scene, flights, labNs }: MenuContext): Menu {
   const title = 'Messages in flight'
-  if (scene.slowMotion === undefined) return { title, note: 'At full speed, a message arrives at once.', items: [SLOW_DOWN] }
+  if (clockOf(scene) !== 'lab') return { title, note: 'At full speed, a message arrives at once.', items: [SLOW_DOWN] }
   const items = flights
     .filter((flight) => isPending(flight, labNs))
     .sort((a, b) => Number(a.isRoutine) - Number(b.isRoutine))

@@ -43,7 +43,7 @@ export function seatingOf(cast: Cast, size: Size, em: number): Seating {
   const order = clockwise(cast)
   const count = order.length
   const isSmall = Math.min(size.width, size.height) < 23 * em
-  const isWide = size.width > size.height + 12 * em
+  const isWide = size.width > Math.max(size.height + 12 * em, 37 * em)
   const lines = count <= 6 ? (isSmall ? 2 : 3) : count <= 10 ? (isSmall ? 1 : 2) : isWide && !isSmall ? 1 : 0
   const radius = clamp(Math.min(size.width, size.height * 1.15) / (8 + count * 1.15), 0.95 * em, 2.5 * em)
   const captionGap = radius * 1.3 + 0.2 * em

@@ -10,12 +10,15 @@ import { Slider } from './Slider.tsx'
 import { isPlaying, playOrPause, speedCommand, stepForward, WATCHING_SPEED } from './time-controls.ts'
 
 const SPEEDS = [1, 1 / 5, 1 / 20, 1 / 100]
+const PLAYBACK_SPEEDS = [1, 1 / 3, 1 / 20]
 
 export function TimeBar(): JSX.Element {
   const client = useClient()
-  const { speed, plays, isPast, isLive, isEnabled } = useLab((state) => ({
+  const { speed, playbackSpeed, plays, canStep, isPast, isLive, isEnabled } = useLab((state) => ({
     speed: state.scene === null ? null : speedOf(state),
+    playbackSpeed: isInPast(state) || state.lesson !== null ? state.moment?.playbackSpeed : undefined,
     plays: isPlaying(state),
+    canStep: stepForward(state) !== null,
     isPast: isInPast(state),
     isLive: state.phase.name === 'running',
     isEnabled: hasRun(state),
@@ -24,6 +27,13 @@ export function TimeBar(): JSX.Element {
   const movingSpeed = useRef(WATCHING_SPEED)
   if (speed !== null && speed > 0) movingSpeed.current = speed
   const canMove = isLive || (isEnabled && isPast)
+  // Stored moments are played more slowly without a command, which would change the run.
+  const speeds = playbackSpeed === undefined ? speedsWith(movingSpeed.current) : PLAYBACK_SPEEDS
+  const setSpeed = (to = 1): void => client.send(playbackSpeed === undefined ? speedCommand(to) : { type: 'playback-speed', speed: to })
+  const step = (): void => {
+    const message = stepForward(client.state)
+    if (message !== null) client.send(message)
+  }
   return (
     <section class="time-bar" aria-label="Time controls">
       <IconButton
@@ -36,18 +46,18 @@ export function TimeBar(): JSX.Element {
       <IconButton
         icon={plays ? 'pause' : 'play'}
         label={plays ? 'Pause' : 'Play'}
-        class={plays ? 'play-button' : 'play-button primary'}
+        class={plays || client.state.lesson !== null ? 'play-button' : 'play-button primary'}
         disabled={!canMove}
         onClick={() => client.send(playOrPause(client.state, movingSpeed.current))}
       />
-      <IconButton icon="forward" label="Step" disabled={!canMove} onClick={() => client.send(stepForward(client.state))} />
+      <IconButton icon="forward" label="Step" disabled={!canMove || !canStep} onClick={step} />
       <select
         aria-label="Speed"
-        value={formatSpeed(movingSpeed.current)}
-        disabled={!isLive || isPast}
-        onChange={({ currentTarget }) => client.send(speedCommand(speedsWith(movingSpeed.current)[currentTarget.selectedIndex] ?? 1))}
+        value={formatSpeed(playbackSpeed ?? movingSpeed.current)}
+        disabled={!canMove}
+        onChange={({ currentTarget }) => setSpeed(speeds[currentTarget.selectedIndex])}
       >
-        {speedsWith(movingSpeed.current).map((each) => (
+        {speeds.map((each) => (
           <option key={each} value={formatSpeed(each)}>{`Speed ${formatSpeed(each)}`}</option>
         ))}
       </select>

@@ -11,18 +11,23 @@ export const WATCHING_SPEED = nextSpeed(0, 'faster')
 
 export function isPlaying(state: LabState): boolean {
   if (state.moment?.isHeld === true) return false
-  return isInPast(state) || (state.phase.name !== 'stopped' && speedOf(state) > 0)
+  if (isInPast(state)) return true
+  return state.phase.name !== 'stopped' && (state.lesson === null ? speedOf(state) > 0 : state.lesson.motion !== 'still')
 }
 
 /** `resumeSpeed` is the speed at which stopped time goes on. */
 export function playOrPause(state: LabState, resumeSpeed: number): ToWorker {
   const isHeld = state.moment?.isHeld === true
+  if (state.lesson?.motion === 'playing') return { type: 'hold', isHeld: !isHeld }
+  if (state.lesson !== null && !isInPast(state) && speedOf(state) > 0) return { type: 'lesson', action: { move: 'flow' } }
   if (isInPast(state) || (isHeld && speedOf(state) > 0)) return { type: 'hold', isHeld: !isHeld }
   return speedCommand(speedOf(state) === 0 ? resumeSpeed : 0)
 }
 
-export function stepForward(state: LabState): ToWorker {
-  if (isInPast(state)) return { type: 'skip', direction: 1 }
+/** Returns null if the step would stop a lesson's time, which its next block does not expect. */
+export function stepForward(state: LabState): ToWorker | null {
+  if (isInPast(state) || state.lesson?.motion === 'playing') return { type: 'skip', direction: 1 }
+  if (state.lesson !== null && speedOf(state) > 0) return null
   return { type: 'submit', lines: speedOf(state) === 0 ? ['step'] : ['speed 0', 'step'] }
 }
 

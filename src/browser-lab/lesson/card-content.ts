@@ -1,0 +1,175 @@
+/** Describes a card in a state of the lesson player. */
+
+import { progressCounts } from '../../course/lessons/lesson-builder.ts'
+import { currentPartIndex } from '../../course/lessons/player/position.ts'
+import { choiceOrder, hasAnswers } from '../../course/lessons/player/questions.ts'
+import type { LessonOutcome, PlayState, Variables } from '../../course/lessons/player/state.ts'
+import { capitalise, isCheckStep, joinWithAnd } from '../../course/lessons/player/step-display.ts'
+import type { Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import { exitOfSuite, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
+import { formatCheckVerdict } from '../../report/formats/reporter-phrases.ts'
+import { exit } from '../../util/exit-code-table.ts'
+import type { Card } from './cards.ts'
+import type { CardContent, Remark } from './lesson-view.ts'
+import { richBlocks, richInline, type TextContext } from './rich-text.ts'
+import { pendingTask, shownSteps, withValues } from './shown-steps.ts'
+
+type Line = readonly [tone: Remark['tone'], markdown: string]
+type Body = Partial<Omit<CardContent, 'remarks'>> & { readonly lines?: readonly Line[] }
+
+const WITHOUT_CONTROLS = { hasControls: false }
+
+/** `name` is the lesson's name in the page. `mode` is the present one, which a `reset` may have changed. */
+export function contentOf(card: Card, state: PlayState, name: string, mode: Mode): CardContent {
+  const variables = variablesOf(state)
+  const context: TextContext = {
+    lesson: name,
+    mode: mode.name,
+    modeTerms: mode.display?.glossary,
+    substitute: (text) => withValues(text, variables),
+  }
+  const { lines = [], ...body } = bodyOf(card, state, context)
+  return {
+    heading: richInline(card.heading, context, WITHOUT_CONTROLS),
+    text: richBlocks(card.passage, context),
+    remarks: lines.map(([tone, markdown]) => ({ tone, text: richInline(markdown, context, { hasControls: tone === 'plain' }) })),
+    ...body,
+  }
+}
+
+/** A text may name a variable before the block that sets it. Until then it reads as a placeholder. */
+function variablesOf({ lesson, variables }: PlayState): Variables {
+  const commands = lesson.parts.flatMap((part) => (part.kind === 'lab' ? part.steps.map(({ command }) => command) : []))
+  const placeholders = commands.flatMap((command) => (command.name === 'let' ? [[command.variable, `‹${command.variable}›`] as const] : []))
+  return new Map([...placeholders, ...variables])
+}
+
+/** Keeps the lab's own text, which may quote a student's value, from being read as Markdown. */
+function literal(text: string): string {
+  return text.replace(/[\\`*_[\]<>&~]/g, '\\$&')
+}
+
+function bodyOf({ kind, at }: Card, state: PlayState, context: TextContext): Body {
+  const chosen = state.predictions.get(at)
+  switch (kind) {
+    case 'text':
+      return {}
+    case 'block':
+      return blockBody(at, state, context)
+    case 'question':
+      return {
+        heading: richInline('What do you expect?', context, WITHOUT_CONTROLS),
+        ...questionBody(at, chosen, false, state, context),
+        lines: chosen === undefined ? [] : [['dim', 'Your guess is noted. Go on to see what happens.']],
+      }
+    case 'feedback':
+      return {
+        heading: richInline('Your guess', context, WITHOUT_CONTROLS),
+        lines: feedbackLines(state.lesson.parts[at] as Prediction, chosen),
+      }
+    case 'end':
+      return endBody(state, context)
+  }
+}
+
+function blockBody(at: number, state: PlayState, context: TextContext): Body {
+  const { steps = [], result = null } = state.blocks.get(at) ?? {}
+  const checks = result === null ? [] : steps.filter((step) => isCheckStep(step) && step.status !== 'waiting')
+  const notice = state.notice?.tone === 'warn' ? state.notice.lines.map((line): Line => ['warn', line]) : []
+  return {
+    steps: shownSteps(steps, state.variables, (markdown) => richInline(markdown, context, WITHOUT_CONTROLS)),
+    lines: currentPartIndex(state) === at ? [...notice, ...phaseLines(state)] : [],
+    ...(checks.length > 0 && {
+      details: { summary: 'How the lab checked this', lines: checks.map(({ command, answer }) => `${command} → ${answer.join('\n')}`) },
+    }),
+  }
+}
+
+function phaseLines(state: PlayState): readonly Line[] {
+  const { phase } = state
+  const task = pendingTask(state)
+  if (task !== undefined) return [['task', `**Your turn:** ${task.says ?? ''}`]]
+  switch (phase.kind) {
+    case 'changed':
+      return [['warn', literal(`You ${joinWithAnd(phase.changes.words)}. If you keep that, the next steps may fail.`)]]
+    case 'mending':
+      return [['dim', 'Undoing your changes…']]
+    case 'rebuilding':
+      return [['dim', 'Starting a fresh cluster…']]
+    case 'doing':
+      return [
+        phase.warned ? ['warn', 'You have given no command yet.'] : ['task', '**Your turn:** use the picture, or type commands below.'],
+      ]
+    case 'failed': {
+      const changes = [...state.meddled, ...state.dataChanges]
+      const why: Line = ['bad', literal(`This step failed: ${state.blocks.get(phase.at)?.result?.why ?? 'it did not pass'}`)]
+      return changes.length === 0 ? [why] : [why, ['warn', literal(`Before this step you ${joinWithAnd(changes)}.`)]]
+    }
+    default:
+      return []
+  }
+}
+
+function questionBody(at: number, chosen: number | undefined, isReview: boolean, state: PlayState, context: TextContext): Body {
+  const { question, choices } = state.lesson.parts[at] as Prediction
+  const shown = choiceOrder(state, at, isReview).map((index) => ({
+    index,
+    text: richInline(choices[index]?.text ?? '', context, WITHOUT_CONTROLS),
+    isChosen: index === chosen,
+  }))
+  return {
+    question: { text: richInline(question, context), choices: shown, isOpen: state.phase.kind === 'asking' && state.phase.at === at },
+  }
+}
+
+function feedbackLines({ question, choices, because }: Prediction, chosen: number | undefined): readonly Line[] {
+  const picked = choices[chosen ?? -1]
+  const right = choices.filter((choice) => choice.right).map(({ text }) => text)
+  const reason = (text: string | undefined): readonly Line[] => (text ? [['plain', capitalise(text)]] : [])
+  const said = `You said: ${picked?.text ?? 'nothing'}`
+  if (right.length === 0) return [['dim', question], ['plain', said], ...reason(because)]
+  if (picked?.right === true) return [['dim', question], ['good', `You were right: ${picked.text}`], ...reason(because)]
+  return [['dim', question], ['bad', said], ...reason(picked?.why), ['good', `Right answer: ${right.join('; ')}`], ...reason(because)]
+}
+
+function endBody(state: PlayState, context: TextContext): Body {
+  const { phase } = state
+  switch (phase.kind) {
+    case 'asking': {
+      const wrong = phase.again?.wrong ?? undefined
+      const why = (state.lesson.parts[phase.at] as Prediction).choices[wrong ?? -1]?.why ?? ''
+      return {
+        heading: richInline('One question to try again', context, WITHOUT_CONTROLS),
+        text: [],
+        ...questionBody(phase.at, wrong, true, state, context),
+        lines: wrong === undefined ? [] : [['bad', `Not that one. ${capitalise(why)}`]],
+      }
+    }
+    case 'judging':
+      return { lines: [['dim', 'The lab repairs everything, and checks the run…']] }
+    case 'done':
+      return verdictBody(state, phase.outcome)
+    case 'broken':
+      return { lines: [['bad', literal(`The lab cannot continue: ${phase.why}`)]] }
+    default:
+      return {}
+  }
+}
+
+function verdictBody(state: PlayState, { suite, next }: LessonOutcome): Body {
+  const { steps, of, right, learnt, asked } = progressCounts(state)
+  const lines: Line[] = [
+    exitOfSuite(suite) === exit.passed
+      ? ['good', 'You have finished the lesson, and all its checks passed.']
+      : ['bad', `The lesson is over, but not all its checks passed. ${steps} of ${of} steps passed.`],
+  ]
+  for (const check of suite.checks)
+    if (statusOfCheck(check) !== 'passed') lines.push(['warn', literal(`${check.name}: ${formatCheckVerdict(check)}, ${check.why}`)])
+  for (const { text } of unexplainedIncidents(suite)) lines.push(['warn', literal(text)])
+  if (hasAnswers(state))
+    lines.push(['dim', `Right answers: ${learnt} of ${asked}${learnt > right ? `, and ${right} at the first try` : ''}.`])
+  if (next !== null) lines.push(['dim', literal(`Next: ${next.title}`)])
+  const verdicts = suite.checks.map((check) => `${check.name}: ${formatCheckVerdict(check)}`)
+  return { lines, ...(verdicts.length > 0 && { details: { summary: 'The final checks', lines: verdicts } }) }
+}

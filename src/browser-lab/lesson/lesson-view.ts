@@ -1,0 +1,71 @@
+/** What the page shows of a lesson: one card, and what the student can do there. */
+import type { StepProgress } from '../../course/lessons/player/state.ts'
+import type { NextInput } from '../run/next-input.ts'
+import type { Card } from './cards.ts'
+import type { RichText } from './rich-text.ts'
+
+/** `skip` goes to the end of what is being played. `again` plays the card's step again, slowly. `flow` lets time pass without a command. */
+export type ReaderMove = 'back' | 'next' | 'skip' | 'again' | 'flow'
+
+/** `playing`: a step or a command is being shown. `flowing`: time passes because the student has pressed Play. */
+export type LessonMotion = 'still' | 'playing' | 'flowing'
+
+export type LessonInput = NextInput | { readonly move: ReaderMove }
+export type LessonAction = LessonInput | { readonly open: string }
+
+export interface LessonButton {
+  readonly id: ReaderMove | 'run' | 'task' | 'check' | 'undo' | 'keep' | 'retry' | 'continue' | 'stop' | 'finish' | 'next-lesson'
+  readonly label: string
+  /** The command that the button gives. */
+  readonly command?: string
+  readonly action: LessonAction
+}
+
+export interface ShownStep {
+  readonly status: StepProgress['status']
+  readonly caption?: RichText
+  readonly command?: string
+  readonly answer?: string
+}
+
+export interface ShownChoice {
+  /** Its position in the lab file. */
+  readonly index: number
+  readonly text: RichText
+  readonly isChosen: boolean
+}
+
+export interface Remark {
+  readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad' | 'task'
+  readonly text: RichText
+}
+
+export interface CardContent {
+  readonly heading: RichText
+  readonly text: RichText
+  readonly steps?: readonly ShownStep[]
+  readonly question?: { readonly text: RichText; readonly choices: readonly ShownChoice[]; readonly isOpen: boolean }
+  readonly remarks: readonly Remark[]
+  /** Lines that are folded away, such as the commands of a block's checks. */
+  readonly details?: { readonly summary: string; readonly lines: readonly string[] }
+}
+
+/** The student's latest own command. */
+export interface OwnCommand {
+  readonly line: string
+  /** Null until it has been answered. */
+  readonly answer: { readonly text: string; readonly isOk: boolean } | null
+}
+
+export interface LessonView extends CardContent {
+  readonly kind: Card['kind']
+  /** The card's position, from 0. */
+  readonly index: number
+  readonly count: number
+  /** The main action comes last. */
+  readonly buttons: readonly LessonButton[]
+  readonly ownCommand: OwnCommand | null
+  readonly motion: LessonMotion
+  /** Whether the step is about the mode's data, such as its logs. A small picture then shows that. */
+  readonly wantsData: boolean
+}

@@ -1,0 +1,129 @@
+/** The part of a lesson's card that scrolls: its text, its steps or its question, and the remarks on them. */
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+import type { JSX } from 'preact'
+import { useCallback, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { LessonAction, LessonView, OwnCommand, Remark, ShownStep } from '../../lesson/lesson-view.ts'
+import { Rich } from './Rich.tsx'
+
+const STEP_SIGNS: Readonly<Record<ShownStep['status'], string>> = { waiting: '·', running: '▸', passed: '✓', failed: '✗' }
+/** Less than this many pixels below the edge are only the card's padding. */
+const MIN_HIDDEN_PX = 14
+
+interface CardBodyProps {
+  readonly view: LessonView
+  act(action: LessonAction): void
+}
+
+export function CardBody({ view, act }: CardBodyProps): JSX.Element {
+  const { index, text, steps = [], question, details, ownCommand } = view
+  const remarks = view.remarks.filter(({ tone }) => tone !== 'task')
+  const box = useRef<HTMLElement>(null)
+  const [hasMore, setHasMore] = useState(false)
+  const measure = useCallback((): void => {
+    const { scrollHeight = 0, scrollTop = 0, clientHeight = 0 } = box.current ?? {}
+    setHasMore(scrollHeight - scrollTop - clientHeight > MIN_HIDDEN_PX)
+  }, [])
+  // A new card or question is read from its top. What is added to it comes into view.
+  const content = { card: JSON.stringify([index, text.length, question?.text]), additions: JSON.stringify([steps, remarks, ownCommand]) }
+  const drawn = useRef(content)
+  useLayoutEffect(() => {
+    if (content.card !== drawn.current.card) box.current?.scrollTo({ top: 0 })
+    else if (content.additions !== drawn.current.additions) box.current?.scrollTo({ top: box.current.scrollHeight })
+    drawn.current = content
+  })
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(measure)
+    for (const element of [box.current, box.current?.firstElementChild]) observer.observe(element as Element)
+    return () => observer.disconnect()
+  }, [measure])
+  return (
+    <div class="lesson-body">
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the card */}
+      <section ref={box} class="lesson-card" tabIndex={0} aria-label="Text of the lesson" onScroll={measure}>
+        <div aria-live="polite">
+          <Rich key={index} text={text} />
+          {question !== undefined && (
+            <fieldset class="lesson-question">
+              <legend>
+                <Rich text={question.text} />
+              </legend>
+              {question.choices.map((choice) => (
+                <button
+                  type="button"
+                  key={choice.index}
+                  data-choice={choice.index}
+                  aria-pressed={choice.isChosen}
+                  disabled={!question.isOpen}
+                  onClick={() => act({ press: { type: 'choose', index: choice.index } })}
+                >
+                  <span>
+                    <Rich text={choice.text} />
+                  </span>
+                </button>
+              ))}
+            </fieldset>
+          )}
+          {steps.length > 0 && <Steps steps={steps} />}
+          {ownCommand !== null && <Steps steps={[stepOf(ownCommand)]} isOwn />}
+          <Remarks remarks={remarks} />
+          {details !== undefined && (
+            <details key={`details ${index}`}>
+              <summary>{details.summary}</summary>
+              <pre>{details.lines.join('\n')}</pre>
+            </details>
+          )}
+        </div>
+      </section>
+      {hasMore && (
+        <button
+          type="button"
+          class="lesson-more"
+          tabIndex={-1}
+          onClick={() => box.current?.scrollBy({ top: 0.75 * box.current.clientHeight })}
+        >
+          ↓ more
+        </button>
+      )}
+    </div>
+  )
+}
+
+export function Remarks({ remarks }: { readonly remarks: readonly Remark[] }): JSX.Element {
+  return (
+    <>
+      {remarks.map(({ tone, text }, at) => (
+        <p key={at} data-tone={tone}>
+          <Rich text={text} />
+        </p>
+      ))}
+    </>
+  )
+}
+
+function stepOf({ line, answer }: OwnCommand): ShownStep {
+  return { status: answer === null ? 'running' : answer.isOk ? 'passed' : 'failed', command: line, answer: answer?.text ?? '' }
+}
+
+function Steps({ steps, isOwn = false }: { readonly steps: readonly ShownStep[]; readonly isOwn?: boolean }): JSX.Element {
+  return (
+    <ol class={isOwn ? 'lesson-steps own' : 'lesson-steps'} aria-label={isOwn ? 'Your command' : 'What the lab did'}>
+      {steps.map(({ status, caption, command, answer = '' }, at) => (
+        <li key={at} data-status={status}>
+          <span role="img" aria-label={status}>
+            {command !== undefined && status === 'passed' ? '›' : STEP_SIGNS[status]}
+          </span>
+          <div>
+            {caption !== undefined && (
+              <div>
+                <Rich text={caption} />
+              </div>
+            )}
+            {command !== undefined && <code>{command}</code>}
+            {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll a wide table */}
+            {answer.includes('\n') ? <pre tabIndex={0}>{answer}</pre> : answer !== '' && <samp>{` → ${answer}`}</samp>}
+          </div>
+        </li>
+      ))}
+    </ol>
+  )
+}

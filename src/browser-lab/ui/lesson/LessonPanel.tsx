@@ -1,0 +1,95 @@
+/** A lesson's current card, with its progress and its buttons. */
+import './lesson.css'
+import type { JSX } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import type { LessonAction, LessonButton, LessonView } from '../../lesson/lesson-view.ts'
+import { mayTakeFocus } from '../focus.ts'
+import { IconButton } from '../IconButton.tsx'
+import { sentence } from '../sentence.ts'
+import { useClient, useLab } from '../use-lab.ts'
+import { CardBody, Remarks } from './CardBody.tsx'
+import { Rich } from './Rich.tsx'
+
+export function LessonPanel(): JSX.Element {
+  const view = useLab(({ lesson }) => lesson)
+  return view === null ? <section class="lesson-panel" aria-label="Lesson" /> : <Card view={view} />
+}
+
+function Card({ view }: { readonly view: LessonView }): JSX.Element {
+  const client = useClient()
+  const { phase, isShared } = useLab(({ phase, isShared }) => ({ phase, isShared }))
+  const { index, count, heading, buttons, question, remarks } = view
+  const panel = useRef<HTMLElement>(null)
+  const main = buttons.at(-1)
+  const isAsking = question?.isOpen === true
+  const act = (action: LessonAction): void => ('open' in action ? client.openLesson(action.open) : client.send({ type: 'lesson', action }))
+  const wasAsking = useRef(isAsking)
+  // A button that goes away must not leave a keyboard at the top of the page.
+  useLayoutEffect(() => {
+    const { activeElement: focused, body } = document
+    const hasAnswered = wasAsking.current && !isAsking && focused?.matches('.lesson-card')
+    const isLost = focused === body || focused?.matches('.lesson-panel :disabled') || hasAnswered
+    wasAsking.current = isAsking
+    if (isLost && mayTakeFocus() && !matchMedia('(pointer: coarse)').matches)
+      panel.current
+        ?.querySelector<HTMLElement>(isAsking || main === undefined ? '.lesson-card' : '.main-action')
+        ?.focus({ preventScroll: true })
+  })
+  const onKeyDown = ({ key, ctrlKey, altKey, metaKey }: KeyboardEvent): void => {
+    const choice = isAsking && !ctrlKey && !altKey && !metaKey ? question.choices[Number(key) - 1] : undefined
+    if (choice !== undefined) act({ press: { type: 'choose', index: choice.index } })
+  }
+  return (
+    <section ref={panel} class="lesson-panel" aria-label="Lesson" data-card={index} data-kind={view.kind} onKeyDown={onKeyDown}>
+      <progress aria-label="Progress in the lesson" value={index + 1} max={count} />
+      <div class="lesson-heading">
+        <h2>
+          <Rich text={heading} />
+        </h2>
+        <small>{`${index + 1} of ${count}`}</small>
+      </div>
+      <CardBody view={view} act={act} />
+      <div class="lesson-task" aria-live="polite">
+        <Remarks remarks={remarks.filter(({ tone }) => tone === 'task')} />
+        {phase.name === 'stopped' && <p data-tone="warn">{`The run has stopped. ${sentence(phase.why)}`}</p>}
+        {isShared && (
+          <p class="shared-note">
+            A shared run does not count as your progress.{' '}
+            <button type="button" onClick={() => client.startAgain()}>
+              Start your own
+            </button>
+          </p>
+        )}
+      </div>
+      <div class="lesson-buttons">
+        <IconButton icon="previous" label="Back" disabled={index === 0} onClick={() => act({ move: 'back' })} />
+        {buttons.slice(0, -1).map((button) => (
+          <Button key={button.id} button={button} look="" act={act} />
+        ))}
+        {main === undefined && isAsking && <span class="muted">Choose an answer. A guess is enough.</span>}
+        {main !== undefined && (
+          <Button
+            key={String(isAsking)}
+            button={main}
+            look={main.id === 'skip' || isAsking ? 'main-action' : 'main-action primary'}
+            act={act}
+          />
+        )}
+      </div>
+    </section>
+  )
+}
+
+interface ButtonProps {
+  readonly button: LessonButton
+  readonly look: string
+  act(action: LessonAction): void
+}
+
+function Button({ button: { id, label, command, action }, look, act }: ButtonProps): JSX.Element {
+  return (
+    <button type="button" class={look} data-action={id} onClick={() => act(action)}>
+      {label} {command !== undefined && <code>{command}</code>}
+    </button>
+  )
+}

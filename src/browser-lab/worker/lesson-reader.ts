@@ -1,0 +1,129 @@
+/** The student's place in a lesson. Back and Next move between its cards, and take the picture to each card's moment. They run nothing. */
+import { requestedView } from '../../course/lessons/player/requested-view.ts'
+import type { PlayState } from '../../course/lessons/player/state.ts'
+import type { Answer } from '../../lab/answer-types.ts'
+import { formatAnswer, rephraseForScreen } from '../../lab/language/answers/answer-format.ts'
+import { commandNameOfLine } from '../../lab/language/command-classification.ts'
+import { MODE_VIEW_KEY, viewKeyOf } from '../../lab/language/lab-file/view-directive.ts'
+import { messageOf } from '../../util/error-message.ts'
+import { contentOf } from '../lesson/card-content.ts'
+import { type Card, cardsOf, frontierOf, latestActionOf } from '../lesson/cards.ts'
+import type { LessonButton, LessonMotion, LessonView, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
+import { playerButtons } from '../lesson/player-buttons.ts'
+import type { Playhead } from './playhead.ts'
+import type { Frame } from './timeline.ts'
+
+const AGAIN_SPEED = 1 / 3
+
+export class LessonReader {
+  readonly #name: string
+  readonly #playhead: Playhead
+  readonly #cards: readonly Card[]
+  /** For each card on which the student has acted, the moment just before that. The keys ascend. */
+  readonly #startMs = new Map<number, number>()
+  #index = 0
+  /** The `latestActionOf` the shown moment. When time changes it, the card follows. */
+  #followed = -1
+  #own: (OwnCommand & { readonly answeredMs: number }) | null = null
+  /** The playback speed to restore after `again`. */
+  #speedBefore: number | null = null
+  #sent: readonly unknown[] = []
+
+  constructor(name: string, playhead: Playhead) {
+    this.#name = name
+    this.#playhead = playhead
+    this.#cards = cardsOf(this.#state.lesson)
+  }
+
+  get #state(): PlayState {
+    return this.#playhead.lesson as PlayState
+  }
+
+  /** The moment that the card shows, which is the last before the student acted on a later one. */
+  get #endMs(): number {
+    const next = [...this.#startMs].find(([index]) => index > this.#index)
+    // In a very long run, the timeline may have dropped that very moment.
+    return (next && this.#playhead.timeline.at(next[1])?.atMs) ?? Number.POSITIVE_INFINITY
+  }
+
+  afterTick(before: Frame, after: Frame): void {
+    if (before.lesson === after.lesson) return
+    const state = after.lesson as PlayState
+    const acted = latestActionOf(this.#cards, state)
+    // A rebuild abandons this card's first attempt, and all later ones.
+    if (state.phase.kind === 'rebuilding') for (const index of this.#startMs.keys()) if (index >= acted) this.#startMs.delete(index)
+    if (!this.#startMs.has(acted)) this.#startMs.set(acted, before.atMs)
+  }
+
+  /** Shows a command of the student, and its answer from the moment at which that came. */
+  showCommand(line: string, coming: Promise<Answer>): void {
+    const pending = { line, answer: null, answeredMs: 0 }
+    const settle = (text: string, isOk: boolean): void => {
+      if (this.#own === pending) this.#own = { line, answer: { text, isOk }, answeredMs: this.#playhead.present.atMs }
+    }
+    this.#own = pending
+    coming.then(
+      (answer) => settle(rephraseForScreen(formatAnswer(answer, commandNameOfLine(line))).join('\n'), answer.status === 'ok'),
+      (error: unknown) => settle(messageOf(error), false),
+    )
+  }
+
+  move(move: Exclude<ReaderMove, 'flow'>): void {
+    const playhead = this.#playhead
+    if (move === 'back') this.#turnTo(Math.max(0, this.#index - 1))
+    if (move === 'next') this.#turnTo(Math.min(this.#index + 1, frontierOf(this.#cards, playhead.present.lesson as PlayState)))
+    playhead.seek(this.#endMs)
+    if (move === 'again') {
+      playhead.playAgain(this.#startMs.get(this.#index) ?? 0, this.#endMs)
+      this.#speedBefore ??= playhead.speed
+      playhead.speed = Math.min(playhead.speed, AGAIN_SPEED)
+    }
+    this.#followed = latestActionOf(this.#cards, this.#state)
+  }
+
+  /** Returns the view, or null if it has not changed since the last call. */
+  nextView(motion: LessonMotion): LessonView | null {
+    const [playhead, state] = [this.#playhead, this.#state]
+    const acted = latestActionOf(this.#cards, state)
+    if (acted !== this.#followed) this.#turnTo(Math.max(0, acted))
+    this.#followed = acted
+    const { isInPast, atMs, seenMs } = playhead
+    const isPlaying = isInPast ? atMs < Math.min(this.#endMs, seenMs) : motion === 'playing'
+    if (!isPlaying) {
+      playhead.speed = this.#speedBefore ?? playhead.speed
+      this.#speedBefore = null
+    }
+    const own = isInPast ? null : this.#own
+    const answer = own !== null && (atMs > own.answeredMs || !playhead.isBehind) ? own.answer : null
+    const sources = [state, this.#index, isPlaying, isInPast, motion, own, answer]
+    if (sources.every((source, at) => source === this.#sent[at])) return null
+    this.#sent = sources
+    const view = requestedView(state)
+    const card = this.#cards[this.#index] as Card
+    return {
+      ...contentOf(card, state, this.#name, playhead.frame.session.mode),
+      kind: card.kind,
+      index: this.#index,
+      count: this.#cards.length,
+      buttons: isPlaying ? [moveButton('skip', 'Skip')] : this.#buttons(),
+      ownCommand: own && { line: own.line, answer },
+      motion: isInPast && !isPlaying ? 'still' : motion,
+      wantsData: view !== null && viewKeyOf(view) === MODE_VIEW_KEY,
+    }
+  }
+
+  #turnTo(index: number): void {
+    if (index !== this.#index && this.#state.phase.kind !== 'doing') this.#own = null
+    this.#index = index
+  }
+
+  #buttons(): readonly LessonButton[] {
+    if (!this.#playhead.isInPast && this.#index >= frontierOf(this.#cards, this.#state)) return playerButtons(this.#state)
+    const hasStep = this.#cards[this.#index]?.kind === 'block' && this.#startMs.has(this.#index)
+    return [...(hasStep ? [moveButton('again', 'Again, slowly')] : []), moveButton('next', 'Next')]
+  }
+}
+
+function moveButton(move: ReaderMove, label: string): LessonButton {
+  return { id: move, label, action: { move } }
+}
