@@ -18,6 +18,8 @@ export interface SessionRequest {
   readonly next?: NextInput
   /** Whether to show the end of the recording and wait there, as for a link. */
   readonly waits?: boolean
+  /** The index of the lesson's card to show. */
+  readonly card?: number
   /** Whether the run began as another person's link, and so must not add to the user's progress. */
   readonly isShared?: boolean
 }

@@ -1,16 +1,13 @@
 /** Identifies final reads, which the lab performs on every key and queue before a check and records under reserved client ids. */
+
 import { READ } from '../models/id-workload.ts'
 import { modeStores } from '../models/mode-stores.ts'
 import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './event-types.ts'
-
-const FIRST_READER = 90
-const READERS = 8
+import { finalReadClients } from './final-read-clients.ts'
 
 /** The operations that read a key, a queue's length, an application's ids, or an object in a mode-specific store. */
 const FINAL_READ_OPERATIONS: readonly string[] = ['get', 'queue', READ, ...modeStores.map(({ readAllOperation: look }) => look)]
-
-export const finalReadClients: readonly string[] = Array.from({ length: READERS }, (_, index) => `c${FIRST_READER + index}`)
 
 export function isFinalRead({ client, f }: { readonly client?: string | undefined; readonly f: string }): boolean {
   return FINAL_READ_OPERATIONS.includes(f) && client !== undefined && finalReadClients.includes(client)

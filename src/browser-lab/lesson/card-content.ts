@@ -50,13 +50,13 @@ function literal(text: string): string {
   return text.replace(/[\\`*_[\]<>&~]/g, '\\$&')
 }
 
-function bodyOf({ kind, at }: Card, state: PlayState, context: TextContext): Body {
+function bodyOf({ kind, at, passage }: Card, state: PlayState, context: TextContext): Body {
   const chosen = state.predictions.get(at)
   switch (kind) {
     case 'text':
       return {}
     case 'block':
-      return blockBody(at, state, context)
+      return { ...blockBody(at, state, context), ...(passage === '' && { text: richBlocks('Now see it in the cluster.', context) }) }
     case 'question':
       return {
         heading: richInline('What do you expect?', context, WITHOUT_CONTROLS),
@@ -161,7 +161,7 @@ function verdictBody(state: PlayState, { suite, next }: LessonOutcome): Body {
   const { steps, of, right, learnt, asked } = progressCounts(state)
   const lines: Line[] = [
     exitOfSuite(suite) === exit.passed
-      ? ['good', 'You have finished the lesson, and all its checks passed.']
+      ? ['good', 'You have finished the lesson, and all its steps went as planned.']
       : ['bad', `The lesson is over, but not all its checks passed. ${steps} of ${of} steps passed.`],
   ]
   for (const check of suite.checks)

@@ -66,6 +66,6 @@ export interface LessonView extends CardContent {
   readonly buttons: readonly LessonButton[]
   readonly ownCommand: OwnCommand | null
   readonly motion: LessonMotion
-  /** Whether the step is about the mode's data, such as its logs. A small picture then shows that. */
+  /** Whether the step has ended, and was about the mode's data, such as its logs. A small picture then shows that. */
   readonly wantsData: boolean
 }

@@ -1,5 +1,7 @@
 /** The page's end of the worker: it starts sessions, sends the user's actions, and holds what the worker has reported. */
+
 import { messageOf } from '../../util/error-message.ts'
+import type { LessonView } from '../lesson/lesson-view.ts'
 import type { ColourScheme, FromWorker, Moment, SessionRequest, ToWorker } from '../messages.ts'
 import type { PageContent } from '../pack/page-content.ts'
 import { linkOf, namesPictureAlone, parseLink, withView } from '../run/link.ts'
@@ -147,10 +149,11 @@ export class LabClient {
       this.#resume(setup, { ...change, hasLostRun: true })
     }
     const isShared = saved?.isShared === true
+    const card = saved?.card ?? 0
     if (recording === null) giveUp()
-    else if (recording.inputs.length === 0 && !isShared) this.#open(newRequest(setup), change)
+    else if (recording.inputs.length === 0 && !isShared) this.#open({ ...newRequest(setup), card }, change)
     else {
-      this.#open({ recording, isShared }, change)
+      this.#open({ recording, isShared, card }, change)
       this.#giveUpResuming = giveUp
     }
   }
@@ -193,7 +196,7 @@ export class LabClient {
         this.#show(message.moment)
         break
       case 'lesson':
-        this.#update({ lesson: message.view })
+        this.#showLesson(message.view)
         break
       case 'marks':
         this.#update({ marks: message.marks })
@@ -252,6 +255,11 @@ export class LabClient {
   #forgetLessonRun(): void {
     const [saved, lesson] = [this.state.saved, lessonOf(this.state)]
     if (saved !== null && lesson !== null) this.#lessonRuns.replace(lesson, saved, null)
+  }
+
+  #showLesson(lesson: LessonView): void {
+    const { saved } = this.state
+    this.#update({ lesson, ...(saved !== null && saved.card !== lesson.index && { saved: { ...saved, card: lesson.index } }) })
   }
 
   #show(moment: Moment): void {

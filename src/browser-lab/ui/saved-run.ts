@@ -10,11 +10,13 @@ export interface SavedRun {
   /** A digest of the lesson's text. The recording's hash covers only datagrams, so it would miss an edited question. */
   readonly labDigest: number
   readonly isShared: boolean
+  /** The index of the lesson's card that was shown. */
+  readonly card?: number
 }
 
 export function isSavedRun(value: unknown): value is SavedRun {
-  const { fragment, labDigest, isShared }: Record<string, unknown> = Object(value)
-  return typeof fragment === 'string' && typeof labDigest === 'number' && typeof isShared === 'boolean'
+  const { fragment, labDigest, isShared, card = 0 }: Record<string, unknown> = Object(value)
+  return typeof fragment === 'string' && typeof labDigest === 'number' && typeof isShared === 'boolean' && Number.isInteger(card)
 }
 
 export function labDigestOf(setup: Setup, { files }: PageContent): number {

@@ -68,6 +68,12 @@ export class LessonReader {
     )
   }
 
+  /** Returns to the card that the student read before a reload, unless that lies in the past. */
+  resumeAt(index: number): void {
+    this.#followed = latestActionOf(this.#cards, this.#state)
+    this.#index = Math.min(Math.max(0, this.#followed, index), frontierOf(this.#cards, this.#state))
+  }
+
   move(move: Exclude<ReaderMove, 'flow'>): void {
     const playhead = this.#playhead
     if (move === 'back') this.#turnTo(Math.max(0, this.#index - 1))
@@ -93,6 +99,7 @@ export class LessonReader {
       playhead.speed = this.#speedBefore ?? playhead.speed
       this.#speedBefore = null
     }
+    if (state.phase.kind === 'running' && this.#own?.answer) this.#own = null
     const own = isInPast ? null : this.#own
     const answer = own !== null && (atMs > own.answeredMs || !playhead.isBehind) ? own.answer : null
     const sources = [state, this.#index, isPlaying, isInPast, motion, own, answer]
@@ -108,7 +115,7 @@ export class LessonReader {
       buttons: isPlaying ? [moveButton('skip', 'Skip')] : this.#buttons(),
       ownCommand: own && { line: own.line, answer },
       motion: isInPast && !isPlaying ? 'still' : motion,
-      wantsData: view !== null && viewKeyOf(view) === MODE_VIEW_KEY,
+      wantsData: !isPlaying && view !== null && viewKeyOf(view) === MODE_VIEW_KEY,
     }
   }
 

@@ -94,7 +94,7 @@ export class Session {
   }
 
   /** Resolves when the session is over. Rejects if the recording cannot be replayed. */
-  async run({ recording, next, waits = false }: SessionRequest): Promise<void> {
+  async run({ recording, next, waits = false, card = 0 }: SessionRequest): Promise<void> {
     await this.#replay(recording)
     await yogaLoaded
     const { screen } = this.#page
@@ -103,6 +103,8 @@ export class Session {
     this.#state = 'running'
     this.#playhead.toPresent()
     this.#playhead.isHeld = waits
+    this.#reader?.resumeAt(card)
+    if (card > 0) this.#pacer.skip()
     this.#postMoment()
     this.#post({ type: 'ready', differs: recording.origin !== undefined && recording.origin.hash !== this.#run.hash })
     setTimeout(() => this.#post({ type: 'lessons', lessons: menuLessons() }))

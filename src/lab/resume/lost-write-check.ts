@@ -4,7 +4,7 @@
  */
 import { appendFileSync, fstatSync, ftruncateSync, readSync } from 'node:fs'
 import type { Verdict } from '../../checkers/checker.ts'
-import { finalReadClients } from '../../history/final-reads.ts'
+import { finalReadClients } from '../../history/final-read-clients.ts'
 import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
 import { withOpenFile } from '../../util/io/with-open-file.ts'

@@ -1,5 +1,5 @@
 /**
- * Lets the owner of a simulated computer see every datagram and every turn of a node. That works because the computer's processes share
+ * Lets the page see every datagram and every turn of a node. That works because in its build, the simulated nodes and the relay share
  * this module; a real process never has an observer. An observer must not read the lab's clock, which would change the run.
  */
 import type { EndpointId } from '../../protocol/machine.ts'

@@ -119,6 +119,8 @@ describeInChromium('a lesson in the page', (visit) => {
         expect(await seriousFindings(page)).toEqual([])
         await react(page, () => action(page, 'retry').click())
         await until(page, 'task')
+        await page.reload()
+        await action(page, 'task').waitFor()
 
         await button(page, 'Terminal').click()
         await expect.poll(() => screenText(page), POLL).toContain('add visits 1')

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { finalReadClients } from '../../../src/history/final-reads.ts'
+import { finalReadClients } from '../../../src/history/final-read-clients.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { MembershipClient } from '../../../src/lab/run/membership/membership-client.ts'
 import type { Run } from '../../../src/lab/run/run.ts'

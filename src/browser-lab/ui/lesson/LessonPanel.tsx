@@ -1,4 +1,7 @@
 /** A lesson's current card, with its progress and its buttons. */
+import { firstPath, isUnfinished } from '../../first-path.ts'
+import { lessonOf } from '../shown-lab.ts'
+import { verdictOf } from '../status/verdict.ts'
 import './lesson.css'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
@@ -20,8 +23,9 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
   const { phase, isShared } = useLab(({ phase, isShared }) => ({ phase, isShared }))
   const { index, count, heading, buttons, question, remarks } = view
   const panel = useRef<HTMLElement>(null)
-  const main = buttons.at(-1)
   const isAsking = question?.isOpen === true
+  // A student who keeps pressing Next must not pass a question by accident.
+  const main = isAsking ? undefined : buttons.at(-1)
   const act = (action: LessonAction): void => ('open' in action ? client.openLesson(action.open) : client.send({ type: 'lesson', action }))
   const wasAsking = useRef(isAsking)
   // A button that goes away must not leave a keyboard at the top of the page.
@@ -31,9 +35,7 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
     const isLost = focused === body || focused?.matches('.lesson-panel :disabled') || hasAnswered
     wasAsking.current = isAsking
     if (isLost && mayTakeFocus() && !matchMedia('(pointer: coarse)').matches)
-      panel.current
-        ?.querySelector<HTMLElement>(isAsking || main === undefined ? '.lesson-card' : '.main-action')
-        ?.focus({ preventScroll: true })
+      panel.current?.querySelector<HTMLElement>(main === undefined ? '.lesson-card' : '.main-action')?.focus({ preventScroll: true })
   })
   const onKeyDown = ({ key, ctrlKey, altKey, metaKey }: KeyboardEvent): void => {
     const choice = isAsking && !ctrlKey && !altKey && !metaKey ? question.choices[Number(key) - 1] : undefined
@@ -51,6 +53,7 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
       <CardBody view={view} act={act} />
       <div class="lesson-task" aria-live="polite">
         <Remarks remarks={remarks.filter(({ tone }) => tone === 'task')} />
+        {view.kind === 'end' && <EndNotes />}
         {phase.name === 'stopped' && <p data-tone="warn">{`The run has stopped. ${sentence(phase.why)}`}</p>}
         {isShared && (
           <p class="shared-note">
@@ -63,20 +66,31 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
       </div>
       <div class="lesson-buttons">
         <IconButton icon="previous" label="Back" disabled={index === 0} onClick={() => act({ move: 'back' })} />
-        {buttons.slice(0, -1).map((button) => (
-          <Button key={button.id} button={button} look="" act={act} />
-        ))}
-        {main === undefined && isAsking && <span class="muted">Choose an answer. A guess is enough.</span>}
-        {main !== undefined && (
-          <Button
-            key={String(isAsking)}
-            button={main}
-            look={main.id === 'skip' || isAsking ? 'main-action' : 'main-action primary'}
-            act={act}
-          />
-        )}
+        {buttons
+          .filter((button) => button !== main)
+          .map((button) => (
+            <Button key={button.id} button={button} look="" act={act} />
+          ))}
+        {isAsking && <span class="muted">Choose an answer.{buttons.length === 0 && ' A guess is enough.'}</span>}
+        {main !== undefined && <Button button={main} look={main.id === 'skip' ? 'main-action' : 'main-action primary'} act={act} />}
       </div>
     </section>
+  )
+}
+
+function EndNotes(): JSX.Element {
+  const { hasPlannedViolation, endsPath } = useLab((state) => {
+    const [path, passed] = [firstPath(state.lessons), state.moment?.lessonEnd?.passed === true]
+    return {
+      hasPlannedViolation: passed && state.scene !== null && verdictOf(state.scene) === 'invalid',
+      endsPath: passed && path.some(({ name }) => name === lessonOf(state)) && !path.some(isUnfinished),
+    }
+  })
+  return (
+    <>
+      {hasPlannedViolation && <p data-tone="dim">The ✗ at the top is no mistake of yours. Click it to see what the system got wrong.</p>}
+      {endsPath && <p data-tone="task">You have played all the lessons for beginners.</p>}
+    </>
   )
 }
 

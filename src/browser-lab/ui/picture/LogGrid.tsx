@@ -30,7 +30,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
           <i class="entry committed hue-0" /> committed
         </span>
         <span>
-          <i class="entry uncommitted hue-0" /> uncommitted
+          <i class="entry uncommitted hue-0" /> not known as committed
         </span>
         <span>
           <i class="entry overwritten" /> overwritten

@@ -175,15 +175,15 @@ interface CaptionProps {
 function Caption({ node, scene, place, em }: CaptionProps): JSX.Element {
   const all = captionOf(node, scene)
   // An ordinary role gives way to other lines.
-  const isCrowded = all.length > place.lines || (all[0]?.text.length ?? 0) > place.chars
+  const isCrowded = all.length > place.lines
   const lines = (isCrowded && all[0]?.tone === 'dim' ? all.slice(1) : all).slice(0, place.lines)
   const height = CAPTION_LINE_EM * em
   const top = place.y - lines.length * height * SHARE_ABOVE[place.grows]
   return (
     <g class="caption" text-anchor={place.anchor}>
-      {lines.map(({ text, tone }, at) => (
+      {lines.map(({ text, tone, short = text }, at) => (
         <text key={at} class={`halo ${tone}`} x={place.x} y={top + (at + 0.5) * height}>
-          {shorten(text, place.chars)}
+          {shorten(text.length > place.chars ? short : text, place.chars)}
         </text>
       ))}
     </g>

@@ -108,7 +108,11 @@ function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: Picture
   const subject = popover?.subject
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: Escape cancels the choice of a partition from any of the buttons inside.
-    <div class="sized" style={{ fontSize: `${frame.em}px` }} onKeyDown={({ key }) => key === 'Escape' && close()}>
+    <div
+      class={isCramped(size) ? 'sized cramped' : 'sized'}
+      style={{ fontSize: `${frame.em}px` }}
+      onKeyDown={({ key }) => key === 'Escape' && close()}
+    >
       {still}
       {showsCluster && (
         <Motion {...{ animation, seating, isStill, open }} selected={subject?.kind === 'message' ? subject.flight.key : null} />

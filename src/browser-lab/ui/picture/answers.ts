@@ -1,5 +1,7 @@
 /** Chooses the commands that are shown below the clients, and the clients that get a seat. */
+
 import type { CommandScene } from '../../../events/scene/scene.ts'
+import { finalReadClients } from '../../../history/final-read-clients.ts'
 import type { Answer } from '../../../lab/answer-types.ts'
 import { formatAnswer, rephraseForScreen } from '../../../lab/language/answers/answer-format.ts'
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
@@ -39,7 +41,9 @@ export function clientsOf(seated: readonly EndpointId[], { traced, slowMotion, c
     ...traced.map(([, from]) => from),
     ...commands.flatMap(({ text }) => / as=(c\d+)\b/.exec(text)?.[1] ?? []),
   ]
-  const all = [...new Set(['c0', ...seated, ...named.filter(isClient).map(seatName)])].slice(0, MAX_CLIENTS)
+  // The clients of a check's final reads get no seat. If there are too many others, the latest ones get one.
+  const active = named.filter((id) => isClient(id) && !finalReadClients.includes(id)).map(seatName)
+  const all = [...new Set([...active.reverse(), ...seated, 'c0'])].slice(0, MAX_CLIENTS)
   return all.sort((a, b) => Number(a === LOAD) - Number(b === LOAD) || compareIds(a, b))
 }
 

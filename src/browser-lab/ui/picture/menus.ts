@@ -115,7 +115,10 @@ function nodeMenu({ id, state, role, facts }: NodeScene, scene: PictureScene): M
     { label: 'Partition', partitionFrom: id },
     ...(scene.nodes.length > 1 ? [{ label: 'Links', opens: { kind: 'links', id }, detail: '' } as const] : []),
   ]
-  const note = facts.flatMap(({ name, value }) => (value === '' ? [] : `${name}\u00a0${value}`)).join(' · ')
+  const copy = scene.copies?.held.find(([holder]) => holder === id)?.[1] ?? ''
+  const note = [{ name: `${scene.copies?.key} =`, value: copy }, ...facts]
+    .flatMap(({ name, value }) => (value === '' ? [] : `${name}\u00a0${value}`))
+    .join(' · ')
   return { title: `${id}: ${state === 'live' ? (role ?? 'live') : STATE_WORDS[state]}`, note, items }
 }
 

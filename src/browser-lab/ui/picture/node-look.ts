@@ -10,6 +10,8 @@ export type Tone = 'plain' | 'strong' | 'dim' | 'good' | 'warn' | 'bad'
 export interface CaptionLine {
   readonly text: string
   readonly tone: Tone
+  /** Stands for `text` where that does not fit. */
+  readonly short?: string
 }
 
 export const STATE_WORDS = { live: 'live', asleep: 'paused', dead: 'dead', starting: 'starting', restarting: 'starting' } as const
@@ -86,7 +88,7 @@ function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
   const { state, role, weight } = node
   if (state !== 'live') return [line(STATE_WORDS[state], state === 'dead' ? 'bad' : 'warn')]
   if (role === null) return []
-  if (isStaleLeader(node, scene)) return [line(`stale ${role}`, 'warn')]
+  if (isStaleLeader(node, scene)) return [{ ...line(`stale ${role}`, 'warn'), short: 'stale' }]
   const group = scene.parts?.groups.find(({ nodes }) => nodes.includes(node.id))
   const isAlone = !isNode(node.id) || (termOf(node, scene) === null && scene.nodes.filter((other) => other.role === role).length === 1)
   return [line(group === undefined ? role : `${group.name} ${role}`, weight === 'lead' || weight === 'seek' || isAlone ? 'strong' : 'dim')]
@@ -95,7 +97,7 @@ function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
 function copyLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLine[] {
   const value = copies?.held.find(([holder]) => holder === id)?.[1]
   if (copies === null || value === undefined) return []
-  if (value !== null) return [line(`${copies.key} = ${value}`, 'plain')]
+  if (value !== null) return [{ ...line(`${copies.key} = ${value}`, 'plain'), short: value }]
   const isReplica = keys.find(({ key }) => key === copies.key)?.homes.includes(id) ?? true
   return isReplica ? [line(`${copies.key} = none`, 'dim')] : []
 }

@@ -60,7 +60,7 @@ export function seatingOf(cast: Cast, size: Size, em: number): Seating {
   const [top, bottom] = [Math.min(...units.map(({ y }) => y)), Math.max(0.2, ...units.map(({ y }) => y))]
   const widest = Math.max(0.5, ...units.map(({ x }) => x))
   const below = Math.max(captionHeight, count <= 4 ? radius + 3 * clientRadius : 2.6 * clientRadius)
-  const roomX = (size.width / 2 - Math.max(captionGap + sideWidth + 0.3 * em, lines === 0 ? 0 : (isSmall ? 3.6 : 4.2) * em)) / widest
+  const roomX = (size.width / 2 - Math.max(captionGap + sideWidth + 0.3 * em, lines === 0 ? 0 : 4.8 * em)) / widest
   const roomY = (size.height - captionHeight - below) / (bottom - top)
   const radiusX = Math.max(em, Math.min(roomX, roomY * (isSmall ? 2 : 1.45)))
   const radiusY = Math.max(em, Math.min(roomY, radiusX * 1.15))

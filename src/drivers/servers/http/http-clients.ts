@@ -1,6 +1,6 @@
 /** The clients and the load of a run whose writes and reads are HTTP requests. All other operations go to the servers as usual. */
 
-import { finalReadClients } from '../../../history/final-reads.ts'
+import { finalReadClients } from '../../../history/final-read-clients.ts'
 import { firstIdOf, READ, WRITE } from '../../../models/id-workload.ts'
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'

@@ -1,5 +1,5 @@
 /** Opens the accounts between which a load of transfers moves money. */
-import { finalReadClients } from '../../../history/final-reads.ts'
+import { finalReadClients } from '../../../history/final-read-clients.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { accountKeys, OPENING_BALANCE } from '../../../workload/load/transaction-load.ts'
 import type { Run } from '../../run/run.ts'

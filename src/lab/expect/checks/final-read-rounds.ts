@@ -1,6 +1,6 @@
 /** Reads keys at the nodes that a mode's guarantees cover. It follows the leader, and asks again after a refusal. */
 import type { OperationRequest } from '../../../history/event-types.ts'
-import { finalReadClients } from '../../../history/final-reads.ts'
+import { finalReadClients } from '../../../history/final-read-clients.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { FinalReadScope } from '../../../protocol/mode.ts'
 import type { RunPort } from '../../run/run-interface.ts'

@@ -2,7 +2,7 @@
 import { type Evidence, FULL_EVIDENCE, hasGrownBy, statedEvidence } from '../../../checkers/application/evidence.ts'
 import type { Verdict } from '../../../checkers/checker.ts'
 import { nothingJudged, withNotes } from '../../../checkers/scope.ts'
-import { finalReadClients } from '../../../history/final-reads.ts'
+import { finalReadClients } from '../../../history/final-read-clients.ts'
 import { READ, UNUSABLE, UNWRITTEN_ID, WRITE } from '../../../models/id-workload.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'

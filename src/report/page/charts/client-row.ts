@@ -2,7 +2,7 @@
  * Draws a client's operations over time: successful ones in the middle of the row, failed ones below, and those of unknown outcome above.
  * If there are too many to draw singly, they are merged into bands.
  */
-import { finalReadClients } from '../../../history/final-reads.ts'
+import { finalReadClients } from '../../../history/final-read-clients.ts'
 import { TIME_SLICES } from '../../recording/client-activity.ts'
 import type { ClientTrack, ShownOperation, ShownOutcome } from '../../recording/model.ts'
 import { operationIdentity } from '../../recording/operation-pairing.ts'
