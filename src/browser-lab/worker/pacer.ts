@@ -41,8 +41,9 @@ export class Pacer {
   }
 
   get motion(): LessonMotion {
-    const { playhead, run } = this.#session
+    const { playhead, run, gate, canRun } = this.#session
     if (this.#isFlowing) return 'flowing'
+    if (canRun() && (gate.hasCommand || this.#deferred.length > 0)) return 'playing'
     return run.inputs.length > 0 && (this.isComputing || playhead.isBehind) ? 'playing' : 'still'
   }
 
