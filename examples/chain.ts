@@ -67,6 +67,21 @@ const node = p.role(state, {
 export default p.define({
   roles: { n: node },
   bugs: { 'read-anywhere': 'a read returns only writes that the tail has' },
+  picture: (world) => ({
+    tiers: [{ name: 'chain', members: world.nodes }],
+    links: [],
+    arrows: world.nodes.slice(1).map((to, i) => ({ from: world.nodes[i] ?? to, to })),
+    nodes: Object.fromEntries(
+      world.all(node).map(({ id, disk }, i, chain) => {
+        const label = i === 0 ? 'head' : i === chain.length - 1 ? 'tail' : 'middle'
+        const holds = Object.entries(disk.values).map(([key, value]) => ({
+          text: `${key}=${value}`,
+          tentative: disk.sent.some((op) => op.key === key),
+        }))
+        return [id, { label, holds: holds.slice(0, 20) }]
+      }),
+    ),
+  }),
   recovers: { mustAnswer: true },
   always: {
     'no node is ahead of its predecessor': (world) =>

@@ -1,4 +1,5 @@
 /** Validates events read from a file that may be damaged or old. Only known event types and displayed fields are checked. */
+
 import { VIEW_STYLES } from '../protocol/display-types.ts'
 import {
   boolean,
@@ -15,6 +16,7 @@ import {
   upTo,
 } from '../util/schema.ts'
 import type { KnownEvent, LabEvent } from './event-types.ts'
+import { isCheckedPicture } from './picture-check.ts'
 
 /** Upper bounds on counts in an event, so that a corrupt number cannot make a view render forever. */
 const MAX_NODES = 1_000
@@ -143,6 +145,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
       fields({ groups: list(fields({ name: text, nodes: list(text) })), owners: list(number), moving: list(tuple(number, number)) }),
     ),
   }),
+  picture: fields({ picture: isCheckedPicture }),
   drawn: fields({ lines: list(text), styles: optional(list(tuple(number, number, number, oneOf(...VIEW_STYLES)))) }),
   tasks: fields({
     tasks: nullable(

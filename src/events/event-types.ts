@@ -9,6 +9,7 @@ import type { EndpointId } from '../protocol/machine.ts'
 import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protocol/mode.ts'
 import type { NodeProgress } from '../protocol/node-progress.ts'
 import type { VerdictRow } from './history-verdicts.ts'
+import type { CheckedPicture } from './picture-check.ts'
 import type { StyledRange } from './view-styles.ts'
 
 /** One line of events.jsonl. `time` is in nanoseconds since the run began. */
@@ -206,6 +207,7 @@ export type SampleEvent =
       readonly styles?: readonly StyledRange[]
       readonly onMainScreen?: true
     }
+  | { readonly type: 'picture'; readonly picture: CheckedPicture }
   | { readonly type: 'tasks'; readonly tasks: JobProgress | null }
   /** The replicas' values of the most recently used key. */
   | { readonly type: 'copies'; readonly copies: ReplicaValues }
@@ -276,6 +278,7 @@ const SAMPLES: Readonly<Record<SampleType, true>> = {
   parts: true,
   tasks: true,
   drawn: true,
+  picture: true,
   copies: true,
   block: true,
 }

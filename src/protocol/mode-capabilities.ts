@@ -25,6 +25,7 @@ import type {
 import type { EndpointId, Message, Operation } from './machine.ts'
 import type { ModeRequest } from './mode-checks.ts'
 import type { DataOptionSpec } from './mode-commands.ts'
+import type { ModePicture } from './mode-picture.ts'
 import type { Random } from './random.ts'
 import type { MissedWrite, Responsible } from './responsible-setting.ts'
 
@@ -390,4 +391,5 @@ export interface ModeDisplay {
   createView?(): (cluster: ClusterInspector) => Promise<readonly ViewLine[]>
   /** Whether the main screen shows the first lines of that view below the node table. */
   readonly showsViewOnMainScreen?: true
+  readonly picture?: ModePicture
 }

@@ -281,6 +281,7 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
   probe: (value, keys) => (value === false ? undefined : request(value, keys)),
   answerCodes: listOf(text),
   view: synchronous,
+  picture: synchronous,
   summary: synchronous,
   describe: synchronous,
   about: fields({

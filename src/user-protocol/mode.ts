@@ -24,6 +24,7 @@ import { historyChecksOf } from './view/history-rules.ts'
 import { InspectedMachine } from './view/inspected-machine.ts'
 import { atEndChecksOf, guaranteesOf } from './view/live-guarantees.ts'
 import { createInvariantWatch, createView } from './view/live-view-and-rules.ts'
+import { createPicture } from './view/picture.ts'
 import { RunMemory } from './view/sampled-world.ts'
 import { declaredSubjectsOf } from './view/subjects.ts'
 import { fromWire } from './wire-messages.ts'
@@ -119,6 +120,7 @@ export function toMode(program: Program): CustomMode {
       statusRow: (view, nodes) => statusRow(columns, view, nodes),
       describeEvent: (node, event) => describeEvent(program, node, event),
       createView: () => createView(program),
+      ...(definition.picture !== undefined && { picture: createPicture(program, definition.picture) }),
     },
   }
 }

@@ -66,6 +66,8 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       return { parts: event.parts }
     case 'drawn':
       return { drawn: event.lines, drawnStyles: event.styles, isDrawnOnMainScreen: event.onMainScreen === true }
+    case 'picture':
+      return { picture: event.picture }
     case 'tasks':
       return { tasks: event.tasks }
     case 'copies':

@@ -16,6 +16,7 @@ import type {
 } from '../event-types.ts'
 import type { OpenHealthInterval } from '../health-intervals.ts'
 import type { VerdictScene } from '../history-verdicts.ts'
+import type { CheckedPicture } from '../picture-check.ts'
 import type { StyledRange } from '../view-styles.ts'
 
 export type { OpenHealthInterval }
@@ -105,6 +106,8 @@ export interface Scene extends VerdictScene {
   readonly ring: RingLayout | null
   readonly parts: ShardLayout | null
   readonly tasks: JobProgress | null
+  /** Absent if the mode describes no picture, and in older recordings. */
+  readonly picture?: CheckedPicture | undefined
   /** The text lines of the mode's custom view. */
   readonly drawn?: readonly string[]
   readonly drawnStyles?: readonly StyledRange[] | undefined

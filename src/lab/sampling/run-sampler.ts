@@ -19,6 +19,7 @@ import { KeyCopySampler } from './key-copy-sampler.ts'
 import { LinkFaultSampler } from './link-fault-sampler.ts'
 import { MessageSampler } from './message-sampler.ts'
 import { PacedTask } from './paced-task.ts'
+import { PictureSampler, withSharedAnswers } from './picture-sampler.ts'
 import { RingSampler } from './ring-sampler.ts'
 import { SentMessageCounter } from './sent-message-counter.ts'
 import { StatusRowSampler } from './status-row-sampler.ts'
@@ -54,6 +55,7 @@ export class RunSampler {
   readonly #invariants: InvariantSampler
   readonly #verdicts: VerdictSampler
   readonly #messages: MessageSampler
+  readonly picture: PictureSampler | undefined
   readonly departures: DepartureSampler
   readonly #unlisten: readonly (() => void)[]
   readonly #changes = new ChangeDetector()
@@ -83,6 +85,7 @@ export class RunSampler {
       run.history.recorder.listen((event) => this.#throughput.record(event)),
       run.history.recorder.listen((event) => this.#verdicts.record(event) && this.#sampleVerdictsSoon()),
     ]
+    this.picture = run.mode.display?.picture && new PictureSampler(run.mode.display.picture)
     const draw = run.mode.display?.createView?.()
     const placement = {
       ...(run.mode.display?.showsViewOnMainScreen && ({ onMainScreen: true } as const)),
@@ -90,7 +93,9 @@ export class RunSampler {
     }
     this.#queries = new PacedTask(async () => {
       if (this.#isClosed) return
-      const lines = await draw?.(clusterPortOf(run))
+      const cluster = withSharedAnswers(clusterPortOf(run))
+      const [lines, picture = null] = await Promise.all([draw?.(cluster), this.picture?.sample(cluster)])
+      if (!this.#isClosed) this.#emit(picture)
       if (lines !== undefined && !this.#isClosed)
         this.#emit(this.#drawn.ifChanged({ type: 'drawn', ...separateStyles(lines), ...placement }))
       if (!this.#isClosed) await this.#invariants.poll(clusterPortOf(run))

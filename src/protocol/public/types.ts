@@ -2,6 +2,7 @@
  * The public types for writing a protocol (docs/guides/own-protocol.md). The files of types in this folder import only one another: the build
  * joins them into the declarations of `splitbrain/protocol`.
  */
+
 import type {
   BugSpec,
   Configuration,
@@ -17,6 +18,7 @@ import type {
   Scenario,
   World,
 } from './checking-types.ts'
+import type { Picture } from './picture-types.ts'
 import type {
   Handlers,
   Id,
@@ -46,6 +48,7 @@ import type {
 } from './prompt-types.ts'
 
 export type * from './checking-types.ts'
+export type * from './picture-types.ts'
 export type * from './process-types.ts'
 export type * from './prompt-types.ts'
 export type * from './transport-types.ts'
@@ -125,6 +128,8 @@ export interface Definition<M extends Message = Message> {
   readonly answerCodes?: readonly string[]
   /** The lines of the protocol's own view on the screen, the most important first. `world` includes the clients used at the prompt. */
   view?(world: World): readonly Line[]
+  /** The protocol's picture in the report and the page. `world` is as for `view`, with the newest 100 events of each type. */
+  picture?(world: World): Picture
   readonly explore?: ExploreOptions
 }
 

@@ -90,6 +90,7 @@ export class NodeProgram {
             status: core.inspect({ what: 'status' }),
             progress: core.progress(),
             copy: this.#watchedCopy(core),
+            inspect: (query) => core.inspect(query),
           }))
         },
         onFailure: (error: unknown) => this.#halt(error),

@@ -2,7 +2,7 @@
  * Lets the page see every datagram and every turn of a node. That works because in its build, the simulated nodes and the relay share
  * this module; a real process never has an observer. An observer must not read the lab's clock, which would change the run.
  */
-import type { EndpointId } from '../../protocol/machine.ts'
+import type { EndpointId, InspectQuery } from '../../protocol/machine.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
 import type { WatchedKey } from './ipc-messages.ts'
 
@@ -10,6 +10,8 @@ export interface ObservedNode {
   readonly status: unknown
   readonly progress: NodeProgress
   readonly copy: WatchedKey | null
+  /** Answers from the node's state at the time of the call. */
+  inspect(query: InspectQuery): unknown
 }
 
 export interface ObservedDatagram {

@@ -1,5 +1,6 @@
 /** Samples a `World` from a running cluster, for a protocol's view, subjects, queries and guarantees. */
 
+import type { InspectQuery } from '../../protocol/machine.ts'
 import type { ClusterInspector } from '../../protocol/mode.ts'
 import type { Id, Role, World } from '../../protocol/public/types.ts'
 import { parseData } from '../data-text.ts'
@@ -43,17 +44,21 @@ interface ProcessSample extends Partial<Omit<WorldSample, 'world'>> {
   readonly process: ObservedProcess
 }
 
-export function memoryOf(cluster: ClusterInspector): RunMemory {
+export function memoryOf(cluster: Pick<ClusterInspector, 'observer'>): RunMemory {
   return (cluster.observer as RunMemory | undefined) ?? new RunMemory()
 }
 
+export function stateQuery(about: 'state' | 'version'): InspectQuery {
+  return { what: 'mode', about, args: {} }
+}
+
 export function askState(cluster: ClusterInspector, id: Id, about: 'state' | 'version'): Promise<StateReport | null> {
-  return cluster.inspect(id, { what: 'mode', about, args: {} }) as Promise<StateReport | null>
+  return cluster.inspect(id, stateQuery(about)) as Promise<StateReport | null>
 }
 
 export function worldOf(
   program: Program,
-  cluster: ClusterInspector,
+  cluster: Pick<ClusterInspector, 'settings' | 'signatures'> & { nodes(): readonly { readonly id: Id }[] },
   processes: readonly ObservedProcess[],
   events: World['events'],
 ): World {

@@ -1,9 +1,11 @@
 /** Maintains a run's current view model (the scene) from its events, and owns the sampler that produces them. */
+
 import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
 import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
 import { reduceScene } from '../../../events/scene/scene-reducer.ts'
 import type { InvariantRow } from '../../../protocol/display-types.ts'
 import { initialNodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { PictureSource } from '../../../protocol/mode-picture.ts'
 import type { DepartureSampler } from '../../sampling/departure-sampler.ts'
 import { RunSampler } from '../../sampling/run-sampler.ts'
 import type { HostMonitor } from '../host/host-monitor.ts'
@@ -23,6 +25,10 @@ export class SceneTracker {
       this.#scene = reduceScene(this.#scene, event)
       this.book.add(event)
     })
+  }
+
+  get pictureSource(): PictureSource | null {
+    return this.#sampler?.picture?.source ?? null
   }
 
   get scene(): Scene {
