@@ -2,6 +2,7 @@
  * Records a lesson's run event by event, so that a step at speed 1 can be watched afterwards. The scene alone is too coarse for that: it is
  * sampled four times a second, and an election takes a few milliseconds. Recording does not change the run.
  */
+
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { MessageInFlight } from '../../events/event-types.ts'
 import type { Scene } from '../../events/scene/scene.ts'
@@ -12,6 +13,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import type { ObservedDatagram, ObservedNode, RunObserver } from '../../runtime/process/run-observer.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
+import { TracedPicture } from './traced-picture.ts'
 import type { TracedNode } from './traced-scene.ts'
 
 /** About three minutes of an idle Raft cluster. Older moments are shown from the timeline's frames. */
@@ -27,6 +29,7 @@ export interface TracePoint {
   readonly lesson: PlayState | null
   /** Null while events are not recorded: under load, in slow motion, and during a reset. */
   readonly nodes: ReadonlyMap<EndpointId, TracedNode> | null
+  readonly picture: Scene['picture']
   /** The endpoint that has taken a turn or sent a message. Null at the end of a tick. */
   readonly actor: EndpointId | null
   readonly sent?: MessageInFlight
@@ -38,7 +41,12 @@ export class FineTrace implements RunObserver {
   /** The number of points that have been discarded. An index counts them too. */
   #discarded = 0
   #credit = MAX_CREDIT
-  #recording: { readonly cluster: Run; readonly reader: DepartureReader; nodes: ReadonlyMap<EndpointId, TracedNode> } | null = null
+  #recording: {
+    readonly cluster: Run
+    readonly reader: DepartureReader
+    readonly drawing: TracedPicture
+    nodes: ReadonlyMap<EndpointId, TracedNode>
+  } | null = null
   readonly #statuses = new Map<EndpointId, unknown>()
 
   constructor(run: RecordedRun) {
@@ -62,9 +70,15 @@ export class FineTrace implements RunObserver {
     const hasCredit = this.#credit > (this.#recording === null ? MAX_CREDIT / 2 : CREDIT_PER_TICK)
     if (!hasCredit || lab.resetting || lab.scene.slowMotion !== undefined || lab.run.load.running) this.#recording = null
     else if (this.#recording?.cluster !== lab.run) {
-      this.#recording = { cluster: lab.run, reader: new DepartureReader(lab.run.mode), nodes: new Map() }
+      this.#recording = {
+        cluster: lab.run,
+        reader: new DepartureReader(lab.run.mode),
+        drawing: new TracedPicture(lab.run),
+        nodes: new Map(),
+      }
       this.#statuses.clear()
     }
+    this.#recording?.drawing.endTick(lab.scene, this.#run.nowMs)
     this.#add(null)
     if (this.#points.length > MAX_POINTS) this.#discarded += this.#points.splice(0, MAX_POINTS / 10).length
   }
@@ -76,14 +90,18 @@ export class FineTrace implements RunObserver {
     const messages = this.#recording.reader.read({ ...datagram, sentMs: nowMs, dueMs: nowMs + delayMs }, down)
     const sent = messages.find(({ isRoutine }) => !isRoutine) ?? messages.find(({ isProbe }) => !isProbe)
     this.#credit--
-    if (sent !== undefined) this.#add(datagram.from, sent)
+    if (sent === undefined) return
+    if (!sent.isRoutine) this.#recording.drawing.onMessage(nowMs + delayMs)
+    this.#add(datagram.from, sent)
   }
 
   onTurn(id: EndpointId, read: () => ObservedNode): void {
     const recording = this.#recording
     if (recording === null || this.#run.lab.resetting) return
     const { mode, settings } = recording.cluster
-    const { status, progress, copy } = read()
+    const observed = read()
+    const { status, progress, copy } = observed
+    recording.drawing.onTurn(id, observed, this.#run.lab.scene, this.#run.nowMs)
     this.#statuses.set(id, status)
     const viewOf = (of: EndpointId): NodeView => ({ id: of, state: 'live', status: this.#statuses.get(of) ?? null, statusAgeMs: 0 })
     const live = this.#run.lab.scene.nodes.filter((node) => node.state === 'live' && isNode(node.id)).map((node) => viewOf(node.id))
@@ -96,6 +114,7 @@ export class FineTrace implements RunObserver {
   #add(actor: EndpointId | null, sent?: MessageInFlight): void {
     const { nowMs: atMs, lab, player } = this.#run
     const nodes = this.#recording?.nodes ?? null
-    this.#points.push({ atMs, scene: lab.scene, lesson: player?.state ?? null, nodes, actor, ...(sent && { sent }) })
+    const picture = this.#recording?.drawing.picture ?? lab.scene.picture
+    this.#points.push({ atMs, picture, scene: lab.scene, lesson: player?.state ?? null, nodes, actor, ...(sent && { sent }) })
   }
 }

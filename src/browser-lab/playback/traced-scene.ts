@@ -5,7 +5,7 @@ import type { NodeStatusRow } from '../../protocol/display-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ObservedNode } from '../../runtime/process/run-observer.ts'
 
-export interface TracedNode extends Omit<ObservedNode, 'status'> {
+export interface TracedNode extends Pick<ObservedNode, 'progress' | 'copy'> {
   /** The virtual time of the turn. */
   readonly atMs: number
   readonly row: NodeStatusRow | null

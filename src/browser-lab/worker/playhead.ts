@@ -104,13 +104,23 @@ export class Playhead {
   nextMoment(): Moment {
     const { frame, atMs, isHeld, speed } = this
     const labNs = frame.labNs + (atMs - frame.atMs) * 1e6 * (frame.scene.slowMotion?.speed ?? 1)
-    const { point: { scene, nodes } = { ...frame, nodes: null }, messages = [], flightNs = 0 } = this.#player ?? {}
-    const sources = nodes === null ? [scene] : [scene, nodes, messages]
+    const {
+      point: { scene, nodes, picture } = { ...frame, nodes: null, picture: undefined },
+      messages = [],
+      flightNs = 0,
+    } = this.#player ?? {}
+    const sources = nodes === null ? [scene] : [scene, nodes, picture, messages]
     const isNew = sources.length !== this.#sent.length || sources.some((source, at) => source !== this.#sent[at])
     this.#sent = sources
     const moment = { atMs, endMs: this.seenMs, labNs, isHeld, playbackSpeed: speed, ...lessonEndOf(this.lesson) }
     if (nodes === null) return { ...moment, ...(isNew && { scene: pictureSceneOf(scene) }) }
-    const traced = (): Scene => ({ ...withTracedNodes(scene, nodes, atMs), nowNs: labNs, messages: [], slowMotion: { speed: 1, messages } })
+    const traced = (): Scene => ({
+      ...withTracedNodes(scene, nodes, atMs),
+      picture,
+      nowNs: labNs,
+      messages: [],
+      slowMotion: { speed: 1, messages },
+    })
     return { ...moment, flightNs, ...(isNew && { scene: pictureSceneOf(traced()) }) }
   }
 

@@ -3,18 +3,20 @@ import { describe, expect, it } from 'vitest'
 import { followFlights } from '../../../src/browser-lab/ui/picture/flights.ts'
 import { frameOf } from '../../../src/browser-lab/ui/picture/frame.ts'
 import { between, distance, overlap } from '../../../src/browser-lab/ui/picture/geometry.ts'
+import { ellipseSeating } from '../../../src/browser-lab/ui/picture/layout/ellipse-seats.ts'
+import { routeOf } from '../../../src/browser-lab/ui/picture/layout/routes.ts'
 import { cellOf, windowOf } from '../../../src/browser-lab/ui/picture/log-window.ts'
 import { marksOf } from '../../../src/browser-lab/ui/picture/message-marks.ts'
 import { isStaleLeader } from '../../../src/browser-lab/ui/picture/node-look.ts'
 import { walkOf } from '../../../src/browser-lab/ui/picture/ring-walk.ts'
-import { routeOf, type Seating, seatingOf } from '../../../src/browser-lab/ui/picture/seats.ts'
+import type { Seating } from '../../../src/browser-lab/ui/picture/seats.ts'
 import type { LogStrip } from '../../../src/protocol/display-types.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import { MS, message, node, scene } from './scenes.ts'
 
 function seat(count: number, width = 720, height = 560, kind: 'logs' | 'drawn' = 'logs'): Seating {
   const { stage, em } = frameOf({ width, height }, kind, count + 1)
-  return seatingOf({ processes: nodeIds(count), groups: [], clients: ['c0', 'c1'] }, stage, em)
+  return ellipseSeating({ processes: nodeIds(count), groups: [], clients: ['c0', 'c1'] }, stage, em)
 }
 
 describe('seats', () => {
@@ -36,7 +38,7 @@ describe('seats', () => {
 
   it('splits no group at the gap for the clients', () => {
     const groups = [nodeIds(3), ['n4', 'n5', 'n6'], ['n7', 'n8', 'n9']]
-    const { processes } = seatingOf({ processes: [...nodeIds(9), 'v0'], groups, clients: ['c0'] }, { width: 600, height: 500 }, 15)
+    const { processes } = ellipseSeating({ processes: [...nodeIds(9), 'v0'], groups, clients: ['c0'] }, { width: 600, height: 500 }, 15)
     expect([...processes.keys()].join(' ')).toBe('n7 n8 n9 v0 n1 n2 n3 n4 n5 n6')
   })
 

@@ -1,5 +1,6 @@
 /** The panel beside or below the cluster: logs, the ring, shards, tasks, or the view that the mode draws itself. */
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+
 import type { JSX } from 'preact'
 import { applyStyles, separateStyles } from '../../../events/view-styles.ts'
 import type { JobProgress, ShardLayout } from '../../../protocol/display-types.ts'
@@ -9,6 +10,7 @@ import { type Frame, panelKindOf } from './frame.ts'
 import { clamp } from './geometry.ts'
 import { LogGrid } from './LogGrid.tsx'
 import { hueClass } from './node-look.ts'
+import { Panel } from './Panel.tsx'
 import { Ring } from './Ring.tsx'
 
 const MONOSPACE_WIDTH = 0.61
@@ -26,7 +28,10 @@ export function DataPanel({ scene, frame }: PanelProps): JSX.Element | null {
   if (kind === 'none') return null
   return (
     <div class="data" data-panel={kind}>
-      {parts !== null && <Shards parts={parts} />}
+      {scene.picture?.panels?.map((panel, at) => (
+        <Panel key={at} panel={panel} scene={scene} />
+      ))}
+      {kind === 'logs' && parts !== null && <Shards parts={parts} />}
       {kind === 'logs' && <LogGrid scene={scene} frame={frame} />}
       {kind === 'ring' && <Ring scene={scene} frame={frame} />}
       {kind === 'tasks' && tasks !== null && <Tasks job={tasks} frame={frame} />}

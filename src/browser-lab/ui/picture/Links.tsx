@@ -1,12 +1,13 @@
-/** The links between the nodes with their faults, and the areas behind the nodes of one side or group. */
+/** The links between the nodes with their faults. */
+
 import type { JSX } from 'preact'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
-import { between, coordinates, degreesTowards, type Point, shorten } from './geometry.ts'
+import { coordinates, type Point, shorten } from './geometry.ts'
+import { pathOf, placeOn, routeOf } from './layout/routes.ts'
 import type { Subject } from './menus.ts'
 import { describeLink, type Link, linkOf, sidesOf, stateOfLink } from './network.ts'
-import { hueClass } from './node-look.ts'
-import { routeOf, type Seating } from './seats.ts'
+import type { Seating } from './seats.ts'
 
 /** With more faulty links than this, their marks would hide the picture. */
 const MAX_MARKED = 16
@@ -33,16 +34,21 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
   // Equal faults on many links are named once.
   const hasCaption = (link: Link): boolean =>
     impaired.length <= MAX_CAPTIONED || impaired.find((other) => wordsOf(other) === wordsOf(link)) === link
-  const areas = sides.length > 0 ? sides : (scene.parts?.groups.map(({ nodes }) => nodes) ?? [])
+  const { links: listed, arrows = [] } = scene.picture ?? {}
+  const joins = ({ a, b }: Link, ends: readonly EndpointId[]): boolean => ends.includes(a) && ends.includes(b)
+  const isListed = (link: Link): boolean => listed?.some((ends) => joins(link, ends)) ?? (ids.length < 3 || !seating.clients.has(link.a))
+  // A link under an arrow takes its clicks. The sides' areas already show a partition, so its other links would only clutter the picture.
+  const isDrawn = (link: Link): boolean =>
+    isListed(link) ||
+    arrows.some(({ from, to }) => joins(link, [from, to])) ||
+    (stateOfLink(link) !== 'open' && (listed === undefined || seating.clients.has(link.a) || !isBetweenSides(link)))
   return (
-    <g class={ids.length > 7 ? 'links many' : ids.length < 3 ? 'links few' : 'links'}>
-      {areas.map((members, at) => (
-        <Area key={members.join()} members={members} hue={sides.length > 0 ? `side-${at % 4}` : hueClass(at + 4)} seating={seating} />
-      ))}
-      {[...inState('open'), ...impaired, ...inState('cut', 'one-way')].map((link) => (
+    <g class={ids.length > 7 && listed === undefined ? 'links many' : 'links'}>
+      {[...inState('open'), ...impaired, ...inState('cut', 'one-way')].filter(isDrawn).map((link) => (
         <LinkLine
           key={`${link.a} ${link.b}`}
           {...{ link, seating, open }}
+          isListed={isListed(link)}
           isMarked={stateOfLink(link) === 'impaired' ? hasCaption(link) : hasRoom || !isBetweenSides(link)}
         />
       ))}
@@ -50,39 +56,25 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
   )
 }
 
-interface AreaProps {
-  readonly members: readonly EndpointId[]
-  readonly hue: string
-  readonly seating: Seating
-}
-
-/** The seats lie on an ellipse, so the polygon through some of them is convex. A wide stroke rounds it. */
-function Area({ members, hue, seating }: AreaProps): JSX.Element | null {
-  const seats = [...seating.processes].flatMap(([id, seat]) => (members.includes(id) ? seat : []))
-  const [first] = seats
-  if (first === undefined) return null
-  const path = `M${[...seats, first].map(coordinates).join('L')}Z`
-  return <path class={`area ${hue}`} data-area={members.join(' ')} d={path} stroke-width={first.radius * 2.75} />
-}
-
 interface LinkLineProps extends Omit<LinksProps, 'scene'> {
   readonly link: Link
+  readonly isListed: boolean
   readonly isMarked: boolean
 }
 
-function LinkLine({ link, seating, open, isMarked }: LinkLineProps): JSX.Element | null {
+function LinkLine({ link, seating, open, isListed, isMarked }: LinkLineProps): JSX.Element | null {
   const { a, b } = link
   const route = routeOf(seating, a, b)
   if (route === null) return null
   const state = stateOfLink(link)
-  const path = `M${coordinates(route.start)}L${coordinates(route.end)}`
-  const at = between(route.start, route.end, route.cutAt)
-  const degrees = degreesTowards(route.start, route.end) + (link.forth?.cut ? 180 : 0)
+  const path = pathOf(route)
+  const at = placeOn(route, route.cutAt)
+  const degrees = at.degrees + (link.forth?.cut ? 180 : 0)
   const place = `translate(${coordinates(at)}) scale(${seating.em})`
   const onClick = (): void => open({ kind: 'link', a, b }, at)
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the keyboard reaches a link through the menu of either node.
-    <g class={seating.clients.has(a) ? 'link of-client' : 'link'} data-link={`${a}-${b}`} data-state={state} onClick={onClick}>
+    <g class={isListed ? 'link' : 'link unlisted'} data-link={`${a}-${b}`} data-state={state} onClick={onClick}>
       <title>{`${a} and ${b}: ${describeLink(link)}`}</title>
       <path class="hit" d={path} />
       <path class="wire" d={path} />

@@ -84,7 +84,7 @@ interface MessageProps extends Pick<MotionProps, 'open'> {
 }
 
 function Message({ mark, em, scale, isSelected, open }: MessageProps): JSX.Element {
-  const { flight, start, at, degrees, isLost, opacity, label } = mark
+  const { flight, trail, at, degrees, isLost, opacity, label } = mark
   const { isRoutine, isReply } = flight
   // A click needs the press and the release on one element, which a moving message does not allow.
   const onPointerDown = (event: PointerEvent): void => {
@@ -100,7 +100,7 @@ function Message({ mark, em, scale, isSelected, open }: MessageProps): JSX.Eleme
       opacity={opacity}
       onPointerDown={onPointerDown}
     >
-      {!isRoutine && <path class="trail" d={`M${coordinates(start)}L${coordinates(at)}`} />}
+      {!isRoutine && <path class="trail" fill="none" d={trail} />}
       <g transform={`translate(${coordinates(at)}) scale(${em})`}>
         <circle class={isSelected ? 'hit selected' : 'hit'} r={isRoutine ? 0.85 : 1.25} />
         <MessageShape degrees={degrees} isLost={isLost} scale={isRoutine ? 0.62 * scale : scale} />

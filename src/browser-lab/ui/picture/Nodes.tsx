@@ -1,15 +1,16 @@
 /** The processes and the clients, as buttons. */
-// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+
 import type { ComponentChildren, JSX } from 'preact'
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
-import { coordinates, type Disc, type Point, shorten } from './geometry.ts'
+import { Caption } from './Caption.tsx'
+import { coordinates, type Disc, type Point } from './geometry.ts'
 import type { Subject } from './menus.ts'
 import { sideName, sidesOf } from './network.ts'
-import { accessibleName, captionOf, hueOf, isStaleLeader, STATE_WORDS, termOf } from './node-look.ts'
-import { CAPTION_LINE_EM, type CaptionPlace, LOAD, type Seat, type Seating, SHARE_ABOVE } from './seats.ts'
+import { accessibleName, captionOf, hueOf, isStaleLeader, labelLine, STATE_WORDS, termOf } from './node-look.ts'
+import { LOAD, type Seat, type Seating } from './seats.ts'
 
 /** The radius of a node's drawing in its own coordinates. */
 const UNIT = 30
@@ -50,10 +51,23 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
             <DiscButton disc={seat} attributes={attributes} aria={aria} press={() => open({ kind: 'node', id }, seat)}>
               <Face node={node} scene={scene} seat={seat} side={side} isChosen={chosen?.includes(id) === true} />
             </DiscButton>
-            <Caption node={node} scene={scene} place={seat.caption} em={seating.em} />
+            <Caption id={id} text={captionOf(node, scene)} holds={scene.picture?.nodes?.[id]?.holds} place={seat.caption} em={seating.em} />
           </g>
         )
       })}
+      {[...seating.clients].map(
+        ([id, { caption }]) =>
+          caption && (
+            <Caption
+              key={`of ${id}`}
+              id={id}
+              text={labelLine(id, scene)}
+              holds={scene.picture?.nodes?.[id]?.holds}
+              place={caption}
+              em={seating.em}
+            />
+          ),
+      )}
       {[...seating.clients].map(([id, disc]) => (
         <DiscButton
           key={id}
@@ -120,6 +134,7 @@ interface FaceProps {
 function Face({ node, scene, seat, side, isChosen }: FaceProps): JSX.Element {
   const { id, state, weight, disk, clock } = node
   const term = state === 'dead' ? null : termOf(node, scene)
+  const style = scene.picture?.nodes?.[id]?.style
   const word = scene.leaderLabels.term
   const hasWord = seat.radius >= MIN_RADIUS_FOR_WORD
   const isTiny = seat.radius < 18
@@ -136,7 +151,17 @@ function Face({ node, scene, seat, side, isChosen }: FaceProps): JSX.Element {
           {hasWord ? `${word} ${term}` : `${word.charAt(0)}${term}`}
         </text>
       )}
-      {state === 'live' && weight === 'lead' && <path class="crown" d="M-11-24L-14-37L-6.5-32L0-40L6.5-32L14-37L11-24Z" />}
+      {state === 'live' && (weight === 'lead' || style === 'strong') && (
+        <path class="crown" d="M-11-24L-14-37L-6.5-32L0-40L6.5-32L14-37L11-24Z" />
+      )}
+      {(style === 'bad' || style === 'warn') && (
+        <g class={`warning-sign ${style}`} transform="translate(-27 -24)">
+          <path d="M0-17L18 13H-18Z" />
+          <text y="3" font-size="22">
+            !
+          </text>
+        </g>
+      )}
       {state === 'asleep' && (
         <Badge x={24} y={-24} kind="warn">
           <path d="M-3-4.5V4.5M3-4.5V4.5" />
@@ -161,31 +186,6 @@ function Badge({ x, y, kind, children }: Point & { readonly kind: string; readon
     <g class={`node-badge ${kind}`} transform={`translate(${x} ${y})`}>
       <circle r="10.5" />
       {children}
-    </g>
-  )
-}
-
-interface CaptionProps {
-  readonly node: NodeScene
-  readonly scene: PictureScene
-  readonly place: CaptionPlace
-  readonly em: number
-}
-
-function Caption({ node, scene, place, em }: CaptionProps): JSX.Element {
-  const all = captionOf(node, scene)
-  // An ordinary role gives way to other lines.
-  const isCrowded = all.length > place.lines
-  const lines = (isCrowded && all[0]?.tone === 'dim' ? all.slice(1) : all).slice(0, place.lines)
-  const height = CAPTION_LINE_EM * em
-  const top = place.y - lines.length * height * SHARE_ABOVE[place.grows]
-  return (
-    <g class="caption" text-anchor={place.anchor}>
-      {lines.map(({ text, tone, short = text }, at) => (
-        <text key={at} class={`halo ${tone}`} x={place.x} y={top + (at + 0.5) * height}>
-          {shorten(text.length > place.chars ? short : text, place.chars)}
-        </text>
-      ))}
     </g>
   )
 }

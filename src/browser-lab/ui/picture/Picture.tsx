@@ -2,18 +2,22 @@
 import './picture.css'
 import './cluster.css'
 import './panel.css'
+import './mode-picture.css'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
+import { Arrows } from './Arrows.tsx'
 import { Animation } from './animation.ts'
 import { clientsOf } from './answers.ts'
+import { Backdrop, RingMarks } from './Backdrop.tsx'
 import { useReducedMotion, useSize } from './browser-state.ts'
 import { DataPanel } from './DataPanel.tsx'
 import { crampedFrameOf, frameOf, isCramped, panelKindOf, panelRowsOf } from './frame.ts'
 import type { Box, Size } from './geometry.ts'
 import { useInteraction } from './interaction.ts'
 import { Links } from './Links.tsx'
+import { seatingOf } from './layout/seating.ts'
 import { Answers, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
 import { MenuList } from './MenuList.tsx'
 import { Motion } from './Motion.tsx'
@@ -21,7 +25,6 @@ import { menuOf } from './menus.ts'
 import { Nodes } from './Nodes.tsx'
 import { Popover } from './Popover.tsx'
 import { RequestForm } from './RequestForm.tsx'
-import { seatingOf } from './seats.ts'
 
 export interface PictureProps {
   readonly scene: PictureScene
@@ -37,9 +40,14 @@ export interface PictureProps {
 export function Picture(props: PictureProps): JSX.Element {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
+  const { caption, mistake } = props.scene.picture ?? {}
   return (
-    <div class="picture" ref={box}>
-      {size !== null && <SizedPicture {...props} size={size} />}
+    <div class="picture">
+      {mistake !== undefined && <p class="picture-mistake bad">{`The protocol's picture failed: ${mistake}`}</p>}
+      {caption !== undefined && <p class="picture-caption">{caption}</p>}
+      <div class="drawing" ref={box}>
+        {size !== null && <SizedPicture {...props} size={size} />}
+      </div>
     </div>
   )
 }
@@ -51,7 +59,8 @@ function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: Picture
   animation.show(scene, moment)
 
   const [prefersData, setPrefersData] = useState(false)
-  useLayoutEffect(() => setPrefersData(lessonPart === 'data'), [lessonPart])
+  const isAboutData = lessonPart === 'data' || panelKindOf(scene) === 'main'
+  useLayoutEffect(() => setPrefersData(isAboutData), [isAboutData])
   const hasTabs = isCramped(size) && panelKindOf(scene) !== 'none'
   const showsCluster = !hasTabs || !prefersData || chosen !== null
   const hasAnswers = lessonPart === undefined || chosen !== null
@@ -61,9 +70,8 @@ function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: Picture
     // An earlier time means a new cluster, or a moment before some of the clients appeared.
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
-    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, panelKindOf(scene), panelRowsOf(scene))
-    const cast = { processes: scene.nodes.map(({ id }) => id), groups: scene.parts?.groups.map(({ nodes }) => nodes) ?? [], clients: ids }
-    return { frame, seating: seatingOf(cast, frame.stage, frame.em) }
+    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, panelKindOf(scene), panelRowsOf(scene), hasAnswers)
+    return { frame, seating: seatingOf(scene, ids, frame.stage, frame.em) }
   }, [scene, size, hasAnswers])
 
   // Moments come much more often than scenes, and change only the motion layer.
@@ -72,7 +80,10 @@ function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: Picture
       <>
         {showsCluster && (
           <svg class="cluster" width={frame.stage.width} height={frame.stage.height} aria-label="The cluster">
+            <Backdrop scene={scene} seating={seating} />
             <Links scene={scene} seating={seating} open={open} />
+            <Arrows arrows={scene.picture?.arrows ?? []} seating={seating} />
+            <RingMarks seating={seating} />
             <Nodes scene={scene} seating={seating} chosen={chosen} open={open} />
           </svg>
         )}

@@ -35,8 +35,9 @@ export function shownCommands({ commands, operations = [] }: PictureScene): read
 }
 
 /** Adds the clients that the scene names to those that already have a seat, so that none comes and goes with its messages. */
-export function clientsOf(seated: readonly EndpointId[], { traced, slowMotion, commands }: PictureScene): readonly EndpointId[] {
+export function clientsOf(seated: readonly EndpointId[], { traced, slowMotion, commands, picture }: PictureScene): readonly EndpointId[] {
   const named = [
+    ...Object.keys(picture?.nodes ?? {}),
     ...(slowMotion?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
     ...traced.map(([, from]) => from),
     ...commands.flatMap(({ text }) => / as=(c\d+)\b/.exec(text)?.[1] ?? []),

@@ -2,7 +2,8 @@
 import type { PictureScene } from '../../messages.ts'
 import { type Box, clamp, type Size } from './geometry.ts'
 
-export type PanelKind = 'logs' | 'ring' | 'tasks' | 'drawn' | 'none'
+/** `own` stands for the panels of a mode's picture, and `main` for those that are its focus. */
+export type PanelKind = 'own' | 'main' | 'logs' | 'ring' | 'tasks' | 'drawn' | 'none'
 
 export interface Frame {
   /** The font size, from which all other sizes follow. */
@@ -20,11 +21,12 @@ const ANSWERS_EM = 3.4
 const FOOTER_EM = 2.5
 const MIN_FOOTER_PX = 38
 
-export function panelKindOf({ nodes, ring, keys, tasks, drawn = [] }: PictureScene): PanelKind {
+export function panelKindOf({ nodes, ring, keys, tasks, picture, drawn = [] }: PictureScene): PanelKind {
+  if (picture?.panels?.length) return picture.focus === 'panels' ? 'main' : 'own'
   if (nodes.some(({ strip }) => strip !== null)) return 'logs'
   if (ring !== null || keys.length > 0) return 'ring'
   if (tasks !== null) return 'tasks'
-  return drawn.length > 0 ? 'drawn' : 'none'
+  return drawn.length > 0 && (picture === undefined || picture.mistake !== undefined) ? 'drawn' : 'none'
 }
 
 /** Whether the box is too small to show the cluster and the panel together. */
@@ -49,19 +51,21 @@ export function crampedFrameOf({ width, height }: Size, hasAnswers: boolean): Fr
 }
 
 /** `rows` is the number of rows that the panel would like to show. */
-export function frameOf({ width, height }: Size, kind: PanelKind, rows: number): Frame {
+export function frameOf({ width, height }: Size, kind: PanelKind, rows: number, hasAnswers = true): Frame {
   const em = clamp(Math.min(width / 46, height / 35), MIN_EM, 30)
   const body = height - Math.max(MIN_FOOTER_PX, FOOTER_EM * em)
   // A mode's own view is made for a terminal, so it needs a wide panel.
   const isPanelBeside = kind !== 'none' && width > (kind === 'drawn' ? 1.75 : 1.1) * height
-  const panelWidth = isPanelBeside ? Math.round(width * (kind === 'drawn' ? 0.5 : width > 1.6 * height ? 0.42 : 0.38)) : width
+  const panelWidth = isPanelBeside
+    ? Math.round(width * (kind === 'drawn' || kind === 'main' ? 0.5 : width > 1.6 * height ? 0.42 : 0.38))
+    : width
   const wanted = kind === 'none' ? 0 : kind === 'ring' ? 15 * em : (rows * 1.45 + 1.4) * em
-  const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, (height < 480 ? 0.29 : 0.33) * height))
+  const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, (kind === 'main' ? 0.42 : height < 480 ? 0.29 : 0.33) * height))
   const stage = {
     x: 0,
     y: 0,
     width: isPanelBeside ? width - panelWidth : width,
-    height: body - ANSWERS_EM * em - (isPanelBeside ? 0 : panelHeight),
+    height: body - (hasAnswers ? ANSWERS_EM * em : 0) - (isPanelBeside ? 0 : panelHeight),
   }
   return {
     em,
@@ -75,6 +79,7 @@ export function frameOf({ width, height }: Size, kind: PanelKind, rows: number):
 
 /** A mode's own view changes its length all the time, so it gets one of two sizes, and the cluster rarely moves. */
 export function panelRowsOf(scene: PictureScene): number {
+  if (scene.picture?.panels?.length) return 12
   const logs = scene.nodes.flatMap(({ strip }) => strip ?? [])
   if (logs.length > 0) return logs.length + new Set(logs.map(({ name }) => name)).size + (scene.parts === null ? 0 : 2)
   return scene.tasks === null && (scene.drawn?.length ?? 0) > 5 ? 10 : 5

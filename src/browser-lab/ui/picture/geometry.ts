@@ -41,12 +41,6 @@ export function beside(point: Point, from: Point, to: Point, right: number): Poi
   return { x: point.x - (to.y - from.y) * scale, y: point.y + (to.x - from.x) * scale }
 }
 
-/** Returns the ends of the line that joins two discs, each `gap` outside its disc. */
-export function rimToRim(a: Disc, b: Disc, gap: number): readonly [Point, Point] {
-  const length = distance(a, b) || 1
-  return [between(a, b, Math.min(0.45, (a.radius + gap) / length)), between(b, a, Math.min(0.45, (b.radius + gap) / length))]
-}
-
 /** `turn` is the fraction of a full turn, clockwise from the top. */
 export function onCircle({ x, y }: Point, radius: number, turn: number): Point {
   return { x: x + radius * Math.sin(turn * 2 * Math.PI), y: y - radius * Math.cos(turn * 2 * Math.PI) }

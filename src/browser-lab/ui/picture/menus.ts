@@ -8,7 +8,7 @@ import type { PictureScene } from '../../messages.ts'
 import { clockOf } from './animation.ts'
 import type { Flight } from './flights.ts'
 import { describeLink, isIsolated, linkOf, mendCommands, reconnectCommands, stateOfLink } from './network.ts'
-import { STATE_WORDS } from './node-look.ts'
+import { heldTexts, STATE_WORDS } from './node-look.ts'
 
 /** What a menu is about. */
 export type Subject =
@@ -103,10 +103,15 @@ function fullMenuOf(subject: Subject, context: MenuContext): Menu {
   }
 }
 
+function modeItems(id: EndpointId, { picture }: PictureScene): readonly MenuItem[] {
+  return Object.entries(picture?.nodes?.[id]?.commands ?? {}).map(([label, command]) => ({ label, commands: [command] }))
+}
+
 function nodeMenu({ id, state, role, facts }: NodeScene, scene: PictureScene): Menu {
   const item = (label: string, command: string): MenuItem => ({ label, commands: [`${command} ${id}`] })
   const rejoin = { label: 'Reconnect', commands: reconnectCommands(scene, id) }
   const items: MenuItem[] = [
+    ...modeItems(id, scene),
     ...(state === 'dead' ? [] : [item('Kill', 'kill')]),
     ...(state === 'live' ? [item('Pause', 'sleep')] : state === 'asleep' ? [item('Wake', 'wake')] : []),
     item('Restart', 'restart'),
@@ -119,7 +124,7 @@ function nodeMenu({ id, state, role, facts }: NodeScene, scene: PictureScene): M
   const note = [{ name: `${scene.copies?.key} =`, value: copy }, ...facts]
     .flatMap(({ name, value }) => (value === '' ? [] : `${name}\u00a0${value}`))
     .join(' · ')
-  return { title: `${id}: ${state === 'live' ? (role ?? 'live') : STATE_WORDS[state]}`, note, items }
+  return { title: `${id}: ${state === 'live' ? (role ?? 'live') : STATE_WORDS[state]}`, note, body: heldTexts(id, scene).join(', '), items }
 }
 
 function clientMenu(id: EndpointId, scene: PictureScene): Menu {
@@ -127,6 +132,7 @@ function clientMenu(id: EndpointId, scene: PictureScene): Menu {
   const examples = requestsOf(scene).length > 0 || id !== 'c0' ? [] : (scene.banner?.tries.slice(0, 1) ?? [])
   const items: MenuItem[] = [
     { label: 'Put or get', opens: { kind: 'request', id }, detail: '' },
+    ...modeItems(id, scene),
     ...examples.map((command) => ({ label: 'Try', commands: [command] })),
     { label: 'Links', opens: { kind: 'links', id }, detail: '' },
   ]

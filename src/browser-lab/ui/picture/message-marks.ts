@@ -1,7 +1,9 @@
 /** Places the messages on their links, and their labels where they cover nothing. */
+
 import { endOf, type Flight, progressOf } from './flights.ts'
-import { type Box, beside, between, boxAround, CHAR_WIDTH, degreesTowards, distance, overlap, type Point, shorten } from './geometry.ts'
-import { captionBox, routeOf, type Seating } from './seats.ts'
+import { type Box, boxAround, CHAR_WIDTH, distance, overlap, type Point, shorten } from './geometry.ts'
+import { pathOf, placeOn, routeOf } from './layout/routes.ts'
+import { captionBox, type Seating } from './seats.ts'
 
 export const LABEL_EM = 0.78
 const MAX_LABEL_CHARS = 22
@@ -15,7 +17,8 @@ const STILL_AT = 0.36
 
 export interface MessageMark {
   readonly flight: Flight
-  readonly start: Point
+  /** The SVG path of its way so far. */
+  readonly trail: string
   readonly at: Point
   readonly degrees: number
   readonly isLost: boolean
@@ -56,14 +59,15 @@ function markOf(flight: Flight, nowNs: number, seating: Seating, isStill: boolea
   const stopAt = stop === undefined ? 1 : stop.at === 'cut' ? beforeCut : stop.at
   const progress = isStill ? (stop === undefined ? STILL_AT : stopAt) : Math.min(stopAt, progressOf(flight, nowNs))
   const isLost = stop !== undefined && stop.why !== 'held' && progress >= stopAt
-  const onLane = (fraction: number): Point =>
-    beside(between(route.start, route.end, fraction), route.start, route.end, LANE_EM * seating.em)
+  const lane = LANE_EM * seating.em
+  const { degrees, ...at } = placeOn(route, progress, lane)
   const opacity = isLost && !isStill && nowNs > dueNs ? Math.min(1, (2 * (endOf(flight) - nowNs)) / (endOf(flight) - dueNs)) : 1
-  return { flight, start: onLane(0), at: onLane(progress), degrees: degreesTowards(route.start, route.end), isLost, opacity }
+  return { flight, trail: pathOf(route, progress, lane), at, degrees, isLost, opacity }
 }
 
 function labelPlaces({ flight, at, isLost }: MessageMark, em: number): NonNullable<MessageMark['label']>[] {
-  const name = shorten(flight.label, MAX_LABEL_CHARS)
+  // The runtime's own messages have names such as `$request`.
+  const name = shorten(flight.label.replace(/^\$/, ''), MAX_LABEL_CHARS)
   const text = isLost ? `${name} lost` : flight.number === undefined ? name : `#${flight.number} ${name}`
   const [width, height, gap] = [(text.length * CHAR_WIDTH * LABEL_EM + 0.5) * em, 1.2 * em, 0.7 * em]
   const corners = [

@@ -1,9 +1,10 @@
 /** What a node shows: its colour, its state and the lines of its caption. */
+
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { QuorumProgress } from '../../../protocol/node-progress.ts'
-
 import type { PictureScene } from '../../messages.ts'
+import { groupsOf } from './layout/seating.ts'
 
 export type Tone = 'plain' | 'strong' | 'dim' | 'good' | 'warn' | 'bad'
 
@@ -52,15 +53,27 @@ export function isStaleLeader(node: NodeScene, scene: PictureScene): boolean {
 /** Returns the lines of a node's caption, the most important first. */
 export function captionOf(node: NodeScene, scene: PictureScene): readonly CaptionLine[] {
   const { disk, clock, hints = [], quorums = [] } = node
+  const { label, holds } = scene.picture?.nodes?.[node.id] ?? {}
+  const isDescribed = label !== undefined || holds !== undefined
   return [
-    ...roleLine(node, scene),
+    ...(node.state === 'live' && label !== undefined ? labelLine(node.id, scene) : roleLine(node, scene)),
     ...(disk === null ? [] : [line(`disk ${disk}`, 'bad')]),
     ...(clock === null ? [] : [line(`clock ${clock}`, 'warn')]),
     ...quorums.slice(-1).map(quorumLine),
-    ...copyLine(node, scene),
+    ...(holds === undefined ? copyLine(node, scene) : []),
     ...hints.map(([replica, count]) => line(`${count === 1 ? 'hint' : `${count} hints`} for ${replica}`, 'warn')),
-    ...factLines(node, scene),
+    ...(isDescribed ? [] : factLines(node, scene)),
   ]
+}
+
+export function labelLine(id: string, { picture }: PictureScene): readonly CaptionLine[] {
+  const { label = '', style = 'plain' } = picture?.nodes?.[id] ?? {}
+  return label === '' ? [] : [line(label, style)]
+}
+
+/** The texts of the items that a process holds in the mode's picture. */
+export function heldTexts(id: string, { picture }: PictureScene): readonly string[] {
+  return (picture?.nodes?.[id]?.holds ?? []).map((item) => (typeof item === 'string' ? item : item.text))
 }
 
 export function accessibleName(node: NodeScene, scene: PictureScene, side: string | null): string {
@@ -69,6 +82,7 @@ export function accessibleName(node: NodeScene, scene: PictureScene, side: strin
     node.id,
     ...(node.state === 'live' ? ['live'] : []),
     ...captionOf(node, scene).map(({ text }) => text),
+    ...heldTexts(node.id, scene),
     ...(term === null ? [] : [`${scene.leaderLabels.term} ${term}`]),
     ...(side === null ? [] : [`on side ${side} of the partition`]),
   ]
@@ -87,9 +101,9 @@ export function quorumLine(progress: QuorumProgress): CaptionLine {
 function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
   const { state, role, weight } = node
   if (state !== 'live') return [line(STATE_WORDS[state], state === 'dead' ? 'bad' : 'warn')]
-  if (role === null) return []
+  const group = groupsOf(scene).find(({ members }) => members.includes(node.id))
+  if (role === null) return group === undefined ? [] : [line(group.name, 'dim')]
   if (isStaleLeader(node, scene)) return [{ ...line(`stale ${role}`, 'warn'), short: 'stale' }]
-  const group = scene.parts?.groups.find(({ nodes }) => nodes.includes(node.id))
   const isAlone = !isNode(node.id) || (termOf(node, scene) === null && scene.nodes.filter((other) => other.role === role).length === 1)
   return [line(group === undefined ? role : `${group.name} ${role}`, weight === 'lead' || weight === 'seek' || isAlone ? 'strong' : 'dim')]
 }

@@ -1,0 +1,34 @@
+/** The arrows of a mode's picture. A click on one opens the link that it lies on. */
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+import type { JSX } from 'preact'
+import type { PictureArrow } from '../../../protocol/public/types.ts'
+import { coordinates, shorten } from './geometry.ts'
+import { pathOf, placeOn, routeOf } from './layout/routes.ts'
+import type { Seating } from './seats.ts'
+
+export function Arrows({ arrows, seating }: { readonly arrows: readonly PictureArrow[]; readonly seating: Seating }): JSX.Element {
+  const { em } = seating
+  return (
+    <g class="arrows">
+      {arrows.map(({ from, to, label = '', style = '' }, at) => {
+        const route = routeOf(seating, from, to, 0.15)
+        if (route === null) return null
+        const hasOpposite = arrows.some((other) => other.from === to && other.to === from)
+        const lane = hasOpposite ? 0.3 * em : 0
+        const [head, middle] = [placeOn(route, 1, lane), placeOn(route, hasOpposite ? 0.35 : 0.5, 2 * lane)]
+        return (
+          <g key={at} class={`arrow ${style}`} data-arrow={`${from} ${to}`}>
+            <path class="shaft" d={pathOf(route, 0.98, lane)} />
+            <path
+              transform={`translate(${coordinates(head)}) rotate(${head.degrees}) scale(${(style === 'strong' ? 1.3 : 1) * em})`}
+              d="M.1 0L-.55 .28V-.28Z"
+            />
+            <text class="halo" x={middle.x} y={middle.y}>
+              {shorten(label, 20)}
+            </text>
+          </g>
+        )
+      })}
+    </g>
+  )
+}

@@ -1,0 +1,77 @@
+/** What lies behind the links: the ring with its marks, the tiers, and the areas of groups or of the sides of a partition. */
+import type { JSX } from 'preact'
+import type { PictureGroup } from '../../../protocol/public/types.ts'
+import type { PictureScene } from '../../messages.ts'
+import { coordinates, onCircle, shorten } from './geometry.ts'
+import { groupsOf } from './layout/seating.ts'
+import { sidesOf } from './network.ts'
+import { hueClass } from './node-look.ts'
+import { charsIn, type Seating } from './seats.ts'
+
+export function Backdrop({ scene, seating }: { readonly scene: PictureScene; readonly seating: Seating }): JSX.Element {
+  const { em, centre, ring, bands = [] } = seating
+  const sides = sidesOf(scene).map((members) => ({ name: '', members }))
+  return (
+    <g class="backdrop">
+      {bands.map(({ name, y, width, height }) => (
+        <g key={y} class="tier" data-tier={name}>
+          {name !== '' && <rect x={2} y={y + 1} width={width - 4} height={Math.max(0, height - 2)} rx={0.4 * em} />}
+          <text transform={`translate(${0.75 * em} ${y + height / 2}) rotate(-90)`}>{shorten(name, charsIn(height, em) + 2)}</text>
+        </g>
+      ))}
+      {ring !== undefined && <circle class="ring-line" cx={centre.x} cy={centre.y} r={ring.radius} />}
+      {(sides.length > 0 ? sides : groupsOf(scene)).map((group, at) => (
+        <Area key={group.members.join()} group={group} hue={sides.length > 0 ? `side-${at % 4}` : hueClass(at + 4)} seating={seating} />
+      ))}
+    </g>
+  )
+}
+
+/** The marks lie over the arrows. Each has a line inwards, since a process may cover its place. */
+export function RingMarks({ seating: { ring, centre, em } }: { readonly seating: Seating }): JSX.Element {
+  return (
+    <g class="ring-marks">
+      {ring?.marks.map(({ text, turn }) => {
+        const at = (inwards: number): string => coordinates(onCircle(centre, ring.radius - inwards, turn))
+        const length = Math.min(0.35 * ring.radius, 2.8 * em)
+        return (
+          <g key={text} data-mark={text}>
+            <path d={`M${at(0)}L${at(length)}`} />
+            <circle transform={`translate(${at(0)})`} r={0.3 * em} />
+            <text
+              class="halo"
+              transform={`translate(${at(length + (0.6 + 0.2 * Math.min(14, text.length) * Math.abs(Math.sin(turn * 2 * Math.PI))) * em)})`}
+            >
+              {shorten(text, 14)}
+            </text>
+          </g>
+        )
+      })}
+    </g>
+  )
+}
+
+interface AreaProps {
+  readonly group: PictureGroup
+  readonly hue: string
+  readonly seating: Seating
+}
+
+/** On an ellipse or a ring, the polygon through some seats is convex, and a wide stroke rounds it. In tiers, only neighbours are joined. */
+function Area({ group: { members }, hue, seating }: AreaProps): JSX.Element | null {
+  const all = [...seating.processes]
+  const steps = all.flatMap(([id, seat], at) => {
+    const [previous = '', previousSeat] = all[at - 1] ?? []
+    const isJoined = seating.bands === undefined || (members.includes(previous) && previousSeat?.y === seat.y)
+    return members.includes(id) ? `${isJoined ? 'L' : 'M'}${coordinates(seat)}h0` : []
+  })
+  if (steps.length === 0) return null
+  return (
+    <path
+      class={`area ${hue}`}
+      data-area={members.join(' ')}
+      d={`M${steps.join('').slice(1)}Z`}
+      stroke-width={(all[0]?.[1].radius ?? 0) * 2.75}
+    />
+  )
+}

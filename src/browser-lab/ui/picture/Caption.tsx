@@ -1,0 +1,59 @@
+/** The words at a process, and the items that it holds. */
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+import type { JSX } from 'preact'
+import type { PictureItem } from '../../../protocol/public/types.ts'
+import { CHAR_WIDTH, shorten } from './geometry.ts'
+import { charsOf, itemRows } from './items.ts'
+import type { CaptionLine } from './node-look.ts'
+import { CAPTION_EM, CAPTION_LINE_EM, type CaptionPlace, SHARE_ABOVE, SHARE_LEFT } from './seats.ts'
+
+/** The height of a row of items, in lines of text. */
+const ITEM_LINES = 1.25
+
+interface CaptionProps {
+  readonly id: string
+  readonly text: readonly CaptionLine[]
+  readonly holds: readonly PictureItem[] | undefined
+  readonly place: CaptionPlace
+  readonly em: number
+}
+
+export function Caption({ id, text: all, holds = [], place, em }: CaptionProps): JSX.Element {
+  const room = Math.max(0, Math.floor(place.lines - Math.min(1, holds.length)))
+  // An ordinary role gives way to other lines.
+  const lines = (all.length > room && all[0]?.tone === 'dim' ? all.slice(1) : all).slice(0, room)
+  const rows = itemRows(
+    holds,
+    place.chars,
+    Math.max(Math.min(1, Math.floor(place.lines)), Math.floor((place.lines - lines.length) / ITEM_LINES)),
+  )
+  const [height, charWidth] = [CAPTION_LINE_EM * em, CAPTION_EM * CHAR_WIDTH * em]
+  const top = place.y - (lines.length + rows.length * ITEM_LINES) * height * SHARE_ABOVE[place.grows]
+  return (
+    <g class="caption" data-caption={id} text-anchor={place.anchor}>
+      {lines.map(({ text, tone, short = text }, at) => (
+        <text key={at} class={`halo ${tone}`} x={place.x} y={top + (at + 0.5) * height}>
+          {shorten(text.length > place.chars ? short : text, place.chars)}
+        </text>
+      ))}
+      {rows.map((row, line) =>
+        row.map((item, at) => {
+          const x = place.x + (charsOf(row.slice(0, at)) - charsOf(row) * SHARE_LEFT[place.anchor]) * charWidth
+          const width = charsOf([item]) * charWidth
+          return (
+            <g
+              key={`${line} ${at}`}
+              class={item.classes}
+              transform={`translate(${x} ${top + (lines.length + line * ITEM_LINES) * height})`}
+            >
+              <rect x={1} y={1.5} width={width - 2} height={ITEM_LINES * height - 2.5} rx={0.2 * em} />
+              <text x={width / 2} y={(ITEM_LINES * height) / 2} text-anchor="middle">
+                {item.text}
+              </text>
+            </g>
+          )
+        }),
+      )}
+    </g>
+  )
+}

@@ -1,0 +1,86 @@
+/** A panel of a mode's picture: rows of items, a table of them, or a tree. */
+// biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+import type { JSX } from 'preact'
+import type { PictureItem, PicturePanel, PictureVertex } from '../../../protocol/public/types.ts'
+import type { PictureScene } from '../../messages.ts'
+import { lookOf } from './items.ts'
+import { treeCells } from './layout/tree-cells.ts'
+import { sideName, sidesOf } from './network.ts'
+import { STATE_WORDS } from './node-look.ts'
+
+export function Panel({ panel, scene }: { readonly panel: PicturePanel; readonly scene: PictureScene }): JSX.Element {
+  const { title, columns, rows = [], tree } = panel
+  const sides = sidesOf(scene)
+  const conditionOf = (label: string): string => {
+    const state = scene.nodes.find(({ id }) => id === label)?.state ?? 'live'
+    const side = sides.findIndex((members) => members.includes(label))
+    return state !== 'live' ? STATE_WORDS[state] : side < 0 ? '' : `side ${sideName(side)}`
+  }
+  return (
+    <div class="panel" data-title={title}>
+      <h3>{title}</h3>
+      {tree !== undefined && <Tree tree={tree} />}
+      {rows.length > 0 && (
+        <table class={columns === undefined ? 'wrapped' : 'aligned'}>
+          {columns !== undefined && (
+            <tr>
+              <td />
+              {columns.map((name, at) =>
+                name === '' ? (
+                  <td key={at} />
+                ) : (
+                  <th key={at} scope="col">
+                    {name}
+                  </th>
+                ),
+              )}
+            </tr>
+          )}
+          {rows.map(({ label, items, note }, row) => (
+            <tr key={row} data-row={label}>
+              <th scope="row">
+                {label} <small>{conditionOf(label)}</small>
+              </th>
+              {columns?.map((_, at) => (
+                <td key={at}>
+                  <Item item={items[at] ?? null} />
+                </td>
+              ))}
+              <td>
+                {columns === undefined && items.map((item, at) => <Item key={at} item={item} />)}
+                {note !== undefined && <small>{note}</small>}
+              </td>
+            </tr>
+          ))}
+        </table>
+      )}
+    </div>
+  )
+}
+
+function Item({ item }: { readonly item: PictureItem | null }): JSX.Element {
+  const { text, classes } = item === null ? { text: '', classes: 'item gap' } : lookOf(item)
+  return <span class={classes}>{text}</span>
+}
+
+/** If the tree is too wide, its newest end is in sight, and the rest is reached by scrolling. */
+function Tree({ tree }: { readonly tree: readonly PictureVertex[] }): JSX.Element {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the tree
+    <div class="tree-box" tabIndex={0}>
+      <div class="tree">
+        {treeCells(tree).map(({ vertex, row, column, rise }) => (
+          <div
+            key={vertex.id}
+            class={rise === null ? 'vertex' : rise === 0 ? 'vertex child' : 'vertex child branch'}
+            data-vertex={vertex.id}
+            style={{ gridArea: `${row + 1} / ${column + 1}`, '--rise': rise ?? 0 }}
+          >
+            <Item item={vertex.item} />
+            {vertex.note && <small>{`▲ ${vertex.note}`}</small>}
+          </div>
+        ))}
+      </div>
+    </div>
+  )
+}

@@ -1,0 +1,92 @@
+/** Places the processes on an ellipse, and the clients in a gap at its bottom. */
+import { isNode } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { clamp, type Disc, distance, type Size } from '../geometry.ts'
+import { CAPTION_LINE_EM, type Cast, charsIn, type Seat, type Seating } from '../seats.ts'
+
+export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
+  const order = clockwise(cast)
+  const count = order.length
+  const isSmall = Math.min(size.width, size.height) < 23 * em
+  const isWide = size.width > Math.max(size.height + 12 * em, 37 * em)
+  const lines = count <= 6 ? (isSmall ? 2 : 3) : count <= 10 ? (isSmall ? 1 : 2) : isWide && !isSmall ? 1 : 0
+  const radius = clamp(Math.min(size.width, size.height * 1.15) / (8 + count * 1.15), 0.95 * em, 2.5 * em)
+  const captionGap = radius * 1.3 + 0.2 * em
+  const captionHeight = captionGap + (lines * CAPTION_LINE_EM + 0.3) * em
+  const sideWidth = isWide ? 8.5 * em : count > 8 && lines > 0 ? 4.6 * em : 0
+  const clientRadius = Math.min(1.15 * em, radius)
+
+  // The gap at the bottom is wider than the others if the clients need that.
+  const roughRadius = Math.min(size.width, size.height) / 2 - radius
+  const clientTurns = (cast.clients.length * 2.6 * clientRadius + 3.2 * radius) / (2 * Math.PI * roughRadius)
+  const gap = Math.max(1 / count, Math.min(0.3, clientTurns))
+  const turns = order.map((_, at) => (count === 1 ? 0 : 0.5 + gap / 2 + (at * (1 - gap)) / (count - 1)))
+  const units = turns.map((turn) => ({ x: Math.sin(turn * 2 * Math.PI), y: -Math.cos(turn * 2 * Math.PI) }))
+  const [top, bottom] = [Math.min(...units.map(({ y }) => y)), Math.max(0.2, ...units.map(({ y }) => y))]
+  const widest = Math.max(0.5, ...units.map(({ x }) => x))
+  const below = Math.max(captionHeight, count <= 4 ? radius + 3 * clientRadius : 2.6 * clientRadius)
+  const roomX = (size.width / 2 - Math.max(captionGap + sideWidth + 0.3 * em, lines === 0 ? 0 : 4.8 * em)) / widest
+  const roomY = (size.height - captionHeight - below) / (bottom - top)
+  const radiusX = Math.max(em, Math.min(roomX, roomY * (isSmall ? 2 : 1.45)))
+  const radiusY = Math.max(em, Math.min(roomY, radiusX * 1.15))
+  const spare = Math.max(0, roomY - radiusY) * (bottom - top)
+  const centre = { x: size.width / 2, y: captionHeight + spare / 2 - top * radiusY }
+
+  const points = units.map(({ x, y }) => ({ x: centre.x + x * radiusX, y: centre.y + y * radiusY }))
+  const processes = new Map(
+    order.map((id, at): [EndpointId, Seat] => {
+      const [point = centre, unit = centre] = [points[at], units[at]]
+      const nearest = Math.min(...points.filter((other) => other !== point).map((other) => distance(point, other)))
+      if (sideWidth > 0 && Math.abs(unit.x) > 0.62) {
+        const x = point.x + Math.sign(unit.x) * captionGap
+        const chars = charsIn(Math.min(13 * em, unit.x > 0 ? size.width - x : x), em)
+        return [
+          id,
+          {
+            ...point,
+            radius,
+            caption: {
+              x,
+              y: point.y,
+              anchor: unit.x > 0 ? 'start' : 'end',
+              grows: 'both',
+              chars,
+              lines: clamp(Math.floor(nearest / (1.7 * em)), 1, 4),
+            },
+          },
+        ]
+      }
+
+      // A caption must not reach the clients, which sit between the lowest nodes.
+      const clientsEnd = (cast.clients.length * 2.6 * clientRadius) / 2
+      const isBesideClients = point.y + captionHeight > size.height - 2 * clientRadius
+      const inwards = isBesideClients ? Math.abs(point.x - centre.x) - clientsEnd : size.width
+      const outwards = Math.min(point.x, size.width - point.x)
+      const width = Math.min(12 * em, nearest, outwards + Math.min(inwards, outwards))
+      const x = point.x + Math.sign(unit.x) * Math.max(0, Math.min(width, 7.5 * em) / 2 - inwards)
+      const grows = unit.y < 0.01 ? 'up' : 'down'
+      const y = point.y + (grows === 'up' ? -captionGap : captionGap)
+      return [id, { ...point, radius, caption: { x, y, anchor: 'middle', grows, chars: charsIn(width, em), lines } }]
+    }),
+  )
+  const clients = new Map(
+    cast.clients.map((id, at): [EndpointId, Disc] => {
+      const x = centre.x + (at - (cast.clients.length - 1) / 2) * 2.6 * clientRadius
+      return [id, { x, y: size.height - 1.2 * clientRadius, radius: clientRadius }]
+    }),
+  )
+  return { em, size, centre, processes, clients }
+}
+
+/** Orders the processes from the gap at the bottom. Helpers, or else the first node, come near the top, and no group is split. */
+function clockwise({ processes, groups }: Cast): readonly EndpointId[] {
+  const ungrouped = new Set(processes)
+  const grouped = groups.map((group) => group.filter((id) => ungrouped.delete(id)))
+  const helpers = [...ungrouped].filter((id) => !isNode(id))
+  const single = [...ungrouped].filter(isNode).map((id) => [id])
+  const blocks = [helpers, ...grouped, ...single].filter(({ length }) => length > 0)
+  const left: EndpointId[] = []
+  const wanted = (processes.length - (blocks[0]?.length ?? 0)) / 2
+  while (blocks.length > 1 && left.length + (blocks.at(-1)?.length ?? 0) / 2 < wanted) left.unshift(...(blocks.pop() ?? []))
+  return [...left, ...blocks.flat()]
+}

@@ -1,0 +1,53 @@
+/** The way of a link, an arrow or a message between two seats. It is a quadratic curve, which bends only to pass another process. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { beside, between, coordinates, degreesTowards, distance, type Point } from '../geometry.ts'
+import { discOf, type Seating } from '../seats.ts'
+
+export interface Route {
+  readonly start: Point
+  readonly control: Point
+  readonly end: Point
+  /** The fraction of the way at which a cut is drawn. It is the same place in both directions. */
+  readonly cutAt: number
+}
+
+/** Returns null if an end has no seat. `gapEm` is the room at each end. */
+export function routeOf(seating: Seating, from: EndpointId, to: EndpointId, gapEm = 0.55): Route | null {
+  const [a, b] = [discOf(seating, from), discOf(seating, to)]
+  if (a === undefined || b === undefined || a === b) return null
+  const { em, processes, centre, ring, bands } = seating
+  const middle = between(a, b, 0.5)
+  const length = distance(a, b)
+  const isBlocked =
+    (ring !== undefined || bands !== undefined) &&
+    [...processes.values()].some(
+      (seat) =>
+        seat !== a &&
+        seat !== b &&
+        distance(a, seat) < length &&
+        distance(seat, between(a, b, distance(a, seat) / length)) < 1.1 * seat.radius,
+    )
+  // Both directions bend to the same side: into a ring, or else upwards or to the left, away from the captions.
+  const cost = (point: Point): number => (ring === undefined ? point.x + point.y : distance(point, centre))
+  const bend = isBlocked ? 2.4 * Math.max(a.radius, b.radius) + 0.06 * length : 0
+  const [right, left] = [beside(middle, a, b, bend), beside(middle, a, b, -bend)]
+  const control = cost(right) < cost(left) ? right : left
+  const [start, end] = [a, b].map((disc) =>
+    between(disc, control, Math.min(0.95, (disc.radius + gapEm * em) / distance(disc, control))),
+  ) as [Point, Point]
+  // The links between opposite nodes meet in the centre, where a mark would not say which of them is cut.
+  const isThroughCentre = processes.size > 3 && distance(middle, centre) < 1.5 * em
+  return { start, control: isBlocked ? control : between(start, end, 0.5), end, cutAt: !isThroughCentre ? 0.5 : from < to ? 0.33 : 0.67 }
+}
+
+/** Returns the point at a fraction of the way, moved to the right of it by `right`, and the direction there. */
+export function placeOn({ start, control, end }: Route, fraction: number, right = 0): Point & { readonly degrees: number } {
+  const [a, b] = [between(start, control, fraction), between(control, end, fraction)]
+  return { ...beside(between(a, b, fraction), a, b, right), degrees: degreesTowards(a, b) }
+}
+
+/** Returns the SVG path of the way up to a fraction. */
+export function pathOf(route: Route, fraction = 1, right = 0): string {
+  const control = beside(between(route.start, route.control, fraction), route.start, route.end, right)
+  return `M${coordinates(placeOn(route, 0, right))}Q${coordinates(control)} ${coordinates(placeOn(route, fraction, right))}`
+}

@@ -1,0 +1,76 @@
+/** Places the processes in rows. Each has a cell, with its caption and its items beside it if the cell is wide, or else below it. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { Picture, PictureGroup } from '../../../../protocol/public/types.ts'
+import { type Box, clamp, type Size } from '../geometry.ts'
+import { CAPTION_LINE_EM, type Cast, charsIn, type Seat, type Seating } from '../seats.ts'
+
+/** The room at the left for the names of the tiers, which are written upwards. */
+const NAME_EM = 1.3
+const MIN_CELL_EM = 3.6
+/** A cell of at least this width has its caption beside its process. */
+const WIDE_CELL_EM = 13
+
+export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, size: Size, em: number): Seating {
+  const width = size.width - NAME_EM * em
+  const rows = rowsOf(cast, tiers, Math.max(1, Math.floor(width / (MIN_CELL_EM * em))))
+  // The heights depend on whether a row can hold items, not on their number, so that nothing moves when they come and go.
+  const weights = rows.map(({ members }) => {
+    const hasItems = members.some((id) => nodes[id]?.holds !== undefined)
+    const isWide = width / members.length >= WIDE_CELL_EM * em
+    if (hasItems) return isWide ? 1.7 : 3
+    return isWide || members.every((id) => cast.clients.includes(id)) ? 1 : 1.6
+  })
+  const unit = size.height / weights.reduce((sum, weight) => sum + weight, 0)
+  const radius = clamp(Math.min(unit * 0.34, width / Math.max(...rows.map(({ members }) => members.length)) / 3.4), 0.8 * em, 1.9 * em)
+  const bands: (Box & { readonly name: string })[] = []
+  const seats: [EndpointId, Seat][] = []
+  for (const [row, { name, members }] of rows.entries()) {
+    const above = bands.at(-1)
+    const band = { name, x: 0, y: above === undefined ? 0 : above.y + above.height, width: size.width, height: unit * (weights[row] ?? 1) }
+    bands.push(band)
+    const cellWidth = width / members.length
+    for (const [at, id] of members.entries()) {
+      const cell = { ...band, x: NAME_EM * em + at * cellWidth, width: cellWidth }
+      seats.push([id, seatIn(cell, cast.clients.includes(id) ? Math.min(radius, 1.3 * em) : radius, em)])
+    }
+  }
+  return {
+    em,
+    size,
+    centre: { x: size.width / 2, y: size.height / 2 },
+    processes: new Map(seats.filter(([id]) => !cast.clients.includes(id))),
+    clients: new Map(seats.filter(([id]) => cast.clients.includes(id))),
+    bands,
+  }
+}
+
+/** Gives each process and client one row. Clients that are not listed join the tier of those that are. A long tier takes several rows. */
+function rowsOf({ processes, clients }: Cast, tiers: readonly PictureGroup[], perRow: number): readonly PictureGroup[] {
+  const unseated = new Set([...processes, ...clients])
+  const listed = tiers.map(({ name, members }) => ({ name, members: members.filter((id) => unseated.delete(id)) }))
+  const top = { name: '', members: [] as EndpointId[] }
+  const ofClients = listed.find(({ members }) => members.some((id) => clients.includes(id))) ?? top
+  ofClients.members.push(...clients.filter((id) => unseated.delete(id)))
+  return [top, ...listed, { name: '', members: [...unseated] }].flatMap(({ name, members }) => {
+    const count = Math.ceil(members.length / perRow)
+    const length = Math.ceil(members.length / count)
+    return Array.from({ length: count }, (_, at) => ({ name, members: members.slice(at * length, (at + 1) * length) }))
+  })
+}
+
+function seatIn({ x: left, y: top, width, height }: Box, radius: number, em: number): Seat {
+  const linesIn = (room: number): number => Math.max(0, room / (CAPTION_LINE_EM * em))
+  if (width >= WIDE_CELL_EM * em) {
+    const x = left + clamp(width - 15 * em - radius, 1.5 * radius, width / 2)
+    const caption = {
+      x: x + 1.4 * radius,
+      y: top + height / 2,
+      chars: charsIn(left + width - x - 1.6 * radius, em),
+      lines: linesIn(height - 0.2 * em),
+    }
+    return { x, y: caption.y, radius, caption: { ...caption, anchor: 'start', grows: 'both' } }
+  }
+  const [x, y] = [left + width / 2, top + Math.min(height / 2, Math.max(1.35 * radius, 0.2 * height))]
+  const caption = { x, y: y + 1.1 * radius, chars: charsIn(width - 0.3 * em, em), lines: linesIn(top + height - y - 1.1 * radius) }
+  return { x, y, radius, caption: { ...caption, anchor: 'middle', grows: 'down' } }
+}
