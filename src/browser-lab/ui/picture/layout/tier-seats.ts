@@ -1,4 +1,4 @@
-/** Places the processes in rows. Each has a cell, with its caption and its items beside it if the cell is wide, or else below it. */
+/** Places the processes in rows. Each has a cell, with its caption and its items beside it if the cell is wide and low, or else below. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { Picture, PictureGroup } from '../../../../protocol/public/types.ts'
 import { type Box, clamp, type Size } from '../geometry.ts'
@@ -7,8 +7,9 @@ import { CAPTION_LINE_EM, type Cast, charsIn, type Seat, type Seating } from '..
 /** The room at the left for the names of the tiers, which are written upwards. */
 const NAME_EM = 1.3
 const MIN_CELL_EM = 3.6
-/** A cell of at least this width has its caption beside its process. */
+/** A cell of at least this width has its caption beside its process, unless `TALL_CELL_LINES` lines fit below the process. */
 const WIDE_CELL_EM = 13
+const TALL_CELL_LINES = 4
 
 export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, size: Size, em: number): Seating {
   const width = size.width - NAME_EM * em
@@ -60,7 +61,7 @@ function rowsOf({ processes, clients }: Cast, tiers: readonly PictureGroup[], pe
 
 function seatIn({ x: left, y: top, width, height }: Box, radius: number, em: number): Seat {
   const linesIn = (room: number): number => Math.max(0, room / (CAPTION_LINE_EM * em))
-  if (width >= WIDE_CELL_EM * em) {
+  if (width >= WIDE_CELL_EM * em && linesIn(height - 2.45 * radius) < TALL_CELL_LINES) {
     const x = left + clamp(width - 15 * em - radius, 1.5 * radius, width / 2)
     const caption = {
       x: x + 1.4 * radius,
