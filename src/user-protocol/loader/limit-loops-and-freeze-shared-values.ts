@@ -27,8 +27,10 @@ export function guardFunctions(definition: Definition, guard: Guard): WeakMap<ob
       }
       // A directed scenario runs the whole cluster, so each handler that it causes needs a budget of its own.
       const sharesBudget = !scenarios.includes(owner)
+      // The lab waits while a picture is drawn, and its clients could time out meanwhile.
+      const budget = owner === definition && key === 'picture' ? MAX_ITERATIONS.handler : maxIterations
       // Use a proxy instead of a wrapper function, so that the function's name, arity and async flag stay visible.
-      const guarded = new Proxy(value, { apply: (target, self, args) => guard.call(target, self, args, maxIterations, sharesBudget) })
+      const guarded = new Proxy(value, { apply: (target, self, args) => guard.call(target, self, args, budget, sharesBudget) })
       originals.set(guarded, value)
       // This assignment has no effect if the user froze the object. Its functions then get no fresh iteration limit, and use what the
       // previous call left.

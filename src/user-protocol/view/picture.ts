@@ -1,8 +1,10 @@
 /** Runs a protocol's `picture` on copies of its states and events, so that nothing that it does can reach a rule or a guarantee. */
+
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { ModePicture, PicturedProcess } from '../../protocol/mode-picture.ts'
 import type { EmittedEvent, Picture, World } from '../../protocol/public/types.ts'
 import { parseData, stringifyData } from '../data-text.ts'
+import { ProtocolMistake } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
 import { roleOf } from '../resolved-definition.ts'
 import type { ObservedProcess } from '../rules-and-workload.ts'
@@ -14,14 +16,22 @@ import { memoryOf, stateQuery, worldOf } from './sampled-world.ts'
 const MAX_EVENTS = 100
 
 export function createPicture(program: Program, draw: (world: World) => Picture): ModePicture {
+  // A mistake that the guard reports, such as an endless loop, would hold up the lab at every sample.
+  let lasting: ProtocolMistake | null = null
   return {
     queryFor: () => stateQuery('state'),
     draw(source) {
+      if (lasting !== null) throw lasting
       const nodes = source.processes.filter(({ id }) => isNode(id))
       const processes = source.processes.flatMap((process) => observed(program, process) ?? [])
       const events = (type: string): readonly EmittedEvent[] => parseData(stringifyData(memoryOf(source).distinct(type).slice(-MAX_EVENTS)))
       const world = worldOf(program, { ...source, nodes: () => nodes }, processes, events)
-      return draw({ ...world, settings: { ...world.settings } })
+      try {
+        return draw({ ...world, settings: { ...world.settings } })
+      } catch (error) {
+        if (error instanceof ProtocolMistake) lasting = error
+        throw error
+      }
     },
   }
 }
