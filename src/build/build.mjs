@@ -10,6 +10,7 @@ import { embeddedFiles, embedScripts } from './embedded-scripts.mjs'
 import { mendInk } from './ink-patches.mjs'
 import { draftFolder, publish } from './install-build.mjs'
 import { licenceNotices } from './licence-notices.mjs'
+import { buildRunViewer } from './run-viewer.mjs'
 
 // All paths below are relative to the project root.
 process.chdir(join(import.meta.dirname, '../..'))
@@ -201,6 +202,7 @@ const results = await Promise.all([
     // The script is embedded in each report, which must not refer to another file.
     sourcemap: false,
   }),
+  buildRunViewer({ common, folder: draft }),
   buildBrowserLab({
     common: { ...common, plugins: [...common.plugins, usedBuiltins] },
     programs: { ...nodePrograms, ...threadPrograms, ...namedChunks, relay: RELAY },
@@ -239,6 +241,7 @@ const folder = publish({
     'THIRD-PARTY.txt',
     'bundled-files.json',
     'page-script.mjs',
+    'run-viewer.json',
     'page-worker.js.gz',
     'page-shell.json.gz',
   ],

@@ -89,8 +89,13 @@ export function checkedPicture(draw: () => unknown): CheckedPicture {
   }
 }
 
+/** A text may exceed its limit, because a secret's mask can be longer than the secret. */
 export function isCheckedPicture(value: unknown): value is CheckedPicture {
   const { mistake } = Object(value)
   const checked = typeof mistake === 'string' ? { mistake } : checkedPicture(() => value)
-  return JSON.stringify(checked) === JSON.stringify(value)
+  return JSON.stringify(checked, cutTexts) === JSON.stringify(value, cutTexts)
+}
+
+function cutTexts(_key: string, value: unknown): unknown {
+  return typeof value === 'string' ? cut(value) : value
 }

@@ -1,5 +1,6 @@
 /** Loads the report page's script, which the build compiles from `browser/`. */
 import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { Html } from './html.ts'
 
@@ -7,4 +8,15 @@ import { Html } from './html.ts'
 export function pageScript(): Html {
   const code = readFileSync(bundlePath('page-script.mjs'), 'utf8')
   return new Html(`//<![CDATA[\n${code}//]]>`)
+}
+
+export interface BuiltViewer {
+  /** The gzipped script, which defines the global `runViewer`. */
+  readonly base64: string
+  readonly notices: string
+}
+
+/** Returns the viewer of the picture, which the build compiles from `browser-lab/ui/viewer/`. */
+export function builtViewer(): BuiltViewer {
+  return JSON.parse(readFileSync(join(dirname(bundlePath('page-script.mjs')), 'run-viewer.json'), 'utf8')) as BuiltViewer
 }

@@ -3,6 +3,7 @@ import type { ShownOperation } from '../recording/model.ts'
 import { scaleBudget } from '../recording/page-size-limits.ts'
 import { readRecording } from '../recording/run-folder-reader.ts'
 import { renderRunPage } from './run-page.ts'
+import { withPicture } from './sections/picture.ts'
 
 /** The size limit of a report page: slightly under 1 MiB, to leave room for mail overhead. */
 export const MAX_PAGE_BYTES = 1_000_000
@@ -19,7 +20,7 @@ export async function renderPageWithinLimit(
     const recording = await readRecording(folder, scaleBudget(scale), history)
     const text = renderRunPage(recording)
     const bytes = Buffer.byteLength(text)
-    if (bytes <= maxBytes) return text
+    if (bytes <= maxBytes) return withPicture(text, folder, recording, maxBytes)
     if (tries >= MAX_TRIES) return renderRunPage(recording, bytes)
     // Reduce the detail by more than the page exceeds the limit, because part of the page has a fixed size and does not shrink.
     scale *= Math.min(0.6, (0.8 * maxBytes) / bytes)

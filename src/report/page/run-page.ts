@@ -16,6 +16,7 @@ import { labTranscriptSection } from './sections/lab-transcript.ts'
 import { messagesSection } from './sections/messages.ts'
 import { modeViewSection } from './sections/mode-view.ts'
 import { partitionsSection } from './sections/network-partitions.ts'
+import { pictureSection } from './sections/picture.ts'
 import { runDetailsSection } from './sections/run-details.ts'
 import { tableSection } from './sections/table.ts'
 import { throughputLatencySection } from './sections/throughput-latency.ts'
@@ -38,6 +39,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
   const sections: readonly Section[] = [
     { id: 'verdicts', name: 'Verdicts', content: verdictsSection(recording) },
     { id: 'violations', name: 'Why this result is wrong', content: violationsSection(recording, highlights) },
+    { id: 'watch', name: 'Watch the run', content: pictureSection(recording) },
     { id: 'timeline', name: 'The run over time', content: timelineSection(recording, highlights) },
     { id: 'view', name: "The protocol's view", content: modeViewSection(recording) },
     { id: 'apart', name: 'Who reached whom', content: partitionsSection(recording) },

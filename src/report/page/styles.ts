@@ -37,7 +37,7 @@ figure{margin:.6rem 0}.key::before{content:"";display:inline-block;width:.8em;he
 .lesson{max-width:78ch}.block,.predict{border-left:4px solid var(--line);background:var(--panel);padding:6px 14px;margin:.8rem 0;border-radius:0 6px 6px 0}.block-passed{border-left-color:var(--good)}.block-failed,.block-environment{border-left-color:var(--bad)}.block-unknown{border-left-color:var(--open)}.predict{border-left-style:dashed}.predict ul{padding-left:1.3em}
 .block-head{margin:.1rem 0}.command{margin:.3rem 0}.command p{margin:0}.typed::before{content:"> ";color:var(--faint)}.answer{margin:.05rem 0 .1rem 1.2em;color:var(--faint)}.command.wrong{border-left:3px solid var(--bad);padding-left:8px}.expected{color:var(--bad);margin:0 0 .2rem 1.2em}.why{font-weight:600}.unrun{color:var(--faint)}blockquote{border-left:3px solid var(--line);margin:.5rem 0;padding-left:12px;color:var(--faint)}
 .sides{display:flex;flex-wrap:wrap;gap:8px 28px;padding:0;list-style:none}.side{border:2px solid var(--line);border-radius:10px;padding:2px 14px}.side p{margin:.2rem 0}.side-good{border-color:var(--good)}.side-bad{border-color:var(--bad)}.side-open{border-color:var(--open)}
-.tools{display:flex;flex-wrap:wrap;gap:8px;align-items:center;margin:.4rem 0}button{font:inherit;font-size:.88em;color:inherit;background:var(--panel);border:1px solid var(--line);border-radius:5px;padding:2px 10px;cursor:pointer}`
+[data-watch-ns]>.watch{margin-left:.8em}.tools{display:flex;flex-wrap:wrap;gap:8px;align-items:center;margin:.4rem 0}button{font:inherit;font-size:.88em;color:inherit;background:var(--panel);border:1px solid var(--line);border-radius:5px;padding:2px 10px;cursor:pointer}`
 
 const CHARTS = `.scroll{overflow-x:auto}.picture,.plot{display:block;width:100%;min-width:720px;height:auto;color:var(--text)}.swatch{flex:none}
 svg text{font:11px system-ui,sans-serif;fill:var(--text)}svg .tick-label{fill:var(--faint);font-size:10.5px}.lane-label{font-weight:600}
@@ -51,7 +51,7 @@ svg text{font:11px system-ui,sans-serif;fill:var(--text)}svg .tick-label{fill:va
 .lit-box{fill:var(--lit-fill);stroke:var(--lit);stroke-width:1.6}svg .lit-name{fill:var(--lit);font-weight:700}svg .lit-words{font-family:ui-monospace,Menlo,Consolas,monospace;font-size:10.5px}.lit:target .lit-box{stroke-width:4}
 .plot text{fill:currentColor}`
 
-const PRINT = `@media print{body{max-width:none;padding:0;font-size:10.5pt}nav,.tools,.skip,.again button{display:none}.scroll{overflow:visible}.picture,.plot{min-width:0}section{break-inside:auto}svg,table,.block,.command{break-inside:avoid}details::details-content{content-visibility:visible;display:block;height:auto}*{print-color-adjust:exact;-webkit-print-color-adjust:exact}}`
+const PRINT = `@media print{body{max-width:none;padding:0;font-size:10.5pt}nav,#watch,.watch,.tools,.skip,.again button{display:none}.scroll{overflow:visible}.picture,.plot{min-width:0}section{break-inside:auto}svg,table,.block,.command{break-inside:avoid}details::details-content{content-visibility:visible;display:block;height:auto}*{print-color-adjust:exact;-webkit-print-color-adjust:exact}}`
 
 export const PAGE_STYLES = new Html(
   `:root{${LIGHT}}@media (prefers-color-scheme:dark){:root{${DARK}}}@media print{:root{${LIGHT}}}\n${TEXT}\n${CHARTS}\n${TRACE_STYLES}\n${PRINT}`,

@@ -142,11 +142,13 @@ describeInChromium('the page in a browser', (visitUrl) => {
     await visit({}, async (page) => {
       const chartX = async (): Promise<number> => Number(await page.locator('#timeline .cursor').getAttribute('x1'))
       const atViolation = await chartX()
+      const violationRow = await cursorRow(page)
       await page.locator('#cause .path a').first().click()
       expect(await page.locator('#cause .now').textContent()).toContain('put')
       expect(await chartX()).toBeLessThan(atViolation)
       await page.locator('#timeline .picture').click({ position: { x: 1200, y: 30 } })
-      expect(await chartX()).toBe(atViolation)
+      expect(await cursorRow(page)).toBe(violationRow)
+      expect(await chartX()).toBeGreaterThan(atViolation)
     })
   })
 

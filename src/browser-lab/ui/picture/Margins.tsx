@@ -7,7 +7,7 @@ import type { PictureScene } from '../../messages.ts'
 import { shownCommands } from './answers.ts'
 import type { PanelKind } from './frame.ts'
 import { MessageShape } from './Motion.tsx'
-import { canPartition, isAllowed, partitionCommand } from './menus.ts'
+import { canPartition, isAllowed, type Menu, partitionCommand } from './menus.ts'
 
 const SHORT_ANSWER = 44
 
@@ -95,6 +95,16 @@ export function Answers({ scene }: { readonly scene: PictureScene }): JSX.Elemen
         </p>
       ))}
     </div>
+  )
+}
+
+/** Stands in for a menu where the picture is read-only. It covers nothing, so it can stay while the run is played. */
+export function Facts({ title, note, body }: Omit<Menu, 'items'>): JSX.Element {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: a long text opens with the focus
+    <p class="bubble long" tabIndex={0}>
+      <b>{title}</b> {[note, body].filter(Boolean).join(' · ')}
+    </p>
   )
 }
 

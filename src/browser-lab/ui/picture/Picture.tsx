@@ -1,4 +1,4 @@
-/** The cluster as a picture, on which every click becomes a command. */
+/** The cluster as a picture, on which every click becomes a command, unless the run is a recorded one. */
 import './picture.css'
 import './cluster.css'
 import './panel.css'
@@ -13,15 +13,16 @@ import { clientsOf } from './answers.ts'
 import { Backdrop, RingMarks } from './Backdrop.tsx'
 import { useReducedMotion, useSize } from './browser-state.ts'
 import { DataPanel } from './DataPanel.tsx'
+import type { Flight } from './flights.ts'
 import { crampedFrameOf, frameOf, isCramped, panelKindOf, panelRowsOf } from './frame.ts'
 import type { Box, Size } from './geometry.ts'
 import { useInteraction } from './interaction.ts'
 import { Links } from './Links.tsx'
 import { seatingOf } from './layout/seating.ts'
-import { Answers, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
+import { Answers, Facts, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
 import { MenuList } from './MenuList.tsx'
 import { Motion } from './Motion.tsx'
-import { menuOf } from './menus.ts'
+import { factsOf, menuOf } from './menus.ts'
 import { Nodes } from './Nodes.tsx'
 import { Popover } from './Popover.tsx'
 import { RequestForm } from './RequestForm.tsx'
@@ -31,6 +32,8 @@ export interface PictureProps {
   readonly moment: Moment
   /** Set in a lesson, whose card has the answers. A cramped picture shows this part, until the user chooses the other. */
   readonly lessonPart?: 'cluster' | 'data' | undefined
+  /** Set for a recorded run: the messages of this moment. The picture is then read-only, and a click shows facts. */
+  readonly recordedFlights?: readonly Flight[]
   /** Runs commands as if they were pasted at the prompt. */
   submit(...lines: readonly string[]): void
   /** Holds the shown moment or lets it move on, so that a message stays while its menu is open. */
@@ -52,11 +55,21 @@ export function Picture(props: PictureProps): JSX.Element {
   )
 }
 
-function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: PictureProps & { readonly size: Size }): JSX.Element {
+function SizedPicture({
+  scene,
+  moment,
+  lessonPart,
+  recordedFlights,
+  submit,
+  hold,
+  size,
+}: PictureProps & { readonly size: Size }): JSX.Element {
   const [{ popover, chosen }, { open, choose, run, togglePartition, close }] = useInteraction({ isHeld: moment.isHeld, submit, hold })
   const animation = useMemo(() => new Animation(), [])
   const isStill = useReducedMotion()
-  animation.show(scene, moment)
+  const isReadOnly = recordedFlights !== undefined
+  if (isReadOnly) animation.showRecorded(recordedFlights, moment.labNs)
+  else animation.show(scene, moment)
 
   const [prefersData, setPrefersData] = useState(false)
   const isAboutData = lessonPart === 'data' || panelKindOf(scene) === 'main'
@@ -87,7 +100,7 @@ function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: Picture
             <Nodes scene={scene} seating={seating} chosen={chosen} open={open} />
           </svg>
         )}
-        {showsCluster && hasAnswers && (
+        {showsCluster && hasAnswers && !isReadOnly && (
           <div class="answers" style={placeAt(frame.answers)}>
             {chosen === null ? <Answers scene={scene} /> : <PartitionBar scene={scene} chosen={chosen} run={run} />}
           </div>
@@ -105,18 +118,21 @@ function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: Picture
         )}
         <div class="footer" style={placeAt(frame.footer)}>
           {hasTabs ? <Tabs kind={panelKindOf(scene)} showsData={!showsCluster} choose={setPrefersData} /> : <Legend scene={scene} />}
-          <Tools
-            {...{ scene, run, togglePartition }}
-            isChoosing={chosen !== null}
-            listMessages={() => open({ kind: 'messages' }, { x: frame.footer.width + 2.5 * frame.em, y: frame.footer.y })}
-          />
+          {!isReadOnly && (
+            <Tools
+              {...{ scene, run, togglePartition }}
+              isChoosing={chosen !== null}
+              listMessages={() => open({ kind: 'messages' }, { x: frame.footer.width + 2.5 * frame.em, y: frame.footer.y })}
+            />
+          )}
         </div>
       </>
     ),
-    [scene, frame, seating, hasTabs, showsCluster, hasAnswers, chosen, open, run, togglePartition],
+    [scene, frame, seating, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, open, run, togglePartition],
   )
 
   const subject = popover?.subject
+  const context = { scene, flights: animation.flights, labNs: moment.labNs }
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: Escape cancels the choice of a partition from any of the buttons inside.
     <div
@@ -128,12 +144,17 @@ function SizedPicture({ scene, moment, lessonPart, submit, hold, size }: Picture
       {showsCluster && (
         <Motion {...{ animation, seating, isStill, open }} selected={subject?.kind === 'message' ? subject.flight.key : null} />
       )}
-      {popover !== null && subject !== undefined && (
+      {isReadOnly && showsCluster && (
+        <div class="answers" style={placeAt(frame.answers)} aria-live={moment.isHeld ? 'polite' : 'off'}>
+          {subject !== undefined && subject.kind !== 'request' && <Facts {...factsOf(subject, context)} />}
+        </div>
+      )}
+      {!isReadOnly && popover !== null && subject !== undefined && (
         <Popover key={`${popover.at.x} ${popover.at.y}`} at={popover.at} gap={2.9 * frame.em} within={size} close={close}>
           {subject.kind === 'request' ? (
             <RequestForm id={subject.id} scene={scene} run={run} />
           ) : (
-            <MenuList menu={menuOf(subject, { scene, flights: animation.flights, labNs: moment.labNs })} choose={choose} />
+            <MenuList menu={menuOf(subject, context)} choose={choose} />
           )}
         </Popover>
       )}

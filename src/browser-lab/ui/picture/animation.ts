@@ -81,6 +81,13 @@ export class Animation {
     if (slowMotion === undefined) this.#flights = this.#flights.filter((flight) => isStillPossible(flight, scene))
   }
 
+  /** Takes the place of `show` for a recorded run, whose viewer knows the messages of each frame. */
+  showRecorded(flights: readonly Flight[], nowNs: number): void {
+    this.#flights = flights
+    this.#shownNs = nowNs
+    this.#targetNs = nowNs
+  }
+
   /** Moves the shown time towards that of the newest moment. An infinite `elapsedMs` reaches it. */
   advance(elapsedMs: number): void {
     const left = (this.#targetNs - this.#shownNs) * Math.exp(-elapsedMs / (this.#scene?.slowMotion?.speed === 0 ? STEP_MS : FOLLOW_MS))

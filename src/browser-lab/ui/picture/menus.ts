@@ -52,6 +52,12 @@ export function menuOf(subject: Subject, context: MenuContext): Menu {
   return { ...menu, items: menu.items.filter((item) => isOffered(item, context.scene)) }
 }
 
+/** Returns what a menu says about its subject, without commands or advice on them. */
+export function factsOf(subject: Subject, context: MenuContext): Omit<Menu, 'items'> {
+  const { title, note = '', body = '' } = fullMenuOf(subject, context)
+  return { title, note: subject.kind === 'message' ? '' : note, body }
+}
+
 export function isAllowed(command: string, { refusedFaults = [] }: PictureScene): boolean {
   return !refusedFaults.includes(command.split(' ')[0] ?? '')
 }

@@ -6,7 +6,7 @@ import type { Message } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { endOf, type Flight, type Passage, seemsReply } from './flights.ts'
 
-const HOP_NS = 450e6
+export const HOP_NS = 450e6
 const MAX_HOPS = 6
 export const MAX_SAMPLED = 28
 /** Routine messages leave room for the others. */
@@ -26,8 +26,7 @@ export function sampleFlights(playing: readonly Flight[], scene: PictureScene, n
   const chosen: (Traced & { readonly hop: number; readonly isReply: boolean })[] = []
   for (const message of traced) {
     const { from, to, label, isRoutine, body } = message
-    const room = isRoutine ? MAX_ROUTINE : isUserClient(from) || isUserClient(to) ? MAX_SAMPLED : MAX_SAMPLED - 4
-    if (flights.length >= room || flights.some((other) => other.from === from && other.to === to && other.label === label)) continue
+    if (!hasRoom(flights, message)) continue
     const causes = chosen.filter((other) => other.to === from && other.isRoutine === isRoutine && other.dueNs <= message.sentNs)
     const hop = Math.min(isRoutine ? 1 : MAX_HOPS, Math.max(0, ...causes.map((cause) => cause.hop + 1)))
     const isReply = seemsReply(message, traced, chosen)
@@ -40,6 +39,12 @@ export function sampleFlights(playing: readonly Flight[], scene: PictureScene, n
   return flights
 }
 
+/** Whether a message can join those that are being played, without crowding them or repeating one. */
+export function hasRoom(playing: readonly Flight[], { from, to, label, isRoutine }: Passage & Pick<Flight, 'isRoutine'>): boolean {
+  const room = isRoutine ? MAX_ROUTINE : isUserClient(from) || isUserClient(to) ? MAX_SAMPLED : MAX_SAMPLED - 4
+  return playing.length < room && !playing.some((other) => other.from === from && other.to === to && other.label === label)
+}
+
 /** A sample is played late. It must not cross a link that has been cut since, or join a node that has stopped since. */
 export function isStillPossible({ from, to, stop }: Flight, { nodes, impairedLinks }: PictureScene): boolean {
   if (nodes.some(({ id, state }) => (id === from && state !== 'live') || (id === to && state === 'dead' && stop === undefined)))
@@ -48,7 +53,7 @@ export function isStillPossible({ from, to, stop }: Flight, { nodes, impairedLin
 }
 
 /** Leaves out what the health probe caused. That cannot be told without a body, so such a message counts as routine. */
-function tracedOf({ traced, messageLabels, probeMessages = [] }: PictureScene): readonly Traced[] {
+export function tracedOf({ traced, messageLabels, probeMessages = [] }: PictureScene): readonly Traced[] {
   const labels = new Map(messageLabels)
   const probe = new ProbeTraffic()
   return traced.flatMap(([atUs, from, to, type, fate, tookUs, , body = '', isRoutine = false, routineLines = []]) => {

@@ -1,5 +1,6 @@
 /** Moves a trace view's time cursor by keys, clicks and buttons. */
 import { button, create, find, findAll } from './dom.ts'
+import { runChart } from './run-chart.ts'
 import { TimeCursor } from './time-cursor.ts'
 
 /** The number of rows by which each key moves the cursor. */
@@ -71,16 +72,14 @@ function addButtons(view: HTMLElement, cursor: TimeCursor): void {
   }
 }
 
-/** The view at the top of the page also takes the page's keys and the clicks on the run's chart. */
+/** The view at the top of the page also takes the page's keys, and follows the run's cursor. */
 function openOnFirstScreen(view: HTMLElement, cursor: TimeCursor): void {
   fitToWindow(view)
   addEventListener('resize', () => fitToWindow(view))
   document.addEventListener('keydown', (event) => {
     if (event.target === document.body) moveByKey(cursor, event, SIDEWAYS_KEYS)
   })
-  cursor.runChart?.onClick((clickedNs) => {
-    cursor.moveToNearest(({ atNs }) => Math.abs((atNs ?? 0) - clickedNs))
-  })
+  runChart?.onMove((atNs) => cursor.follow(atNs))
   cursor.moveTo(cursor.current)
 }
 

@@ -2,6 +2,7 @@
 import { addCursorControls } from './cursor-controls.ts'
 import { button, find, findAll, liveText, toolbar } from './dom.ts'
 import { addHappensBefore } from './happens-before.ts'
+import { addPicture } from './picture.ts'
 
 const MAX_ZOOM = 16
 
@@ -43,4 +44,5 @@ findAll(document, '[data-copy]').forEach(addCopyButton)
 findAll(document, '.scroll').forEach(addZoom)
 findAll(document, '.trace').forEach(addCursorControls)
 findAll(document, '.trace').forEach(addHappensBefore)
+findAll(document, '#player').forEach(addPicture)
 expandSectionsForPrint()

@@ -2,7 +2,7 @@
 import type { TraceData } from '../script-data.ts'
 import { create, find, findAll, liveText, reveal } from './dom.ts'
 import { ProcessStates } from './process-states.ts'
-import { findRunChart, placeCursorLine, type RunChart } from './run-chart.ts'
+import { placeCursorLine, runChart } from './run-chart.ts'
 import { readSteps, type StepView } from './steps.ts'
 
 const DIAGRAM_HEADER_PX = 28
@@ -10,8 +10,6 @@ const DIAGRAM_HEADER_PX = 28
 export class TimeCursor {
   readonly steps: readonly StepView[]
   readonly status = liveText('', 'status')
-  /** Null if the trace is not on the run's time axis. */
-  readonly runChart: RunChart | null
   readonly #view: HTMLElement
   readonly #states: ProcessStates | null
   #current: StepView
@@ -22,7 +20,6 @@ export class TimeCursor {
     const opening = this.steps[data.opensAt]
     if (opening === undefined) throw new Error(`the trace has no step ${data.opensAt}`)
     const panel = view.querySelector<HTMLElement>('.states')
-    this.runChart = opening.atNs === null ? null : findRunChart()
     this.#view = view
     this.#states = panel === null ? null : new ProcessStates(panel, data.states)
     this.#current = opening
@@ -33,10 +30,15 @@ export class TimeCursor {
   }
 
   moveTo(step: StepView): void {
-    this.#current.row.classList.remove('now')
-    this.#current = step
-    if (step.atNs !== null) this.runChart?.showCursor(step.atNs)
-    this.draw()
+    this.#select(step)
+    if (step.atNs !== null) runChart?.moveTo(step.atNs)
+  }
+
+  /** Shows the step that is nearest to the run's cursor, unless the trace has its own times. The run's cursor stays where it is. */
+  follow(timeNs: number): void {
+    if (this.#current.atNs === null || this.#current.atNs === timeNs) return
+    const step = this.#nearest(({ atNs }) => Math.abs((atNs ?? 0) - timeNs))
+    if (step !== this.#current) this.#select(step)
   }
 
   moveBy(count: number): void {
@@ -47,9 +49,7 @@ export class TimeCursor {
   }
 
   moveToNearest(distance: (step: StepView) => number): void {
-    const shown = this.#shownSteps()
-    if (shown.length === 0) return
-    this.moveTo(shown.reduce((best, step) => (distance(step) < distance(best) ? step : best)))
+    this.moveTo(this.#nearest(distance))
   }
 
   /** Draws this view, but not the run's chart, which all views share. */
@@ -66,6 +66,17 @@ export class TimeCursor {
     this.status.replaceChildren(position, spoken)
     reveal(find(this.#view, '.diagram'), row, DIAGRAM_HEADER_PX)
     this.#states?.showAfter(this.steps.slice(0, index + 1))
+  }
+
+  #select(step: StepView): void {
+    this.#current.row.classList.remove('now')
+    this.#current = step
+    this.draw()
+  }
+
+  #nearest(distance: (step: StepView) => number): StepView {
+    const shown = this.#shownSteps()
+    return shown.reduce((best, step) => (distance(step) < distance(best) ? step : best), shown[0] ?? this.#current)
   }
 
   #shownSteps(): readonly StepView[] {

@@ -3,6 +3,7 @@
 import { copyFileSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { unpacked } from '../../../report/packed-data.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const SERVICE = `ports: { client: 17080 }
@@ -42,7 +43,7 @@ async function run(lab: string) {
   const flags = ['--folder', 'out/runs', '--report', 'out/report', '--reporter', 'verbose']
   const { code, out, err } = await runBuilt(['run', 'lab.md', ...flags], '', dir)
   writeFileSync(join(dir, 'out/screen.txt'), out + err)
-  const read = (file: string): string => readFileSync(join(dir, file), 'utf8')
+  const read = (file: string): string => unpacked(readFileSync(join(dir, file), 'utf8'))
   const files = readdirSync(join(dir, 'out'), { recursive: true, encoding: 'utf8' }).map((file) => join('out', file))
   const leaks = files.filter((file) => statSync(join(dir, file)).isFile() && read(file).includes('hush')).map((file) => basename(file))
   const page = files.filter((file) => file.endsWith('.html')).map(read)

@@ -2,6 +2,7 @@
 import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { unpacked } from '../../../report/packed-data.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const INHERITED = { CI_DEPLOY_TOKEN: 'hush-inherited', MIRROR: 'http://ci:hush-mirror@127.0.0.1:1', SPLITBRAIN_SECRETS: 'LICENCE' }
@@ -17,7 +18,7 @@ async function run(args, commands = []) {
   const env = { ...process.env, ...INHERITED, ...github }
   const { code: exitCode, out, err } = await runBuilt([...args, ...flags], '', dir, env)
   writeFileSync(join(dir, 'out/terminal.txt'), out + err)
-  const read = (file) => readFileSync(join(dir, file), 'utf8')
+  const read = (file) => unpacked(readFileSync(join(dir, file), 'utf8'))
   const files = readdirSync(join(dir, 'out'), { recursive: true }).map((file) => join('out', file))
   const holding = files.filter((file) => statSync(join(dir, file)).isFile() && /hush/.test(file + read(file)))
   const leaks = holding.filter((file) => !RAW.test(file)).map((file) => `${file}: ${read(file).match(/.{0,40}hush.{0,20}/)}`)

@@ -1,0 +1,63 @@
+/** Reads a run's events for the picture, and compresses them into the room that the report has left. */
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { validateEvent } from '../../../events/event-schema.ts'
+import type { KnownEvent } from '../../../events/event-types.ts'
+import { asFiniteNumber, type JsonObject, readJsonLineBatches } from '../../../util/io/json-lines.ts'
+import { isViolation } from '../check-verdicts.ts'
+import type { ReportData } from '../model.ts'
+import { EventSelector, note, type SelectedEvent, WEIGHTS } from './event-selection.ts'
+import { EventThinner } from './event-thinner.ts'
+import { failureMoments } from './moments.ts'
+import type { PlayedRun } from './played-run.ts'
+
+/** Bounds the memory for the events, both here and in the browser. */
+const MAX_JSON_CHARS = 3_000_000
+/** The simulator samples the nodes every 5 ms. In a shorter run than this, roles and data would often be out of date. */
+const MIN_SAMPLED_NS = 100e6
+
+export interface PackedRun {
+  /** A `PlayedRun` as gzipped JSON. */
+  readonly base64: string
+  readonly isThinned: boolean
+  /** Whether the nodes have their roles and data. */
+  readonly showsProtocolState: boolean
+}
+
+/** Returns null if the run does not fit into `maxBytes`, however much it is thinned. */
+export async function packRun(folder: string, recording: ReportData, isFromSearch: boolean, maxBytes: number): Promise<PackedRun | null> {
+  if (maxBytes <= 0) return null
+  const { endNs, story } = recording
+  const failures = failureMoments(recording)
+  const showsProtocolState = !isFromSearch || endNs >= MIN_SAMPLED_NS
+  const selector = new EventSelector(showsProtocolState)
+  const thinner = new EventThinner(failures.map(timeOf), story.marks.map(timeOf), MAX_JSON_CHARS)
+  for (const event of witnessNotes(recording)) thinner.add(event)
+  for await (const lines of readJsonLineBatches(join(folder, 'events.jsonl'), { lines: 0 }))
+    for (const event of lines.flatMap((line) => selectFrom(line, selector))) if (!thinner.add(event)) return null
+  const head = JSON.stringify({ endNs, isFromSearch, failures } satisfies Omit<PlayedRun, 'events'>)
+  while (thinner.chars > 0) {
+    const base64 = gzipSync(`${head.slice(0, -1)},"events":[${thinner.events.map(({ json }) => json)}]}`).toString('base64')
+    if (base64.length <= maxBytes) return { base64, isThinned: thinner.omitted > 0, showsProtocolState }
+    if (!thinner.shrinkTo((0.9 * thinner.chars * maxBytes) / base64.length)) break
+  }
+  return null
+}
+
+function timeOf({ atNs }: { readonly atNs: number }): number {
+  return atNs
+}
+
+function selectFrom(line: JsonObject, selector: EventSelector): readonly SelectedEvent[] {
+  const event = validateEvent(line)
+  if (event !== null) return selector.select(event as KnownEvent)
+  const time = asFiniteNumber(line.time)
+  return line.type === 'picture' && time !== null ? selector.clearPicture(time) : []
+}
+
+function witnessNotes({ judgements }: ReportData): readonly SelectedEvent[] {
+  return judgements
+    .filter(isViolation)
+    .flatMap(({ witness }) => witness)
+    .map(({ client, asked, answered, beginNs, endNs }) => note(endNs ?? beginNs, `${client}: ${asked} → ${answered}`, WEIGHTS.change))
+}
