@@ -2,6 +2,7 @@
 import { calendar, sometimes } from './guarantees.ts'
 import { p } from './messages.ts'
 import { operations, workload } from './operations.ts'
+import { picture } from './picture.ts'
 import { replica } from './replica.ts'
 import { scenarios } from './scenarios.ts'
 import { describe, queries, subjects, summary, view } from './view.ts'
@@ -43,6 +44,7 @@ export default p.define({
     'csn-in-memory': { breaks: 'the commit order survives a restart of the primary', caughtBy: 'calendar' },
   },
   view,
+  picture,
   queries,
   subjects,
   summary,

@@ -3,9 +3,9 @@ import type { Definition, EmittedEvent, Line, Observed, Span, World } from 'spli
 import { applyUpdate, chooseHour, copyCalendar, hourOf, replay } from './calendar.ts'
 import { type Calendar, PRIMARY, plural, type Write } from './messages.ts'
 import { replica } from './replica.ts'
-import { csnOf, type state } from './write-log.ts'
+import { csnOf, type Log, type state } from './write-log.ts'
 
-type Server = Observed<typeof state>
+export type Server = Observed<typeof state>
 
 /** The widths of the view's two columns. With the replica's name they fill a screen of 76 columns. */
 const LOG_COLUMNS = 34
@@ -16,10 +16,20 @@ const serverOf = (world: World, id: string): Server | undefined => world.all(rep
 const widthOf = (spans: readonly Span[]): number => spans.reduce((sum, { text }) => sum + text.length, 0)
 
 /** A replica that is down has no views in memory, so they are computed from its disk. */
-function viewsOf({ up, disk, memory }: Server): { committedView: Calendar; fullView: Calendar } {
+export function viewsOf({ up, disk, memory }: Server): { committedView: Calendar; fullView: Calendar } {
   if (up) return memory
   const committedView = replay(disk.checkpoint.calendar, disk.committed)
   return { committedView, fullView: replay(committedView, disk.tentative) }
+}
+
+/** Returns the writes of a log in order, each with the hour that it gets there. */
+export function outcomesOf({ checkpoint, committed, tentative }: Log): { write: Write; hour: number | null }[] {
+  const calendar = copyCalendar(checkpoint.calendar)
+  return [...committed, ...tentative].map((write) => {
+    const hour = chooseHour(calendar, write)
+    applyUpdate(calendar, write, hour)
+    return { write, hour }
+  })
 }
 
 /** The end of a replica's log, padded to the column's width. A number before it counts the writes that do not fit. */
@@ -69,10 +79,7 @@ export const queries: NonNullable<Definition['queries']> = {
     run(world, args) {
       const disk = serverOf(world, args.replica)?.disk
       if (disk === undefined) return { error: `${args.replica} is not a replica. Name one, such as n2` }
-      const calendar = copyCalendar(disk.checkpoint.calendar)
-      const lines = [...disk.committed, ...disk.tentative].map((write, at) => {
-        const hour = chooseHour(calendar, write)
-        applyUpdate(calendar, write, hour)
+      const lines = outcomesOf(disk).map(({ write, hour }, at) => {
         const status = at < disk.committed.length ? `commit ${disk.checkpoint.csn + at + 1}` : 'tentative'
         const { server, title, hours } = write
         return `${status} from ${server}: ${hours.length === 0 ? `cancel ${title}` : `book ${title} ${hours.join(' ')} -> ${hour ?? 'rejected'}`}`

@@ -5,6 +5,7 @@ import { actions, hashrateDefect, MAX_HASHRATE, operations, queries } from './co
 import { bugs, guarantees, sometimes } from './guarantees.ts'
 import { node } from './node.ts'
 import { ACCOUNTS } from './payments.ts'
+import { picture } from './picture.ts'
 import { scenarios } from './scenarios.ts'
 import { p } from './state.ts'
 import { describe, subjects, summary, view } from './view.ts'
@@ -33,6 +34,7 @@ export default p.define({
   queries,
   subjects,
   view,
+  picture,
   summary,
   describe,
   workload,

@@ -9,15 +9,15 @@ import { blockAt, type Disk, heightOf, state, tipOf } from './state.ts'
 const COLUMNS = 9
 const MAX_BRANCHES = 6
 const label = (text: string): string => (text.length > 15 ? `${text.slice(0, 14)}…` : text).padEnd(16)
-const count = (amount: unknown, noun: string): string => `${amount} ${noun}${amount === 1 ? '' : 's'}`
+export const count = (amount: unknown, noun: string): string => `${amount} ${noun}${amount === 1 ? '' : 's'}`
 
 /** The nodes that are up, longest chain first. */
-const byHeight = (world: World) =>
+export const byHeight = (world: World) =>
   world
     .all(node)
     .filter(({ up }) => up)
     .sort((a, b) => heightOf(b.disk) - heightOf(a.disk))
-const longest = (world: World): Disk => byHeight(world)[0]?.disk ?? state.disk
+export const longest = (world: World): Disk => byHeight(world)[0]?.disk ?? state.disk
 
 /** Returns the published blocks that are not on the longest chain. */
 function staleBlocks(world: World): Block[] {

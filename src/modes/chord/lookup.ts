@@ -8,7 +8,7 @@ import { type Hop, type Lookup, type Node, newQuestionId, type Purpose, ROUND_MS
 const MAX_HOP_MS = 1000
 const MAX_LOOKUP_MS = 5000
 /** The lab's health probe, whose lookups are not in the history. */
-const PROBE = 'p0'
+export const PROBE = 'p0'
 
 /** Returns the key's owner if that is the successor, and else the closest finger before the key. Null if no usable successor is left. */
 export function nextHop(me: Node, key: number, avoid: readonly Id[]): Hop | null {
@@ -65,7 +65,10 @@ function setFingers(me: Node, first: number, owner: Peer): void {
 function finish(me: Node, { purpose, key, path }: Lookup, owner: Peer): void {
   if (purpose.kind === 'client') {
     const { id, client } = purpose.op
-    if (client !== PROBE) me.emit('resolved', { id })
+    if (client !== PROBE) {
+      me.emit('resolved', { id })
+      me.memory.lastLookup = { key, path, owner: owner.node }
+    }
     me.ok(purpose.op, { id, key, owner, path })
   } else if (purpose.kind === 'finger') setFingers(me, purpose.index, owner)
   else if (purpose.kind === 'join') beginStep(me, 'join', path.at(-1) as Id)

@@ -2,6 +2,7 @@
 import { always, guarantees, sometimes } from './guarantees.ts'
 import { config, keyProblem, plural, settingsProblem } from './identifiers.ts'
 import { actions, node } from './node.ts'
+import { picture } from './picture.ts'
 import { scenarios } from './scenarios.ts'
 import { type LookupResult, p, type SurveyResult } from './state.ts'
 import { describe, queries, subjects, summary, view } from './view.ts'
@@ -81,6 +82,7 @@ export default p.define({
   },
   actions,
   view,
+  picture,
   queries,
   subjects,
   summary,

@@ -60,6 +60,8 @@ export const nodeState = {
     questions: 0,
     /** The mean number of hops in this node's last survey. */
     meanHops: null as number | null,
+    /** The last lookup that this node finished for a client. Only the picture reads it. */
+    lastLookup: null as { key: number; path: Id[]; owner: Id } | null,
   },
 }
 

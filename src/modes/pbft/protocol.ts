@@ -4,6 +4,7 @@ import { client } from './client.ts'
 import { agreement, always, sometimes } from './guarantees.ts'
 import { lies } from './lies.ts'
 import type { Message } from './messages.ts'
+import { picture } from './picture.ts'
 import { maxFaulty } from './quorums.ts'
 import { replica } from './replica.ts'
 import { scenarios } from './scenarios.ts'
@@ -73,6 +74,7 @@ export default protocol<Message>().define({
   summary,
   describe,
   view,
+  picture,
   about: {
     routineMessages: ['status', 'checkpoint'],
     claim: 'agree on one order of requests, even if some of them lie',

@@ -14,6 +14,7 @@ import type {
 } from './messages.ts'
 import { primaryOf } from './quorums.ts'
 import { emptyService } from './service.ts'
+import type { SlotSummary } from './slot-summary.ts'
 
 type BySeq<T> = Record<number, T>
 
@@ -57,6 +58,8 @@ export const state = {
     lastUserRequest: '',
     /** The messages that this replica sent to order the newest request of a user, without retransmissions. */
     cost: { seq: 0, 'pre-prepare': 0, prepare: 0, commit: 0 },
+    /** The votes on that request, once a checkpoint has removed it from the log. */
+    discardedSlot: null as SlotSummary | null,
   },
 }
 

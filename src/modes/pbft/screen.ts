@@ -1,17 +1,17 @@
 /** What the prompt and the screen show of PBFT: the replicas, their logs, and the messages that a request costs. */
 import type { Definition, EmittedEvent, Line, Observed, ProcessRow, Span, Summary, World } from 'splitbrain/protocol'
-import { type Certificate, describeRequest, type Phase } from './messages.ts'
 import { maxFaulty, primaryOf, quorumOf } from './quorums.ts'
 import { replica } from './replica.ts'
 import type { state } from './replica-state.ts'
+import { summariseSlot, type Tally } from './slot-summary.ts'
 
-type Seen = Observed<typeof state>
+export type Seen = Observed<typeof state>
 
 const PHASES = ['pre-prepare', 'prepare', 'commit'] as const
 const SLOTS_IN_VIEW = 6
 
 /** The replicas whose word counts: those that are up and have never lied, or all that are up if each of them has lied. */
-function correctReplicas(world: World): Seen[] {
+export function correctReplicas(world: World): Seen[] {
   const running = world.all(replica).filter(({ up }) => up)
   return running.every(({ hasLied }) => hasLied) ? running : running.filter(({ hasLied }) => !hasLied)
 }
@@ -49,19 +49,14 @@ function replicaLine({ id, up, hasLied, disk, memory }: Seen): Line {
 function slotLines({ id, disk, memory }: Seen, limit: number): Line[] {
   const seqs = Object.keys({ ...disk.accepted, ...disk.prepared, ...disk.committed }).map(Number)
   const lines = seqs.slice(-limit).flatMap((seq): Line[] => {
-    const prePrepare = disk.committed[seq]?.prePrepare ?? disk.accepted[seq] ?? disk.prepared[seq]?.prePrepare
-    if (prePrepare === undefined) return []
-    const tally = (phase: Phase, certificate: Certificate | undefined): string => {
-      const votes = [...Object.values(memory.votes[seq]?.[phase] ?? {}), ...(certificate?.votes ?? [])]
-      const count = (isFor: boolean): number =>
-        new Set(votes.filter((vote) => vote.view === prePrepare.view && isFor === (vote.digest === prePrepare.digest)).map((v) => v.signer))
-          .size
-      return (count(false) > 0 ? `${count(true)}, ${count(false)} other` : `${count(true)}`).padEnd(11)
-    }
+    const slot = summariseSlot({ disk, memory }, seq)
+    if (slot === null) return []
+    const tally = ({ matching, other }: Tally): string =>
+      `${matching.length}${other.length > 0 ? `, ${other.length} other` : ''}`.padEnd(11)
     const reached = disk.committed[seq] ? 'committed' : disk.prepared[seq] ? 'prepared' : 'pre-prepared'
     const phase: Span = seq <= disk.executed ? { text: 'executed', style: 'good' } : { text: reached, style: 'warn' }
-    const request = `${String(seq).padEnd(6)}${String(prePrepare.view).padEnd(5)}${describeRequest(prePrepare.request).padEnd(25)}`
-    return [[request, tally('prepare', disk.prepared[seq]), tally('commit', disk.committed[seq]), phase]]
+    const request = `${String(seq).padEnd(6)}${String(slot.view).padEnd(5)}${slot.request.padEnd(25)}`
+    return [[request, tally(slot.prepare), tally(slot.commit), phase]]
   })
   const title = `the log of ${id}, above its stable checkpoint ${disk.stable.seq}`
   if (lines.length === 0) return [`${title}, is empty`]

@@ -77,7 +77,7 @@ function Tree({ tree }: { readonly tree: readonly PictureVertex[] }): JSX.Elemen
             style={{ gridArea: `${row + 1} / ${column + 1}`, '--rise': rise ?? 0 }}
           >
             <Item item={vertex.item} />
-            {vertex.note && <small>{`▲ ${vertex.note}`}</small>}
+            {vertex.note && <small>{vertex.note}</small>}
           </div>
         ))}
       </div>

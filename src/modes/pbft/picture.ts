@@ -1,0 +1,80 @@
+/** Draws the phases of the newest request of a user at each replica, with the votes that it has received. */
+import type { Id, Picture, PictureArrow, PictureItem, PictureNode, PictureRow, World } from 'splitbrain/protocol'
+import { NULL_DIGEST, type Phase } from './messages.ts'
+import { maxFaulty, primaryOf, quorumOf } from './quorums.ts'
+import { replica } from './replica.ts'
+import { correctReplicas, type Seen } from './screen.ts'
+import { type SlotSummary, summariseSlot } from './slot-summary.ts'
+
+export function picture(world: World): Picture {
+  const replicas = world.all(replica)
+  const seq = Math.max(0, ...replicas.map(({ memory }) => memory.cost.seq))
+  const n = world.nodes.length
+  return {
+    caption: captionOf(world, seq),
+    focus: 'panels',
+    nodes: Object.fromEntries(replicas.map((seen) => [seen.id, nodeOf(seen)])),
+    arrows: falseVotes(world, seq),
+    panels: [
+      {
+        title: `Quorum: ${quorumOf(n)} of ${n}. ● vote, ✗ conflicting vote`,
+        columns: ['pre-prepare', 'prepare', 'commit'],
+        rows: replicas.map((seen) => rowOf(world, seen, seq)),
+      },
+    ],
+  }
+}
+
+function slotOf(seen: Seen, seq: number): SlotSummary | null {
+  const { discardedSlot } = seen.memory
+  return discardedSlot?.seq === seq ? discardedSlot : summariseSlot(seen, seq)
+}
+
+function nodeOf({ id, hasLied, disk, memory }: Seen): PictureNode {
+  const role = disk.isActive ? (memory.isPrimary ? 'primary' : 'backup') : `wants view ${disk.view}`
+  const commands = { 'Lie: send conflicting votes': `lie ${id} two-faced`, 'Lie: send false replies': `lie ${id} wrong-reply` }
+  if (hasLied) return { label: `liar, ${role}`, style: 'bad', commands }
+  return { label: role, style: disk.isActive ? (memory.isPrimary ? 'strong' : 'dim') : 'warn', commands }
+}
+
+function falseVotes(world: World, seq: number): PictureArrow[] {
+  const liars = world.all(replica).filter(({ hasLied }) => hasLied)
+  return correctReplicas(world).flatMap((seen) => {
+    const slot = slotOf(seen, seq)
+    const senders = liars.filter(({ id }) => slot?.prepare.other.includes(id) || slot?.commit.other.includes(id))
+    return senders.map(({ id }): PictureArrow => ({ from: id, to: seen.id, label: 'false vote', style: 'bad' }))
+  })
+}
+
+/** One sign for each replica, in the order of their ids. The primary's pre-prepare stands for its prepare (§4.2). */
+function votesItem(nodes: readonly Id[], slot: SlotSummary, phase: Phase): PictureItem {
+  const { matching, other, hasQuorum } = slot[phase]
+  const voters = phase === 'prepare' ? [primaryOf(nodes, slot.view), ...matching] : matching
+  const text = nodes.map((id) => (voters.includes(id) ? '●' : other.includes(id) ? '✗' : '○')).join('')
+  return hasQuorum ? { text, style: 'good' } : { text, tentative: true }
+}
+
+function rowOf({ nodes }: World, seen: Seen, seq: number): PictureRow {
+  const slot = slotOf(seen, seq)
+  const note = seen.hasLied ? 'liar' : seq > 0 && seen.disk.executed >= seq ? 'executed' : undefined
+  if (slot === null) return { label: seen.id, items: [], note }
+  const request: PictureItem = slot.digest === NULL_DIGEST ? { text: 'null', style: 'warn' } : slot.request
+  return { label: seen.id, items: [request, votesItem(nodes, slot, 'prepare'), votesItem(nodes, slot, 'commit')], note }
+}
+
+function captionOf(world: World, seq: number): string {
+  const { nodes } = world
+  const correct = correctReplicas(world)
+  if (correct.length === 0) return 'No replica is up.'
+  const slots = correct.flatMap((seen) => slotOf(seen, seq) ?? [])
+  const committed = slots.filter(({ commit }) => commit.hasQuorum)
+  if (new Set(committed.map(({ digest }) => digest)).size > 1) return `Replicas have committed different requests as number ${seq}.`
+  const changing = correct.filter(({ disk }) => !disk.isActive)
+  if (changing.length > maxFaulty(nodes.length)) return `View change: ${changing.length} replicas ask for a new primary.`
+  const liars = world.all(replica).filter(({ hasLied }) => hasLied)
+  const suffix = liars.length === 0 ? '' : liars.length === 1 ? ` ${liars[0]?.id} is a liar.` : ` There are ${liars.length} liars.`
+  const slot = committed[0] ?? slots.find(({ prepare }) => prepare.hasQuorum) ?? slots[0]
+  if (slot === undefined) return `${nodes.length} replicas vote on each request, and ${maxFaulty(nodes.length)} of them may lie.${suffix}`
+  const phase = slot.commit.hasQuorum ? 'committed' : slot.prepare.hasQuorum ? 'prepared' : 'pre-prepared'
+  return `"${slot.request}" is ${phase} as #${seq} in view ${slot.view}.${suffix}`
+}
