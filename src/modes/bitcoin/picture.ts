@@ -37,12 +37,14 @@ function shownBlocks(miners: readonly Miner[], main: Disk): ShownBlock[] {
   const add = (standing: Standing, blocks: readonly Block[]): void => {
     for (const block of blocks) if (!shown.has(block.hash)) shown.set(block.hash, { ...block, standing })
   }
-  const recent = (disk: Disk): Block[] => Object.values(disk.blocks).filter(({ height }) => height > heightOf(main) - HEIGHTS)
+  const isRecent = ({ height }: Block): boolean => height > heightOf(main) - HEIGHTS
+  const recent = (disk: Disk): Block[] => Object.values(disk.blocks).filter(isRecent)
   const followed = miners.flatMap(({ disk }) => [...recent(disk).filter((block) => follows(disk, block)), tipOf(disk)])
   for (const block of followed) add(follows(main, block) ? 'longest' : 'rival', [block])
   for (const { disk } of miners) add('stale', recent(disk))
-  for (const miner of miners) add('hidden', hiddenBlocks(miner).slice(0, HEIGHTS))
-  return [...shown.values()].sort((a, b) => Number(follows(main, b)) - Number(follows(main, a)) || a.height - b.height)
+  for (const miner of miners) add('hidden', hiddenBlocks(miner).filter(isRecent).slice(0, HEIGHTS))
+  const rank = (block: Block): number => (isRecent(block) ? Number(!follows(main, block)) : 2)
+  return [...shown.values()].sort((a, b) => rank(a) - rank(b) || a.height - b.height)
 }
 
 function paymentsOf({ payments }: Block): string[] {

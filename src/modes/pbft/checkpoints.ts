@@ -5,7 +5,7 @@ import { type Checkpoint, type StableCheckpoint, type StateTransfer, sign } from
 import { isProvenStable, quorum } from './quorums.ts'
 import { isBetweenWaterMarks, type Replica, reject } from './replica-state.ts'
 import { snapshotOf } from './service.ts'
-import { summariseSlot } from './slot-summary.ts'
+import { slotsToKeep } from './slot-summary.ts'
 
 export function takeCheckpoint(me: Replica): void {
   me.disk.snapshots[me.disk.executed] = snapshotOf(me.disk.service)
@@ -52,7 +52,7 @@ export function onState(me: Replica, { stable, snapshot, signer }: StateTransfer
 /** Moves the low water mark, and discards the log below it. */
 function makeStable({ disk, memory }: Replica, stable: StableCheckpoint): void {
   disk.stable = stable
-  if (memory.cost.seq <= stable.seq) memory.discardedSlot = summariseSlot({ disk, memory }, memory.cost.seq) ?? memory.discardedSlot
+  memory.discardedSlots = slotsToKeep({ disk, memory }, stable.seq)
   for (const table of [disk.accepted, disk.prepared, disk.committed, memory.votes, memory.checkpoints])
     for (const seq of Object.keys(table).map(Number)) if (seq <= stable.seq) delete table[seq]
   for (const seq of Object.keys(disk.snapshots).map(Number)) if (seq < stable.seq) delete disk.snapshots[seq]

@@ -26,24 +26,24 @@ export function picture(world: World): Picture {
 }
 
 function slotOf(seen: Seen, seq: number): SlotSummary | null {
-  const { discardedSlot } = seen.memory
-  return discardedSlot?.seq === seq ? discardedSlot : summariseSlot(seen, seq)
+  return summariseSlot(seen, seq) ?? seen.memory.discardedSlots.find((slot) => slot.seq === seq) ?? null
 }
 
 function nodeOf({ id, hasLied, disk, memory }: Seen): PictureNode {
   const role = disk.isActive ? (memory.isPrimary ? 'primary' : 'backup') : `wants view ${disk.view}`
   const commands = { 'Lie: send conflicting votes': `lie ${id} two-faced`, 'Lie: send false replies': `lie ${id} wrong-reply` }
-  if (hasLied) return { label: `liar, ${role}`, style: 'bad', commands }
+  if (hasLied) return { label: role === 'primary' ? 'lying primary' : 'liar', style: 'bad', commands }
   return { label: role, style: disk.isActive ? (memory.isPrimary ? 'strong' : 'dim') : 'warn', commands }
 }
 
 function falseVotes(world: World, seq: number): PictureArrow[] {
   const liars = world.all(replica).filter(({ hasLied }) => hasLied)
-  return correctReplicas(world).flatMap((seen) => {
+  const arrows = correctReplicas(world).flatMap((seen) => {
     const slot = slotOf(seen, seq)
     const senders = liars.filter(({ id }) => slot?.prepare.other.includes(id) || slot?.commit.other.includes(id))
-    return senders.map(({ id }): PictureArrow => ({ from: id, to: seen.id, label: 'false vote', style: 'bad' }))
+    return senders.map(({ id }): PictureArrow => ({ from: id, to: seen.id, style: 'bad' }))
   })
+  return arrows.map((arrow, at) => (at === 0 ? { ...arrow, label: 'false vote' } : arrow))
 }
 
 /** One sign for each replica, in the order of their ids. The primary's pre-prepare stands for its prepare (§4.2). */
@@ -56,8 +56,9 @@ function votesItem(nodes: readonly Id[], slot: SlotSummary, phase: Phase): Pictu
 
 function rowOf({ nodes }: World, seen: Seen, seq: number): PictureRow {
   const slot = slotOf(seen, seq)
-  const note = seen.hasLied ? 'liar' : seq > 0 && seen.disk.executed >= seq ? 'executed' : undefined
-  if (slot === null) return { label: seen.id, items: [], note }
+  const note = seen.hasLied ? 'liar' : slot !== null && seen.disk.executed >= seq ? 'executed' : undefined
+  if (slot === null)
+    return { label: seen.id, items: seq > 0 && seq <= seen.disk.stable.seq ? [{ text: 'checkpointed', style: 'dim' }] : [], note }
   const request: PictureItem = slot.digest === NULL_DIGEST ? { text: 'null', style: 'warn' } : slot.request
   return { label: seen.id, items: [request, votesItem(nodes, slot, 'prepare'), votesItem(nodes, slot, 'commit')], note }
 }

@@ -58,8 +58,8 @@ export const state = {
     lastUserRequest: '',
     /** The messages that this replica sent to order the newest request of a user, without retransmissions. */
     cost: { seq: 0, 'pre-prepare': 0, prepare: 0, commit: 0 },
-    /** The votes on that request, once a checkpoint has removed it from the log. */
-    discardedSlot: null as SlotSummary | null,
+    /** What the picture may still show of the log that checkpoints have discarded. */
+    discardedSlots: [] as SlotSummary[],
   },
 }
 

@@ -8,7 +8,19 @@ export type SlotSummary = { seq: number; view: number; digest: string; request: 
 
 interface Log {
   disk: { accepted: Record<number, PrePrepare> } & Record<'prepared' | 'committed', Record<number, Certificate>>
-  memory: { votes: Record<number, Record<Phase, Record<Id, Vote>>> }
+  memory: { votes: Record<number, Record<Phase, Record<Id, Vote>>>; cost: { seq: number }; discardedSlots: SlotSummary[] }
+}
+
+const MAX_NULL_SLOTS = 10
+
+/** Keeps the newest request of a user, and the last null requests after it, since a lying primary may have sent one in place of a newer request. */
+export function slotsToKeep(log: Log, stableSeq: number): SlotSummary[] {
+  const { cost, discardedSlots } = log.memory
+  const added = Object.values(log.disk.accepted)
+    .filter(({ seq, request }) => seq <= stableSeq && (seq === cost.seq || (seq > cost.seq && request === null)))
+    .flatMap(({ seq }) => summariseSlot(log, seq) ?? [])
+  const slots = [...discardedSlots, ...added]
+  return [...slots.filter(({ seq }) => seq === cost.seq), ...slots.filter(({ seq }) => seq > cost.seq).slice(-MAX_NULL_SLOTS)]
 }
 
 export function summariseSlot({ disk, memory }: Log, seq: number): SlotSummary | null {

@@ -17,8 +17,11 @@ export function ringSeating(cast: Cast, positions: Readonly<Record<string, numbe
     members.map(([, turn]) => turn),
     Math.min(1 / members.length, (2 * radius + 1.6 * em) / (2 * Math.PI * ringRadius)),
   )
+  // On a crowded ring the captions would cover each other.
+  const isCrowded = 2 * Math.PI * ringRadius < 2.4 * em * members.length
   const captionAt = (turn: number): CaptionPlace => {
     const { x, y } = onCircle(centre, ringRadius + 1.25 * radius, turn)
+    if (isCrowded) return { x, y, anchor: 'middle', grows: 'both', chars: 0, lines: 0 }
     const across = Math.sin(turn * 2 * Math.PI)
     if (Math.abs(across) < 0.3) return { x, y, anchor: 'middle', grows: y < centre.y ? 'up' : 'down', chars: 10, lines }
     const chars = charsIn(Math.min(12 * em, across > 0 ? size.width - x : x), em)
