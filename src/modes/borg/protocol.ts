@@ -4,6 +4,7 @@ import { cell, sometimes } from './guarantees.ts'
 import { master } from './master.ts'
 import { MASTER, p } from './messages.ts'
 import { operations, workload } from './operations.ts'
+import { picture } from './picture.ts'
 import { scenarios } from './scenarios.ts'
 import { describe, queries, subjects, summary, view } from './view.ts'
 
@@ -84,6 +85,7 @@ export default p.define({
     'ignore-lease': { breaks: 'with unreachable=lease, a machine stops its tasks before the master replaces them', caughtBy: 'cell' },
   },
   view,
+  picture,
   queries,
   subjects,
   summary,

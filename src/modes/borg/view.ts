@@ -19,7 +19,7 @@ function lettersOf(jobs: readonly Job[]): Map<string, string> {
   return letters
 }
 
-const countOf = (tasks: readonly { task: string }[], job: string): number => tasks.filter(({ task }) => jobOf(task) === job).length
+export const countOf = (tasks: readonly { task: string }[], job: string): number => tasks.filter(({ task }) => jobOf(task) === job).length
 
 /** One line for each rack. A machine shows its cores as it uses them, and after `v0:` as the master has assigned them. */
 function rackLines(world: World, running: readonly RunningTask[], letters: Map<string, string>): Line[] {

@@ -2,7 +2,7 @@
 import type { Id, Observed, World } from 'splitbrain/protocol'
 import { chunkserver, type Replica } from './chunkserver.ts'
 import { master } from './master.ts'
-import type { Handle } from './messages.ts'
+import type { Handle, Slot } from './messages.ts'
 import type { Chunk, masterState } from './metadata.ts'
 
 export type Holder = Replica & { id: Id; up: boolean }
@@ -35,6 +35,11 @@ export function chunkStates(world: World, handles?: readonly Handle[]): ChunkSta
     const stale = live.filter(({ version }) => version < chunk.version).map(({ id }) => id)
     return [{ handle, chunk, primary: metadata.memory.leases[handle]?.primary ?? null, holders, current, stale }]
   })
+}
+
+/** Whether a slot repeats the record of an earlier one. */
+export function isDuplicate(slots: readonly Slot[], at: number): boolean {
+  return slots.slice(0, at).some((earlier) => earlier !== null && earlier[0] === slots[at]?.[0])
 }
 
 /** Returns the chunk that takes a file's appends. */

@@ -5,6 +5,7 @@ import { always, records, sometimes } from './guarantees.ts'
 import { master } from './master.ts'
 import { config, MASTER, p } from './messages.ts'
 import { operations, workload } from './operations.ts'
+import { picture } from './picture.ts'
 import { scenarios } from './scenarios.ts'
 import { describe, queries, subjects, summary, view } from './view.ts'
 
@@ -58,6 +59,7 @@ export default p.define({
     'clone-unsealed': { breaks: 'a replica that is being cloned refuses late writes sent under the expired lease', caughtBy: 'records' },
   },
   view,
+  picture,
   queries,
   subjects,
   summary,

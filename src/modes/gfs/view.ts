@@ -1,6 +1,6 @@
 /** What the screen and the prompt show: the view, the command `chunks`, the subjects of `expect`, the status line and the event texts. */
 import type { Definition, EmittedEvent, Line, Span, SubjectSpec, World } from 'splitbrain/protocol'
-import { type ChunkState, chunkStates, type Holder, handlesOf, lastChunk, masterOf } from './inspection.ts'
+import { type ChunkState, chunkStates, type Holder, handlesOf, isDuplicate, lastChunk, masterOf } from './inspection.ts'
 import { config, MASTER, plural } from './messages.ts'
 import { chunkName } from './metadata.ts'
 import { formatSlots } from './operations.ts'
@@ -23,7 +23,7 @@ function replicaLines(state: ChunkState): Line[] {
     const role = roleOf(state, holder)
     const spans = slots.map((slot, at): string | Span => {
       const text = ` ${formatSlots([slot])}`
-      return slot === null || slots.findIndex((other) => other?.[0] === slot[0]) < at ? { text, style: 'warn' } : text
+      return slot === null || isDuplicate(slots, at) ? { text, style: 'warn' } : text
     })
     let skipped = 0
     while (formatSlots(slots.slice(skipped)).length > SLOT_COLUMNS) skipped++

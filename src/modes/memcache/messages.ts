@@ -43,6 +43,7 @@ export function cacheOf(key: string, caches: readonly Id[]): Id {
 
 /** Returns the property under which a table stores a key. The prefix keeps keys such as `constructor` apart from built-in properties. */
 export const slot = (key: string): string => `key:${key}`
+export const keyOfSlot = (name: string): string => name.slice(slot('').length)
 
 /** How an operation was served. `database` means that no cache took part, and `invalidated` that a cache confirmed a write's delete. */
 export type Served = 'hit' | 'miss' | 'invalidated' | 'database'

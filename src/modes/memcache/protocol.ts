@@ -4,6 +4,7 @@ import { client } from './client.ts'
 import { database } from './database.ts'
 import { guarantees, staleEntries } from './guarantees.ts'
 import { DATABASE, GUTTER, p } from './messages.ts'
+import { picture } from './picture.ts'
 import { scenarios } from './scenarios.ts'
 import { subjects, summary, view } from './view.ts'
 
@@ -56,6 +57,7 @@ export default p.define({
     'the gutter has a stale entry': (world) => staleEntries(world)?.some(({ id }) => id === GUTTER) ?? false,
   },
   view,
+  picture,
   subjects,
   summary,
   describe: ({ from, client, key }) => `${from} refuses to store key ${key} for ${client}, whose lease is no longer valid`,

@@ -9,14 +9,14 @@ import { cacheOf, DATABASE, GUTTER, slot } from './messages.ts'
 const MAX_CACHES_SHOWN = 12
 const MAX_ENTRIES_SHOWN = 2
 
-const clip = (text: string | null): string => (text === null ? 'none' : text.length > 8 ? `${text.slice(0, 7)}…` : text)
+export const clip = (text: string | null): string => (text === null ? 'none' : text.length > 8 ? `${text.slice(0, 7)}…` : text)
 const percent = (hits: number, misses: number): number | null => (hits + misses === 0 ? null : Math.round((100 * hits) / (hits + misses)))
 const liveDatabase = (world: World) => world.all(database).find(({ up }) => up)
-const sumOverCaches = (world: World, counter: 'hits' | 'misses' | 'refused'): number =>
+export const sumOverCaches = (world: World, counter: 'hits' | 'misses' | 'refused'): number =>
   world.all(cache).reduce((sum, { memory }) => sum + memory[counter], 0)
 
-const readers = (world: World): Id[] => world.all(client).flatMap(({ id, memory }) => (memory.progress?.step === 'select' ? [id] : []))
-const waiters = (world: World): Id[] =>
+export const readers = (world: World): Id[] => world.all(client).flatMap(({ id, memory }) => (memory.progress?.step === 'select' ? [id] : []))
+export const waiters = (world: World): Id[] =>
   world.all(client).flatMap(({ id, memory: { progress } }) => (progress?.step === 'get' && progress.hasWaited ? [id] : []))
 
 function databaseLine(world: World): Line {

@@ -4,6 +4,7 @@ import { client } from './client.ts'
 import { operations, workload } from './commands.ts'
 import { closeToOpen } from './guarantees.ts'
 import { p } from './messages.ts'
+import { picture } from './picture.ts'
 import { scenarios } from './scenarios.ts'
 import { server } from './server.ts'
 import { subjects, view } from './view.ts'
@@ -75,6 +76,7 @@ export default p.define({
     'a handle is stale': (world) => world.all(client).some(({ memory }) => memory.files.some(({ isStale }) => isStale)),
   },
   view,
+  picture,
   subjects,
   summary: ([host]) => (host?.up ? { facts: { files: Number(host.row.files), 'unstable blocks': Number(host.row.unstable) } } : {}),
   describe({ type, from, name, blocks }) {

@@ -1,5 +1,6 @@
 /** What NFS mode shows: each file on the server's disk, in its memory and in the clients' caches, and the subjects of `expect`. */
 import type { Line, Span, SubjectSpec, World } from 'splitbrain/protocol'
+import { cachedBlocks } from './cached-blocks.ts'
 import { client } from './client.ts'
 import { type CachedFile, type ClientState, isDirty } from './client-state.ts'
 import { type Blocks, formatBlocks } from './messages.ts'
@@ -29,17 +30,13 @@ function blockLine(label: string, blocks: Readonly<Blocks>, markOf: (block: numb
   return [`  ${label}`.padEnd(LABEL_WIDTH), ...cells, { text: rest, style: 'dim' }]
 }
 
-function cacheLine(id: string, { isOpen, blocks, pending }: CachedFile, onServer: Blocks): Line {
+function cacheLine(id: string, file: CachedFile, onServer: Blocks): Line {
+  const { isOpen, blocks, pending } = file
   const label = `${id} cache, ${isOpen ? 'open' : 'closed'}`
   if (blocks === null && pending.length === 0) return [`  ${label}`.padEnd(LABEL_WIDTH), { text: 'no blocks', style: 'dim' }]
-  const writeTo = (block: number) => pending.find((write) => write.block === block)
-  const size = Math.max(blocks?.length ?? 0, ...pending.map(({ block }) => block + 1))
-  const shown = Array.from({ length: size }, (_, block) => writeTo(block)?.value ?? blocks?.[block] ?? null)
-  return blockLine(label, shown, (block) => {
-    const write = writeTo(block)
-    if (write !== undefined) return isDirty(write) ? MARKS.dirty : MARKS.unstable
-    return blocks === null || shown[block] === (onServer[block] ?? null) ? MARKS.safe : MARKS.old
-  })
+  const cached = cachedBlocks(file, onServer)
+  const values = cached.map(({ value }) => value)
+  return blockLine(label, values, (block) => MARKS[cached[block]?.state ?? 'safe'])
 }
 
 export function view(world: World): Line[] {

@@ -12,6 +12,8 @@ import { LOAD, seatName } from './seats.ts'
 /** Commands that control the lab or the lesson, and say nothing about the cluster. */
 const UNSHOWN = ['expect', 'always', 'let', 'mark', 'speed', 'wait', 'await', 'help', 'learn']
 const MAX_CLIENTS = 4
+/** In tiers, the clients have a whole row. */
+const MAX_CLIENTS_IN_TIERS = 6
 
 export interface ShownCommand {
   readonly text: string
@@ -44,7 +46,7 @@ export function clientsOf(seated: readonly EndpointId[], { traced, slowMotion, c
   ]
   // The clients of a check's final reads get no seat. If there are too many others, the latest ones get one.
   const active = named.filter((id) => isClient(id) && !finalReadClients.includes(id)).map(seatName)
-  const all = [...new Set([...active.reverse(), ...seated, 'c0'])].slice(0, MAX_CLIENTS)
+  const all = [...new Set([...active.reverse(), ...seated, 'c0'])].slice(0, picture?.tiers === undefined ? MAX_CLIENTS : MAX_CLIENTS_IN_TIERS)
   return all.sort((a, b) => Number(a === LOAD) - Number(b === LOAD) || compareIds(a, b))
 }
 
