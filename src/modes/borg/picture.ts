@@ -14,7 +14,10 @@ type Move = { task: string; from: Id; to: Id }
 /** Returns the running tasks that replace those of machines which the master still counts as down. */
 function movesOf(world: World, running: readonly RunningTask[]): Move[] {
   const down = machinesWith(masterOf(world), 'down')
-  const abandoned = [...world.events('abandoned')].sort((a, b) => b.attempt - a.attempt)
+  const abandoned = world
+    .events('abandoned')
+    .map(({ task, attempt, machine }) => ({ task, attempt: Number(attempt), machine: String(machine) }))
+    .sort((a, b) => b.attempt - a.attempt)
   return running.flatMap(({ task, attempt, machine }) => {
     const last = abandoned.find((event) => event.task === task)
     return last !== undefined && last.attempt < attempt && down.includes(last.machine) ? [{ task, from: last.machine, to: machine }] : []

@@ -1,5 +1,6 @@
 /** The picture of GFS mode, after the paper's Figure 1: the master above the chunkservers with their replicas, and one chunk's records. */
 import type { Id, Picture, PictureArrow, PictureItem, PictureNode, PicturePanel, World } from 'splitbrain/protocol'
+import { client } from './client.ts'
 import { type ChunkState, chunkStates, type Holder, isDuplicate, masterOf } from './inspection.ts'
 import { config, MASTER, plural } from './messages.ts'
 import { chunkName } from './metadata.ts'
@@ -45,7 +46,8 @@ function slotPanel(state: ChunkState): PicturePanel {
         if (slot === null) return { text: 'hole', tentative: true }
         return isDuplicate(holder.slots, at) ? { text: slot[1], style: 'warn' } : slot[1]
       })
-      return { label: holder.id, items: items.slice(first), note: `version ${holder.version} ${roleOf(state, holder)}`.trim() }
+      const note = holder.version === state.chunk.version ? undefined : `version ${holder.version}`
+      return { label: holder.id, items: items.slice(first), note }
     }),
   }
 }
@@ -61,6 +63,13 @@ function arrowsOf(world: World, states: readonly ChunkState[], newest: ChunkStat
   const { primary, replicas } = lease
   const writes = replicas.filter((id) => id !== primary).map((to) => ({ from: primary, to }))
   return [...cloning, { from: MASTER, to: primary, label: 'lease', style: 'dim' }, ...writes]
+}
+
+/** Clients ask the master for locations, and send their records straight to the primary. */
+function linksOf(world: World, primary: Id | null): Picture['links'] {
+  const clients = [...new Set(['c0', 'load', ...world.all(client).map(({ id }) => id)])]
+  const toPrimary = primary === null ? [] : clients.map((id) => [id, primary] as const)
+  return [...[...clients, ...world.nodes].map((id) => [id, MASTER] as const), ...toPrimary]
 }
 
 function captionOf(world: World, states: readonly ChunkState[], newest: ChunkState | undefined): string {
@@ -97,7 +106,7 @@ export function picture(world: World): Picture {
     }
   }
   const masterNode: PictureNode = {
-    label: `master, ${plural(states.length, 'chunk')}`,
+    label: states.length > MAX_CHUNKS ? `master, last ${MAX_CHUNKS} of ${states.length}` : `master, ${plural(states.length, 'chunk')}`,
     commands: { [`Append to ${file}`]: `append ${file} x`, ...(newest && { [`List the chunks of ${file}`]: `chunks ${file}` }) },
   }
   return {
@@ -106,7 +115,7 @@ export function picture(world: World): Picture {
       { name: '', members: [MASTER] },
       { name: 'chunkservers', members: world.nodes },
     ],
-    links: world.nodes.map((id) => [MASTER, id]),
+    links: linksOf(world, newest?.primary ?? null),
     arrows: arrowsOf(world, states, newest),
     nodes: { [MASTER]: masterNode, ...Object.fromEntries(world.nodes.map((id) => [id, chunkserverNode(id)])) },
     panels: [newest === undefined ? { title: 'No records yet', rows: [] } : slotPanel(newest)],

@@ -29,7 +29,8 @@ function cacheNodes(world: World, stale: StaleEntries): [Id, PictureNode][] {
       ...Object.keys(memory.leases).map((name) => ({ text: `lease ${clip(keyOfSlot(name))}`, tentative: true })),
       ...fresh.map(rowText),
     ])
-    const label = id !== GUTTER ? '' : world.settings.gutter === 'on' ? 'gutter' : 'gutter off'
+    const gutterLabel = world.settings.gutter === 'on' ? 'gutter' : 'gutter off'
+    const label = id === GUTTER ? gutterLabel : count(own.length + fresh.length, 'key')
     return [id, { label, holds, commands: { 'Empty this cache': `empty ${id}` } }]
   })
 }
@@ -84,7 +85,8 @@ export function picture(world: World): Picture {
       { name: 'store', members: [DATABASE] },
     ],
     links: linked.flatMap((from) => world.nodes.map((id) => [from, id] as const)),
-    arrows,
+    // Equal labels would cover each other, so only the first arrow of each step has one.
+    arrows: arrows.map((arrow) => (arrows.find(({ label }) => label === arrow.label) === arrow ? arrow : { ...arrow, label: '' })),
     nodes: Object.fromEntries([...cacheNodes(world, stale), ...databaseNodes(world, stale)]),
   }
 }

@@ -15,7 +15,8 @@ const liveDatabase = (world: World) => world.all(database).find(({ up }) => up)
 export const sumOverCaches = (world: World, counter: 'hits' | 'misses' | 'refused'): number =>
   world.all(cache).reduce((sum, { memory }) => sum + memory[counter], 0)
 
-export const readers = (world: World): Id[] => world.all(client).flatMap(({ id, memory }) => (memory.progress?.step === 'select' ? [id] : []))
+export const readers = (world: World): Id[] =>
+  world.all(client).flatMap(({ id, memory }) => (memory.progress?.step === 'select' ? [id] : []))
 export const waiters = (world: World): Id[] =>
   world.all(client).flatMap(({ id, memory: { progress } }) => (progress?.step === 'get' && progress.hasWaited ? [id] : []))
 

@@ -49,6 +49,7 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
           key={`${link.a} ${link.b}`}
           {...{ link, seating, open }}
           isListed={isListed(link)}
+          hasArrowLabel={arrows.some(({ from, to, label }) => Boolean(label) && joins(link, [from, to]))}
           isMarked={stateOfLink(link) === 'impaired' ? hasCaption(link) : hasRoom || !isBetweenSides(link)}
         />
       ))}
@@ -59,16 +60,18 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
 interface LinkLineProps extends Omit<LinksProps, 'scene'> {
   readonly link: Link
   readonly isListed: boolean
+  /** Whether an arrow's label takes the middle of the link. */
+  readonly hasArrowLabel: boolean
   readonly isMarked: boolean
 }
 
-function LinkLine({ link, seating, open, isListed, isMarked }: LinkLineProps): JSX.Element | null {
+function LinkLine({ link, seating, open, isListed, hasArrowLabel, isMarked }: LinkLineProps): JSX.Element | null {
   const { a, b } = link
   const route = routeOf(seating, a, b)
   if (route === null) return null
   const state = stateOfLink(link)
   const path = pathOf(route)
-  const at = placeOn(route, route.cutAt)
+  const at = placeOn(route, hasArrowLabel ? 0.75 : route.cutAt)
   const degrees = at.degrees + (link.forth?.cut ? 180 : 0)
   const place = `translate(${coordinates(at)}) scale(${seating.em})`
   const onClick = (): void => open({ kind: 'link', a, b }, at)

@@ -9,7 +9,7 @@ import { Caption } from './Caption.tsx'
 import { coordinates, type Disc, type Point } from './geometry.ts'
 import type { Subject } from './menus.ts'
 import { sideName, sidesOf } from './network.ts'
-import { accessibleName, captionOf, hueOf, isStaleLeader, labelLine, STATE_WORDS, termOf } from './node-look.ts'
+import { accessibleClientName, accessibleName, captionOf, hueOf, isStaleLeader, labelLine, STATE_WORDS, termOf } from './node-look.ts'
 import { LOAD, type Seat, type Seating } from './seats.ts'
 
 /** The radius of a node's drawing in its own coordinates. */
@@ -73,7 +73,7 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
           key={id}
           disc={disc}
           attributes={{ class: 'client', 'data-client': id }}
-          aria={{ 'aria-label': `${id}, client`, 'aria-haspopup': 'menu' }}
+          aria={{ 'aria-label': accessibleClientName(id, scene), 'aria-haspopup': 'menu' }}
           press={() => open({ kind: 'client', id }, disc)}
         >
           <rect class="body" x="-30" y="-25" width="60" height="42" rx="6" />
@@ -154,7 +154,7 @@ function Face({ node, scene, seat, side, isChosen }: FaceProps): JSX.Element {
       {state === 'live' && (weight === 'lead' || style === 'strong') && (
         <path class="crown" d="M-11-24L-14-37L-6.5-32L0-40L6.5-32L14-37L11-24Z" />
       )}
-      {(style === 'bad' || style === 'warn') && (
+      {state !== 'dead' && (style === 'bad' || style === 'warn') && (
         <g class={`warning-sign ${style}`} transform="translate(-27 -24)">
           <path d="M0-17L18 13H-18Z" />
           <text y="3" font-size="22">

@@ -46,7 +46,8 @@ export function clientsOf(seated: readonly EndpointId[], { traced, slowMotion, c
   ]
   // The clients of a check's final reads get no seat. If there are too many others, the latest ones get one.
   const active = named.filter((id) => isClient(id) && !finalReadClients.includes(id)).map(seatName)
-  const all = [...new Set([...active.reverse(), ...seated, 'c0'])].slice(0, picture?.tiers === undefined ? MAX_CLIENTS : MAX_CLIENTS_IN_TIERS)
+  const seats = picture?.tiers === undefined ? MAX_CLIENTS : MAX_CLIENTS_IN_TIERS
+  const all = [...new Set([...active.reverse(), ...seated, 'c0'])].slice(0, seats)
   return all.sort((a, b) => Number(a === LOAD) - Number(b === LOAD) || compareIds(a, b))
 }
 

@@ -1,6 +1,6 @@
 /** The way of a link, an arrow or a message between two seats. It is a quadratic curve, which bends only to pass another process. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { beside, between, coordinates, degreesTowards, distance, type Point } from '../geometry.ts'
+import { beside, between, clamp, coordinates, type Disc, degreesTowards, distance, type Point } from '../geometry.ts'
 import { discOf, type Seating } from '../seats.ts'
 
 export interface Route {
@@ -18,12 +18,15 @@ export function routeOf(seating: Seating, from: EndpointId, to: EndpointId, gapE
   const { em, processes, centre, ring, bands } = seating
   const middle = between(a, b, 0.5)
   const length = distance(a, b)
+  // A route between two tiers does not avoid the neighbours of its ends, since the curve would run into the other tier.
+  const isBesideEnd = ({ y }: Point): boolean => bands !== undefined && Math.abs(a.y - b.y) > 2 * em && (y === a.y || y === b.y)
   const isBlocked =
     (ring !== undefined || bands !== undefined) &&
     [...processes.values()].some(
       (seat) =>
         seat !== a &&
         seat !== b &&
+        !isBesideEnd(seat) &&
         distance(a, seat) < length &&
         distance(seat, between(a, b, distance(a, seat) / length)) < 1.1 * seat.radius,
     )
@@ -32,9 +35,10 @@ export function routeOf(seating: Seating, from: EndpointId, to: EndpointId, gapE
   const bend = isBlocked ? 2.4 * Math.max(a.radius, b.radius) + 0.06 * length : 0
   const [right, left] = [beside(middle, a, b, bend), beside(middle, a, b, -bend)]
   const control = cost(right) < cost(left) ? right : left
-  const [start, end] = [a, b].map((disc) =>
-    between(disc, control, Math.min(0.95, (disc.radius + gapEm * em) / distance(disc, control))),
-  ) as [Point, Point]
+  // Between close seats the gaps shrink, so that most of the line remains.
+  const gap = clamp((length - a.radius - b.radius) / 8, 0, gapEm * em)
+  const edgeOf = (disc: Disc): Point => between(disc, control, Math.min(0.95, (disc.radius + gap) / distance(disc, control)))
+  const [start, end] = [edgeOf(a), edgeOf(b)]
   // The links between opposite nodes meet in the centre, where a mark would not say which of them is cut.
   const isThroughCentre = processes.size > 3 && distance(middle, centre) < 1.5 * em
   return { start, control: isBlocked ? control : between(start, end, 0.5), end, cutAt: !isThroughCentre ? 0.5 : from < to ? 0.33 : 0.67 }

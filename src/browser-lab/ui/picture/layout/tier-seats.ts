@@ -32,7 +32,10 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, siz
     const cellWidth = width / members.length
     for (const [at, id] of members.entries()) {
       const cell = { ...band, x: NAME_EM * em + at * cellWidth, width: cellWidth }
-      seats.push([id, seatIn(cell, cast.clients.includes(id) ? Math.min(radius, 1.3 * em) : radius, em)])
+      const isClient = cast.clients.includes(id)
+      const seat = seatIn(cell, isClient ? Math.min(radius, 1.3 * em) : radius, em)
+      // A client without a caption needs no room beside it.
+      seats.push([id, isClient && nodes[id] === undefined ? { ...seat, x: cell.x + cellWidth / 2 } : seat])
     }
   }
   return {
@@ -52,6 +55,7 @@ function rowsOf({ processes, clients }: Cast, tiers: readonly PictureGroup[], pe
   const top = { name: '', members: [] as EndpointId[] }
   const ofClients = listed.find(({ members }) => members.some((id) => clients.includes(id))) ?? top
   ofClients.members.push(...clients.filter((id) => unseated.delete(id)))
+  if (ofClients.members.every((id) => clients.includes(id))) ofClients.members.sort((a, b) => clients.indexOf(a) - clients.indexOf(b))
   return [top, ...listed, { name: '', members: [...unseated] }].flatMap(({ name, members }) => {
     const count = Math.ceil(members.length / perRow)
     const length = Math.ceil(members.length / count)
@@ -62,7 +66,7 @@ function rowsOf({ processes, clients }: Cast, tiers: readonly PictureGroup[], pe
 function seatIn({ x: left, y: top, width, height }: Box, radius: number, em: number): Seat {
   const linesIn = (room: number): number => Math.max(0, room / (CAPTION_LINE_EM * em))
   if (width >= WIDE_CELL_EM * em && linesIn(height - 2.45 * radius) < TALL_CELL_LINES) {
-    const x = left + clamp(width - 15 * em - radius, 1.5 * radius, width / 2)
+    const x = left + clamp(width - 12 * em - radius, 1.5 * radius, width / 2)
     const caption = {
       x: x + 1.4 * radius,
       y: top + height / 2,
