@@ -24,7 +24,15 @@ const MAX_ENTRIES = 100_000
 
 const health = oneOf('healthy', 'degraded', 'unhealthy')
 const fact = fields({ name: text, value: text })
-const strip = fields({ from: number, last: number, commit: number, runs: list(tuple(number, upTo(MAX_ENTRIES))), name: optional(text) })
+const strip = fields({
+  from: number,
+  last: number,
+  commit: number,
+  runs: list(tuple(number, upTo(MAX_ENTRIES))),
+  name: optional(text),
+  labels: optional(list(text)),
+  matches: optional(list(tuple(text, number))),
+})
 const statusRow = fields({
   id: text,
   state: oneOf('starting', 'live', 'asleep', 'dead', 'restarting'),

@@ -13,6 +13,10 @@ export interface LogStrip {
   readonly commit: number
   /** The log's name, if the cluster has several independent logs. */
   readonly name?: string
+  /** What the newest entries hold, such as `no-op` or `city=Oslo`, oldest first. They end at index `last`. Absent in older recordings. */
+  readonly labels?: readonly string[]
+  /** In a leader's log: the index up to which it knows each follower's log to match. */
+  readonly matches?: readonly (readonly [follower: EndpointId, index: number])[]
 }
 
 export interface StatusFact {

@@ -19,6 +19,7 @@ import { situations as taskSituations } from './mapreduce/situations.ts'
 import { taskOverviewOf } from './mapreduce/task-overview.ts'
 import { bestCoordinatorStatus, commands, describeMapReduceEvent, subjects as taskSubjects } from './mapreduce/view.ts'
 import { JobServer } from './node.ts'
+import { jobsPicture } from './picture.ts'
 import { LiveJobsOptions, parseJobsOptions, settings, validateJobsSettings } from './settings.ts'
 import { settledCheck } from './settled-check.ts'
 import { situations } from './situations.ts'
@@ -126,6 +127,7 @@ export const jobs: MachineMode = {
       const server = asJobServerStatus(status)
       return server === null ? {} : { 'jobs-done': server.done, 'jobs-refused': server.refused, 'jobs-failed': server.failed }
     },
+    picture: { draw: jobsPicture },
     statusRow: jobsStatusRow,
     jobProgress: (all) => taskOverviewOf(bestCoordinatorStatus(all)),
     describeEvent: describeMapReduceEvent,

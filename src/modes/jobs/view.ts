@@ -87,7 +87,7 @@ export function summarize(nodes: readonly NodeView[], settings: Settings = {}): 
   }
 }
 
-function isFull({ waiting, bound, running, slots }: JobServerStatus): boolean {
+export function isFull({ waiting, bound, running, slots }: JobServerStatus): boolean {
   return running >= slots && waiting >= Math.max(1, bound)
 }
 

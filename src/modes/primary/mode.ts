@@ -19,6 +19,7 @@ import { predictPrimaryHealth } from './health-prediction.ts'
 import { createHeartbeatReplyFilter } from './heartbeat-replies.ts'
 import { PrimaryLiveInvariants } from './live-invariants.ts'
 import { PrimaryNode } from './node.ts'
+import { primaryPicture } from './picture.ts'
 import { findResponsible } from './responsible-setting.ts'
 import { followersIn } from './role-map.ts'
 import { parsePrimaryOptions, presets, settings, validatePrimarySettings } from './settings.ts'
@@ -110,6 +111,7 @@ export const primary: MachineMode = {
     createRoutineFilter: createHeartbeatReplyFilter,
     routineMessages: ['ping', 'map', emptyShipments, councilHeartbeats],
     readableMessage: readablePrimaryMessage,
+    picture: { draw: primaryPicture },
     statusRow: primaryStatusRow,
     describeEvent: describePrimaryEvent,
   },

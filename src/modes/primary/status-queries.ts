@@ -2,6 +2,7 @@
 import { unreachable } from '../../protocol/assert.ts'
 import type { EndpointId, InspectQuery } from '../../protocol/machine.ts'
 import { utf8Length } from '../../protocol/size-limits.ts'
+import { entryLabels } from '../shared/replication/entry-labels.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../shared/replication/hash-chain.ts'
 import { termRuns } from '../shared/replication/term-runs.ts'
 import { truncate, truncateForReply } from '../shared/value-truncation.ts'
@@ -54,6 +55,8 @@ export interface BriefPrimaryStatus {
 
 export interface PrimaryNodeStatus extends BriefPrimaryStatus {
   readonly followers: readonly FollowerStatus[]
+  /** What the newest log entries hold, oldest first. */
+  readonly labels: readonly string[]
   readonly marks: readonly LogChecksum[]
   readonly dropped: Readonly<Record<string, number>>
 }
@@ -101,6 +104,7 @@ function status(state: ServerState): PrimaryNodeStatus {
       isHeard: nowUs - heardUs < options.silenceUs,
       copy: sending === null ? null : { chunks: sending.window.requested ?? 0, of: sending.window.total },
     })),
+    labels: entryLabels(log.first, log.last, (index) => log.entry(index)?.command),
     marks: log.marks.slice(-16),
     dropped: state.dropped.size === 0 ? {} : Object.fromEntries(state.dropped),
   })

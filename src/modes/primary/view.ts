@@ -172,10 +172,10 @@ function monitorStatusRow({ state, status }: NodeView): NodeStatusRow {
 }
 
 /** Builds the small picture of the log in a server's status row. Entries up to the primary's commit index are drawn as committed. */
-function stripOf({ tail, last }: PrimaryNodeStatus, nodes: readonly NodeView[]): LogStrip {
+function stripOf({ tail, last, labels }: PrimaryNodeStatus, nodes: readonly NodeView[]): LogStrip {
   const shown = tail.reduce((sum, [, count]) => sum + count, 0)
   const settled = primaryOf(nodes)?.status.settled ?? last
-  return { from: last - shown + 1, runs: tail, last, commit: Math.min(last, settled) }
+  return { from: last - shown + 1, runs: tail, last, commit: Math.min(last, settled), labels }
 }
 
 /** The text for each event type; null hides the event. */

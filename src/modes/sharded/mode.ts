@@ -21,6 +21,7 @@ import { glossary } from './glossary.ts'
 import { predictShardedHealth } from './health-prediction.ts'
 import { ShardedLiveInvariants } from './live-invariants.ts'
 import { MAP_CHANGE_OPERATIONS } from './messages.ts'
+import { shardedPicture } from './picture.ts'
 import { deadEnd } from './quorum-loss.ts'
 import { parseShardOptions, settings } from './settings.ts'
 import { groupOf, groupsOf, serversOf } from './shard-map/shard-map.ts'
@@ -125,6 +126,7 @@ export const sharded: MachineMode = {
     messageLabels: MESSAGE_LABELS,
     routineMessages: ['heartbeat', 'heartbeat-reply', 'txn-heartbeat', councilHeartbeats],
     readableMessage: (message) => readableRaftMessage(unwrapCouncil(message)),
+    picture: { draw: shardedPicture },
     statusRow: shardedStatusRow,
     shardLayout: shardOverviewOf,
     createView: () => drawTransactions,

@@ -52,7 +52,8 @@ export function shardedStatusRow(node: NodeView, nodes: readonly NodeView[], set
   return {
     ...raftRow,
     facts: [{ name: 'group', value: group }, ...raftRow.facts],
-    strip: raftRow.strip === null ? null : { ...raftRow.strip, name: group },
+    // The picture shows shards instead of logs, so the entries' labels need not be recorded.
+    strip: raftRow.strip === null ? null : { ...raftRow.strip, name: group, labels: [] },
   }
 }
 
@@ -60,10 +61,13 @@ function controllerStatusRow({ state, status }: NodeView): NodeStatusRow {
   return { role: state === 'live' ? (asShardControllerStatus(status)?.role ?? 'controller') : null, weight: 'none', facts: [], strip: null }
 }
 
+export function newestControllerStatus(all: readonly NodeView[]): ShardControllerStatus | undefined {
+  return all.flatMap(({ status }) => asShardControllerStatus(status) ?? []).sort((a, b) => b.version - a.version)[0]
+}
+
 /** Builds the overview of shard ownership from the newest map that any controller reports. */
 export function shardOverviewOf(all: readonly NodeView[], settings: Settings): ShardLayout | null {
-  const reported = all.flatMap(({ status }) => asShardControllerStatus(status) ?? [])
-  const [newest] = reported.sort((a, b) => b.version - a.version)
+  const newest = newestControllerStatus(all)
   if (newest === undefined || newest.version === 0) return null
   const nodes = all.flatMap(({ id }) => (isNode(id) ? [id] : []))
   const groups = [...groupsOf(nodes, parseShardOptions(settings).replicas)].map(([name, members]) => ({ name, nodes: members }))

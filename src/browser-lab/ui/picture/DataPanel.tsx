@@ -3,19 +3,16 @@
 
 import type { JSX } from 'preact'
 import { applyStyles, separateStyles } from '../../../events/view-styles.ts'
-import type { JobProgress, ShardLayout } from '../../../protocol/display-types.ts'
-import { plural } from '../../../util/plural.ts'
+import { shardPanel, taskPanel } from '../../../protocol/display-panels.ts'
 import type { PictureScene } from '../../messages.ts'
 import { type Frame, panelKindOf } from './frame.ts'
 import { clamp } from './geometry.ts'
 import { LogGrid } from './LogGrid.tsx'
-import { hueClass } from './node-look.ts'
 import { Panel } from './Panel.tsx'
 import { Ring } from './Ring.tsx'
 
 const MONOSPACE_WIDTH = 0.61
 const MIN_FONT_PX = 10.5
-const TASK_SIGNS = { waits: '○', runs: '▶', done: '✓', lost: '✗' } as const
 
 interface PanelProps {
   readonly scene: PictureScene
@@ -26,57 +23,18 @@ export function DataPanel({ scene, frame }: PanelProps): JSX.Element | null {
   const kind = panelKindOf(scene)
   const { parts, tasks, drawn = [], drawnStyles } = scene
   if (kind === 'none') return null
+  const grid = separateStyles(tasks?.grid ?? [])
   return (
     <div class="data" data-panel={kind}>
       {scene.picture?.panels?.map((panel, at) => (
         <Panel key={at} panel={panel} scene={scene} />
       ))}
-      {kind === 'logs' && parts !== null && <Shards parts={parts} />}
+      {kind === 'logs' && parts !== null && <Panel panel={shardPanel(parts)} scene={scene} />}
       {kind === 'logs' && <LogGrid scene={scene} frame={frame} />}
       {kind === 'ring' && <Ring scene={scene} frame={frame} />}
-      {kind === 'tasks' && tasks !== null && <Tasks job={tasks} frame={frame} />}
+      {kind === 'tasks' && tasks !== null && <Panel panel={taskPanel(tasks)} scene={scene} />}
+      {kind === 'tasks' && grid.lines.length > 0 && <Lines lines={applyStyles(grid.lines, grid.styles)} frame={frame} />}
       {kind === 'drawn' && <Lines lines={applyStyles(drawn, drawnStyles)} frame={frame} />}
-    </div>
-  )
-}
-
-function Shards({ parts: { groups, owners, moving } }: { readonly parts: ShardLayout }): JSX.Element {
-  const isMoving = (shard: number): boolean => moving.some(([part]) => part === shard)
-  return (
-    <div class="shards">
-      <div class="bar" aria-hidden="true">
-        {owners.map((owner, shard) => (
-          <i key={shard} class={`${hueClass(owner + 4)}${isMoving(shard) ? ' moving' : ''}`} />
-        ))}
-      </div>
-      <p>
-        {groups.map(({ name }, at) => (
-          <span key={name}>
-            <span class={`chip home ${hueClass(at + 4)}`}>{name}</span>
-            {`${plural(owners.filter((owner) => owner === at).length, 'shard')} `}
-          </span>
-        ))}
-        {moving.length > 0 && <span class="warn">{`${moving.length} moving`}</span>}
-      </p>
-    </div>
-  )
-}
-
-function Tasks({ job: { about, tasks, grid }, frame }: { readonly job: JobProgress; readonly frame: Frame }): JSX.Element {
-  const { lines, styles } = separateStyles(grid ?? [])
-  return (
-    <div>
-      <h3>{about}</h3>
-      {grid !== undefined && <Lines lines={applyStyles(lines, styles)} frame={frame} />}
-      <ul class="tasks">
-        {(grid === undefined ? tasks : []).map(({ name, state, attempts }) => (
-          <li key={name} class={state}>
-            <b>{`${TASK_SIGNS[state]} ${name}`}</b>
-            {` ${state} `}
-            {attempts.map(([node, outcome], at) => (outcome === 'lost' ? <s key={at}>{node}</s> : <span key={at}>{node}</span>))}
-          </li>
-        ))}
-      </ul>
     </div>
   )
 }

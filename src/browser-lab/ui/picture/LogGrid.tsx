@@ -1,63 +1,80 @@
-/** The replicated logs as a grid: a row for each node, a column for each index, and the term in each entry. */
+/** The replicated logs as a grid: a row for each node, a column for each index, and the term and the command in each entry. */
 import type { JSX } from 'preact'
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import { groupBy } from '../../../util/group-by.ts'
 import type { PictureScene } from '../../messages.ts'
 import type { Frame } from './frame.ts'
 import { panelRowsOf } from './frame.ts'
-import { clamp } from './geometry.ts'
-import { cellOf, windowOf } from './log-window.ts'
-import { termHue } from './node-look.ts'
+import { CHAR_WIDTH, clamp } from './geometry.ts'
+import { cellOf, fittingWindow, labelAt } from './log-window.ts'
+import { isStaleLeader, termHue } from './node-look.ts'
 
 const NAME_EM = 2.9
 const PADDING_EM = 1.6
+const MIN_LABEL_PX = 10
+/** A longer label is cut off, so that a phone still shows several entries. */
+const MAX_LABEL_CHARS = 12
+
+interface LogProps {
+  readonly name: string
+  readonly nodes: readonly NodeScene[]
+  readonly matches: ReadonlyMap<string, number>
+  readonly width: number
+  cellWidth(label: string): number
+}
 
 export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readonly frame: Frame }): JSX.Element {
   const { em, panel, isPanelBeside } = frame
-  const rowHeight = clamp((panel.height - (isPanelBeside ? 7 : 1.4) * em) / panelRowsOf(scene), 1.2 * em, 2.5 * em)
+  const rowHeight = clamp((panel.height - (isPanelBeside ? 7 : 1.8) * em) / panelRowsOf(scene), 1.45 * em, 3.3 * em)
   const width = panel.width - (NAME_EM + PADDING_EM) * em
-  const columns = Math.max(3, Math.floor(width / clamp(Math.min(rowHeight * 0.9, width / 8), 1.6 * em, 2.2 * em)))
+  const labelSize = Math.max(MIN_LABEL_PX, 0.78 * em)
+  // A low row has the command beside the term, not below it.
+  const isLow = rowHeight < 2.7 * labelSize
+  const cellWidth = (label: string): number =>
+    Math.max(1.9 * em, Math.min(label.length, MAX_LABEL_CHARS) * CHAR_WIDTH * labelSize + (isLow ? 1.5 : 0.5) * em)
+  const leaders = scene.nodes.filter((node) => node.weight === 'lead' && !isStaleLeader(node, scene))
+  const matches = new Map(leaders.flatMap(({ strip }) => strip?.matches ?? []))
   const logged = scene.nodes.filter(({ strip }) => strip !== null)
-  const style = { '--row': `${rowHeight}px`, '--columns': columns, '--name': `${NAME_EM * em}px` }
+  const style = { '--row': `${rowHeight}px`, '--label': `${labelSize}px`, '--name': `${NAME_EM * em}px` }
   return (
-    <div class="logs" style={style}>
+    <div class={isLow ? 'logs low' : 'logs'} style={style}>
       {isPanelBeside && <h3>{`Logs, with each entry's ${scene.leaderLabels.term}`}</h3>}
       {[...groupBy(logged, ({ strip }) => strip?.name ?? '')].map(([name, nodes]) => (
-        <Log key={name} name={name} nodes={nodes} columns={columns} />
+        <Log key={name} name={name} nodes={nodes} matches={matches} width={width} cellWidth={cellWidth} />
       ))}
       <p class="key">
+        {!isPanelBeside && <span>{`number: ${scene.leaderLabels.term}`}</span>}
         <span>
           <i class="entry committed hue-0" /> committed
         </span>
         <span>
           <i class="entry uncommitted hue-0" /> not known as committed
         </span>
-        <span>
-          <i class="entry overwritten" /> overwritten
-        </span>
+        {matches.size > 0 && (
+          <span>
+            <i class="entry matched" /> the leader knows it matches
+          </span>
+        )}
+        {logged.some(({ overwritten }) => overwritten !== null) && (
+          <span>
+            <i class="entry overwritten" /> overwritten
+          </span>
+        )}
       </p>
     </div>
   )
 }
 
-function Log({
-  name,
-  nodes,
-  columns,
-}: {
-  readonly name: string
-  readonly nodes: readonly NodeScene[]
-  readonly columns: number
-}): JSX.Element {
-  const indices = windowOf(
-    nodes.flatMap(({ strip }) => strip ?? []),
-    columns,
-  )
+function Log({ name, nodes, matches, width, cellWidth }: LogProps): JSX.Element {
+  const strips = nodes.flatMap(({ strip }) => strip ?? [])
+  const widthOf = (index: number): number => Math.max(...strips.map((strip) => cellWidth(labelAt(strip, index))))
+  const indices = fittingWindow(strips, width, widthOf)
+  const columns = indices.length
   const [first = 1] = indices
   // Long indices do not fit above every column.
   const every = first + columns > 1000 ? 3 : first + columns > 100 ? 2 : 1
   return (
-    <div class="log">
+    <div class="log" style={{ '--columns': indices.map((index) => `minmax(0, ${widthOf(index)}fr)`).join(' ') }}>
       <div class="log-row indices" aria-hidden="true">
         <b>{name === '' ? 'index' : name}</b>
         {indices.map((index) => (
@@ -77,9 +94,13 @@ function Log({
                 if (index === indices.at(-1) && strip.last > index)
                   return <small key={index} class="more">{`+${strip.last - index + 1}`}</small>
                 const { state: kind, term, isOverwritten } = cellOf(strip, overwritten, index)
+                const isMatched = kind !== 'empty' && index <= (matches.get(id) ?? 0)
+                const classes = ['entry', kind, term !== null && termHue(term), isOverwritten && 'overwritten', isMatched && 'matched']
+                const command = labelAt(strip, index)
                 return (
-                  <i key={index} class={`entry ${kind} ${term === null ? '' : termHue(term)}${isOverwritten ? ' overwritten' : ''}`}>
+                  <i key={index} class={classes.filter(Boolean).join(' ')} title={command}>
                     {kind === 'earlier' ? '·' : term}
+                    {command !== '' && <small>{command}</small>}
                   </i>
                 )
               })

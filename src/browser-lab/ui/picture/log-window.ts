@@ -2,6 +2,8 @@
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import type { LogStrip } from '../../../protocol/display-types.ts'
 
+const MIN_COLUMNS = 4
+
 export interface LogCell {
   readonly index: number
   /** `earlier`: the node has or had the entry, but the scene does not say its term. */
@@ -19,6 +21,18 @@ export function windowOf(strips: readonly LogStrip[], count: number): readonly n
   const committed = Math.max(0, ...strips.map(({ commit }) => commit))
   const first = Math.max(1, Math.min(longest + 1, committed + Math.ceil(count / 3)) + 1 - count)
   return Array.from({ length: count }, (_, at) => first + at)
+}
+
+/** Returns the longest window whose columns fit the width. */
+export function fittingWindow(strips: readonly LogStrip[], width: number, widthOf: (index: number) => number): readonly number[] {
+  let count = MIN_COLUMNS
+  while (windowOf(strips, count + 1).reduce((sum, index) => sum + widthOf(index), 0) <= width) count++
+  return windowOf(strips, count)
+}
+
+/** Returns what an entry holds, or an empty text if the scene does not say. */
+export function labelAt({ labels = [], last }: LogStrip, index: number): string {
+  return labels[labels.length - 1 - (last - index)] ?? ''
 }
 
 export function cellOf(strip: LogStrip, overwritten: NodeScene['overwritten'], index: number): LogCell {

@@ -2,6 +2,7 @@
 import { unreachable } from '../../../protocol/assert.ts'
 import type { EndpointId, InspectQuery, ResultFacts } from '../../../protocol/machine.ts'
 import { utf8Length } from '../../../protocol/size-limits.ts'
+import { entryLabels } from '../../shared/replication/entry-labels.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'
 import { termRuns } from '../../shared/replication/term-runs.ts'
 import { truncateForReply } from '../../shared/value-truncation.ts'
@@ -79,6 +80,8 @@ export interface RaftStatus extends BriefRaftStatus {
    * last compacted entry.
    */
   readonly tail: readonly (readonly [term: number, count: number])[]
+  /** What the newest log entries hold, oldest first. */
+  readonly labels: readonly string[]
   /** The progress of each follower; empty unless this node is the leader. */
   readonly peers: readonly RaftPeerStatus[]
   readonly electionsStarted: number
@@ -204,6 +207,7 @@ function statusOf(raft: RaftState): RaftStatus {
     digest,
     commitDigest: log.commit === log.last ? digest : log.digestAt(log.commit),
     tail: tailOf(log),
+    labels: labelsOf(log, digest),
     peers: peerStatuses(raft),
     electionsStarted: raft.electionsStarted,
     electionsWon: raft.electionsWon,
@@ -223,6 +227,17 @@ function standingOf({ id, membership }: RaftState): RaftStatus['standing'] {
 
 function tailOf(log: RaftLog): RaftStatus['tail'] {
   return termRuns(Math.max(1, log.before.index, log.last - MAX_TAIL_ENTRIES + 1), log.last, (index) => log.termAt(index))
+}
+
+/** An applied entry has to be decoded for its label, so the labels are kept until the log changes. */
+const labelCache = new WeakMap<RaftLog, { readonly digest: string; readonly labels: readonly string[] }>()
+
+function labelsOf(log: RaftLog, digest: string): readonly string[] {
+  const cached = labelCache.get(log)
+  if (cached?.digest === digest) return cached.labels
+  const labels = entryLabels(log.first, log.last, (index) => log.commandAt(index))
+  labelCache.set(log, { digest, labels })
+  return labels
 }
 
 function peerStatuses(raft: RaftState): readonly RaftPeerStatus[] {

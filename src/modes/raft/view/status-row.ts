@@ -44,11 +44,11 @@ function clampToLeader(status: RaftStatus | null, nodes: readonly NodeView[]): R
   })
   // Do not clamp if there are two leaders in one term: that violation must stay visible.
   if (leader === undefined || other !== undefined || status.last < leader.last) return status
-  const { last, tail, uncommitted } = leader
+  const { last, tail, labels, uncommitted } = leader
   // Until a leader commits an entry of its own term, a follower's commit index may be ahead of the leader's (Raft paper §8).
   const hasCommitted = uncommitted < (tail.at(-1)?.[1] ?? 0)
   const commit = Math.min(status.commit, hasCommitted ? leader.commit : last)
-  return { ...status, last, tail, commit, applied: Math.min(status.applied, commit) }
+  return { ...status, last, tail, labels, commit, applied: Math.min(status.applied, commit) }
 }
 
 /**
@@ -83,7 +83,8 @@ function termsOf({ tail, last }: RaftStatus): ReadonlyMap<number, number> {
   return new Map(terms.map((term, at) => [last - terms.length + 1 + at, term]))
 }
 
-function stripOf({ tail, last, commit }: RaftStatus): LogStrip {
+function stripOf({ tail, last, commit, labels, peers }: RaftStatus): LogStrip {
   const shown = tail.reduce((sum, [, count]) => sum + count, 0)
-  return { from: last - shown + 1, runs: tail, last, commit }
+  const matches = peers.map(({ id, match }) => [id, match] as const)
+  return { from: last - shown + 1, runs: tail, last, commit, labels, ...(matches.length > 0 && { matches }) }
 }

@@ -25,6 +25,11 @@ export interface LockHolder extends TransactionRef {
   readonly prepared: { readonly timestamp: number; readonly plan: CommitPlan } | null
 }
 
+/** A transaction whose locks a group has released. */
+export interface FinishedHolder extends Pick<LockHolder, 'id' | 'age' | 'prepared'> {
+  readonly outcome: Outcome
+}
+
 export interface LockWaiter {
   /** A transaction's id or, for a plain read or write, its client. */
   readonly id: string

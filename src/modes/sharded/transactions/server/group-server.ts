@@ -18,6 +18,7 @@ import { parsePlainWaitRequest } from '../plain-wait-messages.ts'
 import type { TransactionCommand } from '../state/commands.ts'
 import type { TransactionState } from '../state/transaction-state.ts'
 import { MAX_REPORTED, type TransactionCounts, type TransactionReport } from '../status.ts'
+import { shortActivity } from '../view/activity.ts'
 import { shownCommits, shownTransactions } from '../view/shown-state.ts'
 import { DelayedReplies } from './delayed-replies.ts'
 import { GroupLeader } from './group-leader.ts'
@@ -118,7 +119,10 @@ export class GroupServer implements Machine, RaftExtension {
   inspect(query: InspectQuery): unknown {
     if (query.what === 'mode' && query.about === 'transactions') return this.#report()
     const answer = this.#node.inspect(query)
-    return query.what === 'status' && !query.brief ? Object.assign(answer as object, { transactions: this.#counts() }) : answer
+    if (query.what !== 'status' || query.brief) return answer
+    const report = this.#report()
+    const activity = shortActivity({ ...report, finished: this.#state.finished })
+    return Object.assign(answer as object, { transactions: report.counts, activity })
   }
 
   receive(from: EndpointId, raw: unknown): boolean {

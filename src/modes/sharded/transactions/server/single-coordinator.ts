@@ -17,6 +17,7 @@ import { parseTransactionRequest } from '../messages.ts'
 import { SINGLE_COORDINATOR } from '../settings.ts'
 import { type Decision, type DecisionCommand, DecisionTable, type SavedDecisions } from '../state/decision-table.ts'
 import { MAX_REPORTED, type TransactionCounts, type TransactionReport } from '../status.ts'
+import { NO_ACTIVITY, shortActivity } from '../view/activity.ts'
 import { shownCommits } from '../view/shown-state.ts'
 import { Coordinator } from './coordinator.ts'
 import { parsePeerMessage } from './peer-messages.ts'
@@ -81,9 +82,10 @@ export class SingleCoordinator implements Machine {
   inspect(query: InspectQuery): unknown {
     const decisions = this.#decisions.unconfirmed.size
     const counts: TransactionCounts = { open: 0, prepared: 0, locks: 0, waiting: 0, decisions, versions: 0 }
-    if (query.what === 'status') return { role: 'coordinator', transactions: counts }
-    if (query.what !== 'mode' || query.about !== 'transactions') return null
+    if (query.what === 'status' && query.brief) return { role: 'coordinator', transactions: counts }
     const commits = this.#coordinator?.report.slice(0, MAX_REPORTED) ?? []
+    if (query.what === 'status') return { role: 'coordinator', transactions: counts, activity: shortActivity({ ...NO_ACTIVITY, commits }) }
+    if (query.what !== 'mode' || query.about !== 'transactions') return null
     const empty = { floor: 0, floorAheadUs: 0, holders: [], waiters: [] }
     return { site: SINGLE_COORDINATOR, isLeader: true, counts, commits, ...empty } satisfies TransactionReport
   }

@@ -9,7 +9,7 @@ import { reached } from '../../../../protocol/situations.ts'
 import { MS } from '../../../../protocol/time.ts'
 import type { Outcome, TransactionRef } from '../messages.ts'
 import { situations } from '../situations.ts'
-import type { TransactionChange } from '../status.ts'
+import type { FinishedHolder, TransactionChange } from '../status.ts'
 import type { TransactionCommand } from './commands.ts'
 import { type Decision, DecisionTable, type SavedDecisions } from './decision-table.ts'
 import { type AttemptMark, clientOf, EndedAttempts, isEarlierAttempt } from './ended-attempts.ts'
@@ -21,6 +21,7 @@ import { type Version, type VersionRow, VersionStore } from './version-store.ts'
 export const MAX_OLD_VERSIONS_SIZE = 4_000_000
 /** The same limit in a group that no transaction has used lately. It is low, so that plain writes do not pay for large snapshots. */
 export const MAX_UNUSED_VERSIONS_SIZE = 100_000
+const MAX_FINISHED = 2
 
 /** What moves with a shard besides its current values. */
 export interface ShardHistory {
@@ -47,6 +48,8 @@ export class TransactionState implements ParticipantState {
   floor = 0
   /** Whether a transaction has used the group within the time for which versions are kept. */
   isInUse = false
+  /** The transactions that ended last, oldest first. Only the picture reads them, and no snapshot has them. */
+  readonly finished: FinishedHolder[] = []
   observe: ((change: TransactionChange) => void) | null = null
   readonly #keys: KvStore
   /** The version that the plain write now being applied replaces. */
@@ -190,6 +193,7 @@ export class TransactionState implements ParticipantState {
       }
     }
     this.locks.release(holder)
+    if (this.finished.push({ id, age: holder.age, prepared, outcome }) > MAX_FINISHED) this.finished.shift()
     this.observe?.({ kind: 'finished', id, outcome, wasPrepared: prepared !== null })
   }
 
@@ -248,6 +252,7 @@ export class TransactionState implements ParticipantState {
     this.isInUse = isInUse
     this.ended.restore(marks)
     this.decisions.restore(decisions)
+    this.finished.length = 0
     this.locks.clear()
     for (const [kind, holder] of rows) if (kind === 'holder') this.locks.set(holder as Holder)
     this.versions.clear()

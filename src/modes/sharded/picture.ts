@@ -1,0 +1,69 @@
+/** The picture of sharded mode: the groups with their shards, the shard that moves, and the transactions. */
+import { shardPanel } from '../../protocol/display-panels.ts'
+import { isNode } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { PictureSource } from '../../protocol/mode-picture.ts'
+import type { Picture, PictureArrow, PictureNode } from '../../protocol/public/types.ts'
+import { plural } from '../../util/plural.ts'
+import { picturedViews } from '../shared/pictured-views.ts'
+import { parseShardOptions } from './settings.ts'
+import { EMPTY_SHARD_MAP, groupOf, groupsOf, type ShardMap } from './shard-map/shard-map.ts'
+import { SINGLE_COORDINATOR } from './transactions/settings.ts'
+import { activityOf } from './transactions/view/activity.ts'
+import { countsByGroup } from './transactions/view/group-counts.ts'
+import { transactionPicture } from './transactions/view/picture.ts'
+import { newestControllerStatus, shardOverviewOf } from './view.ts'
+
+/** The links within a larger group are not drawn, since their number grows with the square of its size. */
+const MAX_LINKED_REPLICAS = 7
+
+export function shardedPicture(source: PictureSource): Picture {
+  const { settings } = source
+  const { replicas } = parseShardOptions(settings)
+  const views = picturedViews(source)
+  const nodes = views.filter(({ id }) => isNode(id))
+  const ids = nodes.map(({ id }) => id)
+  const groups = groupsOf(ids, replicas)
+  const counts = countsByGroup(nodes, settings)
+  const processOf = (site: string): EndpointId => counts.find(({ group }) => group === site)?.source ?? groups.get(site)?.[0] ?? site
+  const sites = [...groups.keys(), SINGLE_COORDINATOR].map((name) => {
+    const view = views.find(({ id }) => id === processOf(name))
+    return { name, isUp: counts.find(({ group }) => group === name)?.hasLeader ?? view?.state === 'live', ...activityOf(view?.status) }
+  })
+  const transactions = transactionPicture(sites)
+
+  const { map = EMPTY_SHARD_MAP, moves = [] } = newestControllerStatus(views) ?? {}
+  const layout = shardOverviewOf(views, settings)
+  const shardIds = map.parts.map(({ id }) => id)
+  const [shard, to] = moves[0] ?? []
+  const from = map.parts.find(({ id }) => id === shard)?.group
+  const move: PictureArrow | null = from && to ? { from, to, label: shard, style: 'strong' } : null
+  const leaderless = counts.find(({ hasLeader }) => !hasLeader)?.group
+  return {
+    caption: move === null ? (transactions?.caption ?? mapCaption(map, leaderless)) : `Shard ${shard} is moving to ${to}.`,
+    groups: [...groups].map(([name, members]) => ({ name, members })),
+    links: replicas > MAX_LINKED_REPLICAS ? [] : [...groups.values()].flatMap(pairsOf),
+    arrows: (move === null ? (transactions?.arrows ?? []) : [move])
+      .filter((arrow) => arrow.from !== arrow.to)
+      .map((arrow) => ({ ...arrow, from: processOf(arrow.from), to: processOf(arrow.to) })),
+    nodes: Object.fromEntries(ids.map((id) => [id, serverNode(groupOf(id, replicas), map)])),
+    panels: [...(transactions?.panels ?? []), layout === null ? { title: 'The shard map is not available' } : shardPanel(layout, shardIds)],
+  }
+}
+
+function pairsOf(members: readonly EndpointId[]): readonly (readonly [EndpointId, EndpointId])[] {
+  return members.flatMap((one, at) => members.slice(at + 1).map((other) => [one, other] as const))
+}
+
+function serverNode(group: string, { groups, parts }: ShardMap): PictureNode {
+  const foreign = parts.find((shard) => shard.group !== group)?.id
+  if (foreign === undefined) return {}
+  if (!groups.includes(group)) return { commands: { [`Give ${group} its share of shards`]: `grow ${group}` } }
+  return { commands: { [`Move shard ${foreign} to ${group}`]: `move ${foreign} ${group}` } }
+}
+
+function mapCaption({ version, parts, groups }: ShardMap, leaderless: string | undefined): string {
+  if (leaderless !== undefined) return `${leaderless} has no leader, so it serves no shard.`
+  if (version === 0) return 'No running controller has the shard map.'
+  return `Version ${version} of the map assigns ${plural(parts.length, 'shard')} to ${plural(groups.length, 'group')}.`
+}
