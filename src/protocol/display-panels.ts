@@ -14,7 +14,7 @@ export function taskPanel({ about, tasks }: JobProgress): PicturePanel {
 }
 
 function taskItem({ name, state, attempts }: TaskProgress): PictureItem {
-  const workers = attempts.map(([node, outcome]) => (outcome === 'done' ? node : `${outcome === 'lost' ? 'lost' : 'runs'} on ${node}`))
+  const workers = attempts.map(([node, outcome]) => `${outcome === 'running' ? 'runs' : outcome} on ${node}`)
   return { text: `${name.split(' ').at(-1)}: ${workers.join(', ') || 'waits'}`, style: TASK_STYLES[state], tentative: state !== 'done' }
 }
 

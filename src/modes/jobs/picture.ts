@@ -29,7 +29,7 @@ export function jobsPicture(source: PictureSource): Picture {
   return {
     caption: truncate(queueCaption(views, policy) ?? jobCaption(job, coordinators), MAX_CAPTION_LENGTH),
     tiers: [
-      { name: '', members: [...balancers, ...coordinators].map(({ id }) => id) },
+      { name: '', members: [...coordinators, ...balancers].map(({ id }) => id) },
       { name: 'servers', members: servers.map(({ id }) => id) },
     ],
     links: (job === null ? balancers : coordinators).flatMap((helper) => servers.map(({ id }) => [helper.id, id] as const)),
@@ -43,7 +43,7 @@ export function jobsPicture(source: PictureSource): Picture {
       ]),
     ]),
     // The renderer draws a Spark job's grid from the scene.
-    panels: job === null || job.grid !== undefined ? [] : [taskPanel(job)],
+    panels: job === null || job.grid !== undefined ? [] : [{ ...taskPanel(job), title: 'Tasks' }],
   }
 }
 
@@ -51,7 +51,8 @@ function serverNode({ status }: NodeView, isBroken: boolean): PictureNode {
   const server = asJobServerStatus(status)
   if (server === null) return { holds: [] }
   const { waiting, running, tasks, cached } = server
-  const work = running === 0 ? tasks.doing : [running === 1 ? 'job' : `${running} jobs`, ...tasks.doing]
+  const jobs = running === 0 ? [] : [running === 1 ? 'job' : `${running} jobs`]
+  const work = [...jobs, ...tasks.doing]
   const outputs = tasks.holds.length > MAX_MAP_OUTPUTS ? [`${tasks.holds.length} maps`] : tasks.holds.map((number) => `map ${number}`)
   const activity = waiting > 0 ? `${waiting} waiting` : work.length > 0 ? 'busy' : 'idle'
   return {

@@ -25,7 +25,9 @@ function captionOf(primaries: readonly PrimaryNodeView[]): string {
   const [primary, rival] = primaries
   if (primary === undefined) return 'No primary is running. Only a monitor can appoint one.'
   if (rival !== undefined) return `${abbreviateIds(primaries.map(({ id }) => id))} each believe that they are the primary.`
-  const { epoch, map, leaseMs } = primary.status
+  const { followers, map, leaseMs } = primary.status
   if (leaseMs === 0) return `The primary ${primary.id} has no lease from the monitor.`
-  return `${primary.id} is the primary of epoch ${epoch}, and ships its log to ${plural(map.backups.length, 'backup')}.`
+  const silent = followers.filter(({ isHeard }) => !isHeard).map(({ id }) => id)
+  if (silent.length > 0) return `The primary ${primary.id} gets no answer from ${abbreviateIds(silent)}.`
+  return `The primary ${primary.id} ships its log to ${plural(map.backups.length, 'backup')}.`
 }

@@ -20,6 +20,7 @@ import { asRaftStatus, clusterMembershipOf, describeRaftEvent, raftCounters, raf
 import { predictRaftHealth } from './view/health-prediction.ts'
 import { RaftLiveInvariants } from './view/live-invariants.ts'
 import { lockQueueSubjects } from './view/lock-and-queue-expect-subjects.ts'
+import { raftPicture } from './view/picture.ts'
 import { recentlyWrittenKeys } from './view/recently-written-keys.ts'
 import { readableRaftMessage } from './view/shown-state.ts'
 import { raftStatusRow } from './view/status-row.ts'
@@ -84,6 +85,7 @@ export const raft: MachineMode = {
     messageLabels: MESSAGE_LABELS,
     routineMessages: ['heartbeat', 'heartbeat-reply'],
     readableMessage: readableRaftMessage,
+    picture: { draw: raftPicture },
     statusRow: raftStatusRow,
     counters: raftCounters,
     describeEvent: describeRaftEvent,

@@ -2,9 +2,12 @@
 import { shardPanel } from '../../protocol/display-panels.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import type { NodeView } from '../../protocol/mode.ts'
 import type { PictureSource } from '../../protocol/mode-picture.ts'
 import type { Picture, PictureArrow, PictureNode } from '../../protocol/public/types.ts'
 import { plural } from '../../util/plural.ts'
+import { raftStatusOf } from '../raft/view/cluster-view.ts'
+import { UNKNOWN } from '../shared/node-status-readers.ts'
 import { picturedViews } from '../shared/pictured-views.ts'
 import { parseShardOptions } from './settings.ts'
 import { EMPTY_SHARD_MAP, groupOf, groupsOf, type ShardMap } from './shard-map/shard-map.ts'
@@ -21,13 +24,15 @@ export function shardedPicture(source: PictureSource): Picture {
   const { settings } = source
   const { replicas } = parseShardOptions(settings)
   const views = picturedViews(source)
+  const viewsById = new Map(views.map((view) => [view.id, view]))
   const nodes = views.filter(({ id }) => isNode(id))
   const ids = nodes.map(({ id }) => id)
   const groups = groupsOf(ids, replicas)
   const counts = countsByGroup(nodes, settings)
   const processOf = (site: string): EndpointId => counts.find(({ group }) => group === site)?.source ?? groups.get(site)?.[0] ?? site
+  const viewOf = (site: string): NodeView | undefined => viewsById.get(processOf(site))
   const sites = [...groups.keys(), SINGLE_COORDINATOR].map((name) => {
-    const view = views.find(({ id }) => id === processOf(name))
+    const view = viewOf(name)
     return { name, isUp: counts.find(({ group }) => group === name)?.hasLeader ?? view?.state === 'live', ...activityOf(view?.status) }
   })
   const transactions = transactionPicture(sites)
@@ -35,6 +40,8 @@ export function shardedPicture(source: PictureSource): Picture {
   const { map = EMPTY_SHARD_MAP, moves = [] } = newestControllerStatus(views) ?? {}
   const layout = shardOverviewOf(views, settings)
   const shardIds = map.parts.map(({ id }) => id)
+  const shards = layout === null ? { title: 'The shard map is not available' } : shardPanel(layout, shardIds)
+  const logs = [...groups.keys()].map((label) => ({ label, items: [String(raftStatusOf(viewOf(label))?.commit ?? UNKNOWN)] }))
   const [shard, to] = moves[0] ?? []
   const from = map.parts.find(({ id }) => id === shard)?.group
   const move: PictureArrow | null = from && to ? { from, to, label: shard, style: 'strong' } : null
@@ -47,7 +54,7 @@ export function shardedPicture(source: PictureSource): Picture {
       .filter((arrow) => arrow.from !== arrow.to)
       .map((arrow) => ({ ...arrow, from: processOf(arrow.from), to: processOf(arrow.to) })),
     nodes: Object.fromEntries(ids.map((id) => [id, serverNode(groupOf(id, replicas), map)])),
-    panels: [...(transactions?.panels ?? []), layout === null ? { title: 'The shard map is not available' } : shardPanel(layout, shardIds)],
+    panels: [...(transactions?.panels ?? []), shards, ...(transactions === null ? [{ title: 'Committed log entries', rows: logs }] : [])],
   }
 }
 

@@ -20,18 +20,27 @@ interface LogProps {
   readonly nodes: readonly NodeScene[]
   readonly matches: ReadonlyMap<string, number>
   readonly width: number
+  wrap(label: string): string
   cellWidth(label: string): number
 }
 
 export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readonly frame: Frame }): JSX.Element {
   const { em, panel, isPanelBeside } = frame
-  const rowHeight = clamp((panel.height - (isPanelBeside ? 7 : 1.8) * em) / panelRowsOf(scene), 1.45 * em, 3.3 * em)
+  const rowHeight = clamp((panel.height - (isPanelBeside ? 7 : 1.8) * em) / panelRowsOf(scene), 1.45 * em, 3.9 * em)
   const width = panel.width - (NAME_EM + PADDING_EM) * em
-  const labelSize = Math.max(MIN_LABEL_PX, 0.78 * em)
+  const labelSize = Math.max(MIN_LABEL_PX, 0.72 * em)
   // A low row has the command beside the term, not below it.
   const isLow = rowHeight < 2.7 * labelSize
+  // A tall row breaks the command into two lines, so that more entries fit.
+  const wrap = (label: string): string => (rowHeight < 4.4 * labelSize ? label : label.replace(/(=)| /, '$1\n'))
+  const charsOf = (label: string): number =>
+    Math.max(
+      ...wrap(label)
+        .split('\n')
+        .map(({ length }) => length),
+    )
   const cellWidth = (label: string): number =>
-    Math.max(1.9 * em, Math.min(label.length, MAX_LABEL_CHARS) * CHAR_WIDTH * labelSize + (isLow ? 1.5 : 0.5) * em)
+    Math.max(1.9 * em, Math.min(charsOf(label), MAX_LABEL_CHARS) * CHAR_WIDTH * labelSize + (isLow ? 1.5 : 0.5) * em)
   const leaders = scene.nodes.filter((node) => node.weight === 'lead' && !isStaleLeader(node, scene))
   const matches = new Map(leaders.flatMap(({ strip }) => strip?.matches ?? []))
   const logged = scene.nodes.filter(({ strip }) => strip !== null)
@@ -40,7 +49,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
     <div class={isLow ? 'logs low' : 'logs'} style={style}>
       {isPanelBeside && <h3>{`Logs, with each entry's ${scene.leaderLabels.term}`}</h3>}
       {[...groupBy(logged, ({ strip }) => strip?.name ?? '')].map(([name, nodes]) => (
-        <Log key={name} name={name} nodes={nodes} matches={matches} width={width} cellWidth={cellWidth} />
+        <Log key={name} name={name} nodes={nodes} matches={matches} width={width} wrap={wrap} cellWidth={cellWidth} />
       ))}
       <p class="key">
         {!isPanelBeside && <span>{`number: ${scene.leaderLabels.term}`}</span>}
@@ -65,7 +74,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
   )
 }
 
-function Log({ name, nodes, matches, width, cellWidth }: LogProps): JSX.Element {
+function Log({ name, nodes, matches, width, wrap, cellWidth }: LogProps): JSX.Element {
   const strips = nodes.flatMap(({ strip }) => strip ?? [])
   const widthOf = (index: number): number => Math.max(...strips.map((strip) => cellWidth(labelAt(strip, index))))
   const indices = fittingWindow(strips, width, widthOf)
@@ -100,7 +109,7 @@ function Log({ name, nodes, matches, width, cellWidth }: LogProps): JSX.Element 
                 return (
                   <i key={index} class={classes.filter(Boolean).join(' ')} title={command}>
                     {kind === 'earlier' ? '·' : term}
-                    {command !== '' && <small>{command}</small>}
+                    {command !== '' && <small>{wrap(command)}</small>}
                   </i>
                 )
               })

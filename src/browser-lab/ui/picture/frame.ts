@@ -54,10 +54,11 @@ export function crampedFrameOf({ width, height }: Size, hasAnswers: boolean): Fr
 export function frameOf({ width, height }: Size, kind: PanelKind, rows: number, hasAnswers = true): Frame {
   const em = clamp(Math.min(width / 46, height / 35), MIN_EM, 30)
   const body = height - Math.max(MIN_FOOTER_PX, FOOTER_EM * em)
-  // A mode's own view is made for a terminal, so it needs a wide panel.
-  const isPanelBeside = kind !== 'none' && width > (kind === 'drawn' ? 1.75 : 1.1) * height
+  // A mode's own view and a job's grid are made for a terminal, so they need a wide panel.
+  const isText = kind === 'drawn' || kind === 'tasks'
+  const isPanelBeside = kind !== 'none' && width > (isText ? 1.75 : 1.1) * height
   const panelWidth = isPanelBeside
-    ? Math.round(width * (kind === 'drawn' || kind === 'main' ? 0.5 : width > 1.6 * height ? 0.42 : 0.38))
+    ? Math.round(width * (isText || kind === 'main' ? 0.5 : kind === 'logs' || width > 1.6 * height ? 0.42 : 0.38))
     : width
   const wanted = kind === 'none' ? 0 : kind === 'ring' ? 15 * em : (rows * 1.45 + 1.4) * em
   const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, (kind === 'main' ? 0.42 : height < 480 ? 0.29 : 0.33) * height))
@@ -82,5 +83,5 @@ export function panelRowsOf(scene: PictureScene): number {
   if (scene.picture?.panels?.length) return 12
   const logs = scene.nodes.flatMap(({ strip }) => strip ?? [])
   if (logs.length > 0) return logs.length + new Set(logs.map(({ name }) => name)).size + (scene.parts === null ? 0 : 2)
-  return scene.tasks === null && (scene.drawn?.length ?? 0) > 5 ? 10 : 5
+  return ((scene.tasks?.grid ?? scene.drawn)?.length ?? 0) > 5 ? 10 : 5
 }

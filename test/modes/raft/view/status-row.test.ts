@@ -85,7 +85,7 @@ test("a follower with a newer status than its leader is capped at the leader's p
   const { last, commit, applied } = then
   for (const face of facesOf(said).values()) {
     expect(face?.facts.map(({ value }) => value)).toEqual([then.term, last, commit, applied, 0].map(String))
-    expect(face?.strip).toMatchObject({ from: 1, runs: then.tail, last, commit, labels: then.labels })
+    expect({ ...face?.strip, matches: undefined }).toEqual({ from: 1, runs: then.tail, last, commit, labels: then.labels })
   }
   const gone = said.map((node): NodeView => (node.id === leader ? { ...node, state: 'dead', status: null } : node))
   const follower = cluster.ids.find((id) => id !== leader) ?? ''

@@ -42,7 +42,7 @@ export function transactionPicture(sites: readonly PicturedSite[]): Pick<Picture
     caption: captionOf(main, sites),
     arrows: arrowsOf(main),
     panels: [
-      { title: 'Transactions', columns: [...groups.map(({ name }) => `${name} votes`), 'decision'], rows },
+      { title: 'Votes', columns: [...groups.map(({ name }) => name), 'decision'], rows },
       { title: 'Locks', rows: groups.map(lockRow) },
     ],
   }

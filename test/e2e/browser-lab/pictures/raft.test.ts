@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest'
+import { fittingWindow, labelAt } from '../../../../src/browser-lab/ui/picture/log-window.ts'
+import { menuOf, withPicturedLab } from './pictured-lab.ts'
+
+test("the cells hold their commands, and a follower's match waits for its answer", () =>
+  withPicturedLab({ mode: 'raft', settings: { nodes: '3' } }, async (after) => {
+    const start = await after('put city Turku')
+    const [follower = '', other = ''] = start.nodes.filter(({ role }) => role === 'follower').map(({ id }) => id)
+    const { nodes } = await after('set election=10m-11m', `hold ${follower} -> leader`, 'put city Oslo', 'expect last(all) = 4')
+    for (const { strip } of nodes) expect(strip?.labels).toEqual(['no-op', 'session', 'city=Turku', 'city=Oslo'])
+    expect(Object.fromEntries(nodes.flatMap(({ strip }) => strip?.matches ?? []))).toEqual({ [follower]: 3, [other]: 4 })
+    await after('release', ...menuOf(start, follower), `expect leader = ${follower}`)
+  }))
+
+test('labels end at the last index, and an older recording has none', () => {
+  const strip = { from: 1, runs: [[1, 9] as const], last: 9, commit: 9 }
+  expect([7, 8, 9, 10].map((index) => labelAt({ ...strip, labels: ['a=1', 'b=2'] }, index))).toEqual(['', 'a=1', 'b=2', ''])
+  expect(labelAt(strip, 9)).toBe('')
+  expect(fittingWindow([strip], 100, (index) => (index === 9 ? 60 : 10))).toEqual([6, 7, 8, 9, 10])
+})
