@@ -3,6 +3,7 @@ import type { NodeScene } from '../../../events/scene/scene.ts'
 import type { LogStrip } from '../../../protocol/display-types.ts'
 
 const MIN_COLUMNS = 4
+const MAX_COLUMNS = 64
 
 export interface LogCell {
   readonly index: number
@@ -26,7 +27,7 @@ export function windowOf(strips: readonly LogStrip[], count: number): readonly n
 /** Returns the longest window whose columns fit the width. */
 export function fittingWindow(strips: readonly LogStrip[], width: number, widthOf: (index: number) => number): readonly number[] {
   let count = MIN_COLUMNS
-  while (windowOf(strips, count + 1).reduce((sum, index) => sum + widthOf(index), 0) <= width) count++
+  while (count < MAX_COLUMNS && windowOf(strips, count + 1).reduce((sum, index) => sum + widthOf(index), 0) <= width) count++
   return windowOf(strips, count)
 }
 

@@ -17,4 +17,5 @@ test('labels end at the last index, and an older recording has none', () => {
   expect([7, 8, 9, 10].map((index) => labelAt({ ...strip, labels: ['a=1', 'b=2'] }, index))).toEqual(['', 'a=1', 'b=2', ''])
   expect(labelAt(strip, 9)).toBe('')
   expect(fittingWindow([strip], 100, (index) => (index === 9 ? 60 : 10))).toEqual([6, 7, 8, 9, 10])
+  expect(fittingWindow([strip], 100, () => 0)).toHaveLength(64)
 })
