@@ -32,7 +32,7 @@ export function DataPanel({ scene, frame }: PanelProps): JSX.Element | null {
       {kind === 'logs' && parts !== null && <Panel panel={shardPanel(parts)} scene={scene} />}
       {kind === 'logs' && <LogGrid scene={scene} frame={frame} />}
       {kind === 'ring' && <Ring scene={scene} frame={frame} />}
-      {kind === 'tasks' && tasks !== null && <Panel panel={taskPanel(tasks)} scene={scene} />}
+      {kind === 'tasks' && tasks !== null && scene.picture?.caption === undefined && <Panel panel={taskPanel(tasks)} scene={scene} />}
       {kind === 'tasks' && grid.lines.length > 0 && <Lines lines={applyStyles(grid.lines, grid.styles)} frame={frame} />}
       {kind === 'drawn' && <Lines lines={applyStyles(drawn, drawnStyles)} frame={frame} />}
     </div>
