@@ -4,7 +4,8 @@ import { parseQuizQuestion } from '../../../util/markdown/quiz-question.ts'
 import { plural } from '../../../util/plural.ts'
 import { formatReportDuration } from '../../formats/reporter-phrases.ts'
 import { type BlockResults, collectBlockResults, type ShownCase } from '../../recording/block-results.ts'
-import type { BlockMark, LabText, RecordedCommand, ReportData } from '../../recording/model.ts'
+import type { LabText, RecordedCommand, ReportData } from '../../recording/model.ts'
+import { type FailedStep, failedSteps } from '../../recording/picture/moments.ts'
 import type { CommandResult } from '../../result.ts'
 import { formatRunTime } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
@@ -16,28 +17,29 @@ const MAX_ANSWER_CHARS = 4_000
 /** Display limit for the lab's text. The largest bundled lab has 8 kB. */
 const MAX_LAB_CHARS = 150_000
 
-export function labTranscriptSection({ lab, result, story }: ReportData): Html {
-  if (lab !== null) return labSection(lab, collectBlockResults(result, story), story.blocks)
+export function labTranscriptSection(recording: ReportData): Html {
+  const { lab, result, story } = recording
+  if (lab !== null) return labSection(lab, collectBlockResults(result, story), failedSteps(recording))
   return sessionTranscript(story.commands, story.commandsLeft)
 }
 
-function labSection({ file, text }: LabText, { cases, typed }: BlockResults, marks: readonly BlockMark[]): Html {
+function labSection({ file, text }: LabText, { cases, typed }: BlockResults, failures: readonly FailedStep[]): Html {
   return html`<section id="lab" aria-labelledby="lab-title"><h2 id="lab-title">The lab and its results</h2>
 <p class="note"><code>${file}</code></p>
-<div class="lesson">${renderMarkdown(truncateText(text, MAX_LAB_CHARS), (fence) => drawFence(fence, cases, marks))}</div>
+<div class="lesson">${renderMarkdown(truncateText(text, MAX_LAB_CHARS), (fence) => drawFence(fence, cases, failures))}</div>
 ${text.length > MAX_LAB_CHARS ? html`<p class="note">Not shown: the rest of the text, ${text.length - MAX_LAB_CHARS} characters.</p>` : EMPTY_HTML}
 ${typed.length === 0 ? EMPTY_HTML : html`<h3>Other typed commands</h3>${typedLines(typed)}`}
 </section>`
 }
 
-function drawFence(fence: FenceText, cases: readonly ShownCase[], marks: readonly BlockMark[]): Html | null {
+function drawFence(fence: FenceText, cases: readonly ShownCase[], failures: readonly FailedStep[]): Html | null {
   const [word, ...rest] = fence.info.split(/\s+/)
   if (word === 'predict') return renderPrediction(fence)
   if (word !== 'lab') return null
   const result = cases.find(({ line }) => line === fence.line)
   if (result === undefined)
     return html`<div class="block"><p class="block-head">${statusBadge('quiet', rest[0] === undefined ? 'not run' : `for ${rest[0]}`)}</p>${renderNotRun(fence.body)}</div>`
-  const failure = marks.findLast(({ line, status }) => line === fence.line && status === 'failed')
+  const failure = failures.find(({ line }) => line === fence.line)
   const unreached = unreachedCommands(fence, result)
   return html`<div class="block block-${result.status}"><p class="block-head"${failure === undefined ? null : html` data-watch-ns="${failure.atNs}"`}>${statusBadge(badgeToneOf(result.status), result.status)} <span class="when">${result.status === 'skipped' ? '' : formatReportDuration(result.ms)}</span></p>
 ${result.why === null ? EMPTY_HTML : html`<p class="why">${result.why}</p>`}

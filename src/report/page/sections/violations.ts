@@ -3,7 +3,7 @@ import { plural } from '../../../util/plural.ts'
 import { isViolation } from '../../recording/check-verdicts.ts'
 import type { ReportData, ReportedCheck, ShownOperation } from '../../recording/model.ts'
 import { operationIdentity } from '../../recording/operation-pairing.ts'
-import { violationTimeNs } from '../../recording/picture/moments.ts'
+import { witnessEndNs } from '../../recording/picture/moments.ts'
 import { type Highlights, highlightedBar } from '../charts/client-row.ts'
 import { type ChartRow, renderLaneChart } from '../charts/lane-chart.ts'
 import { formatNsDuration, formatRunTime, ordinalTimeAxis, type TimeAxis } from '../charts/time-axis.ts'
@@ -38,7 +38,7 @@ ${found.map((check) => renderViolation(check, highlights))}
 function renderViolation(check: ReportedCheck, highlights: Highlights): Html {
   const { name, why, witness, witnessLeft, cycle } = check
   return html`<article class="violation" id="${slug(`violation-${name}`)}"><h3>${name}</h3>
-<p class="why" data-watch-ns="${violationTimeNs(check)}">${why}</p>
+<p class="why" data-watch-ns="${witnessEndNs(check)}">${why}</p>
 ${cycle === undefined ? EMPTY_HTML : renderDependencyCycle(cycle)}${witnessChart(name, witness, highlights)}
 <table><thead><tr><th scope="col"></th><th scope="col">who</th><th scope="col">asked</th><th scope="col" class="number">at</th><th scope="col" class="number">until</th><th scope="col">answer</th><th scope="col">by</th></tr></thead>
 <tbody>${witness.map((operation) => row(nameIn(highlights, operation), operation))}</tbody></table>

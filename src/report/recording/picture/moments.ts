@@ -1,19 +1,34 @@
 /** The moments of a run to which the picture has a shortcut: violations and failed steps. */
-import type { ReportData, ReportedCheck } from '../model.ts'
+import { isViolation } from '../check-verdicts.ts'
+import type { ReportedCheck } from '../model.ts'
+import { failureOfBlock, failureOfCheck, type JudgedRun } from '../real-run/focus.ts'
 import type { TimedText } from './played-run.ts'
 
-/** Returns when the last operation of the proof ended. Without a whole proof, it returns when the check was made, if that is known. */
-export function violationTimeNs({ witness, witnessLeft, atNs }: ReportedCheck): number | null {
-  if (witness.length === 0 || (witnessLeft > 0 && atNs !== null)) return atNs
+export interface FailedStep extends TimedText {
+  readonly line: number
+}
+
+/** Returns when the last of the shown operations that prove a violation ended. One of unknown outcome counts from its start. */
+export function witnessEndNs({ witness }: ReportedCheck): number {
   return Math.max(...witness.map(({ beginNs, endNs, outcome }) => (outcome === 'info' ? beginNs : (endNs ?? beginNs))))
 }
 
-export function failureMoments({ judgements, story, endNs }: ReportData): readonly TimedText[] {
-  const violations = judgements
-    .filter(({ verdict }) => verdict === 'invalid')
-    .map((check) => ({ atNs: violationTimeNs(check) ?? endNs, text: `Violated: ${check.name}` }))
-  const steps = story.blocks
+/** A step fails when its command is answered. Without a result, only the end of the step is known. */
+export function failedSteps({ story, result }: JudgedRun): readonly FailedStep[] {
+  return story.blocks
     .filter(({ status }) => status === 'failed')
-    .map(({ atNs, heading }) => ({ atNs, text: `Failed step: ${heading}` }))
-  return [...violations, ...steps].sort((a, b) => a.atNs - b.atNs)
+    .map(({ atNs, line, heading }) => {
+      const block = result?.cases.find((one) => one.line === line && one.status === 'failed')
+      return { atNs: block === undefined ? atNs : failureOfBlock(block, story).atNs, text: `Failed step: ${heading}`, line }
+    })
+}
+
+export function failureMoments(run: JudgedRun): readonly TimedText[] {
+  const violations = run.judgements
+    .filter(({ verdict }) => verdict === 'invalid')
+    .map((check) => ({
+      atNs: isViolation(check) ? witnessEndNs(check) : failureOfCheck(check, run.story).atNs,
+      text: `Violated: ${check.name}`,
+    }))
+  return [...violations, ...failedSteps(run)].sort((a, b) => a.atNs - b.atNs)
 }

@@ -72,14 +72,14 @@ function firstFailure({ story, result, judgements }: JudgedRun): Failure | null 
   )
 }
 
-function failureOfCheck(check: ReportedCheck, { told, lastNs }: EventSummary): Failure {
+export function failureOfCheck(check: ReportedCheck, { told, lastNs }: EventSummary): Failure {
   const { name, why, responsible } = check
   // An invariant breaks long before the check reports it.
   const broken = told.find(({ type, text }) => type === 'broken' && text === `BROKEN ${why}`)
   return { cause: { rule: name, sentence: why, ...(responsible && { responsible }) }, atNs: broken?.atNs ?? check.atNs ?? lastNs, check }
 }
 
-function failureOfBlock(block: CaseResult, { blocks, commands, lastNs }: EventSummary): Failure {
+export function failureOfBlock(block: CaseResult, { blocks, commands, lastNs }: EventSummary): Failure {
   const endNs = blocks.find(({ line, status }) => line === block.line && status === 'failed')?.atNs ?? lastNs
   const failed = failedCommand(block)
   const recorded = commands.findLast(({ atNs, text }) => atNs <= endNs && text === failed?.command)
