@@ -39,6 +39,12 @@ describe('thinning', () => {
     expect(around(40)).toBeGreaterThan(0)
   })
 
+  it('fits a run with very many failures', () => {
+    const times = Array.from({ length: 100 }, (_, at) => seconds(at))
+    const thinner = new EventThinner(times, [], 20)
+    expect(times.every((time) => thinner.add({ time, subject: 'a', weight: 1, json: 'x' }))).toBe(true)
+  })
+
   it('gives up on an event that can never fit', () => {
     expect(new EventThinner([], [], 2).add({ time: 1, subject: 'a', weight: 1, json: 'xxx' })).toBe(false)
   })

@@ -1,6 +1,6 @@
 /**
  * Keeps a run's events within a size. It divides time into intervals, keeps each subject's last event in each interval, and doubles the
- * intervals until the events fit. They are shorter for events of more weight, and near failures and faults. A failure always ends an
+ * intervals until the events fit. They are shorter for events of more weight, and near failures and faults. A failure ends an
  * interval, so the state at that moment is the recorded one.
  */
 import { partitionPoint } from '../../../util/binary-search.ts'
@@ -9,6 +9,8 @@ import type { SelectedEvent } from './event-selection.ts'
 const FIRST_INTERVAL_NS = 2 ** 22
 /** At this length, the intervals of the heaviest events last for days. */
 const LAST_INTERVAL_NS = 2 ** 66
+/** Each failure costs a whole state that cannot be thinned. Later ones count as faults. */
+const MAX_FAILURES = 8
 const NEAR_NS = 1e9
 const NEAR_FAILURE_FACTOR = 256
 const NEAR_FAULT_FACTOR = 8
@@ -25,8 +27,8 @@ export class EventThinner {
   #intervalNs = 0
 
   constructor(failuresNs: readonly number[], faultsNs: readonly number[], maxChars: number) {
-    this.#failuresNs = failuresNs.toSorted((a, b) => a - b)
-    this.#faultsNs = faultsNs.toSorted((a, b) => a - b)
+    this.#failuresNs = failuresNs.toSorted((a, b) => a - b).slice(0, MAX_FAILURES)
+    this.#faultsNs = [...faultsNs, ...failuresNs].sort((a, b) => a - b)
     this.#maxChars = maxChars
   }
 

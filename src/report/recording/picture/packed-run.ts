@@ -15,6 +15,7 @@ import type { PlayedRun } from './played-run.ts'
 const MAX_JSON_CHARS = 3_000_000
 /** The simulator samples the nodes every 5 ms. In a shorter run than this, roles and data would often be out of date. */
 const MIN_SAMPLED_NS = 100e6
+const LAST_SAMPLE = 'The roles and data in the picture are up to 5 ms older than this moment.'
 
 export interface PackedRun {
   /** A `PlayedRun` as gzipped JSON. */
@@ -32,6 +33,7 @@ export async function packRun(folder: string, recording: ReportData, isFromSearc
   const showsProtocolState = !isFromSearch || endNs >= MIN_SAMPLED_NS
   const selector = new EventSelector(showsProtocolState)
   const thinner = new EventThinner(failures.map(timeOf), story.marks.map(timeOf), MAX_JSON_CHARS)
+  if (isFromSearch && showsProtocolState) thinner.add(note(endNs, LAST_SAMPLE, 2 * WEIGHTS.change))
   for (const event of witnessNotes(recording)) thinner.add(event)
   for await (const lines of readJsonLineBatches(join(folder, 'events.jsonl'), { lines: 0 }))
     for (const event of lines.flatMap((line) => selectFrom(line, selector))) if (!thinner.add(event)) return null

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { expect, it, vi } from 'vitest'
 import { describeWith } from '../../../needs.ts'
+import { unpacked } from '../../../report/packed-data.ts'
 import { start } from '../../../start.ts'
 import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
 import { leftAfter, mark } from '../../process-finder.ts'
@@ -80,7 +81,7 @@ no answer
     expect(report.code, report.err).toBe(0)
     const page = readFileSync(join(dir, 'page.html'), 'utf8')
     expect(page.slice(page.indexOf('id="output"'))).toMatch(/hello from a2.*Error: &lt;b&gt;lost&lt;\/b&gt; PASSWORD/s)
-    expect(page).not.toContain(readFileSync(join(dir, '.splitbrain/latest/password'), 'utf8').trim())
+    expect(unpacked(page)).not.toContain(readFileSync(join(dir, '.splitbrain/latest/password'), 'utf8').trim())
     const replay = await runBuilt(['replay', 'latest', '--once', '--at', '1s'], '', dir)
     expect(replay.code, replay.err).toBe(0)
     expect(existsSync(join(dir, 'started'))).toBe(false)
