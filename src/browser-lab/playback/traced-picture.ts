@@ -21,6 +21,7 @@ export class TracedPicture {
   #credit = MAX_CREDIT
   #busyUntilMs = 0
   #drawnMs = 0
+  #drawnStates = ''
 
   constructor(cluster: Run) {
     this.#cluster = cluster
@@ -39,7 +40,10 @@ export class TracedPicture {
 
   endTick(scene: Scene, nowMs: number): void {
     this.#credit = Math.min(MAX_CREDIT, this.#credit + 1)
-    if (nowMs - this.#drawnMs >= IDLE_REDRAW_MS || this.#drawnMs <= this.#busyUntilMs) this.#redraw(scene, nowMs)
+    const states = scene.nodes.map(({ state }) => state).join()
+    const isDue = nowMs - this.#drawnMs >= IDLE_REDRAW_MS || this.#drawnMs <= this.#busyUntilMs
+    if (isDue || states !== this.#drawnStates) this.#redraw(scene, nowMs)
+    this.#drawnStates = states
   }
 
   #redraw({ nodes }: Scene, nowMs: number): void {

@@ -128,7 +128,7 @@ export interface Definition<M extends Message = Message> {
   readonly answerCodes?: readonly string[]
   /** The lines of the protocol's own view on the screen, the most important first. `world` includes the clients used at the prompt. */
   view?(world: World): readonly Line[]
-  /** The protocol's picture in the report and the page. `world` is as for `view`, with the newest 100 events of each type. */
+  /** The protocol's picture in the report and the page. `world` is as for `view`, with the newest 100 events of each type, oldest first. */
   picture?(world: World): Picture
   readonly explore?: ExploreOptions
 }

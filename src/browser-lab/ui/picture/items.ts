@@ -3,7 +3,7 @@ import type { PictureItem } from '../../../protocol/public/types.ts'
 import { shorten } from './geometry.ts'
 import { hueClass } from './node-look.ts'
 
-const SIGNS = { good: '✓ ', warn: '! ', bad: '✗ ', dim: '', strong: '' } as const
+const SIGNS = { good: '✓\u00a0', warn: '!\u00a0', bad: '✗\u00a0', dim: '', strong: '' } as const
 /** An item's padding and its gap to the next, in characters. */
 export const ITEM_MARGIN = 1.3
 
