@@ -1,6 +1,5 @@
 /** Loads the report page's script, which the build compiles from `browser/`. */
 import { readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { Html } from './html.ts'
 
@@ -18,5 +17,5 @@ export interface BuiltViewer {
 
 /** Returns the viewer of the picture, which the build compiles from `browser-lab/ui/viewer/`. */
 export function builtViewer(): BuiltViewer {
-  return JSON.parse(readFileSync(join(dirname(bundlePath('page-script.mjs')), 'run-viewer.json'), 'utf8')) as BuiltViewer
+  return JSON.parse(readFileSync(bundlePath('run-viewer.json'), 'utf8')) as BuiltViewer
 }

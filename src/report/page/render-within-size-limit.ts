@@ -8,6 +8,8 @@ import { withPicture } from './sections/picture.ts'
 /** The size limit of a report page: slightly under 1 MiB, to leave room for mail overhead. */
 export const MAX_PAGE_BYTES = 1_000_000
 const MAX_TRIES = 6
+/** The share of the limit that the other sections leave to the picture, if less detail makes that possible. */
+const PICTURE_SHARE = 0.15
 
 /** Renders the page with less and less detail until it fits. If the last try is still too large, the page notes its size. */
 export async function renderPageWithinLimit(
@@ -20,7 +22,7 @@ export async function renderPageWithinLimit(
     const recording = await readRecording(folder, scaleBudget(scale), history)
     const text = renderRunPage(recording)
     const bytes = Buffer.byteLength(text)
-    if (bytes <= maxBytes) return withPicture(text, folder, recording, maxBytes)
+    if (bytes <= (tries < MAX_TRIES ? 1 - PICTURE_SHARE : 1) * maxBytes) return withPicture(text, folder, recording, maxBytes)
     if (tries >= MAX_TRIES) return renderRunPage(recording, bytes)
     // Reduce the detail by more than the page exceeds the limit, because part of the page has a fixed size and does not shrink.
     scale *= Math.min(0.6, (0.8 * maxBytes) / bytes)

@@ -7,6 +7,7 @@ export type BundleName =
   | 'top/top.cjs'
   | `node-${string}.cjs`
   | 'relay.cjs'
+  | 'run-viewer.json'
   | 'typescript.cjs'
   | 'labs.js'
   | 'cli.cjs'

@@ -1,7 +1,9 @@
-/** Turns recorded messages into flights. Each leaves at its recorded time, and lasts long enough to be seen at the speed of playing. */
+/** Turns recorded messages into flights. Each lasts long enough to be seen at the speed of playing, and a reply waits for its request. */
+
 import type { MessageRecord } from '../../../events/event-types.ts'
 import type { PictureScene } from '../../messages.ts'
 import { endOf, type Flight, seemsReply } from '../picture/flights.ts'
+import { clamp } from '../picture/geometry.ts'
 import { HOP_NS, hasRoom, isStillPossible, tracedOf } from '../picture/sampled-flights.ts'
 
 /** How many earlier flights are searched for the request of a reply. */
@@ -27,7 +29,11 @@ export function recordedFlights(
       sample: { body },
       ...(isLost && { stop: { why: 'link', at: 'cut' } }),
     }
-    const slowed = { ...exact, dueNs: Math.max(exact.dueNs, exact.sentNs + HOP_NS * speed) }
+    const request = exact.isReply
+      ? playing.findLast(({ from, to, isReply }) => !isReply && from === exact.to && to === exact.from)
+      : undefined
+    const sentNs = clamp(request?.dueNs ?? 0, exact.sentNs, exact.sentNs + HOP_NS * speed)
+    const slowed = { ...exact, sentNs, dueNs: Math.max(exact.dueNs, sentNs + HOP_NS * speed) }
     recent = [...recent.slice(1 - RECENT), exact]
     playing.push(slowed)
     flights.push(slowed)

@@ -15,7 +15,7 @@ export function pictureSection({ story, endNs }: ReportData): Html {
 ${NO_ROOM}</section>`
 }
 
-/** Adds the picture to a finished page. It gets only the room that is left, so it costs the other sections no detail. */
+/** Adds the picture to a finished page, within the room that is left. */
 export async function withPicture(page: string, folder: string, recording: ReportData, maxBytes: number): Promise<string> {
   if (!page.includes(NO_ROOM.source)) return page
   const viewer = builtViewer()
@@ -27,7 +27,7 @@ export async function withPicture(page: string, folder: string, recording: Repor
 
 function player({ base64, notices }: BuiltViewer, run: PackedRun): Html {
   return html`<div id="player" tabindex="-1" data-viewer="${base64}" data-run="${run.base64}"><p>The picture needs JavaScript and a recent browser.</p></div>
-<p class="note">The nodes' states are samples, so they can lag behind the events. A message leaves at its recorded time, and is slowed down so that you can see it.</p>
+<p class="note">The nodes' states are samples, so they can lag behind the events. Messages are slowed down so that you can see them, so they lag too.</p>
 ${run.showsProtocolState ? null : html`<p class="note">This run is too short for samples of the nodes' roles and data, so they are not drawn.</p>`}
 ${run.isThinned ? html`<p class="note" data-picture="thinned">This run is long, so the picture leaves out some messages, states and events. It keeps the most detail around violations, failed steps and faults.</p>` : null}
 <details class="note"><summary>Licences of the picture's code</summary><pre>${notices}</pre></details>`

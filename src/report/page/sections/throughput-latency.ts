@@ -78,5 +78,5 @@ function draw(label: string, endNs: number, y: Readonly<Record<string, unknown>>
     y,
     marks: [gridY({ strokeOpacity: 0.15 }), ...marks],
   })
-  return svgToHtml(picture)
+  return html`<div class="scroll">${svgToHtml(picture)}</div>`
 }

@@ -8,7 +8,7 @@ import { isViolation } from '../check-verdicts.ts'
 import type { ReportData } from '../model.ts'
 import { EventSelector, note, type SelectedEvent, WEIGHTS } from './event-selection.ts'
 import { EventThinner } from './event-thinner.ts'
-import { failureMoments } from './moments.ts'
+import { failureMoments, witnessEndNs } from './moments.ts'
 import type { PlayedRun } from './played-run.ts'
 
 /** Bounds the memory for the events, both here and in the browser. */
@@ -34,6 +34,8 @@ export async function packRun(folder: string, recording: ReportData, isFromSearc
   const selector = new EventSelector(showsProtocolState)
   const thinner = new EventThinner(failures.map(timeOf), story.marks.map(timeOf), MAX_JSON_CHARS)
   if (isFromSearch && showsProtocolState) thinner.add(note(endNs, LAST_SAMPLE, 2 * WEIGHTS.change))
+  for (const check of recording.judgements.filter(isViolation))
+    thinner.add({ ...note(witnessEndNs(check), check.why, WEIGHTS.change), subject: 'proof' })
   for (const event of witnessNotes(recording)) thinner.add(event)
   for await (const lines of readJsonLineBatches(join(folder, 'events.jsonl'), { lines: 0 }))
     for (const event of lines.flatMap((line) => selectFrom(line, selector))) if (!thinner.add(event)) return null
