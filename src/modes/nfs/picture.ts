@@ -50,7 +50,7 @@ function clientNode(id: Id, file: ServedFile | undefined): PictureNode {
 function serverNode(host: ServerState, file: ServedFile | undefined): PictureNode {
   const holds: PictureItem[] = file === undefined ? [] : [`disk: ${formatBlocks(file.onDisk)}`]
   if (file?.isUnstable) holds.push({ text: `memory: ${formatBlocks(file.contents)}`, tentative: true })
-  const label = `${file === undefined ? 'no files' : `file ${clip(file.name)}`}, verifier ${host.memory.verifier}`
+  const label = `${file === undefined ? 'no files' : `file "${clip(file.name)}"`}, verifier ${host.memory.verifier}`
   return { label, holds, commands: { 'List the files': 'ls' } }
 }
 

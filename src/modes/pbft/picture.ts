@@ -17,7 +17,7 @@ export function picture(world: World): Picture {
     arrows: falseVotes(world, seq),
     panels: [
       {
-        title: `Quorum: ${quorumOf(n)} of ${n}. ● vote, ✗ conflicting vote`,
+        title: `Votes received (✗ conflicts). Quorum: ${quorumOf(n)} of ${n}`,
         columns: ['pre-prepare', 'prepare', 'commit'],
         rows: replicas.map((seen) => rowOf(world, seen, seq)),
       },

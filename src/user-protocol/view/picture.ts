@@ -4,7 +4,7 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { ModePicture, PicturedProcess } from '../../protocol/mode-picture.ts'
 import type { EmittedEvent, Picture, World } from '../../protocol/public/types.ts'
 import { parseData, stringifyData } from '../data-text.ts'
-import { ProtocolMistake } from '../protocol-errors.ts'
+import { explainError, ProtocolMistake } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
 import { roleOf } from '../resolved-definition.ts'
 import type { ObservedProcess } from '../rules-and-workload.ts'
@@ -17,7 +17,7 @@ const MAX_EVENTS = 100
 
 export function createPicture(program: Program, draw: (world: World) => Picture): ModePicture {
   // A mistake that the guard reports, such as an endless loop, would hold up the lab at every sample.
-  let lasting: ProtocolMistake | null = null
+  let lasting: Error | null = null
   return {
     queryFor: () => stateQuery('state'),
     draw(source) {
@@ -29,8 +29,9 @@ export function createPicture(program: Program, draw: (world: World) => Picture)
       try {
         return draw({ ...world, settings: { ...world.settings } })
       } catch (error) {
-        if (error instanceof ProtocolMistake) lasting = error
-        throw error
+        const explained = explainError(error, 'picture')
+        if (error instanceof ProtocolMistake) lasting = explained
+        throw explained
       }
     },
   }

@@ -28,12 +28,13 @@ export function replayInNode(fragment: string) {
 }
 
 /** Gives a command, and lets time pass until it is answered. */
-export async function give(run: RecordedRun, line: string, waits = true): Promise<void> {
+export async function give(run: RecordedRun, line: string, waits = true) {
   while (!run.takesCommand) await run.tick()
   let isPending = waits
-  void run.command(line).answer.finally(() => {
+  const answer = run.command(line).answer.finally(() => {
     isPending = false
   })
   do await run.tick()
   while (isPending)
+  return waits ? answer : undefined
 }

@@ -8,6 +8,7 @@ import { shownCommands } from './answers.ts'
 import type { PanelKind } from './frame.ts'
 import { MessageShape } from './Motion.tsx'
 import { canPartition, isAllowed, type Menu, partitionCommand } from './menus.ts'
+import { sidesOf } from './network.ts'
 
 const SHORT_ANSWER = 44
 
@@ -125,6 +126,7 @@ export function Legend({ scene }: { readonly scene: PictureScene }): JSX.Element
           {name}
         </span>
       ))}
+      {sidesOf(scene).length > 0 && <span>❶❷ sides of the partition</span>}
       {scene.slowMotion === undefined && <span class="note">messages are a sample</span>}
       {scene.slowMotion !== undefined && scene.nodes.some(({ electionTimer }) => electionTimer !== undefined) && (
         <span>

@@ -173,7 +173,7 @@ function Face({ node, scene, seat, side, isChosen }: FaceProps): JSX.Element {
         </Badge>
       )}
       {(side >= 0 || isChosen) && (
-        <Badge x={-28} y={24} kind={`side side-${Math.max(0, side) % 4}`}>
+        <Badge x={-30} y={27} kind={`side side-${Math.max(0, side) % 4}`}>
           <text font-size="14">{isChosen ? '✓' : sideName(side)}</text>
         </Badge>
       )}

@@ -117,7 +117,7 @@ function nodeMenu({ id, state, role, facts }: NodeScene, scene: PictureScene): M
   const item = (label: string, command: string): MenuItem => ({ label, commands: [`${command} ${id}`] })
   const rejoin = { label: 'Reconnect', commands: reconnectCommands(scene, id) }
   const items: MenuItem[] = [
-    ...modeItems(id, scene),
+    ...(state === 'live' ? modeItems(id, scene) : []),
     ...(state === 'dead' ? [] : [item('Kill', 'kill')]),
     ...(state === 'live' ? [item('Pause', 'sleep')] : state === 'asleep' ? [item('Wake', 'wake')] : []),
     item('Restart', 'restart'),

@@ -104,7 +104,11 @@ export function quorumLine(progress: QuorumProgress): CaptionLine {
 
 function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
   const { state, role, weight } = node
-  if (state !== 'live') return [line(STATE_WORDS[state], state === 'dead' ? 'bad' : 'warn')]
+  if (state !== 'live') {
+    // A helper's role is fixed, and its id does not tell it.
+    const text = isNode(node.id) || role === null ? STATE_WORDS[state] : `${STATE_WORDS[state]} ${role}`
+    return [{ ...line(text, state === 'dead' ? 'bad' : 'warn'), short: STATE_WORDS[state] }]
+  }
   const group = groupsOf(scene).find(({ members }) => members.includes(node.id))
   if (role === null) return group === undefined ? [] : [line(group.name, 'dim')]
   if (isStaleLeader(node, scene)) return [{ ...line(`stale ${role}`, 'warn'), short: 'stale' }]

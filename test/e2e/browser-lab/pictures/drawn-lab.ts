@@ -3,7 +3,7 @@ import { expect } from 'vitest'
 import type { RecordedRun } from '../../../../src/browser-lab/run/recorded-run.ts'
 import type { Setup } from '../../../../src/browser-lab/run/recording.ts'
 import type { Picture, PictureItem } from '../../../../src/protocol/public/types.ts'
-import { withRun } from '../node-runs.ts'
+import { give, withRun } from '../node-runs.ts'
 
 export interface DrawnLab {
   readonly run: RecordedRun
@@ -23,11 +23,8 @@ export function withDrawnLab(setup: Setup, use: (lab: DrawnLab) => Promise<void>
     const ask: DrawnLab['ask'] = async (...lines) => {
       let text = ''
       for (const line of lines) {
-        while (!run.takesCommand) await run.tick()
-        const given = run.command(String(line))
-        do await run.tick()
-        while (run.isAnswering)
-        const answer = await given.answer
+        const answer = await give(run, String(line), !line?.endsWith('&'))
+        if (answer === undefined) continue
         expect(answer, line).toMatchObject({ status: 'ok' })
         text = answer.value ?? answer.text ?? ''
       }
@@ -43,7 +40,8 @@ export function withDrawnLab(setup: Setup, use: (lab: DrawnLab) => Promise<void>
     expect(pictures.length).toBeGreaterThan(1)
     for (const event of pictures) {
       expect(event.picture).not.toHaveProperty('mistake')
-      expect(event.picture).toHaveProperty('caption', expect.stringMatching(/^.{1,90}$/))
+      // Raft's picture adds only menus to its logs.
+      if (setup.mode !== 'raft') expect(event.picture).toHaveProperty('caption', expect.stringMatching(/^.{1,90}$/))
     }
   })
 }

@@ -40,5 +40,5 @@ it.each([
   const without = await run(CHAIN.replace(PICTURE, ''), '--simulated')
   const { result, pictures } = await run(CHAIN.replace(PICTURE, `picture(world) { ${body} },`), '--simulated')
   expect(result).toEqual({ ...without.result, code: 0 })
-  expect(pictures.at(-1)).toEqual({ mistake: expect.any(String) })
+  expect(pictures.at(-1)).toEqual({ mistake: expect.stringMatching(body.startsWith('throw') ? /chain\.ts:\d+/ : /./) })
 })

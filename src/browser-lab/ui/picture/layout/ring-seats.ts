@@ -1,18 +1,24 @@
 /** Places the processes on a ring by their positions. Clients sit in the lower left corner, and other processes in the lower right. */
+
 import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { Picture } from '../../../../protocol/public/types.ts'
 import { clamp, type Disc, onCircle, type Size } from '../geometry.ts'
 import { CAPTION_LINE_EM, type CaptionPlace, type Cast, charsIn, type Seat, type Seating } from '../seats.ts'
 
 const SPREAD_ROUNDS = 300
 
-export function ringSeating(cast: Cast, positions: Readonly<Record<string, number>>, size: Size, em: number): Seating {
+export function ringSeating(cast: Cast, { ring: positions = {}, nodes = {} }: Picture, size: Size, em: number): Seating {
   const sorted = Object.entries(positions).sort(([, a], [, b]) => a - b)
   const members = sorted.filter(([name]) => cast.processes.includes(name))
   const span = Math.min(size.width - 9 * em, size.height)
   const radius = clamp(span / (9 + members.length * 0.9), 0.6 * em, 2 * em)
-  const lines = size.height > 26 * em ? 2 : 1
+  const hasItems = Object.values(nodes).some(({ holds }) => holds !== undefined)
+  const lines = (size.height > 26 * em ? 2 : 1) + (hasItems ? 1.5 : 0)
   const centre = { x: size.width / 2, y: size.height / 2 }
-  const ringRadius = Math.max(em, Math.min(size.width / 2 - radius - 5 * em, size.height / 2 - 1.2 * radius - lines * CAPTION_LINE_EM * em))
+  const ringRadius = Math.max(
+    em,
+    Math.min(size.width / 2 - radius - (hasItems ? 8 : 5) * em, size.height / 2 - 1.3 * radius - lines * CAPTION_LINE_EM * em),
+  )
   const turns = spread(
     members.map(([, turn]) => turn),
     Math.min(1 / members.length, (2 * radius + 1.6 * em) / (2 * Math.PI * ringRadius)),
@@ -23,9 +29,19 @@ export function ringSeating(cast: Cast, positions: Readonly<Record<string, numbe
     const { x, y } = onCircle(centre, ringRadius + 1.25 * radius, turn)
     if (isCrowded) return { x, y, anchor: 'middle', grows: 'both', chars: 0, lines: 0 }
     const across = Math.sin(turn * 2 * Math.PI)
-    if (Math.abs(across) < 0.3) return { x, y, anchor: 'middle', grows: y < centre.y ? 'up' : 'down', chars: 10, lines }
-    const chars = charsIn(Math.min(12 * em, across > 0 ? size.width - x : x), em)
-    return { x: x + Math.sign(across) * 0.3 * em, y, anchor: across > 0 ? 'start' : 'end', grows: 'both', chars, lines: 2 }
+    const nearest = Math.min(1, ...turns.filter((other) => other !== turn).map((other) => Math.abs(Math.sin((other - turn) * Math.PI))))
+    const room = 2 * ringRadius * nearest
+    if (Math.abs(across) < 0.3)
+      return { x, y, anchor: 'middle', grows: y < centre.y ? 'up' : 'down', chars: Math.max(10, charsIn(room, em)), lines }
+    const chars = charsIn(Math.min(18 * em, across > 0 ? size.width - x : x) - 0.6 * em, em)
+    return {
+      x: x + Math.sign(across) * 0.3 * em,
+      y,
+      anchor: across > 0 ? 'start' : 'end',
+      grows: 'both',
+      chars,
+      lines: clamp(room / (1.7 * em), 2, 5),
+    }
   }
   const seated = members.map(([id], at): [EndpointId, Seat] => [
     id,

@@ -15,6 +15,6 @@ export function groupsOf({ picture, parts }: PictureScene): readonly PictureGrou
 export function seatingOf(scene: PictureScene, clients: readonly EndpointId[], size: Size, em: number): Seating {
   const { picture = {}, nodes } = scene
   const cast = { processes: nodes.map(({ id }) => id), groups: groupsOf(scene).map(({ members }) => members), clients }
-  if (picture.ring !== undefined) return ringSeating(cast, picture.ring, size, em)
+  if (picture.ring !== undefined) return ringSeating(cast, picture, size, em)
   return picture.tiers === undefined ? ellipseSeating(cast, size, em) : tierSeating(cast, picture, size, em)
 }
