@@ -18,6 +18,8 @@ import type { TracedNode } from './traced-scene.ts'
 
 /** About three minutes of an idle Raft cluster. Older moments are shown from the timeline's frames. */
 const MAX_POINTS = 100_000
+/** Under load there are few points, but their scenes hold all traced messages. */
+const MAX_AGE_MS = 180_000
 /** A token bucket of events. A busier cluster has more messages than anyone can follow, and recording them would slow the page. */
 const MAX_CREDIT = 6_000
 const CREDIT_PER_TICK = 40
@@ -80,7 +82,9 @@ export class FineTrace implements RunObserver {
     }
     this.#recording?.drawing.endTick(lab.scene, this.#run.nowMs)
     this.#add(null)
-    if (this.#points.length > MAX_POINTS) this.#discarded += this.#points.splice(0, MAX_POINTS / 10).length
+    const { length, 0: oldest } = this.#points
+    if (length > MAX_POINTS || this.#run.nowMs - (oldest?.atMs ?? 0) > MAX_AGE_MS)
+      this.#discarded += this.#points.splice(0, length / 10).length
   }
 
   onDatagram({ delayMs, ...datagram }: ObservedDatagram): void {
