@@ -1,4 +1,5 @@
 /** The bar at the top: what to open, how to share it, and how the page looks. */
+import { lessonOf } from '../shown-lab.ts'
 import './header.css'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -57,7 +58,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
         {download.button}
         <IconButton
           icon={isPictureAlone ? 'beside' : 'alone'}
-          label={isPictureAlone ? 'Show the terminal' : 'Picture only'}
+          label={isPictureAlone ? `Show the ${lessonOf(client.state) === null ? 'terminal' : 'text'}` : 'Picture only'}
           class="quiet minor"
           onClick={() => setPictureAlone(!isPictureAlone)}
         />
