@@ -78,5 +78,5 @@ function draw(label: string, endNs: number, y: Readonly<Record<string, unknown>>
     y,
     marks: [gridY({ strokeOpacity: 0.15 }), ...marks],
   })
-  return html`<div class="scroll">${svgToHtml(picture)}</div>`
+  return html`<div class="scroll" tabindex="0" role="region" aria-label="${label}, scrolls sideways">${svgToHtml(picture)}</div>`
 }
