@@ -301,6 +301,10 @@ export class NetworkPlan {
     return this.isOpen(a, b) && this.isOpen(b, a)
   }
 
+  isIsolated(id: EndpointId): boolean {
+    return this.#isolated.some((entry) => entry.id === id)
+  }
+
   get isImpaired(): boolean {
     return [...this.#impairments.values()].some(({ isActive: any }) => any)
   }

@@ -1,5 +1,6 @@
 /** Executes `put`, `get`, `del`, `cas`, `add`, `mul`, `append`, `resolve` and a mode's own data commands, each as one client operation. */
 
+import { isOutageCode } from '../../cluster/health/operation-evidence.ts'
 import type { OperationRequest } from '../../history/event-types.ts'
 import { READ, WRITE } from '../../models/id-workload.ts'
 import { ABANDONED } from '../../protocol/abandoned-result.ts'
@@ -99,7 +100,22 @@ export async function invokeOperation(
   const result = await run.operate(client, request, until)
   const timestamp = result.outcome === 'ok' && !READS_AND_BEGIN.includes(operation.f) ? result.facts?.timestamp : undefined
   if (timestamp !== undefined) session.commitTimestamps.set(client, timestamp).set(null, timestamp)
-  return { result, timeoutMs }
+  const cutOff = isOutageCode(result.code) ? describeCutOff(run, client, via) : null
+  return {
+    result: cutOff === null ? result : { ...result, note: result.note === undefined ? cutOff : `${cutOff}; ${result.note}` },
+    timeoutMs,
+  }
+}
+
+/** Says so if the network keeps the client from the node that it asked, from all nodes, or from the leader. */
+function describeCutOff(run: Run, client: EndpointId, via: EndpointId | undefined): string | null {
+  const { plan, cluster } = run
+  const isCutOff = (ids: readonly EndpointId[]): boolean => plan.reachableFrom(client, ids)?.length === 0
+  if (via === undefined && isCutOff(cluster.ids)) return `the client ${client} is cut off from all nodes`
+  const target = via ?? run.summary().leader
+  if (target === null || !isCutOff([target])) return null
+  if (!plan.isIsolated(target)) return `the client ${client} is cut off from ${target}`
+  return `the client ${client} is cut off from ${target} too: "isolate" cuts all links, "partition ${target} | rest" only those to nodes`
 }
 
 function refuseTarget(run: Run, via: EndpointId, f: string): void {
