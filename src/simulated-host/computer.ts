@@ -45,6 +45,7 @@ export class Computer {
   readonly processes: Processes
   readonly #options: ComputerOptions
   readonly #loop = new EventLoop()
+  readonly #timing: Timing
   readonly #network: Network
   readonly #runner: LoopRunner
   readonly #failure = deferred<ComputerFailure>()
@@ -57,10 +58,11 @@ export class Computer {
     const { seed, pace, platform, findProgram } = options
     const loop = this.#loop
     const timing = new Timing(loop, seed)
+    this.#timing = timing
     const partial: MakePartial = (name, members) => this.partial(name, members)
     const files = new Files(loop, timing, platform, partial)
     const timers = createTimers(loop, timing)
-    const { hrtime, uptime, ...clocks } = createClocks(loop, () => this.#limitComputation())
+    const { hrtime, uptime, ...clocks } = createClocks(loop, timing, () => this.#limitComputation())
     const onCrash = (cause: unknown): void => this.#fail(new ComputerFailure('crash', messageOf(cause), { cause }))
     this.#network = new Network(loop, timing, platform, partial)
     this.processes = new Processes({ loop, timing, files, platform, findProgram, onCrash })
@@ -126,6 +128,20 @@ export class Computer {
     const release = this.#runner.hold()
     real.then(release, release)
     return new Promise((resolve) => this.#loop.after(0, () => resolve(real)))
+  }
+
+  /** Stops virtual time until the returned function is called. */
+  hold(): () => void {
+    return this.#runner.hold()
+  }
+
+  /**
+   * Makes all durations constant, and resolves at a whole millisecond. What starts then runs the same way each time. The first call makes
+   * the clock of `performance` jump ahead.
+   */
+  fixTiming(): Promise<void> {
+    this.#timing.fix()
+    return new Promise((resolve) => this.#loop.at((Math.floor(this.#loop.taskNowUs / 1_000) + 1) * 1_000, resolve))
   }
 
   /** Gives an unhandled rejection to the task that caused it. Returns false if no task of this computer did. */

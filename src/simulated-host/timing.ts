@@ -17,17 +17,26 @@ export type Delay = keyof typeof RANGES_US
 
 export class Timing {
   readonly #loop: EventLoop
-  readonly #seed: number
+  #seed: number
   #draws = 0
+  isFixed = false
 
   constructor(loop: EventLoop, seed: number) {
     this.#loop = loop
     this.#seed = mix(mix(seed >>> 0) ^ Math.floor(seed / 2 ** 32))
   }
 
+  /** From now on each duration is the middle of its range, and the random numbers start again, whatever the seed. */
+  fix(): void {
+    this.isFixed = true
+    this.#seed = 0
+    this.#draws = 0
+  }
+
   /** `key` tells apart the durations that one task asks for at the same time. */
   durationUs(kind: Delay, key = 0, atUs = this.#loop.nowUs): number {
     const [leastUs, greatestUs] = RANGES_US[kind]
+    if (this.isFixed) return (leastUs + greatestUs) / 2
     return leastUs + (mix(mix(mix(this.#seed ^ this.#loop.current.id) ^ key) ^ atUs) % (greatestUs - leastUs + 1))
   }
 

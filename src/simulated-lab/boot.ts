@@ -84,6 +84,7 @@ export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab 
   guest.setLabComputer({
     simulation: () => ({ timing, hash: computer.hash }),
     whyNot: whyNotSimulated,
+    fixTiming: () => computer.fixTiming(),
     // A dashboard is a real process, which cannot reach a simulated socket.
     openDashboard: async () => null,
     // The folder's name, its owner and the pruning of older ones need the real date and the real process.

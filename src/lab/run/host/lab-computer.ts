@@ -12,6 +12,8 @@ export interface LabComputer {
   simulation(): Simulation | null
   /** Returns null if the mode can run on this computer. */
   whyNot(mode: Mode): string | null
+  /** Makes the run that starts next independent of all earlier ones. The first call must precede all time measurements. */
+  fixTiming(): Promise<void>
   openDashboard(lab: AttachableLab): Promise<DashboardEndpoint | null>
   makeRunFolder(base: string, seed: number): RunFolder
   /** Writes a run's HTML page, and returns its size in bytes. */
@@ -21,6 +23,7 @@ export interface LabComputer {
 export const realComputer: LabComputer = {
   simulation: () => null,
   whyNot: () => null,
+  fixTiming: async () => {},
   openDashboard: openDashboardEndpoint,
   makeRunFolder: (base, seed) => makeRunFolder(base, seed, new Date()),
   writePage,
