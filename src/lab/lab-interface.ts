@@ -21,7 +21,7 @@ export interface LabPort {
   readonly services: LabServices
   readonly language: LanguageContext
   readonly dashboard: DashboardEndpoint | null
-  readonly handout: (() => string) | null
+  readonly handout: ((file: string) => string) | null
   readonly setup: Pick<SessionToSave, 'mode' | 'nodes' | 'seed' | 'settings'>
   perform(command: ParsedCommand, signal: AbortSignal, origin: CommandOrigin): Promise<CommandOutcome>
   typeAs(author: CommandAuthor, line: string): Promise<LineOutcome>

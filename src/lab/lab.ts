@@ -87,7 +87,10 @@ export class Lab implements LabPort {
   #placeholderScene: Scene | null = null
 
   /** During an exercise, returns the worksheet text with the student's solution filled in, for `save` to write. Otherwise null. */
-  handout: (() => string) | null = null
+  handout: ((file: string) => string) | null = null
+
+  /** During a challenge, answers each line of `do` in the lab's place. */
+  referee: ((line: string) => Promise<Answer>) | null = null
 
   /** Called before a `reset` replaces the cluster. The session no longer follows that cluster, and the `always` rules are paused. */
   beforeReset: ((scope: CommandScope) => Promise<void>) | null = null
@@ -162,6 +165,7 @@ export class Lab implements LabPort {
 
   /** Parses and executes one line. Rejects with UsageError on a syntax error, and also rejects if the lab itself has failed. */
   async do(line: string, executeOptions: ExecuteOptions = {}): Promise<Answer> {
+    if (this.referee !== null) return this.referee(line)
     // Parse after any pending reset, because a reset may change the mode and so the grammar.
     return this.#afterResets(() => this.#execute(this.parse(line), executeOptions), executeOptions)
   }

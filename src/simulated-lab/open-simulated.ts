@@ -73,6 +73,22 @@ export async function prepareSimulatedLesson(request: LessonLabRequest, timing =
   return { ...lesson, open: () => openOn(booted, lesson.open) }
 }
 
+/** Computes each move as fast as it can, and stops time while the student thinks. */
+export async function prepareChallenge(request: LessonLabRequest): Promise<LessonLab> {
+  const booted = boot({ timing: DEFAULT_TIMING, pace: 'fast' })
+  const lesson = await start(booted, () => booted.guest.prepareLesson(request))
+  let release = (): void => {}
+  const unsubscribe = lesson.player.subscribe(() => {
+    release()
+    release = lesson.player.state.game?.activity === 'waiting' ? booted.computer.hold() : () => {}
+  })
+  const beforeClose = (): void => {
+    unsubscribe()
+    release()
+  }
+  return { ...lesson, open: () => openOn(booted, lesson.open, beforeClose) }
+}
+
 /** The computer has its own instances of all classes, so a usage error is made again for the code outside. */
 function start<T>({ computer, stop }: SimulatedLab, work: () => Promise<T>): Promise<T> {
   return computer.run(work).catch((error: unknown) => {
@@ -85,7 +101,7 @@ function start<T>({ computer, stop }: SimulatedLab, work: () => Promise<T>): Pro
  * Opens a lab, and stops its computer when it has closed. If the computer has to stop first, the lab's listeners get a `failure` event,
  * and its calls reject.
  */
-async function openOn(booted: SimulatedLab, open: () => Promise<Lab>): Promise<Lab> {
+async function openOn(booted: SimulatedLab, open: () => Promise<Lab>, beforeClose?: () => void): Promise<Lab> {
   const { computer, stop } = booted
   const lab = await start(booted, open)
   const [execute, close, on] = [lab.do.bind(lab), lab.close.bind(lab), lab.on.bind(lab)]
@@ -94,6 +110,7 @@ async function openOn(booted: SimulatedLab, open: () => Promise<Lab>): Promise<L
   return Object.assign(lab, {
     do: (...args: Parameters<Lab['do']>) => unlessStopped(execute(...args)),
     close: () => {
+      if (closing === undefined) beforeClose?.()
       closing ??= unlessStopped(close()).finally(stop)
       return closing
     },

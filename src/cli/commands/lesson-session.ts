@@ -1,7 +1,7 @@
 /** Loads a lesson, opens its lab, and runs the full-screen session with the lesson panel. */
 
 import { lessonList, lessonNameOf, nextLesson, readLesson } from '../../course/lessons/catalogue.ts'
-import { type ProgressSaver, prepareLesson } from '../../course/lessons/lesson-lab.ts'
+import { type LessonLab, type LessonLabRequest, type ProgressSaver, prepareLesson } from '../../course/lessons/lesson-lab.ts'
 import { progressFolder, readProgress, saveProgress } from '../../course/lessons/progress-store.ts'
 import { emptyScene } from '../../events/scene/scene.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
@@ -21,10 +21,7 @@ export async function playSession(context: CliContext, terminal: RealTerminal, f
   const source = await readLesson(file)
   const { mode = null, until, seed = null, patience, folder, theme, simulated, timing } = flags
   const request = { file, mode, until, seed, patience, ...baseDirOption(flags), saver: createProgressSaver(context, source) }
-  const { player, run, again, open, wantsViolation } =
-    simulated === true || source.lab.simulated === true
-      ? await (await import('../../simulated-lab/open-simulated.ts')).prepareSimulatedLesson(request, timing)
-      : await prepareLesson(request)
+  const { player, run, again, open, wantsViolation } = await prepare(source, request, flags)
   const { code, lesson: next } = await runInteractiveSession(open, {
     ...terminal,
     env: withTheme(context.env, theme),
@@ -38,6 +35,12 @@ export async function playSession(context: CliContext, terminal: RealTerminal, f
   })
   if (next === null) return flushAfterScreen(context, terminal.output, code)
   return playSession(context, terminal, next, { patience, folder, theme, simulated, timing })
+}
+
+async function prepare({ lab }: LabSource, request: LessonLabRequest, { simulated, timing }: PlayFlags): Promise<LessonLab> {
+  if (simulated !== true && lab.simulated !== true) return prepareLesson(request)
+  const { prepareChallenge, prepareSimulatedLesson } = await import('../../simulated-lab/open-simulated.ts')
+  return lab.runs[0]?.challenge === undefined ? prepareSimulatedLesson(request, timing) : prepareChallenge(request)
 }
 
 type RealTerminal = NonNullable<CliContext['terminal']>

@@ -1,6 +1,8 @@
 /** The catalogue of bundled lessons in course order, with the user's progress, and its text listing. */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
+import { statedBestOf } from '../../lab/language/challenge/rules-parser.ts'
 import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
 import { bundledLabName, labsFolder, resolveLabPath } from '../../lab/suites/bundled-labs.ts'
 import { type LabSource, loadLabs } from '../../lab/suites/lab-loader.ts'
@@ -8,6 +10,7 @@ import { type CourseWeek, lessonNames, movedLessons, readCourseWeeks, themeTitle
 import { UsageError } from '../../lab/usage-error.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
+import { plural } from '../../util/plural.ts'
 import { estimateLessonMs } from './duration-estimates.ts'
 import { isOfTheme, isOfWeek } from './lesson-lookup.ts'
 import type { NextLesson } from './player/state.ts'
@@ -17,6 +20,8 @@ const COLUMNS = 80
 /** The prompt indents an answer, and would wrap a full line a second time. */
 const WRAP_COLUMNS = COLUMNS - 4
 const CONTINUATION_INDENT = ' '.repeat(12)
+/** A guess at the time for finding one move of a challenge. */
+const MINUTES_PER_MOVE = 2
 const STATUS_GLYPHS = { new: ' ', begun: '·', run: '○', learnt: '✓' } as const
 
 export interface LessonInfo {
@@ -29,6 +34,8 @@ export interface LessonInfo {
   readonly title: string
   /** Estimated duration in minutes, including reading; at least 1. */
   readonly minutes: number
+  /** Set for a challenge: the number of moves of its known solution. */
+  readonly best?: number
   /** The user's saved progress; null if the lesson was never played. */
   readonly progress: LessonProgress | null
 }
@@ -45,10 +52,16 @@ export function lessonList(progress: ReadonlyMap<string, LessonProgress>): reado
       theme: name.includes('/') ? name.slice(0, name.indexOf('/')) : '',
       week,
       title,
-      minutes: Math.max(1, Math.round(estimateLessonMs(readLessonText(name), seconds * 1000) / 60_000)),
+      ...effortOf(readLessonText(name), seconds),
       progress: bestProgress(progress.get(name) ?? null, before.get(name) ?? []),
     })),
   )
+}
+
+function effortOf(text: string, seconds: number): Pick<LessonInfo, 'minutes' | 'best'> {
+  const minutes = Math.max(1, Math.round(estimateLessonMs(text, seconds * 1000) / 60_000))
+  const best = statedBestOf(text)
+  return best === undefined ? { minutes } : { minutes: minutes + best * MINUTES_PER_MOVE, best }
 }
 
 /** Merges a lesson's progress with progress saved under its former names. It counts as finished if it was finished under any name. */
@@ -249,7 +262,17 @@ export function lessonStatus({ progress }: LessonInfo): keyof typeof STATUS_GLYP
   return isFinished(progress) ? 'run' : 'begun'
 }
 
-function progressLabel({ progress }: LessonInfo): readonly string[] {
+/** Describes the user's best score in a challenge. Returns null for a lesson. */
+export function scoreLabel({ best, progress }: LessonInfo): string | null {
+  if (best === undefined) return null
+  if (progress?.moves === undefined) return plural(best, 'move')
+  return `won in ${progress.moves}, best known ${best}${isFinished(progress) ? '' : ', not repaired'}`
+}
+
+function progressLabel(lesson: LessonInfo): readonly string[] {
+  const { progress } = lesson
+  const score = scoreLabel(lesson)
+  if (score !== null) return [`(${score})`]
   if (progress === null) return []
   const { steps, of, right, asked } = progress
   const parts = [

@@ -1,4 +1,5 @@
 /** Builds a `Lesson` from a parsed lab file, and derives the student's saved progress from the lesson player's state. */
+
 import { resolve } from 'node:path'
 import type { LabRun } from '../../lab/language/lab-file/lab-file-types.ts'
 import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
@@ -6,6 +7,7 @@ import { bundledLabName } from '../../lab/suites/bundled-labs.ts'
 import type { LabSource } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
+import { roundOf } from '../challenges/game-state.ts'
 import { estimateBlockMs } from './duration-estimates.ts'
 import { predictionScore } from './player/questions.ts'
 import type { Lesson, PlayState } from './player/state.ts'
@@ -66,7 +68,13 @@ export function findHeadingIndex({ file, parts }: Lesson, wanted: string): numbe
 }
 
 export function progressOf(state: PlayState, now: string): LessonProgress {
-  const { lesson, phase } = state
+  const { lesson, phase, game } = state
+  if (game !== undefined) {
+    // The steps of a challenge are its rounds, and its progress is saved only after a win.
+    const [of, isDone] = [game.challenge.repair === null ? 1 : 2, roundOf(game) === 'done']
+    const counts = { steps: isDone ? of : 1, of, right: 0, asked: 0, moves: game.moves.length }
+    return { mode: lesson.mode, ...counts, at: now, finishedAt: isDone ? now : null }
+  }
   return { mode: lesson.mode, ...progressCounts(state), at: now, finishedAt: phase.kind === 'done' ? now : null }
 }
 

@@ -45,9 +45,11 @@ export async function prepareLesson({ file, mode, until: heading, saver, ...opti
   const source = await readLesson(file)
   const labRun = chooseRun(source, mode)
   const lesson = createLesson(source, labRun)
+  if (labRun.challenge !== undefined && (heading !== undefined || ![null, labRun.seed].includes(options.seed)))
+    throw new UsageError(`${source.file} is a challenge, which starts the same way for everyone. Leave out --until and --seed`)
   const until = heading === undefined ? null : findHeadingIndex(lesson, heading)
   const simulation = labComputer().simulation()
-  const run = runOptionsForLab({ source, labRun }, { ...options, course: bundledCourse })
+  const run = runOptionsForLab({ source, labRun }, { ...options, ...(labRun.challenge && { patience: 1 }), course: bundledCourse })
   const refusal = labComputer().whyNot(run.mode)
   if (refusal !== null) throw new UsageError(`${source.file}: ${refusal}. ${howToRunReal(source)}`)
   await checkServersInstalled(run)
@@ -56,7 +58,7 @@ export async function prepareLesson({ file, mode, until: heading, saver, ...opti
   return {
     player,
     run,
-    again: `${lesson.command} --seed ${run.seed}${simulationFlags(simulation)}`,
+    again: labRun.challenge ? lesson.command : `${lesson.command} --seed ${run.seed}${simulationFlags(simulation)}`,
     async open() {
       const lab = await Lab.open(run)
       saver.onSaveError((text) => lab.run.events.emit('note', text))
@@ -64,6 +66,6 @@ export async function prepareLesson({ file, mode, until: heading, saver, ...opti
       opened = lab
       return lab
     },
-    wantsViolation: (check) => opened !== null && expectsViolation(opened.run, labRun, check),
+    wantsViolation: (check) => labRun.challenge !== undefined || (opened !== null && expectsViolation(opened.run, labRun, check)),
   }
 }

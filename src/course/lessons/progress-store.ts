@@ -19,6 +19,8 @@ export interface LessonProgress {
   readonly asked: number
   /** Number of questions answered correctly after the final review of wrong answers. Absent in files from releases without that review. */
   readonly learnt?: number
+  /** The fewest moves with which a challenge was won. */
+  readonly moves?: number
   /** When the lesson was last played, and when it was first finished (ISO 8601, UTC). */
   readonly at: string
   readonly finishedAt: string | null
@@ -66,7 +68,8 @@ function mergeProgress(before: LessonProgress, now: LessonProgress): LessonProgr
   const best = sameQuestions ? Math.max(before.right, now.right) : now.right
   const learnt = sameQuestions ? Math.max(learntOf(before), learntOf(now)) : learntOf(now)
   const steps = before.of === now.of ? Math.max(before.steps, now.steps) : now.steps
-  const progress = { ...now, steps, right: best, finishedAt: before.finishedAt ?? now.finishedAt }
+  const moves = now.moves === undefined ? {} : { moves: Math.min(now.moves, before.moves ?? now.moves) }
+  const progress = { ...now, ...moves, steps, right: best, finishedAt: before.finishedAt ?? now.finishedAt }
   return before.learnt === undefined && now.learnt === undefined ? progress : { ...progress, learnt }
 }
 
@@ -93,11 +96,11 @@ function readProgressFile(file: string): LessonProgress | null {
 
 function validateProgress(content: unknown): LessonProgress | null {
   if (typeof content !== 'object' || content === null || !('version' in content) || content.version !== VERSION) return null
-  const { mode, steps, of, right, asked, learnt, at, finishedAt } = content as Readonly<Record<string, unknown>>
+  const { mode, steps, of, right, asked, learnt, moves, at, finishedAt } = content as Readonly<Record<string, unknown>>
   if (typeof mode !== 'string' || !isDate(at) || (finishedAt !== null && !isDate(finishedAt))) return null
   if (!isCount(steps) || !isCount(of) || !isCount(right) || !isCount(asked)) return null
   if (steps > of || right > asked) return null
-  const progress = { mode, steps, of, right, asked, at, finishedAt }
+  const progress = { mode, steps, of, right, asked, at, finishedAt, ...(isCount(moves) && { moves }) }
   if (learnt === undefined) return progress
   return isCount(learnt) && learnt <= asked ? { ...progress, learnt } : null
 }

@@ -32,7 +32,6 @@ export function savableSession({ run, session, setup }: LabPort, nowNs = run.clo
   return { mode: run.options.mode, setup, measured, transcript, length: transcript.length, nowNs }
 }
 
-/** A user's protocol or program is named by its path relative to `file`. */
 export async function labTextOf(savable: SavableSession, file: string, closing?: ClosingLines): Promise<SaveResult> {
   const { mode } = savable
   const given = sessionToSave(savable)
@@ -42,10 +41,14 @@ export async function labTextOf(savable: SavableSession, file: string, closing?:
     import('../language/lab-file/session-export.ts'),
     import('../suites/lab-loader.ts'),
   ])
-  const settings = mapPaths(mode, session.settings, (path) => relative(dirname(file), path) || '.')
-  const context = { ...labContext, protocolAt: () => mode }
-  if (mode.source === undefined) return saveLab({ ...session, settings }, context)
-  return saveLab({ ...session, settings, mode: relative(dirname(file), mode.source.path).replace(/^(?!\.\.\/)/, './') }, context)
+  return saveLab(withPathsFrom(file, mode, session), { ...labContext, protocolAt: () => mode })
+}
+
+/** Names a user's protocol or program by its path relative to `file`. */
+export function withPathsFrom<T extends Pick<SessionToSave, 'mode' | 'settings'>>(file: string, mode: Mode, setup: T): T {
+  const settings = mapPaths(mode, setup.settings, (path) => relative(dirname(file), path) || '.')
+  if (mode.source === undefined) return { ...setup, settings }
+  return { ...setup, settings, mode: relative(dirname(file), mode.source.path).replace(/^(?!\.\.\/)/, './') }
 }
 
 function withClosingLines(session: SessionToSave, { lines, notBeforeNs, checks }: ClosingLines): SessionToSave {

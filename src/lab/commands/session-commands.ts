@@ -93,7 +93,8 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
     throw new Refusal(`${command.file} already exists. To overwrite it, type: save ${command.file} force`)
   const protocol = { paths: [lab.run.options.mode.source?.path ?? []].flat(), role: 'the protocol of this lab' }
   refuseOnUsageError(() => guardOutputs([{ option: 'save', path: file, kind: outputKinds.forced }], protocol))
-  const written: SaveResult = lab.handout === null ? await labTextOf(savableSession(lab), file) : { ok: true as const, text: lab.handout() }
+  const written: SaveResult =
+    lab.handout === null ? await labTextOf(savableSession(lab), file) : { ok: true as const, text: lab.handout(file) }
   if (!written.ok) throw new Refusal(written.why)
   try {
     writeFileSync(file, written.text)
@@ -103,7 +104,9 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
   const { resumeFrom: goesOnFrom } = lab.run.options
   const omitted = written.caveat === undefined ? '' : `. ${written.caveat}`
   const start = goesOnFrom === undefined ? '' : `, on a new cluster without the data of the resumed run ${goesOnFrom.name}`
-  const again = commandHint(`splitbrain run ${shellQuote(command.file)}${simulationFlags(labComputer().simulation())}`)
+  // An attack is saved to be tried on real processes.
+  const flags = lab.run.options.isChallenge ? '' : simulationFlags(labComputer().simulation())
+  const again = commandHint(`splitbrain run ${shellQuote(command.file)}${flags}`)
   return ok(`wrote ${command.file}; ${again} plays it again${start}${omitted}`)
 }
 

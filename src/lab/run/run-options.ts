@@ -30,6 +30,8 @@ export interface RunOptions {
   readonly historyEvents?: number
   /** Whether the health probe sends requests. Defaults to true. Without it, health is judged from the processes and faults alone. */
   readonly probe?: boolean
+  /** Whether this is an attempt at a challenge, which must repeat exactly after any earlier run. */
+  readonly isChallenge?: true
   /** Whether dashboards may attach. Defaults to true. */
   readonly attach?: boolean
   /** Protects the run folder from pruning after the run closes, until `releaseRunFolder` is called. */

@@ -88,6 +88,8 @@ export class Run implements RunPort {
   readonly checked = new Map<string, TimedVerdict>()
   /** Set once a lesson has written this run's result file, so that the interactive session does not overwrite it. */
   judged = false
+  /** Cleared in a challenge, where a check must judge only the student's own requests. */
+  makesFinalReads = true
   chaos: ActiveChaos | null = null
   readonly turns = new KeyedMutex()
   readonly applicationLinks = new ApplicationLinks(this)
@@ -120,6 +122,7 @@ export class Run implements RunPort {
     const { resumeFrom: goesOnFrom, baseDir } = options
     // A missing server must be reported before the run folder is made.
     await checkServersInstalled(options)
+    if (options.isChallenge) await labComputer().fixTiming()
     const data = goesOnFrom === undefined ? null : await DataCopy.of(goesOnFrom.folder, baseDir)
     const run = newRun(() => new Run(options, startedAt), data)
     try {

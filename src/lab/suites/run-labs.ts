@@ -79,6 +79,9 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
   const { within = [] } = given
   const recursive = sources.find(({ file }) => within.includes(resolve(file)))
   if (recursive !== undefined) throw new Refusal(`${recursive.file} runs itself`)
+  const challenge = given.runSimulated === undefined ? sources.find(({ lab }) => lab.runs[0]?.challenge !== undefined) : undefined
+  if (challenge !== undefined)
+    throw new Refusal(`${challenge.file} is a challenge. Type "play", or check it with "splitbrain run" in a shell`)
   const request = given.bin === undefined ? given : { ...given, binModes: modesForBin(given.bin, labs) }
   for (const source of sources) for (const labRun of source.lab.runs) runOptionsForLab({ source, labRun }, request)
   refuseUnsimulatable(sources, request)

@@ -4,6 +4,7 @@ import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from 
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, ProgramNotInstalled } from '../../util/io/environment-errors.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
+import { VERIFIED_CLUSTERS, verifyChallenge } from '../challenge/verify-challenge.ts'
 import { waitUntilReady } from '../cluster-readiness.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
@@ -11,6 +12,7 @@ import { outOfScopeOf } from '../expect/checks/check-runner.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
 import type { LabBlock, LabRun } from '../language/lab-file/lab-file-types.ts'
+import { labComputer } from '../run/host/lab-computer.ts'
 import { STALL_REPORT_DELAY_MS, watchStalls } from '../run/host/stall-detector.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { BlockRunner, type BlockRunnerOptions, emitBlockStatus, failBlockWithError } from './block-runner.ts'
@@ -67,6 +69,7 @@ export interface SuiteOutcome {
 
 /** Runs one lab in one mode. Never rejects: all failures are reported in the result. */
 export async function runSuite(options: SuiteOptions): Promise<SuiteOutcome> {
+  if (options.labRun.challenge !== undefined) await labComputer().fixTiming()
   return new SuiteRunner(options).run()
 }
 
@@ -106,7 +109,7 @@ class SuiteRunner {
 
   async run(): Promise<SuiteOutcome> {
     const startedMs = performance.now()
-    const { signal, source, run } = this.#options
+    const { signal, source, labRun, run } = this.#options
     let lab: Lab | null = null
     let suspendedMs = 0
     const stopWatching = watchStalls(
@@ -117,7 +120,7 @@ class SuiteRunner {
       () => lab?.run.clock.speed ?? 1,
     )
     this.#startLimit(
-      source.lab.limitMs * run.patience,
+      source.lab.limitMs * run.patience * (labRun.challenge === undefined ? 1 : VERIFIED_CLUSTERS),
       () => (this.#resetCheckStartMs ?? performance.now()) - this.#resetCheckMs - startedMs - suspendedMs - (lab?.lagMs ?? 0),
     )
     const interrupt = (): void => this.#stop('interrupted')
@@ -167,13 +170,7 @@ class SuiteRunner {
       if (unfit !== null) throw new EnvironmentFailure(unfit)
       const startNs = lab.run.clock.nowNs()
       lab.session.markNs = startNs
-      const runner = this.#createRunner(lab)
-      for (const block of this.#blocks) {
-        if (!this.#shouldContinue || this.#checksFailedTodo(block)) continue
-        await this.#storeLabText(lab)
-        await runner.run(block, () => this.#shouldContinue)
-      }
-      await runner.settle()
+      await this.#runBlocks(lab)
       const lastState = lab.resetting ? null : await lastStateOf(lab.run)
       // In a lab that ended early, background work had no chance to succeed.
       if (!this.#shouldContinue)
@@ -205,6 +202,20 @@ class SuiteRunner {
     }
     await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
     return { checks, healthTimeline }
+  }
+
+  async #runBlocks(lab: Lab): Promise<void> {
+    const { source, labRun, run: options } = this.#options
+    const { challenge } = labRun
+    const runner = this.#createRunner(lab)
+    if (challenge !== undefined)
+      return verifyChallenge({ lab, file: source.file, challenge, options, signal: this.#stopping.signal }, runner, this.#blocks)
+    for (const block of this.#blocks) {
+      if (!this.#shouldContinue || this.#checksFailedTodo(block)) continue
+      await this.#storeLabText(lab)
+      await runner.run(block, () => this.#shouldContinue)
+    }
+    await runner.settle()
   }
 
   #measureConfiguration({ run, session }: Lab): void {

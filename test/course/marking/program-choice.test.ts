@@ -1,6 +1,6 @@
 /** Tests that a submission cannot run a program of its choice on the machine that marks it. */
 import { expect, test } from 'vitest'
-import { policyViolation } from '../../../src/course/marking/submissions/forbidden-commands.ts'
+import { policyViolation } from '../../../src/lab/language/forbidden-commands.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { labContext } from '../../../src/lab/suites/lab-loader.ts'
 import { raft } from '../../../src/modes/raft/mode.ts'

@@ -16,10 +16,12 @@ import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { RunClock } from '../../../util/io/run-clock.ts'
+import { newGame } from '../../challenges/game-state.ts'
 import { createLesson, progressOf } from '../lesson-builder.ts'
 import type { LessonProgress } from '../progress-store.ts'
 import { isWriteCommand, StudentChangeTracker } from '../student-changes/change-tracker.ts'
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'
+import { playChallenge } from './challenge-play.ts'
 import { type LessonCluster, openLessonCluster } from './cluster-session.ts'
 import { runLessonChecks } from './final-checks.ts'
 import { findTodoIndex, reducePlay, startPlay } from './reducer.ts'
@@ -69,7 +71,9 @@ export class LessonPlayer {
 
   constructor(options: PlayerOptions) {
     this.#options = options
-    this.#state = startPlay(createLesson(options.source, options.labRun), options.until, Math.floor(Math.random() * 2 ** 32))
+    const { source, labRun, until } = options
+    const state = startPlay(createLesson(source, labRun), until, Math.floor(Math.random() * 2 ** 32))
+    this.#state = labRun.challenge === undefined ? state : { ...state, game: newGame(labRun.challenge) }
   }
 
   get state(): PlayState {
@@ -82,9 +86,15 @@ export class LessonPlayer {
   }
 
   begin(lab: Lab): void {
+    const { source, labRun, run: options, next } = this.#options
+    if (labRun.challenge !== undefined) {
+      const on = { lab, file: source.file, challenge: labRun.challenge, options, signal: lab.stopped }
+      const started = playChallenge(on, { title: source.lab.title, dispatch: (input) => this.#dispatch(input), next })
+      this.#enqueue(() => started)
+      return
+    }
     lab.on('event', (event) => this.#onLabEvent(lab, event))
-    if (lessonHasTodo(this.#state))
-      lab.handout = () => exportSubmission(this.#state, this.#options.source.text, (at) => this.#student.linesIn(at))
+    if (lessonHasTodo(this.#state)) lab.handout = () => exportSubmission(this.#state, source.text, (at) => this.#student.linesIn(at))
     this.#enqueue(async () => {
       await this.#setUpStage(lab)
       this.#dispatch({ type: 'opened' })

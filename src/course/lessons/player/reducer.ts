@@ -35,7 +35,10 @@ const MAX_DATA_CHANGES = 3
 
 export function reducePlay(state: PlayState, input: PlayInput): PlayTransition {
   const { phase } = state
+  if (state.game !== undefined && input.type !== 'game' && input.type !== 'broke') return withoutEffects(state)
   switch (input.type) {
+    case 'game':
+      return followGame(state, input)
     case 'opened':
       return onOpened(state)
     case 'go-on':
@@ -126,6 +129,16 @@ function progressFields({ type: _, ...rest }: Extract<PlayInput, { done: number 
 function missedTaskMessage(held: string | undefined): string {
   if (held === undefined) return 'The task asks for another command.'
   return `The task asks for another command, so \`${held}\` did not run. To run it anyway, type it again.`
+}
+
+function followGame(before: PlayState, { game, next }: Extract<PlayInput, { type: 'game' }>): PlayTransition {
+  const state = { ...before, game, next }
+  if (before.phase.kind === 'broken') return withoutEffects(state)
+  const at = state.lesson.parts.indexOf(game.challenge.attack)
+  if (game.activity === 'replaying') return enterPhase(state, { kind: 'opening' })
+  if (game.activity === 'waiting') return enterPhase(state, { kind: 'doing', at, typed: true, warned: false })
+  const isNewResult = game.goal.status === 'met' && (game.goal !== before.game?.goal || game.repair !== before.game.repair)
+  return { state: { ...state, phase: { kind: 'running', at } }, effects: isNewResult ? [{ type: 'keep' }] : [] }
 }
 
 function onOpened(state: PlayState): PlayTransition {

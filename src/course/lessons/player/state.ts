@@ -1,6 +1,8 @@
 /** The immutable state of a lesson being played, and the reducer's inputs and effects. */
+
 import type { LabPart } from '../../../lab/language/lab-file/lab-file-types.ts'
 import type { CaseResult, CaseStatus, SuiteResult } from '../../../report/result.ts'
+import type { GameState } from '../../challenges/game-state.ts'
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'
 
 export interface Lesson {
@@ -115,9 +117,14 @@ export interface PlayState {
   readonly until: number | null
   /** The latest value of each variable. A text may still name one that a `reset` has removed. */
   readonly variables: Variables
+  /** Set in a challenge. The phase is then `opening` during a replay, `running` during an answer, and `doing` in between. */
+  readonly game?: GameState
+  /** What to play after a challenge that is done. */
+  readonly next?: NextLesson | null
 }
 
 export type PlayInput =
+  | { readonly type: 'game'; readonly game: GameState; readonly next: NextLesson | null }
   | { readonly type: 'opened' }
   /** The student pressed Enter on an empty prompt. `changes` holds the faults that the student injected or repaired, or null. */
   | { readonly type: 'go-on'; readonly changes: StudentChanges | null }

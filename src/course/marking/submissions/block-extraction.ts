@@ -3,6 +3,7 @@
 import { namesNode } from '../../../lab/language/command-ast-queries.ts'
 import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
 import { inspectionCommands } from '../../../lab/language/commands/inspection-syntax.ts'
+import { type CommandPolicy, commandKeysOf, policyViolation, variablesDefinedIn } from '../../../lab/language/forbidden-commands.ts'
 import { parseLab } from '../../../lab/language/lab-file/lab-file-parser.ts'
 import { type Fence, readMarkdown, readSteps, swallowedBlockLines } from '../../../lab/language/lab-file/lab-file-splitter.ts'
 import { describeLabProblem, type LabBlock, type ParsedLab } from '../../../lab/language/lab-file/lab-file-types.ts'
@@ -15,7 +16,6 @@ import type { AnswerKey } from '../answer-key.ts'
 import { type ExerciseFence, todoFences } from '../exercise-block-finder.ts'
 import { formatSourceLocation } from '../mark-row.ts'
 import { type MergedLab, mergeIntoKey } from './answer-key-merge.ts'
-import { type CommandPolicy, commandKeysOf, policyViolation, variablesDefinedIn } from './forbidden-commands.ts'
 
 export interface ExtractedLab extends MergedLab {
   /** The answer key with the student's blocks merged in, parsed; null if there is nothing to run. */

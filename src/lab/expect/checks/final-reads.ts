@@ -79,7 +79,7 @@ function planOf(run: Run, { wantsReads, of }: ReadWish): ReadPlan {
 
 async function readAndJudge(run: Run, wish: ReadWish, judge: Judge): Promise<Attempt> {
   const plan = planOf(run, wish)
-  if (!run.mode.operations.includes(plan.f) || plan.keysAt(undefined).length === 0)
+  if (!run.makesFinalReads || !run.mode.operations.includes(plan.f) || plan.keysAt(undefined).length === 0)
     return { checked: withGaps(run, await judge(), []), judged: [], disagreement: null, hasGaps: false }
   let reads = await readInRounds(run, plan)
   if (wish.wantsReads === 'every-key-twice' && reads.unanswered.length === 0) reads = await readInRounds(run, plan)

@@ -2,10 +2,13 @@
 
 import { isModePath } from '../../../modes/mode-path.ts'
 import { MODE_NAMES, modeTable } from '../../../modes/mode-table.ts'
+import { whyNotSimulated } from '../../../protocol/machine-mode.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
 import { findModeCommand } from '../../../protocol/mode-commands.ts'
 import { specialiseMode } from '../../../protocol/specialise-mode.ts'
 import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
+import { challengeOf, withChallengeHeading } from '../challenge/challenge-blocks.ts'
+import { isRulesFence, readRules } from '../challenge/rules-parser.ts'
 import type { ParsedCommand } from '../command-ast.ts'
 import { innermostCommand } from '../command-classification.ts'
 import type { CheckDescription, LanguageContext, ProtocolLookup } from '../parse-context.ts'
@@ -16,7 +19,17 @@ import { nearestWord } from '../spelling-suggestions.ts'
 import { whyUnknownCheck } from './added-checks.ts'
 import { CHECKS_USAGE, type FrontMatter, type FrontMatterContext, type ProblemReporter, readFrontMatter } from './front-matter.ts'
 import { type Fence, type MarkdownPiece, readMarkdown, readSteps } from './lab-file-splitter.ts'
-import type { BlockRole, LabBlock, LabConfiguration, LabPart, LabProblem, LabRun, LabStep, ParsedLab } from './lab-file-types.ts'
+import type {
+  BlockRole,
+  ChallengeRules,
+  LabBlock,
+  LabConfiguration,
+  LabPart,
+  LabProblem,
+  LabRun,
+  LabStep,
+  ParsedLab,
+} from './lab-file-types.ts'
 import { findSkippedBlocks } from './malformed-block-finder.ts'
 import { readPrediction } from './prediction-parser.ts'
 import { parseViewDirective, type ViewName } from './view-directive.ts'
@@ -85,6 +98,8 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
   const runs = front.runs.map((run) => readRun(run, front, title, pieces, context, report))
   if (runs.length > 0 && !runs.some(({ parts }) => parts.some(({ kind }) => kind === 'lab')))
     report(first.line, 'a lab needs a ```lab block with commands')
+  const challenge = runs[0]?.challenge
+  if (challenge !== undefined) reportUnfitFrontMatter(front, challenge.line, report)
   const { tags, language, limitMs, checks, strict, prerequisite, simulated, cure } = front
   return {
     file,
@@ -92,12 +107,23 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     tags,
     language,
     limitMs,
-    checks,
+    checks: checks && challenge === undefined,
     strict,
     ...(prerequisite && { prerequisite }),
-    ...(simulated && { simulated }),
+    ...((simulated || challenge !== undefined) && { simulated: true }),
     ...(cure !== null && { cure }),
     runs,
+  }
+}
+
+/** All students of a challenge must get the same run, and only its goal is judged. */
+function reportUnfitFrontMatter({ modes, runs, addedChecks }: FrontMatter, line: number, report: ProblemReporter): void {
+  if (modes.length > 1) report(line, 'a challenge has only one mode. Write a file for each')
+  if (addedChecks.names.length > 0) report(addedChecks.line, 'a challenge has no final checks. Name a check in its goal instead')
+  for (const { mode, settings } of runs) {
+    const why = whyNotSimulated(mode)
+    if (why !== null) report(line, `a challenge runs on the simulated computer, but ${why}`)
+    if (settings.seed === 'random') report(line, 'a challenge needs a fixed seed. Add "seed: 1" to the front matter')
   }
 }
 
@@ -112,14 +138,21 @@ function readRun(
   title: string,
   pieces: readonly MarkdownPiece[],
   context: LabContext,
-  report: ProblemReporter,
+  reportProblem: ProblemReporter,
 ): LabRun {
+  let hasProblems = false
+  const report: ProblemReporter = (...problem) => {
+    hasProblems = true
+    reportProblem(...problem)
+  }
   const { configuration } = run
   const { modes, addedChecks, excusesBug } = front
   const reader = new BlockParser(run.mode, run.settings, context, report)
   const parts: LabPart[] = []
   const exercise = pieces.some(isTodo)
+  const isChallenge = pieces.some((piece) => piece.kind === 'fence' && isRulesFence(piece))
   let heading = title
+  let rules: ChallengeRules | undefined
   for (const piece of pieces) {
     if (piece.kind === 'heading') heading = piece.text
     if (piece.kind === 'heading' || piece.kind === 'prose') parts.push(piece)
@@ -128,13 +161,18 @@ function readRun(
     if ((word === 'lab' || word === 'predict') && !piece.closed) report(piece.line, `this ${word} block is never closed`)
     if (word !== 'predict' && word !== 'lab') parts.push(fenceAsProse(piece))
     if (word === 'predict') parts.push(readPrediction(piece, heading, report, exercise))
-    if (word === 'lab') {
+    if (isRulesFence(piece)) {
+      if (rules !== undefined) report(piece.line, 'a lab can have only one block "lab challenge"')
+      rules ??= readRules(piece, reader.language(), run.given, report)
+    } else if (word === 'lab') {
       const block = reader.block(piece, heading, modes)
-      if (block !== null) parts.push(block)
+      if (block !== null) parts.push(isChallenge ? withChallengeHeading(block) : block)
     }
   }
   reportUnmatchedChecks(parts, report)
-  if (configuration !== undefined && (configuration.settings.length > 0 || !modes.includes(run.mode.name)))
+  // A line that could not be read is missing from its block, and would cause further messages.
+  const challenge = rules === undefined || hasProblems ? undefined : challengeOf(rules, parts, report)
+  if (!isChallenge && configuration !== undefined && (configuration.settings.length > 0 || !modes.includes(run.mode.name)))
     reportOverridingResets(parts, run.mode, configuration, report)
   for (const name of addedChecks.names) {
     const why = whyUnknownCheck(name, specialiseMode(run.mode, run.settings), context.checkers ?? [])
@@ -153,6 +191,7 @@ function readRun(
     settings: run.settings,
     given: run.given,
     parts,
+    ...(challenge !== undefined && { challenge }),
   }
 }
 
@@ -283,7 +322,7 @@ class BlockParser {
       this.#report(
         line,
         `in the first line of a block, "lab" can be followed by a mode, "todo NAME" or "check NAME", but not by ${kind}`,
-        nearestWord(kind, ['todo', 'check', ...MODE_NAMES]),
+        nearestWord(kind, ['todo', 'check', 'challenge', ...MODE_NAMES]),
       )
       return { kind: 'steps' }
     }
@@ -312,7 +351,7 @@ class BlockParser {
     const steps: LabStep[] = []
     let pendingComment: StepComment | null = null
     for (const { line, source, before, expected } of raw) {
-      const parsed = parseLine(source, this.#language())
+      const parsed = parseLine(source, this.language())
       if (!parsed.ok) {
         this.#report(line, `${parsed.error.message} (column ${parsed.error.column + before})`, parsed.error.nearest)
         continue
@@ -337,7 +376,7 @@ class BlockParser {
     return steps
   }
 
-  #language(): LanguageContext {
+  language(): LanguageContext {
     const { checkers, modes, protocolAt = NO_PROTOCOLS } = this.#context
     const base = { mode: this.#currentMode, modes, protocolAt, nodes: this.#nodes, variables: this.#variables }
     return checkers === undefined ? base : { ...base, checkers }

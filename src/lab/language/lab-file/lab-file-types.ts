@@ -1,5 +1,7 @@
 /** The types of a parsed lab file. */
+
 import type { QuizQuestion } from '../../../util/markdown/quiz-question.ts'
+import type { MovePattern } from '../challenge/move-pattern.ts'
 import type { ParsedCommand, SettingChange } from '../command-ast.ts'
 import type { ViewName } from './view-directive.ts'
 
@@ -51,6 +53,34 @@ export interface LabRun {
   /** Set if a deliberate bug is judged like an unknown one. By default it excuses crashes, outages and broken invariants. */
   readonly excusesBug?: false
   readonly parts: readonly LabPart[]
+  readonly challenge?: Challenge
+}
+
+/** The content of the block `lab challenge`. */
+export interface ChallengeRules {
+  readonly line: number
+  readonly goal: string
+  /** The number of moves of the known solution. */
+  readonly best: number
+  /** The lab time that passes after the set-up, and after the answer to each move. */
+  readonly pauseMs: number
+  readonly moves: readonly MovePattern[]
+  /** The mode's word for its leader, which may stand for a node in a move. */
+  readonly leader: string
+  readonly hints: readonly string[]
+  /** The changes among which the student chooses a repair. */
+  readonly repairs: readonly (readonly SettingChange[])[]
+}
+
+/** A lab in which the student attacks the cluster. Its blocks are also among the lab's parts. */
+export interface Challenge extends ChallengeRules {
+  readonly setup: readonly LabBlock[]
+  /** Its steps are the known solution. A handout has none. */
+  readonly attack: LabBlock
+  /** The `expect` commands that decide the goal. */
+  readonly check: LabBlock
+  /** `service` must pass on a repaired cluster. A handout has no `known` repair. */
+  readonly repair: { readonly block: LabBlock; readonly known: readonly SettingChange[] | null; readonly service: LabBlock } | null
 }
 
 export type LabPart =

@@ -175,7 +175,7 @@ function stepLines(entry: TranscriptEntry, command: ParsedCommand, text: string,
   return [line, ...expectedLinesOf(printed).slice(0, inner.name === 'exec' ? 1 : undefined)]
 }
 
-function frontMatter(session: SessionToSave, limitMs: number): string {
+export function frontMatter(session: Pick<SessionToSave, 'title' | 'mode' | 'nodes' | 'seed' | 'settings'>, limitMs: number): string {
   const rows: [string, string][] = [
     ['title', session.title],
     ['mode', session.mode],

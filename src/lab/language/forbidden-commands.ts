@@ -1,8 +1,9 @@
 /** Rejects student commands that would change how the lab is marked instead of acting on the cluster. */
-import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
-import { isClientCommand, typedNameOf as typedWordOf } from '../../../lab/language/command-classification.ts'
-import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
-import { findModeEntry } from '../../../modes/mode-table.ts'
+
+import { findModeEntry } from '../../modes/mode-table.ts'
+import type { ParsedCommand } from './command-ast.ts'
+import { isClientCommand, typedNameOf as typedWordOf } from './command-classification.ts'
+import type { LabBlock } from './lab-file/lab-file-types.ts'
 
 export interface CommandPolicy {
   readonly allowedCommands: ReadonlySet<string>

@@ -1,0 +1,24 @@
+import type { Goal, Move, RepairResult } from '../../lab/challenge/result-types.ts'
+import type { Challenge } from '../../lab/language/lab-file/lab-file-types.ts'
+
+/** The immutable state of a challenge that is being played. */
+export interface GameState {
+  readonly challenge: Challenge
+  /** Time must pass unless the game is `waiting` for the student. While it is `replaying`, there is nothing to watch. */
+  readonly activity: 'waiting' | 'answering' | 'replaying'
+  /** The attack so far, with its answers before any repair. */
+  readonly moves: readonly Move[]
+  readonly goal: Goal
+  readonly hintsShown: number
+  /** The latest repair that was tried against this attack. */
+  readonly repair: RepairResult | null
+}
+
+export function newGame(challenge: Challenge): GameState {
+  return { challenge, activity: 'replaying', moves: [], goal: { status: 'unknown', conditions: [] }, hintsShown: 0, repair: null }
+}
+
+export function roundOf({ challenge, goal, repair }: GameState): 'attack' | 'repair' | 'done' {
+  if (goal.status !== 'met') return 'attack'
+  return challenge.repair === null || repair?.holds === true ? 'done' : 'repair'
+}

@@ -1,0 +1,93 @@
+/** The sentences of a challenge, which the terminal and the page share. */
+
+import { describeTest } from '../../lab/challenge/repair.ts'
+import type { Move, RepairCost, RepairResult } from '../../lab/challenge/result-types.ts'
+import { formatAnswer } from '../../lab/language/answers/answer-format.ts'
+import { lineOf } from '../../lab/language/challenge/challenge-rules.ts'
+import { answerFormatOf, isClientCommand } from '../../lab/language/command-classification.ts'
+import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
+import { plural } from '../../util/plural.ts'
+import { formatDuration } from '../../util/units.ts'
+import { capitalise, shortAnswerOf } from '../lessons/player/step-display.ts'
+import { type GameState, roundOf } from './game-state.ts'
+
+export interface Sentence {
+  readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad'
+  readonly text: string
+}
+
+export const REPAIR_GOAL = 'Change a setting, so that the attack fails and the system still serves.'
+
+/** Returns the author's text for this round. That of a later round would give the solution away. */
+export function passageOf(game: GameState, parts: readonly LabPart[]): string {
+  const { attack, repair } = game.challenge
+  const [attackLine, repairLine] = [attack.line, repair?.block.line ?? attack.line]
+  const roundAt = (line: number): string => (line < attackLine ? 'attack' : line < repairLine ? 'repair' : 'done')
+  return parts.flatMap((part) => (part.kind === 'prose' && roundAt(part.line) === roundOf(game) ? part.text : [])).join('\n\n')
+}
+
+export function scoreOf({ moves, challenge }: GameState): string {
+  return `${plural(moves.length, 'move')}, best known ${challenge.best}`
+}
+
+export function winOf({ moves, challenge: { best } }: GameState): string {
+  const comparison = moves.length > best ? `It can be done in ${best}` : `That ${moves.length < best ? 'beats' : 'equals'} the best known`
+  return `You won in ${plural(moves.length, 'move')}. ${comparison}.`
+}
+
+/** Returns a move's answer; empty for a fault that has simply taken effect. */
+export function answerOf({ command, answer }: Move): string {
+  if (answer === null) return 'no answer yet'
+  if (answer.status === 'ok' && !isClientCommand(command) && command.name !== 'mode-command') return ''
+  const text = shortAnswerOf({ command: command.text, answer: formatAnswer(answer, answerFormatOf(command)) }).join(' ') || 'ok'
+  return answer.note === undefined ? text : `${text} (${answer.note})`
+}
+
+export function repairSentences({ name, holds, tests, costs }: RepairResult): readonly Sentence[] {
+  const results = tests.map(
+    (test): Sentence => ({
+      tone: test.passed === null ? 'warn' : test.passed ? 'good' : 'bad',
+      text: `${capitalise(describeTest(test))}.`,
+    }),
+  )
+  if (!holds) return [{ tone: 'bad', text: `${name} is no repair. Try another one.` }, ...results]
+  const untested = tests.some((test) => test.name === 'known-attack') ? '' : ' Your teacher also tries the known attack.'
+  return [
+    { tone: 'good', text: `The repair ${name} holds.` },
+    ...results,
+    { tone: 'plain', text: costs.length === 0 ? 'These runs measured no cost.' : `What it costs: ${costs.map(describeCost).join('; ')}.` },
+    { tone: 'dim', text: `This is no proof: another attack may still win.${untested}` },
+  ]
+}
+
+function describeCost({ what, before, after, unit }: RepairCost): string {
+  const format = (value: number): string => `${Number(value.toFixed(value < 10 ? 1 : 0))} ${unit}`.trimEnd()
+  return `${what}: ${format(after)} instead of ${format(before)}`
+}
+
+/** Explains only the notation that these moves use. */
+export function notationOf({ challenge: { moves } }: GameState): string {
+  const notation: readonly (readonly [RegExp, string])[] = [
+    [/\bNODE\b/, 'NODE is a node, such as n1.'],
+    [/\bNODES\b/, 'NODES is one or more nodes, such as n2 n3.'],
+    [/\{/, 'Choose one word from { }.'],
+    [/\[/, 'You may leave out what is in [ ].'],
+    [/ &/, 'With &, you do not wait for the answer.'],
+  ]
+  return notation.flatMap(([sign, text]) => (moves.some((move) => sign.test(move.text)) ? text : [])).join(' ')
+}
+
+/** The answer to `moves`. */
+export function rulesLines(game: GameState): readonly string[] {
+  const { challenge, moves } = game
+  const made = moves.map((move, at) => `  ${at + 1}. ${lineOf(move.command)}  ${answerOf(move)}`.trimEnd())
+  return [
+    `Goal: ${challenge.goal}`,
+    `Allowed moves. After each one, ${formatDuration(challenge.pauseMs)} passes:`,
+    ...challenge.moves.map(({ text }) => `  ${text}`),
+    notationOf(game),
+    ...(made.length === 0 ? [] : ['Your moves:', ...made]),
+    'Free: undo (one move), reset (all moves), hint, help COMMAND, save FILE.',
+    'Looking is free too: status, links, ops, events, peek KEY, log NODE.',
+  ].filter((line) => line !== '')
+}

@@ -1,0 +1,129 @@
+/** Answers a student's lines in a challenge: moves, looks, `hint`, `moves`, `undo`, `reset`, and `set NAME=VALUE` for a repair. */
+import type { Answer } from '../../lab/answer-types.ts'
+import { Attempt, type ChallengeLab } from '../../lab/challenge/attempt.ts'
+import { describeTest, testRepair } from '../../lab/challenge/repair.ts'
+import type { Move } from '../../lab/challenge/result-types.ts'
+import { type CommandOutcome, fail, ok, refused, report } from '../../lab/commands/command-outcome.ts'
+import { findRepair, isFree, isLook, lineOf, repairNameOf, whyNotMove } from '../../lab/language/challenge/challenge-rules.ts'
+import type { ParsedCommand } from '../../lab/language/command-ast.ts'
+import { parseLine } from '../../lab/language/parser/command-parser.ts'
+import { Semaphore } from '../../util/io/semaphore.ts'
+import { type GameState, newGame, roundOf } from './game-state.ts'
+import { rulesLines } from './game-text.ts'
+
+/** `set` itself takes only the settings that can change in a running cluster, so a repair is parsed as a `reset`. */
+const REPAIR_START = /^(?:(?:re)?set\s+|(?=[\w-]+=))/i
+
+export class Game {
+  state: GameState
+  readonly #on: ChallengeLab
+  readonly #onChange: (state: GameState) => void
+  readonly #turns = new Semaphore()
+  #pendingLines = 0
+  #attempt: Attempt | null = null
+
+  constructor(on: ChallengeLab, onChange: (state: GameState) => void) {
+    this.#on = on
+    this.#onChange = onChange
+    this.state = newGame(on.challenge)
+  }
+
+  /** Rejects if the set-up fails, or already meets the goal. */
+  async start(): Promise<void> {
+    await this.#inTurn(() => this.#rewind([]))
+  }
+
+  /** Lines are answered in order, and none can be cancelled. Rejects with UsageError if the line is no command. */
+  async do(line: string): Promise<Answer> {
+    return { ms: 0, ...(await this.#inTurn(() => this.#answer(line.trim()))) }
+  }
+
+  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    this.#pendingLines++
+    if (this.state.activity === 'waiting') this.#update({ activity: 'answering' })
+    try {
+      return await this.#turns.run(work)
+    } finally {
+      if (--this.#pendingLines === 0) this.#update({ activity: 'waiting' })
+    }
+  }
+
+  #update(change: Partial<GameState>): void {
+    this.state = { ...this.state, ...change }
+    this.#onChange(this.state)
+  }
+
+  async #answer(line: string): Promise<CommandOutcome> {
+    const { lab } = this.#on
+    const word = line.toLowerCase()
+    if (word === 'hint') return this.#hint()
+    if (word === 'moves' || word === 'help') return report(rulesLines(this.state))
+    if (REPAIR_START.test(line)) return this.#repair(line.replace(REPAIR_START, ''))
+    const command = lab.parse(line)
+    if (command.name === 'undo' || command.name === 'reset') return this.#takeBack(command.name)
+    if (!isFree(command)) return this.#move(command)
+    // A look asks the nodes, and may draw one at random. The replay before the next move undoes both.
+    if (isLook(command)) this.#attempt = null
+    return lab.execute(command)
+  }
+
+  #hint(): CommandOutcome {
+    const { challenge, hintsShown } = this.state
+    if (roundOf(this.state) !== 'attack') return refused('the hints are for the attack. Try any repair: a wrong one costs nothing')
+    if (hintsShown === challenge.hints.length) return refused(hintsShown === 0 ? 'this challenge has no hints' : 'there are no more hints')
+    this.#update({ hintsShown: hintsShown + 1 })
+    return ok(`hint ${hintsShown + 1} of ${challenge.hints.length}`)
+  }
+
+  async #takeBack(how: 'undo' | 'reset'): Promise<CommandOutcome> {
+    const { moves } = this.state
+    const last = moves.at(-1)
+    if (last === undefined) return refused('you have made no move yet')
+    await this.#rewind(how === 'undo' ? moves.slice(0, -1) : [])
+    return ok(how === 'undo' ? `took back: ${lineOf(last.command)}` : 'took back all moves')
+  }
+
+  async #rewind(moves: readonly Move[]): Promise<Attempt> {
+    this.#update({ activity: 'replaying' })
+    const attempt = await Attempt.replay(this.#on, moves)
+    const isWonIdly = moves.length === 0 && attempt.goal.status === 'met'
+    const mistake = attempt.setupFailure ?? (isWonIdly ? 'it meets the goal without any move' : null)
+    if (mistake !== null) throw new Error(`the set-up of ${this.#on.file} is wrong: ${mistake}`)
+    this.#attempt = attempt
+    this.#update({ activity: 'answering', moves: attempt.moves, goal: attempt.goal, repair: null })
+    return attempt
+  }
+
+  async #move(command: ParsedCommand): Promise<CommandOutcome> {
+    const { challenge, moves } = this.state
+    if (roundOf(this.state) !== 'attack') return refused('your attack has won. To try another one, take a move back, or start again')
+    const made = moves.map((move) => lineOf(move.command))
+    const why = whyNotMove(challenge, made, command)
+    if (why !== null) return refused(why)
+    const attempt = this.#attempt?.isStale === false ? this.#attempt : await this.#rewind(moves)
+    const isRefused = (): boolean => attempt.moves[moves.length]?.answer?.status === 'refused'
+    const onAnswer = (): void => {
+      if (attempt === this.#attempt && this.state.activity === 'answering' && !isRefused()) this.#update({ moves: attempt.moves })
+    }
+    await attempt.move(command, { scripted: false, onAnswer })
+    // A refused command is no move, so the time that it took is given back.
+    if (isRefused()) await this.#rewind(moves)
+    else this.#update({ moves: attempt.moves, goal: attempt.goal })
+    return attempt.moves.at(-1)?.answer ?? { status: 'unknown', code: 'pending', text: 'the request goes on during your next moves' }
+  }
+
+  async #repair(settings: string): Promise<CommandOutcome> {
+    const { challenge, moves } = this.state
+    if (challenge.repair === null) return refused('the settings of this challenge are fixed')
+    if (roundOf(this.state) === 'attack') return refused('an attack may not change the settings. Win first, and then repair the system')
+    const parsed = parseLine(`reset ${settings}`, this.#on.lab.language)
+    const choice = parsed.ok ? findRepair(challenge.repairs, parsed.command) : undefined
+    if (choice === undefined) return refused(`choose one of these repairs: ${challenge.repairs.map(repairNameOf).join(', ')}`)
+    this.#attempt = null
+    this.#update({ activity: 'replaying' })
+    const repair = await testRepair(this.#on, challenge.repair.service, choice, moves)
+    this.#update({ activity: 'answering', repair })
+    const failed = repair.tests.find(({ passed }) => passed === false) ?? repair.tests.find(({ passed }) => passed === null)
+    return failed === undefined ? ok('the repair holds') : fail('repair', describeTest(failed))
+  }
+}

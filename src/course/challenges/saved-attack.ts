@@ -1,0 +1,46 @@
+/** Writes a student's attack as an ordinary lab. `run` plays it on real processes, and `mark` reads the moves and the repair from it. */
+import type { Move } from '../../lab/challenge/result-types.ts'
+import { lineOf } from '../../lab/language/challenge/challenge-rules.ts'
+import { DEFAULT_LIMIT_MS } from '../../lab/language/lab-file/front-matter.ts'
+import type { LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
+import { frontMatter, type SessionToSave } from '../../lab/language/lab-file/session-export.ts'
+import { formatDuration } from '../../util/units.ts'
+import type { GameState } from './game-state.ts'
+
+/** The comment on a `wait` that stands for the pause after a move, and is no move itself. */
+export const PAUSE_COMMENT = '# pause'
+/** The start of the comment that names the repair. A `reset` would replace the run that shows the attack. */
+export const REPAIR_COMMENT = '# repair: '
+
+export type AttackedCluster = Pick<SessionToSave, 'title' | 'mode' | 'nodes' | 'seed' | 'settings'>
+
+export function savedAttackOf({ challenge, moves, repair }: GameState, cluster: AttackedCluster): string {
+  const pause = `> wait ${formatDuration(challenge.pauseMs)} ${PAUSE_COMMENT}`
+  const attackMs = moves.reduce((sum, { answer }) => sum + (answer?.ms ?? 0) + challenge.pauseMs, 0)
+  const settings = [...cluster.settings, { name: 'checks', value: 'none' }]
+  const sections = [
+    frontMatter({ ...cluster, settings }, DEFAULT_LIMIT_MS / 2 + 2 * attackMs),
+    '## The set-up',
+    ...challenge.setup.map(({ steps }) => fence('lab', steps.flatMap(stepLines))),
+    '## The attack',
+    fence('lab todo attack', [pause, ...moves.flatMap((move) => [...moveLines(move), pause])]),
+    '## The goal',
+    `This lab passes if the attack meets its goal: ${challenge.goal}`,
+    fence('lab check attack', challenge.check.steps.flatMap(stepLines)),
+    ...(repair === null ? [] : ['## The repair', fence('lab todo repair', [`> ${REPAIR_COMMENT}${repair.name}`])]),
+  ]
+  return `${sections.join('\n\n')}\n`
+}
+
+function fence(head: string, lines: readonly string[]): string {
+  return [`\`\`\`${head}`, ...lines, '```'].join('\n')
+}
+
+function stepLines({ command, expected }: LabStep): readonly string[] {
+  return [`> ${lineOf(command)}`, ...expected]
+}
+
+/** On real processes a failure may have another code, and only the goal decides. */
+function moveLines({ command, answer }: Move): readonly string[] {
+  return [`> ${lineOf(command)}`, ...(answer?.status === 'ok' ? [] : ['*'])]
+}

@@ -1,0 +1,98 @@
+/** Tests a repair: the system must still serve, and neither the student's attack nor the known one may win. */
+import { lineOf, repairNameOf } from '../language/challenge/challenge-rules.ts'
+import type { SettingChange } from '../language/command-ast.ts'
+import { isClientCommand } from '../language/command-classification.ts'
+import type { LabBlock } from '../language/lab-file/lab-file-types.ts'
+import { Attempt, blockRunnerOn, type ChallengeLab } from './attempt.ts'
+import { whyUnmet } from './goal.ts'
+import type { Move, RepairCost, RepairResult, RepairTest } from './result-types.ts'
+
+/** Two latencies count as equal unless they differ by this factor and by this many milliseconds. */
+const NOTABLE = { factor: 1.25, ms: 0.3 }
+
+interface Measurement extends Pick<RepairCost, 'what' | 'unit'> {
+  readonly value: number
+}
+
+interface ServiceRun {
+  readonly failure: string | null
+  /** By the line of the command. */
+  readonly measurements: ReadonlyMap<number, Measurement>
+}
+
+/** `attack` has the winning moves with their answers. The lab is left after that attack, on the repaired cluster. */
+export async function testRepair(
+  on: ChallengeLab,
+  service: LabBlock,
+  settings: readonly SettingChange[],
+  attack: readonly Move[],
+): Promise<RepairResult> {
+  const name = repairNameOf(settings)
+  const before = await runService(on, service, [])
+  const after = await runService(on, service, settings)
+  const { steps } = on.challenge.attack
+  const isKnown = steps.map(({ command }) => lineOf(command)).join() === attack.map(({ command }) => lineOf(command)).join()
+  const known = isKnown || steps.length === 0 ? null : await Attempt.replay(on, steps, settings)
+  await known?.decide()
+  const own = await Attempt.replay(on, attack, settings)
+  await own.decide()
+  const tests: readonly RepairTest[] = [
+    attackTest('own-attack', own),
+    ...(steps.length === 0 ? [] : [attackTest('known-attack', known ?? own)]),
+    { name: 'service', passed: after.failure === null, why: after.failure ?? '' },
+  ]
+  const holds = tests.every(({ passed }) => passed === true) && !on.signal.aborted
+  const failed: RepairCost = { what: 'requests of your attack that fail', before: failures(attack), after: failures(own.moves), unit: '' }
+  return { name, holds, tests, moves: own.moves, costs: holds ? [failed, ...compare(before, after)].filter(isNotable) : [] }
+}
+
+function attackTest(name: RepairTest['name'], { goal, setupFailure }: Attempt): RepairTest {
+  if (setupFailure !== null) return { name, passed: null, why: 'the set-up fails' }
+  return { name, passed: goal.status === 'unknown' ? null : goal.status === 'unmet', why: whyUnmet(goal) }
+}
+
+function failures(moves: readonly Move[]): number {
+  return moves.filter(({ command, answer }) => isClientCommand(command) && answer !== null && answer.status !== 'ok').length
+}
+
+/** Measures the latency of each request of the block, and each number that it stores with `let`. A comment names the measurement. */
+async function runService(on: ChallengeLab, block: LabBlock, settings: readonly SettingChange[]): Promise<ServiceRun> {
+  const measurements = new Map<number, Measurement>()
+  const { setupFailure } = await Attempt.start(on, settings)
+  if (setupFailure !== null) return { failure: setupFailure, measurements }
+  const { commands, why } = (await blockRunnerOn(on)(block)).result([])
+  let failure = why
+  for (const { line, command, says } of block.steps) {
+    const result = commands.find((ran) => ran.line === line)
+    if (result?.passed === false && says !== undefined) failure = `${says}: ${result.actual}`
+    if (result?.passed !== true) break
+    if (isClientCommand(command)) measurements.set(line, { what: says ?? command.text, value: result.ms, unit: 'ms' })
+    const value = command.name === 'let' ? on.lab.session.variables.get(command.variable) : null
+    if (typeof value === 'number' && says !== undefined) measurements.set(line, { what: says, value, unit: '' })
+  }
+  return { failure, measurements }
+}
+
+function compare(before: ServiceRun, after: ServiceRun): readonly RepairCost[] {
+  return [...after.measurements].flatMap(([line, { what, value, unit }]) => {
+    const earlier = before.measurements.get(line)
+    return earlier === undefined ? [] : { what, before: earlier.value, after: value, unit }
+  })
+}
+
+function isNotable({ before, after, unit }: RepairCost): boolean {
+  const [less, more] = [Math.min(before, after), Math.max(before, after)]
+  return unit === 'ms' ? more >= less * NOTABLE.factor && more - less >= NOTABLE.ms : less < more
+}
+
+const TEST_SENTENCES: Readonly<Record<RepairTest['name'], { readonly passed: string; readonly failed: string }>> = {
+  'own-attack': { passed: 'your attack fails now', failed: 'your attack still wins' },
+  'known-attack': { passed: 'the known attack fails now', failed: 'the known attack still wins' },
+  service: { passed: 'the system still serves', failed: 'the system no longer serves' },
+}
+
+export function describeTest({ name, passed, why }: RepairTest): string {
+  const sentences = TEST_SENTENCES[name]
+  if (passed === null) return `the lab cannot tell whether ${sentences.failed}: ${why}`
+  return passed ? sentences.passed : `${sentences.failed}${why === '' ? '' : `: ${why}`}`
+}

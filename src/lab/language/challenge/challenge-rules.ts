@@ -1,0 +1,80 @@
+/** Decides which commands a challenge allows. Playing, `run` and `mark` all ask here. */
+import { plural } from '../../../util/plural.ts'
+import type { ParsedCommand, SettingChange } from '../command-ast.ts'
+import { typedNameOf } from '../command-classification.ts'
+import { policyViolation } from '../forbidden-commands.ts'
+import type { Challenge } from '../lab-file/lab-file-types.ts'
+import { type MovePattern, matchesMove } from './move-pattern.ts'
+
+/** Taking a move back replays all earlier ones, so their number is limited. */
+export const MAX_MOVES = 30
+
+const LOOKS = ['status', 'nodes', 'links', 'ops', 'events', 'metrics', 'log', 'stderr', 'peek', 'before', 'offset']
+const SESSION_COMMANDS = ['help', 'learn', 'save', 'report', 'nothing']
+const TIME_COMMANDS = ['speed', 'step', 'pending', 'drop', 'at', 'after', 'every', 'every-stop']
+const JUDGING_COMMANDS = ['expect', 'always', 'check', 'let']
+
+/** Whether the command only shows the cluster. */
+export function isLook(command: ParsedCommand): boolean {
+  return LOOKS.includes(command.name) || (command.name === 'mode-command' && command.kind === 'view' && command.options === undefined)
+}
+
+export function isFree(command: ParsedCommand): boolean {
+  return isLook(command) || SESSION_COMMANDS.includes(command.name)
+}
+
+/** Returns why no challenge can have this command as a move, or null. */
+export function whyNeverMove(command: ParsedCommand): string | null {
+  const word = `"${typedNameOf(command)}"`
+  if (isFree(command) || command.name === 'undo' || command.name === 'play') return `${word} is always free, so it is no move`
+  if (TIME_COMMANDS.includes(command.name)) return `${word} is no move: in a challenge, time passes only with each move`
+  if (JUDGING_COMMANDS.includes(command.name)) return `${word} is no move: the lab checks the goal after each move`
+  if (command.name === 'set' || command.name === 'reset') return 'an attack may not change the settings'
+  return policyViolation(command, { allowedCommands: new Set(), reservedVariables: new Set() })
+}
+
+export function lineOf({ text, background }: ParsedCommand): string {
+  return background ? `${text} &` : text
+}
+
+/** Returns the patterns that are not used up. Each move counts for the first such pattern that it matches. */
+export function openPatterns({ moves, leader }: Pick<Challenge, 'moves' | 'leader'>, made: readonly string[]): readonly MovePattern[] {
+  const uses = new Map<MovePattern, number>()
+  const isOpen = (pattern: MovePattern): boolean => (uses.get(pattern) ?? 0) < (pattern.maxUses ?? MAX_MOVES)
+  for (const line of made) {
+    const used = moves.find((pattern) => isOpen(pattern) && matchesMove(pattern, line, leader))
+    if (used !== undefined) uses.set(used, (uses.get(used) ?? 0) + 1)
+  }
+  return moves.filter(isOpen)
+}
+
+/** Returns why the command may not follow the moves that were `made`, or null. */
+export function whyNotMove(challenge: Pick<Challenge, 'moves' | 'leader'>, made: readonly string[], command: ParsedCommand): string | null {
+  const { moves, leader } = challenge
+  const never = whyNeverMove(command)
+  if (never !== null) return never
+  if (made.length >= MAX_MOVES) return `an attack can have at most ${MAX_MOVES} moves. Take one back, or start again`
+  const matches = (pattern: MovePattern): boolean => matchesMove(pattern, lineOf(command), leader)
+  if (openPatterns(challenge, made).some(matches)) return null
+  const usedUp = moves.find(matches)
+  if (usedUp !== undefined) return `this challenge allows only ${plural(usedUp.maxUses ?? 0, 'move')} of this kind: ${usedUp.text}`
+  const name = typedNameOf(command)
+  const forms = moves.filter((pattern) => pattern.name === name).map(({ text }) => text)
+  if (forms.length > 0) return `this challenge allows "${name}" only as: ${forms.join('; ')}`
+  return `this challenge does not allow "${name}". Its moves are: ${[...new Set(moves.map((pattern) => pattern.name))].join(', ')}`
+}
+
+/** Returns the name of a repair, such as `r=2 w=2`, which does not depend on the order of its settings. */
+export function repairNameOf(settings: readonly SettingChange[]): string {
+  return settings
+    .map(({ name, value }) => `${name}=${value}`)
+    .sort()
+    .join(' ')
+}
+
+/** Returns the offered repair that a `reset` command names. */
+export function findRepair(choices: readonly (readonly SettingChange[])[], command: ParsedCommand): readonly SettingChange[] | undefined {
+  if (command.name !== 'reset' || command.mode !== null) return undefined
+  const nodes = command.nodes === null ? [] : [{ name: 'nodes', value: String(command.nodes) }]
+  return choices.find((choice) => repairNameOf(choice) === repairNameOf([...command.settings, ...nodes]))
+}
