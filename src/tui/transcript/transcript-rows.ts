@@ -186,6 +186,11 @@ function commandRows(item: CommandItem, nowMs: number, columns: number, style: S
   const only = lines.length === 1 ? (lines[0] ?? '') : null
   const arrow = span(`  ${glyphFor('answer', style)} `, 'dim')
   const tail = aside === '' ? [] : [span(`  ${aside}`, 'dim')]
+  const below = (texts: readonly string[], textTone: Tone): readonly StyledRow[] =>
+    wrapToRows(texts, columns - 2, textTone).map((row) => [span('  '), ...row])
+  // The note on a failed request may be its only explanation, so it must not be cut off.
+  const hasReason = outcome.type === 'answer' && outcome.answer.status !== 'ok' && outcome.answer.note !== undefined
+  if (hasReason && rowWidth([...head, ...tail]) > columns) return limitRows([head, ...below(lines, tone), ...below([aside], 'dim')])
   if (only !== null) {
     const oneRow = [...head, arrow, span(only, tone), ...tail]
     if (rowWidth(oneRow) <= columns) return [oneRow]
@@ -195,7 +200,7 @@ function commandRows(item: CommandItem, nowMs: number, columns: number, style: S
         [span('  '), span(only, tone)],
       ]
   }
-  return limitRows([[...head, ...tail], ...wrapToRows(lines, columns - 2, tone).map((row): StyledRow => [span('  '), ...row])])
+  return limitRows([[...head, ...tail], ...below(lines, tone)])
 }
 
 /** Shows a progress bar if the command's duration is known, or else the elapsed time. */
