@@ -337,7 +337,8 @@ export class Lab implements LabPort {
   }
 
   wrongSoFar(line: string, cursor: number): string | null {
-    return errorInPartialLine(line, cursor, this.language)
+    // A challenge has lines that are no commands.
+    return this.referee === null ? errorInPartialLine(line, cursor, this.language) : null
   }
 
   get scene(): Scene {

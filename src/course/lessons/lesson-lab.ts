@@ -58,7 +58,7 @@ export async function prepareLesson({ file, mode, until: heading, saver, ...opti
   return {
     player,
     run,
-    again: labRun.challenge ? lesson.command : `${lesson.command} --seed ${run.seed}${simulationFlags(simulation)}`,
+    again: `${lesson.command} --seed ${run.seed}${simulationFlags(simulation)}`,
     async open() {
       const lab = await Lab.open(run)
       saver.onSaveError((text) => lab.run.events.emit('note', text))
@@ -66,6 +66,6 @@ export async function prepareLesson({ file, mode, until: heading, saver, ...opti
       opened = lab
       return lab
     },
-    wantsViolation: (check) => labRun.challenge !== undefined || (opened !== null && expectsViolation(opened.run, labRun, check)),
+    wantsViolation: (check) => opened !== null && expectsViolation(opened.run, labRun, check),
   }
 }

@@ -1,5 +1,6 @@
 /** The lesson pane. It scrolls along as the lesson progresses, and handles the lesson's keys while the prompt is empty. */
 
+import { roundOf } from '../../course/challenges/game-state.ts'
 import { playLine } from '../../course/lessons/catalogue.ts'
 import { progressCounts, resumeCommand } from '../../course/lessons/lesson-builder.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
@@ -13,6 +14,7 @@ import type { Area, Guide } from '../screen/types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { fitRow, type Style, type StyledRow, span } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
+import { type ChallengeRows, challengeKeys, challengeRows, challengeSummary, goalRows } from './challenge-rows.ts'
 import { type LessonRows, lessonRows } from './lesson-rows.ts'
 import { beginsWithTask, formatChoiceKeys, lessonPanelRows, lessonSummaryLines } from './status-panel.ts'
 
@@ -33,7 +35,7 @@ interface RenderedLesson {
   readonly roomy: boolean
   readonly style: Style
   readonly open: boolean
-  readonly lesson: LessonRows
+  readonly lesson: LessonRows | ChallengeRows
   readonly rows: readonly StyledRow[]
 }
 
@@ -66,11 +68,24 @@ export class LessonGuide implements Guide {
     }
   }
 
+  get challenge(): Guide['challenge'] {
+    const { game } = this.#player.state
+    return game && { isWon: game.goal.status === 'met' && game.repair === null }
+  }
+
   rows(area: Area, style: Style): readonly StyledRow[] {
+    const { state } = this.#player
+    const pinned = state.game === undefined ? [] : goalRows(state, state.game, area.columns, style)
+    if (pinned.length > 0 && pinned.length >= area.rows) return pinned.slice(0, area.rows)
+    return [...pinned, ...this.#scrolledRows({ ...area, rows: area.rows - pinned.length }, style)]
+  }
+
+  #scrolledRows(area: Area, style: Style): readonly StyledRow[] {
     this.#lastViewport = { area, style }
     const { rows, lesson } = this.#render(area, style)
     this.#resize(area, rows.length)
-    this.#autoScroll(rows.length, lesson)
+    if ('news' in lesson) this.#scrollToNews(lesson)
+    else this.#autoScroll(rows.length, lesson)
     this.#rowCount = rows.length
     const shown = rows.slice(this.#top, this.#top + this.#height)
     const below = rows.length - this.#top - this.#height
@@ -83,7 +98,8 @@ export class LessonGuide implements Guide {
 
   /** The command to suggest at the prompt: a task's revealed solution, or the command to play the next lesson. Null if none. */
   get ghost(): string | null {
-    const { phase, blocks } = this.#player.state
+    const { phase, blocks, game, next } = this.#player.state
+    if (game !== undefined) return next && roundOf(game) === 'done' ? playLine(next, 'prompt') : null
     if (phase.kind === 'turn' && phase.shown) return blocks.get(phase.at)?.steps.find(({ line }) => line === phase.line)?.command ?? null
     return phase.kind === 'done' && phase.outcome.next !== null ? playLine(phase.outcome.next, 'prompt') : null
   }
@@ -94,7 +110,8 @@ export class LessonGuide implements Guide {
   }
 
   get isRebuilding(): boolean {
-    return this.#player.state.phase.kind === 'rebuilding'
+    const { phase, game } = this.#player.state
+    return phase.kind === 'rebuilding' || game?.activity === 'replaying'
   }
 
   get takesDigits(): boolean {
@@ -103,8 +120,9 @@ export class LessonGuide implements Guide {
 
   get keys(): string {
     this.#renderIfStale()
-    const { phase, notice } = this.#player.state
+    const { phase, notice, game } = this.#player.state
     const back = this.#top > 0 ? ' · ctrl-b back' : ''
+    if (game !== undefined) return game.activity === 'waiting' ? `${challengeKeys(game)}${back}` : 'the lab is working'
     if (!this.#atEnd && phase.kind !== 'running') return `Enter shows more${back}`
     switch (phase.kind) {
       case 'asking':
@@ -156,6 +174,7 @@ export class LessonGuide implements Guide {
 
   summary(): readonly string[] {
     const { state } = this.#player
+    if (state.game !== undefined) return challengeSummary(state, state.game, this.#flags)
     if (state.phase.kind === 'done') return lessonSummaryLines(state, state.phase.outcome.next, 'shell', this.#flags)
     const { lesson, blocks, phase } = state
     const { steps, of } = progressCounts(state)
@@ -171,7 +190,7 @@ export class LessonGuide implements Guide {
   #handleNamedKey(name: string): boolean {
     switch (name) {
       case 'enter':
-        if (this.#atEnd) this.#player.advance()
+        if (this.#atEnd && this.challenge === undefined) this.#player.advance()
         else this.#scrollBy(this.#height - 1 - PAGE_OVERLAP_ROWS)
         return true
       case 'ctrl-o':
@@ -226,10 +245,11 @@ export class LessonGuide implements Guide {
     const same =
       cached?.state === state && cached.columns === columns && cached.roomy === roomy && cached.open === open && cached.style === style
     if (cached !== null && same) return cached
-    const lesson = lessonRows(state, columns, style, { roomy, open })
+    const { game } = state
+    const lesson = game === undefined ? lessonRows(state, columns, style, { roomy, open }) : challengeRows(state, game, columns, style)
     // On a small screen, omit the status panel if the key hints below the prompt already say the same.
     const isRedundant = isPanelRedundant(state.phase) && (state.notice === null || state.phase.kind === 'asking')
-    const panel = !roomy && isRedundant ? [] : lessonPanelRows(state, columns, style)
+    const panel = game !== undefined || (!roomy && isRedundant) ? [] : lessonPanelRows(state, columns, style)
     const rows = panel.length === 0 ? lesson.rows : [...lesson.rows, [], ...panel]
     this.#rendered = { state, columns, roomy, style, open, lesson, rows }
     return this.#rendered
@@ -238,7 +258,7 @@ export class LessonGuide implements Guide {
   /** Re-renders if the state has changed, so that keys act on the newest state even before it is drawn. */
   #renderIfStale(): void {
     if (this.#lastViewport !== null && this.#rendered?.state !== this.#player.state)
-      this.rows(this.#lastViewport.area, this.#lastViewport.style)
+      this.#scrolledRows(this.#lastViewport.area, this.#lastViewport.style)
   }
 
   /**
@@ -274,6 +294,13 @@ export class LessonGuide implements Guide {
       this.#top = reading ? Math.min(last, firstNewRow - (followsBlock ? Math.floor(this.#height * PREVIOUS_BLOCK_FRACTION) : 0)) : last
     this.#top = Math.max(0, Math.min(last, this.#top))
     this.#scrollKey = place
+  }
+
+  #scrollToNews({ rows, firstNewRow, news }: ChallengeRows): void {
+    // The rows also grow when the goal has been judged, which is after the move's answer.
+    const key = `${rows.length} ${news}`
+    this.#top = Math.max(0, Math.min(rows.length - this.#height, key === this.#scrollKey ? this.#top : firstNewRow))
+    this.#scrollKey = key
   }
 
   get #atEnd(): boolean {

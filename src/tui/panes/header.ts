@@ -19,6 +19,8 @@ export interface HeaderInput {
   readonly scene: Scene
   /** Seconds by which the frozen screen lags behind the cluster; null if it is not frozen. */
   readonly heldSeconds: number | null
+  /** Whether a challenge's goal is met. The violation is then a success. */
+  readonly isWon?: boolean | undefined
   /** The keys that open the invariants view, if its number key alone does not. */
   readonly proofKeys?: string | undefined
 }
@@ -57,7 +59,8 @@ export function headerRows(input: HeaderInput, columns: number, style: Style): r
 }
 
 /** Returns the longest wording of the verdict that leaves room for the health state and the start of its reason. */
-function fittingVerdict({ scene, proofKeys = INVARIANTS_VIEW }: HeaderInput, columns: number, style: Style): StyledRow {
+function fittingVerdict({ scene, isWon, proofKeys = INVARIANTS_VIEW }: HeaderInput, columns: number, style: Style): StyledRow {
+  if (isWon) return [span(`${glyphFor('holds', style)} goal met`, 'good')]
   const badges = verdictBadges(summariseVerdicts(scene), proofKeys, style)
   const healthCells = Math.min(RESERVED_HEALTH_CELLS, rowWidth(healthSpans(scene, false, columns, style).row) + 1)
   return badges.find((badge) => rowWidth(badge) + healthCells <= columns) ?? badges.at(-1) ?? []

@@ -24,6 +24,7 @@ export interface ScreenProps {
   readonly heldSeconds: number | null
   /** As in `HeaderInput`. */
   readonly proofKeys?: string | undefined
+  readonly isWon?: boolean | undefined
   /** The node that is highlighted in the node table, or null. */
   readonly selected: string | null
   readonly moreNodesBy: string

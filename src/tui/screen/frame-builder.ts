@@ -115,6 +115,7 @@ export function layoutOf({ scene, state, guide }: ScreenModel, size: Area): Scre
     nodes: scene.nodes.length,
     banner: guide === null ? bannerLines(scene, size.columns).length : 0,
     guided: guide !== null,
+    isChallenge: guide?.challenge !== undefined,
     isPartitioned: isPartitioned(scene),
     hasOverlay: visibleView(state) === OVERLAY_VIEW,
     isSlowMotion: scene.slowMotion !== undefined,
@@ -141,7 +142,7 @@ export function buildFrame(model: ScreenModel, size: Area, style: Style): Screen
   const moreNodesBy = `Esc ${glyphFor('upDown', style)}`
   const selected = state.focus === 'nodes' ? state.node : null
   const isTyping = state.focus === 'filter' || (state.focus === 'prompt' && (state.editor.line !== '' || guide?.takesDigits === true))
-  const header = { heldSeconds, proofKeys: isTyping ? `Esc ${INVARIANTS_VIEW}` : undefined }
+  const header = { heldSeconds, isWon: guide?.challenge?.isWon, proofKeys: isTyping ? `Esc ${INVARIANTS_VIEW}` : undefined }
   return {
     props: { scene, layout, style, ...header, selected, moreNodesBy, ...body, guide: guideRows, bottom, columns: size.columns },
     cursor: prompt.column === null ? null : { row: size.rows - bottom.length, column: prompt.column },

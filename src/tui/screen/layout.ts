@@ -7,6 +7,7 @@ export interface ScreenLayoutInput extends Area {
   readonly nodes: number
   readonly banner: number
   readonly guided: boolean
+  readonly isChallenge?: boolean
   /** Whether the network is partitioned. */
   readonly isPartitioned?: boolean
   /** Whether help or a long answer is open. It takes the rows of the transcript's tail, and of a lesson above the lab. */
@@ -52,6 +53,11 @@ const MIN_TRANSCRIPT_ROWS = 5
 const MIN_GUIDED_TRANSCRIPT_ROWS = 1
 /** Minimum height of the lesson pane. To make room for it, the node table shrinks and scrolls. */
 const MIN_GUIDE_ROWS = 6
+/** A challenge's goal and count of moves, which no overlay covers. */
+const GOAL_ROWS = 2
+/** In a challenge, the transcript needs room for a command and its refusal. */
+const CHALLENGE_TRANSCRIPT_ROWS = 3
+const MIN_CHALLENGE_ROWS = 10
 const HEADER_ROWS = 2
 /** Height of the compact topology diagram, which has only the box borders. TALL_TOPOLOGY_ROWS is used if the screen has rows to spare. */
 const TOPOLOGY_ROWS = 2
@@ -74,7 +80,7 @@ export function screenLayout(input: ScreenLayoutInput): ScreenLayout {
   const guideColumns = beside ? Math.floor(columns * GUIDE_FRACTION) : columns
   const labColumns = beside ? columns - guideColumns - 3 : columns
   const bottom = rows >= 12 ? (['prompt', 'hint', 'keys'] as const) : rows >= 6 ? (['prompt', 'hint'] as const) : (['prompt'] as const)
-  const guideRows = guided && !beside && input.hasOverlay !== true ? stackedGuideRows(input, bottom.length) : 0
+  const guideRows = guided && !beside ? stackedGuideRows(input, bottom.length) : 0
   const inner = allocateRows(input, labColumns, Math.max(0, rows - guideRows - bottom.length))
   const panes = input.isSlowMotion === true ? withFlights(inner, input.nodes, guided) : inner
   const guide = beside ? { columns: guideColumns, rows: rows - bottom.length } : guideRows > 0 ? { columns, rows: guideRows } : null
@@ -88,11 +94,16 @@ function tailRows(body: number): number {
   return body >= 8 ? 1 : 0
 }
 
-/** Height of a lesson above the lab: two fifths of the screen, or less if the node table needs the rows. */
-function stackedGuideRows({ rows, nodes }: ScreenLayoutInput, bottom: number): number {
-  const share = Math.floor(rows * 0.4)
-  const remaining = rows - bottom - HEADER_ROWS - (nodes + 1) - MIN_GUIDED_TRANSCRIPT_ROWS
-  return Math.min(share, Math.max(MIN_GUIDE_ROWS, remaining))
+/** Height of a lesson above the lab: two fifths of the screen, half for a challenge, or less if the node table needs the rows. */
+function stackedGuideRows({ rows, nodes, isChallenge, hasOverlay }: ScreenLayoutInput, bottom: number): number {
+  const share = Math.floor(rows * (isChallenge ? 0.5 : 0.4))
+  if (hasOverlay) return isChallenge ? Math.min(share, GOAL_ROWS) : 0
+  const remaining = rows - bottom - HEADER_ROWS - (nodes + 1) - guidedTranscriptRows(isChallenge)
+  return Math.min(share, Math.max(isChallenge ? MIN_CHALLENGE_ROWS : MIN_GUIDE_ROWS, remaining))
+}
+
+function guidedTranscriptRows(isChallenge = false): number {
+  return isChallenge ? CHALLENGE_TRANSCRIPT_ROWS : MIN_GUIDED_TRANSCRIPT_ROWS
 }
 
 type Inner = Omit<ScreenLayout, 'guide' | 'beside' | 'columns' | 'bottom'>
@@ -110,7 +121,7 @@ function withFlights(inner: Inner, nodeCount: number, guided: boolean): Inner {
 
 /** Allocates the rows above the prompt in order of importance. */
 function allocateRows(
-  { nodes, banner, guided, isPartitioned, hasOverlay, viewLines = 0, columns: screenColumns }: ScreenLayoutInput,
+  { nodes, banner, guided, isChallenge, isPartitioned, hasOverlay, viewLines = 0, columns: screenColumns }: ScreenLayoutInput,
   columns: number,
   rows: number,
 ): Inner {
@@ -124,7 +135,9 @@ function allocateRows(
   const header = take(HEADER_ROWS, 1, 1)
   const transcriptReserve = Math.min(MIN_TRANSCRIPT_ROWS, remaining)
   const besideNodes =
-    guided && columns === screenColumns ? Math.min(MIN_GUIDED_TRANSCRIPT_ROWS, remaining) : transcriptReserve + (remaining > 16 ? 2 : 0)
+    guided && columns === screenColumns
+      ? Math.min(guidedTranscriptRows(isChallenge), remaining)
+      : transcriptReserve + (remaining > 16 ? 2 : 0)
   const viewRows = viewLines === 0 ? 0 : 1 + Math.min(viewLines, Math.max(MODE_VIEW_LINES, Math.floor(rows / 3) - 1))
   const modeView = take(viewRows, 2, Math.min(besideNodes, transcriptReserve) + Math.min(nodes + 1, MIN_TABLE_ROWS))
   // The table needs a header and at least two nodes; further nodes scroll.
@@ -138,7 +151,7 @@ function allocateRows(
   const sideColumns =
     columns >= WIDE_SCREEN_COLUMNS && remaining >= 8 ? Math.min(MAX_SIDEBAR_COLUMNS, Math.floor(columns * SIDEBAR_FRACTION)) : 0
   // Rows that the topology diagram must leave for the transcript. During a partition in a lesson, one row is enough.
-  const belowTopology = guided && isPartitioned === true ? MIN_GUIDED_TRANSCRIPT_ROWS : MIN_TRANSCRIPT_ROWS
+  const belowTopology = guided && isPartitioned === true ? guidedTranscriptRows(isChallenge) : MIN_TRANSCRIPT_ROWS
   const topology =
     sideColumns === 0 ? take(remaining >= TALL_TOPOLOGY_FROM_ROWS ? TALL_TOPOLOGY_ROWS : TOPOLOGY_ROWS, TOPOLOGY_ROWS, belowTopology) : 0
   const tail = hasOverlay === true ? 0 : tailRows(rows - header)

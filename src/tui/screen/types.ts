@@ -52,6 +52,8 @@ export interface Guide {
   readonly takesDigits?: boolean
   /** Whether commands are being repeated to start the lesson at a later section. The transcript then shows only failures. */
   readonly isRebuilding?: boolean
+  /** Set in a challenge. `isWon` says whether the cluster on the screen is one whose goal is met. */
+  readonly challenge?: { readonly isWon: boolean } | undefined
   /** Key hints for the bottom row, such as `Enter runs the next step · e explains`. */
   readonly keys: string
   /** Lets the lesson handle a key pressed at an empty prompt. Returns true if the lesson consumed the key. */

@@ -75,7 +75,9 @@ export async function runInteractiveSession(
     const code = await screen.run()
     for (const error of errors) terminal.write(`splitbrain: ${printable(messageOf(error))}\n`)
     if (screen.wasOpenAtExit) {
-      const summary = [...exitSummaryOf(lab, screen.counts, screen.lastScene, options.lesson), ...(guide?.summary() ?? [])]
+      // The counts and the verdict of a challenge would be those of its replays.
+      const ofRun = guide?.challenge === undefined ? exitSummaryOf(lab, screen.counts, screen.lastScene, options.lesson) : []
+      const summary = [...ofRun, ...(guide?.summary() ?? [])]
       terminal.write(`${wrapShellCommands(summary.map(printable), terminal.size.columns).join('\n')}\n`)
     }
     return { code, lesson: screen.lesson }

@@ -22,8 +22,8 @@ const SIZES = ['80x24', '120x40'].filter((size) => (process.env.SIZE ?? size) ==
 const { LESSONS, SCREENS, READS = '0' } = process.env
 /** A screen is saved once its key-hint row has been unchanged for this long. */
 const KEPT_AFTER_MS = 500
-/** Skip the exercises, which the marking tests cover, and the `soak` labs, which only run for a long time. */
-const all = lessonNames().filter((name) => !/^(?:exercises|soak)\//.test(name))
+/** Skip the exercises and challenges, which have their own tests, and the `soak` labs, which only run for a long time. */
+const all = lessonNames().filter((name) => !/^(?:exercises|challenges|soak)\//.test(name))
 const load = async (name: string) => (await loadLabs({ paths: [name], stdin: null, tags: [] }))[0]
 const themes = all.map(dirname)
 const names = all.filter((name, i) => (LESSONS === undefined ? themes.indexOf(themes[i]) === i : new RegExp(LESSONS).test(name)))
