@@ -2,8 +2,10 @@
  * One attempt at a challenge: a fresh cluster, the set-up, and then moves. Each move starts at a time that only the earlier moves decide.
  * So the same moves give the same run in the terminal, in the page, after an undo and in marking.
  */
+
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { abortableDelay } from '../commands/command-context.ts'
+import { endIdleChecker } from '../expect/checks/checker-thread.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand, SettingChange } from '../language/command-ast.ts'
 import type { Challenge, LabBlock } from '../language/lab-file/lab-file-types.ts'
@@ -16,7 +18,7 @@ import { judgeGoal } from './goal.ts'
 import type { Goal, Move } from './result-types.ts'
 
 /** The end of each pause, in which the host stops time for the student. The page needs a few ticks of it to deliver an input. */
-const INPUT_WINDOW_MS = 200
+const INPUT_WINDOW_MS = 80
 
 export interface ChallengeLab {
   readonly lab: Lab
@@ -47,6 +49,8 @@ export class Attempt {
     await lab.reset(() => ({ ...options, ...repaired, isChallenge: true }), 'forgotten')
     // The folders of abandoned attempts would displace the user's other runs.
     for (const folder of lab.earlier.splice(0)) removeRunFolder(folder)
+    // With the thread of an earlier attempt, the first check would take less time.
+    endIdleChecker()
     lab.run.makesFinalReads = false
     await waitUntilReady(lab, signal)
     for (const block of challenge.setup) {

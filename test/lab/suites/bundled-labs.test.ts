@@ -51,7 +51,7 @@ test('the syllabus lists every lab, with its title and how long it takes', () =>
 
 /** Extracts command and answer lines by the first version's rule, which recognised only unindented lab blocks. */
 function plainSteps(text: string): readonly string[] {
-  const blocks = [...text.matchAll(/^```lab(?: [^\n]*)?\n([\s\S]*?)^```$/gm)].map(([, body = '']) => body.split('\n'))
+  const blocks = [...text.matchAll(/^```lab(?: (?!challenge)[^\n]*)?\n([\s\S]*?)^```$/gm)].map(([, body = '']) => body.split('\n'))
   return blocks.flat().filter((line) => line !== '' && !line.startsWith('> #'))
 }
 

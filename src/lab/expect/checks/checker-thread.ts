@@ -65,7 +65,11 @@ function newThread(): Worker {
 }
 
 function keepIdle(worker: Worker): void {
-  idleWorker = { worker, timer: setTimeout(() => void takeIdleWorker()?.terminate(), IDLE_WORKER_MS).unref() }
+  idleWorker = { worker, timer: setTimeout(endIdleChecker, IDLE_WORKER_MS).unref() }
+}
+
+export function endIdleChecker(): void {
+  void takeIdleWorker()?.terminate()
 }
 
 function takeIdleWorker(): Worker | null {

@@ -11,7 +11,7 @@ test.each(Object.entries(REQUESTS))('in %s mode, looking and undoing change no e
   const moves = faultsAround(request)
   const file = join(mkdtempSync(join(tmpdir(), 'level-')), 'level.md')
   const rules = ['goal: none', 'best: 1', ...moves.map((move) => `move: ${move}`)].join('\n')
-  const blocks = [`challenge\n${rules}`, 'todo attack', 'check attack\n> expect faults > 9']
+  const blocks = [`challenge\n${rules}`, 'todo attack', 'check attack\n> expect faults > 9\n> expect available']
   writeFileSync(file, `---\nmode: ${mode}\nseed: 3\n---\n${blocks.map((block) => `\`\`\`lab ${block}\n\`\`\`\n`).join('')}`)
   await withChallenge(file, async ({ type, trace, game }) => {
     await type(...moves)
