@@ -12,6 +12,8 @@ export interface MenuLesson {
   /** The glossary's terms for which `learn` names this lesson. */
   readonly terms: readonly TermNames[]
   readonly minutes: number
+  /** Set for a challenge: the user's best score, or else the length of the known solution. */
+  readonly score?: string | undefined
   /** When the lesson was last played, in Unix milliseconds; 0 if never or unknown. */
   readonly playedAtMs: number
   /** `run`: played to its end. `learnt`: and every question was answered correctly. */

@@ -4,7 +4,7 @@ import type { MessageRecord } from '../events/event-types.ts'
 import type { Scene } from '../events/scene/scene.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Area } from '../tui/screen/types.ts'
-import type { LessonInput, LessonView } from './lesson/lesson-view.ts'
+import type { AllowedMoves, LessonInput, LessonView } from './lesson/lesson-view.ts'
 import type { MenuLesson } from './menu-lesson.ts'
 import type { PageContent } from './pack/page-content.ts'
 import type { NextInput } from './run/next-input.ts'
@@ -29,6 +29,8 @@ export interface PictureScene
   extends Omit<Scene, 'events' | 'throughput' | 'messages' | 'unseen' | 'marks' | 'healthTimeline' | 'traffic'> {
   /** The newest batch of traced messages, which is a sample. At speed 1 they have arrived long before they can be drawn. */
   readonly traced: readonly MessageRecord[]
+  /** Set in a challenge. */
+  readonly allowedMoves?: AllowedMoves
 }
 
 /** The moment that the page shows. All times in `…Ms` are virtual time since the session began, which no `speed` or `reset` affects. */

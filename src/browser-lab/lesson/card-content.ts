@@ -11,6 +11,7 @@ import { exitOfSuite, statusOfCheck, unexplainedIncidents } from '../../report/e
 import { formatCheckVerdict } from '../../report/formats/reporter-phrases.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import type { Card } from './cards.ts'
+import { challengeContent } from './challenge-card.ts'
 import type { CardContent, Remark } from './lesson-view.ts'
 import { richBlocks, richInline, type TextContext } from './rich-text.ts'
 import { pendingTask, shownSteps, withValues } from './shown-steps.ts'
@@ -29,6 +30,7 @@ export function contentOf(card: Card, state: PlayState, name: string, mode: Mode
     modeTerms: mode.display?.glossary,
     substitute: (text) => withValues(text, variables),
   }
+  if (state.game !== undefined) return challengeContent(state, state.game, context)
   const { lines = [], ...body } = bodyOf(card, state, context)
   return {
     heading: richInline(card.heading, context, WITHOUT_CONTROLS),

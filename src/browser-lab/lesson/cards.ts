@@ -1,6 +1,6 @@
 /** Divides a lesson into cards, of which the page shows one at a time, and finds the player's place among them. */
 import { currentPartIndex } from '../../course/lessons/player/position.ts'
-import type { Lesson, PlayState } from '../../course/lessons/player/state.ts'
+import type { PlayState } from '../../course/lessons/player/state.ts'
 import { passagesOf } from './rich-text.ts'
 
 export interface Card {
@@ -13,7 +13,9 @@ export interface Card {
   readonly passage: string
 }
 
-export function cardsOf({ parts, title }: Lesson): readonly Card[] {
+/** A challenge has a single card. */
+export function cardsOf({ lesson: { parts, title }, game }: PlayState): readonly Card[] {
+  if (game !== undefined) return [{ kind: 'block', at: parts.indexOf(game.challenge.attack), heading: title, passage: '' }]
   const cards: Card[] = []
   const unrevealed: number[] = []
   let heading = title
@@ -43,7 +45,7 @@ export function cardsOf({ parts, title }: Lesson): readonly Card[] {
 
 /** Returns the index of the card at which the player waits or works. The student cannot read beyond it. */
 export function frontierOf(cards: readonly Card[], state: PlayState): number {
-  return cardOfPart(cards, currentPartIndex(state))
+  return state.game === undefined ? cardOfPart(cards, currentPartIndex(state)) : 0
 }
 
 /** Returns the index of the latest card on which the student has acted; -1 before the first action. */

@@ -25,7 +25,8 @@ export class LessonClock {
   }
 
   get mustRun(): boolean {
-    return this.#run.nowMs < this.#stopAtMs
+    const { game, nowMs } = this.#run
+    return game === undefined ? nowMs < this.#stopAtMs : game.activity !== 'waiting'
   }
 
   afterTick(): void {

@@ -1,5 +1,7 @@
 /** What the page shows of a lesson: one card, and what the student can do there. */
 import type { StepProgress } from '../../course/lessons/player/state.ts'
+import type { Condition } from '../../lab/challenge/result-types.ts'
+import type { MovePattern } from '../../lab/language/challenge/move-pattern.ts'
 import type { NextInput } from '../run/next-input.ts'
 import type { Card } from './cards.ts'
 import type { RichText } from './rich-text.ts'
@@ -14,11 +16,25 @@ export type LessonInput = NextInput | { readonly move: ReaderMove }
 export type LessonAction = LessonInput | { readonly open: string }
 
 export interface LessonButton {
-  readonly id: ReaderMove | 'run' | 'task' | 'check' | 'undo' | 'keep' | 'retry' | 'continue' | 'stop' | 'finish' | 'next-lesson'
+  readonly id:
+    | ReaderMove
+    | 'run'
+    | 'task'
+    | 'check'
+    | 'undo'
+    | 'keep'
+    | 'retry'
+    | 'continue'
+    | 'stop'
+    | 'finish'
+    | 'next-lesson'
+    | 'reset'
+    | 'hint'
   readonly label: string
   /** The command that the button gives. */
   readonly command?: string
   readonly action: LessonAction
+  readonly isDisabled?: boolean
 }
 
 export interface ShownStep {
@@ -40,7 +56,32 @@ export interface Remark {
   readonly text: RichText
 }
 
+/** The patterns of a challenge that are not used up, and the mode's word for its leader. */
+export interface AllowedMoves {
+  readonly patterns: readonly MovePattern[]
+  readonly leader: string
+}
+
+/** The proof of the win, or the result of the latest repair. */
+export interface ChallengeOutcome {
+  readonly remarks: readonly Remark[]
+  readonly witness: readonly string[]
+  readonly steps: readonly ShownStep[]
+}
+
+export interface ChallengeView {
+  readonly round: 'attack' | 'repair' | 'done'
+  readonly score: string
+  readonly goal: RichText
+  /** Empty unless the round's goal has several. */
+  readonly conditions: readonly Condition[]
+  readonly patterns: readonly MovePattern[]
+  readonly repairs: readonly string[]
+  readonly outcome: ChallengeOutcome | null
+}
+
 export interface CardContent {
+  readonly challenge?: ChallengeView
   readonly heading: RichText
   readonly text: RichText
   readonly steps?: readonly ShownStep[]

@@ -70,7 +70,8 @@ export class FineTrace implements RunObserver {
     const { lab } = this.#run
     this.#credit = Math.min(MAX_CREDIT, this.#credit + CREDIT_PER_TICK)
     const hasCredit = this.#credit > (this.#recording === null ? MAX_CREDIT / 2 : CREDIT_PER_TICK)
-    if (!hasCredit || lab.resetting || lab.scene.slowMotion !== undefined || lab.run.load.running) this.#recording = null
+    if (!hasCredit || this.#run.isRebuilding || lab.resetting || lab.scene.slowMotion !== undefined || lab.run.load.running)
+      this.#recording = null
     else if (this.#recording?.cluster !== lab.run) {
       this.#recording = {
         cluster: lab.run,
@@ -80,6 +81,7 @@ export class FineTrace implements RunObserver {
       }
       this.#statuses.clear()
     }
+    if (this.#run.isRebuilding) return
     this.#recording?.drawing.endTick(lab.scene, this.#run.nowMs)
     this.#add(null)
     const { length, 0: oldest } = this.#points

@@ -3,16 +3,16 @@
  * in Node. For that, all inputs of a tick must be given in one synchronous stretch, and nothing else may call into the lab's clock.
  */
 
+import type { GameState } from '../../course/challenges/game-state.ts'
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
 import type { Answer } from '../../lab/answer-types.ts'
 import type { Lab } from '../../lab/lab.ts'
-import type { ParsedCommand } from '../../lab/language/command-ast.ts'
 import { DEFAULT_TIMING } from '../../protocol/timing-seed.ts'
 import type { RunObserver } from '../../runtime/process/run-observer.ts'
 import { boot, type SimulatedLab } from '../../simulated-lab/boot.ts'
 import { isLine } from './link.ts'
-import { whyNotCommand } from './page-rules.ts'
+import { isGameLine, whyNotCommand } from './page-rules.ts'
 import { type Input, LIMITS, type Press, type Recording, Refused, type Setup, TICK_MS, type TimedInput } from './recording.ts'
 
 export interface RunOptions {
@@ -78,6 +78,16 @@ export class RecordedRun {
     return this.#booted.computer.hash
   }
 
+  /** Set in a challenge. */
+  get game(): GameState | undefined {
+    return this.player?.state.game
+  }
+
+  /** Whether a challenge is rebuilding its cluster. The page neither shows nor stores these moments. */
+  get isRebuilding(): boolean {
+    return this.game?.activity === 'replaying'
+  }
+
   /** Whether a command of the user waits for its answer. */
   get isAnswering(): boolean {
     return this.#unanswered.size > 0
@@ -108,12 +118,19 @@ export class RecordedRun {
   }
 
   /** Throws the lab's usage error if the line is no command, and Refused if the page does not run it. */
-  checkLine(line: string): ParsedCommand {
+  checkLine(line: string): void {
     if (!isLine(line)) throw new Refused(`a line in the page has at most ${LIMITS.lineLength} characters, and no control characters`)
-    const command = this.lab.parse(line)
-    const why = whyNotCommand(command)
+    const why = this.#whyNot(line)
     if (why !== null) throw new Refused(why)
-    return command
+  }
+
+  #whyNot(line: string): string | null {
+    try {
+      return whyNotCommand(this.lab.parse(line))
+    } catch (error) {
+      if (this.game !== undefined && isGameLine(line)) return null
+      throw error
+    }
   }
 
   /** Starts a command. Call it only while `takesCommand`. If it throws as `checkLine` does, the line is not recorded. */

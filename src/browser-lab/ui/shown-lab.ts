@@ -12,6 +12,10 @@ export function lessonOf({ setup }: LabState): string | null {
   return setup !== null && 'lesson' in setup ? setup.lesson : null
 }
 
+export function isChallenge({ scene }: LabState): boolean {
+  return scene?.allowedMoves !== undefined
+}
+
 export function isInPast({ moment }: LabState): boolean {
   return moment !== null && moment.atMs < moment.endMs
 }

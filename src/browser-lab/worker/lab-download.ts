@@ -1,14 +1,18 @@
 /** Turns a moment of the run into the lab that "Download as lab" gives. */
+
+import { savedAttackOf } from '../../course/challenges/saved-attack.ts'
 import { labTextOf } from '../../lab/commands/saved-session.ts'
 import { commandNameOfLine } from '../../lab/language/command-classification.ts'
 import type { FromWorker } from '../messages.ts'
 import { shownChecksOf } from './shown-checks.ts'
 import type { Frame } from './timeline.ts'
 
-/** The page's slow motion is for watching, and would only make the lab twenty times longer. Steps need their stopped time, though. */
-export async function labDownloadOf(frame: Frame): Promise<FromWorker> {
-  const { session, isAfterReset } = frame
+/** `first` is the run's first moment, which has a challenge's settings before any repair. */
+export async function labDownloadOf(frame: Frame, first: Frame = frame): Promise<FromWorker> {
+  const { session, isAfterReset, lesson: play } = frame
+  if (play?.game !== undefined) return { type: 'lab', text: savedAttackOf(play.game, { ...first.session.setup, title: play.lesson.title }) }
   const given = session.transcript.slice(0, session.length)
+  // The page's slow motion is for watching, and would only make the lab twenty times longer. Steps need their stopped time, though.
   const hasSteps = given.some(({ text }) => commandNameOfLine(text) === 'step')
   const transcript = hasSteps ? given : given.filter(({ text }) => commandNameOfLine(text) !== 'speed')
   const checks = shownChecksOf(frame)

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { COURSE_TERMS } from '../../course/glossary/course-terms.ts'
-import { type LessonInfo, lessonList, lessonStatus, nextLesson } from '../../course/lessons/catalogue.ts'
+import { type LessonInfo, lessonList, lessonStatus, nextLesson, scoreLabel } from '../../course/lessons/catalogue.ts'
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
 import { type LessonProgress, readProgress, saveProgress } from '../../course/lessons/progress-store.ts'
 import { themeTitles } from '../../lab/suites/lesson-index.ts'
@@ -27,6 +27,7 @@ export function menuLessons(): readonly MenuLesson[] {
       themeTitle: titles.get(theme) ?? '',
       terms: COURSE_TERMS.filter((term) => term.lesson === name).map(({ word, also = [] }) => ({ word, also })),
       minutes,
+      score: scoreLabel(lesson) ?? undefined,
       playedAtMs: playedAtMs(progress),
       status: lessonStatus(lesson),
     }

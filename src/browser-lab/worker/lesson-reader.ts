@@ -8,6 +8,7 @@ import { MODE_VIEW_KEY, viewKeyOf } from '../../lab/language/lab-file/view-direc
 import { messageOf } from '../../util/error-message.ts'
 import { contentOf } from '../lesson/card-content.ts'
 import { type Card, cardsOf, frontierOf, latestActionOf } from '../lesson/cards.ts'
+import { challengeButtons, showsEffect } from '../lesson/challenge-card.ts'
 import type { LessonButton, LessonMotion, LessonView, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
 import { playerButtons } from '../lesson/player-buttons.ts'
 import type { Playhead } from './playhead.ts'
@@ -25,6 +26,8 @@ export class LessonReader {
   /** The `latestActionOf` the shown moment. When time changes it, the card follows. */
   #followed = -1
   #own: (OwnCommand & { readonly answeredMs: number }) | null = null
+  /** The state of a challenge when `#own` was given. */
+  #gameBefore: PlayState['game']
   /** The playback speed to restore after `again`. */
   #speedBefore: number | null = null
   #sent: readonly unknown[] = []
@@ -32,7 +35,7 @@ export class LessonReader {
   constructor(name: string, playhead: Playhead) {
     this.#name = name
     this.#playhead = playhead
-    this.#cards = cardsOf(this.#state.lesson)
+    this.#cards = cardsOf(this.#state)
   }
 
   get #state(): PlayState {
@@ -62,6 +65,7 @@ export class LessonReader {
       if (this.#own === pending) this.#own = { line, answer: { text, isOk }, answeredMs: this.#playhead.present.atMs }
     }
     this.#own = pending
+    this.#gameBefore = this.#state.game
     coming.then(
       (answer) => settle(rephraseForScreen(formatAnswer(answer, commandNameOfLine(line))).join('\n'), answer.status === 'ok'),
       (error: unknown) => settle(messageOf(error), false),
@@ -94,12 +98,12 @@ export class LessonReader {
     if (acted !== this.#followed) this.#turnTo(Math.max(0, acted))
     this.#followed = acted
     const { isInPast, atMs, seenMs } = playhead
-    const isPlaying = isInPast ? atMs < Math.min(this.#endMs, seenMs) : motion === 'playing'
+    const isPlaying = isInPast ? state.game === undefined && atMs < Math.min(this.#endMs, seenMs) : motion === 'playing'
     if (!isPlaying) {
       playhead.speed = this.#speedBefore ?? playhead.speed
       this.#speedBefore = null
     }
-    if (state.phase.kind === 'running' && this.#own?.answer) this.#own = null
+    if (this.#isOwnOutdated) this.#own = null
     const own = isInPast ? null : this.#own
     const answer = own !== null && (atMs > own.answeredMs || !playhead.isBehind) ? own.answer : null
     const sources = [state, this.#index, isPlaying, isInPast, motion, own, answer]
@@ -112,7 +116,7 @@ export class LessonReader {
       kind: card.kind,
       index: this.#index,
       count: this.#cards.length,
-      buttons: isPlaying ? [moveButton('skip', 'Skip')] : this.#buttons(),
+      buttons: this.#buttons(isPlaying),
       ownCommand: own && { line: own.line, answer },
       motion: isInPast && !isPlaying ? 'still' : motion,
       wantsData: !isPlaying && view !== null && viewKeyOf(view) === MODE_VIEW_KEY,
@@ -124,7 +128,16 @@ export class LessonReader {
     this.#index = index
   }
 
-  #buttons(): readonly LessonButton[] {
+  get #isOwnOutdated(): boolean {
+    const { game, phase } = this.#state
+    return game === undefined ? phase.kind === 'running' && Boolean(this.#own?.answer) : showsEffect(this.#gameBefore ?? game, game)
+  }
+
+  #buttons(isPlaying: boolean): readonly LessonButton[] {
+    const { game } = this.#state
+    const ofGame = game === undefined ? [] : challengeButtons(this.#state, game)
+    if (isPlaying) return [...ofGame, moveButton('skip', 'Skip')]
+    if (game !== undefined) return this.#playhead.isInPast ? [...ofGame, moveButton('next', 'Back to now')] : ofGame
     if (!this.#playhead.isInPast && this.#index >= frontierOf(this.#cards, this.#state)) return playerButtons(this.#state)
     const hasStep = this.#cards[this.#index]?.kind === 'block' && this.#startMs.has(this.#index)
     return [...(hasStep ? [moveButton('again', 'Again, slowly')] : []), moveButton('next', 'Next')]

@@ -16,6 +16,10 @@ export interface OpenedRun {
   readonly earlyEvents: readonly LabEvent[]
 }
 
+function isWarmingUp({ game, nowMs, lab }: RecordedRun): boolean {
+  return game === undefined ? nowMs < WARM_UP_MS && lab.scene.observed?.state !== 'healthy' : game.activity !== 'waiting'
+}
+
 export async function openRun({ recording, isShared = false }: SessionRequest, post: (message: FromWorker) => void): Promise<OpenedRun> {
   const { setup, untilMs } = recording
   checkSetup(setup)
@@ -32,7 +36,7 @@ export async function openRun({ recording, isShared = false }: SessionRequest, p
   if (untilMs === 0) {
     // Each listener gets the announcements anyway.
     const unlisten = run.lab.on('event', (event) => event.isAnnouncement === true || earlyEvents.push(event))
-    while (run.nowMs < WARM_UP_MS && run.lab.scene.observed?.state !== 'healthy') {
+    while (isWarmingUp(run)) {
       await run.tick()
       playhead.capture()
     }

@@ -62,7 +62,7 @@ export class Pacer {
 
   /** Lets a lesson's time pass without a command, until the player's phase changes, or ends that. */
   toggleFlow(): void {
-    this.#isFlowing = !this.#isFlowing
+    this.#isFlowing = !this.#isFlowing && this.#session.run.game === undefined
     this.#session.playhead.seek(Number.POSITIVE_INFINITY)
   }
 
@@ -92,16 +92,18 @@ export class Pacer {
 
   async #stepLesson(): Promise<boolean> {
     const { playhead, run, canRun, tick } = this.#session
-    const untilMs = performance.now() + (this.#isSkipping ? COMPUTE_MS.skipped : COMPUTE_MS.watched)
+    const untilMs = performance.now() + (this.#isSkipping || run.isRebuilding ? COMPUTE_MS.skipped : COMPUTE_MS.watched)
     do {
       const hasInput = this.#takeInputs()
       if (!canRun() || !(hasInput || this.#wantsTick)) break
+      const wasRebuilding = run.isRebuilding
       await tick()
+      if (run.isRebuilding) continue
       // The answer to a question starts nothing that could be watched.
-      if ((this.#isSkipping || (hasInput && !this.isComputing)) && !playhead.isInPast) playhead.toPresent()
+      if ((this.#isSkipping || wasRebuilding || (hasInput && !this.isComputing)) && !playhead.isInPast) playhead.toPresent()
       this.#isSkipping &&= this.isComputing
     } while (performance.now() < untilMs)
-    if (!this.#mayMove || !playhead.isBehind) return false
+    if (!this.#mayMove || !playhead.isBehind || run.isRebuilding) return false
     if (!playhead.isInPast && (run.inputs.length === 0 || UNWATCHED_PHASES.includes(playhead.lesson?.phase.kind))) this.skip()
     else playhead.play()
     // The picture of a lesson that stands still has no message on its way.
@@ -125,7 +127,7 @@ export class Pacer {
   get #wantsTick(): boolean {
     const { present, atMs } = this.#session.playhead
     const maxLeadMs = this.#isFlowing ? MAX_LEAD_MS.flow : this.isComputing ? MAX_LEAD_MS.step : 0
-    return this.#mayMove && !this.#isResting && present.atMs - atMs < maxLeadMs
+    return this.#mayMove && !this.#isResting && (this.#session.run.isRebuilding || present.atMs - atMs < maxLeadMs)
   }
 
   get #mayMove(): boolean {

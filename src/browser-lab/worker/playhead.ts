@@ -7,6 +7,7 @@ import type { Scene } from '../../events/scene/scene.ts'
 import { savableSession } from '../../lab/commands/saved-session.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { allowedMovesOf } from '../lesson/challenge-card.ts'
 import type { Moment, PictureScene } from '../messages.ts'
 import { FineTrace } from '../playback/fine-trace.ts'
 import { TracePlayer } from '../playback/trace-player.ts'
@@ -16,6 +17,8 @@ import { TICK_MS } from '../run/recording.ts'
 import { type Frame, Timeline } from './timeline.ts'
 
 const SHOWN_COMMANDS = 8
+/** A student tries many moves, so they are played faster than a lesson's steps. */
+const CHALLENGE_SPEED = 2
 
 export class Playhead {
   readonly timeline = new Timeline()
@@ -28,7 +31,7 @@ export class Playhead {
   seenMs = 0
   isHeld = false
   /** The speed at which stored moments are played. */
-  speed = 1
+  speed: number
   readonly #run: RecordedRun
   readonly #trace: FineTrace | null
   #player: TracePlayer | null = null
@@ -38,6 +41,7 @@ export class Playhead {
 
   constructor(run: RecordedRun) {
     this.#run = run
+    this.speed = run.game === undefined ? 1 : CHALLENGE_SPEED
     this.#trace = run.player === null ? null : new FineTrace(run)
     this.present = this.capture()
     this.frame = this.present
@@ -64,7 +68,7 @@ export class Playhead {
     // During a reset the lab time is 0, but the session is still that of the old cluster.
     const session = lab.resetting && this.present !== undefined ? this.present.session : savableSession(lab, labNs)
     this.present = { atMs, labNs, hash, scene: lab.scene, lesson: player?.state ?? null, session, isAfterReset: lab.earlier.length > 0 }
-    this.timeline.add(this.present)
+    if (!this.#run.isRebuilding) this.timeline.add(this.present)
     this.#trace?.endTick()
     return this.present
   }
@@ -109,11 +113,12 @@ export class Playhead {
       messages = [],
       flightNs = 0,
     } = this.#player ?? {}
-    const sources = nodes === null ? [scene] : [scene, nodes, picture, messages]
+    const game = this.lesson?.game
+    const sources = nodes === null ? [scene, game] : [scene, game, nodes, picture, messages]
     const isNew = sources.length !== this.#sent.length || sources.some((source, at) => source !== this.#sent[at])
     this.#sent = sources
     const moment = { atMs, endMs: this.seenMs, labNs, isHeld, playbackSpeed: speed, ...lessonEndOf(this.lesson) }
-    if (nodes === null) return { ...moment, ...(isNew && { scene: pictureSceneOf(scene) }) }
+    if (nodes === null) return { ...moment, ...(isNew && { scene: pictureSceneOf(scene, game) }) }
     const traced = (): Scene => ({
       ...withTracedNodes(scene, nodes, atMs),
       picture,
@@ -121,7 +126,7 @@ export class Playhead {
       messages: [],
       slowMotion: { speed: 1, messages },
     })
-    return { ...moment, flightNs, ...(isNew && { scene: pictureSceneOf(traced()) }) }
+    return { ...moment, flightNs, ...(isNew && { scene: pictureSceneOf(traced(), game) }) }
   }
 
   #jumpTo(atMs: number): void {
@@ -152,6 +157,12 @@ function lessonEndOf(play: PlayState | null): Pick<Moment, 'lessonEnd'> {
   return { lessonEnd: { passed: exitOfSuite(suite) === exit.passed, next: next?.name ?? null } }
 }
 
-function pictureSceneOf({ events, throughput, messages, unseen, marks, healthTimeline, traffic, commands, ...rest }: Scene): PictureScene {
-  return { ...rest, commands: commands.slice(-SHOWN_COMMANDS), traced: messages.at(-1) ?? [] }
+function pictureSceneOf(scene: Scene, game: PlayState['game']): PictureScene {
+  const { events, throughput, messages, unseen, marks, healthTimeline, traffic, commands, ...rest } = scene
+  return {
+    ...rest,
+    commands: commands.slice(-SHOWN_COMMANDS),
+    traced: messages.at(-1) ?? [],
+    ...(game && { allowedMoves: allowedMovesOf(game) }),
+  }
 }

@@ -12,7 +12,7 @@ import type { LessonInput } from '../lesson/lesson-view.ts'
 import type { FromWorker, SessionRequest, ToWorker } from '../messages.ts'
 import { linkOf } from '../run/link.ts'
 import type { NextInput } from '../run/next-input.ts'
-import { whyNotCommand } from '../run/page-rules.ts'
+import { isGameLine, whyNotCommand } from '../run/page-rules.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/recording.ts'
 import { replay } from '../run/replay.ts'
@@ -77,7 +77,8 @@ export class Session {
     })
     run.lab.on('event', ({ type, text = '', author }) => {
       const atMs = Math.ceil(run.nowMs)
-      if (type === 'command' && author === 'person' && !isBookkeeping(text)) this.#playhead.timeline.mark({ atMs, kind: 'command', text })
+      if (type === 'command' && author === 'person' && !isBookkeeping(text) && !run.isRebuilding)
+        this.#playhead.timeline.mark({ atMs, kind: 'command', text })
     })
   }
 
@@ -198,7 +199,7 @@ export class Session {
         break
       case 'export':
         if (message.as === 'link') this.#post({ type: 'link', fragment: linkOf(this.#recordingUpTo(playhead.frame)) })
-        else void labDownloadOf(playhead.frame).then(this.#post)
+        else void labDownloadOf(playhead.frame, playhead.timeline.at(0)).then(this.#post)
     }
   }
 
@@ -255,7 +256,7 @@ export class Session {
 
   /** A mistyped line must not discard the rest of the run. A lesson takes single letters, and variables depend on the run. */
   #mistakeIn(line: string): string | null {
-    if (line.length === 1 || line.includes('$')) return null
+    if (line.length === 1 || line.includes('$') || (this.#run.game !== undefined && isGameLine(line))) return null
     const parsed = parseLine(line, { ...labContext, mode: this.#playhead.frame.session.mode })
     return parsed.ok ? whyNotCommand(parsed.command) : describeProblemWithoutColumn(parsed.error)
   }

@@ -4,7 +4,7 @@ import './header.css'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { IconButton } from '../IconButton.tsx'
-import { useClient } from '../use-lab.ts'
+import { useClient, useLab } from '../use-lab.ts'
 import { AboutDialog } from './AboutDialog.tsx'
 import { LessonsDialog } from './LessonsDialog.tsx'
 import { ModeMenu } from './ModeMenu.tsx'
@@ -20,9 +20,10 @@ export interface HeaderProps {
 
 export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderProps): JSX.Element {
   const client = useClient()
-  const [dialog, setDialog] = useState<'lessons' | 'about' | null>(null)
+  const [dialog, setDialog] = useState<'lessons' | 'challenges' | 'about' | null>(null)
   const [isMenuOpen, setMenuOpen] = useState(false)
   const [scheme, setScheme] = useScheme()
+  const hasChallenges = useLab(({ lessons }) => lessons.some(({ score }) => score !== undefined))
   const link = useLinkCopy()
   const download = useDownload()
   const otherScheme = scheme === 'dark' ? 'light' : 'dark'
@@ -43,6 +44,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
         {client.content.modes.some(({ name }) => name === 'dynamo') && (
           <IconButton icon="play" label="Watch a story" class="story-button" onClick={startStory} />
         )}
+        {hasChallenges && <IconButton icon="flag" label="Challenges" class="challenges-button" onClick={() => setDialog('challenges')} />}
       </nav>
       <IconButton
         icon="menu"
@@ -73,7 +75,9 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
       {link.result}
       {download.result}
       {dialog === 'about' && <AboutDialog onClose={() => setDialog(null)} />}
-      {dialog === 'lessons' && <LessonsDialog onOpen={() => setPictureAlone(false)} onClose={() => setDialog(null)} />}
+      {(dialog === 'lessons' || dialog === 'challenges') && (
+        <LessonsDialog list={dialog} showList={setDialog} onOpen={() => setPictureAlone(false)} onClose={() => setDialog(null)} />
+      )}
     </header>
   )
 }

@@ -5,6 +5,7 @@ import { plural } from '../../../util/plural.ts'
 import { firstPath, isUnfinished, lessonToContinue } from '../../first-path.ts'
 import type { MenuLesson } from '../../menu-lesson.ts'
 import { Dialog } from '../Dialog.tsx'
+import { IconButton } from '../IconButton.tsx'
 import { lessonOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { indexLessons, MAX_QUERY_LENGTH, searchLessons } from './lesson-search.ts'
@@ -16,7 +17,14 @@ interface ListProps {
   open(lesson: string): void
 }
 
-export function LessonsDialog({ onOpen, onClose }: { onOpen(): void; onClose(): void }): JSX.Element {
+interface LessonsDialogProps {
+  readonly list: 'lessons' | 'challenges'
+  showList(list: 'challenges'): void
+  onOpen(): void
+  onClose(): void
+}
+
+export function LessonsDialog({ list, showList, onOpen, onClose }: LessonsDialogProps): JSX.Element {
   const client = useClient()
   const { lessons } = useLab((state) => ({ lessons: state.lessons }))
   const [query, setQuery] = useState('')
@@ -24,6 +32,16 @@ export function LessonsDialog({ onOpen, onClose }: { onOpen(): void; onClose(): 
     onOpen()
     client.openLesson(lesson)
   }
+  const challenges = lessons.filter(({ score }) => score !== undefined)
+  if (list === 'challenges')
+    return (
+      <Dialog key={list} title="Challenges" isWide onClose={onClose}>
+        <p>Break a system in as few moves as you can. Then repair it.</p>
+        <form method="dialog" class="lesson-menu">
+          <LessonList lessons={challenges} open={open} />
+        </form>
+      </Dialog>
+    )
   return (
     <Dialog title="Lessons" isWide onClose={onClose}>
       <div class="lesson-search">
@@ -34,6 +52,7 @@ export function LessonsDialog({ onOpen, onClose }: { onOpen(): void; onClose(): 
           maxLength={MAX_QUERY_LENGTH}
           onInput={(event) => setQuery(event.currentTarget.value)}
         />
+        {challenges.length > 0 && query === '' && <IconButton icon="flag" label="Challenges" onClick={() => showList('challenges')} />}
       </div>
       {lessons.length === 0 ? (
         <p>The list comes when the lab has started.</p>
@@ -120,6 +139,7 @@ function LessonList({ lessons, listedAbove = [], showsWeek = false, open }: Less
         >
           <span>
             {lesson.title} {showsWeek && <small class="muted lesson-week">{lesson.week}</small>}
+            {lesson.score !== undefined && <small class="muted lesson-week">Challenge: {lesson.score}</small>}
           </span>{' '}
           <small class="lesson-status">{STATUS_TEXTS[lesson.status]}</small> <small class="muted">{lesson.minutes} min</small>
         </button>

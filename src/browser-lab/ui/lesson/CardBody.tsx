@@ -1,6 +1,6 @@
 /** The part of a lesson's card that scrolls: its text, its steps or its question, and the remarks on them. */
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
 import { useCallback, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { LessonAction, LessonView, OwnCommand, Remark, ShownStep } from '../../lesson/lesson-view.ts'
 import { Rich } from './Rich.tsx'
@@ -11,10 +11,12 @@ const MIN_HIDDEN_PX = 14
 
 interface CardBodyProps {
   readonly view: LessonView
+  /** Shown above the text. */
+  readonly children: ComponentChildren
   act(action: LessonAction): void
 }
 
-export function CardBody({ view, act }: CardBodyProps): JSX.Element {
+export function CardBody({ view, children, act }: CardBodyProps): JSX.Element {
   const { index, text, steps = [], question, details, ownCommand } = view
   const remarks = view.remarks.filter(({ tone }) => tone !== 'task')
   const box = useRef<HTMLElement>(null)
@@ -24,11 +26,20 @@ export function CardBody({ view, act }: CardBodyProps): JSX.Element {
     setHasMore(scrollHeight - scrollTop - clientHeight > MIN_HIDDEN_PX)
   }, [])
   // A new card or question is read from its top. What is added to it comes into view.
-  const content = { card: JSON.stringify([index, text.length, question?.text]), additions: JSON.stringify([steps, remarks, ownCommand]) }
+  const content = {
+    card: JSON.stringify([index, text.length, question?.text, view.challenge?.outcome]),
+    steps: JSON.stringify([steps, ownCommand]),
+    remarks: JSON.stringify(remarks),
+  }
   const drawn = useRef(content)
   useLayoutEffect(() => {
     if (content.card !== drawn.current.card) box.current?.scrollTo({ top: 0 })
-    else if (content.additions !== drawn.current.additions) box.current?.scrollTo({ top: box.current.scrollHeight })
+    else if (content.steps !== drawn.current.steps || content.remarks !== drawn.current.remarks) {
+      box.current?.scrollTo({ top: box.current.scrollHeight })
+      // A challenge's earlier hints must not push the newest answer out of view.
+      if (view.challenge !== undefined && content.remarks === drawn.current.remarks)
+        [...(box.current?.querySelectorAll('.lesson-steps li') ?? [])].at(-1)?.scrollIntoView({ block: 'nearest' })
+    }
     drawn.current = content
   })
   useLayoutEffect(() => {
@@ -41,6 +52,7 @@ export function CardBody({ view, act }: CardBodyProps): JSX.Element {
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the card */}
       <section ref={box} class="lesson-card" tabIndex={0} aria-label="Text of the lesson" onScroll={measure}>
         <div aria-live="polite">
+          {children}
           <Rich key={index} text={text} />
           {question !== undefined && (
             <fieldset class="lesson-question">
@@ -104,7 +116,7 @@ function stepOf({ line, answer }: OwnCommand): ShownStep {
   return { status: answer === null ? 'running' : answer.isOk ? 'passed' : 'failed', command: line, answer: answer?.text ?? '' }
 }
 
-function Steps({ steps, isOwn = false }: { readonly steps: readonly ShownStep[]; readonly isOwn?: boolean }): JSX.Element {
+export function Steps({ steps, isOwn = false }: { readonly steps: readonly ShownStep[]; readonly isOwn?: boolean }): JSX.Element {
   return (
     <ol class={isOwn ? 'lesson-steps own' : 'lesson-steps'} aria-label={isOwn ? 'Your command' : 'What the lab did'}>
       {steps.map(({ status, caption, command, answer = '' }, at) => (

@@ -11,6 +11,7 @@ import { IconButton } from '../IconButton.tsx'
 import { sentence } from '../sentence.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { CardBody, Remarks } from './CardBody.tsx'
+import { Controls, Goal, Outcome } from './ChallengeParts.tsx'
 import { Rich } from './Rich.tsx'
 
 export function LessonPanel(): JSX.Element {
@@ -21,11 +22,11 @@ export function LessonPanel(): JSX.Element {
 function Card({ view }: { readonly view: LessonView }): JSX.Element {
   const client = useClient()
   const { phase, isShared } = useLab(({ phase, isShared }) => ({ phase, isShared }))
-  const { index, count, heading, buttons, question, remarks } = view
+  const { index, count, heading, buttons, question, remarks, challenge } = view
   const panel = useRef<HTMLElement>(null)
   const isAsking = question?.isOpen === true
-  // A student who keeps pressing Next must not pass a question by accident.
-  const main = isAsking ? undefined : buttons.at(-1)
+  // A student who keeps pressing Next must not pass a question by accident, nor take back a move.
+  const main = isAsking ? undefined : buttons.findLast(({ action }) => challenge === undefined || !('lines' in action))
   const act = (action: LessonAction): void => ('open' in action ? client.openLesson(action.open) : client.send({ type: 'lesson', action }))
   const wasAsking = useRef(isAsking)
   // A button that goes away must not leave a keyboard at the top of the page.
@@ -42,15 +43,26 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
     if (choice !== undefined) act({ press: { type: 'choose', index: choice.index } })
   }
   return (
-    <section ref={panel} class="lesson-panel" aria-label="Lesson" data-card={index} data-kind={view.kind} onKeyDown={onKeyDown}>
-      <progress aria-label="Progress in the lesson" value={index + 1} max={count} />
+    <section
+      ref={panel}
+      class="lesson-panel"
+      aria-label="Lesson"
+      data-card={index}
+      data-kind={view.kind}
+      data-round={challenge?.round}
+      onKeyDown={onKeyDown}
+    >
+      {challenge === undefined && <progress aria-label="Progress in the lesson" value={index + 1} max={count} />}
       <div class="lesson-heading">
         <h2>
           <Rich text={heading} />
         </h2>
-        <small>{`${index + 1} of ${count}`}</small>
+        <small>{challenge?.score ?? `${index + 1} of ${count}`}</small>
       </div>
-      <CardBody view={view} act={act} />
+      {challenge && <Goal {...challenge} />}
+      <CardBody view={view} act={act}>
+        {challenge?.outcome && <Outcome {...challenge.outcome} />}
+      </CardBody>
       <div class="lesson-task" aria-live="polite">
         <Remarks remarks={remarks.filter(({ tone }) => tone === 'task')} />
         {view.kind === 'end' && <EndNotes />}
@@ -64,8 +76,11 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
           </p>
         )}
       </div>
+      {challenge && <Controls {...challenge} />}
       <div class="lesson-buttons">
-        <IconButton icon="previous" label="Back" disabled={index === 0} onClick={() => act({ move: 'back' })} />
+        {challenge === undefined && (
+          <IconButton icon="previous" label="Back" disabled={index === 0} onClick={() => act({ move: 'back' })} />
+        )}
         {buttons
           .filter((button) => button !== main)
           .map((button) => (
@@ -100,9 +115,9 @@ interface ButtonProps {
   act(action: LessonAction): void
 }
 
-function Button({ button: { id, label, command, action }, look, act }: ButtonProps): JSX.Element {
+function Button({ button: { id, label, command, action, isDisabled }, look, act }: ButtonProps): JSX.Element {
   return (
-    <button type="button" class={look} data-action={id} onClick={() => act(action)}>
+    <button type="button" class={look} data-action={id} disabled={isDisabled} onClick={() => act(action)}>
       {label} {command !== undefined && <code>{command}</code>}
     </button>
   )

@@ -35,7 +35,7 @@ export function Tools({ scene, isChoosing, togglePartition, listMessages, run }:
           {isChoosing ? 'Cancel' : hasCut ? 'Heal' : 'Partition…'}
         </button>
       )}
-      <button type="button" data-tool="messages" aria-haspopup="menu" onClick={listMessages}>
+      <button type="button" data-tool="messages" hidden={scene.allowedMoves !== undefined} aria-haspopup="menu" onClick={listMessages}>
         Messages…
       </button>
     </div>
@@ -69,10 +69,10 @@ interface PartitionBarProps extends Pick<ToolsProps, 'scene' | 'run'> {
 
 export function PartitionBar({ scene, chosen, run }: PartitionBarProps): JSX.Element {
   const command = partitionCommand(chosen, scene)
-  if (command === null)
+  if (command === null || !isAllowed(command, scene))
     return (
       <p class="choosing" role="status">
-        Choose the nodes of one side. The others form the second side.
+        {command === null ? 'Choose the nodes of one side. The others form the second side.' : 'This challenge does not allow these sides.'}
       </p>
     )
   return (

@@ -13,7 +13,7 @@ export function MenuList({ menu, choose }: { readonly menu: Menu; choose(item: M
         <div role="menu" aria-label={title}>
           {items.map((item) => (
             <button
-              key={'opens' in item ? `${item.label} ${item.detail}` : item.label}
+              key={`${item.label} ${detailOf(item)}`}
               type="button"
               role="menuitem"
               data-command={'commands' in item ? item.commands.join('\n') : undefined}

@@ -1,6 +1,7 @@
 /** The menus of the picture: which commands a click on a node, a client, a link or a message offers. */
 
 import type { NodeScene } from '../../../events/scene/scene.ts'
+import { examplesOf, matchesMove } from '../../../lab/language/challenge/move-pattern.ts'
 import { quoteIfNeeded } from '../../../lab/language/parser/tokenizer.ts'
 import { isNode, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -44,12 +45,29 @@ export interface MenuContext {
   readonly labNs: number
 }
 
+/** The menus offer these only where they fit the state of a node or a link. */
+const STATE_COMMANDS = ['kill', 'sleep', 'wake', 'isolate', 'partition', 'cut']
 const SLOW_DOWN: MenuItem = { label: 'Slow time down', commands: ['speed 1/20'] }
 const NUMBER_ALL: MenuItem = { label: 'Number all messages', commands: ['speed 0', 'pending all'], staysOpen: true }
 
 export function menuOf(subject: Subject, context: MenuContext): Menu {
   const menu = fullMenuOf(subject, context)
-  return { ...menu, items: menu.items.filter((item) => isOffered(item, context.scene)) }
+  const items = menu.items.filter((item) => isOffered(item, context))
+  if (subject.kind !== 'node' && subject.kind !== 'client') return { ...menu, items }
+  const listed = items.flatMap((item) => ('commands' in item ? item.commands : []))
+  const moves = movesNaming(subject.id, context.scene).filter((move) => !listed.includes(move))
+  return { ...menu, items: [...moves.map((move) => ({ label: 'Move', commands: [move] })), ...items] }
+}
+
+/** Returns a challenge's moves at this node or client. They replace the form for a request, in which any key could be typed. */
+function movesNaming(id: EndpointId, { allowedMoves, operations = [] }: PictureScene): readonly string[] {
+  const moves = allowedMoves?.patterns.flatMap((pattern) => {
+    if (STATE_COMMANDS.includes(pattern.name) || pattern.parts.filter(({ takes }) => typeof takes === 'string').length > 1) return []
+    const isRequest = operations.some((name) => name === pattern.name)
+    const namesIt = (move: string): boolean => move.split(/[ =]/).includes(id) || (id === 'c0' && isRequest && !move.includes(' as='))
+    return examplesOf(pattern, [id]).filter((move) => namesIt(move) && matchesMove(pattern, move, allowedMoves.leader))
+  })
+  return [...new Set(moves)]
 }
 
 /** Returns what a menu says about its subject, without commands or advice on them. */
@@ -58,12 +76,14 @@ export function factsOf(subject: Subject, context: MenuContext): Omit<Menu, 'ite
   return { title, note: subject.kind === 'message' ? '' : note, body }
 }
 
-export function isAllowed(command: string, { refusedFaults = [] }: PictureScene): boolean {
+export function isAllowed(command: string, { refusedFaults = [], allowedMoves }: PictureScene): boolean {
+  if (allowedMoves !== undefined) return allowedMoves.patterns.some((pattern) => matchesMove(pattern, command, allowedMoves.leader))
   return !refusedFaults.includes(command.split(' ')[0] ?? '')
 }
 
 export function canPartition(scene: PictureScene): boolean {
-  return scene.nodes.filter(({ id }) => isNode(id)).length > 1 && isAllowed('partition', scene)
+  const commands = scene.nodes.flatMap(({ id }) => (isNode(id) ? (partitionCommand([id], scene) ?? []) : []))
+  return commands.some((command) => isAllowed(command, scene))
 }
 
 /** The nodes that were not chosen form the second side. Returns null while a side is empty. */
@@ -83,9 +103,11 @@ export function requestCommand(operation: 'put' | 'get', key: string, value: str
   return [operation, ...words.map(quoteIfNeeded), ...options].join(' ')
 }
 
-function isOffered(item: MenuItem, scene: PictureScene): boolean {
+function isOffered(item: MenuItem, context: MenuContext): boolean {
+  const { scene } = context
   if ('commands' in item) return item.commands.every((command) => isAllowed(command, scene))
   if ('partitionFrom' in item) return canPartition(scene)
+  if (scene.allowedMoves !== undefined) return item.opens.kind !== 'request' && menuOf(item.opens, context).items.length > 0
   return item.opens.kind !== 'request' || requestsOf(scene).length > 0
 }
 

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import { formatSpeed } from '../../../util/lab-time.ts'
 import { IconButton } from '../IconButton.tsx'
-import { hasRun, isInPast, speedOf } from '../shown-lab.ts'
+import { hasRun, isChallenge, isInPast, speedOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { Slider } from './Slider.tsx'
 import { isPlaying, playOrPause, speedCommand, stepForward, WATCHING_SPEED } from './time-controls.ts'
@@ -23,6 +23,8 @@ export function TimeBar(): JSX.Element {
     isLive: state.phase.name === 'running',
     isEnabled: hasRun(state),
   }))
+  // In a challenge, time passes only with a move.
+  const hasPlay = !useLab(isChallenge)
   // In stopped time, the menu shows the speed at which Play goes on.
   const movingSpeed = useRef(WATCHING_SPEED)
   if (speed !== null && speed > 0) movingSpeed.current = speed
@@ -43,16 +45,19 @@ export function TimeBar(): JSX.Element {
         disabled={!isEnabled}
         onClick={() => client.send({ type: 'skip', direction: -1 })}
       />
-      <IconButton
-        icon={plays ? 'pause' : 'play'}
-        label={plays ? 'Pause' : 'Play'}
-        class={plays || client.state.lesson !== null ? 'play-button' : 'play-button primary'}
-        disabled={!canMove}
-        onClick={() => client.send(playOrPause(client.state, movingSpeed.current))}
-      />
+      {hasPlay && (
+        <IconButton
+          icon={plays ? 'pause' : 'play'}
+          label={plays ? 'Pause' : 'Play'}
+          class={plays || client.state.lesson !== null ? 'play-button' : 'play-button primary'}
+          disabled={!canMove}
+          onClick={() => client.send(playOrPause(client.state, movingSpeed.current))}
+        />
+      )}
       <IconButton icon="forward" label="Step" disabled={!canMove || !canStep} onClick={step} />
       <select
         aria-label="Speed"
+        hidden={!hasPlay}
         value={formatSpeed(playbackSpeed ?? movingSpeed.current)}
         disabled={!canMove}
         onChange={({ currentTarget }) => setSpeed(speeds[currentTarget.selectedIndex])}
