@@ -26,7 +26,10 @@ export function challengeContent({ lesson, phase }: PlayState, game: GameState, 
     heading,
     text: richBlocks(passageOf(game, lesson.parts), context),
     steps: repair === null ? game.moves.map(stepOf) : [],
-    remarks: hints.map((hint, at) => ({ tone: 'plain', text: richInline(`**Hint ${at + 1}:** ${hint}`, context) })),
+    remarks: hints.map((hint, at) => ({
+      tone: 'plain',
+      text: [{ kind: 'strong', children: [`Hint ${at + 1}: `] }, ...richInline(hint, context)],
+    })),
     ...(repair !== null && {
       details: { summary: 'The proof of your win', lines: [...proof.sentences.map(({ text }) => text), ...proof.witness] },
     }),

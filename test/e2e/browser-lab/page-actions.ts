@@ -34,7 +34,7 @@ export async function answerTo(page: Page, line: string) {
 /** Returns the copied link, and what Node makes of it. Fails unless that is the same run. */
 export async function copyAndReplay(page: Page) {
   await page.evaluate(() => navigator.clipboard.writeText(''))
-  await button(page, 'Copy link').click()
+  await button(page, 'Copy link').last().click()
   const read = () => page.evaluate(() => navigator.clipboard.readText())
   await expect.poll(read, POLL).toContain('#')
   const link = await read()
@@ -45,7 +45,7 @@ export async function copyAndReplay(page: Page) {
 
 export async function download(page: Page): Promise<string> {
   const coming = page.waitForEvent('download')
-  await button(page, 'Download as lab').click()
+  await button(page, 'Download as lab').last().click()
   const file = join(freshFolder(), 'session.md')
   await (await coming).saveAs(file)
   await page.getByRole('dialog').press('Escape')

@@ -4,7 +4,10 @@
  */
 import { beforeAll, expect, it } from 'vitest'
 import { packLabs } from '../../../src/browser-lab/pack/packed-labs.ts'
+import { roundOf } from '../../../src/course/challenges/game-state.ts'
+import { readLesson } from '../../../src/course/lessons/catalogue.ts'
 import { storedProgress, writePage } from '../../e2e/browser-lab/built-page.ts'
+import { solveChallenge } from '../../e2e/browser-lab/challenge-clicks.ts'
 import { takeLesson } from '../../e2e/browser-lab/lesson-student.ts'
 import { CALM, copyAndReplay } from '../../e2e/browser-lab/page-actions.ts'
 import { describeInChromium } from '../../e2e/chromium.ts'
@@ -21,6 +24,13 @@ describeInChromium('each packed lesson', (visit) => {
     visit(
       `${url}#lesson=${lesson}`,
       async (page) => {
+        const { challenge } = (await readLesson(lesson)).lab.runs[0]
+        if (challenge !== undefined) {
+          await solveChallenge(page, challenge)
+          expect(await storedProgress(page, lesson)).toMatchObject({ moves: challenge.best, finishedAt: expect.any(String) })
+          expect(roundOf((await copyAndReplay(page)).lesson.game)).toBe('done')
+          return
+        }
         expect(await takeLesson(page)).toEqual({ passed: true, next: expect.any(String) })
         const progress = await storedProgress(page, lesson)
         expect([progress.steps, progress.learnt]).toEqual([progress.of, progress.asked])

@@ -19,7 +19,7 @@ export function StatusBar(props: StatusBarProps): JSX.Element {
   const round = useLab((state) => (isChallenge(state) ? (state.lesson?.challenge?.round ?? 'attack') : null))
   return (
     <section class="status-bar" aria-label="Health and verdict">
-      <span class="status-badge" data-tone={health.tone}>
+      <span class="status-badge" data-tone={round === 'repair' || round === 'done' ? 'dim' : health.tone}>
         {health.text}
       </span>
       <span class="health-why" title={health.why}>

@@ -1,0 +1,93 @@
+/** Plays challenges in Chromium. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Page } from 'playwright-core'
+import { expect, it } from 'vitest'
+import { seriousFindings } from '../accessibility.ts'
+import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { describeInChromium } from '../chromium.ts'
+import { opened, stateOf, storedProgress, writePage } from './built-page.ts'
+import { makeMove, repair, roundIn } from './challenge-clicks.ts'
+import { action, react, typeCommand } from './lesson-student.ts'
+import { button, CALM, command, copyAndReplay, download, shows, TEST_MS } from './page-actions.ts'
+
+const NAME = 'challenges/stale-seat'
+const press = (page: Page, id: string) => react(page, () => action(page, id).click(), false)
+const movesIn = (page: Page) => page.locator('.lesson-steps:not(.own) code').allInnerTexts()
+
+async function attack(page: Page): Promise<void> {
+  await typeCommand(page, 'kill n1')
+  expect((await stateOf(page)).lesson.ownCommand).toMatchObject({ line: 'kill n1', answer: { isOk: false } })
+  await press(page, 'hint')
+  expect((await stateOf(page)).lesson).toMatchObject({ remarks: [{ tone: 'plain' }], ownCommand: null })
+  await makeMove(page, 'partition n3 | n1 n2')
+  expect(await seriousFindings(page)).toEqual([])
+  await makeMove(page, 'get seat via=n2')
+  const faultCounts = await page.evaluateHandle(() => {
+    const seen = new Set()
+    splitbrain.listen(() => seen.add(splitbrain.state.scene?.faultCount))
+    return seen
+  })
+  await press(page, 'undo')
+  // The replay begins without the partition, which the picture must not show.
+  expect(await faultCounts.evaluate((seen) => [...seen])).toEqual([1])
+  expect(await movesIn(page)).toEqual(['partition n3 | n1 n2'])
+  await react(page, () => command(page, '[data-node=n1]', 'put seat Ada via=n1'))
+  await makeMove(page, 'get seat via=n3', false)
+}
+
+describeInChromium('a challenge in the page', (visit) => {
+  it('is won, repaired and handed in by clicks', { timeout: TEST_MS }, async () =>
+    visit(
+      await writePage([NAME]),
+      async (page) => {
+        await opened(page)
+        await attack(page)
+        expect(await roundIn(page)).toBe('repair')
+        expect(await page.locator('.status-badge.verdict').getAttribute('data-tone')).toBe('good')
+        expect(await page.locator('.challenge-outcome pre').innerText()).toContain('Ada')
+        expect(await seriousFindings(page)).toEqual([])
+        await repair(page, 'w=3')
+        expect(await roundIn(page)).toBe('repair')
+        await repair(page, 'r=2')
+        expect(await roundIn(page)).toBe('done')
+        // The lab passes only with the settings before the repair.
+        expect(await runBuilt(['run', '--simulated', await download(page)], '', freshFolder())).toMatchObject({ code: 0 })
+        const { link, lesson } = await copyAndReplay(page)
+        expect(lesson.game.repair).toMatchObject({ name: 'r=2', holds: true })
+
+        await page.reload()
+        await shows(page, '[data-round=done]')
+        expect(await storedProgress(page, NAME)).toMatchObject({ moves: 3, steps: 2 })
+        await button(page, 'Challenges').click()
+        expect(await page.locator(`[data-name="${NAME}"]`).innerText()).toContain('won in 3')
+        await page.keyboard.press('Escape')
+
+        await page.evaluate(() => localStorage.clear())
+        await page.goto(link)
+        await shows(page, '[data-round=done] .shared-note')
+        await react(page, () => page.getByRole('slider').press('Home'))
+        expect(await movesIn(page)).toEqual([])
+        await press(page, 'next')
+        await press(page, 'undo')
+        await makeMove(page, 'get seat via=n3')
+        expect([await roundIn(page), await storedProgress(page, NAME)]).toEqual(['repair', null])
+      },
+      CALM,
+    ),
+  )
+
+  it('shows why its set-up has failed, and offers no move', { timeout: TEST_MS }, async () => {
+    const file = join(freshFolder(), 'broken.md')
+    writeFileSync(file, readFileSync(`labs/${NAME}.md`, 'utf8').replace('> put seat free w=3', '> get seat\nnever-written'))
+    await visit(
+      await writePage([file]),
+      async (page) => {
+        await opened(page)
+        expect(await page.locator('.lesson-card [data-tone=bad]').innerText()).toContain('never-written')
+        expect(await page.locator('[data-pattern]').count()).toBe(0)
+      },
+      CALM,
+    )
+  })
+})
