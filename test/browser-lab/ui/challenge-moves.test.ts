@@ -11,6 +11,7 @@ it.each([
   ['partition NODES | NODES', 'partition n1 | n2 n3'],
   ['partition NODES | NODE', 'partition n2 n3 | n1'],
   ['partition NODES | NODES | NODES', 'partition n1 | n2 | n3'],
+  ['partition NODES | rest', 'partition n1 | rest'],
   ['cut NODE -> NODE', 'cut n1 -> n2'],
   ['cut n1 | NODES', 'cut n1 | n2'],
   ['put x {1,2} [via=NODE] &', 'put x 1 &'],
@@ -29,7 +30,7 @@ it.each([
     fc.pre(move !== null)
     const named = (move.match(/n\d/g) ?? []).sort()
     expect(matchesMove(pattern, move, 'leader')).toBe(true)
-    expect(named).toEqual(pattern.name === 'partition' ? NODES : [...new Set(named)])
+    expect(named).toEqual(text.includes('NODES | NODES') ? NODES : [...new Set(named)])
   })
   fc.assert(property, { seed: 1 })
 })

@@ -16,7 +16,9 @@ export function offersOf({ parts }: MovePattern, part: PatternPart, nodes: reado
 
 /** Returns the index of the side of a partition that takes all remaining nodes, or -1. */
 function lastSide({ name, parts }: MovePattern, except = -1): number {
-  return name === 'partition' ? parts.findLastIndex(({ takes }, at) => takes === 'NODES' && at !== except) : -1
+  const words = parts.flatMap(({ takes }) => takes)
+  const namesAllSides = name === 'partition' && words.includes('|') && !words.includes('rest')
+  return namesAllSides ? parts.findLastIndex(({ takes }, at) => takes === 'NODES' && at !== except) : -1
 }
 
 export function defaultChoices(pattern: MovePattern, nodes: readonly string[]): Choices {
