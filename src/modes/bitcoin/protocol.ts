@@ -1,6 +1,6 @@
 /** Bitcoin, after Nakamoto, "Bitcoin: A Peer-to-Peer Electronic Cash System" (2008). Section numbers in this folder refer to that paper. */
 import type { Request, WorkloadContext } from 'splitbrain/protocol'
-import { lies } from './attacks.ts'
+import { lies, MAX_CONFIRMATIONS } from './attacks.ts'
 import { actions, hashrateDefect, MAX_HASHRATE, operations, queries } from './commands.ts'
 import { bugs, guarantees, sometimes } from './guarantees.ts'
 import { node } from './node.ts'
@@ -26,6 +26,13 @@ export default p.define({
   settings: {
     hashrate: { default: 100, min: 0, max: MAX_HASHRATE, help: "each miner's hashes per second; with 0, only `mine` makes blocks" },
     difficulty: { default: 1000, kind: 'count', min: 2, max: 5000, fixed: true, help: 'how many hashes a block takes on average' },
+    'min-confirmations': {
+      default: 1,
+      kind: 'count',
+      min: 1,
+      max: MAX_CONFIRMATIONS,
+      help: 'the fewest confirmations that `pay` waits for, unless it has confirmations=0',
+    },
   },
   validate: (_nodes, { hashrate, difficulty }) => hashrateDefect(Number(hashrate), Number(difficulty)),
   lies,

@@ -37,6 +37,7 @@ export const wallet = p.role(state, {
     const { op } = me
     if (op?.id !== id || confirmations === null) return
     Object.assign(me.memory, { node, isAnswered: true })
-    if (confirmations >= Number(op.args.confirmations)) me.ok(op, confirmations)
+    const asked = Number(op.args.confirmations)
+    if (asked === 0 || confirmations >= Math.max(asked, Number(me.settings['min-confirmations']))) me.ok(op, confirmations)
   },
 })
