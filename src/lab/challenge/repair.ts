@@ -38,17 +38,25 @@ export async function testRepair(
   await own.decide()
   const tests: readonly RepairTest[] = [
     attackTest('own-attack', own),
-    ...(steps.length === 0 ? [] : [attackTest('known-attack', known ?? own)]),
+    ...(steps.length === 0 ? [] : [knownAttackTest(known ?? own)]),
     { name: 'service', passed: after.failure === null, why: after.failure ?? '' },
   ]
   const holds = tests.every(({ passed }) => passed === true) && !on.signal.aborted
   const failed: RepairCost = { what: 'requests of your attack that fail', before: failures(attack), after: failures(own.moves), unit: '' }
-  return { name, holds, tests, moves: own.moves, costs: holds ? [failed, ...compare(before, after)].filter(isNotable) : [] }
+  return { name, holds, tests, moves: own.moves, costs: holds ? [failed, ...compare(before, after)].filter(hasRisen) : [] }
 }
 
 function attackTest(name: RepairTest['name'], { goal, setupFailure }: Attempt): RepairTest {
   if (setupFailure !== null) return { name, passed: null, why: 'the set-up fails' }
   return { name, passed: goal.status === 'unknown' ? null : goal.status === 'unmet', why: whyUnmet(goal) }
+}
+
+/** A student's needless move may be refused. A move of the known attack is needed, so without it the attack was not tried. */
+function knownAttackTest(attempt: Attempt): RepairTest {
+  const test = attackTest('known-attack', attempt)
+  const move = attempt.moves.find(({ answer }) => answer?.status === 'refused')
+  if (move === undefined || test.passed !== true) return test
+  return { ...test, passed: null, why: `one of its moves is refused: ${move.answer?.text}` }
 }
 
 function failures(moves: readonly Move[]): number {
@@ -80,9 +88,8 @@ function compare(before: ServiceRun, after: ServiceRun): readonly RepairCost[] {
   })
 }
 
-function isNotable({ before, after, unit }: RepairCost): boolean {
-  const [less, more] = [Math.min(before, after), Math.max(before, after)]
-  return unit === 'ms' ? more >= less * NOTABLE.factor && more - less >= NOTABLE.ms : less < more
+function hasRisen({ before, after, unit }: RepairCost): boolean {
+  return unit === 'ms' ? after >= before * NOTABLE.factor && after - before >= NOTABLE.ms : after > before
 }
 
 const TEST_SENTENCES: Readonly<Record<RepairTest['name'], { readonly passed: string; readonly failed: string }>> = {

@@ -32,7 +32,7 @@ export interface RepairTest {
   readonly why: string
 }
 
-/** A measurement that the repair has changed. */
+/** A measurement that the repair has raised. */
 export interface RepairCost {
   readonly what: string
   readonly before: number

@@ -67,7 +67,7 @@ export function whyNotMove(challenge: Pick<Challenge, 'moves' | 'leader'>, made:
 /** Returns the name of a repair, such as `r=2 w=2`, which does not depend on the order of its settings. */
 export function repairNameOf(settings: readonly SettingChange[]): string {
   return settings
-    .map(({ name, value }) => `${name}=${value}`)
+    .map(({ name, value }) => `${name}=${value.replace(/^(\d+)000ms$/, '$1s')}`)
     .sort()
     .join(' ')
 }
