@@ -1,5 +1,6 @@
 /** The slow or lasting work behind the CLI's commands. It is loaded on demand for a fast start, and tests substitute fakes for it. */
 
+import type { AttackServices } from '../course/marking/attacks/mark-attacks.ts'
 import type { markLabs } from '../course/marking/mark-labs.ts'
 import type { SubmissionRunner } from '../course/marking/runs/run-in-one-mode.ts'
 import type { Course } from '../lab/injected-services.ts'
@@ -42,6 +43,12 @@ const runSimulated: SimulatedLabRunner = async (...args) => (await import('../si
 
 const markSimulated: SubmissionRunner = async (...args) => (await import('../simulated-lab/thread-pool.ts')).runSimulatedSubmission(...args)
 
+async function loadAttackServices(): Promise<AttackServices> {
+  const { replaySimulatedAttacks } = await import('../simulated-lab/thread-pool.ts')
+  const { pageLinks } = await import('../browser-lab/pack/page-links.ts')
+  return { replay: replaySimulatedAttacks, page: pageLinks() }
+}
+
 export const lazyModules: CliModules = {
   openLab: async (request, mode) => {
     if (isMachineMode(mode)) await (await import('../lab/run/early-start.ts')).prepareMachineRun()
@@ -65,7 +72,10 @@ export const lazyModules: CliModules = {
     if (challenges !== null) return (await import('../course/marking/nodes/mark-nodes.ts')).markNodes(challenges, request, ...rest)
     const exercise = findExercise(request.key)
     if (exercise === null)
-      return (await import('../course/marking/mark-labs.ts')).markLabs({ ...request, runSimulated: markSimulated }, ...rest)
+      return (await import('../course/marking/mark-labs.ts')).markLabs(
+        { ...request, runSimulated: markSimulated, loadAttackServices },
+        ...rest,
+      )
     return (await import('../course/marking/programs/mark-programs.ts')).markPrograms(exercise, request, ...rest)
   },
   simulate: async (args) => (await import('../sim/cli/sim-command.ts')).runSimCommand(args),

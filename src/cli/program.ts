@@ -126,6 +126,7 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
       '<file>',
       'the file to write; for --exercise, --applications and --failovers, the folder; for --autograder, the exercise to mark',
     )
+    .option('--challenge', 'create a lab in which students break a system, and then repair it')
     .option('--protocol', 'create a small protocol in TypeScript or JavaScript, with an optional deliberate bug')
     .option('--service', 'a YAML file that describes your own TCP server, with a toy server and client')
     .option('--exercise <name>', 'a programming exercise, without its solution')
@@ -146,8 +147,9 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
     .description('write the lab as one HTML file for browsers')
     .argument('[labs...]', 'lab files, folders, or names of bundled labs; all lessons by default')
     .option('--out <file>', 'the output file', 'splitbrain.html')
-    .action(async (labs: readonly string[], { out }: { readonly out: string }) =>
-      done(await (await import('./commands/page.ts')).pageCommand(context, labs, out)),
+    .option('--blank', 'leave out the solutions of exercises and challenges, as "mark --blank" does')
+    .action(async (labs: readonly string[], { out, blank }: { readonly out: string; readonly blank?: true }) =>
+      done(await (await import('./commands/page.ts')).pageCommand(context, labs, out, blank)),
     )
   program
     .command('join')

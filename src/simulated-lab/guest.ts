@@ -1,5 +1,6 @@
 /** The entry of the code that runs on a simulated computer. Each function loads only what it needs. */
 import type { LessonLab, LessonLabRequest } from '../course/lessons/lesson-lab.ts'
+import type { AttackReplayer } from '../course/marking/attacks/attack-replay.ts'
 import type { SubmissionRunner } from '../course/marking/runs/run-in-one-mode.ts'
 import type { Lab } from '../lab/lab.ts'
 import type { LabRequest } from '../lab/open-lab.ts'
@@ -21,6 +22,9 @@ export async function runLab(task: PortableLabTask, report: (event: RunEvent) =>
 
 export const runSubmission: SubmissionRunner = async (request, signal) =>
   (await import('../course/marking/runs/run-in-one-mode.ts')).runSubmission(request, signal)
+
+export const replayAttacks: AttackReplayer = async (request, signal) =>
+  (await import('../course/marking/attacks/attack-replay.ts')).replayAttacks(request, signal)
 
 export async function prepareLesson(request: LessonLabRequest): Promise<LessonLab> {
   return (await import('../course/lessons/lesson-lab.ts')).prepareLesson(request)

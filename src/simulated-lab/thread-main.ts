@@ -11,9 +11,10 @@ let abort = new AbortController()
 async function run(job: Job, signal: AbortSignal): Promise<JobEnd> {
   const { computer, guest, folders, stop } = boot({ timing: job.timing, patience: job.patience, pace: 'fast' })
   try {
-    const value = await computer.run<unknown>(() =>
-      'lab' in job ? guest.runLab(job.lab, (event) => post({ type: 'event', event }), signal) : guest.runSubmission(job.submission, signal),
-    )
+    const value = await computer.run<unknown>(() => {
+      if ('lab' in job) return guest.runLab(job.lab, (event) => post({ type: 'event', event }), signal)
+      return 'attacks' in job ? guest.replayAttacks(job.attacks, signal) : guest.runSubmission(job.submission, signal)
+    })
     return { type: 'done', value }
   } catch (error) {
     return { type: 'stopped', why: messageOf(error), isCrash: !(error instanceof ComputerFailure) || error.code === 'crash', folders }

@@ -1,4 +1,5 @@
 /** The messages between the command and a thread that runs one simulated lab at a time. */
+import type { ReplayRequest } from '../course/marking/attacks/attack-replay.ts'
 import type { SubmissionRunRequest } from '../course/marking/runs/run-in-one-mode.ts'
 import type { PortableLabTask } from '../lab/suites/lab-task.ts'
 import type { RunEvent } from '../report/result.ts'
@@ -6,6 +7,7 @@ import type { RunEvent } from '../report/result.ts'
 export type Job = { readonly timing: number; readonly patience: number } & (
   | { readonly lab: PortableLabTask }
   | { readonly submission: SubmissionRunRequest }
+  | { readonly attacks: ReplayRequest }
 )
 
 export type ToThread = Job | 'abort'

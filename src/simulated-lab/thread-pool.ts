@@ -1,9 +1,10 @@
 /** Runs simulated labs in worker threads, so that `--jobs` uses several cores, and ctrl-C can end any computation. */
 import { Worker } from 'node:worker_threads'
+import type { AttackReplayer, ReplayResult } from '../course/marking/attacks/attack-replay.ts'
 import type { SubmissionRunner, SubmissionRunResult } from '../course/marking/runs/run-in-one-mode.ts'
 import { releaseRunFolder } from '../lab/run/recording/run-folder.ts'
 import type { LabTaskOutcome, SimulatedLabRunner } from '../lab/suites/lab-task.ts'
-import { timingFrom } from '../protocol/timing-seed.ts'
+import { DEFAULT_TIMING, timingFrom } from '../protocol/timing-seed.ts'
 import type { RunEvent } from '../report/result.ts'
 import { bundlePath } from '../util/io/bundle-paths.ts'
 import type { FromThread, Job, JobEnd, ToThread } from './thread-messages.ts'
@@ -54,14 +55,16 @@ export const runSimulatedLab: SimulatedLabRunner = async (lab, timing, report, s
   return end.type === 'done' ? (end.value as LabTaskOutcome) : end
 }
 
-/** A submission's timing is its seed, so that each seed tries another one. Rejects if the computer has had to stop. */
-export const runSimulatedSubmission: SubmissionRunner = async (submission, signal) => {
-  const end = await runJob(
-    { submission, timing: timingFrom(Number(submission.seed)), patience: submission.patience },
-    true,
-    () => {},
-    signal,
-  )
+/** Rejects if the computer has had to stop. */
+async function runMarkingJob<Result>(job: Job, signal: AbortSignal): Promise<Result> {
+  const end = await runJob(job, true, () => {}, signal)
   if (end.type === 'stopped') throw new Error(end.why)
-  return end.value as SubmissionRunResult
+  return end.value as Result
 }
+
+/** A submission's timing is its seed, so that each seed tries another one. */
+export const runSimulatedSubmission: SubmissionRunner = (submission, signal) =>
+  runMarkingJob<SubmissionRunResult>({ submission, timing: timingFrom(Number(submission.seed)), patience: submission.patience }, signal)
+
+export const replaySimulatedAttacks: AttackReplayer = (attacks, signal) =>
+  runMarkingJob<ReplayResult>({ attacks, timing: DEFAULT_TIMING, patience: 1 }, signal)

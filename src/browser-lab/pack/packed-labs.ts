@@ -1,6 +1,8 @@
 /** Chooses the labs of a page, and names those that cannot run there. */
 import { dirname, relative, resolve } from 'node:path'
 import { estimateBlockMs } from '../../course/lessons/duration-estimates.ts'
+import { todoFences } from '../../course/marking/exercise-block-finder.ts'
+import { makeHandout } from '../../course/marking/handout.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { bundledLabName, labsFolder } from '../../lab/suites/bundled-labs.ts'
 import { type LabSource, loadLabs } from '../../lab/suites/lab-loader.ts'
@@ -28,8 +30,11 @@ interface NamedLab {
   readonly lesson: ListedLesson
 }
 
-/** Without paths, packs the course. Rejects with UsageError if a lab has a mistake. `note` receives warnings. */
-export async function packLabs(paths: readonly string[], note: (text: string) => void): Promise<PackedLabs> {
+/**
+ * Without paths, packs the course. Rejects with UsageError if a lab has a mistake. `note` receives warnings. With `isBlank`, each lab with a
+ * todo block is packed as its handout.
+ */
+export async function packLabs(paths: readonly string[], note: (text: string) => void, isBlank = false): Promise<PackedLabs> {
   const course = readCourseWeeks()
   const listed = course.flatMap(({ lessons }) => lessons)
   const isCourse = paths.length === 0
@@ -39,11 +44,10 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
   const judged = labs.map((lab) => ({ ...lab, why: whyNotLab(lab) }))
   const packed = judged.filter(({ why }) => why === null)
   const lessons = packed.map(({ lesson }) => lesson.name)
-  for (const { source } of packed.filter(({ source }) => bundledLabName(resolve(source.file)) === null && hasSolutions(source)))
-    note(
-      `${source.file}: anyone can read its solutions and hidden checks in the page. For students, pack the file that "mark --blank" writes`,
-    )
-  const texts = packed.map(({ lesson, source }) => ({ lesson: lesson.name, file: source.file, text: source.text }))
+  for (const { source } of packed.filter(({ source }) => !isBlank && bundledLabName(resolve(source.file)) === null && hasSolutions(source)))
+    note(`${source.file}: anyone can read its solutions and hidden checks in the page. For students, add --blank`)
+  const textOf = (source: LabSource): string => (isBlank && todoFences(source.text).length > 0 ? makeHandout(source.text) : source.text)
+  const texts = packed.map(({ lesson, source }) => ({ lesson: lesson.name, file: source.file, text: textOf(source) }))
   const { figures, warnings } = packFigures(texts, paths.filter(isFolder))
   for (const warning of warnings) note(formatFigureWarning(warning))
   const weeks: readonly CourseWeek[] = isCourse
@@ -52,7 +56,7 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
   const files = {
     'package.json': JSON.stringify({ version: packageVersion() }),
     [INDEX_FILE]: formatIndex(weeks),
-    ...Object.fromEntries(packed.map(({ lesson, source }) => [`labs/${lesson.name}.md`, source.text])),
+    ...Object.fromEntries(texts.map(({ lesson, text }) => [`labs/${lesson}.md`, text])),
   }
   const modes = modeTable.filter(({ name }) => whyNotMode(name) === null).map(({ name, summary }) => ({ name, summary }))
   return {
@@ -79,6 +83,13 @@ function nameLabs(sources: readonly LabSource[], listed: readonly ListedLesson[]
     const seconds = listed.find((lesson) => lesson.name === bundled)?.seconds ?? estimateSeconds(source)
     return { source, lesson: { name, title: source.lab.title.replace(/\s+/g, ' ').trim() || name, seconds } }
   })
+}
+
+/** Returns the names that `nameLabs` gives to this lab, depending on the other labs of the page. Numbered duplicates are left out. */
+export function possibleNamesOf(file: string): readonly string[] {
+  const bundled = bundledLabName(resolve(file))
+  const parts = slugOf(relative('/', file)).split('/')
+  return bundled === null ? parts.map((_, at) => parts.slice(at).join('/')) : [bundled]
 }
 
 function slugOf(path: string): string {

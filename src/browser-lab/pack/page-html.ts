@@ -33,6 +33,10 @@ function policyFor(scripts: readonly string[]): string {
   ].join('; ')
 }
 
+export function pageBuild(worker: Buffer = readFileSync(bundlePath('page-worker.js.gz'))): string {
+  return `${packageVersion()}-${createHash('sha256').update(gunzipSync(worker)).digest('hex').slice(0, 8)}`
+}
+
 /** The same build and content give the same bytes. Users' text is only in the compressed data, so it can never become markup. */
 export function pageHtml(content: Omit<PageContent, 'build' | 'notices'>, figures: readonly PageFigure[] = []): string {
   const worker = readFileSync(bundlePath('page-worker.js.gz'))
@@ -44,7 +48,7 @@ export function pageHtml(content: Omit<PageContent, 'build' | 'notices'>, figure
   } = JSON.parse(String(gunzipSync(readFileSync(bundlePath('page-shell.json.gz'))))) as BuiltShell
   // The browser starts a worker only while the page's own thread is free, so the main script waits for that.
   const script = `splitbrainWorkers.finally(()=>{${main}})`
-  const build = `${packageVersion()}-${createHash('sha256').update(gunzipSync(worker)).digest('hex').slice(0, 8)}`
+  const build = pageBuild(worker)
   const data = (id: string, gzipped: Buffer): string => `<script id="${id}" type="application/gzip">${gzipped.toString('base64')}</script>`
   return [
     BROWSER_LAB_BEGINNING,

@@ -27,6 +27,8 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   if (key === undefined) throw new UsageError('--key is required: the lab, exercise or list of challenges that checks the solutions')
   if (flags.simulated === true && findChallengeKey(key) !== null)
     throw new UsageError(`${key} marks real programs, which cannot be simulated. Leave out --simulated`)
+  if (flags.lesson !== undefined && !(isLabKey(key) && readAnswerKey(key).source.lab.runs[0]?.challenge !== undefined))
+    throw new UsageError(`${key} is no challenge lab, so it marks no links. Leave out --lesson`)
   if (flags.gradescope !== undefined || flags.classroom50 !== undefined)
     return (await import('./mark-for-platform.ts')).markForPlatform(baseContext, solutions, key, flags)
   if (flags.timeLimit !== undefined) throw new UsageError('--time-limit works only with --gradescope or --classroom50')
@@ -51,6 +53,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     jobs: flags.jobs ?? null,
     patience: flags.patience,
     ...(flags.simulated === true && { simulated: true }),
+    ...(flags.lesson === undefined ? {} : { lesson: flags.lesson }),
     ...(flags.seeds === undefined ? {} : { seeds: flags.seeds }),
     ...(flags.memory === undefined ? {} : { memoryMb: flags.memory }),
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),

@@ -1,7 +1,8 @@
-/** `splitbrain new`: creates a starter lab, a starter protocol or service file, or a copy of an exercise or of the example applications. */
+/** `splitbrain new`: creates a starter lab, challenge, protocol or service file, or a copy of an exercise or of the example applications. */
 
 import { writeNewFile } from '../../course/scaffolding/create-without-overwrite.ts'
 import { newApplications, newFailovers } from '../../course/scaffolding/new-applications.ts'
+import { newChallengeLab } from '../../course/scaffolding/new-challenge-lab.ts'
 import { newExercise } from '../../course/scaffolding/new-exercise.ts'
 import { newProtocol } from '../../course/scaffolding/new-protocol.ts'
 import { newService } from '../../course/scaffolding/new-service.ts'
@@ -11,6 +12,7 @@ import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { type CliContext, printLines } from '../context.ts'
 
 export interface NewFlags {
+  readonly challenge?: true
   readonly protocol?: true
   readonly service?: true
   readonly exercise?: string
@@ -40,6 +42,11 @@ For random faults, add \`load start\`, \`chaos start faults=auto\` and \`wait 20
 
 export async function newCommand(context: CliContext, file: string, flags: NewFlags): Promise<number> {
   const { protocol, service, exercise, applications, failovers, autograder } = flags
+  if (flags.challenge) {
+    if (Object.keys(flags).length > 1) throw new UsageError('--challenge cannot be combined with another option')
+    printLines(context.stdout, newChallengeLab(file))
+    return 0
+  }
   if (failovers && (autograder || applications || service || protocol || exercise !== undefined))
     throw new UsageError('--failovers cannot be combined with another option')
   if (autograder) {

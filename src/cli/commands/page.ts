@@ -13,12 +13,12 @@ import { outputKinds } from '../../util/io/output-kinds.ts'
 import { plural } from '../../util/plural.ts'
 import { type CliContext, printLine } from '../context.ts'
 
-export async function pageCommand(context: CliContext, paths: readonly string[], out: string): Promise<number> {
+export async function pageCommand(context: CliContext, paths: readonly string[], out: string, isBlank = false): Promise<number> {
   if (paths.includes('-') || out === '-' || out === '')
     throw new UsageError('page reads and writes only named files. Name a file instead of "-"')
   if (isFolder(out)) throw new UsageError(`--out ${out} is a folder; name a file`)
   guardOutputs([{ option: '--out', path: out, kind: outputKinds.browserLab }])
-  const { content, figures, lessons, leftOut } = await packLabs(paths, (text) => printLine(context.stderr, text))
+  const { content, figures, lessons, leftOut } = await packLabs(paths, (text) => printLine(context.stderr, text), isBlank)
   if (lessons.length === 0) throw new UsageError(['none of these labs can run in a browser:', ...leftOutLines(leftOut)].join('\n'))
   if (Buffer.byteLength(Object.values(content.files).join('')) > MAX_LAB_BYTES)
     throw new UsageError(`the labs have over ${MAX_LAB_BYTES / 1e6} MB of text together. Put fewer into one page`)

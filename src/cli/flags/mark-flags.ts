@@ -6,6 +6,7 @@ import { addFolderFlag, type FolderFlag } from './shared-flags.ts'
 
 export interface MarkFlags extends FolderFlag {
   readonly key?: string
+  readonly lesson?: string
   readonly csv?: string
   readonly gradescope?: string
   readonly classroom50?: string
@@ -24,8 +25,9 @@ export interface MarkFlags extends FolderFlag {
 
 export function addMarkFlags(command: Command): void {
   command
-    .argument('[solutions...]', "students' files, and folders of them")
-    .option('--key <lab>', "the teacher's lab, a programming exercise, or a YAML list of challenges")
+    .argument('[solutions...]', "students' files, and folders of them; for a challenge lab, also links")
+    .option('--key <lab>', "the teacher's lab or challenge lab, a programming exercise, or a YAML list of Maelstrom challenges")
+    .option('--lesson <name>', "the name of a challenge lab in students' links (#lesson=NAME), if it differs from the key's")
     .option('--csv <file>', 'the output file for the marks; marking resumes if the file exists; use - for standard output')
     .option('--gradescope <file>', "mark one student's upload, and write Gradescope's results.json")
     .option('--classroom50 <file>', "mark one student's repository, and write Classroom 50's result.json")

@@ -1,13 +1,16 @@
 /** Turns an answer key into a student handout: removes solutions (keeping the teacher's comments), prediction answers and hidden checks. */
+import { statedBestOf } from '../../lab/language/challenge/rules-parser.ts'
 import { parseCheckboxChoice, parseWrongReason, withoutTick } from '../../util/markdown/checkbox-choice.ts'
 import { splitLines } from '../../util/markdown/front-matter.ts'
 import { exerciseFences, parseExerciseFence } from './exercise-block-finder.ts'
 import { replaceFenceBodies } from './handout-filling.ts'
 
 export function makeHandout(text: string): string {
+  // In an exercise, a todo's comments are instructions. In a challenge, they explain the solution.
+  const isChallenge = statedBestOf(text) !== undefined
   return replaceFenceBodies(removeHiddenChecks(text), (fence) => {
     const { body, info } = fence
-    if (parseExerciseFence(fence)?.kind === 'todo') return body.filter((line) => /^\s*>\s*#/.test(line))
+    if (parseExerciseFence(fence)?.kind === 'todo') return isChallenge ? [] : body.filter((line) => /^\s*>\s*#/.test(line))
     if (info.split(/\s+/)[0] !== 'predict') return body
     const end = body.findIndex((line) => /^\s*because:/i.test(line))
     return removeChoiceReasons(body.slice(0, end < 0 ? body.length : end)).map(withoutTick)

@@ -2,6 +2,7 @@
 import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import { readAnswerKey } from './answer-key.ts'
+import { type AttackServices, attackMarker } from './attacks/mark-attacks.ts'
 import { type Marker, markClass } from './mark-class.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from './marking-types.ts'
 import { concurrencyLimitsFor } from './runs/host-capacity.ts'
@@ -13,17 +14,28 @@ import { findSubmissions } from './submissions/file-discovery.ts'
 import { groupIdentical, type ParsedSubmission, parseSubmission } from './submissions/submission-preparation.ts'
 import { chooseLab } from './submissions/upload-choice.ts'
 
+/** The parts of marking that higher layers provide. */
+interface MarkingServices {
+  readonly runSimulated?: SubmissionRunner
+  readonly loadAttackServices?: () => Promise<AttackServices>
+}
+
 /**
  * Marks all submissions, calling `onStart` with each student's name and the total count. An invalid answer key or a missing path throws
  * UsageError before anything runs.
  */
 export async function markLabs(
-  { runSimulated, ...given }: MarkRequest & { readonly runSimulated?: SubmissionRunner },
+  { runSimulated, loadAttackServices, ...given }: MarkRequest & MarkingServices,
   report: (event: StudentMarked) => void,
   signal: AbortSignal,
   onStart?: (student: string, of: number) => void,
 ): Promise<MarkResult> {
   const key = readAnswerKey(given.key, given.single !== undefined)
+  const challenge = key.source.lab.runs[0]?.challenge
+  if (challenge !== undefined) {
+    if (loadAttackServices === undefined) throw new Error('marking a challenge lab needs loadAttackServices')
+    return markClass(attackMarker(key, challenge, given, await loadAttackServices(), signal), given, report, signal, onStart)
+  }
   const request: MarkRequest = { ...given, simulated: given.simulated === true || key.source.lab.simulated === true }
   const found = findSubmissions(request.solutions, key.source.file)
   const solutions = request.single === undefined ? found : chooseLab(found, request.solutions)

@@ -5,6 +5,8 @@ import type { MarkRow } from './mark-row.ts'
 export interface MarkRequest {
   readonly solutions: readonly string[]
   readonly key: string
+  /** The name of a challenge lab in students' links. By default, any name that `page` may give to the key. */
+  readonly lesson?: string
   /**
    * If true, each student's first random seed is derived from the submission's file name. If false, all students get the answer key's
    * seeds.
@@ -49,6 +51,8 @@ export interface StudentMarked {
   /** The file that was marked, if the submission is one file. */
   readonly file?: string
   readonly rows: readonly MarkRow[]
+  /** How the student earned the points, such as the number of moves. */
+  readonly notes?: readonly string[]
   /** Problems of the host machine that occurred during marking. They cost the student no points. */
   readonly incidents: readonly string[]
   /** The checks of the answer key that could not fail for this submission. */

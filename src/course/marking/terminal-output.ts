@@ -5,11 +5,18 @@ import { commandHint } from '../../util/io/command-hint.ts'
 import { isSimulated, type MarkRow } from './mark-row.ts'
 import type { MarkResult, StudentMarked } from './marking-types.ts'
 
-export function formatStudentResult({ student, rows, incidents, reproduceCommands: again, ms }: StudentMarked): readonly string[] {
+export function formatStudentResult({
+  student,
+  rows,
+  notes = [],
+  incidents,
+  reproduceCommands: again,
+  ms,
+}: StudentMarked): readonly string[] {
   const hasFullMarks = rows.every(({ failed }) => failed === null)
   const isCertain = rows.every(({ result }) => result === 'same')
   const reasons = [...new Set(rows.flatMap(({ failed }) => failed ?? []))]
-  const details = [...incidents, ...reasons, ...(hasFullMarks ? [] : again.map((command) => `again: ${commandHint(command)}`))]
+  const details = [...notes, ...incidents, ...reasons, ...(hasFullMarks ? [] : again.map((command) => `again: ${commandHint(command)}`))]
   return [
     `${hasFullMarks ? '✓' : isCertain ? '✗' : '?'} ${student}  ${formatTotal(rows)}  ${formatReportDuration(ms)}${isSimulated(rows) ? '  simulated' : ''}`,
     ...details.map((text) => `    ${text}`),

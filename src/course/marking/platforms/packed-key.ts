@@ -88,6 +88,8 @@ function warningsAbout(challenges: readonly KeyChallenge[]): string[] {
 
 function packLab(file: string): PackedKey {
   const { source, todos, checks } = readAnswerKey(file)
+  if (source.lab.runs[0]?.challenge !== undefined)
+    throw new UsageError(`${file} is a challenge lab. Marking it needs its solution, which an autograder must not hold. Use "mark --csv"`)
   const own = source.lab.runs.find(({ mode }) => findModeEntry(mode) == null)
   if (own !== undefined) throw new UsageError(`${file} has the mode ${own.mode}, but an autograder supports only the built-in modes`)
   // A restricted command stays in its todo, because that is what allows students to use it.

@@ -73,7 +73,8 @@ export function extractBlocks(key: AnswerKey, file: string, text: string): Extra
   }
 }
 
-function findStudentBlock(studentBlocks: readonly ExerciseFence[], id: string, file: string, hint: string): ExerciseFence | string {
+/** Returns the block, or why it cannot be used. */
+export function findStudentBlock(studentBlocks: readonly ExerciseFence[], id: string, file: string, hint: string): ExerciseFence | string {
   const found = studentBlocks.filter((todo) => todo.id === id)
   const [first] = found
   if (first === undefined) return `${file} has no block "lab todo ${id}"${hint}`

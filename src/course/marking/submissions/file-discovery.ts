@@ -1,6 +1,6 @@
 /** Finds the submission files under the given paths, and derives a unique student name for each. */
 
-import { type Stats, statSync } from 'node:fs'
+import { readFileSync, type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
 import { firstNonAsciiCommandLine } from '../../../lab/language/lab-file/lab-file-splitter.ts'
 import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
@@ -12,6 +12,7 @@ import { SAVE_AS_UTF8, TextDecodingError } from '../../../util/io/text-decoding.
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import { undoAutocorrect } from './autocorrect-repair.ts'
+import { findLinks } from './link-finder.ts'
 import { PLACEHOLDERS, type SubmittedContent } from './work-fingerprint.ts'
 
 export interface SubmissionFile {
@@ -27,20 +28,29 @@ const DOCUMENT = /\.(?:docx?|odt|rtf|pages|pdf|zip)$/i
 const PICTURE = /\.(?:png|jpe?g|heic|gif|webp|html?|ipynb|7z|rar|gz)$/i
 /** Files that are never submissions: spreadsheets, settings and temporary files. */
 const IGNORED_FILE = /(?:\.(?:csv|tsv|xlsx?|ods|json|xml|ya?ml|ini|db|log|lnk|tmp|bak|sw[op])|~|\/~\$[^/]*)$/i
+const HTML = /\.html?$/i
 const TODO = /^\s*(?:>\s*)?(?:`{3,}|~{3,})\s*lab\s(?:\S+\s+)?todo\b/m
 
 /** Size limit for a submission. A lab is a page or two: the largest bundled one has 8 kB. */
 const MAX_FILE_BYTES = 262_144
 
-/** How to find one kind of submission: lab files or programs. */
+/** How to find one kind of submission: lab files, attacks or programs. */
 export interface SubmissionKind {
   readonly extension: string
   /** The submissions in a folder and its subfolders, sorted. */
   below(folder: string): string[]
   repair(text: string): string
+  readonly takesLinks?: true
 }
 
-const LABS: SubmissionKind = { extension: '.md', below: submissionsBelow, repair: undoAutocorrect }
+const LABS: SubmissionKind = { extension: '.md', below: (folder) => submissionsBelow(folder, hasTodo), repair: undoAutocorrect }
+
+/** The submissions for a challenge lab: saved labs, and files with a link. */
+export const ATTACKS: SubmissionKind = {
+  ...LABS,
+  below: (folder) => submissionsBelow(folder, (text) => hasTodo(text) || findLinks(text).some((link) => link.includes('&do='))),
+  takesLinks: true,
+}
 
 /** Finds submitted programs: all source files except the teacher's (`provided`), plus documents with no source file of the same name. */
 export function programSubmissions(provided: readonly string[]): SubmissionKind {
@@ -90,15 +100,16 @@ function emptyFolders(folder: string, found: readonly string[]): string[] {
 }
 
 /**
- * Finds the submissions in a folder: Markdown files and files with a `lab todo` block. Another file, such as a PDF, counts only if its
+ * Finds the submissions in a folder: Markdown files and files whose text `isWork`. Another file, such as a PDF, counts only if its
  * student submitted neither kind.
  */
-function submissionsBelow(folder: string): string[] {
-  const texts = findMarkdownFiles(folder, (path) => isMarkdown(path) || containsTodo(path))
+function submissionsBelow(folder: string, isWork: (text: string) => boolean): string[] {
+  const containsWork = (path: string): boolean => fileMatches(path, isWork)
+  const texts = findMarkdownFiles(folder, (path) => isMarkdown(path) || containsWork(path))
   const folders = texts.map((path) => dirname(path))
-  const solved = texts.filter(containsTodo).map((path) => dirname(path))
+  const solved = texts.filter(containsWork).map((path) => dirname(path))
   const names = new Set(texts.map(stemOf))
-  // Whether a folder holds the work of several students: it is the top folder, or has several files with todo blocks. Any other folder
+  // Whether a folder holds the work of several students: it is the top folder, or has several files with work. Any other folder
   // belongs to one student.
   const isShared = (path: string): boolean => path === folder || solved.filter((one) => one === path).length > 1
   const isAlone = (path: string): boolean => !names.has(stemOf(path)) && (isShared(dirname(path)) || !folders.includes(dirname(path)))
@@ -112,18 +123,28 @@ function stemOf(path: string): string {
   return isMarkdown(path) ? stripMarkdownExtension(path) : path.replace(/\.[^./]*$/, '')
 }
 
-function containsTodo(path: string): boolean {
+function hasTodo(text: string): boolean {
+  return TODO.test(undoAutocorrect(text))
+}
+
+/** Safari saves a link as a binary property list, which holds the URL in ASCII. */
+function readText(path: string): { readonly text: string; readonly foreign: boolean } {
+  const bytes = /\.webloc$/i.test(path) ? readFileSync(rawPath(path), 'latin1') : ''
+  return bytes.startsWith('bplist') ? { text: bytes.replace(/[^ -~]/g, ' '), foreign: false } : readTextFile(path)
+}
+
+function fileMatches(path: string, matches: (text: string) => boolean): boolean {
   const stats = statOf(path)
   if (stats === null || typeof stats === 'string' || !stats.isFile() || stats.size > MAX_FILE_BYTES) return false
   try {
-    return TODO.test(undoAutocorrect(readTextFile(path).text))
+    return matches(readText(path).text)
   } catch {
     // An unreadable file gets its own row or warning, and must not stop the class.
     return false
   }
 }
 
-function readContent(path: string, { extension, repair }: SubmissionKind): SubmittedContent {
+function readContent(path: string, { extension, repair, takesLinks }: SubmissionKind): SubmittedContent {
   const refuse = (placeholder: string, why: string): SubmittedContent => ({ ok: false, why, placeholder })
   const unreadable = (code: string): SubmittedContent => refuse(PLACEHOLDERS.unreadable(code), `it cannot be read: ${code}`)
   const stats = statOf(path)
@@ -134,11 +155,11 @@ function readContent(path: string, { extension, repair }: SubmissionKind): Submi
   if (!stats.isFile()) return refuse(PLACEHOLDERS.special, 'it is not a regular file')
   const textName = `${sanitiseLine(basename(stemOf(path)))}${extension}`
   const noText = refuse(PLACEHOLDERS.binary(textName), `it is not plain text: save the text as ${textName}`)
-  if (DOCUMENT.test(path) || PICTURE.test(path)) return noText
+  if (DOCUMENT.test(path) || (PICTURE.test(path) && !(takesLinks && HTML.test(path)))) return noText
   if (stats.size > MAX_FILE_BYTES)
     return refuse(PLACEHOLDERS.large(stats.size), `it has ${stats.size} bytes; the limit is ${MAX_FILE_BYTES}`)
   try {
-    const { text: saved, foreign } = readTextFile(path)
+    const { text: saved, foreign } = readText(path)
     if (saved.includes('\0')) return noText
     const text = repair(saved)
     const badLine = foreign ? firstNonAsciiCommandLine(text) : null

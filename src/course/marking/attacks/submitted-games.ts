@@ -1,0 +1,78 @@
+/** Reads the lines that a student played from the links and todo blocks of a submission. Nothing else in it can earn points. */
+import { parseLab } from '../../../lab/language/lab-file/lab-file-parser.ts'
+import { readSteps } from '../../../lab/language/lab-file/lab-file-splitter.ts'
+import { type LabSource, labContext } from '../../../lab/suites/lab-loader.ts'
+import { messageOf } from '../../../util/error-message.ts'
+import { shellQuote } from '../../../util/io/command-hint.ts'
+import { PAUSE_COMMENT, REPAIR_COMMENT } from '../../challenges/saved-attack.ts'
+import { todoFences } from '../exercise-block-finder.ts'
+import { findStudentBlock } from '../submissions/block-extraction.ts'
+import type { SubmissionFile } from '../submissions/file-discovery.ts'
+import { findLinks } from '../submissions/link-finder.ts'
+
+/** What marking needs of the page, which is in a higher layer. */
+export interface PageLinks {
+  /** The build that the links of this version's pages carry. */
+  readonly build: string
+  /** Returns the names that a page may give to this lab. */
+  namesOf(file: string): readonly string[]
+  /** Returns null if the link has no run. Throws if it is damaged. */
+  read(fragment: string): { readonly lines: readonly string[]; readonly build: string } | null
+}
+
+export interface SubmittedGames {
+  readonly games: (readonly string[])[]
+  /** Why a round that fails here gets no mark instead of 0. */
+  doubt?: string | undefined
+  /** Why a todo block cannot be played, by its name. */
+  readonly rejected: Map<string, string>
+}
+
+/** `names` are those that the key may have in a link. */
+export function readGames({ file, content }: SubmissionFile, key: LabSource, names: readonly string[], page: PageLinks): SubmittedGames {
+  if (!content.ok) return { games: [], rejected: new Map(), doubt: content.why }
+  const found = readBlocks(file, content.text, key)
+  const inHandout = findLinks(key.text)
+  let whyNoGame = found.rejected.size === 0 ? 'it has no link to a run, and no block "lab todo attack"' : undefined
+  for (const fragment of findLinks(content.text).filter((link) => !inHandout.includes(link))) {
+    const name = new URLSearchParams(fragment).get('lesson')
+    if (name === null) whyNoGame = 'the link is of a free lab, and not of this challenge'
+    else if (!names.includes(name))
+      whyNoGame = `the link is of another lab. If your page has this challenge under that name, add --lesson ${shellQuote(name)}`
+    else if (!addLink(found, fragment, page)) whyNoGame = 'the link only opens the challenge, or was cut short. Ask for the link to the run'
+  }
+  if (found.games.length === 0) found.doubt ??= whyNoGame
+  return found
+}
+
+/** Returns false if the link has no run. */
+function addLink(found: SubmittedGames, fragment: string, page: PageLinks): boolean {
+  try {
+    const run = page.read(fragment)
+    if (run === null) return false
+    found.games.push(run.lines)
+    // A link in a handout stands for its empty blocks.
+    found.rejected.clear()
+    if (run.build !== page.build) found.doubt ??= `the link was made by version ${run.build}, and this is ${page.build}`
+  } catch (error) {
+    found.doubt = messageOf(error)
+  }
+  return true
+}
+
+function readBlocks(file: string, text: string, key: LabSource): SubmittedGames {
+  const todos = todoFences(text.replaceAll(REPAIR_COMMENT, 'reset '))
+  const rejected = new Map<string, string>()
+  if (todos.length === 0) return { games: [], rejected }
+  const lines = ['attack', 'repair'].flatMap((name) => {
+    const block = findStudentBlock(todos, name, file, '')
+    if (typeof block !== 'string') return readSteps(block.fence).steps.map(({ source }) => source.trim())
+    rejected.set(name, block)
+    return []
+  })
+  const isPause = (line: string): boolean => /^wait\s/.test(line) && line.endsWith(PAUSE_COMMENT)
+  // The key's name is passed because a lab without a title is named after its file.
+  const parsed = parseLab(text, key.file, labContext)
+  const doubt = parsed.ok && parsed.lab.title !== key.lab.title ? `"${parsed.lab.title}" seems to be another lab` : undefined
+  return { games: rejected.has('attack') ? [] : [lines.filter((line) => !isPause(line))], rejected, doubt }
+}
