@@ -23,6 +23,7 @@ export interface ReplayRequest {
   /** The lines of each link or saved lab of one submission. */
   readonly games: readonly (readonly string[])[]
   readonly baseDir: string
+  readonly maxSteps?: number
 }
 
 export interface RoundResult {
@@ -41,7 +42,8 @@ function bestOf(earlier: RoundResult, later: RoundResult): RoundResult {
   return rankOf(later) >= rankOf(earlier) ? later : earlier
 }
 
-export const replayAttacks: AttackReplayer = async ({ source, games, baseDir }, signal) => {
+export const replayAttacks: AttackReplayer = async (request, signal) => {
+  const { source, baseDir } = request
   const [labRun] = source.lab.runs
   if (labRun?.challenge === undefined) throw new Error(`${source.file} is no challenge`)
   const options = runOptionsForLab({ source, labRun }, { seed: null, patience: 1, baseDir, course: bundledCourse })
@@ -50,13 +52,13 @@ export const replayAttacks: AttackReplayer = async ({ source, games, baseDir }, 
     lab.session.isPlayed = true
     const game = new Game({ lab, file: source.file, challenge: labRun.challenge, options, signal: lab.stopped }, () => {})
     await game.start()
-    return await playAll(game, lab, games, signal)
+    return await playAll(game, lab, request, signal)
   } finally {
     await lab.close()
   }
 }
 
-async function playAll(game: Game, lab: Lab, games: ReplayRequest['games'], signal: AbortSignal): Promise<ReplayResult> {
+async function playAll(game: Game, lab: Lab, { games, maxSteps = MAX_STEPS }: ReplayRequest, signal: AbortSignal): Promise<ReplayResult> {
   let attack: RoundResult = { passed: false, text: 'no move was made' }
   let repair: RoundResult = { passed: false, text: 'no repair was tried' }
   let hasTestedRepair = false
@@ -66,10 +68,10 @@ async function playAll(game: Game, lab: Lab, games: ReplayRequest['games'], sign
     let firstRefusal: string | null = null
     for (const line of game.state.moves.length === 0 ? lines : ['reset', ...lines]) {
       signal.throwIfAborted()
-      if (steps > MAX_STEPS) {
+      if (steps > maxSteps) {
         const stopped = {
           passed: null,
-          text: `the replay passes the limit of ${MAX_STEPS} steps. Ask for a saved lab, or a link without the earlier tries`,
+          text: `the replay passes the limit of ${maxSteps} steps. Ask for a saved lab, or a link without the earlier tries`,
         }
         return { attack: bestOf(attack, stopped), repair: bestOf(repair, stopped) }
       }

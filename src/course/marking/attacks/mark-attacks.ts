@@ -47,11 +47,14 @@ export function attackMarker(
   const all = [...files, ...urls].map((one) => ({ ...one, work: workFingerprint(source.text, one.student, one.content) }))
   const names = request.lesson === undefined ? page.namesOf(source.file) : [request.lesson]
   const rounds: readonly Round[] = challenge.repair === null ? ['attack'] : ['attack', 'repair']
+  // Saved labs of a short challenge are often equal, and equal lines always give the same result.
+  const replays = new Map<string, Promise<ReplayResult>>()
   const play = async (games: ReplayRequest['games'], folder: string): Promise<ReplayResult> => {
     if (games.length === 0) return bothRounds({ passed: false, text: 'no move was made' })
-    return replay({ source, games, baseDir: folder }, signal).catch((error: unknown) =>
-      bothRounds({ passed: null, text: `the replay stopped: ${messageOf(error)}` }),
-    )
+    const id = JSON.stringify(games)
+    const result = replays.get(id) ?? replay({ source, games, baseDir: folder }, signal)
+    replays.set(id, result)
+    return result.catch((error: unknown) => bothRounds({ passed: null, text: `the replay stopped: ${messageOf(error)}` }))
   }
   const markAll = async (submissions: readonly Submission[], progress: MarkingProgress<Submission>, folder: string): Promise<void> => {
     const solution = [...challenge.attack.steps, ...(challenge.repair?.block.steps ?? [])].map(({ command }) => lineOf(command))

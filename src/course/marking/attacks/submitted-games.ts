@@ -61,7 +61,7 @@ function addLink(found: SubmittedGames, fragment: string, page: PageLinks): bool
 }
 
 function readBlocks(file: string, text: string, key: LabSource): SubmittedGames {
-  const todos = todoFences(text.replaceAll(REPAIR_COMMENT, 'reset '))
+  const todos = todoFences(text.replaceAll('\u00a0', ' ').replaceAll(REPAIR_COMMENT, 'reset '))
   const rejected = new Map<string, string>()
   if (todos.length === 0) return { games: [], rejected }
   const lines = ['attack', 'repair'].flatMap((name) => {

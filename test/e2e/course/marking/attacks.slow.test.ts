@@ -5,6 +5,8 @@ import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { beforeAll, expect, it, vi } from 'vitest'
 import { linkOf } from '../../../../src/browser-lab/run/link.ts'
+import { readAnswerKey } from '../../../../src/course/marking/answer-key.ts'
+import { replaySimulatedAttacks } from '../../../../src/simulated-lab/thread-pool.ts'
 import { start } from '../../../start.ts'
 import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
 import { withChallenge } from '../challenge-student.ts'
@@ -81,11 +83,12 @@ it('takes links and labs as students hand them in, and keeps the best result', a
     'older.txt': url(SOLVED, 'level', '0.0.1-0'),
     'wanders.txt': url(['hint', 'pt x', 'save a.md', 'report a.html', 'quit', 'heal', ...SOLVED, 'set r=3', 'reset', ...WIN, 'undo']),
     'saved.md': saved,
+    'pasted.md': saved.replaceAll('# ', '#\u00a0'),
     'typed.md': key,
   }
   const dir = classOf(files)
   const { code, points, of } = await mark(dir, url([...Array(400).fill('status'), ...SOLVED]))
-  expect(Object.values(points)).toEqual(Array(10).fill('21'))
+  expect(Object.values(points)).toEqual(Array(11).fill('21'))
   expect(of('wanders')[0].runs).toContain('3 moves')
   expect(code).toBe(0)
   expect(readdirSync(dir).sort()).toEqual(['class', 'level.md', 'marks.csv'])
@@ -139,8 +142,12 @@ it('gives no mark for an undecided goal', async () => {
 const ENDLESS = [...WIN, 'reset', ...Array(29).fill('heal'), ...Array(900).fill(['heal', 'undo']).flat(), 'reset', ...SOLVED]
 
 it('stops at the limit on the work, and keeps what was won before', async () => {
-  const level = key.replace('best: 3', 'best: 3\npause: 250ms')
-  expect((await mark(classOf({ 'ada.txt': url(ENDLESS) }, level))).points).toEqual({ ada: '2?' })
+  const baseDir = classOf({})
+  const { source } = readAnswerKey(join(baseDir, 'level.md'))
+  // The five moves alone are within the limit, so the undos must count too.
+  const games = [[...WIN, 'undo', WIN[2], 'undo', WIN[2], 'set r=2']]
+  const result = await replaySimulatedAttacks({ source, games, baseDir, maxSteps: 8 }, new AbortController().signal)
+  expect(result).toMatchObject({ attack: { passed: true }, repair: { passed: null } })
 })
 
 it('marks shards', async () => {
