@@ -30,7 +30,7 @@ it.each([
     fc.pre(move !== null)
     const named = (move.match(/n\d/g) ?? []).sort()
     expect(matchesMove(pattern, move, 'leader')).toBe(true)
-    expect(named).toEqual(text.includes('NODES | NODES') ? NODES : [...new Set(named)])
+    expect(named).toEqual(pattern.name === 'partition' && !text.includes('rest') ? NODES : [...new Set(named)])
   })
   fc.assert(property, { seed: 1 })
 })

@@ -37,6 +37,8 @@ export function withChoice(pattern: MovePattern, choices: Choices, index: number
   const released = choices[index]?.filter((word) => !words.includes(word)) ?? []
   const emptied = choices.findIndex((own, at) => namesNodes[at] && own.length > 0 && own.every((word) => words.includes(word)))
   const receiver = emptied >= 0 ? emptied : lastSide(pattern, index)
+  // The lab refuses a partition that leaves a node out.
+  if (receiver < 0 && index === lastSide(pattern)) return choices
   return choices.map((own, at) => {
     if (at === index) return words
     if (!namesNodes[index] || !namesNodes[at]) return own
