@@ -62,11 +62,6 @@ export function whyNotCommand(command: ParsedCommand): string | null {
   }
 }
 
-/** Whether a challenge answers the line even if it is no command: `hint`, `moves`, or a repair. */
-export function isGameLine(line: string): boolean {
-  return /^(?:hint$|moves$|(?:re)?set\s|[\w-]+=)/i.test(line.trim())
-}
-
 export const pageOffers: Offers = (input) => {
   if (/^mode=./.test(input)) return whyNotMode(input.slice('mode='.length)) === null
   if (input.startsWith('play ')) return lessonNames().includes(input.slice('play '.length))

@@ -3,6 +3,7 @@
  * in Node. For that, all inputs of a tick must be given in one synchronous stretch, and nothing else may call into the lab's clock.
  */
 
+import { parseGameLine } from '../../course/challenges/game-lines.ts'
 import type { GameState } from '../../course/challenges/game-state.ts'
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
@@ -12,7 +13,7 @@ import { DEFAULT_TIMING } from '../../protocol/timing-seed.ts'
 import type { RunObserver } from '../../runtime/process/run-observer.ts'
 import { boot, type SimulatedLab } from '../../simulated-lab/boot.ts'
 import { isLine } from './link.ts'
-import { isGameLine, whyNotCommand } from './page-rules.ts'
+import { whyNotCommand } from './page-rules.ts'
 import { type Input, LIMITS, type Press, type Recording, Refused, type Setup, TICK_MS, type TimedInput } from './recording.ts'
 
 export interface RunOptions {
@@ -128,7 +129,7 @@ export class RecordedRun {
     try {
       return whyNotCommand(this.lab.parse(line))
     } catch (error) {
-      if (this.game !== undefined && isGameLine(line)) return null
+      if (this.game !== undefined && parseGameLine(line) !== null) return null
       throw error
     }
   }

@@ -1,5 +1,6 @@
 /** One session of the page: it replays a recording, and then runs the lab at the pace of real time. */
 
+import { parseGameLine } from '../../course/challenges/game-lines.ts'
 import { commandNameOfLine, isBookkeeping } from '../../lab/language/command-classification.ts'
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { describeProblemWithoutColumn } from '../../lab/language/parser/parse-errors.ts'
@@ -12,7 +13,7 @@ import type { LessonInput } from '../lesson/lesson-view.ts'
 import type { FromWorker, SessionRequest, ToWorker } from '../messages.ts'
 import { linkOf } from '../run/link.ts'
 import type { NextInput } from '../run/next-input.ts'
-import { isGameLine, whyNotCommand } from '../run/page-rules.ts'
+import { whyNotCommand } from '../run/page-rules.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/recording.ts'
 import { replay } from '../run/replay.ts'
@@ -256,7 +257,7 @@ export class Session {
 
   /** A mistyped line must not discard the rest of the run. A lesson takes single letters, and variables depend on the run. */
   #mistakeIn(line: string): string | null {
-    if (line.length === 1 || line.includes('$') || (this.#run.game !== undefined && isGameLine(line))) return null
+    if (line.length === 1 || line.includes('$') || (this.#run.game !== undefined && parseGameLine(line) !== null)) return null
     const parsed = parseLine(line, { ...labContext, mode: this.#playhead.frame.session.mode })
     return parsed.ok ? whyNotCommand(parsed.command) : describeProblemWithoutColumn(parsed.error)
   }

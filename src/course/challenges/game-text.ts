@@ -77,7 +77,7 @@ export function notationOf({ challenge: { moves } }: GameState): string {
   return notation.flatMap(([sign, text]) => (moves.some((move) => sign.test(move.text)) ? text : [])).join(' ')
 }
 
-/** The answer to `moves`. */
+/** The answer to `help`. */
 export function rulesLines(game: GameState): readonly string[] {
   const { challenge, moves } = game
   const made = moves.map((move, at) => `  ${at + 1}. ${lineOf(move.command)}  ${answerOf(move)}`.trimEnd())

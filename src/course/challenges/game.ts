@@ -1,4 +1,5 @@
 /** Answers a student's lines in a challenge: moves, looks, `hint`, `moves`, `undo`, `reset`, and `set NAME=VALUE` for a repair. */
+
 import type { Answer } from '../../lab/answer-types.ts'
 import { Attempt, type ChallengeLab } from '../../lab/challenge/attempt.ts'
 import { describeTest, testRepair } from '../../lab/challenge/repair.ts'
@@ -8,11 +9,9 @@ import { findRepair, isFree, isLook, lineOf, repairNameOf, whyNotMove } from '..
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { Semaphore } from '../../util/io/semaphore.ts'
+import { parseGameLine } from './game-lines.ts'
 import { type GameState, newGame, roundOf } from './game-state.ts'
 import { rulesLines } from './game-text.ts'
-
-/** `set` itself takes only the settings that can change in a running cluster, so a repair is parsed as a `reset`. */
-const REPAIR_START = /^(?:(?:re)?set\s+|(?=[\w-]+=))/i
 
 export class Game {
   state: GameState
@@ -55,10 +54,10 @@ export class Game {
 
   async #answer(line: string): Promise<CommandOutcome> {
     const { lab } = this.#on
-    const word = line.toLowerCase()
-    if (word === 'hint') return this.#hint()
-    if (word === 'moves' || word === 'help') return report(rulesLines(this.state))
-    if (REPAIR_START.test(line)) return this.#repair(line.replace(REPAIR_START, ''))
+    const own = parseGameLine(line)
+    if (own?.kind === 'hint') return this.#hint()
+    if (own?.kind === 'rules') return report(rulesLines(this.state))
+    if (own?.kind === 'repair') return this.#repair(own.settings)
     const command = lab.parse(line)
     if (command.name === 'undo' || command.name === 'reset') return this.#takeBack(command.name)
     if (!isFree(command)) return this.#move(command)
@@ -116,6 +115,7 @@ export class Game {
     const { challenge, moves } = this.state
     if (challenge.repair === null) return refused('the settings of this challenge are fixed')
     if (roundOf(this.state) === 'attack') return refused('an attack may not change the settings. Win first, and then repair the system')
+    // `set` itself takes only the settings that can change in a running cluster.
     const parsed = parseLine(`reset ${settings}`, this.#on.lab.language)
     const choice = parsed.ok ? findRepair(challenge.repairs, parsed.command) : undefined
     if (choice === undefined) return refused(`choose one of these repairs: ${challenge.repairs.map(repairNameOf).join(', ')}`)

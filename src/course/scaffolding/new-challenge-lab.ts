@@ -70,6 +70,7 @@ Change a setting. The system must still serve while one node is down.
 <!-- What a repaired system must still do. Without this test, a system that refuses everything would count as repaired. -->
 
 \`\`\`lab check repair points=1
+> link all | all delay=10ms
 > kill n3
 > # a write while n3 is down
 > put door closed via=n1

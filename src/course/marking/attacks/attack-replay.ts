@@ -1,4 +1,5 @@
 /** Plays a student's lines in the teacher's challenge, and keeps the best result. It must run on a simulated computer. */
+
 import { whyUnmet } from '../../../lab/challenge/goal.ts'
 import { describeTest } from '../../../lab/challenge/repair.ts'
 import type { RepairResult } from '../../../lab/challenge/result-types.ts'
@@ -11,6 +12,7 @@ import { UsageError } from '../../../lab/usage-error.ts'
 import { plural } from '../../../util/plural.ts'
 import { bundledCourse } from '../../bundled-course.ts'
 import { Game } from '../../challenges/game.ts'
+import { parseGameLine } from '../../challenges/game-lines.ts'
 import type { GameState } from '../../challenges/game-state.ts'
 
 /** The limit on the work for one submission. A move is one step. A new cluster is one, plus one for each move that is made again. */
@@ -102,7 +104,7 @@ async function playAll(game: Game, lab: Lab, { games, maxSteps = MAX_STEPS }: Re
 /** Returns why the line was refused, or null. Free commands are skipped: they cannot change the run, and some write files. */
 async function playLine(game: Game, lab: Lab, line: string): Promise<string | null> {
   const parsed = parseLine(line.trim(), lab.language)
-  if ((parsed.ok && isFree(parsed.command)) || /^\s*hint\s*$/i.test(line)) return null
+  if ((parsed.ok && isFree(parsed.command)) || parseGameLine(line)?.kind === 'hint') return null
   try {
     const { status, text } = await game.do(line)
     return status === 'refused' ? `"${line}" was refused: ${text}` : null
@@ -112,10 +114,10 @@ async function playLine(game: Game, lab: Lab, line: string): Promise<string | nu
   }
 }
 
+/** An undecided goal, such as that of an attack without a read, was no win on the student's screen either. */
 function lossOf({ moves, goal }: GameState, refusal: string | null): RoundResult {
   if (moves.length === 0) return { passed: false, text: refusal ?? 'no move was made' }
   const after = `after ${plural(moves.length, 'move')}`
-  if (goal.status === 'unknown') return { passed: null, text: `undecided ${after}: ${whyUnmet(goal)}` }
   return { passed: false, text: `no win ${after}: ${whyUnmet(goal)}${refusal === null ? '' : `; ${refusal}`}` }
 }
 

@@ -134,9 +134,9 @@ it('gives no mark for what it cannot replay, and continues the table with --less
   expect((await mark(dir, '--lesson', 'week2/level')).points).toEqual({ ...points, other: '21' })
 })
 
-it('gives no mark for an undecided goal', async () => {
+it('gives no points for an undecided goal', async () => {
   const level = key.replace('> put door open w=3', '> wait 1s').replace('\nopen\n', '\n')
-  expect((await mark(classOf({ 'ada.txt': url(['heal']) }, level))).points).toEqual({ ada: '??' })
+  expect((await mark(classOf({ 'ada.txt': url(['heal']) }, level))).points).toEqual({ ada: '00' })
 })
 
 const ENDLESS = [...WIN, 'reset', ...Array(29).fill('heal'), ...Array(900).fill(['heal', 'undo']).flat(), 'reset', ...SOLVED]
