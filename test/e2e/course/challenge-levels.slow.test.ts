@@ -1,0 +1,74 @@
+/** Plays each bundled challenge. `run`, in CI's part `simulated`, also checks that waiting wins none of them. */
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { roundOf } from '../../../src/course/challenges/game-state.ts'
+import { lineOf, openPatterns, repairNameOf } from '../../../src/lab/language/challenge/challenge-rules.ts'
+import { examplesOf } from '../../../src/lab/language/challenge/move-pattern.ts'
+import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
+import { lessonNames } from '../../../src/lab/suites/lesson-index.ts'
+import { runBuilt } from '../built-cli-runner.ts'
+import { withChallenge } from './challenge-student.ts'
+
+const WRITES = ['put', 'add', 'cas', 'del', 'pay']
+const levels = []
+for (const name of lessonNames().filter((name) => name.startsWith('challenges/'))) {
+  const [{ lab }] = await loadLabs({ paths: [name], stdin: null, tags: [] })
+  const [{ challenge, mode }] = lab.runs
+  levels.push({ name, mode, challenge, solution: challenge.attack.steps.map(({ command }) => lineOf(command)) })
+}
+
+/** Another level's request would be refused for its key alone. So it becomes this level's next read or write, through the same node. */
+function translate(line, { challenge, moves }) {
+  const [name] = line.split(' ')
+  const kind = WRITES.includes(name) ? WRITES : name === 'get' ? ['get'] : []
+  const [, via = 'n1'] = /via=(\w+)/.exec(line) ?? []
+  const made = moves.map(({ command }) => lineOf(command))
+  const all = openPatterns(challenge, made).flatMap((pattern) => (kind.includes(pattern.name) ? examplesOf(pattern, [via]) : []))
+  const alike = all.filter((request) => request.includes('via=') === line.includes('via='))
+  const isNew = (request) => !made.some((earlier) => earlier.split(' via=')[0] === request.split(' via=')[0])
+  return alike.find(isNew) ?? alike[0] ?? all[0] ?? line
+}
+
+async function winsWith({ type, game }, solution) {
+  await type('reset')
+  for (const line of solution) await type(translate(line, game())).catch((error) => expect(error.code).toBe('usage'))
+  return game().goal.status === 'met'
+}
+
+test('there are fifteen levels, most of them of Raft or Dynamo, and the first takes one move', () => {
+  expect([levels.length, levels[0].challenge.best]).toEqual([15, 1])
+  expect(levels.filter(({ mode }) => ['raft', 'dynamo'].includes(mode)).length).toBeGreaterThanOrEqual(8)
+})
+
+test('a level that only repeats another under a new key is found', async () => {
+  const { dir } = await runBuilt(['new', '--challenge', 'door.md'])
+  const { solution } = levels.find(({ name }) => name.endsWith('stale-seat'))
+  expect(await withChallenge(join(dir, 'door.md'), (student) => winsWith(student, solution))).toBe(true)
+})
+
+test.for(levels)('$name is won by its own solution, by no earlier one, and is repaired', { timeout: 180_000 }, (level) =>
+  withChallenge(level.name, async (student) => {
+    const { type, game, trace } = student
+    const { challenge, solution } = level
+    for (const line of solution) {
+      expect(roundOf(game())).toBe('attack')
+      await type(line)
+    }
+    expect([roundOf(game()), game().moves.length]).toEqual(['repair', challenge.best])
+    const first = trace()
+    await type(`set ${repairNameOf(challenge.repair.known)}`)
+    expect(roundOf(game())).toBe('done')
+    for (const earlier of levels.slice(0, levels.indexOf(level)))
+      expect(await winsWith(student, earlier.solution), earlier.name).toBe(false)
+    await type('reset', ...solution)
+    expect(trace()).toEqual(first)
+  }),
+)
+
+test.for(levels)('the saved solution of $name wins on real processes', { tags: 'deep' }, ({ name, solution }) =>
+  withChallenge(name, async ({ type, baseDir }) => {
+    await type(...solution, `save ${baseDir}/attack.md`)
+    const { code, out, err } = await runBuilt(['run', 'attack.md'], '', baseDir)
+    expect(code, out + err).toBe(0)
+  }),
+)
