@@ -22,7 +22,6 @@ export async function labDownloadOf(frame: Frame, first: Frame = frame): Promise
   if (!saved.ok) return { type: 'declined', why: saved.why }
   const caveats = [
     ...checks.lines.map((line) => `The line "${line}" fails if the new run has another result than this one.`),
-    ...checks.onlyReported.map((check) => `Read the verdict on "${check}" yourself: the lab also passes without this violation.`),
     ...(isAfterReset ? ['The lab begins after the last reset.'] : []),
     ...(hasSteps ? ['It has steps, so it keeps its slow motion.'] : []),
     ...(saved.caveat === undefined ? [] : [saved.caveat]),

@@ -5,25 +5,17 @@ import type { ClosingLines } from '../../lab/commands/saved-session.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { Frame } from './timeline.ts'
 
-export interface ShownChecks extends ClosingLines {
-  /** The violated checks that `run` reports, but that a lab of this mode cannot name in an `expect`. */
-  readonly onlyReported: readonly string[]
-}
-
 /** A check of the nodes' state, such as `converged`, is left out. Its verdict holds only for the moment of its command, which is saved. */
-export function shownChecksOf({ scene: { verdicts = [], invariants }, session }: Frame): ShownChecks {
+export function shownChecksOf({ scene: { verdicts = [], invariants }, session }: Frame): ClosingLines {
   const ofHistory = verdicts.filter(({ check }) => checkCatalog.has(check))
   const passed = ofHistory.filter(({ verdict, isRequired }) => verdict === 'valid' && isRequired)
   const violated: { readonly check: string; readonly upToNs: number }[] = ofHistory.filter(({ verdict }) => verdict === 'invalid')
   const liveRules = verdicts.map(({ check }) => liveRuleName(check))
   const breaksInvariant = invariants.some(({ name, holds }) => holds === false && !liveRules.includes(name))
-  const { checks, observers } = session.mode
+  const { observers } = session.mode
   if (breaksInvariant && observers?.createInvariantWatch !== undefined) violated.push({ check: INVARIANTS_CHECK, upToNs: session.nowNs })
-  const names = violated.map(({ check }) => check)
-  const isExpectable = (check: string): boolean => check !== INVARIANTS_CHECK || checks.includes(check)
   return {
-    onlyReported: names.filter((check) => !isExpectable(check)),
-    lines: [...names.filter(isExpectable).map((check) => `expect not ${check}`), ...passed.map(({ check }) => `expect ${check}`)],
+    lines: [...violated.map(({ check }) => `expect not ${check}`), ...passed.map(({ check }) => `expect ${check}`)],
     checks: [...violated, ...passed].map(({ check }) => check),
     // A load can cause a violation long after the last command.
     notBeforeNs: Math.max(0, ...violated.map(({ upToNs }) => upToNs)),

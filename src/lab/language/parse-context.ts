@@ -2,7 +2,7 @@
 
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
-import { finalChecksOf, liveChecksOf, ownChecksOf } from '../../protocol/mode-checks.ts'
+import { finalChecksOf, INVARIANTS_CHECK, liveChecksOf, ownChecksOf } from '../../protocol/mode-checks.ts'
 import type { CourseTerm } from './glossary-entry.ts'
 import { type Offers, offersAll } from './offers.ts'
 
@@ -35,9 +35,9 @@ export interface CheckDescription {
 }
 
 export function checkNames(context: LanguageContext): string[] {
-  return [
-    ...new Set([...liveCheckNames(context.mode), ...finalChecksOf(context.mode), ...describedChecks(context).map(({ name }) => name)]),
-  ]
+  const { mode } = context
+  const sampled = mode.observers?.createInvariantWatch === undefined ? [] : [INVARIANTS_CHECK]
+  return [...new Set([...liveCheckNames(mode), ...finalChecksOf(mode), ...describedChecks(context).map(({ name }) => name), ...sampled])]
 }
 
 export function describedChecks({ mode, checkers = [] }: LanguageContext): readonly CheckDescription[] {
