@@ -11,7 +11,9 @@ export function unsequencedSendsOf({ completion }: HistoryOperation): number {
 
 /** Returns a sentence to append to a violation that names a write which may have been applied twice. Empty if there is none. */
 export function explainDuplicateWrite(witness: readonly KvOperation[], all: readonly HistoryOperation[]): string {
-  const operation = mostOftenSent(witness.map(({ operation }) => operation)) ?? mostOftenSent(all)
+  const inWitness = mostOftenSent(witness.map(({ operation }) => operation))
+  // A write that was sent once can be repeated only by the network, so a retried one is the likelier cause.
+  const operation = inWitness !== null && unsequencedSendsOf(inWitness) > 1 ? inWitness : mostOftenSent([inWitness ?? [], all].flat())
   if (operation === null) return ''
   const sends = unsequencedSendsOf(operation)
   return `. ${describeOperation(operation)} was sent ${sends === 1 ? 'once' : `${sends} times`} without a request number, so the servers apply every copy that arrives`

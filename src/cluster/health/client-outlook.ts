@@ -174,6 +174,8 @@ function clientLinkObstacle({ mode, cluster, network, clients, settings }: Outlo
   if (first === undefined) return null
   const describe = (ids: readonly EndpointId[], client: EndpointId, targets: readonly EndpointId[]): string => {
     const delayMs = Math.min(...targets.map((id) => roundTripMs(network, client, id)))
+    const losesOnlyAnswers = ids.every((from) => targets.every((id) => network.isOpen(from, id) && !network.isOpen(id, from)))
+    if (losesOnlyAnswers) return `the answers of ${abbreviateIds(targets)} cannot reach ${abbreviateIds(ids)}`
     return Number.isFinite(delayMs)
       ? `a round trip of ${abbreviateIds(ids)} takes ${formatDuration(delayMs)}, too long for timeout=${formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)}`
       : `${abbreviateIds(ids)} cannot reach ${abbreviateIds(targets)}`
