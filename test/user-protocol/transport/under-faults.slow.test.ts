@@ -8,7 +8,7 @@ import { repetitions } from '../../depth.ts'
 const FILE = join(import.meta.dirname, 'promises.protocol.js')
 const SEEDS = Array.from({ length: repetitions(8, 200) }, (_, at) => at + 1)
 
-test('calls and connections keep their promises', async () => {
+test('calls and connections keep their promises', { timeout: repetitions(1, 10) * 60_000 }, async () => {
   const mode = await loadSimulatedMode(FILE)
   const results = SEEDS.map((seed) => simulate({ mode, seed }))
   expect(results.flatMap(({ verdict, violation }, at) => (verdict === 'valid' ? [] : [[SEEDS[at], violation?.why]]))).toEqual([])

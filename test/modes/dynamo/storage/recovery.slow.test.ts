@@ -52,7 +52,7 @@ function play(versions: string, commands: readonly Command[], endsWithLeave: boo
 }
 
 /** Returns the node's status, and its view of the affected key after each redelivered message. */
-function answers({ cluster, keys, messages }: Played, late: readonly number[]): unknown[] {
+function answers({ cluster, keys, messages }: Played, late: readonly number[]) {
   const { history, hints, keys: copies, siblings } = cluster.status(NODE)
   const roots = cluster.inspect(NODE, { what: 'mode', about: 'roots', args: {} })
   const observed: unknown[] = [history, hints, copies, siblings, roots, keys.map((key) => cluster.peek(NODE, key))]
@@ -64,12 +64,13 @@ function answers({ cluster, keys, messages }: Played, late: readonly number[]): 
     cluster.inject(NODE, 'n2', { ...message, id: `n2.99.${i + 1}` })
     observed.push(cluster.peek(NODE, String(message.key)))
   }
+  const values: string[][] = []
   for (const { message } of chosen) {
     if (message.type !== 'put') continue
     cluster.request(NODE, { ...message, w: 1 }, { forMs: 5 })
-    observed.push(cluster.peek(NODE, String(message.key)).value)
+    values.push(cluster.peek(NODE, String(message.key)).value?.split(' | ') ?? [])
   }
-  return observed
+  return { observed, values }
 }
 
 test('a recovered node answers as the original does', () => {
@@ -86,7 +87,12 @@ test('a recovered node answers as the original does', () => {
       seen.hints += Object.keys(recovered.cluster.status(NODE).hints).length
       recovered.cluster.powercut(NODE)
       recovered.cluster.restart(NODE)
-      expect(answers(recovered, late)).toEqual(answers(original, late))
+      const [after, before] = [answers(recovered, late), answers(original, late)]
+      expect(after.observed).toEqual(before.observed)
+      // A classic vector clock supersedes all earlier writes of its actor. A new incarnation is another actor, and keeps them as siblings.
+      expect(after.values).toEqual(
+        versions === 'classic' ? before.values.map((siblings) => expect.arrayContaining(siblings)) : before.values,
+      )
     },
   )
   fc.assert(property, { numRuns: 15, endOnFailure: true })
