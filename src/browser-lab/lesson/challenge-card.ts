@@ -55,10 +55,7 @@ function proofOf({ goal: { conditions } }: GameState): { readonly sentences: rea
 function outcomeOf(game: GameState): ChallengeOutcome {
   const { repair } = game
   const remarkOf = ({ tone, text }: Sentence): Remark => ({ tone, text: [text] })
-  if (repair !== null) {
-    const caption: Sentence = { tone: 'plain', text: `Your attack with ${repair.name}:` }
-    return { remarks: [...repairSentences(repair), caption].map(remarkOf), witness: [], steps: repair.moves.map(stepOf) }
-  }
+  if (repair !== null) return { remarks: repairSentences(repair).map(remarkOf), witness: [], steps: repair.moves.map(stepOf) }
   const { sentences, witness } = proofOf(game)
   return { remarks: [{ tone: 'good', text: [winOf(game)] }, ...sentences.map(remarkOf)], witness, steps: [] }
 }

@@ -10,6 +10,8 @@ export interface GameState {
   readonly moves: readonly Move[]
   readonly goal: Goal
   readonly hintsShown: number
+  /** The number of moves when the latest hint was given. */
+  readonly movesAtHint?: number
   /** The latest repair that was tried against this attack. */
   readonly repair: RepairResult | null
 }

@@ -43,32 +43,36 @@ export function answerOf({ command, answer }: Move): string {
   return answer.note === undefined ? text : `${text} (${answer.note})`
 }
 
-export function repairSentences({ name, holds, tests, costs }: RepairResult): readonly Sentence[] {
+export function repairHeadline({ name, holds, tests }: RepairResult): Sentence {
+  if (!holds) return { tone: 'bad', text: `${name} is no repair. Try another one.` }
+  if (tests.some((test) => test.name === 'known-attack')) return { tone: 'good', text: `The repair ${name} holds.` }
+  return { tone: 'warn', text: `${name} stops your attack, but may still be wrong: only your teacher can try the known attack.` }
+}
+
+/** The last sentence introduces the moves of the attack under the repair. */
+export function repairSentences(repair: RepairResult): readonly Sentence[] {
+  const { name, holds, tests, costs } = repair
   const results = tests.map(
     (test): Sentence => ({
       tone: test.passed === null ? 'warn' : test.passed ? 'good' : 'bad',
       text: `${capitalise(describeTest(test))}.`,
     }),
   )
-  if (!holds) return [{ tone: 'bad', text: `${name} is no repair. Try another one.` }, ...results]
-  const untested = tests.some((test) => test.name === 'known-attack') ? '' : ' Your teacher also tries the known attack.'
-  return [
-    { tone: 'good', text: `The repair ${name} holds.` },
-    ...results,
-    { tone: 'plain', text: costs.length === 0 ? 'These runs measured no cost.' : `What it costs: ${costs.map(describeCost).join('; ')}.` },
-    { tone: 'dim', text: `This is no proof: another attack may still win.${untested}` },
-  ]
+  const price = costs.length === 0 ? ['These runs measured no cost.'] : costs.map(describeCost)
+  const remarks = holds ? [...price, 'This is no proof: another attack may still win.'] : []
+  const caption = `You now see the cluster with ${name}, after this attack:`
+  return [repairHeadline(repair), ...results, ...[...remarks, caption].map((text): Sentence => ({ tone: 'plain', text }))]
 }
 
 function describeCost({ what, before, after, unit }: RepairCost): string {
   const format = (value: number): string => `${Number(value.toFixed(value < 10 ? 1 : 0))} ${unit}`.trimEnd()
-  return `${what}: ${format(after)} instead of ${format(before)}`
+  return `Cost: ${format(after)} instead of ${format(before)} (${what}).`
 }
 
 /** Explains only the notation that these moves use. */
 export function notationOf({ challenge: { moves } }: GameState): string {
   const notation: readonly (readonly [RegExp, string])[] = [
-    [/\bNODE\b/, 'NODE is a node, such as n1.'],
+    [/\bNODE\b/, 'NODE is one of n1, n2 and so on.'],
     [/\bNODES\b/, 'NODES is one or more nodes, such as n2 n3.'],
     [/\{/, 'Choose one word from { }.'],
     [/\[/, 'You may leave out what is in [ ].'],
@@ -87,6 +91,7 @@ export function rulesLines(game: GameState): readonly string[] {
     ...challenge.moves.map(({ text }) => `  ${text}`),
     notationOf(game),
     ...(made.length === 0 ? [] : ['Your moves:', ...made]),
+    ...challenge.hints.slice(0, game.hintsShown).map((hint, at) => `Hint ${at + 1}: ${hint}`),
     'Free: undo (one move), reset (all moves), hint, help COMMAND, save FILE.',
     'Looking is free too: status, links, ops, events, peek KEY, log NODE.',
   ].filter((line) => line !== '')

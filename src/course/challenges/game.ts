@@ -4,14 +4,15 @@ import type { Answer } from '../../lab/answer-types.ts'
 import { Attempt, type ChallengeLab } from '../../lab/challenge/attempt.ts'
 import { describeTest, testRepair } from '../../lab/challenge/repair.ts'
 import type { Move } from '../../lab/challenge/result-types.ts'
-import { type CommandOutcome, fail, ok, refused, report } from '../../lab/commands/command-outcome.ts'
+import { type CommandOutcome, fail, ok, refused, report, unknown } from '../../lab/commands/command-outcome.ts'
 import { findRepair, isFree, isLook, lineOf, repairNameOf, whyNotMove } from '../../lab/language/challenge/challenge-rules.ts'
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { Semaphore } from '../../util/io/semaphore.ts'
+import { withoutUndoHint } from '../lessons/player/step-display.ts'
 import { parseGameLine } from './game-lines.ts'
 import { type GameState, newGame, roundOf } from './game-state.ts'
-import { rulesLines } from './game-text.ts'
+import { repairHeadline, rulesLines } from './game-text.ts'
 
 export class Game {
   state: GameState
@@ -70,7 +71,7 @@ export class Game {
     const { challenge, hintsShown } = this.state
     if (roundOf(this.state) !== 'attack') return refused('the hints are for the attack. Try any repair: a wrong one costs nothing')
     if (hintsShown === challenge.hints.length) return refused(hintsShown === 0 ? 'this challenge has no hints' : 'there are no more hints')
-    this.#update({ hintsShown: hintsShown + 1 })
+    this.#update({ hintsShown: hintsShown + 1, movesAtHint: this.state.moves.length })
     return ok(`hint ${hintsShown + 1} of ${challenge.hints.length}`)
   }
 
@@ -108,7 +109,9 @@ export class Game {
     // A refused command is no move, so the time that it took is given back.
     if (isRefused()) await this.#rewind(moves)
     else this.#update({ moves: attempt.moves, goal: attempt.goal })
-    return attempt.moves.at(-1)?.answer ?? { status: 'unknown', code: 'pending', text: 'the request goes on during your next moves' }
+    const answer = attempt.moves.at(-1)?.answer ?? unknown('pending', 'the request goes on during your next moves')
+    // The command that ends a fault need not be a move here.
+    return answer.text === undefined ? answer : { ...answer, text: withoutUndoHint(answer.text) }
   }
 
   async #repair(settings: string): Promise<CommandOutcome> {
@@ -124,6 +127,6 @@ export class Game {
     const repair = await testRepair(this.#on, challenge.repair.service, choice, moves)
     this.#update({ activity: 'answering', repair })
     const failed = repair.tests.find(({ passed }) => passed === false) ?? repair.tests.find(({ passed }) => passed === null)
-    return failed === undefined ? ok('the repair holds') : fail('repair', describeTest(failed))
+    return failed === undefined ? ok(repairHeadline(repair).text) : fail('repair', describeTest(failed))
   }
 }

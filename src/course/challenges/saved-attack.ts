@@ -9,7 +9,7 @@ import type { GameState } from './game-state.ts'
 
 /** The comment on a `wait` that stands for the pause after a move, and is no move itself. */
 export const PAUSE_COMMENT = '# pause'
-/** The start of the comment that names the repair. A `reset` would replace the run that shows the attack. */
+/** The start of the comment that names the repair for `mark`. `run` does not test it. */
 export const REPAIR_COMMENT = '# repair: '
 
 export type AttackedCluster = Pick<SessionToSave, 'title' | 'mode' | 'nodes' | 'seed' | 'settings'>
@@ -18,16 +18,16 @@ export function savedAttackOf({ challenge, moves, repair }: GameState, cluster: 
   const pause = `> wait ${formatDuration(challenge.pauseMs)} ${PAUSE_COMMENT}`
   const attackMs = moves.reduce((sum, { answer }) => sum + (answer?.ms ?? 0) + challenge.pauseMs, 0)
   const settings = [...cluster.settings, { name: 'checks', value: 'none' }]
+  const repairLines = repair === null ? [] : [`> ${REPAIR_COMMENT}${repair.name}`]
   const sections = [
     frontMatter({ ...cluster, settings }, DEFAULT_LIMIT_MS / 2 + 2 * attackMs),
     '## The set-up',
     ...challenge.setup.map(({ steps }) => fence('lab', steps.flatMap(stepLines))),
     '## The attack',
-    fence('lab todo attack', [pause, ...moves.flatMap((move) => [...moveLines(move), pause])]),
+    fence('lab todo attack', [pause, ...moves.flatMap((move) => [...moveLines(move), pause]), ...repairLines]),
     '## The goal',
     `This lab passes if the attack meets its goal: ${challenge.goal}`,
     fence('lab check attack', challenge.check.steps.flatMap(stepLines)),
-    ...(repair === null ? [] : ['## The repair', fence('lab todo repair', [`> ${REPAIR_COMMENT}${repair.name}`])]),
   ]
   return `${sections.join('\n\n')}\n`
 }

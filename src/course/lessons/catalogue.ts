@@ -172,6 +172,8 @@ export function weekOrThemeLines(
         ? rowsOfWeek(lessons.find((lesson) => isOfWeek(lesson, query))?.week)
         : themeRows(lessons, query)
   if (rows.length === 0) return null
+  const challenges = lessons.filter((lesson) => lesson.best !== undefined && isOfTheme(lesson, query ?? ''))
+  if (nextLesson(challenges, null) !== null) return [...rows, '', ...progressSummary(challenges, at)]
   return [
     ...rows,
     '',

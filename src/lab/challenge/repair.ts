@@ -1,4 +1,5 @@
 /** Tests a repair: the system must still serve, and neither the student's attack nor the known one may win. */
+import { rephraseForScreen } from '../language/answers/answer-format.ts'
 import { lineOf, repairNameOf } from '../language/challenge/challenge-rules.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { isClientCommand } from '../language/command-classification.ts'
@@ -34,7 +35,7 @@ export async function testRepair(
   const isKnown = steps.map(({ command }) => lineOf(command)).join() === attack.map(({ command }) => lineOf(command)).join()
   const known = isKnown || steps.length === 0 ? null : await Attempt.replay(on, steps, settings)
   await known?.decide()
-  const own = await Attempt.replay(on, attack, settings)
+  const own = (steps.length === 0 ? await winWithoutFailures(on, attack, settings) : null) ?? (await Attempt.replay(on, attack, settings))
   await own.decide()
   const tests: readonly RepairTest[] = [
     attackTest('own-attack', own),
@@ -42,8 +43,18 @@ export async function testRepair(
     { name: 'service', passed: after.failure === null, why: after.failure ?? '' },
   ]
   const holds = tests.every(({ passed }) => passed === true) && !on.signal.aborted
-  const failed: RepairCost = { what: 'requests of your attack that fail', before: failures(attack), after: failures(own.moves), unit: '' }
+  const failed: RepairCost = { what: 'failed requests during your attack', before: failures(attack), after: failures(own.moves), unit: '' }
   return { name, holds, tests, moves: own.moves, costs: holds ? [failed, ...compare(before, after)].filter(hasRisen) : [] }
+}
+
+/**
+ * A weaker setting may let a needless request succeed, and so spoil the attack by accident. The known attack reveals that. A handout has
+ * none, so it tries the student's attack without the requests that had failed.
+ */
+async function winWithoutFailures(on: ChallengeLab, attack: readonly Move[], settings: readonly SettingChange[]): Promise<Attempt | null> {
+  const others = attack.filter((move) => !isFailedRequest(move))
+  const attempt = others.length < attack.length ? await Attempt.replay(on, others, settings) : null
+  return attempt?.goal.status === 'met' ? attempt : null
 }
 
 function attackTest(name: RepairTest['name'], { goal, setupFailure }: Attempt): RepairTest {
@@ -60,7 +71,11 @@ function knownAttackTest(attempt: Attempt): RepairTest {
 }
 
 function failures(moves: readonly Move[]): number {
-  return moves.filter(({ command, answer }) => isClientCommand(command) && answer !== null && answer.status !== 'ok').length
+  return moves.filter(isFailedRequest).length
+}
+
+function isFailedRequest({ command, answer }: Move): boolean {
+  return isClientCommand(command) && answer !== null && answer.status !== 'ok'
 }
 
 /** Measures the latency of each request of the block, and each number that it stores with `let`. A comment names the measurement. */
@@ -72,7 +87,7 @@ async function runService(on: ChallengeLab, block: LabBlock, settings: readonly 
   let failure = why
   for (const { line, command, says } of block.steps) {
     const result = commands.find((ran) => ran.line === line)
-    if (result?.passed === false && says !== undefined) failure = `${says}: ${result.actual}`
+    if (result?.passed === false && says !== undefined) failure = `${says} gets "${rephraseForScreen([result.actual])}"`
     if (result?.passed !== true) break
     if (isClientCommand(command)) measurements.set(line, { what: says ?? command.text, value: result.ms, unit: 'ms' })
     const value = command.name === 'let' ? on.lab.session.variables.get(command.variable) : null

@@ -1,6 +1,6 @@
-/** What `run` does with a challenge: waiting must not win, the solution must win with its last move, and the known repair must hold. */
+/** What `run` does with a challenge: waiting must not win, the solution must win and need each move, and the known repair must hold. */
 import { plural } from '../../util/plural.ts'
-import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
+import type { Challenge, LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
 import { compareAnswer } from '../suites/answer-comparison.ts'
 import type { BlockRunner } from '../suites/block-runner.ts'
 import type { BlockState } from '../suites/block-state.ts'
@@ -9,10 +9,13 @@ import { whyUnmet } from './goal.ts'
 import { describeTest, testRepair } from './repair.ts'
 import type { Move } from './result-types.ts'
 
-/** The clusters on which `verifyChallenge` runs commands. The lab's time limit is meant for one. */
-export const VERIFIED_CLUSTERS = 5
 const IDLE_MOVES = 5
 const NO_SOLUTION = 'this challenge has no solution to check. Play it with "splitbrain play"'
+
+/** Returns on how many clusters `verifyChallenge` runs commands. The lab's time limit is meant for one. */
+export function verifiedClusters({ best }: Challenge): number {
+  return best + 4
+}
 
 /** Records the results in `states`. The winning attack comes last, so that the run folder holds it. */
 export async function verifyChallenge(on: ChallengeLab, runner: BlockRunner, states: readonly BlockState[]): Promise<void> {
@@ -26,6 +29,7 @@ export async function verifyChallenge(on: ChallengeLab, runner: BlockRunner, sta
     runner.end(stateOf(block))
   }
   const idle = await Attempt.replay(on, Array(Math.max(IDLE_MOVES, challenge.best)).fill({ command: lab.parse('wait 1s') }))
+  const needless = await findNeedlessMove(on)
   const unanswered = attack.steps.map(({ command }) => ({ command, answer: null }))
   const repaired = repair?.known ? await testRepair(on, repair.service, repair.known, unanswered) : null
   const attempt = await Attempt.start(on, [], async (block) => {
@@ -39,6 +43,8 @@ export async function verifyChallenge(on: ChallengeLab, runner: BlockRunner, sta
     for (const [at, move] of attempt.moves.entries()) await compareMove(on, state, attack.steps[at] as LabStep, move)
     if (attempt.goal.status === 'met' && attempt.moves.length < attack.steps.length)
       state.fail('failed', `the solution wins after ${plural(attempt.moves.length, 'move')}. Remove the later ones, and correct "best"`)
+    if (needless !== undefined)
+      state.fail('failed', `the solution also wins without "${needless.command.text}". Remove that move, or change the level`)
   })
   await judge(check, (state) => {
     const { goal } = attempt
@@ -52,6 +58,13 @@ export async function verifyChallenge(on: ChallengeLab, runner: BlockRunner, sta
       else if (test.passed !== true)
         state.fail(test.passed === null ? 'unknown' : 'failed', `with ${repaired?.name}, ${describeTest(test)}`)
     })
+}
+
+async function findNeedlessMove(on: ChallengeLab): Promise<LabStep | undefined> {
+  const { steps } = on.challenge.attack
+  for (const [at, step] of steps.slice(0, -1).entries())
+    if (!on.signal.aborted && (await Attempt.replay(on, steps.toSpliced(at, 1))).goal.status === 'met') return step
+  return undefined
 }
 
 /** A move may fail, so its answer is compared only if the solution states one. */

@@ -4,7 +4,7 @@ import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from 
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, ProgramNotInstalled } from '../../util/io/environment-errors.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
-import { VERIFIED_CLUSTERS, verifyChallenge } from '../challenge/verify-challenge.ts'
+import { verifiedClusters, verifyChallenge } from '../challenge/verify-challenge.ts'
 import { waitUntilReady } from '../cluster-readiness.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
@@ -120,7 +120,7 @@ class SuiteRunner {
       () => lab?.run.clock.speed ?? 1,
     )
     this.#startLimit(
-      source.lab.limitMs * run.patience * (labRun.challenge === undefined ? 1 : VERIFIED_CLUSTERS),
+      source.lab.limitMs * run.patience * (labRun.challenge === undefined ? 1 : verifiedClusters(labRun.challenge)),
       () => (this.#resetCheckStartMs ?? performance.now()) - this.#resetCheckMs - startedMs - suspendedMs - (lab?.lagMs ?? 0),
     )
     const interrupt = (): void => this.#stop('interrupted')

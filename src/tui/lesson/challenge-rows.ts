@@ -41,12 +41,16 @@ export function challengeRows({ lesson, phase, next }: PlayState, game: GameStat
   const round = roundOf(game)
   if (round === 'attack') {
     const patterns = openPatterns(challenge, made).map((pattern) => pattern.text)
+    const hints = challenge.hints.slice(0, hintsShown).flatMap((hint, at) => inlineRows(`Hint ${at + 1}: ${hint}`, columns, style, 'warn'))
+    const progress = [
+      ...moveRows(moves, columns, style),
+      ...(moves.length > 0 && goal.conditions.length > 1 ? goal.conditions.flatMap((one) => conditionRows(one, columns, style)) : []),
+    ]
     const rows = [
       ...passage,
       ...text(notationOf(game), 'dim'),
-      ...challenge.hints.slice(0, hintsShown).flatMap((hint, at) => inlineRows(`Hint ${at + 1}: ${hint}`, columns, style, 'warn')),
-      ...moveRows(moves, columns, style),
-      ...(moves.length > 0 && goal.conditions.length > 1 ? goal.conditions.flatMap((one) => conditionRows(one, columns, style)) : []),
+      // What is newest comes last, where it is in view.
+      ...(game.movesAtHint === moves.length ? [...progress, ...hints] : [...hints, ...progress]),
       ...commandRows('Moves: ', patterns, columns, style),
     ]
     return moves.length + hintsShown === 0 ? scrolledTo([], rows) : scrolledTo(rows, [])
@@ -56,20 +60,20 @@ export function challengeRows({ lesson, phase, next }: PlayState, game: GameStat
     ...hangingIndent('  ', wrapSpans([span(printable(condition.actual))], columns - 2)),
     ...condition.witness.map((line) => fitRow([span(printable(line), 'dim')], columns)),
   ])
-  const result = repair === null ? [] : repairSentences(repair).flatMap((sentence) => text(sentence.text, sentence.tone))
+  const result =
+    repair === null
+      ? []
+      : [...repairSentences(repair).flatMap((sentence) => text(sentence.text, sentence.tone)), ...moveRows(repair.moves, columns, style)]
   const attack = moveRows(moves, columns, style)
   if (round === 'repair') {
     const repairs = challenge.repairs.map((settings) => `set ${repairNameOf(settings)}`)
     const offers = commandRows('Type one: ', repairs, columns, style)
     const won = [...proof, [], ...passage]
-    return repair === null ? scrolledTo(attack, [...won, ...offers]) : scrolledTo([...attack, ...won, []], [...result, ...offers])
+    return repair === null ? scrolledTo(attack, [...won, ...offers]) : scrolledTo([...attack, ...won, []], [...offers, ...result])
   }
   const closing = [[], ...passage, ...(next ? text(`Next: ${next.title}: ${playLine(next, 'prompt')}`, 'accent') : [])]
   if (repair === null) return scrolledTo(attack, [...proof, ...closing])
-  return scrolledTo(
-    [...attack, ...proof, []],
-    [...result, ...text('Your attack now:', 'plain'), ...moveRows(repair.moves, columns, style), ...closing],
-  )
+  return scrolledTo([...attack, ...proof, []], [...result, ...closing])
 }
 
 function moveRows(moves: readonly Move[], columns: number, style: Style): readonly StyledRow[] {
@@ -82,7 +86,8 @@ function moveRows(moves: readonly Move[], columns: number, style: Style): readon
 }
 
 function conditionRows({ text, holds }: Condition, columns: number, style: Style): readonly StyledRow[] {
-  const [mark, tone] = holds === true ? ([`${glyphFor('holds', style)} `, 'good'] as const) : (['not yet: ', 'dim'] as const)
+  const [mark, tone] =
+    holds === true ? ([`${glyphFor('holds', style)} `, 'good'] as const) : ([holds === null ? 'unknown: ' : 'not yet: ', 'dim'] as const)
   return hangingIndent(mark, inlineRows(text, columns - mark.length, style, tone), tone)
 }
 
@@ -99,15 +104,16 @@ function commandRows(label: string, commands: readonly string[], columns: number
 }
 
 export function challengeKeys(game: GameState): string {
-  return roundOf(game) === 'attack' ? 'type a move, or: hint · undo · reset · help' : '"save FILE" keeps it · "reset" starts again'
+  return {
+    attack: 'type a move, or: hint · undo · reset · help',
+    repair: 'Enter shows more · "set NAME=VALUE" repairs',
+    done: '"save FILE" keeps it · "reset" starts again',
+  }[roundOf(game)]
 }
 
 /** The lines for the shell, after the screen has closed. */
 export function challengeSummary({ lesson, next }: PlayState, game: GameState, flags: string): readonly string[] {
   const round = roundOf(game)
   if (round === 'done') return [winOf(game), ...(next ? [`Next: ${next.title}: ${playLine(next, 'shell')}${flags}`] : [])]
-  return [
-    `${round === 'repair' ? `${winOf(game)} The repair is still open.` : 'Not won yet.'} To play again:`,
-    `${commandHint(lesson.command)}${flags}`,
-  ]
+  return [`${round === 'repair' ? `${winOf(game)} ` : ''}To play it again:`, `${commandHint(lesson.command)}${flags}`]
 }

@@ -14,6 +14,7 @@ function levelFile(edits) {
   return file
 }
 
+const NO_SOLUTION = { [SOLUTION.map((line) => `> ${line}`).join('\n')]: '' }
 const statuses = (answers) => answers.map(({ status }) => status)
 
 test('refused lines, looks and thinking cost neither a move nor time', () =>
@@ -61,6 +62,19 @@ test('another attack wins with a proof, is repaired, and wins on real processes'
     expect((await runBuilt(['run', 'idle.md'], '', baseDir)).code).toBe(1)
   }))
 
+test('a handout accepts no setting that only lets a needless request succeed', () =>
+  withChallenge(levelFile(NO_SOLUTION), async ({ type }) => {
+    await type('partition n1 | rest', 'put seat Ada via=n1', 'put seat Ada via=n2', 'get seat via=n1')
+    expect(statuses(await type('set w=1', 'set r=2'))).toEqual(['fail', 'ok'])
+  }))
+
+test('the proof names the write that was retried, and the health says which way the link is cut', () =>
+  withChallenge('challenges/paid-twice', async ({ type, game, lab }) => {
+    await type('cut n1 -> c1', 'add paid 10 as=c1 via=n1', 'get paid')
+    expect(game().goal.conditions[0].actual).toMatch(/add of the value 10 was sent \d+ times/)
+    expect(lab.scene.predicted.why).toContain('n1 cannot reach c1')
+  }))
+
 test('a request in the background gets its answer during later moves', () =>
   withChallenge(levelFile({ 'move: wake NODE': 'move: get seat via=n1 &\nmove: wait 3s' }), async ({ type, game }) => {
     expect((await type('isolate n1', 'get seat via=n1 &'))[1].code).toBe('pending')
@@ -83,8 +97,9 @@ test.each([
   ['a failing set-up', { 'free w=3': 'free w=3\nfail *' }, 0, 1],
   ['a goal that waiting meets', { 'not linearizable': 'faults = 0' }, 1, 1],
   ['a solution that wins early', { 'not linearizable': 'faults = 1' }, 1, 1],
+  ['a needless move', { 'best: 3': 'best: 4', '> put seat Ada': '> get seat via=n1\n> put seat Ada' }, 1, 1],
   ['a wrong stated answer', { '> get seat via=n3': '> get seat via=n3\nAda' }, 1, 1],
-  ['no solution', { [SOLUTION.map((line) => `> ${line}`).join('\n')]: '' }, 1, 4],
+  ['no solution', NO_SOLUTION, 1, 4],
   ['a solution that does not win', { '> get seat via=n3': '> get seat via=n2' }, 2, 1],
   ['a repair that does not help', { 'reset r=2': 'reset w=1' }, 3, 1],
   ['a repair without a node of the solution', { 'repair: w=1': 'repair: nodes=2 n=2', 'reset r=2': 'reset nodes=2 n=2' }, 3, 4],

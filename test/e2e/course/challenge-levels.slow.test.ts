@@ -65,6 +65,22 @@ test.for(levels)('$name is won by its own solution, by no earlier one, and is re
   }),
 )
 
+const OTHER_CURES = {
+  'challenges/one-move': ['nodes=4'],
+  'challenges/sold-twice': ['lease=2s'],
+  'challenges/one-power-cut': ['sync=batch'],
+}
+
+// A setting that only changes the timing can stop an attack by accident.
+test.for(levels)('$name accepts no offer that is no cure', { tags: 'deep' }, ({ name, challenge, solution }) =>
+  withChallenge(name, async ({ type }) => {
+    const offers = challenge.repairs.filter((offer) => offer !== challenge.repair.known).map(repairNameOf)
+    await type(...solution)
+    const answers = await type(...offers.map((offer) => `set ${offer}`))
+    expect(offers.filter((_, at) => answers[at].code !== 'repair')).toEqual(OTHER_CURES[name] ?? [])
+  }),
+)
+
 test.for(levels)('the saved solution of $name wins on real processes', { tags: 'deep' }, ({ name, solution }) =>
   withChallenge(name, async ({ type, baseDir }) => {
     await type(...solution, `save ${baseDir}/attack.md`)

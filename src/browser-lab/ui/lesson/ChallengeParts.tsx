@@ -17,7 +17,7 @@ export function Goal({ round, goal, conditions }: ChallengeView): JSX.Element {
       <b>{GOAL_LABELS[round]}</b> <Rich text={goal} />
       {conditions.map(({ text, holds }) => (
         <p key={text} data-tone={holds === true ? 'good' : 'dim'}>
-          {holds === true ? text : `○ not yet: ${text}`}
+          {holds === true ? text : `○ ${holds === null ? 'unknown' : 'not yet'}: ${text}`}
         </p>
       ))}
     </div>
@@ -40,11 +40,17 @@ export function Controls({ round, patterns, repairs }: ChallengeView): JSX.Eleme
   if (round === 'attack') return <MoveComposer patterns={patterns} />
   return (
     <div class="challenge-controls">
-      {round === 'repair' && (
+      {repairs.length > 0 && (
         <fieldset aria-label="Repairs">
           Try:
           {repairs.map((name) => (
-            <button key={name} type="button" class="primary" data-repair={name} onClick={() => client.submit(`set ${name}`)}>
+            <button
+              key={name}
+              type="button"
+              class={round === 'repair' ? 'primary' : ''}
+              data-repair={name}
+              onClick={() => client.submit(`set ${name}`)}
+            >
               {name}
             </button>
           ))}

@@ -40,7 +40,8 @@ export function MoveComposer({ patterns }: { readonly patterns: readonly MovePat
 
 /** Returns as many words of the pattern as tell it from the others, and its limit. */
 function labelOf({ text, maxUses }: MovePattern, patterns: readonly MovePattern[]): string {
-  const starts = text.split(' ').map((_, at, words) => words.slice(0, at + 1).join(' '))
+  // The two ends of a link count as one word, so that a label shows the direction.
+  const starts = text.split(/(?<!->|\|) (?!->|\|)/).map((_, at, words) => words.slice(0, at + 1).join(' '))
   const start = starts.find((words) => !patterns.some((other) => other.text !== text && `${other.text} `.startsWith(`${words} `))) ?? text
   return maxUses === null ? start : `${start.replace(/ \(.*/, '')} (${maxUses}×)`
 }

@@ -18,10 +18,14 @@ export function groupSteps(steps: readonly StepProgress[], open: boolean): reado
   return groups
 }
 
+export function withoutUndoHint(answer: string): string {
+  return answer.replace(/; undo: .*$/, '')
+}
+
 /** Strips the leading `ok` and the undo hint, and omits the result of `set`, which only echoes the command. */
 export function shortAnswerOf({ command, answer }: Pick<StepProgress, 'command' | 'answer'>): readonly string[] {
   return rephraseForScreen(answer)
-    .map((line) => printable(line.replace(/^ok\b,? ?/, '').replace(/; undo: .*$/, '')))
+    .map((line) => printable(withoutUndoHint(line.replace(/^ok\b,? ?/, ''))))
     .filter((line) => line !== '' && command !== `set ${line}`)
 }
 

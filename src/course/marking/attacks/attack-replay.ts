@@ -85,7 +85,10 @@ async function playAll(game: Game, lab: Lab, { games, maxSteps = MAX_STEPS }: Re
       else if (moves.length > before.moves.length) steps++
       if (goal.status === 'met' && moves.length < fewestMoves) {
         fewestMoves = moves.length
-        attack = { passed: true, text: `won in ${plural(fewestMoves, 'move')}` }
+        attack = {
+          passed: true,
+          text: `won in ${plural(fewestMoves, 'move')}${fewestMoves < before.challenge.best ? ', fewer than the key' : ''}`,
+        }
       }
       if (isNewRepair) repair = bestOf(repair, repairResultOf(tested))
       hasTestedRepair ||= isNewRepair

@@ -70,6 +70,8 @@ function readBlocks(file: string, text: string, key: LabSource): SubmittedGames 
     rejected.set(name, block)
     return []
   })
+  // A saved lab has its repair after the moves, and no block for it.
+  if (!todos.some(({ name }) => name === 'repair')) rejected.delete('repair')
   const isPause = (line: string): boolean => /^wait\s/.test(line) && line.endsWith(PAUSE_COMMENT)
   // The key's name is passed because a lab without a title is named after its file.
   const parsed = parseLab(text, key.file, labContext)
