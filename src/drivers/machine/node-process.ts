@@ -230,6 +230,8 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
         return
       case 'inspected':
         if (message.copy !== undefined && this.lastReport !== null) this.lastReport = { ...this.lastReport, copy: message.copy }
+        if (message.counters !== undefined && this.lastReport?.host)
+          this.lastReport = { ...this.lastReport, host: { ...this.lastReport.host, ...message.counters } }
         this.#resolveInspection(message.id, message.answer)
         return
       case 'halt':

@@ -71,6 +71,9 @@ export type ToChild =
   /** Makes every later status report include the node's copy of this key. */
   | { readonly type: 'watch-key'; readonly key: string }
 
+/** The part of `HostStatus` that costs nothing to read. */
+export type HostCounters = Pick<HostStatus, keyof CoreCounters | 'syncs' | 'logBytes'>
+
 /** Counters of a node's process, all since the start of this incarnation. A simulated process has no usage. */
 export interface HostStatus extends CoreCounters, Partial<ProcessUsage> {
   readonly syncs: number
@@ -98,8 +101,14 @@ export type FromChild =
   | { readonly type: 'bound'; readonly port: number }
   | { readonly type: 'status'; readonly status: unknown; readonly host: HostStatus; readonly copy?: WatchedKey }
   | { readonly type: 'events'; readonly events: readonly MachineEvent[] }
-  /** The answer to a query for the status comes with the node's `copy` of the watched key, as a periodic status does. */
-  | { readonly type: 'inspected'; readonly id: number; readonly answer: unknown; readonly copy?: WatchedKey }
+  /** The answer to a query for the status comes with the node's `copy` of the watched key and its counters, as a periodic status does. */
+  | {
+      readonly type: 'inspected'
+      readonly id: number
+      readonly answer: unknown
+      readonly copy?: WatchedKey
+      readonly counters?: HostCounters
+    }
   /** The last message of a node that violated an invariant or whose disk failed. The process then exits with code 70. */
   /** `damaged`: the node cannot read its own write-ahead log. */
   | { readonly type: 'halt'; readonly reason: string; readonly damaged?: true }

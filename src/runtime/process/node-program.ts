@@ -18,7 +18,7 @@ import { NodeCore } from '../node/node-core.ts'
 import { DamagedStream } from '../node/wal/recovery.ts'
 import { NodeDisk } from './disk/node-disk.ts'
 import { StallProbe } from './event-loop-stall-probe.ts'
-import { HALT_CODE, type HostStatus, type NodeConfig, type ToChild, type WatchedKey } from './ipc-messages.ts'
+import { HALT_CODE, type HostCounters, type HostStatus, type NodeConfig, type ToChild, type WatchedKey } from './ipc-messages.ts'
 import { toWatchedKey } from './key-value-preview.ts'
 import { OrphanGuard } from './orphan-guard.ts'
 import { ParentChannel } from './parent-channel.ts'
@@ -193,7 +193,8 @@ export class NodeProgram {
       return
     }
     const copy = query.what === 'status' ? this.#watchedCopy(this.#core) : null
-    this.#parent.send({ type: 'inspected', id, answer: this.#core.inspect(query), ...(copy !== null && { copy }) })
+    const counters = query.what === 'status' ? this.#counters(this.#core) : null
+    this.#parent.send({ type: 'inspected', id, answer: this.#core.inspect(query), ...(copy && { copy }), ...(counters && { counters }) })
     // To measure its clock offset the node must send a time request, so wake its event loop.
     if (query.what === 'offset') this.#endpoint?.wake()
   }
@@ -269,15 +270,20 @@ export class NodeProgram {
     if (this.#endpoint !== null) this.#kernelDrops = (await readKernelDrops(new Set([this.#endpoint.port]))) ?? 0
   }
 
+  #counters({ counters }: NodeCore): HostCounters {
+    const dropped = { ...counters.dropped, ...this.#endpoint?.dropped }
+    return { ...counters, dropped, syncs: this.#disk?.syncs ?? 0, logBytes: this.#disk?.bytes ?? 0 }
+  }
+
   #hostStatus(core: NodeCore): HostStatus {
-    const { dropped, ...counters } = core.counters
+    const { dropped, syncs, logBytes, ...traffic } = this.#counters(core)
     return {
-      ...counters,
-      dropped: { ...dropped, ...this.#endpoint?.dropped },
+      ...traffic,
+      dropped,
       ...ownUsage(),
-      syncs: this.#disk?.syncs ?? 0,
+      syncs,
       syncP99Us: this.#disk?.syncP99Us() ?? 0,
-      logBytes: this.#disk?.bytes ?? 0,
+      logBytes,
       tornBytes: this.#tornBytes,
       stallMs: this.#stalls?.take() ?? 0,
       kernelDrops: this.#kernelDrops,

@@ -103,6 +103,10 @@ export const EARLY_CLAIMS: Readonly<Record<string, FailingLab>> = {
   },
   hints: { front: DYNAMO, steps: ['kill replica(a,2)', PUT, '!expect hints(fallback(a)) = 0'], reason: /\) = 1/ },
   'a counter': { front: THREE, steps: [PUT, 'isolate all', `!expect metric(links-dropped-cut) = 0 ${SOON}`], reason: /\) = [1-9]/ },
+  'a counter of a node': {
+    steps: [PUT, 'let before = metric(log-bytes)', PUT, `!expect metric(log-bytes) = $before ${SOON}`],
+    reason: /\) = [1-9]/,
+  },
   'a verdict': { steps: [...LOAD, 'sleep n1', '!expect available'], reason: /available is invalid/ },
   'a rule': { front: THREE, steps: [PUT, '!always leaders = 1', 'isolate all'], reason: /leaders = 0/ },
 }
