@@ -49,7 +49,7 @@ export async function prepareLesson({ file, mode, until: heading, saver, ...opti
     throw new UsageError(`${source.file} is a challenge, which starts the same way for everyone. Leave out --until and --seed`)
   const until = heading === undefined ? null : findHeadingIndex(lesson, heading)
   const simulation = labComputer().simulation()
-  const run = runOptionsForLab({ source, labRun }, { ...options, ...(labRun.challenge && { patience: 1 }), course: bundledCourse })
+  const run = runOptionsForLab({ source, labRun }, { ...options, course: bundledCourse })
   const refusal = labComputer().whyNot(run.mode)
   if (refusal !== null) throw new UsageError(`${source.file}: ${refusal}. ${howToRunReal(source)}`)
   await checkServersInstalled(run)

@@ -306,7 +306,8 @@ export function runOptionsForLab(
       ...optionsFromSettings(mode, [...labRun.given, ...ofFlags], labDir),
       labDir,
       baseDir: baseDir ?? process.cwd(),
-      patience,
+      // Longer timeouts would change what a challenge's moves do.
+      patience: labRun.challenge === undefined ? patience : 1,
       holdFolder: holdFolders,
       services: { course, runLabFile },
     }

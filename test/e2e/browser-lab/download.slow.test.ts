@@ -70,10 +70,11 @@ it('carries several violations, after a check that the user typed', { timeout: 1
   expect(await runLab(text)).toMatchObject({ code: 0, out: expect.stringContaining('nothing-lost: invalid') })
 })
 
-it.each([
-  ['pbft', 1],
-  ['raft', 0],
-])('reports in %s mode that an invariant holds which the page showed as violated', { timeout: 120_000 }, async (mode, code) => {
-  const { text } = await downloadAfter(`mode=${mode}`, ['put a 1'], { invariants: [{ name: 'agreement', holds: false, why: '' }] })
-  expect(await runLab(text)).toMatchObject({ code, out: expect.stringContaining('invariants: valid') })
-})
+it.each(['pbft', 'raft'])(
+  'fails in %s mode if an invariant holds which the page showed as violated',
+  { timeout: 120_000 },
+  async (mode) => {
+    const { text } = await downloadAfter(`mode=${mode}`, ['put a 1'], { invariants: [{ name: 'agreement', holds: false, why: '' }] })
+    expect(await runLab(text)).toMatchObject({ code: 1, out: expect.stringContaining('invariants: valid') })
+  },
+)

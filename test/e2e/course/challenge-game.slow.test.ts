@@ -102,7 +102,12 @@ test.each([
   ['no solution', NO_SOLUTION, 1, 4],
   ['a solution that does not win', { '> get seat via=n3': '> get seat via=n2' }, 2, 1],
   ['a repair that does not help', { 'reset r=2': 'reset w=1' }, 3, 1],
-  ['a repair without a node of the solution', { 'repair: w=1': 'repair: nodes=2 n=2', 'reset r=2': 'reset nodes=2 n=2' }, 3, 4],
+  [
+    'a repair without a node of the solution',
+    { 'repair: w=1': 'repair: nodes=2 n=2', 'reset r=2': 'reset nodes=2 n=2', '> kill n3': '' },
+    3,
+    4,
+  ],
   ['a repair that stops the service', { 'reset r=2': 'reset r=3' }, 4, 1],
 ])('run finds %s', async (_, edits, block, exitCode) => {
   const { code, out } = await runBuilt(['run', levelFile(edits), '--json', '-'])
