@@ -128,7 +128,10 @@ describe('bad input', () => {
     ['reset mode=raff', `column 12: unknown mode raff; available: ${joinWithOr(MODE_NAMES)}. Did you mean raft?`],
     ['reset mode=sharding', 'column 12: sharding is called sharded here: write mode=sharded'],
     // Checks and names.
-    ['check linear', 'column 7: unknown check linear; available: nothing-lost, linearizable, locks or queue. Did you mean linearizable?'],
+    [
+      'check linear',
+      'column 7: unknown check linear; available: nothing-lost, linearizable, locks, queue or invariants. Did you mean linearizable?',
+    ],
     [
       'check converged',
       'column 7: "converged" needs another mode (dynamo). To start a new cluster that supports it, type: reset mode=dynamo',
