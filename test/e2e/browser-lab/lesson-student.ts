@@ -2,7 +2,6 @@
 
 import type { Locator, Page } from 'playwright-core'
 import { readLesson } from '../../../src/course/lessons/catalogue.ts'
-import { repetitions } from '../../depth.ts'
 import { POLL } from './page-actions.ts'
 
 export type Hand = (page: Page, control: Locator) => Promise<void>
@@ -28,8 +27,8 @@ export async function react(page: Page, act: () => Promise<unknown>, skips = tru
     if (JSON.stringify(splitbrain.state.lesson) !== globalThis.before) globalThis.before = null
     return skip === null && globalThis.before === null && splitbrain.state.lesson?.motion === 'still'
   }
-  // The deep round has a step of five virtual minutes under load.
-  await page.waitForFunction(isStill, skips, { timeout: POLL.timeout * repetitions(1, 5), polling: 20 })
+  // A step may have five virtual minutes under load, so only the test's own timeout limits this wait.
+  await page.waitForFunction(isStill, skips, { timeout: 0, polling: 20 })
 }
 
 export async function typeCommand(page: Page, line: string): Promise<void> {
