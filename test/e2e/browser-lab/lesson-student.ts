@@ -1,5 +1,4 @@
 /** A student who takes a lesson in the page through its HTML controls. */
-
 import type { Locator, Page } from 'playwright-core'
 import { readLesson } from '../../../src/course/lessons/catalogue.ts'
 import { POLL } from './page-actions.ts'
@@ -27,8 +26,7 @@ export async function react(page: Page, act: () => Promise<unknown>, skips = tru
     if (JSON.stringify(splitbrain.state.lesson) !== globalThis.before) globalThis.before = null
     return skip === null && globalThis.before === null && splitbrain.state.lesson?.motion === 'still'
   }
-  // A step may have five virtual minutes under load, so only the test's own timeout limits this wait.
-  await page.waitForFunction(isStill, skips, { timeout: 0, polling: 20 })
+  await page.waitForFunction(isStill, skips, { timeout: POLL.timeout, polling: 20 })
 }
 
 export async function typeCommand(page: Page, line: string): Promise<void> {
