@@ -203,6 +203,10 @@ export interface Verdict {
   readonly why: string
   /** A small set of operations that shows the violation; empty unless the verdict is invalid. */
   readonly witness: readonly HistoryEvent[]
+  /** How many operations or samples were judged, and when the last was made, in nanoseconds since the run began. Every `valid` has it. */
+  readonly evidence?: { readonly observations: number; readonly lastNs: number | null }
+  /** Present if a `valid` rests only on evidence from before the last change. It says which one. */
+  readonly notJudged?: string
   /** Present if a simulated lab gave the verdict. */
   readonly simulated?: Simulation
   /** The cycle of transactions that decided the verdict, if one did. Each transaction must precede the next, and the last the first. */

@@ -2,6 +2,7 @@
 import type { FaultEvent, HistoryEvent } from '../history/event-types.ts'
 import type { StoreName } from '../models/operations.ts'
 import type { Responsible } from '../protocol/responsible-setting.ts'
+import type { Evidence } from './evidence.ts'
 
 export type CheckedStore = StoreName | (string & {})
 
@@ -15,8 +16,14 @@ export interface CheckContext {
 }
 
 /** A checker's result. `unknown` is never a pass: the check ran out of time or memory, or the history had too little evidence. */
-export interface Verdict {
-  readonly verdict: 'valid' | 'invalid' | 'unknown'
+export type Verdict = VerdictDetails & Outcome
+
+/** There is no `valid` without evidence. Only the stored results of earlier versions lack it. */
+export type Outcome =
+  | { readonly verdict: 'valid'; readonly evidence: Evidence }
+  | { readonly verdict: 'invalid' | 'unknown'; readonly evidence?: Evidence }
+
+export interface VerdictDetails {
   /** One sentence: the violation, the reason for `unknown`, or what was checked. */
   readonly why: string
   /** The smallest set of events found that shows the violation, in time order. Empty unless invalid. */
@@ -34,6 +41,8 @@ export interface Verdict {
   readonly open: number
   /** What is in the check's scope but was not judged, one clause each. A verdict with any is never `valid`; see `withLeftOut`. */
   readonly leftOut?: readonly string[]
+  /** Set by the lab if all the evidence of a `valid` is older than the last change: one clause that says so. */
+  readonly notJudged?: string
   /** The key that decided the verdict, for checkers that work per key. */
   readonly key?: string
   /** Assumptions made in interpreting an ambiguous history, one sentence each. */

@@ -1,7 +1,9 @@
 /** Applies a single-object checker to each key of a history separately, like Jepsen's `independent/checker`. */
+
 import type { HistoryEvent } from '../history/event-types.ts'
 import { groupBy } from '../util/group-by.ts'
 import type { Checker, Verdict } from './checker.ts'
+import { joinEvidence } from './evidence.ts'
 import { checkSubhistory } from './subhistory-check.ts'
 
 /**
@@ -34,7 +36,8 @@ function mergeVerdicts(all: readonly (readonly [key: string, verdict: Verdict, u
   const used = all.filter(([, , unused]) => !unused)
   const verdicts = used.length > 0 ? used : all
   const sum = (count: (verdict: Verdict) => number): number => all.reduce((total, [, verdict]) => total + count(verdict), 0)
-  const counts = { operations: sum(({ operations }) => operations), open: sum(({ open }) => open) }
+  const evidence = joinEvidence(all.map(([, verdict]) => verdict.evidence))
+  const counts = { operations: sum(({ operations }) => operations), open: sum(({ open }) => open), evidence }
   const worst =
     verdicts.find(([, { verdict }]) => verdict === 'invalid') ?? verdicts.find(([, { verdict }]) => verdict === 'unknown') ?? verdicts[0]
   if (worst === undefined)

@@ -7,12 +7,15 @@ import { canonicalText } from '../history/formats/syntax/edn-values.ts'
 import { type HistoryOperation, pairOperations } from '../history/operation-pairing.ts'
 import { parseDecimal } from '../util/decimal.ts'
 import type { Verdict } from './checker.ts'
+import { evidenceOf } from './evidence.ts'
 import { eventsOfOperations, formatHistoryValue } from './explain/value-format.ts'
+
+export type Counts = Required<Pick<Verdict, 'operations' | 'open' | 'evidence'>>
 
 /** Pairs a history's events into operations, drops cluster administration, and counts the operations for the verdict. */
 export function dataOperations(history: readonly HistoryEvent[]): {
   operations: HistoryOperation[]
-  counts: Pick<Verdict, 'operations' | 'open'>
+  counts: Counts
 } {
   const operations = pairOperations(history).filter(({ invoke }) => invoke.about === undefined)
   return { operations, counts: countsOf(operations.filter((operation) => !isUnansweredRead(operation))) }
@@ -29,9 +32,10 @@ export function isUnansweredRead({ f, outcome, invoke }: HistoryOperation): bool
   return outcome !== 'ok' && (f === 'get' || f === 'read' || isFinalRead(invoke))
 }
 
-export function countsOf(operations: readonly HistoryOperation[]): Pick<Verdict, 'operations' | 'open'> {
+export function countsOf(operations: readonly HistoryOperation[]): Counts {
   const real = operations.filter(({ invoke }) => !isAssumedWrite(invoke))
-  return { operations: real.length, open: real.filter(({ outcome }) => outcome === 'info').length }
+  const evidence = evidenceOf(real.map(({ invoke, completion }) => (completion ?? invoke).time))
+  return { operations: real.length, open: real.filter(({ outcome }) => outcome === 'info').length, evidence }
 }
 
 /**

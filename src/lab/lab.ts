@@ -15,6 +15,7 @@ import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
 import { Semaphore } from '../util/io/semaphore.ts'
 import type { Answer, LabEvent, LineOutcome } from './answer-types.ts'
 import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
+import { beginChange, changeKindOf, isSwitchover } from './commands/changes.ts'
 import type { CommandAuthor, CommandOrigin, CommandScope } from './commands/command-context.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
 import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './commands/command-outcome.ts'
@@ -26,7 +27,6 @@ import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
 import { type VerdictCoverage, verdictCoverageOf } from './expect/checks/unchecked-operations.ts'
 import { newestKeys } from './expect/history-queries.ts'
-import { afterRepair, stateBeforeFault } from './expect/state-before-fault.ts'
 import type { LabServices } from './injected-services.ts'
 import type { LabPort } from './lab-interface.ts'
 import type { ParsedCommand } from './language/command-ast.ts'
@@ -250,33 +250,32 @@ export class Lab implements LabPort {
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
-    const isSwitchover = run.mode.driver !== undefined && typedNameOf(command) === 'switchover'
     const earlierFault = run.lastFault
     // Both end connections, as a fault does.
     const isRestart = command.name === 'restart' || (command.name === 'recover' && earlierFault !== null)
-    if (isSwitchover || isRestart || classifyFaultChange(command) === 'fault') run.lastFault = command.text
-    const { recentFault } = run
-    const before = classifyFaultChange(command) === 'fault' && author === 'person' ? stateBeforeFault(run, recentFault) : null
-    if (classifyFaultChange(command) !== null) run.recentFault = null
+    if (isSwitchover(run, command) || isRestart || classifyFaultChange(command) === 'fault') run.lastFault = command.text
+    const kind = changeKindOf(run, command)
+    const endChange = kind === null ? null : beginChange(this, kind, command.text, (author === 'chaos' && run.chaos) || command)
     const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
-    if (author === 'person') run.networkFaults.onCommand(command, work)
-    const done = await (classifyFaultChange(command) === null ? work : this.always.duringFault(work))
+    if (author === 'person') run.faultWatch.onCommand(command, work)
+    const done = await (classifyFaultChange(command) === null ? work : this.always.duringFault(work)).catch((error: unknown) => {
+      endChange?.(null)
+      throw error
+    })
+    const newFaults = run.history.recorder.faults().slice(faults)
+    const restartsLive = newFaults.some(({ kind, nodes }) => kind === 'restart' && nodes.some((id) => live.includes(id)))
+    if (done.status === 'refused' || done.text === NOTHING_BROKEN) endChange?.(null)
+    else endChange?.(restartsLive ? 'fault' : kind)
     if (done.status === 'refused') {
       takeUseBack?.()
-      run.recentFault ??= recentFault
       if (run.lastFault === command.text) run.lastFault = earlierFault
     }
-    if (before !== null && done.status === 'ok') run.recentFault = { ...before, atNs: run.clock.nowNs() }
-    else if (author === 'person' && classifyFaultChange(command) !== null) run.recentFault ??= afterRepair(run, recentFault)
-    // Unlike `leave`, `remove` takes a node away without a handover.
-    if ((isSwitchover || command.name === 'remove') && done.status === 'ok' && run === this.#subscribedRun)
+    if (kind === 'fault' && classifyFaultChange(command) === null && done.status === 'ok' && run === this.#subscribedRun)
       this.#tally.struck(run, command.text, author)
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
-    const newFaults = run.history.recorder.faults().slice(faults)
     if (change !== null) {
       const text = author === 'person' ? undefined : `${author}: ${done.text ?? command.text}`
       const resolved = resolvedFaultText(command, newFaults)
-      const restartsLive = newFaults.some(({ kind, nodes }) => kind === 'restart' && nodes.some((id) => live.includes(id)))
       if (run === this.#subscribedRun) {
         if (change === 'fault' || restartsLive) this.#tally.struck(run, resolved, author)
         else this.#tally.update(run)

@@ -38,7 +38,7 @@ export interface PendingCommand {
 
 interface EndingRun {
   readonly history: { events(): EventColumns }
-  readonly networkFaults: { finish(): Promise<readonly LabWarning[]> }
+  readonly faultWatch: { finish(): Promise<readonly LabWarning[]> }
 }
 
 export type ScheduleKind = 'every' | 'fault'
@@ -74,6 +74,8 @@ export class Session {
   readonly notes: LabNote[] = []
   /** Set while a student plays the lab as a lesson. */
   isPlayed = false
+  /** Set while the `check` block of an exercise runs. */
+  isCheckingExercise = false
   readonly background = new BackgroundWork()
   readonly unusedNames = new UnusedNames()
   readonly pending = new Set<PendingCommand>()
@@ -107,6 +109,7 @@ export class Session {
     this.#used = this.mark.used
     this.#blockMarks.push(this.mark)
     this.isIdleSinceMark = true
+    this.isCheckingExercise = false
     return this.mark
   }
 
@@ -118,6 +121,7 @@ export class Session {
     this.blockNs = ns
     this.mark = todoMark
     this.isIdleSinceMark = false
+    this.isCheckingExercise = true
     this.#used = new Set()
   }
 
@@ -130,9 +134,9 @@ export class Session {
   }
 
   /** Warns about background work that has not succeeded, unused names and faults without effect. Call it when the cluster's history ends. */
-  async warnOfUntested({ history, networkFaults }: EndingRun): Promise<void> {
+  async warnOfUntested({ history, faultWatch }: EndingRun): Promise<void> {
     for (const warning of [...this.background.takeWarnings(), ...this.unusedNames.takeWarnings(history.events())]) this.warn(warning)
-    for (const warning of await networkFaults.finish()) this.warn(warning)
+    for (const warning of await faultWatch.finish()) this.warn(warning)
   }
 
   /** Returns a function that takes the use back, for a command that is then refused. */

@@ -17,12 +17,8 @@ export interface SubjectSpec {
   readonly selects?: boolean
   /** All words that the value can be, so that a comparison with any other word gets a warning. */
   readonly values?: readonly string[]
-  /** Whether `expect NAME != X within T` waits for another value than X, and so does not accept `none`. */
-  readonly awaitsSuccessor?: true
   /** Whether to leave this value of a node out of the table that the `nodes` command prints. */
   readonly hiddenInTable?: true
-  /** Whether the value counts requests under way. `expect` then does not wait for a recent fault, which would use up their timeouts. */
-  readonly countsOpenRequests?: true
   read(cluster: ClusterInspector, ...args: string[]): SubjectResult | Promise<SubjectResult>
 }
 

@@ -21,7 +21,7 @@ export interface CommandResult {
   readonly actual: string
   /** The verdicts of the checks that the command ran. Absent in the results of earlier versions. */
   readonly verdicts?: readonly NamedVerdict[]
-  /** The structured part of an answer that did not pass. For `expect recovered` it is an `UnservedRequest`. */
+  /** The structured part of the answer of an `expect`, or of one that did not pass. For a failed `expect recovered` it is an `UnservedRequest`. */
   readonly facts?: ResultFacts
   /** Set if the command only prepares the test, and did not pass: the lab's reason why there is no verdict then. */
   readonly unprepared?: string
@@ -99,7 +99,7 @@ export interface CaseResult {
   readonly ms: number
 }
 
-export interface CheckResult extends Verdict {
+export type CheckResult = Verdict & {
   readonly name: string
   /** Whether the check passed. An `invalid` verdict passes if the lab expects a violation (`expect not linearizable`). */
   readonly passed: boolean

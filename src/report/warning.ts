@@ -7,6 +7,7 @@ export type WarningCode =
   | 'scheduled-command-never-ran'
   | 'load-without-success'
   | 'constant-comparison'
+  | 'stale-evidence'
   | 'conflicts-as-failures'
   | 'unconfirmed-health'
   | 'hidden-failure'

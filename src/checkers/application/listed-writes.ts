@@ -94,7 +94,7 @@ export function stalledUntilRestart(stalled: readonly ListedWrite[], writes: rea
 /** Turns a violation into `unknown`. */
 function withDoubt(verdict: Verdict, doubt: string): Verdict {
   const { why, operations, open } = verdict
-  return verdict.verdict === 'invalid' ? { ...undecided(`${why}. ${doubt}`), operations, open } : verdict
+  return verdict.verdict === 'invalid' ? { verdict: 'unknown', why: `${why}. ${doubt}`, witness: [], operations, open } : verdict
 }
 
 /** `describeFate` says what became of this many missing writes. */

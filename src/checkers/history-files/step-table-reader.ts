@@ -5,17 +5,16 @@ import { isFinalRead } from '../../history/final-reads.ts'
 import type { EventReader } from '../../history/formats/history-importer.ts'
 import type { DraftEvent } from '../../history/formats/normalization/event-order.ts'
 import { buildOperation, type HistoryOperation, OperationPairer } from '../../history/operation-pairing.ts'
-import type { Verdict } from '../checker.ts'
 import { BUILT_IN_KV, type KvSemantics } from '../linearizability/register-model.ts'
 import { StepTable } from '../linearizability/step-table.ts'
-import { isUnansweredRead } from '../operation-helpers.ts'
+import { type Counts, isUnansweredRead } from '../operation-helpers.ts'
 import { normalizedEventTest } from './value-normalization.ts'
 
 const REGISTER_OPERATIONS: ReadonlySet<string> = new Set(['read', 'get', 'write', 'put', 'del', 'cas'])
 
 export interface HistorySteps {
   readonly table: StepTable
-  readonly counts: Pick<Verdict, 'operations' | 'open'>
+  readonly counts: Counts
 }
 
 /**
@@ -29,6 +28,7 @@ export class StepTableReader implements EventReader<HistorySteps> {
   /** The positions of the `info` events by row, which the table does not hold. */
   readonly #infoPositions = new Map<number, number>()
   readonly #counts = { operations: 0, open: 0 }
+  #lastNs: number | null = null
   #position = -1
   #hasUnansweredFinalRead = false
 
@@ -50,7 +50,9 @@ export class StepTableReader implements EventReader<HistorySteps> {
   }
 
   finish(): HistorySteps | null {
-    return this.#pair(null) ? { table: this.#table, counts: this.#counts } : null
+    if (!this.#pair(null)) return null
+    const evidence = { observations: this.#counts.operations, lastNs: this.#lastNs }
+    return { table: this.#table, counts: { ...this.#counts, evidence } }
   }
 
   /** Passes an event to the pairer, or null at the end of the history. Returns false to give up. */
@@ -77,6 +79,7 @@ export class StepTableReader implements EventReader<HistorySteps> {
     if (operation.completion?.type === 'info') this.#infoPositions.set(row, this.#position)
     if (!isUnansweredRead(operation)) {
       this.#counts.operations += 1
+      this.#lastNs = Math.max(this.#lastNs ?? 0, (operation.completion ?? operation.invoke).time)
       if (operation.outcome === 'info') this.#counts.open += 1
     } else if (isFinalRead(operation.invoke)) this.#hasUnansweredFinalRead = true
     this.#table.fill(row, operation)

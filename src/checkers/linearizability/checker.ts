@@ -3,7 +3,7 @@ import { plural } from '../../util/plural.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { explainDuplicateWrite } from '../explain/duplicate-writes.ts'
 import { explainNonLinearizable } from '../explain/linearizability-violation.ts'
-import { dataOperations } from '../operation-helpers.ts'
+import { type Counts, dataOperations } from '../operation-helpers.ts'
 import { nothingJudged } from '../scope.ts'
 import { BUILT_IN_KV, eventsOfSteps, type KvSemantics } from './register-model.ts'
 import { SearchBudget } from './search-budget.ts'
@@ -33,7 +33,7 @@ export function judgeLinearizable(history: readonly HistoryEvent[], limits: Chec
  * Writes alone fit any order, so the verdict is `unknown` until some answer depends on a stored value. A history whose writes all failed
  * has stored nothing that a read could confirm, and is valid, as in Knossos.
  */
-export function judgeSteps(table: StepTable, counts: Pick<Verdict, 'operations' | 'open'>, limits: CheckLimits): Verdict {
+export function judgeSteps(table: StepTable, counts: Counts, limits: CheckLimits): Verdict {
   let hasWrite = false
   for (let row = 0; row < table.length; row++) {
     if (table.isObservation(row)) return checkSteps(table, counts, limits)
@@ -44,7 +44,7 @@ export function judgeSteps(table: StepTable, counts: Pick<Verdict, 'operations' 
 }
 
 /** Checks each key separately, which suffices because linearizability is a local property. Keys that are cheap to check come first. */
-function checkSteps(table: StepTable, counts: Pick<Verdict, 'operations' | 'open'>, limits: CheckLimits): Verdict {
+function checkSteps(table: StepTable, counts: Counts, limits: CheckLimits): Verdict {
   if (table.isEmpty) return { verdict: 'unknown', why: 'no operations were recorded, so nothing can be judged', witness: [], ...counts }
   const keys = table.rowsByKey()
   const budget = new SearchBudget(limits)

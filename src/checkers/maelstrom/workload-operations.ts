@@ -5,7 +5,7 @@ import { type HistoryOperation, pairOperations } from '../../history/operation-p
 import { type Json, stringifyExact } from '../../util/exact-json.ts'
 import type { Verdict } from '../checker.ts'
 import { clientNameOf, formatHistoryTime } from '../explain/value-format.ts'
-import { witnessOf } from '../operation-helpers.ts'
+import { countsOf, witnessOf } from '../operation-helpers.ts'
 import type { Gap } from './types.ts'
 
 const MAX_SHOWN_CHARS = 60
@@ -18,7 +18,7 @@ export interface WorkloadOperations {
 
 export function workloadOperations(history: readonly HistoryEvent[]): WorkloadOperations {
   const operations = pairOperations(history).filter(({ invoke }) => invoke.about !== 'cluster')
-  const counts = { operations: operations.length, open: operations.filter(({ outcome }) => outcome === 'info').length }
+  const counts = countsOf(operations)
   return {
     operations,
     judge: (verdict, found) => ({ verdict, ...(typeof found === 'string' ? { why: found, witness: [] } : found), ...counts }),

@@ -2,9 +2,11 @@
  * Checks a history of transactions by the method of Elle (Kingsbury and Alvaro, 2020): infer the order of each key's versions, derive the
  * dependencies between transactions, and look for cycles.
  */
+
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
+import { evidenceOf } from '../evidence.ts'
 import { NONE } from '../int-column.ts'
 import {
   ANOMALIES_BY_SEVERITY,
@@ -140,7 +142,11 @@ function toAnomaly(
 
 function verdictOf(table: TransactionTable, models: readonly string[], anomalies: readonly Anomaly[], ordered: OrderCheck): Verdict {
   const countOf = (outcome: number): number => table.process.reduce((sum, _, one) => sum + Number(table.outcome.get(one) === outcome), 0)
-  const counts = { operations: table.size - countOf(FAIL), open: countOf(INFO) }
+  const operations = table.size - countOf(FAIL)
+  const { lastNs } = evidenceOf(
+    table.invokeTime.map((invokeNs, one) => Math.max(invokeNs, table.completionTime[one] ?? 0)).filter(Number.isFinite),
+  )
+  const counts = { operations, open: countOf(INFO), evidence: { observations: operations, lastNs } }
   const assuming = ordered.assumptions.length === 0 ? '' : `, assuming ${ordered.assumptions.join(', ')}`
   const [worst] = anomalies
   if (worst !== undefined) {

@@ -187,13 +187,6 @@ export class HealthMonitor {
     return this.#probe.watched.every((id) => isHelper(id) || unproven.includes(id)) ? ['degraded', 'unhealthy'] : ['degraded']
   }
 
-  /** Whether half of the nodes or more have not answered the probe since the latest fault or repair. */
-  get lacksMajorityOfReplies(): boolean {
-    const nodes = this.#probe.watched.filter((id) => !isHelper(id))
-    const unproven = this.#probe.unproven().filter((id) => nodes.includes(id))
-    return unproven.length > 0 && 2 * unproven.length >= nodes.length
-  }
-
   /** The observed state, and those that it may still turn out to be because it rests on probes from before the latest fault or repair. */
   get possibleStates(): readonly HealthState[] {
     const { cluster, clock } = this.#options

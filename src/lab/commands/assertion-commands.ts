@@ -3,9 +3,10 @@
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { assertsFailedOperations } from '../exercised/asserted-failure.ts'
 import { warnIfMiscounted } from '../exercised/counter-warnings.ts'
+import { warnIfCountedEarlier, warnIfNoOperation } from '../exercised/stale-evidence.ts'
 import { warnIfOnlyPredicted } from '../exercised/unconfirmed-health.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
-import { executeExpect } from '../expect/expectation-evaluator.ts'
+import { executeExpect } from '../expect/claim-wait.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
 import type { AssertionCommand, Expectation, SettingChange } from '../language/command-ast.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
@@ -47,6 +48,8 @@ async function expectAndWarn(scope: CommandScope, expectation: Expectation): Pro
   if (outcome.status !== 'ok') return outcome
   if (assertsFailedOperations(session, expectation)) session.background.expectFailedOperations()
   warnIfMiscounted(scope, expectation, isFirst)
+  warnIfNoOperation(scope, expectation)
+  warnIfCountedEarlier(scope, expectation)
   await warnIfOnlyPredicted(scope, expectation)
   return outcome
 }

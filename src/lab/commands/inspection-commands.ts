@@ -15,6 +15,7 @@ import { showValue } from '../../util/quoted-text.ts'
 import { isObject } from '../../util/schema.ts'
 import { type TextTableRow, tableLines } from '../../util/text-table.ts'
 import { wrapLine } from '../../util/text-width.ts'
+import { warnIfChecksStale } from '../exercised/stale-evidence.ts'
 import { checksInUse } from '../expect/checks/check-runner.ts'
 import { runChecks } from '../expect/checks/check-sequence.ts'
 import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
@@ -234,10 +235,15 @@ async function checksOfPlainCheck(run: CommandScope['run']): Promise<string[]> {
   return names.includes(TRANSACTIONS) && hasTransfer(run.history.settle()) ? [...names, 'total'] : names
 }
 
-async function check({ run }: CommandScope, name: string | null): Promise<CommandOutcome> {
+async function check(scope: CommandScope, name: string | null): Promise<CommandOutcome> {
+  const { run } = scope
   const names = name === null ? await checksOfPlainCheck(run) : [name]
   if (names.length === 0) throw new Refusal(`${run.mode.name} mode has no checks`)
   const verdicts = await runChecks(run, names)
+  warnIfChecksStale(
+    scope,
+    verdicts.map(({ name: each, verdict }) => ({ name: each, ...verdict })),
+  )
   // List violations first, so that the output begins with them.
   const worstFirst = (['invalid', 'unknown', 'valid'] as const).flatMap((word) =>
     verdicts.filter(({ verdict }) => verdict.verdict === word),
@@ -256,7 +262,12 @@ async function check({ run }: CommandScope, name: string | null): Promise<Comman
   const worst = worstFirst[0]?.verdict.verdict
   const outcome =
     worst === 'invalid' ? fail('check', text.join('\n')) : worst === 'unknown' ? unknown('check', text.join('\n')) : report(text)
-  return { ...outcome, verdicts: worstFirst.map(({ name: each, verdict }) => ({ name: each, verdict: verdict.verdict })) }
+  const stale = verdicts.find(({ verdict }) => verdict.verdict === 'valid' && verdict.notJudged !== undefined)
+  return {
+    ...outcome,
+    ...(stale !== undefined && { note: `${stale.name}: ${stale.verdict.notJudged}` }),
+    verdicts: worstFirst.map(({ name: each, verdict }) => ({ name: each, verdict: verdict.verdict })),
+  }
 }
 
 async function writeReport({ run }: CommandScope): Promise<CommandOutcome> {

@@ -8,12 +8,15 @@ import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
 import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
 import { builtInName } from '../language/commands/command-table.ts'
+import { isDisturbance } from '../run/change-log.ts'
 import type { Run } from '../run/run.ts'
+import { changeKindOf, scheduleChange } from './changes.ts'
 import type { CommandScope } from './command-context.ts'
 import { type CommandOutcome, fail, ok, refused, value } from './command-outcome.ts'
 import { classifyFaultChange } from './faults/fault-classification.ts'
 
-type EveryCommand = Extract<TimeCommand, { name: 'every' }>
+type AfterCommand = Extract<TimeCommand, { name: 'at' | 'after' }> & Pick<ParsedCommand, 'text'>
+type EveryCommand = Extract<TimeCommand, { name: 'every' }> & Pick<ParsedCommand, 'text'>
 
 export type NestedCommandRunner = (command: ParsedCommand, signal: AbortSignal) => Promise<CommandOutcome>
 
@@ -34,7 +37,9 @@ export async function executeTime(
       const progress = session.background.begin({ kind: kindOf(command.command), text: command.text, line: scope.line })
       // A `reset` cancels the wait, so the command never runs on the new cluster.
       const linkedSignal = new LinkedAbortSignal(signal, run.ending)
+      const unschedule = announce(scope, command.text, command.command)
       await run.clock.delay(Math.max(0, -lateMs), linkedSignal.signal)
+      unschedule()
       linkedSignal.release()
       if (linkedSignal.signal.aborted) return neverStarted(command.command)
       // From here on, the caller gets the command's answer.
@@ -42,7 +47,7 @@ export async function executeTime(
       return runInner(command.command, signal)
     }
     case 'after':
-      void after(scope, command.ms, command.command, tracked(scope, command, runInner))
+      void after(scope, command, tracked(scope, command, runInner))
       return ok(`in ${command.ms / 1000} s: ${command.command.text}`)
     case 'every':
       void repeat(scope, command, tracked(scope, command, runInner))
@@ -84,17 +89,21 @@ function kindOf(command: ParsedCommand): BackgroundTask['kind'] {
 
 /** Registers a scheduled command as background work, and returns a runner that reports each attempt to it. */
 function tracked(
-  { session, line }: CommandScope,
-  { text, command, times = null }: { readonly text: string; readonly command: ParsedCommand; readonly times?: number | null },
+  { run, session, line }: CommandScope,
+  scheduling: AfterCommand | EveryCommand,
   runInner: NestedCommandRunner,
 ): NestedCommandRunner {
+  const { text, command } = scheduling
+  const isRepeated = scheduling.name === 'every'
+  const times = isRepeated ? scheduling.times : null
   const kind = kindOf(command)
-  const progress = session.background.begin({ kind, text, line, ...(kind === 'fault' && times !== null && { times }) })
+  const progress = session.background.begin({ kind, text, line, isRepeated, ...(kind === 'fault' && times !== null && { times }) })
   return async (inner, signal) => {
     progress.attempted()
+    const fromNs = run.clock.nowNs()
     try {
       const outcome = await runInner(inner, signal)
-      progress.ended(outcome)
+      progress.ended(outcome, signal.aborted ? undefined : { fromNs, toNs: run.clock.nowNs() })
       return outcome
     } catch (error) {
       progress.ended(fail('error', messageOf(error)))
@@ -107,26 +116,36 @@ function tracked(
  * Schedules the command to run once after `ms`, even if its lab block has ended by then. `reset` cancels the command, and `recover` cancels
  * it if it injects a fault.
  */
-async function after(scope: CommandScope, ms: number, command: ParsedCommand, runInner: NestedCommandRunner): Promise<void> {
+async function after(scope: CommandScope, { ms, command, text }: AfterCommand, runInner: NestedCommandRunner): Promise<void> {
   const { run, session } = scope
   const fault = makesFaults(command) ? session.schedule('fault') : null
   const linkedSignal = new LinkedAbortSignal(run.ending, fault?.signal)
+  const unschedule = announce(scope, text, command)
   await run.clock.delay(ms, linkedSignal.signal)
+  unschedule()
   if (!linkedSignal.signal.aborted) await runAndReport(scope, command, linkedSignal.signal, runInner)
   linkedSignal.release()
   if (fault !== null) session.endSchedule(fault)
+}
+
+/** Enters a scheduled fault or setting into the run's changes. Call the returned function when its time has come. */
+function announce(scope: CommandScope, text: string, command: ParsedCommand): () => void {
+  const kind = kindOf(command) === 'fault' ? 'fault' : changeKindOf(scope.run, command)
+  return kind !== null && isDisturbance(kind) ? scheduleChange(scope, kind, text) : () => {}
 }
 
 function makesFaults(command: ParsedCommand): boolean {
   return classifyFaultChange(command) === 'fault' || (command.name === 'chaos' && command.change.kind === 'start')
 }
 
-async function repeat(scope: CommandScope, { ms, times, command }: EveryCommand, runInner: NestedCommandRunner): Promise<void> {
+async function repeat(scope: CommandScope, { ms, times, command, text }: EveryCommand, runInner: NestedCommandRunner): Promise<void> {
   const { run, session } = scope
   const controller = session.schedule('every')
   const { signal } = controller
+  const unschedule = announce(scope, text, command)
   for (let round = 0; !signal.aborted && (times === null || round < times); round++) {
     await run.clock.delay(ms, signal)
+    unschedule()
     if (!signal.aborted) await runAndReport(scope, command, signal, runInner)
   }
   session.endSchedule(controller)

@@ -1,6 +1,11 @@
-/** Follows the work that no command waits for (`after`, `every`, `chaos` and `load`), and warns about work that never succeeded. */
+/** Follows the work that no command waits for (`after`, `every`, `chaos` and `load`), and warns about work that never succeeded, or kept failing. */
+import { isDataError } from '../../protocol/data-errors.ts'
+import type { Span } from '../../report/outage.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import type { CommandOutcome } from '../commands/command-outcome.ts'
+
+/** A repeated command that ends with failures for this long has not just met a failover. */
+const FAILING_NS = 2e9
 
 export interface BackgroundTask {
   /** `operation` is a client's operation, and `command` any other scheduled command. */
@@ -10,67 +15,91 @@ export interface BackgroundTask {
   readonly line: number | undefined
   /** How many attempts must succeed: the `times=` of a fault. By default one success is enough. */
   readonly times?: number
+  readonly isRepeated?: boolean
 }
 
 /** Receives the progress of one task. */
 export interface TaskProgress {
   /** An attempt has started. Until it ends, nothing is known about it. */
   attempted(): void
-  ended(outcome: CommandOutcome): void
+  /** `span` is the time of an attempt that ended by itself, and not because its command was stopped. */
+  ended(outcome: CommandOutcome, span?: Span): void
 }
 
 interface TaskState extends BackgroundTask {
   latest: CommandOutcome | 'waiting' | 'running'
   attempts: number
+  hasSucceeded: boolean
+  /** The attempts since the last one that a working system answered, and the outcome of the latest. */
+  failing: (Span & { readonly outcome: CommandOutcome }) | null
   /** Whether the lab has asserted that operations do not succeed. */
   isFailureExpected: boolean
 }
 
 export class BackgroundWork {
-  readonly #unsuccessful = new Set<TaskState>()
+  /** The tasks that have not succeeded yet, and those that repeat. */
+  readonly #tasks = new Set<TaskState>()
+
+  /** Whether `after` or `every` may still send a request. */
+  get hasScheduledOperations(): boolean {
+    return [...this.#tasks].some(({ kind, isRepeated, latest }) => kind === 'operation' && (isRepeated === true || latest === 'waiting'))
+  }
 
   begin(task: BackgroundTask): TaskProgress {
-    const state: TaskState = { ...task, latest: 'waiting', attempts: 0, isFailureExpected: false }
-    this.#unsuccessful.add(state)
+    const state: TaskState = { ...task, latest: 'waiting', attempts: 0, hasSucceeded: false, failing: null, isFailureExpected: false }
+    this.#tasks.add(state)
     return {
       attempted() {
         state.attempts += 1
         if (state.latest === 'waiting') state.latest = 'running'
       },
-      ended: (outcome) => {
+      ended: (outcome, span) => {
         if (task.times !== undefined) {
           if (outcome.status !== 'ok') state.latest = outcome
           return
         }
         state.latest = outcome
-        if (outcome.status === 'ok') this.#unsuccessful.delete(state)
+        state.hasSucceeded ||= outcome.status === 'ok'
+        if (state.hasSucceeded && task.isRepeated !== true) this.#tasks.delete(state)
+        if (span === undefined) return
+        const isAnswered = outcome.status === 'ok' || isDataError(outcome.code)
+        state.failing = isAnswered ? null : { fromNs: state.failing?.fromNs ?? span.fromNs, toNs: span.toNs, outcome }
       },
     }
   }
 
   /** Records that the lab has asserted that operations fail. That covers the newest load, and all scheduled operations so far. */
   expectFailedOperations(): void {
-    const tasks = [...this.#unsuccessful]
+    const tasks = [...this.#tasks]
     const load = tasks.findLast(({ kind }) => kind === 'load')
     for (const task of tasks) if (task === load || task.kind === 'operation') task.isFailureExpected = true
   }
 
   clear(): void {
-    this.#unsuccessful.clear()
+    this.#tasks.clear()
   }
 
   /** Returns a warning for each task that has not succeeded, and forgets all tasks. */
   takeWarnings(): readonly LabWarning[] {
-    const tasks = [...this.#unsuccessful]
+    const tasks = [...this.#tasks]
     this.clear()
     return tasks.flatMap((task) => {
-      const warning = warningOf(task)
+      const warning = task.hasSucceeded ? failingWarning(task) : warningOf(task)
       return warning === null ? [] : [{ ...warning, ...(task.line !== undefined && { line: task.line }) }]
     })
   }
 }
 
 const EXPECT_FAILURE = 'If you intend that, say so with "expect acked = 0" or "expect unserved-ops > 0"'
+
+function failingWarning({ kind, text, failing, isFailureExpected }: TaskState): LabWarning | null {
+  if (failing === null || failing.toNs - failing.fromNs < FAILING_NS || isFailureExpected) return null
+  const { fromNs, toNs, outcome } = failing
+  const seconds = ((toNs - fromNs) / 1e9).toFixed(1)
+  const advice = kind === 'operation' ? `. ${EXPECT_FAILURE}` : ''
+  const why = outcome.text ?? outcome.code ?? outcome.status
+  return { code: 'scheduled-command-failed', message: `"${text}" kept failing for its last ${seconds}s: ${why}${advice}` }
+}
 
 function warningOf({ kind, text, latest, isFailureExpected, times, attempts }: TaskState): LabWarning | null {
   if (kind === 'load')

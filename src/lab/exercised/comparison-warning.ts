@@ -21,17 +21,6 @@ export function warnIfConstant(
   const why = whyConstant(comparison, isWatched ? context : { ...context, cluster: endpointsOf(run) })
   const place = line === undefined ? {} : { line }
   if (why !== null) session.warn({ code: 'constant-comparison', message: `"${text}" cannot fail: ${why}`, ...place })
-  if (
-    expectation.awaitsChange &&
-    values.observed.includes(null) &&
-    run.health.predicted.state === 'unhealthy' &&
-    !run.health.predicted.uncertain
-  )
-    session.warn({
-      code: 'constant-comparison',
-      message: `"${text}" holds only because the value is none, and with these faults it stays none. If you intend that, compare with none`,
-      ...place,
-    })
   const whyZero = (): string | null => whyAlwaysZero(run, comparison.fact, Number.isFinite(session.lastElectionNs))
   // The first election or a second node may still come.
   if (whyZero() !== null && values.observed.includes(0))

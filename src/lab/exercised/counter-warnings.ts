@@ -1,37 +1,21 @@
 /** Warns about a claim on a counter, such as `failed-ops = 0`, that has held because the counter missed or miscounted what it is about. */
 import type { LabWarning } from '../../report/warning.ts'
 import type { CommandScope } from '../commands/command-context.ts'
-import { type CounterClaim, counterClaimOf, FAILURE_COUNTERS, SUCCESS_COUNTERS } from '../expect/counter-claims.ts'
+import { type CounterClaim, counterClaimOf, FAILURE_COUNTERS, OPERATION_COUNTERS } from '../expect/counter-claims.ts'
 import { countLoadConflicts, countOutcomes, hasInvocation, oldestOpenNs } from '../expect/history-queries.ts'
 import type { Expectation } from '../language/command-ast.ts'
 
 /** A request that has waited for this long is not just on its way. */
-export const STUCK_NS = 1e9
+const STUCK_NS = 1e9
 const COUNTS_FROM_MARK = 'cannot fail: it counts from the start of its block or the last "mark"'
 
 /** `isFirst` says that the lab has neither done anything nor waited since the counters started. */
 export function warnIfMiscounted(scope: CommandScope, expectation: Expectation, isFirst: boolean): void {
   const { session, line } = scope
   const claim = counterClaimOf(session, expectation)
-  const counterWarning = claim && (claim.isUpperLimit ? limitWarning(scope, claim, isFirst) : conflictWarning(scope, claim))
-  const warning = counterWarning ?? (claimsService(expectation, claim) ? untriedFaultWarning(scope) : null)
+  const warning = claim && (claim.isUpperLimit ? limitWarning(scope, claim, isFirst) : conflictWarning(scope, claim))
   if (warning !== null)
     session.warn({ ...warning, message: `"${expectation.text}" ${warning.message}`, ...(line !== undefined && { line }) })
-}
-
-function claimsService({ claim, not }: Expectation, counted: CounterClaim | null): boolean {
-  if (counted !== null) return counted.isUpperLimit && counted.holdsFor(0) && FAILURE_COUNTERS.includes(counted.counter)
-  return !not && claim.kind === 'statement' && claim.statement.kind === 'verdict' && claim.statement.checker === 'available'
-}
-
-function untriedFaultWarning({ run, session }: CommandScope): LabWarning | null {
-  const history = run.history.events()
-  const fault = run.history.recorder.faults().find(({ time }) => time >= session.mark.ns)
-  if (fault === undefined || run.load.running || (history.length > 0 && history.timeAt(history.length - 1) > fault.time)) return null
-  return {
-    code: 'constant-comparison',
-    message: 'says nothing about the faults, because no operation has run since the first one. Add one',
-  }
 }
 
 function limitWarning(scope: CommandScope, claim: CounterClaim, isFirst: boolean): LabWarning | null {
@@ -47,8 +31,7 @@ function limitWarning(scope: CommandScope, claim: CounterClaim, isFirst: boolean
       code: 'pending-operations',
       message: 'does not count the requests that still wait for an answer. Put "await all" or "load stop" before it',
     }
-  const countsOperations = countsFailures || SUCCESS_COUNTERS.includes(counter)
-  if (countsOperations && !run.load.running && !hasInvocation(history, session.mark.ns, client))
+  if (OPERATION_COUNTERS.includes(counter) && !run.load.running && !hasInvocation(history, session.mark.ns, client))
     return {
       code: 'constant-comparison',
       message: `${COUNTS_FROM_MARK}, and no operation${client === null ? '' : ` of ${client}`} has run since then`,

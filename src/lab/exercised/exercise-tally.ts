@@ -43,7 +43,7 @@ export class ExerciseTally {
   summary(run: Run): Exercised {
     const succeeded = { ...this.#earlier }
     const history = run.history.events()
-    const { unexercised } = run.networkFaults
+    const { unexercised } = run.faultWatch
     const phases = this.#strikes > unexercised.length ? this.#phases : []
     let phase: Phase = 'before'
     let next = 0

@@ -3,15 +3,19 @@
  * that needs a history checker is evaluated only at the end of its cluster.
  */
 import type { Verdict } from '../../checkers/checker.ts'
+import { coverageOf, type Evidence, NO_EVIDENCE, withObservation } from '../../checkers/evidence.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
+import { warnIfNoOperation, warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
 import type { CountBaseline } from '../session.ts'
-import { type ClaimEvaluation, type ClaimEvaluator, createEvaluator, FAULT_SETTLE_MS } from './expectation-evaluator.ts'
-import { watchFaultWindow, watchRecentFault } from './recent-fault.ts'
+import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
+import { FAULT_SETTLE_MS } from './claim-wait.ts'
+import { EffectWatch } from './effect-watch.ts'
+import { createEvaluator } from './expectation-evaluator.ts'
 
 const POLL_MS = 100
 /** The interval while a fault command runs. The `restart` of a running node may be over in less than `POLL_MS`. */
@@ -25,6 +29,7 @@ export interface AlwaysResult {
   readonly text: string
   readonly verdict: Verdict['verdict']
   readonly why: string
+  readonly evidence: Evidence
   /** The run in which the rule was violated; null if it held. */
   readonly brokenIn: Run | null
 }
@@ -44,13 +49,13 @@ interface ArmedRule {
   members: string
   brokenSinceNs: number | null
   lastEvaluation: ClaimEvaluation | null
-  /** Whether the rule has had at least one conclusive evaluation on the current cluster. */
-  wasDecidable: boolean
+  /** The conclusive evaluations on the current cluster. */
+  evidence: Evidence
   judgement: AlwaysResult | null
 }
 
-export function alwaysResultToCheck({ text, verdict, why }: AlwaysResult): CheckResult {
-  return { name: `always ${text}`, verdict, why, witness: [], operations: 0, open: 0, passed: verdict === 'valid' }
+export function alwaysResultToCheck({ text, verdict, why, evidence }: AlwaysResult): CheckResult {
+  return { name: `always ${text}`, verdict, why, evidence, witness: [], operations: 0, open: 0, passed: verdict === 'valid' }
 }
 
 export class AlwaysMonitor {
@@ -77,7 +82,7 @@ export class AlwaysMonitor {
       members: this.#scope().run.cluster.ids.join(),
       brokenSinceNs: null,
       lastEvaluation: null,
-      wasDecidable: false,
+      evidence: NO_EVIDENCE,
       judgement: null,
     }
     rule.evaluate = await this.#createEvaluator(rule)
@@ -154,7 +159,7 @@ export class AlwaysMonitor {
         // The new cluster has a new history and network. Elections and faults are counted by the session, and continue.
         rule.baseline = { ...rule.baseline, ns: 0, endedNs: 0, messages: 0 }
         rule.brokenSinceNs = null
-        rule.wasDecidable = false
+        rule.evidence = NO_EVIDENCE
       }
       this.#paused = false
     }
@@ -201,9 +206,8 @@ export class AlwaysMonitor {
     const endNs = run.clock.nowNs() + FAULT_SETTLE_MS * 1e6
     await this.#poll(rule)
     // If the last fault is too recent for its effect to show, wait briefly, even if `patient` is false.
-    const mayStillChange = watchRecentFault(this.#scope(), rule.expectation)
-    const isInWindow = watchFaultWindow(this.#scope(), rule.expectation)
-    const isEarly = (): boolean => (rule.lastEvaluation?.early === true && run.clock.nowNs() < endNs) || mayStillChange() || isInWindow()
+    const watch = isCheckerVerdict(rule) ? null : EffectWatch.of(this.#scope(), rule.expectation)
+    const isEarly = (): boolean => (rule.lastEvaluation?.early === true && run.clock.nowNs() < endNs) || watch?.isOpen === true
     while (rule.judgement === null && (isEarly() || (patient && rule.brokenSinceNs !== null)) && !signal.aborted) {
       await abortableDelay(POLL_MS, signal)
       await this.#poll(rule)
@@ -213,11 +217,19 @@ export class AlwaysMonitor {
   async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
     const { run } = this.#scope()
     await this.#pollUntilSettled(rule, { patient })
-    if (rule.judgement === null && rule.lastEvaluation !== null && !rule.wasDecidable) this.#recordFailure(rule, rule.lastEvaluation, run)
-    const { judgement, brokenSinceNs, expectation } = rule
+    const { judgement, brokenSinceNs, expectation, evidence, lastEvaluation } = rule
     if (judgement !== null) return judgement
+    const { last } = run.changes
+    const coverage = coverageOf(evidence, last)
+    const whyUndecided = lastEvaluation?.actual ?? 'the condition was never checked'
+    if (coverage === 'none') return this.#recordFailure(rule, { holds: false, undecided: true, actual: whyUndecided }, run)
     const { text } = expectation
-    if (brokenSinceNs === null) return { text, verdict: 'valid', why: 'the condition was true at every check', brokenIn: null }
+    if (brokenSinceNs === null) {
+      const scope = this.#scopeOf(rule)
+      if (coverage === 'stale') warnOfStaleEvidence(scope, `"always ${text}" was not judged after "${last?.text}": ${whyUndecided}`)
+      warnIfNoOperation(scope, expectation)
+      return { text, verdict: 'valid', why: 'the condition was true at every check', evidence, brokenIn: null }
+    }
     const seconds = ((run.clock.nowNs() - brokenSinceNs) / 1e9).toFixed(1)
     const actual = `at the end the condition had been false for ${seconds} s, which is within the allowed time`
     return this.#recordFailure(rule, { holds: false, undecided: true, actual }, run)
@@ -246,7 +258,7 @@ export class AlwaysMonitor {
     // Ignore an inconclusive poll, as when a node does not answer. A history check is the exception: it runs only once, so its result is
     // then `unknown`.
     const undecided = evaluation.undecided && !isCheckerVerdict(rule)
-    rule.wasDecidable ||= !undecided
+    if (!undecided) rule.evidence = withObservation(rule.evidence, scope.run.clock.nowNs())
     if (evaluation.holds || undecided) {
       rule.brokenSinceNs = null
       return
@@ -262,7 +274,7 @@ export class AlwaysMonitor {
   /** Records the rule as violated or unknown. The result is final. */
   #recordFailure(rule: ArmedRule, { undecided, actual }: ClaimEvaluation, run: Run): AlwaysResult {
     const { text } = rule.expectation
-    rule.judgement = { text, verdict: undecided ? 'unknown' : 'invalid', why: actual, brokenIn: run }
+    rule.judgement = { text, verdict: undecided ? 'unknown' : 'invalid', why: actual, evidence: rule.evidence, brokenIn: run }
     run.events.emit('always', `${undecided ? 'UNKNOWN' : 'BROKEN'} always ${text}: ${actual}`, { failed: true, undecided })
     return rule.judgement
   }

@@ -1,9 +1,14 @@
+import type { ClusterInspector } from '../../protocol/mode.ts'
+
+/** `earlier` is as in `FactReader`. */
+export type ClaimEvaluator = (earlier?: ClusterInspector) => Promise<ClaimEvaluation>
+
 /** The result of evaluating a claim once. `actual` describes the observed state. */
 export interface ClaimEvaluation {
   readonly holds: boolean
   /** Whether the claim could not be decided, as with an `unknown` verdict or a dead node. This fails both the claim and its negation. */
   readonly undecided: boolean
-  /** Set if it is too early to decide the condition, because the observations predate the last fault or repair. */
+  /** Set if it is too early to decide the condition, because the observations predate the last change, or there is no leader yet. */
   readonly early?: boolean
   readonly actual: string
   /** Set if the claim is undecided for some nodes of its set, but false for another one. Describes that node's state. */

@@ -1,8 +1,11 @@
 /** Classifies the comparisons of counters, which start from zero in each block and after `mark`. */
+import type { CommandScope } from '../commands/command-context.ts'
 import { variableValue } from '../commands/subject-reader.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { compareValues } from '../language/value-comparison.ts'
+import type { EarlierState } from '../run/change-log.ts'
 import type { Session } from '../session.ts'
+import { countOperations } from './history-queries.ts'
 
 export interface CounterClaim {
   readonly counter: string
@@ -17,6 +20,7 @@ export interface CounterClaim {
 /** The counters of operations that did not succeed. */
 export const FAILURE_COUNTERS: readonly string[] = ['failed-ops', 'unserved-ops', 'unknown']
 export const SUCCESS_COUNTERS: readonly string[] = ['acked', 'ended-ops']
+export const OPERATION_COUNTERS: readonly string[] = [...FAILURE_COUNTERS, ...SUCCESS_COUNTERS]
 
 /** Whether the expectation is a comparison that, with its `not`, would hold for this value. */
 export function holdsForCount(session: Session, { not, claim }: Expectation, count: number): boolean {
@@ -39,4 +43,21 @@ export function counterClaimOf(session: Session, expectation: Expectation): Coun
     isUpperLimit: !holdsFor(Number.MAX_SAFE_INTEGER),
     holdsFor,
   }
+}
+
+/** Splits the counter's value at an earlier state. Returns null for a counter whose earlier value the lab does not keep. */
+export function countSince(
+  { run, session }: CommandScope,
+  { counter, client }: CounterClaim,
+  state: EarlierState,
+): { readonly earlier: number; readonly later: number } | null {
+  const { mark } = session
+  if (counter === 'elections') {
+    const earlier = Math.max(0, state.elections - mark.elections)
+    return { earlier, later: session.elections - mark.elections - earlier }
+  }
+  if (!OPERATION_COUNTERS.includes(counter)) return null
+  const history = run.history.events()
+  const later = countOperations(history, counter, { ns: mark.ns, endedNs: state.atNs }, client)
+  return { earlier: countOperations(history, counter, mark, client) - later, later }
 }

@@ -13,7 +13,7 @@ import { readAnomalies } from './anomaly-subject.ts'
 import { observeApplication } from './application-facts.ts'
 import { measureClockOffset } from './clock-offset.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
-import { countLoadConflicts, countOutcomes, countUnserved, latenciesNs } from './history-queries.ts'
+import { countLoadConflicts, countOperations, latenciesNs } from './history-queries.ts'
 import { linkCounters, type MetricCounters, nodeCounters, sumCounter, USAGE_METRICS } from './metric-counters.ts'
 
 /** With `earlier`, a subject of the mode and `failed` are read from that state of the cluster. */
@@ -51,7 +51,7 @@ async function observe(
     }
     case 'acked':
     case 'unknown':
-      return { of: `${fact.kind}(${fact.client ?? 'all'})`, value: outcomes(scope, fact.kind === 'acked' ? 'ok' : 'info', fact.client) }
+      return { of: `${fact.kind}(${fact.client ?? 'all'})`, value: operations(scope, fact.kind, fact.client) }
     case 'count':
       return { of: fact.name, value: await count(scope, fact.name) }
     case 'metric': {
@@ -88,7 +88,8 @@ async function modeFact(scope: CommandScope, fact: Extract<Fact, { kind: 'mode' 
   const subject = findSubject(run.mode, fact.name, fact.nodes !== null)
   const ids = fact.nodes === null ? null : (await resolveNodes(scope, fact.nodes)).ids
   const readOfNode = async (id: EndpointId, earlier?: ClusterInspector): Promise<FactObservation> => {
-    const state = run.processViews().find((view) => view.id === id)?.state ?? 'dead'
+    const views = earlier === undefined ? run.processViews() : [...earlier.nodes(), ...(earlier.helpers?.() ?? [])]
+    const state = views.find((view) => view.id === id)?.state ?? 'dead'
     // Mark the value as unavailable: a plain null would make `= none` pass for a dead node.
     return state === 'live'
       ? readSubject(run, session, subject, [id], earlier)
@@ -137,8 +138,8 @@ function baselineOf({ session, ruleBaseline }: CommandScope): CountBaseline {
   return ruleBaseline?.() ?? session.mark
 }
 
-function outcomes(scope: CommandScope, outcome: 'ok' | 'fail' | 'info', client: string | null): number {
-  return countOutcomes(scope.run.history.events(), outcome, baselineOf(scope), client)
+function operations(scope: CommandScope, counter: string, client: string | null): number {
+  return countOperations(scope.run.history.events(), counter, baselineOf(scope), client)
 }
 
 /** Returns how much of the fact's value comes from the conflicts of a load. Only `failed-ops` includes them. */
@@ -154,11 +155,9 @@ async function count(scope: CommandScope, name: CountName): Promise<number> {
     case 'faults':
       return session.faults - baselineOf(scope).faults
     case 'failed-ops':
-      return outcomes(scope, 'fail', null)
     case 'unserved-ops':
-      return countUnserved(run.history.events(), baselineOf(scope))
     case 'ended-ops':
-      return outcomes(scope, 'ok', null) + outcomes(scope, 'fail', null) + outcomes(scope, 'info', null)
+      return operations(scope, name, null)
     case 'messages':
       return (await run.passedMessages()) - baselineOf(scope).messages
   }
@@ -173,23 +172,27 @@ async function metric({ run }: CommandScope, name: string): Promise<number | nul
   )
 }
 
-/**
- * Returns a latency statistic in ms, rounded to µs. A percentile is unavailable while there are too few samples: p90, for example, needs
- * 10.
- */
+/** A percentile is unavailable while there are too few samples: p90, for example, needs 10. */
 function latency({ run, session }: CommandScope, of: LatencyName): FactObservation {
   const name = `latency(${of})`
-  const sorted = latenciesNs(run.history.events(), session.mark.ns).sort((a, b) => a - b)
+  const samples = latenciesNs(run.history.events(), session.mark.ns)
   const quantile = LATENCY_QUANTILES[of]
   const minSamples = quantile === null ? 1 : minSamplesFor(quantile)
-  if (sorted.length < minSamples)
-    return {
-      of: name,
-      value: null,
-      silent: `${sorted.length} answers are too few to compute this latency; at least ${minSamples} are needed`,
-    }
+  if (samples.length >= minSamples) return { of: name, value: latencyMs(samples, of) }
+  return {
+    of: name,
+    value: null,
+    silent: `${samples.length} answers are too few to compute this latency; at least ${minSamples} are needed`,
+  }
+}
+
+/** Returns a statistic of the latencies, rounded to µs; null without any. */
+export function latencyMs(samplesNs: readonly number[], of: LatencyName): number | null {
+  if (samplesNs.length === 0) return null
+  const quantile = LATENCY_QUANTILES[of]
+  const sorted = samplesNs.toSorted((a, b) => a - b)
   const ns = quantile === null ? sorted.reduce((sum, each) => sum + each, 0) / sorted.length : (percentile(sorted, quantile) ?? 0)
-  return { of: name, value: Math.round(ns / 1e3) / 1e3 }
+  return Math.round(ns / 1e3) / 1e3
 }
 
 const LATENCY_QUANTILES: Readonly<Record<LatencyName, number | null>> = { mean: null, p50: 0.5, p90: 0.9, p99: 0.99, 'p99.9': 0.999 }

@@ -3,6 +3,7 @@
  * invocation with its completion. Reads made for checks and writes carried over from an earlier run are not counted.
  */
 import { isServedBy } from '../../checkers/availability.ts'
+import type { Evidence } from '../../checkers/evidence.ts'
 import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -17,8 +18,23 @@ export function countOutcomes(history: EventColumns, outcome: 'ok' | 'fail' | 'i
   return countCompletions(history, baseline, client, (at) => history.typeAt(at) === outcome)
 }
 
-export function countUnserved(history: EventColumns, baseline: Baseline): number {
-  return countCompletions(history, baseline, null, (at) => !isServedAt(history, at))
+/** Returns the value of a counter of operations, such as `acked` or `unserved-ops`. */
+export function countOperations(history: EventColumns, counter: string, baseline: Baseline, client: string | null): number {
+  if (counter === 'unserved-ops') return countCompletions(history, baseline, client, (at) => !isServedAt(history, at))
+  const outcome = COUNTED_OUTCOMES[counter]
+  return outcome === undefined ? countCompletions(history, baseline, client, () => true) : countOutcomes(history, outcome, baseline, client)
+}
+
+const COUNTED_OUTCOMES: Readonly<Record<string, 'ok' | 'fail' | 'info'>> = { acked: 'ok', 'failed-ops': 'fail', unknown: 'info' }
+
+/** Returns the ends of the operations that a counter with this baseline has looked at. */
+export function endedOperations(history: EventColumns, baseline: Baseline, client: string | null): Evidence {
+  let lastNs: number | null = null
+  const observations = countCompletions(history, baseline, client, (at) => {
+    lastNs = history.timeAt(at)
+    return true
+  })
+  return { observations, lastNs }
 }
 
 /** Counts the operations of a load that failed although they were served, such as a `cas` that found another value. */
@@ -65,14 +81,15 @@ export function oldestOpenNs(history: EventColumns, sinceNs: number): number {
   return Math.min(...open.values())
 }
 
-export function latenciesNs(history: EventColumns, sinceNs: number): number[] {
+/** Returns the latencies of the successful operations that were invoked in this span of time. */
+export function latenciesNs(history: EventColumns, sinceNs: number, untilNs = Number.POSITIVE_INFINITY): number[] {
   const pending = new Map<number, number>()
   const latencies: number[] = []
   for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
     const [type, process, time] = [history.typeAt(at), history.processAt(at), history.timeAt(at)]
     const startNs = pending.get(process)
     if (type === 'invoke') {
-      if (!isSyntheticAt(history, at)) pending.set(process, time)
+      if (time < untilNs && !isSyntheticAt(history, at)) pending.set(process, time)
     } else if (pending.delete(process) && type === 'ok' && startNs !== undefined) latencies.push(time - startNs)
   }
   return latencies

@@ -4,10 +4,12 @@ import { appSpecOf } from '../../protocol/application/app-spec.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown } from '../commands/command-outcome.ts'
+import { warnOfScheduledChange } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { hasCrashed } from '../run/app-supervisor.ts'
 import { httpServersOf } from '../run/http-servers.ts'
 import type { Run } from '../run/run.ts'
+import { EffectWatch } from './effect-watch.ts'
 import { firstIndexSince } from './history-queries.ts'
 import { RecoveryWatch } from './recovery-watch.ts'
 
@@ -16,7 +18,11 @@ const POLL_MS = 50
 const STEADY_MS = 1_000
 
 /** The time counts from this command, or from when the deployed copies are ready. With `not`, the expectation holds if the recovery does not come in that time. */
-export async function expectRecovered({ run, session, signal }: CommandScope, { not, time, text }: Expectation): Promise<CommandOutcome> {
+export async function expectRecovered(scope: CommandScope, expectation: Expectation): Promise<CommandOutcome> {
+  const { run, session, signal } = scope
+  const { not, time, text } = expectation
+  const { scheduled } = run.changes
+  const effect = EffectWatch.of(scope, expectation)
   const clients = await run.load.clients()
   if (clients.length === 0) throw new Refusal('the condition "recovered" needs a running load. Type "load start" before the fault')
   const ms = time?.ms ?? 0
@@ -28,6 +34,7 @@ export async function expectRecovered({ run, session, signal }: CommandScope, { 
   const steadyNs = (isUninterrupted ? ms : (time?.steadyMs ?? STEADY_MS)) * 1e6
   const watch = new RecoveryWatch(clients, run.mode.data?.http?.write)
   let at: number | undefined
+  let hasWaitedForEffect = false
   while (!signal.aborted && run.load.running && !run.history.recorder.full) {
     const history = run.history.events()
     const knownNs = run.history.recorder.completeUpToNs
@@ -52,8 +59,16 @@ export async function expectRecovered({ run, session, signal }: CommandScope, { 
       return { ...fail('expected', `${text}, but ${why}`), ...(request !== undefined && { facts: request }) }
     }
     if (watch.isSteady(servers, recoveredNs + steadyNs)) {
-      const after = `after ${((recoveredNs - startNs) / 1e9).toFixed(1)}s`
-      return not ? fail('expected', `${text}, but it recovered ${after}`) : { ...ok(), note: `recovered ${after}` }
+      // Without a failure, the outage may still lie ahead. A request that hangs shows that it has begun.
+      const mayLieAhead = !watch.hasFailed && (effect?.isOpen || (effect !== null && watch.hasOpenRequest(effect.endNs)))
+      hasWaitedForEffect ||= mayLieAhead
+      if (!mayLieAhead) {
+        const after = `after ${((recoveredNs - startNs) / 1e9).toFixed(1)}s`
+        if (not) return fail('expected', `${text}, but it recovered ${after}`)
+        if (scheduled !== null && scheduled === run.changes.scheduled) warnOfScheduledChange(scope, expectation, scheduled)
+        const outcome = { ...ok(), note: `recovered ${after}` }
+        return hasWaitedForEffect && effect !== null ? effect.explain(outcome) : outcome
+      }
     }
     await run.clock.delay(POLL_MS, signal)
   }

@@ -105,8 +105,6 @@ export interface Expectation {
    * which gets the mode's default; and `always` without a grace period.
    */
   readonly time: { readonly kind: 'within' | 'for'; readonly ms: number; readonly steadyMs?: number } | null
-  /** Set for an `expect … != …` with a `within` that the user typed. */
-  readonly awaitsChange?: true
   /** The text after `expect` or `always`, as typed. */
   readonly text: string
 }

@@ -26,9 +26,8 @@ import { pauseWhileSuspended } from '../../util/io/process-suspension.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { KeyedMutex } from '../../util/io/semaphore.ts'
 import type { Client, LoadPlan } from '../../workload/types.ts'
-import { NetworkFaultWatch } from '../exercised/network-fault-watch.ts'
+import { FaultWatch } from '../exercised/fault-watch.ts'
 import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
-import type { RecentFault } from '../expect/state-before-fault.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { membershipCommands } from '../language/commands/membership-syntax.ts'
 import { DataCopy, earlierHistoryPath } from '../resume/data-copy.ts'
@@ -38,6 +37,7 @@ import { describeActiveFaults } from './active-faults.ts'
 import { AppSupervisor } from './app-supervisor.ts'
 import { ApplicationLinks } from './application-links.ts'
 import { ApplicationState } from './application-state.ts'
+import { ChangeLog } from './change-log.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
 import { labComputer } from './host/lab-computer.ts'
@@ -81,8 +81,7 @@ export class Run implements RunPort {
   last: readonly EndpointId[] = []
   /** The newest command that disturbs the cluster, from the moment at which it begins. */
   lastFault: string | null = null
-  /** Null while a command injects or undoes a fault, and once this fault is undone. */
-  recentFault: RecentFault | null = null
+  readonly changes = new ChangeLog()
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
   readonly checked = new Map<string, TimedVerdict>()
@@ -94,7 +93,7 @@ export class Run implements RunPort {
   readonly turns = new KeyedMutex()
   readonly applicationLinks = new ApplicationLinks(this)
   readonly applicationState = new ApplicationState()
-  readonly networkFaults = new NetworkFaultWatch(this)
+  readonly faultWatch = new FaultWatch(this)
   readonly undoStack = new UndoStack()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)
@@ -279,7 +278,7 @@ export class Run implements RunPort {
   async applyNetwork(fault: Fault): Promise<void> {
     const atNs = await this.network.apply(this.plan.takeUpdates())
     this.history.recorder.fault(fault, atNs)
-    this.networkFaults.update()
+    this.faultWatch.update()
     this.applicationLinks.note(atNs)
     await this.#openComponents.clients.reach()
     await this.load.reach((id) => this.plan.reachableFrom(id, this.cluster.ids))
@@ -328,6 +327,7 @@ export class Run implements RunPort {
 
   recordFault(fault: Fault): void {
     this.history.recorder.fault(fault)
+    this.faultWatch.update()
     this.#components?.health.onFaultsChanged()
     this.sceneTracker.sampleNow()
   }

@@ -110,7 +110,7 @@ export class BlockState {
       actual: lines.join('\n'),
       ...(outcome === 'earlier-wording' && !isRewriting && { earlierWording: true }),
       ...(!passed && { verdicts: answer.verdicts ?? [] }),
-      ...(!passed && answer.facts !== undefined && { facts: answer.facts }),
+      ...((!passed || isVerdict) && answer.facts !== undefined && { facts: answer.facts }),
       ...(isUnprepared && { unprepared }),
       ...timing,
     }

@@ -5,6 +5,7 @@ import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { CheckResult } from '../../report/result.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
+import { warnIfChecksStale } from '../exercised/stale-evidence.ts'
 import { alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { checksInUse, hasHttpWrites } from '../expect/checks/check-runner.ts'
 import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
@@ -70,9 +71,11 @@ export async function runFinalChecks(
         const isEmpty = verdict.verdict === 'unknown' && !isExcused && !hasAcknowledgedOperation(run.history.events())
         if (isEmpty && !hasHttpWrites(run.history.events()))
           return [{ name, ...verdict, why: `${verdict.why}. ${NO_DATA_HINT}`, passed: false }]
-        return [{ name, ...verdict, passed: isExcused || verdict.verdict === wanted }]
+        const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
+        return [{ name, ...verdict, why, passed: isExcused || verdict.verdict === wanted }]
       })
     }
+    warnIfChecksStale(lab, results)
     if (lab.exercised.chaos !== undefined && termination?.verdict === 'valid' && !hasExcusedBug)
       await runWithTimeout(RECOVERS_CHECK, () => checkStuckKeys(run))
   }

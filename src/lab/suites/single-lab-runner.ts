@@ -174,7 +174,7 @@ class SuiteRunner {
       const lastState = lab.resetting ? null : await lastStateOf(lab.run)
       // In a lab that ended early, background work had no chance to succeed.
       if (!this.#shouldContinue)
-        for (const awaited of [lab.session.background, lab.session.unusedNames, lab.run.networkFaults]) awaited.clear()
+        for (const awaited of [lab.session.background, lab.session.unusedNames, lab.run.faultWatch]) awaited.clear()
       // The time limit covers only the blocks; the final checks have their own timeouts.
       clearTimeout(this.#limit)
       await this.#storeLabText(lab)

@@ -23,7 +23,6 @@ export const postgres: Mode = serverMode({
     {
       name: 'waiting-commits',
       isHidden: true,
-      countsOpenRequests: true,
       help: 'how many commits of clients wait for a synchronous standby',
     },
   ],

@@ -15,8 +15,6 @@ export interface ServerColumn {
   readonly from?: 'term' | 'offset' | 'lag'
   /** Set if only `expect` has the value, and the table does not. */
   readonly isHidden?: true
-  /** As in `SubjectSpec`. */
-  readonly countsOpenRequests?: true
 }
 
 const nodeSubject = nodeSubjectBuilder(asServerStatus)
@@ -37,18 +35,14 @@ export function serverSubjects(labels: LeaderLabels | null, columns: readonly Se
     ...columns.map((column) => {
       // `term` names the cluster's highest term, so the term of one node needs another name, as in primary mode.
       const name = column.name === labels?.term ? `${column.name}-known` : column.name
-      const subject = nodeSubject(name, column.help, (status, _id, nodes) => readColumn(column, status, nodes))
-      return column.countsOpenRequests ? { ...subject, countsOpenRequests: column.countsOpenRequests } : subject
+      return nodeSubject(name, column.help, (status, _id, nodes) => readColumn(column, status, nodes))
     }),
   ]
 }
 
 function leaderSubjects({ lead, term, aliases }: LeaderLabels): readonly SubjectSpec[] {
   const read = (nodes: readonly NodeView[]): string | null => leaderOf(nodes)?.id ?? null
-  const leaderSubject = (name: string, help: string): SubjectSpec => ({
-    ...clusterSubject(name, help, read),
-    awaitsSuccessor: true,
-  })
+  const leaderSubject = (name: string, help: string): SubjectSpec => clusterSubject(name, help, read)
   const otherNames = [...(aliases ?? [])].flatMap(([word, role]) => (role === 'lead' && word !== lead ? [word] : []))
   return [
     leaderSubject(lead, `the ${lead} of the highest ${term}`),

@@ -1,5 +1,7 @@
 /** Validates a run folder's `result.json`, down to every field and list item that a page reads. An invalid file is treated as missing. */
+
 import type { DependencyCycle, Verdict } from '../../checkers/checker.ts'
+import type { Evidence } from '../../checkers/evidence.ts'
 import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
 import type { ChaosCoverage, Exercised, StruckFault } from '../exercised.ts'
@@ -65,6 +67,8 @@ const verdictFields = {
   witness: list((value) => parseHistoryEvent(asJsonObject(value)) !== null),
   operations: number,
   open: number,
+  evidence: optional(fields<Evidence>({ observations: number, lastNs: (value) => value === null || number(value) })),
+  notJudged: optional(text),
   missed: optional(boolean),
   lostValue: optional((value) => text(value) || number(value)),
   responsible: optional(fields({ name: text, effect: text })),

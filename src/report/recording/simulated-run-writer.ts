@@ -128,7 +128,8 @@ function statusRowOf({ id, state, row }: Extract<RunMoment, { kind: 'server' }>)
 function checkOf({ verdict, history }: RunDescription): CheckResult {
   const operations = countOf(history, 'invoke')
   const open = operations - countOf(history, 'ok') - countOf(history, 'fail')
-  return { witness: [], ...verdict, operations, open, passed: verdict.verdict === 'valid' }
+  const evidence = { observations: operations, lastNs: history.at(-1)?.time ?? null }
+  return { witness: [], ...verdict, operations, open, evidence, passed: verdict.verdict === 'valid' }
 }
 
 function countOf(history: RunDescription['history'], type: string): number {

@@ -72,11 +72,13 @@ export type ToChild =
   | { readonly type: 'watch-key'; readonly key: string }
 
 /** The part of `HostStatus` that costs nothing to read. */
-export type HostCounters = Pick<HostStatus, keyof CoreCounters | 'syncs' | 'logBytes'>
+export type HostCounters = Pick<HostStatus, keyof CoreCounters | 'syncs' | 'delayedSyncs' | 'logBytes'>
 
 /** Counters of a node's process, all since the start of this incarnation. A simulated process has no usage. */
 export interface HostStatus extends CoreCounters, Partial<ProcessUsage> {
   readonly syncs: number
+  /** The syncs that a slow disk has held up, including those that still wait. */
+  readonly delayedSyncs: number
   readonly syncP99Us: number
   readonly logBytes: number
   /** Bytes that recovery cut off the end of the log, because the previous process wrote them only partly and never synced them. */

@@ -272,16 +272,23 @@ export class NodeProgram {
 
   #counters({ counters }: NodeCore): HostCounters {
     const dropped = { ...counters.dropped, ...this.#endpoint?.dropped }
-    return { ...counters, dropped, syncs: this.#disk?.syncs ?? 0, logBytes: this.#disk?.bytes ?? 0 }
+    return {
+      ...counters,
+      dropped,
+      syncs: this.#disk?.syncs ?? 0,
+      delayedSyncs: this.#disk?.delayedSyncs ?? 0,
+      logBytes: this.#disk?.bytes ?? 0,
+    }
   }
 
   #hostStatus(core: NodeCore): HostStatus {
-    const { dropped, syncs, logBytes, ...traffic } = this.#counters(core)
+    const { dropped, syncs, delayedSyncs, logBytes, ...traffic } = this.#counters(core)
     return {
       ...traffic,
       dropped,
       ...ownUsage(),
       syncs,
+      delayedSyncs,
       syncP99Us: this.#disk?.syncP99Us() ?? 0,
       logBytes,
       tornBytes: this.#tornBytes,

@@ -2,8 +2,10 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { HealthTimeline } from '../../../src/cluster/health/health-timeline.ts'
 import type { CommandScope } from '../../../src/lab/commands/command-context.ts'
-import { executeExpect } from '../../../src/lab/expect/expectation-evaluator.ts'
+import { executeExpect } from '../../../src/lab/expect/claim-wait.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { ChangeLog } from '../../../src/lab/run/change-log.ts'
+import { Session } from '../../../src/lab/session.ts'
 import { labContext } from '../../../src/lab/suites/lab-loader.ts'
 import { findMode } from '../../../src/modes/core-modes.ts'
 
@@ -26,8 +28,15 @@ async function ask(line: string, seen: readonly (readonly [number, State])[], pr
     timeline: new HealthTimeline(),
     predicted: { state: predicted, uncertain, why: '' },
   }
-  const run = { health, mode: { health: {} }, cluster: { ids: [] }, clock: { nowNs: () => Date.now() * 1e6 }, options: { patience: 1 } }
-  const scope = { run, session: { patience: 1 }, signal: new AbortController().signal } as unknown as CommandScope
+  const run = {
+    health,
+    changes: new ChangeLog(),
+    mode: { health: {} },
+    cluster: { ids: [] },
+    clock: { nowNs: () => Date.now() * 1e6 },
+    options: { patience: 1 },
+  }
+  const scope = { run, session: new Session(1), signal: new AbortController().signal } as unknown as CommandScope
   const parsed = raft === null ? null : parseLine(line, { ...labContext, mode: raft })
   if (parsed?.ok !== true || parsed.command.name !== 'expect') throw new Error(`${line} is no expect`)
   const answer = executeExpect(scope, parsed.command.expectation).then(({ status, text = '' }) =>

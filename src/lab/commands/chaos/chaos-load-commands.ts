@@ -11,6 +11,7 @@ import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import type { Run } from '../../run/run.ts'
 import type { ActiveChaos } from '../../run/run-interface.ts'
+import { scheduleChange } from '../changes.ts'
 import type { CommandScope } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused } from '../command-outcome.ts'
 import { type ChaosOptions, isFaultPossible } from './chaos-planner.ts'
@@ -37,11 +38,15 @@ export async function executeChaos(
   const loop = change.faults === 'auto' ? (await import('./auto/planner.ts')).injectAutoFaults : listedFaultLoop(run, change)
   if (run.chaos !== null) throw new Refusal('chaos is already running. To end it, type "chaos stop"')
   const progress = scope.session.background.begin({ kind: 'chaos', text: command.text, line: scope.line })
-  run.chaos = new ChaosRunner(run, loop, async (line) => {
+  const unschedule = scheduleChange(scope, 'fault', command.text)
+  const runner = new ChaosRunner(run, loop, async (line) => {
     const answer = await executeLine(line)
+    if (answer.ok) unschedule()
     progress.ended(answer.ok ? ok() : refused(`${line}: ${answer.text}`))
     return answer
   })
+  runner.stopping.addEventListener('abort', unschedule)
+  run.chaos = runner
   if (change.faults === 'auto') return autoStartOutcome(run)
   return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; undo: chaos stop`)
 }

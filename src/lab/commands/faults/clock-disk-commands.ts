@@ -1,9 +1,11 @@
 /** Executes `clock` and `disk`: clock skew, clock drift and disk faults on individual nodes. */
+
 import type { FileFault } from '../../../cluster/file-faults.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
 import { escapeControls } from '../../../util/control-characters.ts'
-import type { DisturbanceCommand } from '../../language/command-ast.ts'
+import { CLOCK_ADVICE, clockEffect, DISK_ADVICE, diskEffect } from '../../exercised/fault-effects.ts'
+import type { ParsedCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
 import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal, report } from '../command-outcome.ts'
@@ -11,8 +13,8 @@ import { faultRecord } from './fault-classification.ts'
 import { HALT_TIMEOUT_MS } from './recover-command.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
-type ClockCommand = Extract<DisturbanceCommand, { name: 'clock' }>
-type DiskCommand = Extract<DisturbanceCommand, { name: 'disk' }>
+type ClockCommand = Extract<ParsedCommand, { name: 'clock' }>
+type DiskCommand = Extract<ParsedCommand, { name: 'disk' }>
 /** A fault of the device, as opposed to one of the stored files. */
 type DeviceChange = Exclude<DiskCommand['change'], FileFault | { kind: 'files' | 'snapshot' }>
 
@@ -34,6 +36,7 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
   run.recordFault(faultRecord('clock', ids, `${names} ${command.change.kind}`))
   if (command.change.kind === 'ok')
     return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'no longer affected by chaos' : 'correct again'}`)
+  if (scope.author === 'person') watchClocks(scope, command, before)
   rememberLastTargets(scope, ids)
   recordNodeFault(scope, {
     text: `clock ${names} ${command.change.kind}`,
@@ -46,6 +49,15 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
     },
   })
   return ok(`changed the clock of ${names}; undo: clock ${names} ok`)
+}
+
+function watchClocks({ run, line }: CommandScope, { text, change }: ClockCommand, before: ReadonlyMap<EndpointId, ClockFault>): void {
+  const part = change.kind === 'skew' ? 'skewMs' : 'drift'
+  const ids = [...before.keys()]
+  const isWrong = ids.some((id) => run.cluster.clockOf(id)[part] !== 0)
+  const wasWrong = [...before.values()].some((fault) => fault[part] !== 0)
+  // Setting a wrong clock to zero is a repair.
+  if (isWrong || !wasWrong) run.faultWatch.begin({ text, line, advice: CLOCK_ADVICE }, clockEffect(run, ids, part, isWrong))
 }
 
 /**
@@ -87,7 +99,7 @@ function changedClockFault(current: ClockFault, change: ClockCommand['change']):
   }
 }
 
-export async function executeDisk(scope: CommandScope, { nodes, change }: DiskCommand): Promise<CommandOutcome> {
+export async function executeDisk(scope: CommandScope, { nodes, change, text: typed }: DiskCommand): Promise<CommandOutcome> {
   const { run } = scope
   const { ids } = await resolveNodes(scope, nodes)
   const names = ids.join(' ')
@@ -101,14 +113,19 @@ export async function executeDisk(scope: CommandScope, { nodes, change }: DiskCo
   const text =
     change.kind === 'flip' || change.kind === 'truncate' || change.kind === 'restore'
       ? await run.turns.runExclusive(ids, () => damageFiles(scope, ids, change))
-      : changeDisks(scope, ids, change)
+      : changeDisks(scope, ids, change, typed)
   run.recordFault(faultRecord('disk', ids, `${names} ${change.kind}`))
   if (change.kind !== 'ok') rememberLastTargets(scope, ids)
   return ok(text)
 }
 
-function changeDisks(scope: CommandScope, ids: readonly EndpointId[], change: DeviceChange): string {
+function changeDisks(scope: CommandScope, ids: readonly EndpointId[], change: DeviceChange, text: string): string {
+  const { run, author, line } = scope
   const names = ids.join(' ')
+  const isRepair =
+    change.kind === 'ok' || (change.kind === 'slow' && change.ms === 0 && ids.some((id) => run.cluster.diskOf(id).slowMs > 0))
+  if (author === 'person' && !isRepair)
+    run.faultWatch.begin({ text, line, advice: DISK_ADVICE }, diskEffect(run, ids, change.kind === 'slow' ? 'slowMs' : change.kind))
   const reverse = diskRestorer(scope, ids)
   for (const id of ids) applyDiskChange(scope, id, change)
   if (change.kind !== 'ok')

@@ -3,6 +3,7 @@
 import type { Fault } from '../../../history/event-types.ts'
 import type { NetworkPlan } from '../../../network/fault-plan.ts'
 import { plural } from '../../../util/plural.ts'
+import { NETWORK_ADVICE, networkEffect } from '../../exercised/fault-effects.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
@@ -36,7 +37,7 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
         const count = run.network.closeConnections?.(as, bs) ?? 0
         const fault = faultRecord('disconnect', [...as, ...bs], `${text} as=close`)
         run.recordFault(fault)
-        if (scope.author === 'person') run.networkFaults.record({ text: fault.text, line: scope.line }, count > 0)
+        if (scope.author === 'person') run.faultWatch.record({ text: fault.text, line: scope.line, advice: NETWORK_ADVICE }, count > 0)
         return ok(`closed ${plural(count, 'connection')} between ${text}`)
       }
       await inject(scope, faultRecord('disconnect', [...as, ...bs], text), (plan) => plan.disconnect(as, bs, scope.author))
@@ -73,7 +74,7 @@ async function inject(scope: CommandScope, fault: Fault, change: (plan: NetworkP
   if (author === 'person') {
     const alone = run.plan.copyWithoutFaults()
     change(alone)
-    run.networkFaults.begin({ text, line }, alone)
+    run.faultWatch.begin({ text, line, advice: NETWORK_ADVICE }, networkEffect(run, alone))
   }
   recordNetworkFault(scope, fault.text, before, REPAIR_COMMANDS[fault.kind] ?? 'heal')
   await run.applyNetwork(fault)

@@ -8,6 +8,7 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import type { ProcessCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
+import { beginChange } from '../changes.ts'
 import { type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { withReportedNote } from '../reported-note.ts'
@@ -44,7 +45,7 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
     rememberLastTargets(scope, targets)
     recordReversal(scope, command, targets)
   }
-  if (command.name === 'sleep' && command.forMs !== null) void wakeLater(run, targets, command.forMs)
+  if (command.name === 'sleep' && command.forMs !== null) void wakeLater(scope, targets, command.forMs)
   const notes = skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
   const outcome = ok(`${actionText(command, who)}${lossText}${notes}${undoHint(command, names)}`)
   if (!looksLikeShellSleep(command)) return outcome
@@ -191,20 +192,26 @@ function describeNode({ run }: CommandScope, id: EndpointId): string {
  * Wakes the nodes after a timed pause (`sleep n1 for=6s`), even if the lab block has ended. A node paused again in the meantime stays
  * paused.
  */
-async function wakeLater(run: Run, targets: readonly EndpointId[], forMs: number): Promise<void> {
+async function wakeLater(scope: CommandScope, targets: readonly EndpointId[], forMs: number): Promise<void> {
+  const { run } = scope
   const asleep = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
   await run.clock.delay(forMs, run.ending)
-  if (!run.ending.aborted) await run.turns.runExclusive(targets, () => wakeIfUnchanged(run, asleep))
+  if (!run.ending.aborted) await run.turns.runExclusive(targets, () => wakeIfUnchanged(scope, asleep))
 }
 
-async function wakeIfUnchanged(run: Run, asleep: ReadonlyMap<EndpointId, string | null>): Promise<void> {
+async function wakeIfUnchanged(scope: CommandScope, asleep: ReadonlyMap<EndpointId, string | null>): Promise<void> {
+  const { run } = scope
   const ids = [...asleep].flatMap(([id, standing]) => (run.cluster.stateTokenOf(id) === standing ? [id] : []))
   if (ids.length === 0 || run.ending.aborted) return
+  const command = `wake ${ids.join(' ')}`
+  const endChange = beginChange(scope, 'repair', command, asleep)
   try {
     await run.cluster.wake(ids)
     run.recordFault(faultRecord('wake', ids))
-    run.events.emit('undone', `${ids.join(' ')} woke`, { command: `wake ${ids.join(' ')}` })
+    run.events.emit('undone', `${ids.join(' ')} woke`, { command })
   } catch (error) {
     run.events.emit('note', `could not wake ${ids.join(' ')}: ${String(error)}`)
+  } finally {
+    endChange('repair')
   }
 }

@@ -3,6 +3,7 @@
 import { availableChecker, RESPONSE_DEADLINE_NS } from '../../../checkers/availability.ts'
 import { checkCatalog } from '../../../checkers/catalog.ts'
 import type { CheckContext, CheckSpec, Verdict } from '../../../checkers/checker.ts'
+import { coverageOf, joinEvidence } from '../../../checkers/evidence.ts'
 import { nothingJudged, withLeftOut } from '../../../checkers/scope.ts'
 import { storeOfOperation } from '../../../checkers/subhistory-check.ts'
 import { TRANSACTIONS } from '../../../checkers/transactions/recorded/check-specs.ts'
@@ -77,11 +78,25 @@ export function outOfScopeOf({ mode, history, sceneTracker }: Run): readonly str
 export async function runCheck(run: Run, name: string): Promise<Verdict> {
   if (name === availableChecker.name) await awaitOpenOperations(run)
   const checked = await judge(run, name)
-  const judged = withCaveat(checked.verdict, (await run.driver.verdictCaveat?.()) ?? null)
+  const judged = withCaveat(weigh(run, name, checked.verdict), (await run.driver.verdictCaveat?.()) ?? null)
   const verdict = judged.verdict === 'invalid' ? await explain(run, name, { ...checked, verdict: judged }) : judged
   run.checked.set(name, { ...checked, verdict })
   run.events.emit('check', undefined, { name, verdict })
   return verdict
+}
+
+/** Compares the evidence of a pass with the last change. A repair takes nothing from what the operations before it have shown. */
+function weigh({ changes }: Run, name: string, verdict: Verdict): Verdict {
+  if (verdict.verdict !== 'valid') return verdict
+  const change = name === INVARIANTS_CHECK ? changes.last : changes.lastDisturbance
+  switch (coverageOf(verdict.evidence, change)) {
+    case 'none':
+      return withLeftOut(verdict, [`"${name}" had nothing to judge`])
+    case 'stale':
+      return { ...verdict, notJudged: `nothing was judged after "${change?.text}"` }
+    case 'current':
+      return verdict
+  }
 }
 
 const OPEN_OPERATIONS_POLL_MS = 50
@@ -149,7 +164,8 @@ async function judgeWithHttp(run: Run, http: HttpWorkload, name: string): Promis
   const listed = await (await import('./listed-write-checks.ts')).judgeListedWrites(run, http, name)
   if (direct === null || listed.verdict.verdict !== 'valid') return listed
   const [a, b] = [listed.verdict, direct.verdict]
-  return { ...direct, verdict: { ...b, why: `${a.why}; ${b.why}`, operations: a.operations + b.operations, open: a.open + b.open } }
+  const counts = { operations: a.operations + b.operations, open: a.open + b.open, evidence: joinEvidence([a.evidence, b.evidence]) }
+  return { ...direct, verdict: { ...b, why: `${a.why}; ${b.why}`, ...counts } }
 }
 
 async function judgeByOwnRules(run: Run, check: ModeCheck): Promise<TimedVerdict> {
@@ -180,7 +196,10 @@ async function judgeInvariants({ sceneTracker, clock }: Run): Promise<TimedVerdi
   const why =
     broken === undefined ? `${held} of ${rows.length} rules held in the sampled states; ${scope}` : `${broken.name}: ${broken.why}`
   const verdict = broken !== undefined ? 'invalid' : held > 0 ? 'valid' : 'unknown'
-  return { atNs: clock.nowNs(), verdict: { verdict, why, witness: [], operations: 0, open: 0 } }
+  return {
+    atNs: clock.nowNs(),
+    verdict: { verdict, why, witness: [], operations: 0, open: 0, evidence: { observations: held, lastNs: clock.nowNs() } },
+  }
 }
 
 async function judgeHistory(run: Run, checker: CheckSpec): Promise<TimedVerdict> {

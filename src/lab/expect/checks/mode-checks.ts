@@ -1,6 +1,7 @@
 /** Runs a mode's own checks: the safety part at once, and the liveness part by polling, since convergence takes time. */
 
 import type { Verdict } from '../../../checkers/checker.ts'
+import { type Evidence, evidenceOf } from '../../../checkers/evidence.ts'
 import { nothingJudged } from '../../../checkers/scope.ts'
 import { type Judge, type Judgement, liveChecksOf, type ModeCheck, type ModeOperation, ownChecksOf } from '../../../protocol/mode-checks.ts'
 import { clusterPortOf } from '../../run/cluster-inspector.ts'
@@ -66,7 +67,7 @@ export async function checkReplicasConverge(run: Run): Promise<Verdict | null> {
 /** The processes are sampled at slightly different moments, which can look like a violation. So a second sample must confirm one. */
 async function judgeSafety(run: Run, { safety, reads }: ModeCheck): Promise<Verdict | null> {
   if (safety === undefined) return null
-  const verdict = await judgeSample(run, safety)
+  const verdict = await judgeSample(run, safety, reads !== 'history')
   if (verdict.verdict !== 'invalid' || reads === 'history') return verdict
   await run.clock.delay(LIVE_POLL_MS, run.ending)
   return judgeSample(run, safety)
@@ -90,7 +91,7 @@ async function awaitLiveness(run: Run, check: ModeCheck, judge: Judge): Promise<
  * Lets the judge sample the states, and gives it a history that fits every moment of the sampling: it has each operation that began before
  * the sampling ended, but only the outcomes that were known before it began.
  */
-async function judgeSample(run: Run, judge: Judge): Promise<Verdict> {
+async function judgeSample(run: Run, judge: Judge, readsStates = true): Promise<Verdict> {
   for (let samples = 1; ; samples++) {
     const known = run.history.settle().length
     let operations: readonly ModeOperation[] = []
@@ -101,10 +102,16 @@ async function judgeSample(run: Run, judge: Judge): Promise<Verdict> {
     })
     const verdict = holds === null ? 'unknown' : holds ? 'valid' : 'invalid'
     const open = operations.filter(({ outcome }) => outcome === 'info').length
+    const evidence = readsStates ? { observations: 1, lastNs: run.clock.nowNs() } : evidenceOfOperations(run, operations)
     if (isRetryable !== true || samples === MAX_SAMPLES || run.ending.aborted)
-      return { verdict, why, witness: [], operations: operations.length, open }
+      return { verdict, why, witness: [], operations: operations.length, open, evidence }
     await run.clock.delay(LIVE_POLL_MS, run.ending)
   }
+}
+
+function evidenceOfOperations({ history }: Run, operations: readonly ModeOperation[]): Evidence {
+  const events = history.events()
+  return evidenceOf(operations.map(({ begin, completedAt = begin }) => events.timeAt(completedAt)))
 }
 
 /** Waits until the history reaches the present. The load's clients report their operations in batches. */

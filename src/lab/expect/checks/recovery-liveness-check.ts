@@ -17,6 +17,7 @@ export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promis
     name: 'termination',
     verdict: recovered.ok ? 'valid' : 'invalid',
     why: explanation === null ? recovered.text : `${recovered.text}; ${explanation}`,
+    evidence: { observations: 1, lastNs: lab.run.clock.nowNs() },
     witness: [],
     operations: 0,
     open: 0,

@@ -98,11 +98,9 @@ export function parseExpectation(
   const expression = new ExpressionLexer(source, start, end)
   const not = expression.take('not')
   const claim = parseClaim(source, expression, word, context, commands)
-  const isInequality = !not && claim.kind === 'comparison' && claim.op === '!='
-  const awaitsChange = word === 'expect' && isInequality && expression.peek().text === 'within'
   const time = parseTime(expression, word, claim)
   expression.finish(`the ${word}`)
-  return { not, claim, time, ...(awaitsChange && { awaitsChange }), text: source.slice(start, end).trim() }
+  return { not, claim, time, text: source.slice(start, end).trim() }
 }
 
 export function parseFactAlone(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {

@@ -40,11 +40,11 @@ export function checkStats(history: readonly HistoryEvent[]): NamedCheck {
     'by-f': Object.fromEntries(kinds.map(([f, counts]) => [f, { 'valid?': counts.ok > 0, ...entries(counts) }])),
   }
   const summary = `${plural(all.invoke, 'operation')}: ${all.ok} ok, ${all.fail} failed, ${all.info} with an unknown outcome`
-  if (failing === undefined) return { name: 'stats', results, verdict: verdictOf(all, summary, null) }
+  if (failing === undefined) return { name: 'stats', results, verdict: verdictOf(history, summary, null) }
   const [f, { invoke }] = failing
   const failures = history.filter((event) => event.f === f && event.type !== 'invoke')
   const why = `${f} was tried ${plural(invoke, 'time')} and never succeeded${commonestError(failures)}`
-  return { name: 'stats', results, verdict: verdictOf(all, why, firstOperations(history, failures)) }
+  return { name: 'stats', results, verdict: verdictOf(history, why, firstOperations(history, failures)) }
 }
 
 /** Compares the fraction of invocations that ended `ok` with `required`. With null, any fraction is valid. */
@@ -53,16 +53,18 @@ export function checkAvailability(history: readonly HistoryEvent[], required: nu
   const fraction = all.invoke === 0 ? 1 : all.ok / all.invoke
   const results = { 'ok-fraction': ednFloat(fraction) }
   const summary = `${all.ok} of ${plural(all.invoke, 'operation')} succeeded`
-  if (required === null || fraction >= required) return { name: 'availability', results, verdict: verdictOf(all, summary, null) }
+  if (required === null || fraction >= required) return { name: 'availability', results, verdict: verdictOf(history, summary, null) }
   const failures = history.filter(({ type }) => type === 'fail' || type === 'info')
   const demand = required === 1 ? 'all' : `${Number((required * 100).toPrecision(6))} %`
   const why = `${summary}, but ${demand} must${commonestError(failures)}`
-  return { name: 'availability', results, verdict: verdictOf(all, why, firstOperations(history, failures)) }
+  return { name: 'availability', results, verdict: verdictOf(history, why, firstOperations(history, failures)) }
 }
 
 /** The verdict is valid if `witness` is null. */
-function verdictOf({ invoke, info }: Counts, why: string, witness: readonly HistoryEvent[] | null): Verdict {
-  return { verdict: witness === null ? 'valid' : 'invalid', why, witness: witness ?? [], operations: invoke, open: info }
+function verdictOf(history: readonly HistoryEvent[], why: string, witness: readonly HistoryEvent[] | null): Verdict {
+  const { invoke, info } = countOperations(history).all
+  const evidence = { observations: invoke, lastNs: history.at(-1)?.time ?? null }
+  return { verdict: witness === null ? 'valid' : 'invalid', why, witness: witness ?? [], operations: invoke, open: info, evidence }
 }
 
 function commonestError(failures: readonly HistoryEvent[]): string {

@@ -18,7 +18,7 @@ const MIN_OPERATIONS_IN_PARTITIONS = 10
 const LONG_PARTITION_NS = 5e9
 
 function verdictOf(verdict: Verdict['verdict'], why: string, operations = 0): Verdict {
-  return { verdict, why, witness: [], operations, open: 0 }
+  return { verdict, why, witness: [], operations, open: 0, evidence: { observations: operations, lastNs: null } }
 }
 
 /** Returns an invalid check if a node wrote a line that is no valid message, or else null. */

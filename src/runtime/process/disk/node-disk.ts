@@ -64,6 +64,7 @@ export class NodeDisk {
   /** Aborted when the fault changes, so that the delayed fsyncs recompute their delay. */
   #faultChange = new AbortController()
   #syncs = 0
+  #delayedSyncs = 0
   #runningSyncs = 0
   readonly #delays = new Set<{ readonly endMs: number }>()
   #failed = false
@@ -131,6 +132,10 @@ export class NodeDisk {
 
   get bytes(): number {
     return this.#streams.log.file.bytes + this.#streams.bulk.file.bytes
+  }
+
+  get delayedSyncs(): number {
+    return this.#delayedSyncs
   }
 
   /** The 99th percentile of recent fsync latencies, including injected delay; 0 before the first fsync. */
@@ -221,6 +226,7 @@ export class NodeDisk {
 
   /** Waits until the injected fsync delay has passed. The delay may change during the wait. */
   async #injectDelay(startMs: number): Promise<void> {
+    if (this.#fault.slowMs > 0) this.#delayedSyncs++
     for (;;) {
       const remainingMs = startMs + this.#fault.slowMs - this.#clock.nowMs()
       if (remainingMs <= 0) return

@@ -1,0 +1,65 @@
+/** Enters the commands that change a cluster into its `ChangeLog`. */
+import { isUserClient } from '../../protocol/endpoint-ids.ts'
+import { hasInvocation } from '../expect/history-queries.ts'
+import type { ParsedCommand } from '../language/command-ast.ts'
+import { typedNameOf } from '../language/command-classification.ts'
+import type { Change, ChangeKind, EarlierState } from '../run/change-log.ts'
+import type { Run } from '../run/run.ts'
+import type { CommandScope } from './command-context.ts'
+import { classifyFaultChange } from './faults/fault-classification.ts'
+
+type Scope = Pick<CommandScope, 'run' | 'session'>
+
+/** No failure detector notices a change sooner than this. */
+const UNNOTICED_NS = 250e6
+const MEMBERSHIP_COMMANDS: readonly string[] = ['join', 'leave', 'promote', 'transfer']
+
+/** Returns null for a command that changes nothing. Call it before the command runs. */
+export function changeKindOf(run: Run, command: ParsedCommand): ChangeKind | null {
+  if (command.name === 'set') return 'setting'
+  if (command.name === 'load') return command.change.kind === 'set' ? 'setting' : 'load'
+  if (command.name === 'chaos') return command.change.kind === 'stop' ? 'repair' : null
+  if (MEMBERSHIP_COMMANDS.includes(command.name)) return 'membership'
+  // Unlike `leave`, `remove` takes a node away without a handover.
+  if (command.name === 'remove' || isSwitchover(run, command)) return 'fault'
+  const change = classifyFaultChange(command)
+  return change === 'undone' ? 'repair' : change
+}
+
+export function isSwitchover({ mode }: Run, command: ParsedCommand): boolean {
+  return mode.driver !== undefined && typedNameOf(command) === 'switchover'
+}
+
+/** Call before a change is made. The returned function takes the kind that the change turned out to have, or null if nothing changed. */
+export function beginChange(scope: Scope, kind: ChangeKind, text: string, source: object): (made: ChangeKind | null) => void {
+  const { changes, clock } = scope.run
+  const end = changes.begin({ kind, text, before: stateBefore(scope) }, source)
+  return (made) => end(made === null ? null : { kind: made, atNs: clock.nowNs() })
+}
+
+/** Announces a change that `after`, `at`, `every` or `chaos` will make. Call the returned function when it has come, or never will. */
+export function scheduleChange(scope: Scope, kind: ChangeKind, text: string): () => void {
+  return scope.run.changes.schedule({ kind, text, atNs: scope.run.clock.nowNs(), before: stateBefore(scope) })
+}
+
+/** Whether the running processes still hold the data that they held before the change: it is recent, and no request has followed it. */
+export function isUnnoticed(run: Run, { atNs }: Change): boolean {
+  return run.clock.nowNs() - atNs < UNNOTICED_NS && !hasRequestSince(run, atNs)
+}
+
+/** Whether the user has sent a request since that time. Those of a load do not count. */
+export function hasRequestSince({ history, clientIds }: Run, sinceNs: number): boolean {
+  return clientIds.filter(isUserClient).some((id) => hasInvocation(history.events(), sinceNs, id))
+}
+
+function stateBefore({ run, session }: Scope): EarlierState {
+  const { last } = run.changes
+  if (last !== null && isUnnoticed(run, last)) return last.before
+  return {
+    atNs: run.clock.nowNs(),
+    nodes: run.views(),
+    helpers: run.cluster.helperViews(),
+    health: run.health.observed.state,
+    elections: session.elections,
+  }
+}

@@ -1,0 +1,74 @@
+/** Warns about a pass that says nothing about the last change, because all its evidence is older. */
+
+import type { Verdict } from '../../checkers/checker.ts'
+import { coverageOf } from '../../checkers/evidence.ts'
+import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
+import type { LabWarning } from '../../report/warning.ts'
+import type { CommandScope } from '../commands/command-context.ts'
+import { counterClaimOf, countSince, holdsForCount, OPERATION_COUNTERS } from '../expect/counter-claims.ts'
+import { latencyMs } from '../expect/fact-reader.ts'
+import { endedOperations, latenciesNs } from '../expect/history-queries.ts'
+import type { Expectation } from '../language/command-ast.ts'
+import type { Change } from '../run/change-log.ts'
+
+type Scope = Pick<CommandScope, 'session' | 'line'>
+
+export function warnOfStaleEvidence({ session, line }: Scope, message: string, code: LabWarning['code'] = 'stale-evidence'): void {
+  session.warn({ code, message, ...(line !== undefined && { line }) })
+}
+
+export function warnIfVerdictStale(scope: Scope, name: string, { verdict, notJudged }: Verdict): void {
+  if (verdict !== 'valid' || notJudged === undefined) return
+  const advice = name === INVARIANTS_CHECK ? 'Type "recover" before the check' : 'Add an operation after that command'
+  warnOfStaleEvidence(scope, `${name} is valid, but ${notJudged}. ${advice}`)
+}
+
+/** A lab may use its locks before its faults, and its keys after them. So one check of the history that covers the last fault is enough. */
+export function warnIfChecksStale(scope: Scope, checks: readonly (Verdict & { readonly name: string })[]): void {
+  const ofHistory = checks.filter(({ operations }) => operations > 0)
+  const isCovered = ofHistory.some(({ notJudged }) => notJudged === undefined)
+  for (const check of checks) if (!isCovered || !ofHistory.includes(check)) warnIfVerdictStale(scope, check.name, check)
+}
+
+export function warnOfScheduledChange(scope: Scope, { text }: Expectation, scheduled: Change): void {
+  const advice = 'Put a "wait" before it, or move it above that command'
+  warnOfStaleEvidence(scope, `"${text}" already held before "${scheduled.text}" had changed anything. ${advice}`)
+}
+
+/** Call after a limit on operations has held. The baseline of a rule's counter is older than its block. */
+export function warnIfNoOperation(scope: CommandScope, expectation: Expectation): void {
+  const { run, session, ruleBaseline } = scope
+  const change = run.changes.lastDisturbance
+  const baseline = ruleBaseline?.() ?? session.mark
+  const counted = counterClaimOf(session, expectation)
+  if (change === null || change.atNs < baseline.ns || !counted?.isUpperLimit || !OPERATION_COUNTERS.includes(counted.counter)) return
+  if (coverageOf(endedOperations(run.history.events(), baseline, counted.client), change) === 'current') return
+  const advice = 'Add one, and put "mark" after that command'
+  const message = `"${expectation.text}" says nothing about "${change.text}", because no operation has ended since then. ${advice}`
+  warnOfStaleEvidence(scope, message, 'constant-comparison')
+}
+
+/** Call after a claim has passed. Examines counters and latencies, which include what happened before the last fault. */
+export function warnIfCountedEarlier(scope: CommandScope, expectation: Expectation): void {
+  const change = scope.run.changes.lastDisturbance
+  if (change === null || change.atNs < scope.session.mark.ns || !holdsOnlyThroughEarlier(scope, expectation, change)) return
+  const advice = 'Put "mark" after that command, or move the claim above it'
+  warnOfStaleEvidence(scope, `"${expectation.text}" holds only through what was counted before "${change.text}". ${advice}`)
+}
+
+/** Whether what came before the change satisfies the claim, and what came after it does not. */
+function holdsOnlyThroughEarlier(scope: CommandScope, expectation: Expectation, change: Change): boolean {
+  const { run, session } = scope
+  const { claim } = expectation
+  const holdsFor = (value: number | null): boolean => value !== null && holdsForCount(session, expectation, value)
+  if (claim.kind === 'comparison' && claim.fact.kind === 'latency') {
+    const { of } = claim.fact
+    const history = run.history.events()
+    const [earlier, later] = [latenciesNs(history, session.mark.ns, change.atNs), latenciesNs(history, change.atNs)]
+    return holdsFor(latencyMs(earlier, of)) && !holdsFor(latencyMs(later, of))
+  }
+  const counted = counterClaimOf(session, expectation)
+  if (counted === null || counted.isUpperLimit) return false
+  const count = countSince(scope, counted, change.before)
+  return count !== null && holdsFor(count.earlier) && !holdsFor(count.later)
+}

@@ -1,0 +1,151 @@
+/** The one rule of `expect` after a change: a claim that already held before it is watched until the change has had its effect. */
+import { isWorse } from '../../cluster/health/client-outlook.ts'
+import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import { formatDuration } from '../../util/units.ts'
+import type { CommandScope } from '../commands/command-context.ts'
+import type { CommandOutcome } from '../commands/command-outcome.ts'
+import type { Expectation } from '../language/command-ast.ts'
+import type { Change } from '../run/change-log.ts'
+import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
+import { effectTimeMs, LONGEST_AWAITED_TIMEOUT_MS, timeoutsOf } from './effect-time.ts'
+import { healthStatesSinceMark } from './fact-reader.ts'
+
+/** The time in which the latest change may still refute a claim. */
+export class EffectWatch {
+  readonly change: Change
+  /** When the change has had its effect at the latest. */
+  readonly endNs: number
+  readonly #scope: CommandScope
+  readonly #expectation: Expectation
+  readonly #startNs: number
+  /** Why the lab must not wait; null if it may. */
+  readonly #hurry: string | null
+
+  /** Returns null if no change can still refute the claim. */
+  static of(scope: CommandScope, expectation: Expectation): EffectWatch | null {
+    const { last } = scope.run.changes
+    if (last === null || !isRefutable(scope, expectation)) return null
+    const watch = new EffectWatch(scope, expectation, last)
+    return watch.#startNs < watch.endNs ? watch : null
+  }
+
+  private constructor(scope: CommandScope, expectation: Expectation, change: Change) {
+    this.change = change
+    this.#scope = scope
+    this.#expectation = expectation
+    this.#startNs = scope.run.clock.nowNs()
+    this.endNs = change.atNs + effectTimeMs(scope.run) * 1e6
+    this.#hurry = whyHurried(scope, expectation)
+  }
+
+  get isOpen(): boolean {
+    const { clock } = this.#scope.run
+    return this.#hurry === null && clock.speed >= 1 && clock.nowNs() < this.endNs && !this.isOvertaken
+  }
+
+  /** Whether a later change has begun, which the claim is not about. A repair does not take back what a fault has done to the service. */
+  get isOvertaken(): boolean {
+    const later = this.#scope.run.changes.after(this.change)
+    return later.some(({ kind }) => kind !== 'repair' || !isAboutService(this.#scope, this.#expectation))
+  }
+
+  /** Whether the claim is a ribbon that a worse state may still enter, so that even a new ribbon is only a part of the effect. */
+  get isEffectPartial(): boolean {
+    const { claim } = this.#expectation
+    if (claim.kind !== 'comparison' || claim.fact.kind !== 'ribbon') return false
+    const { predicted, possibleStates } = this.#scope.run.health
+    const last = healthStatesSinceMark(this.#scope).at(-1) ?? 'healthy'
+    return [predicted.state, ...possibleStates].some((state) => isWorse(state, last))
+  }
+
+  /** Adds to the answer of a claim that has passed what the lab waited for. */
+  explain(outcome: CommandOutcome): CommandOutcome {
+    const { clock, mode, settings } = this.#scope.run
+    const { text } = this.change
+    if (this.#hurry !== null) return withNote(outcome, `did not wait for the effect of "${text}", because ${this.#hurry}`)
+    const waitedMs = Math.round((clock.nowNs() - this.#startNs) / 1e6)
+    const ignored = timeoutsOf(mode, settings).find(({ ms }) => Number.isFinite(ms) && ms >= LONGEST_AWAITED_TIMEOUT_MS)
+    const until = this.isOvertaken ? ', until the next change' : ''
+    const except = ignored === undefined ? '' : `, but not for ${ignored.setting}=${formatDuration(ignored.ms)}`
+    const note = `waited ${(waitedMs / 1000).toFixed(1)}s for the effect of "${text}"${until}${except}`
+    return { ...withNote(outcome, note), facts: { waitedFor: text, waitedMs } }
+  }
+
+  /** Adds to the answer of a claim that held at first, and has failed, why the lab went on watching it. */
+  explainRefutation(outcome: CommandOutcome): CommandOutcome {
+    const { text } = this.change
+    const note = `it held only until "${text}" had its effect. To claim just the moment before, add "for 10ms"`
+    return { ...withNote(outcome, note), facts: { ...outcome.facts, waitedFor: text } }
+  }
+}
+
+function withNote(outcome: CommandOutcome, note: string): CommandOutcome {
+  return { ...outcome, note: outcome.note === undefined ? note : `${outcome.note}; ${note}` }
+}
+
+/** Whether the passing of time after a change could make a claim false that is true now. */
+export function isRefutable({ run, session }: CommandScope, expectation: Expectation): boolean {
+  const { claim, not, time } = expectation
+  if (time?.kind === 'for' || time?.steadyMs !== undefined) return false
+  const hasRequests = run.load.running || session.background.hasScheduledOperations
+  if (claim.kind === 'statement') {
+    const { kind } = claim.statement
+    if (kind === 'verdict') return hasRequests && !not
+    return kind !== 'used'
+  }
+  const { fact, op, operand } = claim
+  const holdsFor = (count: number): boolean => holdsForCount(session, expectation, count)
+  const isUpperLimit = !holdsFor(Number.MAX_SAFE_INTEGER)
+  // A counter that grows in normal service would use up any room that its limit leaves.
+  const deniesGrowth = isUpperLimit && (operand.kind === 'variable' ? op === '=' : holdsFor(0) && !holdsFor(1))
+  switch (fact.kind) {
+    case 'mode':
+    case 'local':
+    case 'failed':
+    case 'ribbon':
+      return true
+    case 'metric':
+      return deniesGrowth
+    case 'acked':
+      return hasRequests && deniesGrowth
+    case 'anomaly':
+      return hasRequests
+    case 'unknown':
+    case 'latency':
+      return hasRequests && isUpperLimit
+    case 'application':
+      return (hasRequests || fact.name === 'crashes') && isUpperLimit
+    case 'count':
+      if (FAILURE_COUNTERS.includes(fact.name)) return hasRequests && isUpperLimit
+      if (fact.name === 'ended-ops') return hasRequests && deniesGrowth
+      return fact.name === 'messages' ? deniesGrowth : fact.name === 'elections' && isUpperLimit
+    // These are fixed by past events, or follow from the change at once.
+    case 'predicted':
+    case 'offset':
+    case 'order':
+    case 'lamport':
+    case 'sent':
+    case 'timestamp':
+    case 'ratio':
+      return false
+  }
+}
+
+function whyHurried(scope: CommandScope, expectation: Expectation): string | null {
+  const { run, session } = scope
+  // Slow motion exists to look at the states in between. A played lesson must keep its pace, since a link holds the time of each key.
+  if (run.clock.speed < 1) return 'time is slowed down'
+  if (session.isPlayed && !session.isCheckingExercise) return 'a lesson is played'
+  const hasOpenRequest = [...session.pending].some(({ client }) => client !== null)
+  return hasOpenRequest && !isAboutService(scope, expectation) ? 'the wait would use up the timeout of a request' : null
+}
+
+/** Whether the claim is about the health, the leader or what the clients got, and not about the state of some nodes. */
+function isAboutService({ run, session }: CommandScope, expectation: Expectation): boolean {
+  const { claim } = expectation
+  if (claim.kind === 'statement') return claim.statement.kind !== 'live'
+  const { fact } = claim
+  if (fact.kind !== 'mode') return fact.kind === 'ribbon' || counterClaimOf(session, expectation) !== null
+  const { lead, term } = leaderLabelsOf(run.mode)
+  return fact.nodes === null && [lead, term].includes(fact.name)
+}

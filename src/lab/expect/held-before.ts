@@ -1,0 +1,71 @@
+/** Tells a claim that a change has left something as it was from a claim about the change's effect. */
+import type { ClusterInspector, NodeView } from '../../protocol/mode.ts'
+import { hasRequestSince, isUnnoticed } from '../commands/changes.ts'
+import type { CommandScope } from '../commands/command-context.ts'
+import type { Expectation } from '../language/command-ast.ts'
+import type { Change } from '../run/change-log.ts'
+import { clusterPortOf } from '../run/cluster-inspector.ts'
+import type { Run } from '../run/run.ts'
+import type { ClaimEvaluator } from './claim-evaluation.ts'
+import { counterClaimOf, countSince } from './counter-claims.ts'
+import { holdsIn } from './health-expectation.ts'
+
+/** The longest time from a request until the periodic statuses of all nodes show its effect. */
+const STATUS_LAG_NS = 500e6
+
+/**
+ * Returns a test of whether the claim, if it holds now, is known to have held before the change. Call this function when the claim is made,
+ * since the nodes' data stands for the earlier data only as long as the change is unnoticed.
+ */
+export function heldBefore(scope: CommandScope, expectation: Expectation, change: Change): (evaluate: ClaimEvaluator) => Promise<boolean> {
+  const { run, session } = scope
+  const { claim, not } = expectation
+  const { before } = change
+  const isDataUnchanged = isUnnoticed(run, change)
+  return async (evaluate) => {
+    if (claim.kind === 'statement') return claim.statement.kind === 'health' ? holdsIn(expectation, before.health) : !not || isDataUnchanged
+    switch (claim.fact.kind) {
+      case 'mode':
+      case 'failed':
+        return holdsOnEarlierViews(run, change, isDataUnchanged, evaluate)
+      case 'local':
+        return isDataUnchanged && !hasStoppedOrStarted(run, change)
+      case 'ribbon':
+        return (run.health.timeline.since(session.markNs, run.clock.nowNs()).at(-1)?.fromNs ?? 0) <= Math.max(before.atNs, session.markNs)
+      default: {
+        const counted = counterClaimOf(session, expectation)
+        const count = counted === null ? null : countSince(scope, counted, before)
+        return counted === null || count === null || counted.holdsFor(count.earlier)
+      }
+    }
+  }
+}
+
+function hasStoppedOrStarted(run: Run, { before }: Change): boolean {
+  const states = new Map(run.processViews().map(({ id, state }) => [id, state]))
+  return [...before.nodes, ...before.helpers].some(({ id, state }) => states.get(id) !== state)
+}
+
+async function holdsOnEarlierViews(run: Run, change: Change, isDataUnchanged: boolean, evaluate: ClaimEvaluator): Promise<boolean> {
+  const present = clusterPortOf(run)
+  const presentView = (id: string): NodeView | undefined => run.processViews().find((view) => view.id === id)
+  // A cached status may lack the effect of the last requests before the change.
+  const isCacheBehind = isDataUnchanged && hasRequestSince(run, change.before.atNs - STATUS_LAG_NS)
+  const updated = (view: NodeView): NodeView => {
+    const now = presentView(view.id)
+    return isCacheBehind && view.state === 'live' && now?.state === 'live' ? now : view
+  }
+  const [nodes, helpers] = [change.before.nodes.map(updated), change.before.helpers.map(updated)]
+  let isKnown = true
+  const earlier: ClusterInspector = {
+    ...present,
+    nodes: () => nodes,
+    helpers: () => helpers,
+    refresh: async () => nodes,
+    async inspect(id, query) {
+      isKnown &&= isDataUnchanged && [...nodes, ...helpers].find((view) => view.id === id)?.state === presentView(id)?.state
+      return isKnown ? present.inspect(id, query) : null
+    },
+  }
+  return (await evaluate(earlier)).holds && isKnown
+}
