@@ -7,7 +7,7 @@ import type { LabWarning } from '../../report/warning.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { counterClaimOf, countSince, holdsForCount, OPERATION_COUNTERS } from '../expect/counter-claims.ts'
 import { latencyMs } from '../expect/fact-reader.ts'
-import { endedOperations, latenciesNs } from '../expect/history-queries.ts'
+import { latenciesNs, observedOperations } from '../expect/history-queries.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Change } from '../run/change-log.ts'
 
@@ -42,9 +42,10 @@ export function warnIfNoOperation(scope: CommandScope, expectation: Expectation)
   const baseline = ruleBaseline?.() ?? session.mark
   const counted = counterClaimOf(session, expectation)
   if (change === null || change.atNs < baseline.ns || !counted?.isUpperLimit || !OPERATION_COUNTERS.includes(counted.counter)) return
-  if (coverageOf(endedOperations(run.history.events(), baseline, counted.client), change) === 'current') return
+  const evidence = observedOperations(run.history.events(), baseline.ns, counted.client, run.clock.nowNs())
+  if (coverageOf(evidence, change) === 'current') return
   const advice = 'Add one, and put "mark" after that command'
-  const message = `"${expectation.text}" says nothing about "${change.text}", because no operation has ended since then. ${advice}`
+  const message = `"${expectation.text}" says nothing about "${change.text}", because no operation has run since then. ${advice}`
   warnOfStaleEvidence(scope, message, 'constant-comparison')
 }
 

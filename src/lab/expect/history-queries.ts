@@ -3,7 +3,7 @@
  * invocation with its completion. Reads made for checks and writes carried over from an earlier run are not counted.
  */
 import { isServedBy } from '../../checkers/availability.ts'
-import type { Evidence } from '../../checkers/evidence.ts'
+import { type Evidence, NO_EVIDENCE, withObservation } from '../../checkers/evidence.ts'
 import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -27,14 +27,17 @@ export function countOperations(history: EventColumns, counter: string, baseline
 
 const COUNTED_OUTCOMES: Readonly<Record<string, 'ok' | 'fail' | 'info'>> = { acked: 'ok', 'failed-ops': 'fail', unknown: 'info' }
 
-/** Returns the ends of the operations that a counter with this baseline has looked at. */
-export function endedOperations(history: EventColumns, baseline: Baseline, client: string | null): Evidence {
-  let lastNs: number | null = null
-  const observations = countCompletions(history, baseline, client, (at) => {
-    lastNs = history.timeAt(at)
-    return true
-  })
-  return { observations, lastNs }
+/** Returns the operations invoked at or after `sinceNs`, each at the time of its end. One that is still open is observed now. */
+export function observedOperations(history: EventColumns, sinceNs: number, client: string | null, nowNs: number): Evidence {
+  const open = new Set<number>()
+  let evidence = NO_EVIDENCE
+  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
+    if (client !== null && history.clientAt(at) !== client) continue
+    if (history.typeAt(at) !== 'invoke') {
+      if (open.delete(history.processAt(at))) evidence = withObservation(evidence, history.timeAt(at))
+    } else if (!isSyntheticAt(history, at)) open.add(history.processAt(at))
+  }
+  return open.size === 0 ? evidence : { observations: evidence.observations + open.size, lastNs: nowNs }
 }
 
 /** Counts the operations of a load that failed although they were served, such as a `cas` that found another value. */
