@@ -1,5 +1,6 @@
 /** Generates plans of labs. Every fault and setting is one under which the mode keeps its guarantees. */
 import fc from 'fast-check'
+import { type EarlyClaim, earlyClaims } from './early-claims.ts'
 import { isAskedByNode, type ModeName, profileOf } from './mode-profiles.ts'
 
 export interface LabPlan {
@@ -13,8 +14,9 @@ export interface LabPlan {
   readonly lastingFaults: readonly string[]
   /** Subjects that the settled cluster is asked about, with and without `not`. */
   readonly subjects: readonly string[]
-  /** A claim that nothing has changed, made right after a fault. */
-  readonly earlyClaim: { readonly fault: string; readonly claim: string } | null
+  readonly earlyClaim: EarlyClaim | null
+  /** Set if the lab has only the early claim. Its timeouts may then be long. */
+  readonly isClaimOnly?: true
   readonly isSaved: boolean
 }
 
@@ -104,16 +106,12 @@ function vocabularyOf(mode: ModeName, count: number) {
     ...(isCore ? [text`local(a, ${fc.oneof(id, oneOf('all'))}) = ${value}`] : []),
     ...(isRaft ? [text`leader = ${id}`, text`role(${fc.oneof(id, oneOf('all', 'n1,n2'))}) = ${oneOf('leader', 'follower')}`] : []),
   )
-  const unchanged = oneOf(
-    ...['healthy', 'not degraded', 'not unhealthy', 'ribbon = healthy', 'unserved-ops = 0', 'unknown = 0', 'not unserved-ops > 0'],
-    ...(isRaft ? ['elections = 0', 'not elections > 0', 'leader = $leader', 'term = $term'] : []),
-  )
   const lasting = fc.oneof({ weight: 4, arbitrary: lastingFault }, ...ifAny(overloads))
-  return { step, lasting, lastingFault, subject, unchanged }
+  return { step, lasting, lastingFault, subject }
 }
 
 export function labPlans(mode: ModeName, nodes: number): fc.Arbitrary<LabPlan> {
-  const { step, lasting, lastingFault, subject, unchanged } = vocabularyOf(mode, nodes)
+  const { step, lasting, lastingFault, subject } = vocabularyOf(mode, nodes)
   const choices = Object.entries(profileOf(mode).settings).map(([name, values]) => [name, oneOf(...values)])
   return fc.record({
     mode: fc.constant(mode),
@@ -122,9 +120,21 @@ export function labPlans(mode: ModeName, nodes: number): fc.Arbitrary<LabPlan> {
     steps: fc.array(step, { maxLength: isAskedByNode(mode) ? 20 : 8, size: 'max' }),
     // A saved session doubles the cost of a lab.
     isSaved: fc.nat(isAskedByNode(mode) ? 3 : 15).map((draw) => draw === 3),
-    earlyClaim: fc.option(fc.noShrink(fc.record({ fault: lastingFault, claim: unchanged })), { freq: 10 }),
+    earlyClaim: fc.option(fc.noShrink(earlyClaims(mode, nodeIds(nodes), lastingFault)), { freq: 10 }),
     subjects: fc.array(fc.noShrink(subject), { maxLength: 6, size: 'max' }),
     lastingFaults: fc.array(lasting, { maxLength: 3, size: 'max' }),
     settings: fc.record(Object.fromEntries(choices), { requiredKeys: [] }) as fc.Arbitrary<Record<string, string>>,
   })
+}
+
+/** These labs cost a fraction of the others, so that a search reaches many more claims. */
+export function claimPlans(mode: ModeName, nodes: number): fc.Arbitrary<LabPlan> {
+  const earlyClaim = earlyClaims(mode, nodeIds(nodes), vocabularyOf(mode, nodes).lastingFault)
+  const timeouts = fc.constantFrom({}, ...profileOf(mode).longTimeouts)
+  return fc.noShrink(fc.tuple(labPlans(mode, nodes), earlyClaim, timeouts)).map(([plan, claim, long]) => ({
+    ...plan,
+    settings: { ...plan.settings, ...long },
+    earlyClaim: claim,
+    isClaimOnly: true,
+  }))
 }

@@ -1,6 +1,6 @@
 /** Runs a few generated labs with fixed seeds. The deep part `generated` takes new ones. */
 import { expect, test } from 'vitest'
-import type { LabPlan } from './arbitraries.ts'
+import { claimPlans, type LabPlan } from './arbitraries.ts'
 import { writeLab } from './lab-text.ts'
 import { violationsOf } from './properties.ts'
 import { runLabs } from './run-labs.ts'
@@ -28,6 +28,10 @@ test('the labs of fixed seeds have every property', { timeout: 2 * LIMIT_MS }, a
   expect((await findingsOf([...MODES.keys()])).map(describeFinding)).toEqual([])
 })
 
+test('the early claims of fixed seeds fail or warn if they are false later', { timeout: LIMIT_MS }, async () => {
+  expect((await findingsOf([...MODES.keys()], 1, claimPlans)).map(describeFinding)).toEqual([])
+})
+
 test('a deliberate bug fails the lab, and all outputs agree on its violation', { timeout: LIMIT_MS }, async () => {
   const steps = ['let old = leader', 'partition $old | rest', 'wait 2s', 'put a 2 as=c1', 'get a as=c2 via=$old']
   const settings = { bug: 'local-reads', 'check-quorum': 'off' }
@@ -35,23 +39,23 @@ test('a deliberate bug fails the lab, and all outputs agree on its violation', {
 })
 
 const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
-  'a full disk shows only at the next write': { earlyClaim: { fault: 'disk n3 full', claim: 'not degraded' } },
+  'a full disk shows only at the next write': { earlyClaim: { change: 'disk n3 full', claim: 'not degraded' } },
   'a cut link shows only when a failure detector notices it': {
     mode: 'dynamo',
     nodes: 4,
     settings: { w: '3' },
-    earlyClaim: { fault: 'cut n1 -> n4', claim: 'healthy' },
+    earlyClaim: { change: 'cut n1 -> n4', claim: 'healthy' },
   },
   'an isolated leader answers under its lease': {
     settings: { reads: 'lease' },
-    earlyClaim: { fault: 'isolate leader', claim: 'leader = $leader' },
+    earlyClaim: { change: 'isolate leader', subject: 'leader', claim: 'leader = $x' },
   },
   'a primary serves until its lease runs out': {
     mode: 'primary',
     settings: { lease: '1s' },
-    earlyClaim: { fault: 'cut v0 | all', claim: 'not unhealthy' },
+    earlyClaim: { change: 'cut v0 | all', claim: 'not unhealthy' },
   },
-  'a master answers until it misses its chunkservers': { mode: 'gfs', earlyClaim: { fault: 'isolate v0', claim: 'not unhealthy' } },
+  'a master answers until it misses its chunkservers': { mode: 'gfs', earlyClaim: { change: 'isolate v0', claim: 'not unhealthy' } },
   'a job fails on two broken servers in a row': { mode: 'jobs', lastingFaults: ['set broken=n1,n2'] },
   'lookups that are slower than the probe still succeed': { mode: 'chord', nodes: 5, lastingFaults: ['powercut n1 n4 n5'] },
   'only an isolated node answers the probe': { mode: 'bayou', nodes: 2, seed: 45924, lastingFaults: ['sleep n2', 'isolate n1'] },
@@ -67,12 +71,12 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     mode: 'dynamo',
     nodes: 5,
     seed: 96388,
-    earlyClaim: { fault: 'disk n4 slow=4s', claim: 'healthy' },
+    earlyClaim: { change: 'disk n4 slow=4s', claim: 'healthy' },
   },
   'failing disks end the reads too': {
     mode: 'dynamo',
     settings: { w: '1' },
-    earlyClaim: { fault: 'disk n1 n2 fail', claim: 'not unhealthy' },
+    earlyClaim: { change: 'disk n1 n2 fail', claim: 'not unhealthy' },
   },
   'with W = N a coordinator needs its own disk': {
     mode: 'dynamo',

@@ -1,5 +1,6 @@
 /** Writes a plan as a lab file, and notes the lines whose answers the properties compare. */
 import { type LabPlan, nodeIds } from './arbitraries.ts'
+import type { EarlyClaim } from './early-claims.ts'
 import { isAskedByNode, profileOf } from './mode-profiles.ts'
 
 export interface GeneratedLab {
@@ -17,13 +18,15 @@ export interface GeneratedLab {
     readonly balanced: readonly number[]
     /** The lines of `expect X` and `expect not X`. */
     readonly opposites: readonly (readonly [number, number])[]
-    /** The early claim, and the same claim after the fault has had its effect. */
-    readonly claims: readonly [number, number] | null
+    /** The early claim, and the same claim before the change and long after it. */
+    readonly claims: { readonly before: number; readonly early: number; readonly late: number } | null
   }
 }
 
 /** Longer than the 2.5 s in which the probe shows a fault, and than the timeout of a request. */
 const SETTLE = 'wait 4s'
+/** Longer than two of the long timeouts, and than the delay of a scheduled fault with its effect. */
+const LONG_PAUSE = 'wait 12s'
 /** Under a fault, Dynamo may serve only some keys through a node. */
 const KEYS_PER_NODE = { raft: 1, dynamo: 4 }
 const SHARED_KEYS = ['s1', 's2']
@@ -33,20 +36,49 @@ const OLD_CLIENTS = [3, 4, 5, 6]
 
 export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   const { mode, nodes, seed, settings, earlyClaim } = plan
-  const { fixed, opening, read, write, relief } = profileOf(mode)
-  const isCore = isAskedByNode(mode)
+  const { fixed, opening, read, write } = profileOf(mode)
   // With a matrix, the run ends with the comparison table.
-  const frontMatter = Object.entries({ mode, matrix: mode, nodes, seed, limit: '10m', ...fixed, ...settings })
+  const frontMatter = Object.entries({
+    mode,
+    matrix: mode,
+    nodes,
+    seed,
+    limit: '10m',
+    ...(plan.isClaimOnly && { checks: 'none' }),
+    ...fixed,
+    ...settings,
+  })
   const text = ['---', ...frontMatter.map(([key, value]) => `${key}: ${value}`), '---', `# ${name}`, '', '```lab']
+  const script = scriptOf(text)
+  const { mustSucceed } = script
+  if (plan.isClaimOnly) mustSucceed('expect healthy within 30s')
+  for (const command of isAskedByNode(mode) ? ['put a 1'] : [write(0), read(0)]) mustSucceed(command)
+  for (const command of opening) mustSucceed(command)
+  const settled = plan.isClaimOnly ? null : writeStepsAndFaults(script, plan)
+  const claims = earlyClaim === null ? null : writeEarlyClaim(script, plan, earlyClaim)
+  if (plan.isSaved && !plan.isClaimOnly) mustSucceed(`save saved/${name}.md`)
+  return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { ...NO_LINES, ...settled, claims } }
+}
+
+const NO_LINES = { status: 0, puts: [], gets: [], sameKeyGets: [], balanced: [], opposites: [] }
+
+type Script = ReturnType<typeof scriptOf>
+
+/** `mustSucceed` and `attempt` return the line of their command. */
+function scriptOf(text: string[]) {
   const mustSucceed = (command: string): number => text.push(`> ${command}`)
   const attempt = (command: string): number => text.push(`> ${command.replace(/ +/g, ' ')}`, '*') - 1
   const recover = (): void => {
     for (const command of ['recover', 'load stop', 'await all']) attempt(command)
     mustSucceed('expect healthy')
   }
+  return { mustSucceed, attempt, recover }
+}
 
-  for (const command of isCore ? ['put a 1'] : [write(0), read(0)]) mustSucceed(command)
-  for (const command of opening) mustSucceed(command)
+function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: LabPlan): Omit<GeneratedLab['lines'], 'claims'> {
+  const { mode, nodes, settings } = plan
+  const { read, write, relief } = profileOf(mode)
+  const isCore = isAskedByNode(mode)
   for (const command of plan.steps.flatMap((step) => step.split('\n'))) attempt(command)
   recover()
   // The badge speaks of all members, so a node that may have joined must be one of those that are asked.
@@ -79,18 +111,28 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   attempt('await all')
   if (relief !== '') for (const command of ['load stop', relief]) attempt(command)
   recover()
+  return { status, puts, gets, sameKeyGets, balanced, opposites }
+}
 
-  let claims: readonly [number, number] | null = null
-  if (earlyClaim !== null) {
-    const names = mode === 'raft' ? ['let leader = leader', 'let term = term'] : []
-    for (const command of [`load start clients=2 rate=10/s${isCore ? ' mix=put:50,get:50' : ''}`, 'wait 1s', 'mark', 'wait 1s', ...names])
-      mustSucceed(command)
-    attempt(earlyClaim.fault)
-    const early = attempt(`expect ${earlyClaim.claim}`)
-    mustSucceed(SETTLE)
-    claims = [early, attempt(`expect ${earlyClaim.claim} within 50ms`)]
-    recover()
-  }
-  if (plan.isSaved) mustSucceed(`save saved/${name}.md`)
-  return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { status, puts, gets, sameKeyGets, balanced, opposites, claims } }
+/** The same claim after a long pause is the oracle. The simulated computer repeats a lab exactly, so one lab can hold both. */
+function writeEarlyClaim({ mustSucceed, attempt, recover }: Script, plan: LabPlan, early: EarlyClaim): GeneratedLab['lines']['claims'] {
+  const { earlierFault, change, subject, claim, isIdle } = early
+  const { write, relief } = profileOf(plan.mode)
+  const load = `load start clients=2 rate=10/s${isAskedByNode(plan.mode) ? ' mix=put:50,get:50' : ''}`
+  const now = `expect ${claim.startsWith('recovered') || claim === 'available' ? claim : `${claim} for 10ms`}`
+  if (isIdle !== true) mustSucceed(load)
+  if (earlierFault !== undefined) attempt(earlierFault)
+  attempt(write(0))
+  for (const command of [earlierFault === undefined ? 'wait 1s' : LONG_PAUSE, 'mark']) mustSucceed(command)
+  if (subject !== undefined) attempt(`let x = ${subject}`)
+  mustSucceed('wait 2s')
+  const before = attempt(now)
+  attempt(change)
+  const atOnce = attempt(`expect ${claim}`)
+  mustSucceed(LONG_PAUSE)
+  const late = attempt(now)
+  if (relief !== '') attempt(relief)
+  if (plan.isClaimOnly) attempt('load stop')
+  else recover()
+  return { before, early: atOnce, late }
 }

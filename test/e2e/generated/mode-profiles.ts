@@ -18,6 +18,10 @@ export interface ModeProfile {
   /** Commands that deny service without a fault, and the one that undoes their settings. */
   readonly overloads?: readonly string[]
   readonly relief?: string
+  /** Settings under which a fault takes longer to show than the probe needs. */
+  readonly longTimeouts?: readonly Readonly<Record<string, string>>[]
+  /** A name that `write(0)` uses, for each kind of argument of the mode's subjects. */
+  readonly names?: Readonly<Record<string, string>>
 }
 
 /** Only a cluster whose copies are complete survives a wipe. */
@@ -35,6 +39,7 @@ export const PROFILES = {
       inflight: ['1', '4'],
       reads: ['index', 'lease'],
     },
+    longTimeouts: [{ election: '3s-4s' }],
     opening: ['lock door for=1s'],
     // Raft tolerates the loss of a minority's disks, so it is always the same node.
     steps: ['wipe n3', 'transfer n1', 'transfer n2'],
@@ -52,6 +57,7 @@ export const PROFILES = {
       detector: ['local', 'swim'],
       coordination: ['client', 'server'],
     },
+    longTimeouts: [{ 'detector-timeout': '4s' }],
     // The final check `converged` waits for two rounds of anti-entropy.
     fixed: { 'anti-entropy-every': '1s' },
     // The balancer exists only with coordination=server. Otherwise its faults are refused.
@@ -62,12 +68,14 @@ export const PROFILES = {
     sizes: [2, 3, 4],
     settings: { controller: ['one', 'raft'], lease: ['1s', '2s'], 'keep-tail': ['5', '50'] },
     helpers: ['v0'],
+    longTimeouts: [{ lease: '5s' }, { silence: '4s' }],
     steps: ['promote backup', `${WHOLE}\nwipe backup\nrecover`],
   },
   sharded: {
     sizes: [6],
     settings: { controller: ['one', 'raft'], placement: ['slots', 'directory'] },
     helpers: ['v0'],
+    longTimeouts: [{ election: '3s-4s' }],
     // These keys lie in both groups.
     read: (i) => `get ${'abcd'[i % 4]}`,
     write: (i) => `put ${'abcd'[i % 4]} ${i}`,
@@ -78,24 +86,54 @@ export const PROFILES = {
     // A queue must hold the twelve requests that test the badge, or they would be an overload of their own.
     settings: { policy: ['least', 'pull', 'two-choices'], balancers: ['1', '2'], queue: ['12', '50'], tries: ['1', '2'] },
     helpers: ['b0', 'q0'],
+    longTimeouts: [{ silence: '4s' }],
     read: (i) => `job r${i}`,
     write: (i) => `job w${i}`,
     steps: ['wipe n1'],
     overloads: ['set work=500ms\nload start rate=20/s clients=64\nwait 4s', 'set broken=n1,n2'],
     relief: 'set work=20ms broken=none',
   },
-  nfs: { sizes: [1], read: () => 'ls', write: (i) => `create f${i % 4}`, opening: ['create f', 'write f 0 x', 'close f'] },
+  nfs: {
+    sizes: [1],
+    read: () => 'ls',
+    write: (i) => `create f${i % 4}`,
+    names: { FILE: 'f', CLIENT: 'c0' },
+    opening: ['create f', 'write f 0 x', 'close f'],
+  },
   memcache: {
     sizes: [2, 3],
     settings: { gutter: ['on', 'off'] },
     helpers: ['d0', 'g0'],
+    longTimeouts: [{ 'lease-time': '4s' }],
     steps: ['wipe n1'],
     overloads: ['set read-time=4s\nload start rate=20/s clients=32\nwait 4s'],
     relief: 'set read-time=5ms',
   },
-  bayou: { sizes: [2, 3, 4], read: () => 'calendar', write: (i) => `book m${i} 10 11`, steps: ['meet n1 n2'] },
-  borg: { sizes: [3, 4], helpers: ['v0'], read: () => 'jobs', write: (i) => `submit j${i}`, steps: ['wipe n1'] },
-  gfs: { sizes: [3, 4, 5], helpers: ['v0'], read: () => 'read log', write: (i) => `append log r${i}` },
+  bayou: {
+    sizes: [2, 3, 4],
+    read: () => 'calendar',
+    write: (i) => `book m${i} 10 11`,
+    steps: ['meet n1 n2'],
+    longTimeouts: [{ period: '4s' }],
+    names: { TITLE: 'm0' },
+  },
+  borg: {
+    sizes: [3, 4],
+    helpers: ['v0'],
+    read: () => 'jobs',
+    write: (i) => `submit j${i}`,
+    steps: ['wipe n1'],
+    longTimeouts: [{ silence: '4s' }],
+    names: { TASK: 'j0.0', RACK: 'r1' },
+  },
+  gfs: {
+    sizes: [3, 4, 5],
+    helpers: ['v0'],
+    read: () => 'read log',
+    write: (i) => `append log r${i}`,
+    longTimeouts: [{ silence: '4s' }, { lease: '5s' }],
+    names: { FILE: 'log' },
+  },
   chord: {
     // One node starts outside, and Zave's invariant needs four members after another has left.
     sizes: [6, 7],
@@ -105,7 +143,7 @@ export const PROFILES = {
     write: (i) => `lookup w${i}`,
     steps: ['recover\nleave n3\nwait 1s\njoin n3\nrecover'],
   },
-  pbft: { sizes: [4] },
+  pbft: { sizes: [4], longTimeouts: [{ 'view-timeout': '4s' }] },
   bitcoin: {
     sizes: [3, 4],
     fixed: { difficulty: '8', hashrate: '32' },
@@ -113,6 +151,7 @@ export const PROFILES = {
     // Concurrent payments of one account would spend the same coin, and one of them would rightly get no answer.
     write: (i) => `pay ${ACCOUNTS[i % ACCOUNTS.length]} n1 1 confirmations=0 timeout=3s`,
     steps: ['mine n1'],
+    names: { ACCOUNT: 'bob' },
   },
 } as const satisfies Record<string, ModeProfile>
 
@@ -120,7 +159,19 @@ export type ModeName = keyof typeof PROFILES
 
 export function profileOf(mode: ModeName): Required<ModeProfile> {
   const requests = { read: (i: number) => `get v${i}`, write: (i: number) => `put v${i} 1` }
-  return { settings: {}, fixed: {}, helpers: [], opening: [], steps: [], overloads: [], relief: '', ...requests, ...PROFILES[mode] }
+  return {
+    settings: {},
+    fixed: {},
+    helpers: [],
+    opening: [],
+    steps: [],
+    overloads: [],
+    relief: '',
+    longTimeouts: [],
+    names: { KEY: 'v0' },
+    ...requests,
+    ...PROFILES[mode],
+  }
 }
 
 /** In these modes, any node coordinates a get with `via=`, so the badge is compared with each node's answers. */

@@ -79,10 +79,12 @@ function opposites(run: LabRun): string[] {
   return contradictions.map(([line]) => `line ${line}: "${commandAt(run, line)?.command}" passed, and so did its opposite`)
 }
 
-/** A claim that a fault changed nothing, which is false once the fault has shown, fails at once or gets a warning that stops a strict lab. */
+/** A claim that held before a change, and is false long after it, fails at once or gets a warning that stops a strict lab. */
 function earlyClaim(run: LabRun): string[] {
-  const [early, late] = (run.lab.lines.claims ?? []).map((line) => commandAt(run, line))
-  if (early === undefined || late === undefined || !succeeded(early) || !late.actual.startsWith('fail')) return []
+  const { claims } = run.lab.lines
+  if (claims === null) return []
+  const [before, early, late] = [claims.before, claims.early, claims.late].map((line) => commandAt(run, line))
+  if (early === undefined || !succeeded(before) || !succeeded(early) || !late?.actual.startsWith('fail')) return []
   if (hasRecoveredDuring(run, early.command) || wasServedDuring(run, early)) return []
   // The warning `hidden-failure` concerns only the `*` below the claim.
   const isWarned = run.suite.warnings?.some(({ code, line }) => line === early.line && code !== 'hidden-failure')
@@ -167,7 +169,7 @@ export interface Violation {
 }
 
 export function violationsOf(run: LabRun): Violation[] {
-  return Object.entries(PROPERTIES)
+  return Object.entries(run.lab.plan.isClaimOnly ? { earlyClaim } : PROPERTIES)
     .map(([property, check]) => ({ property, details: check(run) }))
     .filter(({ details }) => details.length > 0)
 }

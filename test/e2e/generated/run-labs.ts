@@ -47,7 +47,10 @@ export async function runLabs(labs: readonly GeneratedLab[], timing = 1): Promis
       tableRow: lines[lines.lastIndexOf(`${file} (simulated)`) + 2]?.split(/ {2,}/) ?? [],
       events: readJsonLines(join(suite.folder, 'events.jsonl')),
       history: readJsonLines(historyFile),
-      checkExitCode: isAskedByNode(lab.plan.mode) ? (await runBuilt(['check', historyFile, '--model', 'kv'], '', dir)).code : null,
+      checkExitCode:
+        isAskedByNode(lab.plan.mode) && !lab.plan.isClaimOnly
+          ? (await runBuilt(['check', historyFile, '--model', 'kv'], '', dir)).code
+          : null,
     })
   }
   const saved = readdirSync(join(dir, 'saved')).length > 0 ? (await runFolder(dir, 'saved', timing)).suites : []

@@ -16,18 +16,18 @@ export interface Finding {
 export const MODES = Object.keys(PROFILES) as ModeName[]
 
 /** Consecutive seeds take turns through the modes, and through each mode's sizes. */
-function plansOf(seed: number): fc.Arbitrary<LabPlan> {
+function plansOf(seed: number, family = labPlans): fc.Arbitrary<LabPlan> {
   const mode = MODES[seed % MODES.length] as ModeName
   const { sizes } = PROFILES[mode]
-  return labPlans(mode, sizes[seed % sizes.length] as number)
+  return family(mode, sizes[seed % sizes.length] as number)
 }
 
 /** With equal parameters, `fc.sample` and `fc.check` begin with the same plan. */
 const parametersOf = (seed: number) => ({ seed, numRuns: 1, unbiased: true })
 
 /** Runs the labs of all the seeds in one command. */
-export async function findingsOf(seeds: readonly number[], timing = 1): Promise<Finding[]> {
-  const labs = seeds.flatMap((seed) => fc.sample(plansOf(seed), parametersOf(seed)).map((plan) => writeLab(`seed-${seed}`, plan)))
+export async function findingsOf(seeds: readonly number[], timing = 1, family = labPlans): Promise<Finding[]> {
+  const labs = seeds.flatMap((seed) => fc.sample(plansOf(seed, family), parametersOf(seed)).map((plan) => writeLab(`seed-${seed}`, plan)))
   const runs = await runLabs(labs, timing)
   const all = runs.map((run, index) => ({ seed: seeds[index] as number, timing, violations: violationsOf(run), labText: run.lab.text }))
   return all.filter(({ violations }) => violations.length > 0)

@@ -1,5 +1,6 @@
 /** Checks the properties of `test/e2e/generated` on labs from new seeds. */
 import { expect, test } from 'vitest'
+import { claimPlans } from '../../e2e/generated/arbitraries.ts'
 import { MAX_LABS_PER_COMMAND } from '../../e2e/generated/run-labs.ts'
 import { describeFinding, findingsOf, shrink } from '../../e2e/generated/search.ts'
 import { NEW_SEED } from '../new-seed.ts'
@@ -15,5 +16,10 @@ const batches = seeds
 test.each(batches)('the labs from seed $first have every property', async ({ batch }) => {
   const [first, ...others] = await findingsOf(batch, batch[0])
   const findings = first === undefined ? [] : [await shrink(first, SHRINK_MS), ...others]
+  expect(findings.length, findings.map(describeFinding).join('\n')).toBe(0)
+})
+
+test.each(batches)('the early claims from seed $first fail or warn if they are false later', async ({ batch }) => {
+  const findings = await findingsOf(batch, batch[0], claimPlans)
   expect(findings.length, findings.map(describeFinding).join('\n')).toBe(0)
 })

@@ -15,6 +15,8 @@ const PUT = 'put a 1 timeout=20s'
 const SOON = 'within 100ms'
 const THREE = ['nodes: 3']
 const DYNAMO = ['mode: dynamo', 'nodes: 5']
+const PRIMARY = ['mode: primary', 'nodes: 3']
+const OLD = [PUT, 'let old = leader']
 const SHARDED = ['mode: sharded', 'nodes: 6']
 const COMMIT = ['begin timeout=20s', PUT, 'commit timeout=20s']
 const TIMEOUT = [PUT, 'sleep n1', 'put a 2 timeout=100ms', '=unknown timeout']
@@ -88,7 +90,7 @@ export const RULES: Readonly<Record<string, FailingLab>> = {
   'always within': { steps: [`!always failed = 0 ${SOON}`, 'kill n1'], reason: /failed = 1/ },
 }
 
-/** Each claim is true when it is made, and false once the fault has shown. */
+/** Each claim is true when it is made, and false once the change has had its effect. */
 export const EARLY_CLAIMS: Readonly<Record<string, FailingLab>> = {
   leaders: { front: THREE, steps: [PUT, 'isolate all', '!expect leaders = 1'], reason: /leaders = 0/ },
   role: {
@@ -109,6 +111,70 @@ export const EARLY_CLAIMS: Readonly<Record<string, FailingLab>> = {
   },
   'a verdict': { steps: [...LOAD, 'sleep n1', '!expect available'], reason: /available is invalid/ },
   'a rule': { front: THREE, steps: [PUT, '!always leaders = 1', 'isolate all'], reason: /leaders = 0/ },
+  'a successor': { front: THREE, steps: [...OLD, 'kill leader', '!expect leader != $old within 50ms'], reason: /leader = none/ },
+  'a successor without a majority': {
+    front: THREE,
+    steps: [...OLD, 'kill followers', 'kill $old', '!expect not leader = $old'],
+    reason: /leader = none/,
+  },
+  'a successor of the primary': { front: PRIMARY, steps: [PUT, 'kill n1', '!expect primary != n1 within 50ms'], reason: /primary = / },
+  'a recovery': { front: PRIMARY, steps: [...LOAD, 'kill monitor', '!expect recovered within 5s'], reason: /requests failed/ },
+  'after a repair': {
+    front: [...THREE, 'preset: paper'],
+    steps: [PUT, 'isolate follower', 'wait 3s', 'mark', 'wait 1s', 'heal', '!expect elections = 0'],
+    reason: /elections = [1-9]/,
+  },
+  'a copy after a repair': {
+    front: THREE,
+    steps: [
+      PUT,
+      'let behind = follower',
+      'expect local(a, all) = 1',
+      'isolate $behind',
+      'put a 2 timeout=20s',
+      'link all | all delay=50ms',
+      'heal',
+      '!expect local(a, $behind) = 1',
+    ],
+    reason: /\) = 2/,
+  },
+  'after a new rate': {
+    front: ['mode: jobs', 'work: 200ms'],
+    steps: ['load start rate=3/s clients=64', 'wait 4s', 'load set rate=20/s', '!expect healthy'],
+    reason: /it is (degraded|unhealthy)/,
+  },
+  'after a fault that was scheduled': {
+    front: THREE,
+    steps: [PUT, 'after 100ms isolate all', 'wait 150ms', '!expect leaders = 1'],
+    reason: /leaders = 0/,
+  },
+  'a long timeout': {
+    front: [...THREE, 'election: 3s-4s'],
+    steps: ['expect healthy within 30s', ...OLD, 'isolate leader', '!expect leader = $old'],
+    reason: /leader = (?!\$)/,
+  },
+}
+
+const STALE = /^stale-evidence$/
+const BUSY = ['load start rate=100/s', 'expect acked >= 100 within 20s']
+
+/** Each of these passes, but on nothing that followed the last change. */
+export const STALE_PASSES: Readonly<Record<string, FailingLab>> = {
+  'a counter': { steps: [...BUSY, 'kill n1', '!expect acked >= 100'], reason: STALE },
+  'a counter after a setting': { front: ['mode: jobs'], steps: ['job a', 'set work=5s', '!expect acked > 0'], reason: STALE },
+  elections: { steps: [PUT, 'restart n1', PUT, 'kill n1', '!expect elections > 0'], reason: STALE },
+  'a latency': { steps: [...BUSY, 'kill n1', 'wait 6s', '!expect latency(p50) < 2s'], reason: STALE },
+  'a limit': { steps: [PUT, 'kill n1', '!expect unserved-ops = 0'], reason: /^constant-comparison$/ },
+  'a rule on a limit': { steps: ['!always unserved-ops = 0', PUT, 'kill n1'], reason: /^constant-comparison$/ },
+  'a verdict': { steps: [PUT, 'get a timeout=20s', '=1', 'kill n1', '!expect available'], reason: STALE },
+  'a check': { steps: [PUT, 'get a timeout=20s', '=1', 'restart n1', '!check linearizable'], reason: STALE },
+  'a rule on a dead node': { steps: [PUT, '!always local(a, n1) = 1', 'kill n1'], reason: STALE },
+  'before chaos': { front: THREE, steps: [PUT, 'chaos start every=1s', '!expect healthy', 'wait 3s'], reason: STALE },
+  'before a scheduled fault': { steps: [PUT, 'after 2s kill n1', '!expect leaders = 1', 'wait 3s'], reason: STALE },
+  'a repeated write': {
+    steps: [PUT, '!every 200ms put a 1 timeout=500ms', 'expect acked > 1 within 20s', 'kill n1', 'wait 4s'],
+    reason: /^scheduled-command-failed$/,
+  },
 }
 
 const NEVER_STRUCK = /^fault-never-struck$/
@@ -122,6 +188,10 @@ export const WARNINGS: Readonly<Record<string, FailingLab>> = {
   'a loss that is too rare': { steps: ['!link c0 | n1 loss=0.0001%', PUT, 'link clear'], reason: NEVER_STRUCK },
   'a fault before a reset': { steps: ['!cut c7 | n1', PUT, 'reset', PUT], reason: NEVER_STRUCK },
   ...Object.fromEntries(LINK_FAULTS.map((fault) => [`${fault} on an idle link`, { steps: [`!${fault}`, PUT], reason: NEVER_STRUCK }])),
+  'a full disk without a write': { steps: [PUT, '!disk n1 full', 'get a', '=1', 'disk n1 ok', PUT], reason: NEVER_STRUCK },
+  'a slow disk without a write': { steps: [PUT, 'wait 1s', '!disk n1 slow=50ms', 'wait 1s'], reason: NEVER_STRUCK },
+  'a clock that stays right': { steps: ['!clock n1 +0s', PUT], reason: NEVER_STRUCK },
+  'a clock that is corrected at once': { steps: ['!clock n1 +5s', 'clock n1 ok', PUT], reason: NEVER_STRUCK },
   'an idle TCP link': { ...APPLICATION, steps: ['!hold c7 | n1', 'write timeout=20s', 'release'], reason: NEVER_STRUCK },
   'no connection to close': { ...APPLICATION, steps: ['!disconnect c7 | n1 as=close', 'write timeout=20s'], reason: NEVER_STRUCK },
   'an idle link of Maelstrom': {

@@ -6,11 +6,24 @@ import { commonSubjectsOf } from '../../../../src/lab/language/parser/expectatio
 import { loadMode } from '../../../../src/modes/load-mode.ts'
 import type { SuiteResult } from '../../../../src/report/result.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
-import { EARLY_CLAIMS, type FailingLab, LINK_FAULTS, RULES, SUBJECTS, WARNINGS } from './labs.ts'
+import { EARLY_CLAIMS, type FailingLab, LINK_FAULTS, RULES, STALE_PASSES, SUBJECTS, WARNINGS } from './labs.ts'
 
 const SERVICE = 'ports: { client: 17080 }\nnodes: 1\nenv: { HOST: "{real}", PORT: "{port.client}" }\nstart: [node, ./app.mjs]\n'
 /** These run on real processes in every round of CI, and the others in the deep round. */
-const REAL_IN_CI = ['healthy', 'local', 'hung', 'verdict', 'for', 'always', 'leaders', 'hints', 'a partition that is healed at once']
+const REAL_IN_CI = [
+  'healthy',
+  'local',
+  'hung',
+  'verdict',
+  'for',
+  'always',
+  'leaders',
+  'hints',
+  'a successor',
+  'a latency',
+  'a partition that is healed at once',
+  'a slow disk without a write',
+]
 
 interface Outcome {
   readonly code: number | null
@@ -51,6 +64,10 @@ function expectWarning({ code, out, suite, line }: Outcome, reason: RegExp): voi
   expect([code, suite.warnings, suite.exercised?.faults], out).toMatchObject([4, [{ line, code: expect.stringMatching(reason) }], []])
 }
 
+function expectStalePass({ code, out, suite, line }: Outcome, reason: RegExp): void {
+  expect([code, suite.warnings], out).toMatchObject([4, [{ line, code: expect.stringMatching(reason) }]])
+}
+
 test('every kind of subject has a lab that must fail', async () => {
   const modes = await Promise.all(['raft', 'dynamo', 'primary', 'sharded', 'jobs', 'gfs', 'redis'].map((name) => loadMode(name)))
   const kinds = modes.flatMap((mode) => [
@@ -64,6 +81,7 @@ describe.each([
   ['a subject', SUBJECTS, expectFailure],
   ['a rule', RULES, expectFailure],
   ['an early claim', EARLY_CLAIMS, expectFailure],
+  ['a stale pass', STALE_PASSES, expectStalePass],
   ['a warning', WARNINGS, expectWarning],
 ])('%s', (_, labs, judge) => {
   for (const [name, lab] of Object.entries(labs)) {
@@ -97,6 +115,33 @@ describe('a similar lab that is right passes strictly', () => {
 
   test('a claim about the moment before a fault shows, with "for"', async () => {
     expect(await faultsOf(['isolate all', 'expect leaders = 1 for 10ms', 'expect leaders = 0'], 'nodes: 3')).toHaveLength(1)
+  })
+
+  test('each fault of a disk or clock with a write', async () => {
+    const faults = ['disk n1 slow=50ms', 'clock n1 +5s', 'disk n1 full', 'disk n1 fail']
+    expect(await faultsOf(faults.flatMap((fault) => [fault, 'put a 1', '=*', 'recover']))).toEqual(faults)
+  })
+
+  test('counters and a latency after "mark"', async () => {
+    const claims = ['expect acked >= 20', 'expect latency(p50) < 1s', 'expect unserved-ops = 0']
+    expect(await faultsOf(['load start', 'wait 1s', 'kill follower', 'mark', ...claims], 'nodes: 3')).toHaveLength(1)
+  })
+
+  test('only a claim that held before the change waits, and its answer names the change', async () => {
+    const steps = ['put a 1', 'let old = leader', 'kill follower', 'expect failed = 1', 'expect leader = $old', 'expect leaders = 1']
+    const { code, suite } = await runLab({ front: ['nodes: 3'], steps }, ['--simulated'])
+    const waitedFor = suite.cases[0]?.commands.slice(3).map(({ facts }) => facts?.waitedFor)
+    expect([code, waitedFor]).toEqual([0, [undefined, 'kill follower', undefined]])
+  })
+
+  test('a claim that the next change, a scheduled repair, makes false', async () => {
+    const steps = ['put a 1', 'let behind = follower', 'expect local(a, all) = 1', 'cut $behind | rest', 'put a 2', 'after 1s heal']
+    const claim = ['set reads=lease', 'expect local(a, $behind) = 1', 'expect local(a, $behind) = 2']
+    expect(await faultsOf([...steps, ...claim], 'nodes: 3')).toHaveLength(1)
+  })
+
+  test('a comparison with no leader', async () => {
+    expect(await faultsOf(['kill n1', 'expect leader = none'])).toHaveLength(1)
   })
 
   test('the removal of a node, which counts as a fault', async () => {
