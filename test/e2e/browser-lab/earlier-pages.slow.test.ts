@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { ROOT } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, writePage } from './built-page.ts'
+import { roundIn } from './challenge-clicks.ts'
 
 const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
 const CALM = { reducedMotion: 'reduce' } as const
@@ -21,11 +22,13 @@ describeInChromium("today's page", (visit) => {
     const { links, storage, lessons } = JSON.parse(readFileSync(fileOf(release), 'utf8'))
 
     // A new version may send other datagrams, so this compares the results and not the link's hash.
-    for (const { name, fragment, atMs, nodes, answers, passed } of links)
+    for (const { name, fragment, atMs, nodes, answers, passed, round } of links)
       it(`opens the link of ${name} to the same results`, async () => {
-        const { phase, moment, scene } = await visit(url + fragment, opened, CALM)
+        const look = async (page) => ({ ...(await opened(page)), shownRound: round && (await roundIn(page)) })
+        const { phase, moment, scene, shownRound } = await visit(url + fragment, look, CALM)
         expect(phase).toEqual({ name: 'running' })
-        expect([moment?.atMs, moment?.lessonEnd?.passed]).toEqual([atMs, passed])
+        if (atMs !== undefined) expect(moment?.atMs).toBe(atMs)
+        expect([moment?.lessonEnd?.passed, shownRound]).toEqual([passed, round])
         expect(scene?.nodes.map(({ state }) => state)).toEqual(nodes)
         expect(scene?.commands.map(({ text, answer }) => ({ text, status: answer?.status, value: answer?.value }))).toMatchObject(answers)
       })
