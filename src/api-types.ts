@@ -23,8 +23,8 @@ export interface OpenLabOptions {
   readonly simulated?: boolean
   /** The seed of the simulated computer's delays: a whole number from 0 to 999999999999. It implies `simulated`. Default 1. */
   readonly timing?: number
-  /** Settings as the command line and front matter write them: `{ preset: 'fast', 'pre-vote': 'off', sync: 'never' }`. */
-  readonly settings?: Readonly<Record<string, string>>
+  /** Settings as the command line and front matter write them: `{ preset: 'fast', 'pre-vote': 'off', w: 2 }`. */
+  readonly settings?: Readonly<Record<string, string | number>>
   /** Modes with real servers: your application, or just the command that starts it. The lab runs it as `a1`. */
   readonly app?: string | readonly string[] | AppOptions
   /** Multiplies operation and `within` timeouts on slow machines. Default 1. */

@@ -1,5 +1,6 @@
 /** The messages between the TypeScript API, in the caller's thread, and the thread that runs its labs. */
-import type { Answer, Exercised, LabEvent, LabWarning, OpenLabOptions, Simulation, Verdict } from '../api-types.ts'
+import type { Answer, Exercised, LabEvent, LabWarning, Simulation, Verdict } from '../api-types.ts'
+import type { CheckedOpenOptions } from './open-options.ts'
 
 export interface FailureReport {
   readonly actual: string
@@ -9,7 +10,7 @@ export interface FailureReport {
 }
 
 /** The lab is simulated if, and only if, it has a `timing`. */
-export type ThreadOpenOptions = Omit<OpenLabOptions, 'signal' | 'simulated'>
+export type ThreadOpenOptions = Omit<CheckedOpenOptions, 'signal' | 'simulated'>
 
 /** What became of a lab's `always` rules. */
 export interface LabEnding {

@@ -4,11 +4,12 @@
  * Simulated labs share a second thread, because their computation would delay the timers of a real lab.
  */
 import { SHARE_ENV, Worker } from 'node:worker_threads'
-import type { LabEvent, OpenLabOptions } from '../api-types.ts'
+import type { LabEvent } from '../api-types.ts'
 import { bundlePath } from '../util/io/bundle-paths.ts'
 import { onProcessEnd } from '../util/io/process-end.ts'
 import type { Call, FromLabThread, LabThreadMethods, ToLabThread } from './lab-thread-messages.ts'
 import type { LabVerdict } from './lab-verdict.ts'
+import type { CheckedOpenOptions } from './open-options.ts'
 
 /** How long an exiting process waits for the thread to kill the nodes. After that the orphan watchdog kills them. */
 const EXIT_TIMEOUT_MS = 2_000
@@ -57,7 +58,7 @@ export class LabThread {
   }
 
   /** Opens a lab. The thread keeps it, even after it has closed, for as long as the returned object is referenced. */
-  async open({ signal, ...options }: OpenLabOptions, verdict: LabVerdict): Promise<{ readonly id: number; readonly folder: string }> {
+  async open({ signal, ...options }: CheckedOpenOptions, verdict: LabVerdict): Promise<{ readonly id: number; readonly folder: string }> {
     const id = ++this.#lastId
     const close = (): void => this.#notify('close', id)
     await this.call('open', id, options)

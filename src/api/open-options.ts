@@ -4,6 +4,9 @@ import type { OpenLabOptions } from '../api-types.ts'
 import { DEFAULT_TIMING, isTiming, MAX_TIMING } from '../protocol/timing-seed.ts'
 import { PRINTABLE_TYPES } from './argument-checks.ts'
 
+/** The options of `openLab`, with each setting as its text. */
+export type CheckedOpenOptions = Omit<OpenLabOptions, 'settings'> & { readonly settings?: Readonly<Record<string, string>> }
+
 /** Node's timers overflow at 2^31 ms, which this factor reaches with a timeout of under four minutes. */
 const MAX_PATIENCE = 10_000
 
@@ -11,7 +14,7 @@ const MAX_PATIENCE = 10_000
  * Returns only the known options, because another property of the caller's object may be impossible to copy to a thread. Throws an error
  * with the code `usage` for a value that cannot work. The lab itself checks the names of modes and the ranges of settings.
  */
-export function checkedOpenOptions(options: OpenLabOptions): OpenLabOptions {
+export function checkedOpenOptions(options: OpenLabOptions): CheckedOpenOptions {
   const { app, signal } = options
   if (typeof app === 'function') throw wrongOption('app', 'a command, or an object with "start"', app)
   if ((signal ?? null) !== null && typeof signal?.addEventListener !== 'function') throw wrongOption('signal', 'an AbortSignal', signal)
@@ -31,7 +34,7 @@ export function checkedOpenOptions(options: OpenLabOptions): OpenLabOptions {
     baseDir: textOf('baseDir', options.baseDir),
     attach: Boolean(options.attach ?? true),
     signal,
-  } as OpenLabOptions
+  } as CheckedOpenOptions
 }
 
 function textOf(name: string, value: unknown): string | undefined {

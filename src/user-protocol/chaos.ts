@@ -25,7 +25,7 @@ export function chaosProfileOf(program: Program, nodes: number): ChaosProfile {
     mustAnswer: { operations: answered, withinMs },
     survivesWipe: faults.wipe === true,
     liars: faults.liars === undefined ? 0 : callExplained('in faults.liars', faults.liars, nodes),
-    neededSettings: faults.settings ?? {},
+    neededSettings: Object.fromEntries(Object.entries(faults.settings ?? {}).map(([name, value]) => [name, String(value)])),
     longestFaultMs: faults.longestMs,
   }
 }

@@ -101,8 +101,16 @@ describe('its types compile in a strict project', () => {
   const own =
     "import { LabFailure, openLab } from 'splitbrain'\nexport const why = (error: unknown) => (error instanceof LabFailure ? error.actual : '')\nawait using lab = await openLab({ nodes: 3 })\nexport const { value } = await lab.do('get city')\n"
   const signal = `${own}const stop = new AbortController()\nawait openLab({ signal: stop.signal })\n`
+  const numbers = [
+    "import { assertProtocol, openLab } from 'splitbrain'",
+    "import type { Faults } from 'splitbrain/protocol'",
+    "await openLab({ mode: 'dynamo', settings: { w: 2, versions: 'lww' } })",
+    "await assertProtocol('./mine.ts', { settings: { batchSize: 2 } })",
+    'export const faults: Faults = { settings: { batchSize: 2 } }',
+  ].join('\n')
 
   it.each([
+    ['with numbers as settings', numbers, { lib: ['es2022'], types: [] }],
     ['with ES2022 alone', own, { lib: ['es2022'], types: [] }],
     ['with the types of a browser', signal, { lib: ['esnext', 'dom'], types: [] }],
     ['with the types of Node', signal, { lib: ['es2022'], types: ['node'], typeRoots: [join(ROOT, 'node_modules', '@types')] }],

@@ -164,7 +164,7 @@ export interface Faults {
   /** How long a crash, pause or partition may last in `sim`, from 1 ms to an hour. Default: 125,000, which outlasts a timer of two minutes. */
   readonly longestMs?: number
   /** The settings that the protocol needs to survive these faults, as typed: `{ silence: '10m' }`. `splitbrain chaos` uses them by default. */
-  readonly settings?: Readonly<Record<string, string>>
+  readonly settings?: Readonly<Record<string, string | number>>
   /** Returns how many nodes `sim` may make lie in a run, each with any of `Definition.lies`. Default: none. */
   liars?(nodes: number): number
 }
