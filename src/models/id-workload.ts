@@ -10,6 +10,7 @@ export const READ = 'read'
 export const NOTHING_LOST = 'nothing-lost'
 export const NO_DUPLICATES = 'no-duplicates'
 export const WORK_COMPLETES = 'work-completes'
+export const READ_RECOVERS = 'read-recovers'
 
 /** The error code of a read whose answer does not fit its description, so that repeating it cannot help. */
 export const UNUSABLE = 'unusable'

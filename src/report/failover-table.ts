@@ -1,7 +1,7 @@
 /** Builds the table of a failover suite: one row for each fault, with what the users of the application saw. */
 
 import { basename } from 'node:path'
-import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../models/id-workload.ts'
+import { NO_DUPLICATES, NOTHING_LOST, READ_RECOVERS, WORK_COMPLETES } from '../models/id-workload.ts'
 import { suiteLabel, unexplainedIncidents } from './exit-codes.ts'
 import { describeEarlyEnd, failureSummary, formatReportDuration, withoutLog } from './formats/reporter-phrases.ts'
 import type { NamedVerdict, SuiteResult } from './result.ts'
@@ -14,7 +14,7 @@ const NOT_JUDGED = '–'
 const UNKNOWN = '?'
 
 const LEGEND = [
-  'recovered: whether the writes succeeded again after every fault; "stalled" means that jobs were taken, but not finished.',
+  'recovered: whether the writes and the read succeeded again after every fault; "stalled" means that jobs were taken, but not finished.',
   'outage: the time in which writes failed or were slow; ">" marks one that had not ended.',
   'db-down: the time in which the primary itself took no writes.',
   'lost: acknowledged writes that the last read lacks.',
@@ -95,6 +95,7 @@ function unexplainedDeaths(suite: SuiteResult): number {
 
 function recoveryCell(suite: SuiteResult): string {
   const { recovered = NOT_JUDGED } = suite
+  if (verdictOf(suite, READ_RECOVERS) === 'invalid') return 'no'
   if (recovered !== 'no' && hasStalled(suite)) return 'stalled'
   return recovered === 'unknown' ? UNKNOWN : recovered
 }

@@ -169,6 +169,7 @@ export const CLIENT_SYMPTOMS = [
 /** A class of mistake of an application. Scripts depend on these codes, so a code is never renamed. */
 export const SYMPTOMS = [
   ...CLIENT_SYMPTOMS,
+  'dead-read',
   'lost-session',
   'unused-database',
   'not-ready',

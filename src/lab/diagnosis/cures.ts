@@ -71,6 +71,14 @@ export const CURES = {
     'lost-session',
     'A new connection or server lacks the scripts, prepared statements and settings of the old one. Send them again after every connect.',
   ],
+  'read-fails': [
+    'dead-read',
+    `The read keeps a broken connection of its own. Take one from a pool for each read, or discard it after an error and open a new one. ${NEWEST}`,
+  ],
+  'read-hangs': [
+    'dead-read',
+    `Give the connection of the read a timeout in the client, and replace it when it closes or exceeds the timeout. ${CLOSE_SILENT}`,
+  ],
   'early-answer': [
     'lost-writes',
     'Acknowledge a write only after the database has: wait for its reply, and pass its errors on. Do not switch off synchronous commits.',

@@ -7,6 +7,7 @@ import { verdictOf } from '../../report/failover-table.ts'
 import { withoutLog } from '../../report/formats/reporter-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { plural } from '../../util/plural.ts'
+import { describeReadOutage } from '../run/read-record.ts'
 import type { Cause } from './cures.ts'
 import type { Evidence } from './evidence.ts'
 import { type Finding, wordFinding } from './finding.ts'
@@ -39,7 +40,7 @@ function findingsOf(suite: SuiteResult, evidence: Evidence): readonly Finding[] 
     (isUnserved ? explainMissingRecovery(evidence) : isViolated(WORK_COMPLETES) ? explainStall(evidence) : null)
   const lost = isViolated(NOTHING_LOST) ? explainLoss(evidence) : null
   const doubled = isViolated(NO_DUPLICATES) ? explainDuplicates(evidence) : null
-  return [service, lost, doubled].filter((finding) => finding !== null)
+  return [service, explainDeadRead(evidence), lost, doubled].filter((finding) => finding !== null)
 }
 
 function explainCrash(suite: SuiteResult, { crashNs, crash, writes, log }: Evidence): Finding | null {
@@ -71,6 +72,13 @@ function explainStall(evidence: Evidence): Finding {
     return finding('job-dropped', `${plural(lost.length, 'job was', 'jobs were')} never finished, although later ones were`)
   const seen = stalled === undefined ? 'the worker finishes no more jobs' : 'jobs were finished only after a restart of the application'
   return silent.length > 0 ? finding('worker-on-silent-server', `${seen}, and ${describeSilence(silent)}`) : finding('worker-stopped', seen)
+}
+
+function explainDeadRead({ unrecoveredRead: outage }: Evidence): Finding | null {
+  if (outage === undefined) return null
+  const cause = outage.error === null ? 'read-hangs' : 'read-fails'
+  // The application logs the end of the read's connection at the fault, which may be long before the lab reads.
+  return { cause, seen: describeReadOutage(outage), fromNs: 0, toNs: outage.toNs }
 }
 
 function explainLoss({ lost, unreplicated, lastFault }: Evidence): Finding {

@@ -8,6 +8,7 @@ import { appIds } from '../../protocol/application/app-spec.ts'
 import type { HttpRequestTemplate } from '../../protocol/mode.ts'
 import { unusedDatabaseOf } from '../expect/checks/database-use.ts'
 import { lossCausesOf } from '../expect/failover-losses.ts'
+import type { ReadOutage } from '../run/read-record.ts'
 import type { Run } from '../run/run.ts'
 
 /** Replication is blamed only for writes of this long before a failover. The cure offers the same time as `rpo`. */
@@ -35,6 +36,7 @@ export interface Evidence extends LastState {
   readonly stalled: HistoryOperation | undefined
   /** Whether the application answered the first read after `endNs`. */
   readonly servesRead: boolean
+  readonly unrecoveredRead: ReadOutage | undefined
   readonly hasWorker: boolean
   /** Whether the database has transactions, whose clients take a connection from a pool for each request. */
   readonly isPooled: boolean
@@ -76,6 +78,7 @@ export function collectEvidence(run: Run, state: LastState | null): Evidence | u
     doubled: listed.filter(({ count }) => count > 1).map(({ write }) => write),
     stalled,
     servesRead: applicationState.firstStateAfter(state.endNs)?.servesRead === true,
+    unrecoveredRead: applicationState.reads.unrecovered,
     hasWorker: http.hasWorker === true,
     isPooled: transactions !== undefined,
     unusedDatabase: unusedDatabaseOf(run),

@@ -84,6 +84,11 @@ export class RecoveryWatch {
     return [...this.#open.values()].some(({ time }) => time <= beginNs)
   }
 
+  /** Counts a request that waits far longer than any before it as an outage, from which its client must recover. */
+  noteOverdueRequests(nowNs: number): void {
+    for (const [client, { time }] of this.#open) if (time <= nowNs - this.#slowestNs - SLOW_NS) this.#served.delete(client)
+  }
+
   /** Returns when the last party was first served after the last failure; Infinity while one has not been. */
   recoveredNs(servers: readonly EndpointId[]): number {
     return Math.max(...[...this.#clients, ...servers].map((party) => this.#served.get(party)?.firstNs ?? Number.POSITIVE_INFINITY))

@@ -55,20 +55,22 @@ export async function expectRecovered(scope: CommandScope, expectation: Expectat
       if (exited.length === 0 && watch.doubt !== null) return unknown('expected', `${text}, but ${watch.doubt}`)
       const { reason, request } = (isUninterrupted ? watch.explainFailure() : null) ?? watch.explain(servers, knownNs)
       const why = [...exited.map(({ id }) => `${id} has exited`), reason].join('; ')
+      run.applicationState.areWritesUnserved = true
       if (not) return { ...ok(), note: `as expected: ${why}` }
       return { ...fail('expected', `${text}, but ${why}`), ...(request !== undefined && { facts: request }) }
     }
-    if (watch.isSteady(servers, recoveredNs + steadyNs)) {
-      // Without a failure, the outage may still lie ahead. A request that hangs shows that it has begun.
-      const mayLieAhead = !watch.hasFailed && (effect?.isOpen || (effect !== null && watch.hasOpenRequest(effect.endNs)))
-      hasWaitedForEffect ||= mayLieAhead
-      if (!mayLieAhead) {
-        const after = `after ${((recoveredNs - startNs) / 1e9).toFixed(1)}s`
-        if (not) return fail('expected', `${text}, but it recovered ${after}`)
-        if (scheduled !== null && scheduled === run.changes.scheduled) warnOfScheduledChange(scope, expectation, scheduled)
-        const outcome = { ...ok(), note: `recovered ${after}` }
-        return hasWaitedForEffect && effect !== null ? effect.explain(outcome) : outcome
-      }
+    const isSteady = watch.isSteady(servers, recoveredNs + steadyNs)
+    // Without a failure, the outage may still lie ahead.
+    if (isSteady && !watch.hasFailed && effect !== null && (effect.isOpen || (hasWaitedForEffect && watch.hasOpenRequest(effect.endNs)))) {
+      hasWaitedForEffect = true
+      watch.noteOverdueRequests(knownNs)
+    } else if (isSteady) {
+      run.applicationState.areWritesUnserved = false
+      const after = `after ${((recoveredNs - startNs) / 1e9).toFixed(1)}s`
+      if (not) return fail('expected', `${text}, but it recovered ${after}`)
+      if (scheduled !== null && scheduled === run.changes.scheduled) warnOfScheduledChange(scope, expectation, scheduled)
+      const outcome = { ...ok(), note: `recovered ${after}` }
+      return hasWaitedForEffect && effect !== null ? effect.explain(outcome) : outcome
     }
     await run.clock.delay(POLL_MS, signal)
   }

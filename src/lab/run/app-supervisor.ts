@@ -10,7 +10,7 @@ const RESTART_DELAY_MS = 500
 /** How long a deployed copy may wait for its database, on top of its time to start before and after that. */
 const LONGEST_OUTAGE_MS = 60_000
 /** The records of the history that end or start a process. */
-const LIFECYCLE_KINDS = ['exit', 'kill', 'restart', 'wipe']
+export const LIFECYCLE_KINDS = ['exit', 'kill', 'restart', 'wipe']
 
 interface SupervisedRun extends RunPort {
   recordFault(fault: Fault): void

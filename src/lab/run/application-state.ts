@@ -1,6 +1,7 @@
 /** What the checks of writes over HTTP remember from one check of a run to the next. */
 import type { Verdict } from '../../checkers/checker.ts'
 import type { ApplicationExit, ServerUse } from '../../drivers/driver.ts'
+import { ReadRecord } from './read-record.ts'
 
 export interface StateBeforeRestart {
   readonly atNs: number
@@ -24,6 +25,9 @@ export class ApplicationState {
   firstCrash: ApplicationExit | undefined
   /** Whether a read has taken half of its first time limit. */
   hasSlowReads = false
+  readonly reads = new ReadRecord()
+  /** Whether the last `expect recovered` or `expect not recovered` found an outage. The read is then not judged on its own. */
+  areWritesUnserved = false
 
   firstStateAfter(timeNs: number): StateBeforeRestart | undefined {
     return this.beforeRestarts.find(({ atNs }) => atNs >= timeNs)

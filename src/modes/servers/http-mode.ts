@@ -1,5 +1,5 @@
 /** Adds the workload of `models/id-workload.ts` to a mode whose application or service is described by HTTP requests. */
-import { NO_DUPLICATES, NOTHING_LOST, READ, WORK_COMPLETES, WRITE } from '../../models/id-workload.ts'
+import { NO_DUPLICATES, NOTHING_LOST, READ, READ_RECOVERS, WORK_COMPLETES, WRITE } from '../../models/id-workload.ts'
 import type { HttpWorkload, Mode, ModeCommandSpec } from '../../protocol/mode.ts'
 
 /** Each server gets requests from two clients at once, so that a connection pool holds more than one connection. */
@@ -17,7 +17,7 @@ export function withHttpWorkload(mode: Mode, http: HttpWorkload, servers: number
     ...mode,
     operations: [...mode.operations.filter(isOther), ...commands.map(({ name }) => name)],
     commands: [...(mode.commands ?? []).filter(({ name }) => isOther(name)), ...commands],
-    checks: [...new Set([NOTHING_LOST, NO_DUPLICATES, ...(http.isApplication ? [WORK_COMPLETES] : []), ...mode.checks])],
+    checks: [...new Set([NOTHING_LOST, NO_DUPLICATES, ...(http.isApplication ? [WORK_COMPLETES, READ_RECOVERS] : []), ...mode.checks])],
     data: {
       ...mode.data,
       unsupported: { ...unsupported, ...(http.read === null && { [READ]: 'no HTTP request for reading is configured' }) },

@@ -101,6 +101,9 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     const failure = await (await import('../transactions/load-accounts.ts')).openAccounts(run, change.keys, timeoutMs)
     if (failure !== null) return failure
   }
+  const workload = run.mode.data?.http
+  if (workload?.isApplication === true && run.lastFault === null)
+    await (await import('../../expect/checks/read-probe.ts')).probeBeforeFaults(run, workload)
   // This many spare clients never run out, since the first one has timed out when the last one sends.
   const spares = change.isSteady === true ? Math.ceil(timeoutMs / SPARE_INTERVAL_MS) : 0
   const ids = Array.from({ length: change.clients + spares }, (_, i) => `l${i + 1}`)

@@ -29,7 +29,11 @@ const APPLICABLE_STATES: Readonly<Record<ProcessCommand['name'], readonly State[
 export async function executeProcess(scope: CommandScope, command: ProcessCommand): Promise<CommandOutcome> {
   const resolved = await resolveNodes(scope, command.nodes)
   // Check the node states under the lock, so that two concurrent commands cannot both claim the same transition.
-  return scope.run.turns.runExclusive(resolved.ids, () => perform(scope, command, resolved))
+  const execute = () => scope.run.turns.runExclusive(resolved.ids, () => perform(scope, command, resolved))
+  const workload = scope.run.mode.data?.http
+  const stopsCopy = !['sleep', 'wake'].includes(command.name) && resolved.ids.some((id) => workload?.copies?.includes(id))
+  if (workload === undefined || !stopsCopy) return execute()
+  return (await import('../../expect/checks/read-recovery.ts')).stopAfterJudgingRead(scope, workload, resolved.ids, execute)
 }
 
 async function perform(scope: CommandScope, command: ProcessCommand, resolved: ResolvedSet): Promise<CommandOutcome> {

@@ -11,7 +11,7 @@ import type { VerdictCaveat } from '../../../drivers/driver.ts'
 import { countEarlierWrites, EARLIER_RUN_CLIENT } from '../../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../../history/event-columns.ts'
 import { countFinalReads, hasAcknowledgedOperation } from '../../../history/final-reads.ts'
-import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES, WRITE } from '../../../models/id-workload.ts'
+import { NO_DUPLICATES, NOTHING_LOST, READ_RECOVERS, WORK_COMPLETES, WRITE } from '../../../models/id-workload.ts'
 import { modeStores } from '../../../models/mode-stores.ts'
 import { storeOf } from '../../../models/operations.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
@@ -50,6 +50,7 @@ export function checksInUse(run: Run): readonly string[] {
     if (findModeCheck(run, name) !== undefined || (judgesHttp && name === NOTHING_LOST)) return true
     if (http !== undefined && name === NO_DUPLICATES) return judgesHttp && http.read?.hasId === false
     if (http !== undefined && name === WORK_COMPLETES) return judgesHttp && http.hasWorker === true
+    if (http !== undefined && name === READ_RECOVERS) return run.applicationState.reads.unrecovered !== undefined
     const store = checkCatalog.get(name)?.of
     return store === undefined || usedStores.has(store)
   })
@@ -138,7 +139,7 @@ export async function judgeWithoutReads(run: Run, name: string): Promise<Verdict
 }
 
 async function judge(run: Run, name: string): Promise<TimedVerdict> {
-  const http = [NOTHING_LOST, NO_DUPLICATES, WORK_COMPLETES].includes(name) ? run.mode.data?.http : undefined
+  const http = [NOTHING_LOST, NO_DUPLICATES, WORK_COMPLETES, READ_RECOVERS].includes(name) ? run.mode.data?.http : undefined
   const why = http === undefined ? (run.mode.data?.whyUncheckable?.(name) ?? null) : null
   if (why !== null) return { atNs: run.clock.nowNs(), verdict: nothingJudged(why) }
   const own = findModeCheck(run, name)

@@ -81,6 +81,6 @@ export function leavesNoWork(run: Run): boolean {
   return traffic.requestsNs.every((ns) => {
     for (let request = requests[next]; request !== undefined && request.invoke.time <= ns; request = requests[++next])
       busyUntilNs = Math.max(busyUntilNs, endOf(request))
-    return ns <= busyUntilNs
+    return ns <= busyUntilNs || run.applicationState.reads.periods.some(({ fromNs, toNs }) => ns >= fromNs && ns <= toNs)
   })
 }

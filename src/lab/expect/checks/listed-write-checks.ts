@@ -1,4 +1,4 @@
-/** The checks of writes that went over HTTP: `nothing-lost`, `no-duplicates` and `work-completes`. */
+/** The checks of writes that went over HTTP: `nothing-lost`, `no-duplicates`, `work-completes` and `read-recovers`. */
 
 import { type Evidence, statedEvidence } from '../../../checkers/application/evidence.ts'
 import {
@@ -11,7 +11,7 @@ import {
 import type { Verdict } from '../../../checkers/checker.ts'
 import { countsOf, valid } from '../../../checkers/operation-helpers.ts'
 import { nothingJudged, withLeftOut, withNotes } from '../../../checkers/scope.ts'
-import { NO_DUPLICATES, NOTHING_LOST, WORK_COMPLETES } from '../../../models/id-workload.ts'
+import { NO_DUPLICATES, NOTHING_LOST, READ_RECOVERS, WORK_COMPLETES } from '../../../models/id-workload.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
 import { plural } from '../../../util/plural.ts'
 import type { Run } from '../../run/run.ts'
@@ -21,6 +21,8 @@ import { acknowledgedWrites, leavesNoWork, unusedDatabaseOf } from './database-u
 import { settle, unknownUntil } from './final-reads.ts'
 import { describeFailure, Reader, type ReadPlan } from './listing-reader.ts'
 import { checkRetryAdvice } from './mode-checks.ts'
+import { probeRestartedSuspects } from './read-probe.ts'
+import { judgeReadRecovery, judgeUnansweredCopies } from './read-recovery.ts'
 import { noteStall } from './stalled-work.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
@@ -28,6 +30,7 @@ const UNCLEAR_LOSS =
   'The lab cannot tell whether replication or the application caused that. Check that the application answers only after the database has, and passes its errors on'
 
 export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
+  if (name === READ_RECOVERS && workload.read !== null) return { verdict: await judgeReadRecovery(run, workload), atNs: run.clock.nowNs() }
   const earlier = name === WORK_COMPLETES ? run.applicationState.stall : undefined
   const verdict = earlier ?? judgeWithoutRead(run, workload, name) ?? (await readAndJudge(run, workload, name))
   const { stall } = run.applicationState
@@ -96,10 +99,12 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   let reader = new Reader(run, workload, plan)
   // The application first finishes its queued work, which a restart could lose or repeat.
   let answers = await reader.awaitFinalAnswers()
+  if (await judgeUnansweredCopies(run, workload, answers.round)) answers = await reader.awaitFinalAnswers()
   if (workload.isApplication) await noteStateBeforeRestart(run, answers.round.listed.size > 0 && !('command' in workload.read.source))
   let memory: string | null = null
   const unlisted = reader.unlisted(answers.round)
-  const needsFreshRead = mayAnswerFromMemory(run, workload) && (name !== WORK_COMPLETES || unlisted.length > 0)
+  const isInDoubt = unlisted.length > 0 || run.applicationState.reads.suspects.length > 0
+  const needsFreshRead = mayAnswerFromMemory(run, workload) && (name !== WORK_COMPLETES || isInDoubt)
   if (needsFreshRead && answers.isChanging) return nothingJudged('the data was still changing during the last reads')
   if (needsFreshRead || (!answers.isChanging && mayHaveStalled(run, workload, plan, unlisted))) {
     const before = answers.round
@@ -107,6 +112,7 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
     run.applicationState.unchangedSince = undefined
     reader = new Reader(run, workload, plan)
     answers = await reader.awaitFinalAnswers()
+    await probeRestartedSuspects(run, workload)
     if (plan.waits && unsettled === null && memory === null) noteStall(run, workload, { unlisted, before, after: answers.round })
   }
   const { round, isChanging } = answers

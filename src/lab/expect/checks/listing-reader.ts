@@ -13,7 +13,7 @@ import { announceWait } from './final-reads.ts'
 
 /** The first limit frees a read that went to a dead connection. Once a read has taken half of it, the run's later reads get the second. */
 const READ_TIMEOUT_MS = { first: 5_000, slow: 25_000 } as const
-const POLL_MS = 300
+export const POLL_MS = 300
 /** How long a read is repeated while no server answers it; the shorter time applies under a fault or a load. */
 const UNANSWERED_MS = { quiet: 15_000, disturbed: 5_000 } as const
 /** How long a server that answers with an error is asked again, while another one answers. */
@@ -97,7 +97,7 @@ export class Reader {
   async recordAndJudge({ listed }: Round, judge: (evidence: Evidence) => Verdict): Promise<Verdict> {
     const verdicts: Verdict[] = []
     for (const server of listed.keys()) {
-      const result = this.#isList ? await this.#read(server, '', 0, true) : null
+      const result = this.#isList ? await sendRead(this.#run, server, '', 0, true) : null
       if (result !== null && result.outcome !== 'ok')
         verdicts.push(nothingJudged(`the last read failed: ${describeFailure(server, result)}`))
       else {
@@ -134,7 +134,7 @@ export class Reader {
     const id = String(data)
     const endMs = clock.nowMs() + (this.#workload.read?.catchUpMs ?? 0) * options.patience
     do {
-      const after = await this.#read(via, '', 0, false)
+      const after = await sendRead(this.#run, via, '', 0, false)
       if (after.outcome === 'ok' && (after.data as readonly string[]).includes(id)) return hasGrownBy(id, before, after)
       await clock.delay(POLL_MS, ending)
     } while (clock.nowMs() < endMs && !ending.aborted)
@@ -176,7 +176,7 @@ export class Reader {
     const live = this.#serversToAsk()
     const round = { listed: new Map<EndpointId, readonly string[]>(), failed: new Map<EndpointId, OperationResult>() }
     if (this.#isList) {
-      const results = await Promise.all(live.map(async (server, at) => [server, await this.#read(server, '', at, false)] as const))
+      const results = await Promise.all(live.map(async (server, at) => [server, await sendRead(this.#run, server, '', at, false)] as const))
       for (const [server, result] of results) {
         if (result.outcome === 'ok') round.listed.set(server, result.data as readonly string[])
         else round.failed.set(server, result)
@@ -193,7 +193,7 @@ export class Reader {
 
   /** Reads the ids that have not been found yet, one by one. Returns the first failure, or null. */
   async #readEach(server: EndpointId): Promise<OperationResult | null> {
-    const control = await this.#read(server, UNWRITTEN_ID, 0, false)
+    const control = await sendRead(this.#run, server, UNWRITTEN_ID, 0, false)
     if (control.outcome !== 'ok') return control
     if (control.value !== '0')
       return {
@@ -206,7 +206,7 @@ export class Reader {
     let failure: OperationResult | null = null
     const readOn = async (_client: string, reader: number): Promise<void> => {
       for (const id of ids) {
-        const result = await this.#read(server, id, reader, true)
+        const result = await sendRead(this.#run, server, id, reader, true)
         if (result.outcome !== 'ok') failure = result
         else if (result.value !== '0') this.#found.add(id)
         if (failure !== null) return
@@ -215,13 +215,16 @@ export class Reader {
     await Promise.all(finalReadClients.map(readOn))
     return failure
   }
+}
 
-  async #read(via: EndpointId, key: string, reader: number, recorded: boolean): Promise<OperationResult> {
-    const run = this.#run
-    const client = await run.client(finalReadClients[reader % finalReadClients.length] ?? '')
-    const timeoutMs = READ_TIMEOUT_MS[run.applicationState.hasSlowReads ? 'slow' : 'first'] * run.options.patience
-    const result = await client.invoke({ f: READ, key, value: null, about: 'own', via, timeoutMs }, { recorded, until: run.ending })
-    if (result.endNs - result.startNs > (READ_TIMEOUT_MS.first / 2) * 1e6) run.applicationState.hasSlowReads = true
-    return result
-  }
+/** Sends one read to a server. `reader` selects one of the checks' clients, so that several reads can be under way. */
+export async function sendRead(run: Run, via: EndpointId, key: string, reader: number, recorded: boolean): Promise<OperationResult> {
+  const { applicationState, clock } = run
+  const client = await run.client(finalReadClients[reader % finalReadClients.length] ?? '')
+  const timeoutMs = READ_TIMEOUT_MS[applicationState.hasSlowReads ? 'slow' : 'first'] * run.options.patience
+  const fromNs = clock.nowNs()
+  const result = await client.invoke({ f: READ, key, value: null, about: 'own', via, timeoutMs }, { recorded, until: run.ending })
+  if (!recorded) applicationState.reads.periods.push({ fromNs, toNs: clock.nowNs() })
+  if (result.endNs - result.startNs > (READ_TIMEOUT_MS.first / 2) * 1e6) applicationState.hasSlowReads = true
+  return result
 }

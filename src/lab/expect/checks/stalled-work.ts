@@ -1,15 +1,21 @@
 /** Recognises a stalled worker: acknowledged writes that the read lists only once the application has been restarted. */
 import { listedWrites, stalledUntilRestart } from '../../../checkers/application/listed-writes.ts'
 import { nothingJudged } from '../../../checkers/scope.ts'
-import { NOTHING_LOST, READ, WORK_COMPLETES } from '../../../models/id-workload.ts'
+import { NOTHING_LOST, READ, READ_RECOVERS, WORK_COMPLETES } from '../../../models/id-workload.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
 import type { Run } from '../../run/run.ts'
 import type { Round } from './listing-reader.ts'
 
-/** Yields the checks, and then `work-completes` if the reads of `nothing-lost` have come upon a stall, or a possible one. */
+/**
+ * Yields the checks, and then those for which the reads of `nothing-lost` have come upon a finding: `work-completes` for a stall or a
+ * possible one, and `read-recovers` for a read that has not recovered.
+ */
 export function* withStallCheck(run: Run, names: readonly string[]): Generator<string> {
   yield* names
-  if (names.includes(NOTHING_LOST) && !names.includes(WORK_COMPLETES) && run.applicationState.stall !== undefined) yield WORK_COMPLETES
+  if (!names.includes(NOTHING_LOST)) return
+  const { stall, reads } = run.applicationState
+  if (!names.includes(WORK_COMPLETES) && stall !== undefined) yield WORK_COMPLETES
+  if (!names.includes(READ_RECOVERS) && reads.unrecovered !== undefined) yield READ_RECOVERS
 }
 
 interface ReadsAroundRestart {

@@ -1,0 +1,111 @@
+/** Tests through the built command that an application's read must recover without a restart. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { describeWith } from '../../../needs.ts'
+import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
+import { LONG, runWith } from './failover-suite-runner.ts'
+
+const APP = join(import.meta.dirname, 'fixtures/own-reader-app.mjs')
+const DEEP = { ...LONG, tags: 'deep' }
+const LISTING = { request: 'GET /orders', pages: 'none', within: '1s' }
+const BY_ID = 'GET /orders/{id}'
+const RECOVERED = 'expect recovered within 20s'
+const LOAD = ['load start clients=4 rate=40/s timeout=25s', RECOVERED]
+const RESTART = [...LOAD, 'restart n1', RECOVERED, 'load stop']
+const FAILOVER = [...LOAD, 'let old = primary', 'kill primary', 'expect primary != $old within 60s', RECOVERED, 'load stop']
+
+function outcomeOf(code: number, suite) {
+  const verdict = [...suite.verdicts, ...suite.checks].findLast(({ name }) => name === 'read-recovers')?.verdict
+  return { code, verdict, causes: (suite.diagnoses ?? []).map(({ cause }) => cause) }
+}
+
+async function runLab(env: object, steps: readonly string[], { nodes = 1, ...keys }: Record<string, unknown> = {}) {
+  const dir = freshFolder()
+  const app = JSON.stringify({ start: ['node', APP], env, write: 'POST /orders/{id}', read: LISTING, rpo: '1s', ...keys })
+  const lines = steps.map((step) => `> ${step}`).join('\n')
+  const settings = `mode: redis\nnodes: ${nodes}\npreset: fast\npersistence: always\napp: ${app}`
+  writeFileSync(join(dir, 'lab.md'), `---\n${settings}\n---\n~~~lab\n${lines}\n~~~\n`)
+  const { code, out, err } = await runBuilt(['run', 'lab.md', '--json', 'result.json'], '', dir)
+  expect(code, err).not.toBe(2)
+  return { out, outcome: outcomeOf(code, JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites[0]) }
+}
+
+const FAILS = { code: 1, verdict: 'invalid', causes: ['read-fails'] }
+const PASSES = { code: 0, verdict: undefined, causes: [] }
+const fails = { READER: 'fails' }
+
+describeWith('redis', 'a read that has not recovered', () => {
+  for (const [name, options, env, steps, keys] of [
+    ['it refuses connections', DEEP, { READER: 'refuses' }, RESTART, {}],
+    ['it is by id, at one of two copies', LONG, { ...fails, ONE_COPY: '1' }, RESTART, { read: BY_ID, copies: 2 }],
+    ['it is a listing, at one of two copies', DEEP, { ...fails, ONE_COPY: '1' }, RESTART, { copies: 2 }],
+    ['the application may not be restarted', DEEP, fails, RESTART, { read: { ...LISTING, restart: false } }],
+    ['the lab file restarts the copy while the old primary is dead', LONG, fails, [...FAILOVER, 'restart apps'], { nodes: 3 }],
+    ['the lab file kills the copy', DEEP, fails, [...RESTART, 'kill a1'], {}],
+    ['the lab file deploys the copy again', DEEP, fails, [...RESTART, 'restart apps as=deployment', ...LOAD], {}],
+  ] as const)
+    it.concurrent(`fails the lab if ${name}`, options, async () => {
+      const { out, outcome } = await runLab(env, steps, keys)
+      expect(outcome, out).toEqual(FAILS)
+    })
+
+  it.concurrent('is told apart if it hangs', DEEP, async () => {
+    const { out, outcome } = await runLab({ READER: 'hangs' }, RESTART)
+    expect(outcome, out).toEqual({ ...FAILS, causes: ['read-hangs'] })
+  })
+
+  it.concurrent('passes a lab that expects it', DEEP, async () => {
+    const { out, outcome } = await runLab(fails, [...RESTART, 'expect not read-recovers'])
+    expect(outcome, out).toEqual({ code: 0, verdict: 'invalid', causes: [] })
+  })
+})
+
+describeWith('redis', 'a read is not blamed', () => {
+  it.concurrent('if it fails once on its old connection', LONG, async () => {
+    const { out, outcome } = await runLab({ READER: 'reconnects' }, [...RESTART, 'restart apps'])
+    expect(outcome, out).toEqual(PASSES)
+  })
+
+  it.concurrent('if it needs some seconds at one of two copies', LONG, async () => {
+    const { out, outcome } = await runLab({ READER: 'reconnects-late', ONE_COPY: '1' }, RESTART, { copies: 2 })
+    expect(outcome, out).toEqual(PASSES)
+  })
+
+  it.concurrent('if the database is down when the lab file restarts the application', DEEP, async () => {
+    const steps = [...LOAD, 'load stop', 'kill n1', 'restart apps as=deployment', 'restart n1', ...LOAD]
+    const { out, outcome } = await runLab({ READER: 'reconnects' }, steps)
+    expect(outcome, out).toEqual(PASSES)
+  })
+
+  it.concurrent('if it has never worked', DEEP, async () => {
+    const { out, outcome } = await runLab({ READER: 'never-works' }, RESTART)
+    expect(outcome, out).toEqual({ ...PASSES, code: 4 })
+  })
+})
+
+for (const store of ['postgres', 'redis'])
+  describeWith(store, `the failover suite of ${store}`, () => {
+    const run = async (lab: string, env: object) => {
+      const { code, suites, rows, output } = await runWith(APP, [`${store}/${lab}`], ['--strict'], { env })
+      return { output, outcome: { ...outcomeOf(code, suites[0]), recovered: rows[0].recovered } }
+    }
+
+    for (const [lab, READER] of [
+      ['1-crash', 'fails'],
+      ['2-cut', 'fails'],
+      ['4-demotion', 'fails'],
+      ['5-restart', 'lazy'],
+      ['8-all-down', 'fails'],
+    ] as const)
+      it(`fails ${lab} with the reader "${READER}"`, lab === '1-crash' && store === 'postgres' ? LONG : DEEP, async () => {
+        const { output, outcome } = await run(lab, { READER })
+        expect(outcome, output).toEqual({ ...FAILS, recovered: 'no' })
+      })
+
+    for (const lab of ['2-cut', '5-restart', '8-all-down'])
+      it(`passes ${lab} with a cached read that connects again`, DEEP, async () => {
+        const { output, outcome } = await run(lab, { READER: 'reconnects', CACHE: '1' })
+        expect(outcome, output).toMatchObject({ code: 0, causes: [], recovered: 'yes' })
+      })
+  })
