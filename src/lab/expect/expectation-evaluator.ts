@@ -2,6 +2,7 @@
 
 import type { Verdict } from '../../checkers/checker.ts'
 import { namesOneOf } from '../../models/anomaly-names.ts'
+import { READ_RECOVERS } from '../../models/id-workload.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { plural } from '../../util/plural.ts'
@@ -146,8 +147,8 @@ function statementEvaluator(scope: CommandScope, wanted: Statement, expectation:
   }
 }
 
-/** Whether a verdict is inconclusive: `unknown`, or `invalid` without a counterexample. User-defined rules need no counterexample. */
+/** Whether a verdict is inconclusive: `unknown`, or `invalid` without a counterexample. User-defined rules and probes need none. */
 function isUndecided({ run }: CommandScope, check: string, verdict: Verdict): boolean {
-  if (findModeCheck(run, check) !== undefined || check === INVARIANTS_CHECK) return verdict.verdict === 'unknown'
+  if (findModeCheck(run, check) !== undefined || [INVARIANTS_CHECK, READ_RECOVERS].includes(check)) return verdict.verdict === 'unknown'
   return verdict.verdict === 'unknown' || (verdict.verdict === 'invalid' && verdict.witness.length === 0)
 }

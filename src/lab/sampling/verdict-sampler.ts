@@ -1,10 +1,12 @@
 /** Samples the verdicts on the history: that of the live check, and the latest of each check that a command has run. */
+
 import { checkCatalog } from '../../checkers/catalog.ts'
 import type { Verdict } from '../../checkers/checker.ts'
 import { formatVerdict } from '../../checkers/explain/verdict-format.ts'
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { VerdictRow } from '../../events/history-verdicts.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { READ_RECOVERS } from '../../models/id-workload.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { finalChecksOf, INVARIANTS_CHECK, liveChecksOf, WORKLOAD_CHECK } from '../../protocol/mode-checks.ts'
 import { isOwnOperation } from '../../protocol/mode-commands.ts'
@@ -67,7 +69,7 @@ export class VerdictSampler {
   /** Returns the checks that judge the operations so far. The live check stands for all checks of keys. */
   #requiredChecks(): readonly string[] {
     const { mode, checked } = this.#run
-    const ofHistory = finalChecksOf(mode).filter((check) => check !== INVARIANTS_CHECK)
+    const ofHistory = finalChecksOf(mode).filter((check) => check !== INVARIANTS_CHECK && check !== READ_RECOVERS)
     const ofStates = liveChecksOf(mode).flatMap(({ name, appliesTo }) => (appliesTo === undefined || checked.has(name) ? name : []))
     const promised = ofHistory.length > 0 ? ofHistory : ofStates
     const checks = this.#live === null ? promised : [LIVE_CHECK, ...ofHistory.filter((check) => checkCatalog.get(check)?.of !== 'keys')]

@@ -87,7 +87,7 @@ describeWith('redis', 'a read is not blamed', () => {
 for (const store of ['postgres', 'redis'])
   describeWith(store, `the failover suite of ${store}`, () => {
     const run = async (lab: string, env: object) => {
-      const { code, suites, rows, output } = await runWith(APP, [`${store}/${lab}`], ['--strict'], { env })
+      const { code, suites, rows, output } = await runWith(APP, [`${store}/${lab}`], ['--strict'], { env, read: LISTING })
       return { output, outcome: { ...outcomeOf(code, suites[0]), recovered: rows[0].recovered } }
     }
 
