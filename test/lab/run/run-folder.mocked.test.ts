@@ -42,6 +42,16 @@ const HOUR_MS = 3_600_000
 const [ownPid = '', ownStart = ''] = ownerMark().split(' ')
 
 describe('detecting old runs that are in use', () => {
+  it('keeps a folder that another thread has just made and not marked yet, but not an old empty one', () => {
+    const base = freshFolder()
+    const [fresh, old] = ['1', '2'].map((number) => join(base, '.splitbrain', 'runs', `20250101-000000.000-7-1.${number}`))
+    for (const path of [fresh, old]) mkdirSync(path, { recursive: true })
+    utimesSync(old, 0, 0)
+    fill(base)
+    makeRunFolder(base, 7, new Date())
+    expect([fresh, old].map(existsSync)).toEqual([true, false])
+  })
+
   it.each([
     ['of this process', ownerMark(), 0, true],
     ['of a process before this one that had its number, as in a container', `${ownPid} 1 ${pidNamespaceId()}`, 0, false],

@@ -19,6 +19,8 @@ const FINDING = 'finding'
  * at least twice a second.
  */
 const ABANDONED_AFTER_MS = 3_600_000
+/** The longest time between the making of a folder and the writing of its `pid`, on a machine that stalls. */
+const MARKING_MS = 60_000
 
 export interface RunFolder {
   readonly path: string
@@ -159,7 +161,7 @@ function updateLatestLink(runs: string, path: string): void {
 /** Deletes old runs. A run that cannot be deleted is skipped, so that pruning never blocks a new run. */
 function prune(runs: string): void {
   const finished = readdirSync(runs)
-    .filter((name) => !isRunOpen(join(runs, name)))
+    .filter((name) => !isBeingMade(join(runs, name)) && !isRunOpen(join(runs, name)))
     .sort()
     .reverse()
   if (finished.length <= MAX_KEPT_RUNS) return
@@ -170,6 +172,15 @@ function prune(runs: string): void {
     } catch {
       // The folder probably belongs to another user.
     }
+  }
+}
+
+/** Whether another thread or process has just made the folder, and may not have written its `pid` yet. Ask this before `isRunOpen`. */
+function isBeingMade(path: string): boolean {
+  try {
+    return readdirSync(path).every((name) => name === 'pid') && Date.now() - statSync(path).mtimeMs < MARKING_MS
+  } catch {
+    return false
   }
 }
 
