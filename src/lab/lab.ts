@@ -264,14 +264,15 @@ export class Lab implements LabPort {
     })
     const newFaults = run.history.recorder.faults().slice(faults)
     const restartsLive = newFaults.some(({ kind, nodes }) => kind === 'restart' && nodes.some((id) => live.includes(id)))
+    // Unlike `leave`, `remove` takes a node away without a handover.
+    const isAbrupt = isSwitchover(run, command) || command.name === 'remove'
     if (done.status === 'refused' || done.text === NOTHING_BROKEN) endChange?.(null)
-    else endChange?.(restartsLive ? 'fault' : kind)
+    else endChange?.(restartsLive || isAbrupt ? 'fault' : kind)
     if (done.status === 'refused') {
       takeUseBack?.()
       if (run.lastFault === command.text) run.lastFault = earlierFault
     }
-    if (kind === 'fault' && classifyFaultChange(command) === null && done.status === 'ok' && run === this.#subscribedRun)
-      this.#tally.struck(run, command.text, author)
+    if (isAbrupt && done.status === 'ok' && run === this.#subscribedRun) this.#tally.struck(run, command.text, author)
     const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
     if (change !== null) {
       const text = author === 'person' ? undefined : `${author}: ${done.text ?? command.text}`

@@ -74,8 +74,8 @@ export class Session {
   readonly notes: LabNote[] = []
   /** Set while a student plays the lab as a lesson. */
   isPlayed = false
-  /** Set while the `check` block of an exercise runs. */
-  isCheckingExercise = false
+  /** Set while the `check` block of an exercise or challenge runs. */
+  isCheckBlock = false
   readonly background = new BackgroundWork()
   readonly unusedNames = new UnusedNames()
   readonly pending = new Set<PendingCommand>()
@@ -109,7 +109,6 @@ export class Session {
     this.#used = this.mark.used
     this.#blockMarks.push(this.mark)
     this.isIdleSinceMark = true
-    this.isCheckingExercise = false
     return this.mark
   }
 
@@ -121,7 +120,6 @@ export class Session {
     this.blockNs = ns
     this.mark = todoMark
     this.isIdleSinceMark = false
-    this.isCheckingExercise = true
     this.#used = new Set()
   }
 

@@ -12,16 +12,14 @@ type Scope = Pick<CommandScope, 'run' | 'session'>
 
 /** No failure detector notices a change sooner than this. */
 const UNNOTICED_NS = 250e6
-const MEMBERSHIP_COMMANDS: readonly string[] = ['join', 'leave', 'promote', 'transfer']
+const MEMBERSHIP_COMMANDS: readonly string[] = ['join', 'leave', 'remove', 'promote', 'transfer']
 
-/** Returns null for a command that changes nothing. Call it before the command runs. */
+/** Returns null for a command that changes nothing. */
 export function changeKindOf(run: Run, command: ParsedCommand): ChangeKind | null {
   if (command.name === 'set') return 'setting'
   if (command.name === 'load') return command.change.kind === 'set' ? 'setting' : 'load'
   if (command.name === 'chaos') return command.change.kind === 'stop' ? 'repair' : null
-  if (MEMBERSHIP_COMMANDS.includes(command.name)) return 'membership'
-  // Unlike `leave`, `remove` takes a node away without a handover.
-  if (command.name === 'remove' || isSwitchover(run, command)) return 'fault'
+  if (MEMBERSHIP_COMMANDS.includes(command.name) || isSwitchover(run, command)) return 'membership'
   const change = classifyFaultChange(command)
   return change === 'undone' ? 'repair' : change
 }

@@ -135,7 +135,8 @@ function whyHurried(scope: CommandScope, expectation: Expectation): string | nul
   const { run, session } = scope
   // Slow motion exists to look at the states in between. A played lesson must keep its pace, since a link holds the time of each key.
   if (run.clock.speed < 1) return 'time is slowed down'
-  if (session.isPlayed && !session.isCheckingExercise) return 'a lesson is played'
+  // The set-up of a challenge must take the same time wherever it runs, or a stored attack would meet another cluster.
+  if ((session.isPlayed || run.options.isChallenge) && !session.isCheckBlock) return 'a lesson or challenge is played'
   const hasOpenRequest = [...session.pending].some(({ client }) => client !== null)
   return hasOpenRequest && !isAboutService(scope, expectation) ? 'the wait would use up the timeout of a request' : null
 }

@@ -67,6 +67,7 @@ export class BlockRunner {
     const messages = await lab.run.passedMessages()
     const nowNs = lab.run.clock.nowNs()
     const todoMark = role.kind === 'check' ? this.#marks.get(role.name) : undefined
+    lab.session.isCheckBlock = role.kind === 'check'
     if (todoMark !== undefined) lab.session.beginCheck(todoMark, nowNs)
     else {
       const mark = lab.session.beginBlock(nowNs, messages)

@@ -1,6 +1,6 @@
 /** The check `read-recovers`: every running copy of the application answers the read again, without a restart. */
 import type { Verdict } from '../../../checkers/checker.ts'
-import { invalid, valid } from '../../../checkers/operation-helpers.ts'
+import { valid } from '../../../checkers/operation-helpers.ts'
 import { nothingJudged, withNotes } from '../../../checkers/scope.ts'
 import { appIds } from '../../../protocol/application/app-spec.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -31,12 +31,13 @@ export async function judgeReadRecovery(run: Run, workload: HttpWorkload): Promi
   const texts = [...failures].map(([copy, failure]) => describeFailure(copy, failure))
   const answering = copies.filter((copy) => !failures.has(copy))
   if (answering.length === 0) return nothingJudged(`the read got no usable answer: ${texts.join('; ') || 'no copy is running'}`)
-  return withNotes({ ...valid(`${answering.join(' ')} answered the read`), operations: answering.length, open: 0 }, texts)
+  const counts = { operations: answering.length, open: 0, evidence: { observations: answering.length, lastNs: run.clock.nowNs() } }
+  return withNotes({ ...valid(`${answering.join(' ')} answered the read`), ...counts }, texts)
 }
 
 function notRecovered(outage: ReadOutage): Verdict {
   const advice = 'The read must replace a broken connection by itself, without a restart of the application'
-  return { ...invalid(`${describeReadOutage(outage)}. ${advice}`, []), operations: 1, open: 0 }
+  return { verdict: 'invalid', why: `${describeReadOutage(outage)}. ${advice}`, witness: [], operations: 1, open: 0 }
 }
 
 /** Judges the copies that have not answered a check's reads, before the check restarts them. Returns whether one of them has answered now. */
