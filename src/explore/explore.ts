@@ -39,6 +39,15 @@ export interface FailingTrace extends Counterexample, Pick<Processes, 'ids' | 'n
 export interface ExploreOutcome {
   readonly code: number
   readonly failure: FailingTrace | null
+  /** Set if no violation was found, but a limit ended a search before it had covered its bounds. */
+  readonly incomplete?: IncompleteSearch
+}
+
+export interface IncompleteSearch {
+  /** `states` is the default number of states, which applies if the user gives no bound. `handler` is a limit within one step. */
+  readonly limit: 'states' | 'handler' | NonNullable<SearchResult['stoppedBy']>
+  /** The number of steps up to which every search that ran has covered all traces. */
+  readonly depth: number
 }
 
 /** Of the steps before a saved state, only the last are printed. */
@@ -125,7 +134,7 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
     for (const line of lines) request.print(line)
     if (violation.kind === 'limit') {
       say('unknown', `the search cannot go on: ${violation.why}`)
-      return { code: exit.unknown, failure: null }
+      return { code: exit.unknown, failure: null, incomplete: { limit: 'handler', depth: failed.search.depth } }
     }
     if (violation.kind === 'rule') say('broken', `${violation.name}: ${violation.why}`)
     else say('mistake', violation.why)
@@ -140,13 +149,18 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
       'note',
       `traces of more than ${Math.min(...depths)} steps were not all searched, so a bug that needs more steps may be missed. To search deeper, give a bound, such as --depth 30`,
     )
-  if (stoppedBy === null) say('passed', `no violation within these bounds. Checked: ${checkedRules(program).join(', ')}`)
+  const searched = depths.length === 0 ? 'within these bounds' : 'in the part that was searched'
+  if (stoppedBy === null) say('passed', `no violation ${searched}. Checked: ${checkedRules(program).join(', ')}`)
   else
     say(
       'unknown',
       `no violation so far, but the search is incomplete. Lower a bound${stoppedBy === 'signal' ? '' : `, or raise --${stoppedBy}`}`,
     )
-  return { code: stoppedBy === null ? exit.passed : stoppedBy === 'signal' ? exit.interrupted : exit.unknown, failure: null }
+  if (stoppedBy !== null) {
+    const depth = Math.min(...depths, results.at(-1)?.search.depth ?? 0)
+    return { code: stoppedBy === 'signal' ? exit.interrupted : exit.unknown, failure: null, incomplete: { limit: stoppedBy, depth } }
+  }
+  return { code: exit.passed, failure: null, ...(depths.length > 0 && { incomplete: { limit: 'states', depth: Math.min(...depths) } }) }
 }
 
 function lengthOf({ search }: SearchResult): number {

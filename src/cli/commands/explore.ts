@@ -3,8 +3,10 @@
 import { type BoundFlags, boundsAmong } from '../../explore/bound-flags.ts'
 import { planSearches } from '../../explore/bounds.ts'
 import { explore, findUsageProblem, formatCount, programToExplore } from '../../explore/explore.ts'
+import { describeIncomplete, exploreReportOf } from '../../explore/output/explore-report.ts'
 import type { Search } from '../../explore/search.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { packageVersion } from '../../package.ts'
 import { isMachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import { checkOutFolder } from '../../report/recording/simulated-run-writer.ts'
@@ -15,7 +17,7 @@ import { IS_INSPECTOR_OPEN } from '../../util/io/inspector-state.ts'
 import { type CliContext, printLine, withStopSignal } from '../context.ts'
 import type { ExploreFlags } from '../flags/explore-flags.ts'
 import { modeFromFlag } from '../flags/mode-flag.ts'
-import { checkWritable } from '../output/output-files.ts'
+import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
 const REDRAW_MS = 250
@@ -24,7 +26,7 @@ const FIRST_LINE_MS = 10_000
 
 export async function exploreCommand(
   context: CliContext,
-  { mode: named, bug: namedBug, from, step, time, memory, out, save, ...others }: ExploreFlags,
+  { mode: named, bug: namedBug, from, step, time, memory, out, save, json, ...others }: ExploreFlags,
   settings: Settings = {},
   loadedMode?: Mode,
 ): Promise<number> {
@@ -49,7 +51,7 @@ export async function exploreCommand(
   const setFlags = Object.entries(settings).map(([setting, value]) => setFlag(setting, value))
   if (setFlags.length > 0) checkSettings(program, flags)
   if (out !== undefined) checkOutFolder(out)
-  if (save !== undefined) checkWritable([save])
+  checkWritable([save, json].filter((file) => file !== undefined))
   const count = Math.max(...planSearches(program, flags).map(({ scripts }) => scripts.length))
   const clients = Array.from({ length: count }, (_, at) => `c${at + 1}`)
   const start = saved && {
@@ -60,13 +62,22 @@ export async function exploreCommand(
   const onProgress = progressReporter(context, progress)
   const print = (line: string): void => {
     progress.end()
-    printLine(context.stdout, line)
+    printLine(json === '-' ? context.stderr : context.stdout, line)
   }
   return withStopSignal(context, async (signal) => {
     // A pause at a breakpoint would use up the time.
     const deadlineMs = IS_INSPECTOR_OPEN ? Number.POSITIVE_INFINITY : performance.now() + time
     const limits = { deadlineMs, memoryBytes: memory, signal, onProgress }
-    const { code, failure } = await explore({ program, bug, flags, limits, start, print })
+    // The lines wait for the end of the search, since the first one depends on how it ends.
+    const lines: string[] = []
+    const outcome = await explore({ program, bug, flags, limits, start, print: (line) => lines.push(line) })
+    const { code, failure, incomplete } = outcome
+    if (incomplete !== undefined) print(describeIncomplete(incomplete))
+    for (const line of lines) print(line)
+    if (json !== undefined) {
+      const report = { ...exploreReportOf(program.name, bug, outcome), version: packageVersion() }
+      writeOutputOrPrint(context, json, `${JSON.stringify(report, null, 2)}\n`)
+    }
     if (failure === null) {
       for (const path of [out, save])
         if (path !== undefined) print(`${path} was not written, because the search found no violation to save`)

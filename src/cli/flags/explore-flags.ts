@@ -17,6 +17,7 @@ export interface ExploreFlags extends BoundFlags {
   readonly memory: number
   readonly out?: string
   readonly save?: string
+  readonly json?: string
 }
 
 const EXPLORE_HELP = `
@@ -77,5 +78,6 @@ export function addExploreFlags(command: Command): void {
     )
     .option('--out <folder>', 'save a failing trace for replay, report and debug')
     .option('--save <file>', 'save a failing trace as a schedule file, which splitbrain run can use as a test', parseSchedulePath)
+    .option('--json <file>', 'write the result as JSON; use - for standard output')
     .addHelpText('after', EXPLORE_HELP)
 }

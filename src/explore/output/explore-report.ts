@@ -1,0 +1,38 @@
+/** The summary of `splitbrain explore`: the first line of an incomplete search, and the result as JSON. */
+import { exit } from '../../util/exit-code-table.ts'
+import { plural } from '../../util/plural.ts'
+import type { ExploreOutcome, IncompleteSearch } from '../explore.ts'
+
+export interface ExploreReport {
+  readonly kind: 'explore'
+  readonly mode: string
+  readonly bug: string
+  /** It agrees with the exit code, so a search that ends at the default number of states has `passed`. */
+  readonly status: 'passed' | 'failed' | 'unknown'
+  /** Whether the result is final for the bounds: a violation was found, or all traces within them were searched. */
+  readonly complete: boolean
+  readonly incomplete?: IncompleteSearch & { readonly why: string }
+  /** The rule that the shortest failing trace breaks, unless it shows a mistake in the protocol. */
+  readonly rule?: string
+}
+
+const STATUSES = new Map<number, ExploreReport['status']>([
+  [exit.passed, 'passed'],
+  [exit.failed, 'failed'],
+])
+
+export function describeIncomplete({ depth }: IncompleteSearch): string {
+  return `The search is incomplete beyond ${plural(depth, 'step')}. Use "splitbrain chaos" to test longer runs`
+}
+
+export function exploreReportOf(mode: string, bug: string, { code, failure, incomplete }: ExploreOutcome): ExploreReport {
+  return {
+    kind: 'explore',
+    mode,
+    bug,
+    status: STATUSES.get(code) ?? 'unknown',
+    complete: incomplete === undefined,
+    ...(incomplete !== undefined && { incomplete: { ...incomplete, why: describeIncomplete(incomplete) } }),
+    ...(failure?.violation.kind === 'rule' && { rule: failure.violation.name }),
+  }
+}
