@@ -405,13 +405,15 @@ export interface AssertProtocolOptions {
 
 /** What a pass of `assertProtocol` left out. Each list is empty if there is nothing to say. */
 export interface ProtocolPass {
+  /** The operations whose results no check, history rule or guarantee judges. */
+  readonly notChecked: readonly string[]
   /** The operations that got no answer after the faults, and that neither `mustAnswer` nor `mayWait` names. */
   readonly notServed: readonly UnservedOperation[]
   /** The operations in a list `recovers.mustAnswer` that the workload never sent. */
   readonly notSent: readonly string[]
   /** Up to ten timers that no fault outlasted, the longest first, each with a process that set it. */
   readonly timersNotOutlasted: readonly { readonly name: string; readonly ms: number; readonly node: string }[]
-  /** All of these as the lines `not served: …` and `not tested: …` that `splitbrain sim` prints. */
+  /** All of these as the lines `not checked: …`, `not served: …` and `not tested: …` that `splitbrain sim` prints. */
   readonly leftOut: readonly string[]
 }
 

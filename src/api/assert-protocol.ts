@@ -57,8 +57,8 @@ async function assertSeeds(path: string, flags: readonly string[], seeds: string
 }
 
 function passOf(report: SimReport): Api.ProtocolPass {
-  const { notServed = [], notSent = [], timersNotOutlasted = [] } = report
-  return { notServed, notSent, timersNotOutlasted, leftOut: formatScope(report) }
+  const { notChecked = [], notServed = [], notSent = [], timersNotOutlasted = [] } = report
+  return { notChecked, notServed, notSent, timersNotOutlasted, leftOut: formatScope(report) }
 }
 
 function pathOf(file: string | { readonly href: string }): string {

@@ -2,6 +2,7 @@
 
 import type { HistoryEvent } from '../history/event-types.ts'
 import { withPureGlobals } from './invariants/determinism-guard.ts'
+import type { HistoryCheckResult } from './invariants/history-checks.ts'
 import { compareRuns, type StepDigest } from './invariants/replay-check.ts'
 import type { RecordedAction } from './nemesis/fault-actions.ts'
 import { describeRefusal } from './runner/refusal-log.ts'
@@ -33,13 +34,16 @@ export interface SimOptions {
   readonly repeatsOnlyFailure?: boolean
 }
 
-export interface SimResult extends RemarkedSeed {
-  /** The run's outcome. `thin`: too few operations succeeded, or a check lacked evidence. `unknown`: it is undecided. */
-  readonly verdict: 'valid' | 'invalid' | 'thin' | 'unknown'
+/** `thin`: too few operations succeeded, or a check lacked evidence. `unknown`: the run is undecided, and always says why. */
+type SimOutcome =
+  | { readonly verdict: 'valid' | 'invalid' | 'thin'; readonly whyUndecided?: undefined }
+  | { readonly verdict: 'unknown'; readonly whyUndecided: string }
+
+export type SimResult = SimOutcome & SimDetails
+
+interface SimDetails extends RemarkedSeed {
   readonly scenario: string
   readonly violation?: SimViolation
-  /** Why the verdict is `unknown`, if the code was refused or a directed scenario did not reach its end. */
-  readonly whyUndecided?: string
   /** A hash of all events, equal for identical runs. Null if no trace was recorded. */
   readonly traceHash: string | null
   readonly stats: SimStats
@@ -98,7 +102,7 @@ function repeatSeed(options: SimOptions, stepDigests: readonly StepDigest[], fir
   const { violation: _, ...undecided } = first
   if (refusal !== null) return { ...undecided, verdict: 'unknown', refusal, whyUndecided: describeRefusal(refusal) }
   const violation = toViolation({ error: difference }, stepDigests.at(-1)?.atUs ?? 0, new SimTrace(null, false))
-  return { ...first, verdict: 'invalid', violation }
+  return { ...first, verdict: 'invalid', whyUndecided: undefined, violation }
 }
 
 function drawTest({ mode, seed, changes }: SimOptions): SimTest {
@@ -116,32 +120,36 @@ function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTes
     observer: options.observer,
   })
   let violation: SimViolation | undefined
-  let passVerdict: 'valid' | 'thin' | 'unknown' = 'valid'
+  let outcome: SimOutcome = { verdict: 'valid' }
   try {
     withPureGlobals(() => run.execute())
     const checkResult = test.checkHistory(run.history)
     if (checkResult?.verdict.verdict === 'invalid') violation = toViolation(checkResult, run.nowUs, trace)
-    else if (checkResult !== null) passVerdict = checkResult.verdict.leftOut === undefined ? 'unknown' : 'thin'
-    else if (run.okUnderFaults < test.minOkOps) passVerdict = 'thin'
+    else if (checkResult !== null) outcome = outcomeOfOpenCheck(checkResult)
+    else if (run.okUnderFaults < test.minOkOps) outcome = { verdict: 'thin' }
   } catch (error) {
     violation = toViolation({ error: test.explainError?.(error) ?? error }, run.nowUs, trace)
   }
   const { first: refusal = null, notes = [] } = test.refusals ?? {}
   if (refusal !== null) violation = undefined
-  const whyUndecided = refusal !== null ? describeRefusal(refusal) : violation === undefined ? (test.whyUndecided ?? null) : null
-  const verdict = violation !== undefined ? 'invalid' : whyUndecided !== null ? 'unknown' : passVerdict
+  const whyUndecided = refusal === null ? (test.whyUndecided ?? null) : describeRefusal(refusal)
+  if (violation !== undefined) outcome = { verdict: 'invalid' }
+  else if (whyUndecided !== null) outcome = { verdict: 'unknown', whyUndecided }
   options.onFaults?.(run.faultActions)
   options.onHistory?.(run.history, violation?.witness ?? [])
   return {
     seed: options.seed,
-    verdict,
+    ...outcome,
     scenario: test.description,
     ...(violation && { violation }),
-    ...(whyUndecided !== null && { whyUndecided }),
     ...(refusal !== null && { refusal }),
     ...(notes.length > 0 && { notes }),
     ...(test.scopeOf !== undefined && { scope: test.scopeOf(run.longestFaultUs) }),
     traceHash: trace.hash(),
     stats: run.stats(),
   }
+}
+
+function outcomeOfOpenCheck({ check, verdict }: HistoryCheckResult): SimOutcome {
+  return verdict.leftOut === undefined ? { verdict: 'unknown', whyUndecided: `${check} is undecided: ${verdict.why}` } : { verdict: 'thin' }
 }

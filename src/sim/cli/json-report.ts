@@ -5,7 +5,7 @@ import { groupBy } from '../../util/group-by.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { plural } from '../../util/plural.ts'
 import { boolean, fields, list, number, oneOf, optional, text } from '../../util/schema.ts'
-import { formatRefusals, type SeedRefusal, type SeedRemarks } from '../runner/seed-remarks.ts'
+import { formatRefusals, type SeedRefusal, type SeedRemarks, type UndecidedSeed } from '../runner/seed-remarks.ts'
 import { formatScope, mergeScopes, SEED_SCOPE_FIELDS } from '../runner/seed-scope.ts'
 import type { SeedRangeSummary } from '../runner/seed-worker-pool.ts'
 import type { SearchCounts } from '../search/search-types.ts'
@@ -70,6 +70,7 @@ export const isSimReport = fields<SimReport>({
   seconds: number,
   repeated: optional(number),
   refusals: optional(list(fields<SeedRefusal>({ seed: number, why: text, caught: boolean }))),
+  whyUnknown: optional(list(fields<UndecidedSeed>({ seed: number, why: text, isRefusal: boolean }))),
   notes: optional(list(text)),
   ...SEED_SCOPE_FIELDS,
   coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),

@@ -95,9 +95,9 @@ export interface Scenario {
   readonly longestFaultUs?: number
   /**
    * For a protocol of the public API, so that an older schedule file keeps its result. 1: recovery waits for 30 s and any one write. 2: it
-   * waits for long timers, and judges each operation. 3: it also judges each key.
+   * waits for long timers, and judges each operation. 3: it also judges each key. 4: and each refusal that lasts.
    */
-  readonly livenessRules?: 1 | 2 | 3
+  readonly livenessRules?: 1 | 2 | 3 | 4
   readonly timerLateUs: number
   readonly thinkUs: number
   readonly timeoutUs: number

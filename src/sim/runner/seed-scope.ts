@@ -1,4 +1,4 @@
-/** What valid seeds did not test: timers that no fault outlasted, and operations that were not served. Neither changes a verdict. */
+/** What valid seeds did not test: timers that no fault outlasted, and operations that were not served or not checked. None changes a verdict. */
 import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { fields, list, number, optional, text } from '../../util/schema.ts'
@@ -30,6 +30,8 @@ export interface SeedScope {
   readonly longestFaultMs?: number
   /** The timers that are at least that long, the longest first. */
   readonly timersNotOutlasted?: readonly TimerLength[]
+  /** The operations that were sent, and whose results no check, history rule or guarantee judges. */
+  readonly notChecked?: readonly string[]
   readonly notServed?: readonly UnservedOperation[]
   /** The operations in a list `recovers.mustAnswer` that the workload never sent. Present, even if empty, once a seed has checked that list. */
   readonly notSent?: readonly string[]
@@ -41,6 +43,7 @@ export const SEED_SCOPE_FIELDS = {
   notServed: optional(
     list(fields<UnservedOperation>({ f: text, seeds: number, firstSeed: number, code: optional(text), key: optional(text) })),
   ),
+  notChecked: optional(list(text)),
   notSent: optional(list(text)),
 }
 
@@ -57,22 +60,27 @@ export function mergeScopes(scopes: readonly SeedScope[]): SeedScope {
     ...parts.reduce((first, part) => (part.firstSeed < first.firstSeed ? part : first)),
     seeds: parts.reduce((sum, { seeds }) => sum + seeds, 0),
   }))
+  const notChecked = [...new Set(scopes.flatMap((scope) => scope.notChecked ?? []))].sort()
   const [someNotSent, ...otherNotSent] = scopes.flatMap(({ notSent }) => (notSent === undefined ? [] : [notSent]))
   return {
     ...(faultsMs.length > 0 && { longestFaultMs }),
     ...(timersNotOutlasted.length > 0 && { timersNotOutlasted }),
+    ...(notChecked.length > 0 && { notChecked }),
     ...(notServed.length > 0 && { notServed }),
     ...(someNotSent !== undefined && { notSent: someNotSent.filter((f) => otherNotSent.every((others) => others.includes(f))) }),
   }
 }
 
-export function formatScope({ longestFaultMs = 0, timersNotOutlasted = [], notServed = [], notSent = [] }: SeedScope): string[] {
+export function formatScope(scope: SeedScope): string[] {
+  const { longestFaultMs = 0, timersNotOutlasted = [], notChecked = [], notServed = [], notSent = [] } = scope
   const lines = notServed.map(({ f, seeds, firstSeed, code, key }) => {
     const everyone = code === undefined ? 'from any client' : 'for every client'
     const fate = `${code === undefined ? 'gets no answer' : `ends with ${code}`}, ${key === undefined ? everyone : `for a key such as ${key}`}`
     const advice = `If it must be answered, set recovers: { mustAnswer: ['${f}'] }`
     return `not served: after the faults of ${plural(seeds, 'seed')} (first: ${firstSeed}), ${f} ${fate}. ${advice}`
   })
+  if (notChecked.length > 0)
+    lines.push(`not checked: the results of ${notChecked.join(', ')}. The protocol defines no check, history rule or guarantee for them`)
   if (notSent.length > 0) lines.push(`not tested: recovers.mustAnswer names ${notSent.join(', ')}, which the workload never sent`)
   if (timersNotOutlasted.length === 0) return lines
   const names = timersNotOutlasted.slice(0, MAX_PRINTED_TIMERS).map(({ name, ms, node }) => `${name} (${formatMs(ms)}, on ${node})`)

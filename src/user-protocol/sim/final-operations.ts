@@ -8,7 +8,16 @@ import type { Scenario } from '../../sim/runner/scenario.ts'
 import { FRESH_CLIENT } from '../../sim/sim-test.ts'
 import type { Program } from '../resolved-definition.ts'
 import { formatOp } from '../step-text.ts'
-import { FIRST_TIMEOUT_US, type FinalPhase, FinalRequests, type NextRequest, POLL_US, type Unanswered } from './final-requests.ts'
+import {
+  FIRST_TIMEOUT_US,
+  type FinalPhase,
+  FinalRequests,
+  kindOfRefusal,
+  type NextRequest,
+  POLL_US,
+  type Unanswered,
+} from './final-requests.ts'
+import type { Refusal } from './lasting-refusals.ts'
 import type { ObservedCluster } from './observed-cluster.ts'
 import { isWaitingPlausible, mayWait, mustAnswer } from './operation-rules.ts'
 import { QuorumOperations } from './quorum-operations.ts'
@@ -35,6 +44,7 @@ export class FinalOperations {
   readonly #cluster: OperationsInFlight
   readonly #judgesEach: boolean
   readonly #judgesKeys: boolean
+  readonly #judgesRefusals: boolean
   /** The operations that were in flight when the faults ended, and that must be answered. */
   #inFlight: readonly Op[] = []
   /** The length of the history when the fault phase ended, and when the last lasting fault did. */
@@ -47,6 +57,7 @@ export class FinalOperations {
     this.#cluster = cluster
     this.#judgesEach = scenario.livenessRules !== 1
     this.#judgesKeys = this.#judgesEach && scenario.livenessRules !== 2
+    this.#judgesRefusals = this.#judgesKeys && scenario.livenessRules !== 3
   }
 
   /** Only `at-least-once` promises an answer to each operation. An `at-most-once` write is lost for good if its node crashes. */
@@ -92,9 +103,9 @@ export class FinalOperations {
   /**
    * Sends each operation that has had no answer since the faults, and then each for its unanswered keys. Returns why one of them breaks
    * `recovers`, or null. Call it last: a request that rightly waits may stay in a queue of the protocol, and so keep another rule from
-   * coming true.
+   * coming true. `isNormal` tells whether a refusal also lasts without a fault.
    */
-  checkEach(phase: FinalPhase): string | null {
+  checkEach(phase: FinalPhase, isNormal: (refusal: Refusal) => boolean): string | null {
     if (!this.#judgesEach || this.#program.definition.recovers === false) return null
     const requests = this.#requests
     const written = requests.entries.length
@@ -107,12 +118,8 @@ export class FinalOperations {
       if (stalled !== null && required.includes(f)) return explainUnanswered(stalled)
     }
     const stalled = this.#checkReads(phase, requests.readsOfKeysSince(written))
-    return stalled ?? (this.#judgesKeys ? this.#checkKeys(phase) : null)
-  }
-
-  /** Sends requests until one succeeds, and returns null. Otherwise returns for how long it tried. */
-  tryAnything(phase: FinalPhase): string | null {
-    return this.#requests.retry(phase, () => this.#requests.draw(FRESH_CLIENT), { acceptsRefusal: false })?.waited ?? null
+    if (stalled !== null || !this.#judgesKeys) return stalled
+    return this.#checkKeys(phase) ?? (this.#judgesRefusals ? this.#checkRefusals(phase, isNormal) : null)
   }
 
   #checkKeys(phase: FinalPhase): string | null {
@@ -126,19 +133,48 @@ export class FinalOperations {
     return null
   }
 
-  /** A workload may reserve a key for one client. So if the new client never draws it, the one that was left without an answer tries. */
   #firstStuckKey(phase: FinalPhase, f: string, isForRemark: boolean): StuckKey | null {
     const requests = this.#requests
     for (const [key, oldClient] of requests.unansweredKeys(f)) {
       // The request for an earlier key may have had this one too.
       if (!requests.unansweredKeys(f).has(key)) continue
-      const mayRetry = this.#servesOldClients && phase.oldClients.includes(oldClient) && !phase.isBusy(oldClient)
-      const fresh = requests.ofKey(f, key, FRESH_CLIENT)
-      const next = fresh ?? (mayRetry ? requests.ofKey(f, key, oldClient) : null)
-      const stalled = next === null ? null : requests.retry(phase, next, { client: fresh === null ? oldClient : FRESH_CLIENT, isForRemark })
+      const series = this.#seriesFor(phase, f, key, oldClient)
+      const stalled = series === null ? null : requests.retry(phase, series.next, { client: series.client, isForRemark })
       if (stalled !== null) return { ...stalled, key }
     }
     return null
+  }
+
+  /** Repeats each operation of `mustAnswer` for the keys that it last refused. Returns why one stays refused because of a fault, or null. */
+  #checkRefusals(phase: FinalPhase, isNormal: (refusal: Refusal) => boolean): string | null {
+    const requests = this.#requests
+    for (const f of mustAnswer(this.#program).filter((name) => !mayWait(this.#program, name))) {
+      const normalKinds = new Set<string>()
+      const acceptsCode = (code: string): boolean => requests.isAnswerCode(code) || normalKinds.has(kindOfRefusal(code))
+      for (const [key, last] of requests.refusedKeys(f)) {
+        const series = acceptsCode(last.code ?? '') ? null : this.#seriesFor(phase, f, key, last.client)
+        const kind = series === null ? null : requests.refusalOf(phase, series.next, series.client)
+        if (series === null || kind === null || normalKinds.has(kind)) continue
+        if (isNormal({ f, key, kind })) {
+          normalKinds.add(kind)
+          continue
+        }
+        const stalled = requests.retry(phase, series.next, { client: series.client, acceptsCode })
+        if (stalled === null) continue
+        const lastKind = kindOfRefusal(stalled.code ?? kind)
+        if (lastKind === kind || !isNormal({ f, key, kind: lastKind })) return explainRefusal(stalled)
+      }
+    }
+    return null
+  }
+
+  /** A workload may reserve a key for one client. So if the new client never draws it, the one that last sent it tries. */
+  #seriesFor(phase: FinalPhase, f: string, key: string, oldClient: Id): { readonly next: NextRequest; readonly client: Id } | null {
+    const fresh = this.#requests.ofKey(f, key, FRESH_CLIENT)
+    if (fresh !== null) return { next: fresh, client: FRESH_CLIENT }
+    const mayRetry = this.#servesOldClients && phase.oldClients.includes(oldClient) && !phase.isBusy(oldClient)
+    const next = mayRetry ? this.#requests.ofKey(f, key, oldClient) : null
+    return next === null ? null : { next, client: oldClient }
   }
 
   get #servesOldClients(): boolean {
@@ -258,6 +294,10 @@ export class FinalOperations {
 
 function explainStuckKey(f: string, { waited, text, key }: StuckKey): string {
   return `${waited} after the last fault, ${text}, though other requests are served. Look for a lock or other state that a fault left behind for ${key}. If ${f} may wait as a lock does, name it in recovers.mayWait, and not in recovers.mustAnswer`
+}
+
+function explainRefusal({ waited, text }: Unanswered): string {
+  return `${waited} after the last fault, ${text}, though no such refusal lasts in runs without faults. Look for a lock or other state that a fault left behind. If the refusal is an answer of a working system, add its code to answerCodes`
 }
 
 function explainUnanswered({ waited, text, kinds }: Unanswered): string {

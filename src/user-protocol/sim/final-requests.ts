@@ -1,5 +1,6 @@
 /** Draws the requests of the recovery phase from the protocol's workload, and repeats each until it is answered. */
 import { ABANDONED } from '../../protocol/abandoned-result.ts'
+import { isDataError } from '../../protocol/data-errors.ts'
 import type { HistoryEntry, Id } from '../../protocol/public/types.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
@@ -13,6 +14,8 @@ import type { CustomWorkload } from './workload.ts'
 
 export const POLL_US = 50 * MS
 export const FIRST_TIMEOUT_US = SECOND
+/** Stands for the key of a request that has neither a key nor an argument. */
+const NO_KEY = ''
 const MAX_FINAL_READS = 8
 /** How often the workload is sampled for a write, for the operations that it sends at all, for one that it is known to send, and for keys. */
 const DRAWS = { write: 8, kinds: 60, oneKind: 2000, keys: 2000 }
@@ -30,6 +33,8 @@ export interface RetryOptions {
   readonly client?: Id
   /** Whether a failure that a working system gives too counts as an answer. Default true. */
   readonly acceptsRefusal?: boolean
+  /** Limits the failures that count as an answer to those with these codes. Default: all. */
+  acceptsCode?(code: string): boolean
   /** Whether no violation depends on the result. See `RecoveryWait.isOverForRemark`. */
   readonly isForRemark?: boolean
   readonly atLeastUs?: number
@@ -58,6 +63,11 @@ export interface Unanswered {
   readonly endUs: number
 }
 
+/** A code may hold an amount or the name of a client, as in `short by 12`. Codes that differ only in their numbers are of one kind. */
+export function kindOfRefusal(code: string): string {
+  return code.replaceAll(/-?\d[\d.]*/g, '#')
+}
+
 export class FinalRequests {
   readonly random: Random
   readonly #program: Program
@@ -80,8 +90,8 @@ export class FinalRequests {
     return this.#workload.entries
   }
 
-  draw(client: Id): ClientRequest {
-    return this.#workload.draw(client, this.random)
+  draw(client: Id, random = this.random): ClientRequest {
+    return this.#workload.draw(client, random)
   }
 
   drawWrite(client: Id): ClientRequest {
@@ -115,6 +125,30 @@ export class FinalRequests {
       }
     }
     return unanswered
+  }
+
+  /** Returns the keys whose last request of this operation was refused with a code that is not known as an answer, each with that entry. */
+  refusedKeys(f: string): Map<string, HistoryEntry> {
+    const refused = new Map<string, HistoryEntry>()
+    for (const entry of this.entries.filter((other) => other.f === f)) {
+      const keys = keysOf(entry)
+      for (const key of keys.length === 0 ? [NO_KEY] : keys) {
+        if (entry.outcome === 'fail' && !this.isAnswerCode(entry.code ?? '')) refused.set(key, entry)
+        else if (entry.outcome !== 'unknown') refused.delete(key)
+      }
+    }
+    return refused
+  }
+
+  isAnswerCode(code: string): boolean {
+    return isDataError(code) || this.#program.definition.answerCodes?.includes(code) === true
+  }
+
+  /** Repeats a request until it is answered, and returns the kind of its refusal; null if it is served or gets no answer. */
+  refusalOf(phase: FinalPhase, next: NextRequest, client: Id): string | null {
+    const isAnswered = this.retry(phase, next, { client, isForRemark: true }) === null
+    const { outcome, code = '' } = this.entries.at(-1) ?? {}
+    return isAnswered && outcome === 'fail' && !this.isAnswerCode(code) ? kindOfRefusal(code) : null
   }
 
   /**
@@ -155,7 +189,7 @@ export class FinalRequests {
         const op = toOp(drawSample(at), client, 0, this.#program)
         samples.push({ f: op.f, keys: keysOf(op) })
       }
-      if (samples[at]?.f === f && samples[at]?.keys.includes(key)) return () => drawSample(at)
+      if (samples[at]?.f === f && (key === NO_KEY || samples[at]?.keys.includes(key))) return () => drawSample(at)
     }
     return null
   }
@@ -166,14 +200,14 @@ export class FinalRequests {
 
   /** Sends new requests until one is answered, and returns null; or until the wait is over. */
   retry(phase: FinalPhase, next: NextRequest, options: RetryOptions = {}): Unanswered | null {
-    const { client, acceptsRefusal = true, isForRemark = false, atLeastUs = 0 } = options
+    const { client, acceptsRefusal = true, acceptsCode = () => true, isForRemark = false, atLeastUs = 0 } = options
     const wait = this.beginWait(phase)
     const kinds = new Set<string>()
     for (let timeoutUs = FIRST_TIMEOUT_US; ; ) {
       const request = next()
       const { outcome, code = '' } = phase.tryRequest(request, timeoutUs, client)
       const mayFail = this.#mayFail(request.f) || code === 'differs' || code === 'not-a-number'
-      if (outcome === 'ok' || (outcome === 'fail' && acceptsRefusal && mayFail)) return null
+      if (outcome === 'ok' || (outcome === 'fail' && acceptsRefusal && mayFail && acceptsCode(code))) return null
       kinds.add(request.f)
       const isSilent = outcome === 'info' && code !== ABANDONED.code
       if ((isForRemark ? wait.isOverForRemark : wait.isOver) && wait.waitedUs >= atLeastUs) {

@@ -1,5 +1,6 @@
 /** Checks the history of a simulated run, and finds the operation at which it first went wrong. */
-import { storeOfOperation } from '../../checkers/subhistory-check.ts'
+import { checkers } from '../../checkers/registry.ts'
+import { operationsJudgedBy, storeOfOperation } from '../../checkers/subhistory-check.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryEntry, Rule } from '../../protocol/public/types.ts'
 import { checkSimHistory, type HistoryCheckResult } from '../../sim/invariants/history-checks.ts'
@@ -18,7 +19,7 @@ export function checkHistory(
 ): HistoryCheckResult | null {
   const { checks, definition } = program
   // Leave out user-defined operations, because the built-in checks do not understand them.
-  const known = history.filter(({ f }) => isKeyValue(program, f) || storeOfOperation(f) !== 'keys')
+  const known = history.filter(({ f }) => isBuiltIn(program, f))
   const result = checkSimHistory(known, checks)
   if (result?.verdict.verdict === 'invalid') {
     const { check } = result
@@ -42,6 +43,18 @@ export function checkHistory(
   }
   // If the faults let no operation succeed, the rule `answers` decides the seed instead of the lack of evidence.
   return result?.verdict.leftOut !== undefined && !history.some(({ type }) => type === 'ok') ? null : result
+}
+
+/** Returns the operations in the history whose results nothing judges. A `history` rule or a guarantee receives them all. */
+export function uncheckedOperations(program: Program, entries: readonly HistoryEntry[]): string[] {
+  const { history, guarantees } = program.definition
+  if (Object.keys({ ...history, ...guarantees }).length > 0) return []
+  const judged = program.checks.flatMap((name) => checkers.get(name) ?? []).flatMap(operationsJudgedBy)
+  return [...new Set(entries.map(({ f }) => f))].filter((f) => !isBuiltIn(program, f) || !judged.includes(f))
+}
+
+function isBuiltIn(program: Program, f: string): boolean {
+  return isKeyValue(program, f) || storeOfOperation(f) !== 'keys'
 }
 
 const answeredAt = ({ end, abandonedAt = end }: HistoryEntry): number => abandonedAt

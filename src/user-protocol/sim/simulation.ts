@@ -16,7 +16,8 @@ import type { RefusalLog } from '../../sim/runner/refusal-log.ts'
 import { defaultSettings, type ScenarioChanges } from '../../sim/runner/scenario.ts'
 import { mergeScopes, type SeedScope } from '../../sim/runner/seed-scope.ts'
 import type { DirectedPhase, OutgoingMessage, ProgressCheck, RecoveryPhase, RuleWitness, RunAccess, SimTest } from '../../sim/sim-test.ts'
-import { simulate } from '../../sim/simulate.ts'
+import { FRESH_CLIENT } from '../../sim/sim-test.ts'
+import { type SimResult, simulate } from '../../sim/simulate.ts'
 import type { SimOverrides, Simulation } from '../../sim/simulation.ts'
 import type { SimEndpoint } from '../../sim/world/endpoint.ts'
 import { FAULT_FREE_NETWORK } from '../../sim/world/network.ts'
@@ -30,8 +31,9 @@ import { firstBrokenRule } from '../rules-and-workload.ts'
 import { configureSeed } from './configuration.ts'
 import { runScenario, type ScriptFailure } from './directed-script.ts'
 import { FinalOperations } from './final-operations.ts'
-import { POLL_US } from './final-requests.ts'
-import { checkHistory } from './history-rules.ts'
+import { FinalRequests, POLL_US } from './final-requests.ts'
+import { checkHistory, uncheckedOperations } from './history-rules.ts'
+import { type ControlRun, lastsWithoutFaults } from './lasting-refusals.ts'
 import { drawLiarFaults } from './liars.ts'
 import { drawLongFaults } from './long-fault-plan.ts'
 import { ObservedCluster, situationsOf, validVerdictSituation } from './observed-cluster.ts'
@@ -59,6 +61,8 @@ import { CustomWorkload } from './workload.ts'
  */
 const WANTED_OK_OPS = 3
 const ANSWERS_AT_ALL = 'answers'
+/** The mean time between two faults of a control run. It is so long that none occurs. */
+const NO_FAULTS_US = 1e15
 
 export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): Simulation {
   const program = programOf(mode)
@@ -77,7 +81,7 @@ export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): S
     scenarios: Object.keys(program.definition.scenarios ?? {}),
     expectedRules: new Map(Object.entries(program.bugs).map(([name, { caughtBy }]) => [name, caughtBy])),
     // The rules, the workload and the scenarios of a seed share one instance of the protocol. Each machine makes its own.
-    drawTest: (simulated, seed, changes) => new CustomSimTest(simulated, ownInstance(program, 'rules'), seed, changes, overrides, false),
+    drawTest: (simulated, seed, changes) => new CustomSimTest(simulated, ownInstance(program, 'rules'), seed, changes, overrides, null),
     ...(!hasObjectRole(program.definition) && {
       createGuidedSearch: (simulated, bug, seed, counts) => new ProtocolSearch(simulated, program, bug, seed, counts),
       createShrinkEngine: (simulated, bug, schedule) => new ProtocolShrinkEngine(simulated, program, bug, schedule),
@@ -110,15 +114,13 @@ class CustomSimTest implements SimTest {
   readonly #program: Program
   readonly #cluster: ObservedCluster
   readonly #finalOperations: FinalOperations
-  /** Whether this run has no faults, and only tests that the protocol answers at all. */
-  readonly #isControl: boolean
+  /** Set if this run has no faults, and only answers a question of another run. */
+  readonly #control: ControlRun | null
   readonly #restoreBuiltIns: (() => string | null) | undefined
   readonly #waitLimits: WaitLimits
   #run: RunAccess | null = null
   #hasLongFaults = false
   #faultsEndedUs = 0
-  /** For how long no operation succeeded, in a run without faults. */
-  #silence: string | null = null
   /** A violated guarantee or a failure to recover. It is reported after the history check, since a wrong answer is often the cause. */
   #deferred: Violation | null = null
   /** Why the final operations did not succeed. */
@@ -128,10 +130,18 @@ class CustomSimTest implements SimTest {
   /** How the directed scenario failed under a deliberate bug. A broken rule is reported in its place, since it explains more. */
   #scriptFailure: ScriptFailure | null = null
 
-  constructor(mode: MachineMode, program: Program, seed: number, changes: ScenarioChanges, overrides: SimOverrides, isControl: boolean) {
+  constructor(
+    mode: MachineMode,
+    program: Program,
+    seed: number,
+    changes: ScenarioChanges,
+    overrides: SimOverrides,
+    control: ControlRun | null,
+  ) {
+    const isControl = control !== null
     this.#mode = mode
     this.#program = program
-    this.#isControl = isControl
+    this.#control = control
     this.#restoreBuiltIns = isControl ? undefined : program.file?.watchBuiltIns()
     const user = {
       ...overrides,
@@ -142,7 +152,9 @@ class CustomSimTest implements SimTest {
     const plain = { size: user.nodes, settings: defaultSettings(mode) }
     try {
       this.scenario = { ...drawScenario(mode, program, seed, isControl ? plain : configureSeed(mode, program, seed, user)), ...changes }
-      this.scriptedFaults = [...drawScriptedFaults(this.scenario, allowedFaults(program)), ...drawLiarFaults(program, this.scenario)]
+      this.scriptedFaults = isControl
+        ? []
+        : [...drawScriptedFaults(this.scenario, allowedFaults(program)), ...drawLiarFaults(program, this.scenario)]
       this.direct = this.scenario.directed === undefined ? undefined : (phase) => this.#runScenario(phase)
     } catch (error) {
       // Throw the protocol's mistake when the run begins, so that it is reported as this seed's violation.
@@ -224,7 +236,7 @@ class CustomSimTest implements SimTest {
 
   get progress(): ProgressCheck | undefined {
     const { progress } = this.#program.definition
-    if (progress === undefined || this.#isControl || this.scenario.clients.length === 0) return undefined
+    if (progress === undefined || this.#control !== null || this.scenario.clients.length === 0) return undefined
     const limits = progressLimits(progress, allowedFaults(this.#program), this.#cluster.world)
     const check: ProgressCheck['check'] = (phase, faults) => {
       // An edited schedule may name a quorum that the protocol cannot rely on.
@@ -241,7 +253,7 @@ class CustomSimTest implements SimTest {
   }
 
   get stepDigests(): SimTest['stepDigests'] {
-    return this.#isControl ? undefined : this.#cluster.stepDigests
+    return this.#control === null ? this.#cluster.stepDigests : undefined
   }
 
   get refusals(): RefusalLog {
@@ -257,7 +269,7 @@ class CustomSimTest implements SimTest {
   }
 
   drawLongFaults(): LongFaultPlan | null {
-    const plan = drawLongFaults(this.#program, this.scenario.seed, this.#cluster)
+    const plan = this.#control === null ? drawLongFaults(this.#program, this.scenario.seed, this.#cluster) : null
     this.#hasLongFaults = plan !== null
     return plan
   }
@@ -272,6 +284,7 @@ class CustomSimTest implements SimTest {
         ? { longestFaultMs: Math.floor(longestFaultUs / MS), timersNotOutlasted }
         : {},
       {
+        notChecked: uncheckedOperations(this.#program, this.workload.entries),
         notServed: [...notServed]
           .filter(([f]) => !mayWait(this.#program, f))
           .map(([f, { code, key }]) => ({
@@ -292,8 +305,8 @@ class CustomSimTest implements SimTest {
   }
 
   checkRecovery(phase: RecoveryPhase): void {
-    if (this.#isControl) {
-      this.#silence = this.#finalOperations.tryAnything(phase)
+    if (this.#control !== null) {
+      this.#control.script(new FinalRequests(this.#program, this.workload, this.scenario.seed, this.#waitLimits), phase)
       return
     }
     const stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations.check(phase)
@@ -307,7 +320,12 @@ class CustomSimTest implements SimTest {
   }
 
   #checkEachOperation(phase: RecoveryPhase): Violation | null {
-    this.#stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations.checkEach(phase)
+    const { seed, clients } = this.scenario
+    const runControl = (control: ControlRun): boolean => this.#runControl(control).verdict === 'valid'
+    const setup = [this.#run?.bug, this.#controlChanges, this.#cluster.refusalsAreMistakes]
+    const run = { seed, clients, setup, requests: this.workload.entries.length, lengthUs: phase.nowUs, runControl }
+    this.#stalled =
+      clients.length === 0 ? null : this.#finalOperations.checkEach(phase, (refusal) => lastsWithoutFaults(this.#mode, refusal, run))
     return this.#stalled === null ? null : new Stall('recovers', this.#stalled)
   }
 
@@ -322,16 +340,12 @@ class CustomSimTest implements SimTest {
   }
 
   checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
-    if (!this.#isControl) {
-      const result = checkHistory(this.#program, history, this.workload.entries)
-      const failure = this.#builtInMistake() ?? this.#deferred
-      if (failure !== null) throw failure
-      if (this.#scriptFailure?.isAssertion === true && result?.verdict.verdict !== 'invalid') throw this.#scriptFailure.error
-      return result
-    }
-    if (this.#hasSucceeded) return null
-    const why = `no operation succeeded in ${this.#silence}, even without faults. ${adviceOnAnswering(this.#program)}`
-    throw new Violation(ANSWERS_AT_ALL, why)
+    if (this.#control !== null) return null
+    const result = checkHistory(this.#program, history, this.workload.entries)
+    const failure = this.#builtInMistake() ?? this.#deferred
+    if (failure !== null) throw failure
+    if (this.#scriptFailure?.isAssertion === true && result?.verdict.verdict !== 'invalid') throw this.#scriptFailure.error
+    return result
   }
 
   /** Undoes the run's changes to built-in objects, so that they reach no other seed, and returns the mistake if there were any. */
@@ -364,18 +378,33 @@ class CustomSimTest implements SimTest {
     return this.workload.entries.some(({ outcome }) => outcome === 'ok')
   }
 
-  #requireAnswersWithoutFaults(): void {
-    const { seed, nodes, settings, livenessRules, clockSpreadMs } = this.scenario
+  get #controlChanges(): Partial<CustomScenario> {
+    const { nodes, settings, livenessRules, clockSpreadMs, keys } = this.scenario
+    return { nodes, settings, livenessRules, clockSpreadMs, keys, network: FAULT_FREE_NETWORK, faultEveryUs: NO_FAULTS_US }
+  }
+
+  #runControl(control: ControlRun): SimResult {
+    const { seed } = this.scenario
     const { refusalsAreMistakes } = this.#cluster
-    const drawTest: Simulation['drawTest'] = (mode, _, changes) =>
-      new CustomSimTest(mode, this.#program, seed, changes, { refusalsAreMistakes }, true)
-    const { violation, refusal = null } = simulate({
+    const drawTest: Simulation['drawTest'] = (mode) =>
+      new CustomSimTest(mode, this.#program, seed, this.#controlChanges, { refusalsAreMistakes }, control)
+    return simulate({
       mode: { ...this.#mode, situations: [], simulation: { drawTest } },
       seed,
       bug: this.#run?.bug ?? 'none',
-      skipsFaultPhase: true,
-      changes: { nodes, settings, livenessRules, clockSpreadMs, network: FAULT_FREE_NETWORK },
+      skipsFaultPhase: !control.hasLoad,
+      rowsOnDemand: true,
     })
+  }
+
+  #requireAnswersWithoutFaults(): void {
+    const script: ControlRun['script'] = (requests, phase) => {
+      const silence = requests.retry(phase, () => requests.draw(FRESH_CLIENT), { acceptsRefusal: false })
+      if (silence === null) return
+      const why = `no operation succeeded in ${silence.waited}, even without faults. ${adviceOnAnswering(this.#program)}`
+      throw new Violation(ANSWERS_AT_ALL, why)
+    }
+    const { violation, refusal = null } = this.#runControl({ hasLoad: false, script })
     this.refusals.first ??= refusal
     this.refusals.stopIfRefused()
     if (violation !== undefined) throw new Violation(violation.invariant, violation.why)

@@ -67,7 +67,7 @@ test('a pass says if most operations ended as unknown', async () => {
 test('an operation that needs all nodes breaks progress, but not in a schedule or under a key from before that rule', async () => {
   expect((await run('sim --mode ./waits-for-all.ts --seeds 17 --minimise --save all.schedule')).code).toBe(1)
   expect((await run('sim --schedule all.schedule')).code).toBe(1)
-  write('earlier.schedule', read('all.schedule').replace('start livenessRules 3\n', ''))
+  write('earlier.schedule', read('all.schedule').replace('start livenessRules 4\n', ''))
   expect((await run('sim --schedule earlier.schedule')).code).toBe(0)
 
   const rules = (progress: string): string => `{ nodes: 3, operations: { hello: {}, census: {} }, progress: { quorum: 2, ${progress} } }`
