@@ -8,7 +8,15 @@ import type { NodeExit, SupervisedProcess } from './process/supervised-process.t
 
 /** An event that a cluster emits. `time` is in nanoseconds since the run began. */
 export type ClusterEvent =
-  | { readonly type: 'node'; readonly time: number; readonly node: EndpointId; readonly incarnation?: number; readonly event: MachineEvent }
+  | {
+      readonly type: 'node'
+      readonly time: number
+      readonly node: EndpointId
+      readonly incarnation?: number
+      /** Whether the event is the first in its message from the node. */
+      readonly startsMessage?: boolean
+      readonly event: MachineEvent
+    }
   /** A process exited without being killed by the lab. With `command`, only that command of an application's copy has, and the copy goes on. */
   | {
       readonly type: 'exit'

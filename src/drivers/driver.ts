@@ -6,7 +6,8 @@
 import type { LauncherContext, NodeLauncher } from '../cluster/node-handle.ts'
 import type { LinkUsage } from '../network/tcp/link-usage.ts'
 import type { Network, TransitReport } from '../network/types.ts'
-import type { EndpointId } from '../protocol/machine.ts'
+import type { ClientAnswer } from '../protocol/cluster-view.ts'
+import type { EndpointId, InspectQuery } from '../protocol/machine.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
 import type { Span } from '../report/outage.ts'
 import type { SyncMode } from '../runtime/process/ipc-messages.ts'
@@ -160,6 +161,8 @@ export interface Driver {
   /** Opens the connection of one client, for the prompt or for the load. */
   connect(options: ConnectionOptions): Promise<ClientConnection>
   connectProbe(options: ProbeConnectionOptions): Promise<ProbeConnection>
+  /** See `ClusterInspector.inspectClients`. Omitted if the clients are no state machines. */
+  inspectClients?(query: InspectQuery): Promise<readonly ClientAnswer[]>
   /** Runs a load in the driver's own way. If omitted, the load runs in the main thread, over connections from `connect`. */
   startLoad?(plan: LoadPlan, options: LoadOptions): Promise<LoadGenerator>
   /**

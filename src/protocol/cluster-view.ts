@@ -95,10 +95,17 @@ export interface ClusterInspector {
   helpers?(): readonly NodeView[]
   /** Returns the clients that have been used at the prompt. `inspect` can query them too. */
   clients?(): readonly EndpointId[]
+  /** Queries every running client, also those of the load and the health probe. Their earlier events have then reached the observer. */
+  inspectClients?(query: InspectQuery): Promise<readonly ClientAnswer[]>
   /** Reads the write-ahead log of a dead or paused process; null if it is unreadable. An unchanged log is the same array each time. */
   stoppedLog?(id: EndpointId): Promise<readonly Uint8Array[] | null>
   /** What `ModeObservers.createRunObserver` returned for this run. */
   readonly observer?: RunObserver | undefined
+}
+
+export interface ClientAnswer {
+  readonly id: EndpointId
+  readonly answer: unknown
 }
 
 /** The process that an event comes from, and when the lab learned of it, in milliseconds since the start of the run. */
@@ -106,6 +113,8 @@ export interface EventOrigin {
   readonly id: EndpointId
   readonly incarnation: number
   readonly atMs: number
+  /** Whether the event is the first in its message from a node. */
+  readonly startsMessage?: boolean | undefined
 }
 
 /** Receives the events of all processes of one live run, clients included. */

@@ -82,12 +82,33 @@ export interface TaskProgress {
   readonly from: readonly EndpointId[]
 }
 
+/** Why an invariant could not be judged. */
+export interface SkipReason {
+  readonly code:
+    | 'never-quiet'
+    | 'no-answer'
+    | 'state-too-large'
+    | 'asleep'
+    | 'down'
+    | 'unreadable-disk'
+    | 'client-ended'
+    | 'too-many-events'
+    | 'events-lost'
+    | 'resumed'
+    | 'rule-too-slow'
+  readonly why: string
+}
+
 export interface InvariantRow {
   readonly name: string
   /** Whether the invariant has held so far; null if there is nothing to check yet. */
   readonly holds: boolean | null
   /** The evidence of a violation, or a summary of what was checked. */
   readonly why: string
+  /** How often the invariant has been judged. The event stream has neither this member nor the next. */
+  readonly observations?: number
+  /** Set if the latest attempt to judge the invariant failed. `holds` then covers only the run up to an earlier moment. */
+  readonly skipped?: SkipReason
 }
 
 /** Checks invariants on a running cluster from the nodes' reports, in bounded memory. Once violated, an invariant stays violated. */
@@ -95,7 +116,7 @@ export interface InvariantWatch {
   checkStatuses(nodes: readonly NodeView[]): void
   onEvent(node: EndpointId, event: MachineEvent): void
   /** Queries the nodes for extra data, to check invariants that cannot be checked from their regular status reports. */
-  poll?(cluster: ClusterInspector): Promise<void>
+  poll?(cluster: ClusterInspector, purpose?: 'sample' | 'check'): Promise<void>
   rows(): readonly InvariantRow[]
 }
 

@@ -1,11 +1,13 @@
 /** The state of an invariant that is checked while a cluster runs: not yet checked, held so far, or permanently violated. */
-import type { InvariantRow } from './display-types.ts'
+import type { InvariantRow, SkipReason } from './display-types.ts'
 
 export class LiveInvariant {
   readonly #name: string
   readonly #pendingText: string
   #checked: string | null = null
   #violation: string | null = null
+  #skipped: SkipReason | null = null
+  #observations = 0
 
   /** `pendingText` is the explanation shown for the invariant until there is something to check. */
   constructor(name: string, pendingText: string) {
@@ -13,17 +15,33 @@ export class LiveInvariant {
     this.#pendingText = pendingText
   }
 
+  get observations(): number {
+    return this.#observations
+  }
+
   markHeld(checked: string): void {
+    this.#observations++
     this.#checked = checked
+    this.#skipped = null
   }
 
   /** Marks the invariant as violated. Only the evidence of the first violation is kept. */
   markViolated(evidence: string): void {
+    this.#observations++
     this.#violation ??= evidence
   }
 
+  /** Notes that an attempt to judge the invariant failed. The next `markHeld` clears the reason. */
+  markSkipped(reason: SkipReason): void {
+    this.#skipped = reason
+  }
+
   get row(): InvariantRow {
-    if (this.#violation !== null) return { name: this.#name, holds: false, why: this.#violation }
-    return { name: this.#name, holds: this.#checked === null ? null : true, why: this.#checked ?? this.#pendingText }
+    const common = { name: this.#name, observations: this.#observations }
+    if (this.#violation !== null) return { ...common, holds: false, why: this.#violation }
+    const holds = this.#checked === null ? null : true
+    const skipped = this.#skipped
+    if (skipped === null) return { ...common, holds, why: this.#checked ?? this.#pendingText }
+    return { ...common, holds, skipped, why: `${holds ? 'in earlier samples, but not checked now' : 'not checked yet'}: ${skipped.why}` }
   }
 }

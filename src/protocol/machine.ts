@@ -258,3 +258,8 @@ export function emptyOutput(): Output {
 
 /** The event type for a line printed by a user-written protocol. Its `text` starts with the source location: `mine.ts:12: …`. */
 export const PRINT_EVENT = '$print'
+/** The event type by which a process tells the run's observer about its unsynced steps. It ticks no logical clock, and is not shown. */
+export const JOURNAL_EVENT = '$journal'
+/** The event type by which a load client that ends gives the run's observer its last `state`, which is its answer to STATE_QUERY. */
+export const CLIENT_END_EVENT = '$ended'
+export const STATE_QUERY: InspectQuery = { what: 'mode', about: 'state', args: {} }

@@ -1,6 +1,7 @@
 /** Keeps the durable part of a process's state in the write-ahead log: a snapshot, followed by one record of changes per handler call. */
 import { decode, encode } from '../protocol/codec.ts'
 import type { Output } from '../protocol/machine.ts'
+import { fnv1a } from '../util/fnv1a.ts'
 import { applyChange, type Change } from './change-tracker.ts'
 import { parseData, stringifyData } from './data-text.ts'
 
@@ -23,6 +24,7 @@ export class DurableState {
   /** The log positions of snapshots that are not durable yet. */
   #pendingSnapshots: number[] = []
   #charactersUntilSnapshot = 0
+  #changesSinceSnapshot = 0
   readonly #initial: string
 
   constructor(root: object) {
@@ -40,6 +42,7 @@ export class DurableState {
     this.#position = log.length
     this.#synced = log.length
     const [snapshot, ...changes] = this.#records
+    this.#changesSinceSnapshot = changes.length
     if (snapshot === undefined) return
     Object.assign(this.#root, this.recoverable())
     this.#charactersUntilSnapshot = changes.reduce((left, text) => left - text.length, intervalAfter(snapshot))
@@ -50,15 +53,22 @@ export class DurableState {
     return this.#position > this.#synced ? this.#position : null
   }
 
+  /** Identifies the log's last record, also after a recovery. A position cannot, since compaction shifts positions at the next start. */
+  get tip(): string {
+    return `${this.#changesSinceSnapshot}:${fnv1a(0, this.#records.at(-1) ?? '')}`
+  }
+
   /** Stores the changes of one handler as one record, so that a crash keeps all of them or none. */
   store(changes: readonly Change[], output: Output): void {
     if (changes.length === 0) return
     let text = stringifyData(changes)
     this.#position++
+    this.#changesSinceSnapshot++
     this.#charactersUntilSnapshot -= text.length
     if (this.#charactersUntilSnapshot < 0) {
       text = stringifyData(this.#root)
       this.#charactersUntilSnapshot = intervalAfter(text)
+      this.#changesSinceSnapshot = 0
       this.#pendingSnapshots.push(this.#position)
     }
     this.#records.push(text)

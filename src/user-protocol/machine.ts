@@ -25,8 +25,9 @@ import type { Lie } from './lies.ts'
 import { LiveObject } from './live-object.ts'
 import { copyPlain } from './plain-data.ts'
 import { LimitReached, ProtocolMistake, type StepRefusal } from './protocol-errors.ts'
-import { ownInstance, type Program, roleOf } from './resolved-definition.ts'
+import { isClientId, ownInstance, type Program, roleOf } from './resolved-definition.ts'
 import { abandonOperation, type Effects, initialState, type ProcessEvent, type ProcessState } from './run-handler.ts'
+import { StepJournal } from './step-journal.ts'
 import { timerName } from './step-text.ts'
 import { TrackedProcess } from './tracked-process.ts'
 import { fromWire, toWire } from './wire-messages.ts'
@@ -83,6 +84,8 @@ export class RoleMachine implements Machine {
   readonly #actionResults = new Map<number, ActionResult>()
   /** Messages from this process to itself, which the runtime does not carry. `held` ones wait until the log is synced to `upTo`. */
   readonly #loopback = { ready: new Fifo<Message>(), held: new Fifo<{ readonly message: Message; readonly upTo: number }>() }
+  /** Only a server with `always` rules has a journal, and only if no simulator observes its steps. */
+  #journal: StepJournal | null = null
   #start = { incarnation: 1, lostDisk: false }
   #reachable: readonly Id[] | null = null
 
@@ -144,10 +147,17 @@ export class RoleMachine implements Machine {
     return query.what === 'status' ? {} : null
   }
 
+  get #needsJournal(): boolean {
+    const { program, id } = this.#options
+    return this.observer === null && !isClientId(id) && program.definition.always !== undefined
+  }
+
   #receive(input: Input, turn: Turn): void {
     if (input.kind === 'start') {
       this.#start = { incarnation: input.incarnation, lostDisk: input.lostDisk }
       this.#durable.recover(input.log)
+      if (this.#needsJournal) this.#journal = new StepJournal(this.#durable)
+      this.#journal?.onRecovered(turn.output)
       this.#queue.start(input.incarnation)
       this.#run({ kind: 'start' }, turn)
     } else if (input.kind === 'message') {
@@ -155,6 +165,7 @@ export class RoleMachine implements Machine {
       if (message !== null) this.#run({ kind: 'message', from: input.from, message }, turn)
     } else if (input.kind === 'stored' && input.stream === 'log') {
       this.#durable.synced(input.upTo, turn.output)
+      this.#journal?.settle(input.upTo, turn.output)
       const { ready, held } = this.#loopback
       for (let first = held.peek(); first !== undefined && first.upTo <= input.upTo; first = held.peek()) {
         ready.push(first.message)
@@ -235,7 +246,9 @@ export class RoleMachine implements Machine {
     })
     this.observer?.after(effects, this.#durable.unsynced, output)
     this.#send(effects, output)
+    this.#journal?.beforeEvents(effects, output)
     output.events.push(...effects.events)
+    this.#journal?.afterEvents(effects, output)
     if (effects.ended !== null) this.#endOperation(turn, effects.ended.result, event.kind === 'message' ? event.from : undefined)
     return effects
   }

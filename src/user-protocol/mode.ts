@@ -23,9 +23,10 @@ import { dataOf, declaredCommandsOf } from './view/declared-commands.ts'
 import { historyChecksOf } from './view/history-rules.ts'
 import { InspectedMachine } from './view/inspected-machine.ts'
 import { atEndChecksOf, guaranteesOf } from './view/live-guarantees.ts'
-import { createInvariantWatch, createView } from './view/live-view-and-rules.ts'
+import { RuleWatch } from './view/live-rules.ts'
+import { createView } from './view/live-view.ts'
 import { createPicture } from './view/picture.ts'
-import { RunMemory } from './view/sampled-world.ts'
+import { RunMemory } from './view/run-memory.ts'
 import { declaredSubjectsOf } from './view/subjects.ts'
 import { fromWire } from './wire-messages.ts'
 
@@ -55,8 +56,6 @@ export function toMode(program: Program): CustomMode {
   const hasInvariants = Object.keys(definition.always ?? {}).length > 0
   const atEndChecks = atEndChecksOf(program)
   const checks = [...program.checks, ...guaranteesOf(program), ...historyChecksOf(program), ...atEndChecks]
-  // A lab leaves out invariants that no sample could show. If they are all that there is, a round must have no verdict instead.
-  const chaosChecks = checks.length === 0 && hasInvariants ? [INVARIANTS_CHECK] : atEndChecks.map(({ name }) => name)
   return {
     program,
     name: program.name,
@@ -76,7 +75,7 @@ export function toMode(program: Program): CustomMode {
     createHelper: (options) => create({ ...options, members: options.nodes }),
     subjects: [...subjectsOf(columns), ...declaredSubjectsOf(program)],
     checks: [...checks, ...(hasInvariants ? [INVARIANTS_CHECK] : [])],
-    observers: { createRunObserver: () => new RunMemory(), createInvariantWatch: () => createInvariantWatch(program) },
+    observers: { createRunObserver: () => new RunMemory({ hasRules: hasInvariants }), createInvariantWatch: () => new RuleWatch(program) },
     topology: {
       defaultNodeCount: program.nodeCount,
       ...(columns.includes('role') && { leaderLabels: DEFAULT_LEADER_LABELS }),
@@ -89,7 +88,7 @@ export function toMode(program: Program): CustomMode {
       helpers: () => program.helpers,
     },
     faults: { ...(Object.keys(definition.lies ?? {}).length > 0 && { lies: liesOf(definition.lies ?? {}) }) },
-    chaos: (_settings, nodes) => ({ ...chaosProfileOf(program, nodes), checks: chaosChecks }),
+    chaos: (_settings, nodes) => ({ ...chaosProfileOf(program, nodes), checks: atEndChecks.map(({ name }) => name) }),
     health: {
       // The lab counts a node towards quorums right after a disk loss. The protocol itself must decide what that node may do (`me.lostDisk`).
       refillsAfterDiskLoss: true,

@@ -65,6 +65,10 @@ export class EmittedEvents {
     return true
   }
 
+  has(event: EmittedEvent): boolean {
+    return this.#seen.has(JSON.stringify(event))
+  }
+
   of(type: string): readonly EmittedEvent[] {
     return this.#byType.get(type) ?? []
   }

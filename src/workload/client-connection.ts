@@ -43,7 +43,7 @@ export interface ConnectionOptions extends ConnectionListener {
  * The health probe's connection. Each operation names its target node in `via`, and several can be in flight, one for each target. A driver
  * may send any harmless request in place of the operation, since the probe reads only the outcome.
  */
-export interface ProbeConnection extends Pick<ClientConnection, 'invoke' | 'set' | 'close'> {
+export interface ProbeConnection extends Pick<ClientConnection, 'invoke' | 'set' | 'inspect' | 'close'> {
   /** Tells the connection that the set of probed endpoints has changed. */
   watch?(targets: readonly EndpointId[]): void
 }

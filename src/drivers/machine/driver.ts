@@ -3,8 +3,9 @@ import type { LauncherContext, NodeLauncher } from '../../cluster/node-handle.ts
 import type { TransitReport, UdpRelay } from '../../network/types.ts'
 import { startUdpRelay } from '../../network/udp/relay-thread.ts'
 import { assert } from '../../protocol/assert.ts'
+import type { ClientAnswer } from '../../protocol/cluster-view.ts'
 import { initialNodeIds } from '../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
+import type { EndpointId, InspectQuery } from '../../protocol/machine.ts'
 import { isMachineMode, type MachineMode } from '../../protocol/machine-mode.ts'
 import { handleOf } from '../../protocol/mode-handle.ts'
 import type { Addresses } from '../../runtime/process/udp/udp-event-loop.ts'
@@ -14,7 +15,7 @@ import type { Driver, DriverOptions } from '../driver.ts'
 import { AddressBook, type AddressListener } from './address-book.ts'
 import { connectClient, connectProbe, type MachineClientContext } from './connections.ts'
 import { Launcher } from './launcher.ts'
-import { startLoadThread } from './load/load-thread.ts'
+import { LoadThread } from './load/load-thread.ts'
 import type { NodeProcess } from './node-process.ts'
 
 export class MachineDriver implements Driver {
@@ -25,6 +26,9 @@ export class MachineDriver implements Driver {
   readonly #addresses: AddressBook
   /** The latest process of each node and helper. */
   readonly #processes = new Map<EndpointId, NodeProcess>()
+  /** The latest connection of each client of this thread, and the latest load. */
+  readonly #clients = new Map<EndpointId, Pick<ClientConnection, 'inspect'>>()
+  #load: LoadThread | null = null
 
   /** `relay` replaces the UDP relay that the driver would start. The driver closes it. */
   constructor(options: DriverOptions, relay?: UdpRelay) {
@@ -56,16 +60,23 @@ export class MachineDriver implements Driver {
     return this.#addresses.connect(id, realPort, onAddresses)
   }
 
-  connect(options: ConnectionOptions): Promise<ClientConnection> {
-    return connectClient(this.#clientContext(), options)
+  async connect(options: ConnectionOptions): Promise<ClientConnection> {
+    return this.#listed(options.id, await connectClient(this.#clientContext(), options))
   }
 
-  connectProbe(options: ProbeConnectionOptions): Promise<ProbeConnection> {
-    return connectProbe(this.#clientContext(), options)
+  async connectProbe(options: ProbeConnectionOptions): Promise<ProbeConnection> {
+    return this.#listed(options.id, await connectProbe(this.#clientContext(), options))
   }
 
   startLoad(plan: LoadPlan, options: LoadOptions): Promise<LoadGenerator> {
-    return startLoadThread(plan, { ...options, ...this.#clientContext(), mode: handleOf(this.mode), clock: this.#options.clock })
+    const thread = new LoadThread(plan, { ...options, ...this.#clientContext(), mode: handleOf(this.mode), clock: this.#options.clock })
+    this.#load = thread
+    return thread.started.promise.then(() => thread)
+  }
+
+  async inspectClients(query: InspectQuery): Promise<readonly ClientAnswer[]> {
+    const own = [...this.#clients].flatMap(([id, client]) => (client.inspect === undefined ? [] : [{ id, answer: client.inspect(query) }]))
+    return [...own, ...((await this.#load?.inspect(query)) ?? [])]
   }
 
   setTransitTime(ms: number): Promise<void> {
@@ -82,6 +93,11 @@ export class MachineDriver implements Driver {
 
   close(): Promise<void> {
     return this.network.close()
+  }
+
+  #listed<Connection extends Pick<ClientConnection, 'inspect'>>(id: EndpointId, connection: Connection): Connection {
+    this.#clients.set(id, connection)
+    return connection
   }
 
   #clientContext(): MachineClientContext {

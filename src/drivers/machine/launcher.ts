@@ -66,7 +66,7 @@ export class Launcher implements NodeLauncher<NodeProcess> {
       start,
       watchdog,
       onEvents: (events) => {
-        for (const event of events) this.#forwardEvent(member, nodeProcess, event)
+        for (const [at, event] of events.entries()) this.#forwardEvent(member, nodeProcess, event, at === 0)
       },
       // When the process exits, detach its port from the relay at once, because another process may reuse the port.
       onGone: () => void relay.detach(member.id).catch(() => {}),
@@ -130,10 +130,10 @@ export class Launcher implements NodeLauncher<NodeProcess> {
     return helperKindOf(this.#context.options.mode, id)?.tracksNodes === true
   }
 
-  #forwardEvent({ id: node }: NodeSpec, nodeProcess: NodeProcess, event: MachineEvent): void {
+  #forwardEvent({ id: node }: NodeSpec, nodeProcess: NodeProcess, event: MachineEvent, startsMessage: boolean): void {
     const time = this.#context.options.clock.nowNs()
     if (event.type !== 'stall' || typeof event.ms !== 'number')
-      this.#context.emit({ type: 'node', time, node, incarnation: nodeProcess.incarnation, event })
+      this.#context.emit({ type: 'node', time, node, incarnation: nodeProcess.incarnation, startsMessage, event })
     // Ignore the stall that a deliberate pause causes.
     else if (performance.now() - nodeProcess.resumedAtMs > RESUME_GRACE_MS) this.#context.emit({ type: 'stall', time, node, ms: event.ms })
   }

@@ -19,6 +19,7 @@ export function clusterPortOf(run: RunPort): ClusterInspector {
     observer: run.observer,
     helpers: () => run.cluster.helperViews(),
     clients: () => run.clientIds,
+    inspectClients: async (query) => (await run.driver.inspectClients?.(query)) ?? [],
     stoppedLog: (id) => run.cluster.stoppedLog(id),
     inspect: async (node, query) => {
       if (run.clientIds.includes(node)) return (await run.client(node).catch(() => null))?.inspect?.(query) ?? null

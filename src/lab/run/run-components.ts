@@ -127,7 +127,11 @@ function openHealth(context: RunContext, driver: Driver, cluster: Cluster, clien
   const { mode, settings, patience, sync, probe = true } = context.options
   return HealthMonitor.open({
     clock: context.clock,
-    connect: (connection) => driver.connectProbe(connection),
+    connect: (connection) =>
+      driver.connectProbe({
+        ...connection,
+        onEvent: (event) => context.observer?.onEvent({ id: PROBE, incarnation: 1, atMs: context.clock.nowMs() }, event),
+      }),
     // A getter, because `set` may change the quorum sizes that the prediction uses.
     get settings() {
       return context.settings

@@ -17,6 +17,7 @@ import { Credentials } from '../../protocol/application/credentials.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId, OperationResult, ProcessQuery } from '../../protocol/machine.ts'
+import { JOURNAL_EVENT } from '../../protocol/machine.ts'
 import type { ClusterSummary, EventOrigin, Mode, NodeView, RunObserver, Settings } from '../../protocol/mode.ts'
 import { findModeCommand, isOwnOperation } from '../../protocol/mode-commands.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
@@ -435,8 +436,11 @@ export class Run implements RunPort {
       this.#components?.health.onNodeStall(event.ms)
       return
     }
-    if (event.type === 'node')
-      this.observer?.onEvent({ ...this.#originOf(event.node), ...(event.incarnation && { incarnation: event.incarnation }) }, event.event)
+    if (event.type === 'node') {
+      const { node, incarnation, startsMessage } = event
+      this.observer?.onEvent({ ...this.#originOf(node), ...(incarnation && { incarnation }), startsMessage }, event.event)
+      if (event.event.type === JOURNAL_EVENT) return
+    }
     if (event.type === 'exit') this.observer?.onCrash(this.#originOf(event.node))
     if (event.type === 'exit' && this.supervisor.isDeploying(event.node)) {
       this.events.emit('note', `${event.node} exited before it had acknowledged a write, which is no crash`)

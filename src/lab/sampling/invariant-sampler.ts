@@ -7,6 +7,7 @@ import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.
 import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { ClusterInspector, Mode, NodeView, Settings } from '../../protocol/mode.ts'
+import { Semaphore } from '../../util/io/semaphore.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { ChangeDetector } from './change-detector.ts'
 import type { IncrementalChecker } from './incremental-checker.ts'
@@ -27,6 +28,7 @@ export class InvariantSampler {
   readonly #verdicts: readonly IncrementalChecker[]
   readonly #noCrashRule = new LiveInvariant('no server crashes on its own', '')
   readonly #healthRule = new LiveInvariant('works as well as the faults allow', '')
+  readonly #polls = new Semaphore(1)
   readonly #changes = new ChangeDetector()
   #lastStatuses = ''
   #lastSampleMs = Number.NEGATIVE_INFINITY
@@ -55,8 +57,9 @@ export class InvariantSampler {
     return this.#watch?.rows() ?? []
   }
 
-  async poll(cluster: ClusterInspector): Promise<void> {
-    await this.#watch?.poll?.(cluster)
+  /** Polls run one after another, so that a slow sample cannot overwrite the result of a later check. */
+  poll(cluster: ClusterInspector, purpose: 'sample' | 'check' = 'sample'): Promise<void> {
+    return this.#polls.run(async () => this.#watch?.poll?.(cluster, purpose))
   }
 
   /** Returns a sample if an invariant's status changed, or if its detail text is due for a refresh; otherwise null. */
@@ -79,10 +82,15 @@ export class InvariantSampler {
   }
 
   #rows(): readonly InvariantRow[] {
-    return [...this.#checkedRows(), this.#healthRule.row, this.#noCrashRule.row]
+    return [...this.#checkedRows(), ...[this.#healthRule.row, this.#noCrashRule.row].map(toShownRow)]
   }
 
   #checkedRows(): readonly InvariantRow[] {
-    return [...this.modeRows, ...this.#verdicts.map(({ row }) => row)]
+    return [...this.modeRows.map(toShownRow), ...this.#verdicts.map(({ row }) => row)]
   }
+}
+
+/** The count of observations changes with every status report, and would make each sample differ from the last. */
+function toShownRow({ name, holds, why }: InvariantRow): InvariantRow {
+  return { name, holds, why }
 }

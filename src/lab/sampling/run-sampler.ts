@@ -3,6 +3,7 @@
  * rules of a user's protocol.
  */
 
+import { type Evidence, NO_EVIDENCE } from '../../checkers/evidence.ts'
 import type { SampleEvent } from '../../events/event-types.ts'
 import { separateStyles } from '../../events/view-styles.ts'
 import type { NetworkReport } from '../../network/types.ts'
@@ -14,6 +15,7 @@ import type { EventStream } from '../run/recording/event-stream.ts'
 import type { RunPort } from '../run/run-interface.ts'
 import { ChangeDetector } from './change-detector.ts'
 import { DepartureSampler } from './departure-sampler.ts'
+import { pollForCheck } from './invariant-poll.ts'
 import { InvariantSampler } from './invariant-sampler.ts'
 import { KeyCopySampler } from './key-copy-sampler.ts'
 import { LinkFaultSampler } from './link-fault-sampler.ts'
@@ -53,6 +55,7 @@ export class RunSampler {
   readonly #tasks = new ChangeDetector({ type: 'tasks', tasks: null })
   readonly #copies = new KeyCopySampler()
   readonly #invariants: InvariantSampler
+  #invariantEvidence = NO_EVIDENCE
   readonly #verdicts: VerdictSampler
   readonly #messages: MessageSampler
   readonly picture: PictureSampler | undefined
@@ -120,6 +123,8 @@ export class RunSampler {
     void this.#verdicts.poll()
     this.#emit(this.#verdicts.sample())
     this.#emit(this.#invariants.sample(run.views(), nowMs))
+    const observations = this.modeInvariants.reduce((sum, row) => sum + (row.observations ?? 0), 0)
+    if (observations > this.#invariantEvidence.observations) this.#invariantEvidence = { observations, lastNs: run.clock.nowNs() }
     for (const rule of this.#invariants.newlyBroken()) emitViolation(this.#events, rule)
   }
 
@@ -151,9 +156,13 @@ export class RunSampler {
     return this.#invariants.modeRows
   }
 
+  get invariantEvidence(): Evidence {
+    return this.#invariantEvidence
+  }
+
   /** Judges the mode's invariants on the nodes' present state. */
   async pollInvariants(): Promise<void> {
-    await this.#invariants.poll(clusterPortOf(this.#run))
+    await pollForCheck(this.#run, this.#invariants)
     if (!this.#isClosed) this.sampleNow()
   }
 

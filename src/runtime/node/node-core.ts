@@ -16,7 +16,7 @@ import type {
   ProcessQuery,
   Stream,
 } from '../../protocol/machine.ts'
-import { STREAMS } from '../../protocol/machine.ts'
+import { JOURNAL_EVENT, STREAMS } from '../../protocol/machine.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
 import { ClockOffsetProbe, type TimeFrame } from './clock-offset-probe.ts'
@@ -255,7 +255,8 @@ export class NodeCore {
     this.#queueMessages(output, streams)
     this.#deadlineUs = output.deadlineUs
     const { stampEvents } = this.#options
-    for (const event of output.events) this.#events.push(stampEvents === undefined ? event : { ...event, stamp: this.clock.stamp() })
+    for (const event of output.events)
+      this.#events.push(stampEvents === undefined || event.type === JOURNAL_EVENT ? event : { ...event, stamp: this.clock.stamp() })
     for (const result of output.results) this.#results.push(result)
     for (const task of output.hostTasks) this.#hostTasks.push(task)
   }

@@ -225,12 +225,13 @@ export class NodeProgram {
 
   /** Handles the output of one step (turn) of the node. `leaderEvent` is the event type that announces a new leader. */
   #onTurn({ writes, drops, events, hostTasks }: Turn, leaderEvent: string): void {
+    // The events go first, so that a kill cannot leave a step on the disk whose events the lab never gets.
+    this.#eventCount += events.length
+    if (events.length > 0) this.#parent.sendEvents(events)
     for (const task of hostTasks) this.#runHostTask(task)
     for (const drop of drops) this.#disk?.drop(drop)
     // Only a node whose reply waits for the sync may block in it. A Raft leader holds back no message, so no disk delays its heartbeats.
     for (const write of writes) this.#disk?.startWrite(write, this.#core?.holdsMessagesFor(write.stream))
-    this.#eventCount += events.length
-    if (events.length > 0) this.#parent.sendEvents(events)
     // The node replays its log in its first step. After a long log, collect the garbage that the replay left.
     if (this.#replayedBytes > LONG_LOG_BYTES) void import('./gc-after-recovery.ts').then(({ collectGarbage }) => collectGarbage())
     if (this.#replayedBytes > 0) this.#stalls?.excuse()

@@ -9,6 +9,8 @@ export const MAX_TRACE_EVENTS = 200_000
 const MAX_TRACE_CHARS = 32_000_000
 
 export class EventTrace implements RunObserver {
+  /** A process whose events did not all reach the lab. */
+  lossy: Id | null = null
   readonly #events: TraceEvent[] = []
   readonly #distinct = new EmittedEvents()
   /** The number of events received from each incarnation, by `incarnationKey`. */
@@ -16,11 +18,10 @@ export class EventTrace implements RunObserver {
   readonly #crashes = new Map<string, TraceEvent>()
   readonly #droppedTypes = new Set<string>()
   #chars = 0
-  #lossy: Id | null = null
 
   onEvent({ id, incarnation, atMs }: EventOrigin, given: MachineEvent): void {
     if (!isEmitted(id, given)) {
-      if (given.type === 'events-lost') this.#lossy = id
+      if (given.type === 'events-lost') this.lossy = id
       return
     }
     const key = incarnationKey(id, incarnation)
@@ -48,7 +49,7 @@ export class EventTrace implements RunObserver {
 
   /** Notes how many events a process says that it has emitted. They precede its answer on the same channel, so all must have arrived. */
   confirmCount(id: Id, incarnation: number, emitted: number): void {
-    if ((this.#received.get(incarnationKey(id, incarnation)) ?? 0) < emitted) this.#lossy = id
+    if ((this.#received.get(incarnationKey(id, incarnation)) ?? 0) < emitted) this.lossy = id
   }
 
   of(types: readonly string[]): readonly TraceEvent[] {
@@ -61,7 +62,7 @@ export class EventTrace implements RunObserver {
 
   /** Returns why events of these types may be missing, or null if none is. */
   whyIncomplete(types: readonly string[]): string | null {
-    if (this.#lossy !== null) return `${this.#lossy} emitted events faster than the lab could record them`
+    if (this.lossy !== null) return `${this.lossy} emitted events faster than the lab could record them`
     if (!types.some((type) => this.#droppedTypes.has(type))) return null
     return `the trace is full (${MAX_TRACE_EVENTS} events or ${MAX_TRACE_CHARS / 1e6} MB), so later events were not recorded. Run the load for a shorter time`
   }

@@ -4,10 +4,10 @@ import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import { HISTORY_CHECK, type Judge, type ModeCheck, type ModeOperation } from '../../protocol/mode-checks.ts'
 import type { HistoryEntry } from '../../protocol/public/types.ts'
 import { detailsInFacts } from '../../protocol/result-details.ts'
+import { messageOf } from '../../util/error-message.ts'
 import { toHistoryEntry, toOp, toResultValue } from '../operations.ts'
 import type { Program } from '../resolved-definition.ts'
 import { evaluateRule } from '../rules-and-workload.ts'
-import { judge } from './live-view-and-rules.ts'
 
 /** Returns the check of the protocol's `history` rules, or none if it has no such rule. */
 export function historyChecksOf(program: Program): ModeCheck[] {
@@ -21,6 +21,15 @@ export function historyChecksOf(program: Program): ModeCheck[] {
     return { holds: true, why: rules.map(([name]) => name).join('; ') }
   }
   return rules.length === 0 ? [] : [{ name: HISTORY_CHECK, help: "the history obeys the protocol's own rules", reads: 'history', safety }]
+}
+
+/** Evaluates a rule, and returns why it fails or null. A rule that throws counts as failed. */
+function judge(evaluate: () => string | null): string | null {
+  try {
+    return evaluate()
+  } catch (error) {
+    return `the rule failed: ${messageOf(error)}`
+  }
 }
 
 export function toEntry(

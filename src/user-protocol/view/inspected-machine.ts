@@ -27,23 +27,17 @@ export interface StateReport {
 export interface SampledState {
   readonly disk: object
   readonly memory: object
-  readonly events: readonly EmittedEvent[]
-  /** Whether `events` holds every event that the process ever emitted. A restart loses the earlier ones. */
-  readonly hasAllEvents: boolean
 }
 
 /** The runtime puts its logical clocks in each event's field `stamp`. A protocol's own field of that name travels under this name. */
 const OWN_STAMP = '$stamp'
 export const MAX_STATE_CHARS = 1_000_000
-const MAX_KEPT_EVENTS = 1_000
 const MAX_STATE_LINES = 60
 const MAX_LINE_CHARS = 400
 
 export class InspectedMachine extends RoleMachine {
   readonly #options: RoleMachineOptions
-  readonly #events = new Map<string, EmittedEvent>()
   #textSettings: TextSettings
-  #hasAllEvents = true
   #incarnation = 0
   #steps = 0
   #emitted = 0
@@ -67,7 +61,6 @@ export class InspectedMachine extends RoleMachine {
     for (const [at, event] of output.events.entries()) {
       if (!isEmitted(this.#options.id, event)) continue
       this.#emitted++
-      this.#keep(event)
       if (event.stamp !== undefined) output.events[at] = { ...event, [OWN_STAMP]: event.stamp }
     }
     return output
@@ -84,21 +77,20 @@ export class InspectedMachine extends RoleMachine {
         return logTail(process, query.limit ?? MAX_STATE_LINES)
       case 'mode':
         if (query.about === 'action') return this.actionResult(Number(query.args.id))
-        return query.about === 'lines' ? stateLines(process) : this.#report(process, query.about === 'version')
+        if (query.about === 'lines') return stateLines(process)
+        return query.about === 'version'
+          ? { version: this.#version }
+          : this.#report(process, Number(query.args.maxChars ?? MAX_STATE_CHARS))
     }
   }
 
-  #keep(event: EmittedEvent): void {
-    if (this.#events.size < MAX_KEPT_EVENTS) this.#events.set(JSON.stringify(event), event)
-    else this.#hasAllEvents = false
+  get #version(): string {
+    return `${this.#incarnation}.${this.#steps}`
   }
 
-  #report({ disk, memory }: Process, isVersionOnly: boolean): StateReport {
-    const version = `${this.#incarnation}.${this.#steps}`
-    if (isVersionOnly) return { version }
-    const hasAllEvents = this.#hasAllEvents && this.#incarnation === 1
-    const json = stringifyData({ disk, memory, events: [...this.#events.values()], hasAllEvents } satisfies SampledState)
-    return { version, emitted: this.#emitted, json: json.length > MAX_STATE_CHARS ? null : json }
+  #report({ disk, memory }: Process, maxChars: number): StateReport {
+    const json = stringifyData({ disk, memory } satisfies SampledState)
+    return { version: this.#version, emitted: this.#emitted, json: json.length > maxChars ? null : json }
   }
 }
 

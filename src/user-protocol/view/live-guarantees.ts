@@ -6,7 +6,8 @@ import { evaluateGuarantee } from '../guarantees.ts'
 import type { Program } from '../resolved-definition.ts'
 import { firstBrokenRule } from '../rules-and-workload.ts'
 import { toEntry } from './history-rules.ts'
-import { initialWorld, memoryOf, sampleWorld } from './sampled-world.ts'
+import { memoryOf } from './run-memory.ts'
+import { initialWorld, sampleWorld } from './sampled-world.ts'
 
 const DEFAULT_WITHIN_MS = 10_000
 /** The base time of the simulator's recovery phase. */

@@ -10,7 +10,8 @@ import { roleOf } from '../resolved-definition.ts'
 import type { ObservedProcess } from '../rules-and-workload.ts'
 import { initialState } from '../run-handler.ts'
 import { MAX_STATE_CHARS, type SampledState, type StateReport } from './inspected-machine.ts'
-import { memoryOf, stateQuery, worldOf } from './sampled-world.ts'
+import { memoryOf } from './run-memory.ts'
+import { stateQuery, worldOf } from './sampled-world.ts'
 
 /** A picture gets only the newest events of each type, so that its cost does not grow with the run. */
 const MAX_EVENTS = 100

@@ -1,7 +1,7 @@
 /** Samples a `World` from a running cluster, for a protocol's view, subjects, queries and guarantees. */
 
 import type { InspectQuery } from '../../protocol/machine.ts'
-import type { ClusterInspector } from '../../protocol/mode.ts'
+import type { ClusterInspector, NodeView } from '../../protocol/mode.ts'
 import type { Id, Role, World } from '../../protocol/public/types.ts'
 import { parseData } from '../data-text.ts'
 import { DurableState } from '../durable-state.ts'
@@ -11,26 +11,8 @@ import { isClientId, type Program, roleOf } from '../resolved-definition.ts'
 import { type ObservedProcess, toWorld } from '../rules-and-workload.ts'
 import { initialState } from '../run-handler.ts'
 import { typedSettings } from '../settings.ts'
-import { EventTrace } from './event-trace.ts'
 import { MAX_STATE_CHARS, type SampledState, type StateReport } from './inspected-machine.ts'
-
-/** What the lab remembers about one run of a protocol: its events, and the states of processes that cannot be asked now. */
-export class RunMemory extends EventTrace {
-  readonly lastStates = new Map<Id, SampledState>()
-  /** The disk of each stopped process, with the log that it was recovered from. */
-  readonly disks = new WeakMap<readonly Uint8Array[], object>()
-  /** The logs with which a resumed run began; null for one that cannot be read. Empty in any other run. */
-  readonly initialLogs = new Map<Id, readonly Uint8Array[] | null>()
-  readonly wiped = new Set<Id>()
-
-  onResume(id: Id, log: readonly Uint8Array[] | null): void {
-    this.initialLogs.set(id, log)
-  }
-
-  onWipe(id: Id): void {
-    this.wiped.add(id)
-  }
-}
+import { memoryOf, type RecoveredDisk, type RunMemory } from './run-memory.ts'
 
 export interface WorldSample {
   readonly world: World
@@ -44,16 +26,31 @@ interface ProcessSample extends Partial<Omit<WorldSample, 'world'>> {
   readonly process: ObservedProcess
 }
 
-export function memoryOf(cluster: Pick<ClusterInspector, 'observer'>): RunMemory {
-  return (cluster.observer as RunMemory | undefined) ?? new RunMemory()
+export function stateQuery(about: 'state' | 'version', maxChars = MAX_STATE_CHARS): InspectQuery {
+  return { what: 'mode', about, args: maxChars === MAX_STATE_CHARS ? {} : { maxChars: String(maxChars) } }
 }
 
-export function stateQuery(about: 'state' | 'version'): InspectQuery {
-  return { what: 'mode', about, args: {} }
+/** Asks a process for its state or version. An answer also tells the run's memory whether events of that process are missing. */
+export async function askState(
+  cluster: ClusterInspector,
+  id: Id,
+  about: 'state' | 'version',
+  maxChars?: number,
+): Promise<StateReport | null> {
+  const wasLive = processStateOf(cluster, id) === 'live'
+  const report = (await cluster.inspect(id, stateQuery(about, maxChars))) as StateReport | null
+  if (about === 'version' || isClientId(id)) return report
+  const memory = memoryOf(cluster)
+  if (report !== null) {
+    const incarnation = Number.parseInt(report.version, 10)
+    memory.confirmCount(id, incarnation, report.emitted ?? 0)
+    memory.backlog.onState(id, incarnation, report.json?.length ?? 0)
+  } else if (wasLive && processStateOf(cluster, id) === 'dead') memory.backlog.onAnswerCut(id)
+  return report
 }
 
-export function askState(cluster: ClusterInspector, id: Id, about: 'state' | 'version'): Promise<StateReport | null> {
-  return cluster.inspect(id, stateQuery(about)) as Promise<StateReport | null>
+export function processStateOf(cluster: ClusterInspector, id: Id): NodeView['state'] | undefined {
+  return [...cluster.nodes(), ...(cluster.helpers?.() ?? [])].find((view) => view.id === id)?.state
 }
 
 export function worldOf(
@@ -105,20 +102,19 @@ async function sampleProcess(cluster: ClusterInspector, id: Id, role: Role, purp
   if (typeof report?.json === 'string') {
     const state: SampledState = parseData(report.json)
     memory.lastStates.set(id, state)
-    if (!isClientId(id)) memory.confirmCount(id, Number.parseInt(report.version, 10), report.emitted ?? 0)
     return { process: { ...state, id, up: true } }
   }
   const last = memory.lastStates.get(id)
   const initial = initialState(role)
   const down = { disk: initial.durable.disk, ...last, id, up: false, memory: initial.memory }
   if (report !== null) return { process: down, tooLarge: `the state of ${id} is over ${MAX_STATE_CHARS / 1e6} MB` }
-  const state = [...cluster.nodes(), ...(cluster.helpers?.() ?? [])].find((view) => view.id === id)?.state
+  const state = processStateOf(cluster, id)
   const isUp = purpose === 'display' && (state === 'live' || state === 'asleep')
   const process = isUp ? { ...down, ...last, up: true } : down
   if (state !== 'dead' && state !== 'asleep') return { process, uncertain: `${id} does not answer` }
   const log = (await cluster.stoppedLog?.(id)) ?? null
   if (log === null) return { process, uncertain: `the disk of ${id} cannot be read` }
-  return { process: { ...process, disk: recoverDisk(memory, role, log) } }
+  return { process: { ...process, disk: recoverDisk(memory, role, log).disk } }
 }
 
 /** Returns the processes as a resumed run found them: down, with the disks of the earlier run. Undefined in any other run. */
@@ -128,19 +124,22 @@ export function initialWorld(program: Program, cluster: ClusterInspector): Omit<
   if (logs.length === 0) return undefined
   const processes = logs.flatMap(([id, log]) => {
     const role = roleOf(program, id)
-    return role === undefined ? [] : [{ id, up: false, disk: recoverDisk(memory, role, log ?? []), memory: initialState(role).memory }]
+    return role === undefined ? [] : [{ id, up: false, disk: recoverDisk(memory, role, log ?? []).disk, memory: initialState(role).memory }]
   })
   const [damaged] = logs.find(([, log]) => log === null) ?? []
   const uncertain = damaged === undefined ? null : `the data that ${damaged} stored in the earlier run cannot be read`
   return { world: worldOf(program, cluster, processes, () => []), uncertain }
 }
 
-function recoverDisk(memory: RunMemory, role: Role, log: readonly Uint8Array[]): object {
-  if (!memory.disks.has(log)) {
+export function recoverDisk(memory: RunMemory, role: Role, log: readonly Uint8Array[]): RecoveredDisk {
+  let recovered = memory.disks.get(log)
+  if (recovered === undefined) {
     const { durable } = initialState(role)
-    new DurableState(durable).recover(log)
-    memory.disks.set(log, durable.disk)
+    const state = new DurableState(durable)
+    state.recover(log)
+    recovered = { disk: durable.disk, tip: state.tip }
+    memory.disks.set(log, recovered)
   }
   // Copy the disk, because the protocol's function may change what it is given, for example by sorting it.
-  return copyPlain(memory.disks.get(log) as object, 'disk')
+  return { ...recovered, disk: copyPlain(recovered.disk, 'disk') }
 }

@@ -15,6 +15,7 @@ import { toMode } from '../../../src/user-protocol/mode.ts'
 import { RESERVED_COMMANDS, RESERVED_SETTINGS } from '../../../src/user-protocol/reserved-names.ts'
 import { toProgram } from '../../../src/user-protocol/resolved-definition.ts'
 import { rowOf } from '../../../src/user-protocol/view/row.ts'
+import { RunMemory } from '../../../src/user-protocol/view/run-memory.ts'
 import { inspectorOf } from '../../modes/status-inspector.ts'
 import chain from './chain.protocol.ts'
 
@@ -140,13 +141,16 @@ describe('live invariants', () => {
     const watch = modeOf({
       always: { zero: (world) => world.all(counter).every(({ disk }) => disk.count === 0), seen: (world) => world.events('x').length > 0 },
     }).observers?.createInvariantWatch?.({})
-    const json = JSON.stringify({ disk: { count: 1 }, memory: {}, events: [], hasAllEvents })
+    const json = JSON.stringify({ disk: { count: 1 }, memory: {} })
+    const observer = new RunMemory({ hasRules: true })
+    if (!hasAllEvents) observer.onEvent({ id: 'n1', incarnation: 1, atMs: 0 }, { type: 'events-lost', count: 1 })
     let step = 0
     const nodes = ['n1', 'n2'].map((id): NodeView => ({ id, state: 'live', status: null, statusAgeMs: 0 }))
     const cluster: ClusterInspector = {
       nodes: () => nodes,
       refresh: async () => nodes,
       settings: {},
+      observer,
       inspect: async (id) => (isDown && id === 'n2' ? null : { version: `1.${isMoving ? step++ : 0}`, json }),
     }
     await watch?.poll?.(cluster)

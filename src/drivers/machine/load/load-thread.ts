@@ -1,7 +1,8 @@
 /** Starts and controls the load generator's worker thread. */
 
 import { Worker } from 'node:worker_threads'
-import type { EndpointId } from '../../../protocol/machine.ts'
+import type { ClientAnswer } from '../../../protocol/cluster-view.ts'
+import type { EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import type { ModeHandle } from '../../../protocol/mode-handle.ts'
 import type { Addresses } from '../../../runtime/process/udp/udp-event-loop.ts'
 import { deferred } from '../../../util/deferred.ts'
@@ -18,18 +19,14 @@ export interface LoadThreadOptions extends LoadOptions, Pick<ClientEndpointOptio
   readonly clock: RunClock
 }
 
-/** Resolves when all load clients are connected and running; rejects if one cannot connect. */
-export async function startLoadThread(plan: LoadPlan, options: LoadThreadOptions): Promise<LoadGenerator> {
-  const thread = new LoadThread(plan, options)
-  await thread.started.promise
-  return thread
-}
-
-class LoadThread implements LoadGenerator {
+export class LoadThread implements LoadGenerator {
+  /** Resolves when all load clients are connected and running; rejects if one cannot connect. */
   readonly started = deferred<void>()
   readonly #options: LoadThreadOptions
   readonly #worker: Worker
   readonly #stopped = deferred<LoadReport>()
+  /** The callers of `inspect` that wait. The worker answers them in order. */
+  readonly #inspections: ((answers: readonly ClientAnswer[]) => void)[] = []
   #state: 'starting' | 'at-work' | 'over' = 'starting'
 
   constructor(plan: LoadPlan, options: LoadThreadOptions) {
@@ -52,6 +49,13 @@ class LoadThread implements LoadGenerator {
 
   setRate(rate: number): void {
     this.#post({ type: 'rate', rate })
+  }
+
+  /** Queries the running clients. There are none once the load has ended. */
+  async inspect(query: InspectQuery): Promise<readonly ClientAnswer[]> {
+    if (this.#state === 'over') return []
+    this.#post({ type: 'inspect', query })
+    return new Promise((resolve) => this.#inspections.push(resolve))
   }
 
   async stop(): Promise<LoadReport> {
@@ -78,6 +82,9 @@ class LoadThread implements LoadGenerator {
       case 'event':
         this.#options.onEvent?.(message.origin, message.event)
         break
+      case 'inspected':
+        this.#inspections.shift()?.(message.answers)
+        break
       case 'report':
         this.#options.onReport(message.report)
         break
@@ -96,6 +103,7 @@ class LoadThread implements LoadGenerator {
   }
 
   #fail(cause: unknown): void {
+    for (const resolve of this.#inspections.splice(0)) resolve([])
     if (this.#state === 'over') return
     const wasRunning = this.#state === 'at-work'
     this.#state = 'over'

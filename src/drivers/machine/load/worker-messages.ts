@@ -1,6 +1,7 @@
 /** Messages between the main thread and the load worker. */
 
-import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
+import type { ClientAnswer } from '../../../protocol/cluster-view.ts'
+import type { EndpointId, InspectQuery, MachineEvent } from '../../../protocol/machine.ts'
 import type { EventOrigin, Settings } from '../../../protocol/mode.ts'
 import type { ModeHandle } from '../../../protocol/mode-handle.ts'
 import type { Addresses } from '../../../runtime/process/udp/udp-event-loop.ts'
@@ -26,6 +27,7 @@ export type ToLoadWorker =
   | { readonly type: 'reach'; readonly id: EndpointId; readonly nodes: readonly EndpointId[] | null }
   | { readonly type: 'set'; readonly name: string; readonly value: string }
   | { readonly type: 'rate'; readonly rate: number }
+  | { readonly type: 'inspect'; readonly query: InspectQuery }
   | { readonly type: 'stop' }
 
 export type FromLoadWorker =
@@ -33,6 +35,7 @@ export type FromLoadWorker =
   | { readonly type: 'connect'; readonly id: EndpointId; readonly port: number }
   | { readonly type: 'started' }
   | { readonly type: 'event'; readonly origin: EventOrigin; readonly event: MachineEvent }
+  | { readonly type: 'inspected'; readonly answers: readonly ClientAnswer[] }
   | { readonly type: 'report'; readonly report: LoadReport }
   /** Sent when no operation is in flight. It repeats the last `report` message. */
   | { readonly type: 'stopped'; readonly report: LoadReport }

@@ -6,7 +6,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { loadMode, requireMachineMode } from '../../../modes/load-mode.ts'
 import { assert } from '../../../protocol/assert.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
+import { CLIENT_END_EVENT, type EndpointId, type MachineEvent, STATE_QUERY } from '../../../protocol/machine.ts'
 import type { MachineMode } from '../../../protocol/machine-mode.ts'
 import { isOwnOperation } from '../../../protocol/mode-commands.ts'
 import { seededRandom } from '../../../protocol/random.ts'
@@ -30,6 +30,7 @@ let mode: MachineMode
 let socket: Awaited<ReturnType<typeof openSharedSocket>>
 type AddressListener = (addresses: Addresses) => void
 const connecting = new Map<EndpointId, { resolve: AddressListener; reject(error: Error): void; onAddresses: AddressListener }>()
+const clients = new Map<EndpointId, ClientEndpoint>()
 let load: RunningLoad | null = null
 
 function onMessage(message: ToLoadWorker): void {
@@ -52,8 +53,12 @@ function onMessage(message: ToLoadWorker): void {
     case 'rate':
       load?.setRate(message.rate)
       break
+    case 'inspect':
+      post({ type: 'inspected', answers: [...clients].map(([id, client]) => ({ id, answer: client.inspect(message.query) })) })
+      break
     case 'stop':
       void load?.stop().then(async (report) => {
+        reportLastStates()
         // The lab terminates this thread next. Node.js aborts the whole process if that happens while a socket receives.
         await socket.close()
         post({ type: 'stopped', report })
@@ -89,17 +94,25 @@ async function start(): Promise<void> {
   post({ type: 'started' })
 }
 
-function connect(options: ConnectionOptions): Promise<ClientConnection> {
+function postEvent(id: EndpointId, event: MachineEvent): void {
+  if (mode.observers?.createRunObserver !== undefined)
+    post({ type: 'event', origin: { id, incarnation: epoch, atMs: clock.nowNs() / 1e6 }, event })
+}
+
+function reportLastStates(): void {
+  if (mode.observers?.createRunObserver === undefined) return
+  for (const [id, client] of clients) postEvent(id, { type: CLIENT_END_EVENT, state: client.inspect(STATE_QUERY) })
+  clients.clear()
+}
+
+async function connect(options: ConnectionOptions): Promise<ClientConnection> {
   const { id } = options
-  return ClientEndpoint.open({
+  const endpoint = await ClientEndpoint.open({
     ...options,
     runId,
     socket,
     clock,
-    onEvent: (event) => {
-      if (mode.observers?.createRunObserver !== undefined)
-        post({ type: 'event', origin: { id, incarnation: epoch, atMs: clock.nowNs() / 1e6 }, event })
-    },
+    onEvent: (event) => postEvent(id, event),
     machine: mode.createClient({ id, nodes, settings, random: seededRandom(`${plan.seed}/${id}/${epoch}`), bug, signatures }),
     connect: (client, realPort, onAddresses) =>
       new Promise((resolve, reject) => {
@@ -107,4 +120,6 @@ function connect(options: ConnectionOptions): Promise<ClientConnection> {
         post({ type: 'connect', id: client, port: realPort })
       }),
   })
+  clients.set(id, endpoint)
+  return endpoint
 }

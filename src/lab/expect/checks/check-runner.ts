@@ -44,9 +44,8 @@ export function checksInUse(run: Run): readonly string[] {
   if (usedStores.size === 0 && !hasOwn && http === undefined) usedStores.add('keys')
   const judgesHttp = http !== undefined && (usedStores.size === 0 || hasHttpWrites(history))
   const names = finalChecksOf(run.mode).filter((name) => {
-    // Include the invariants check only if an invariant could be evaluated on this cluster. If none could, only the simulator can check
-    // them.
-    if (name === INVARIANTS_CHECK) return run.sceneTracker.modeInvariants.some(({ holds }) => holds !== null)
+    // The invariants are in use once the lab has tried to judge one, even in vain.
+    if (name === INVARIANTS_CHECK) return run.sceneTracker.modeInvariants.some(({ holds, skipped }) => holds !== null || skipped)
     if (findModeCheck(run, name) !== undefined || (judgesHttp && name === NOTHING_LOST)) return true
     if (http !== undefined && name === NO_DUPLICATES) return judgesHttp && http.read?.hasId === false
     if (http !== undefined && name === WORK_COMPLETES) return judgesHttp && http.hasWorker === true
@@ -62,16 +61,12 @@ export function hasHttpWrites(history: EventColumns): boolean {
 }
 
 /** Describes what the final checks do not cover by design, one clause each. A lab's result shows them, whatever its verdicts. */
-export function outOfScopeOf({ mode, history, sceneTracker }: Run): readonly string[] {
-  const invariants = mode.checks.includes(INVARIANTS_CHECK) ? sceneTracker.modeInvariants.filter(({ holds }) => holds === null) : []
+export function outOfScopeOf({ mode, history }: Run): readonly string[] {
   return [
     ...describeOutOfScope(mode, history.events()),
     ...(mode.data?.http?.read?.hasId === true
       ? ['writes that were applied twice: the read request fetches only one id, so it cannot find duplicates']
       : []),
-    ...invariants.map(
-      ({ name }) => `the invariant "${name}": no sample of the nodes had all the state that it needs. "splitbrain sim" checks every step`,
-    ),
   ]
 }
 
@@ -190,17 +185,18 @@ async function judgeInvariants({ sceneTracker, clock }: Run): Promise<TimedVerdi
   await sceneTracker.pollInvariants()
   const rows = sceneTracker.modeInvariants
   const broken = rows.find(({ holds }) => holds === false)
-  const held = rows.filter(({ holds }) => holds === true).length
-  // A rule that reads a client's state or events is outside the scope of this check, since clients are not part of a snapshot.
-  const others = rows.flatMap(({ name, holds }) => (holds === null ? [`"${name}"`] : []))
-  const scope = others.length === 0 ? '"splitbrain sim" checks every step' : `only "splitbrain sim" checks ${others.join(', ')}`
-  const why =
-    broken === undefined ? `${held} of ${rows.length} rules held in the sampled states; ${scope}` : `${broken.name}: ${broken.why}`
-  const verdict = broken !== undefined ? 'invalid' : held > 0 ? 'valid' : 'unknown'
-  return {
-    atNs: clock.nowNs(),
-    verdict: { verdict, why, witness: [], operations: 0, open: 0, evidence: { observations: held, lastNs: clock.nowNs() } },
-  }
+  const held = rows.filter(({ holds, skipped }) => holds === true && skipped === undefined).length
+  const skipped = rows.flatMap(({ name, skipped }) => (skipped === undefined ? [] : [`the rule "${name}" was not checked: ${skipped.why}`]))
+  // A built-in invariant has nothing to judge until its situation occurs, such as a rollback. That leaves nothing out.
+  const idle = rows.flatMap(({ name, holds, skipped }) => (holds === null && skipped === undefined ? [`"${name}"`] : []))
+  const scope = idle.length === 0 ? '"splitbrain sim" checks every step' : `only "splitbrain sim" checks ${idle.join(', ')}`
+  const summary = `${held} of ${rows.length} rules held in the sampled states; ${scope}`
+  const counts = { witness: [], operations: 0, open: 0, evidence: sceneTracker.invariantEvidence }
+  const verdict: Verdict =
+    broken === undefined
+      ? { verdict: held > 0 ? 'valid' : 'unknown', why: summary, ...counts }
+      : { verdict: 'invalid', why: `${broken.name}: ${broken.why}`, ...counts }
+  return { atNs: clock.nowNs(), verdict: withLeftOut(verdict, skipped) }
 }
 
 async function judgeHistory(run: Run, checker: CheckSpec): Promise<TimedVerdict> {

@@ -1,5 +1,6 @@
 /** Maintains a run's current view model (the scene) from its events, and owns the sampler that produces them. */
 
+import { type Evidence, NO_EVIDENCE } from '../../../checkers/evidence.ts'
 import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
 import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
 import { reduceScene } from '../../../events/scene/scene-reducer.ts'
@@ -64,6 +65,10 @@ export class SceneTracker {
 
   get modeInvariants(): readonly InvariantRow[] {
     return this.#sampler?.modeInvariants ?? []
+  }
+
+  get invariantEvidence(): Evidence {
+    return this.#sampler?.invariantEvidence ?? NO_EVIDENCE
   }
 
   async pollInvariants(): Promise<void> {

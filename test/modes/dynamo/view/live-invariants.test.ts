@@ -68,7 +68,7 @@ describe('live invariants', () => {
     ['counters never go back', [view('n1', { life: 0 })], 'n1 lowered its incarnation number (which counts its starts) from 1 to 0'],
   ] as const)('%s: is the only invariant violated, and stays violated', (name, nodes, why) => {
     const red = [...rowsAfter([view('n1')], nodes, [view('n1')]).values()].filter(({ holds }) => holds === false)
-    expect(red).toEqual([{ name, holds: false, why }])
+    expect(red).toMatchObject([{ name, holds: false, why }])
   })
 
   test('a new incarnation may know fewer members and reset its counters', () => {
@@ -95,7 +95,7 @@ describe('on a cluster', () => {
   }
 
   test('bug same-node-replicas is detected at once as a duplicate in a preference list', () => {
-    expect(redOn('same-node-replicas')).toEqual([
+    expect(redOn('same-node-replicas')).toMatchObject([
       ['replicas are different nodes', expect.stringMatching(/^n1 lists a node twice among the replicas of \d+ key ranges?$/)],
     ])
     expect(redOn('none')).toEqual([])

@@ -141,7 +141,7 @@ describe('from node statuses', () => {
     ['terms and commits never go back', [view('n1', { applied: 3 })], 'n1 applied entry 3, but committed only up to entry 2'],
   ] as const)('%s: is the only invariant violated, and stays violated', (name, nodes, why) => {
     const violations = [...rowsAfter(nodes, [view('n1')]).values()].filter(({ holds }) => holds === false)
-    expect(violations).toEqual([{ name, holds: false, why }])
+    expect(violations).toMatchObject([{ name, holds: false, why }])
   })
 
   test('term, commit index and applied index may decrease only in a new incarnation', () => {
@@ -152,7 +152,7 @@ describe('from node statuses', () => {
     ] as const) {
       const back = { ...(name === 'commit' ? { applied: 1, commitDigest: 'd1' } : {}), [name]: value }
       const violations = [...rowsAfter([view('n1')], [view('n1', back)]).values()].filter(({ holds }) => holds === false)
-      expect(violations).toEqual([{ name: 'terms and commits never go back', holds: false, why: `n1 went back from ${name} 2 to 1` }])
+      expect(violations).toMatchObject([{ name: 'terms and commits never go back', holds: false, why: `n1 went back from ${name} 2 to 1` }])
       expect(rowsAfter([view('n1')], [view('n1', { ...back, life: 2 })]).get('terms and commits never go back')?.holds).toBe(true)
     }
   })
