@@ -46,7 +46,13 @@ test('passes a correct protocol, and rejects with a trace and a working debug co
   expect(error).toMatchObject({ code: 'invalid', message: expect.stringContaining('(2 bytes 00ff)') })
   expect(error.message).not.toContain('also receives')
   const runs = join(folder, '.splitbrain', 'runs')
-  expect(await assertProtocol(file, { for: '1ms', jobs: 1 })).toEqual({ notServed: [], notSent: [], timersNotOutlasted: [], leftOut: [] })
+  expect(await assertProtocol(file, { for: '1ms', jobs: 1 })).toEqual({
+    notChecked: [],
+    notServed: [],
+    notSent: [],
+    timersNotOutlasted: [],
+    leftOut: [],
+  })
   expect(readdirSync(runs).map((name) => join(runs, name))).toEqual([dirname(error.schedule)])
   expect(readdirSync(dirname(error.schedule))).toEqual(['run.schedule'])
 

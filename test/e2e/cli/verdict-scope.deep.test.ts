@@ -49,13 +49,13 @@ test('a lab is undecided if no read is answered, or the last read of one key', (
   })
 }, 180_000)
 
-test('a lab names the operations and the invariants that no check covers', () => {
+test('a lab names the operations that no check covers, and judges a rule about its clients', () => {
   const always = "always: { seen: () => true, 'of clients': (world) => world.all(client).length >= 0 }"
   const client = "const client = p.role({}, { request: (me, op) => me.ok(op, 'pong') })\nexport default"
   const protocol = store(`client, operations: ['ping'], ${always}`).replace('export default', client)
   const { status, text } = runLab(protocol, 'ping timeout=20s')
   expect(text).toContain('not checked: 1 operation (ping): the protocol defines no check')
-  expect(text).toContain('not checked: the invariant "of clients"')
+  expect(text).not.toContain('of clients')
   expect(text).toContain('invariants: valid')
   expect(status).toBe(0)
 }, 180_000)
