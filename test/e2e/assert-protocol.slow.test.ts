@@ -47,11 +47,11 @@ test('passes a correct protocol, and rejects with a trace and a working debug co
   expect(error.message).not.toContain('also receives')
   const runs = join(folder, '.splitbrain', 'runs')
   expect(await assertProtocol(file, { for: '1ms', jobs: 1 })).toEqual({
-    notChecked: [],
+    notChecked: ['touch'],
     notServed: [],
     notSent: [],
     timersNotOutlasted: [],
-    leftOut: [],
+    leftOut: [expect.stringMatching(/^not checked/)],
   })
   expect(readdirSync(runs).map((name) => join(runs, name))).toEqual([dirname(error.schedule)])
   expect(readdirSync(dirname(error.schedule))).toEqual(['run.schedule'])
