@@ -34,7 +34,7 @@ export interface LabWarning {
 
 /** Says that a command may have done something else than its author meant. Unlike a warning, it never changes a verdict. */
 export interface LabNote extends Omit<LabWarning, 'code'> {
-  readonly code: 'sleep-number' | 'join-bridges-partition' | 'not-restarted'
+  readonly code: 'sleep-number' | 'join-bridges-partition' | 'not-restarted' | 'not-watched'
 }
 
 /** Returns the warnings of one file in the order of their lines, each once. */

@@ -43,11 +43,14 @@ async function expectAndWarn(scope: CommandScope, expectation: Expectation): Pro
   const isWatched = time?.kind === 'for' || time?.steadyMs !== undefined
   const isFirst = session.isIdleSinceMark && !isWatched
   const startNs = run.clock.nowNs()
+  const followsLastChange = session.mark.ns - (run.changes.last?.atNs ?? 0) < WAITED_NS
   const outcome = await executeExpect(scope, expectation)
   if (isWatched || run.clock.nowNs() - startNs >= WAITED_NS) session.isIdleSinceMark = false
   if (outcome.status !== 'ok') return outcome
   if (assertsFailedOperations(session, expectation)) session.background.expectFailedOperations()
-  warnIfMiscounted(scope, expectation, isFirst)
+  // After `kill` and `mark`, the wait for the effect is what the counter has seen.
+  const sawEffect = outcome.facts?.waitedFor !== undefined && followsLastChange
+  warnIfMiscounted(scope, expectation, isFirst && !sawEffect)
   warnIfNoOperation(scope, expectation)
   warnIfCountedEarlier(scope, expectation)
   await warnIfOnlyPredicted(scope, expectation)

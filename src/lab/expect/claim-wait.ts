@@ -51,17 +51,16 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   return time.steadyMs === undefined ? expectWithin(poll, withinMs) : expectSteady(poll, withinMs, time.steadyMs)
 }
 
-/** A check of the history runs only once, so the requests must meet the change first. */
+/** A check runs only once, so the change must have its effect first. */
 async function expectOnce({ scope, expectation, evaluate }: Poll): Promise<CommandOutcome> {
   const { scheduled } = scope.run.changes
   const watch = EffectWatch.of(scope, expectation)
-  while (watch?.isOpen && !scope.signal.aborted) await abortableDelay(POLL_MS, scope.signal)
+  await watch?.waitUntilClosed()
   if (scope.signal.aborted) return cancelled(expectation)
-  const explained = watch?.explain(ok())
   const outcome = outcomeOf(expectation, await evaluate(), null)
   if (outcome.status !== 'ok') return outcome
   if (scheduled !== null && isRefutable(scope, expectation)) warnOfScheduledChange(scope, expectation, scheduled)
-  return { ...explained, ...outcome }
+  return watch?.explain(outcome) ?? outcome
 }
 
 /** A claim passes as soon as it holds, unless it already held before the last change. */

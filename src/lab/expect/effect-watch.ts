@@ -1,14 +1,21 @@
 /** The one rule of `expect` after a change: a claim that already held before it is watched until the change has had its effect. */
 import { isWorse } from '../../cluster/health/client-outlook.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { formatDuration } from '../../util/units.ts'
-import type { CommandScope } from '../commands/command-context.ts'
+import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import type { CommandOutcome } from '../commands/command-outcome.ts'
+import { withReportedNote } from '../commands/reported-note.ts'
+import { warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Change } from '../run/change-log.ts'
 import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
-import { effectTimeMs, LONGEST_AWAITED_TIMEOUT_MS, timeoutsOf } from './effect-time.ts'
+import { effectTimeMs, unawaitedTimeoutOf } from './effect-time.ts'
 import { healthStatesSinceMark } from './fact-reader.ts'
+
+const POLL_MS = 20
+/** `run` has watched the claims of a lesson, so its player need not mention them. */
+const PLAYED = 'a lesson or challenge is played'
 
 /** The time in which the latest change may still refute a claim. */
 export class EffectWatch {
@@ -43,6 +50,11 @@ export class EffectWatch {
     return this.#hurry === null && clock.speed >= 1 && clock.nowNs() < this.endNs && !this.isOvertaken
   }
 
+  async waitUntilClosed(): Promise<void> {
+    const { signal } = this.#scope
+    while (this.isOpen && !signal.aborted) await abortableDelay(POLL_MS, signal)
+  }
+
   /** Whether a later change has begun, which the claim is not about. A repair does not take back what a fault has done to the service. */
   get isOvertaken(): boolean {
     const later = this.#scope.run.changes.after(this.change)
@@ -58,16 +70,23 @@ export class EffectWatch {
     return [predicted.state, ...possibleStates].some((state) => isWorse(state, last))
   }
 
-  /** Adds to the answer of a claim that has passed what the lab waited for. */
+  /** Call when a watched claim has passed. Adds to its answer what the lab waited for, and reports what it did not wait for. */
   explain(outcome: CommandOutcome): CommandOutcome {
-    const { clock, mode, settings } = this.#scope.run
+    const { run } = this.#scope
     const { text } = this.change
-    if (this.#hurry !== null) return withNote(outcome, `did not wait for the effect of "${text}", because ${this.#hurry}`)
-    const waitedMs = Math.round((clock.nowNs() - this.#startNs) / 1e6)
-    const ignored = timeoutsOf(mode, settings).find(({ ms }) => Number.isFinite(ms) && ms >= LONGEST_AWAITED_TIMEOUT_MS)
-    const until = this.isOvertaken ? ', until the next change' : ''
-    const except = ignored === undefined ? '' : `, but not for ${ignored.setting}=${formatDuration(ignored.ms)}`
-    const note = `waited ${(waitedMs / 1000).toFixed(1)}s for the effect of "${text}"${until}${except}`
+    const claim = `"${this.#expectation.text}"`
+    if (this.#hurry === PLAYED) return outcome
+    if (this.#hurry !== null) {
+      const message = `${claim} did not wait for the effect of "${text}", because ${this.#hurry}. With "for", you choose the time`
+      return withReportedNote(this.#scope, outcome, { code: 'not-watched', message })
+    }
+    const unawaited = this.change.kind === 'fault' && !this.isOvertaken ? unawaitedTimeoutOf(run) : undefined
+    if (unawaited !== undefined) {
+      const timeout = `${unawaited.setting}=${formatDuration(unawaited.ms)}`
+      warnOfStaleEvidence(this.#scope, `${claim} was judged before ${timeout} had passed since "${text}". Add a "wait", or use "for"`)
+    }
+    const waitedMs = Math.round((run.clock.nowNs() - this.#startNs) / 1e6)
+    const note = `waited ${(waitedMs / 1000).toFixed(1)}s for the effect of "${text}"${this.isOvertaken ? ', until the next change' : ''}`
     return { ...withNote(outcome, note), facts: { waitedFor: text, waitedMs } }
   }
 
@@ -89,9 +108,9 @@ export function isRefutable({ run, session }: CommandScope, expectation: Expecta
   if (time?.kind === 'for' || time?.steadyMs !== undefined) return false
   const hasRequests = run.load.running || session.background.hasScheduledOperations
   if (claim.kind === 'statement') {
-    const { kind } = claim.statement
-    if (kind === 'verdict') return hasRequests && !not
-    return kind !== 'used'
+    const { statement } = claim
+    if (statement.kind === 'verdict') return !not && (hasRequests || statement.checker === INVARIANTS_CHECK)
+    return statement.kind !== 'used'
   }
   const { fact, op, operand } = claim
   const holdsFor = (count: number): boolean => holdsForCount(session, expectation, count)
@@ -136,7 +155,7 @@ function whyHurried(scope: CommandScope, expectation: Expectation): string | nul
   // Slow motion exists to look at the states in between. A played lesson must keep its pace, since a link holds the time of each key.
   if (run.clock.speed < 1) return 'time is slowed down'
   // The set-up of a challenge must take the same time wherever it runs, or a stored attack would meet another cluster.
-  if ((session.isPlayed || run.options.isChallenge) && !session.isCheckBlock) return 'a lesson or challenge is played'
+  if ((session.isPlayed || run.options.isChallenge) && !session.isCheckBlock) return PLAYED
   const hasOpenRequest = [...session.pending].some(({ client }) => client !== null)
   return hasOpenRequest && !isAboutService(scope, expectation) ? 'the wait would use up the timeout of a request' : null
 }

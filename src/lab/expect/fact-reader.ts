@@ -172,27 +172,25 @@ async function metric({ run }: CommandScope, name: string): Promise<number | nul
   )
 }
 
-/** A percentile is unavailable while there are too few samples: p90, for example, needs 10. */
 function latency({ run, session }: CommandScope, of: LatencyName): FactObservation {
-  const name = `latency(${of})`
   const samples = latenciesNs(run.history.events(), session.mark.ns)
-  const quantile = LATENCY_QUANTILES[of]
-  const minSamples = quantile === null ? 1 : minSamplesFor(quantile)
-  if (samples.length >= minSamples) return { of: name, value: latencyMs(samples, of) }
-  return {
-    of: name,
-    value: null,
-    silent: `${samples.length} answers are too few to compute this latency; at least ${minSamples} are needed`,
-  }
+  const value = latencyMs(samples, of)
+  const silent = `${samples.length} answers are too few to compute this latency; at least ${minSamplesOf(of)} are needed`
+  return { of: `latency(${of})`, value, ...(value === null && { silent }) }
 }
 
-/** Returns a statistic of the latencies, rounded to µs; null without any. */
+/** Returns a statistic of the latencies, rounded to µs. Returns null if there are too few: p90, for example, needs 10. */
 export function latencyMs(samplesNs: readonly number[], of: LatencyName): number | null {
-  if (samplesNs.length === 0) return null
+  if (samplesNs.length < minSamplesOf(of)) return null
   const quantile = LATENCY_QUANTILES[of]
   const sorted = samplesNs.toSorted((a, b) => a - b)
   const ns = quantile === null ? sorted.reduce((sum, each) => sum + each, 0) / sorted.length : (percentile(sorted, quantile) ?? 0)
   return Math.round(ns / 1e3) / 1e3
+}
+
+function minSamplesOf(of: LatencyName): number {
+  const quantile = LATENCY_QUANTILES[of]
+  return quantile === null ? 1 : minSamplesFor(quantile)
 }
 
 const LATENCY_QUANTILES: Readonly<Record<LatencyName, number | null>> = { mean: null, p50: 0.5, p90: 0.9, p99: 0.99, 'p99.9': 0.999 }

@@ -29,7 +29,8 @@ export function heldBefore(scope: CommandScope, expectation: Expectation, change
       case 'failed':
         return holdsOnEarlierViews(run, change, isDataUnchanged, evaluate)
       case 'local':
-        return isDataUnchanged && !hasStoppedOrStarted(run, change)
+        // A node that returns has the copies that it had before, unless it has lost its disk.
+        return isDataUnchanged && !run.cluster.ids.some((id) => run.cluster.lostDisk(id))
       case 'ribbon':
         return (run.health.timeline.since(session.markNs, run.clock.nowNs()).at(-1)?.fromNs ?? 0) <= Math.max(before.atNs, session.markNs)
       default: {
@@ -39,11 +40,6 @@ export function heldBefore(scope: CommandScope, expectation: Expectation, change
       }
     }
   }
-}
-
-function hasStoppedOrStarted(run: Run, { before }: Change): boolean {
-  const states = new Map(run.processViews().map(({ id, state }) => [id, state]))
-  return [...before.nodes, ...before.helpers].some(({ id, state }) => states.get(id) !== state)
 }
 
 async function holdsOnEarlierViews(run: Run, change: Change, isDataUnchanged: boolean, evaluate: ClaimEvaluator): Promise<boolean> {

@@ -122,7 +122,8 @@ export class BlockRunner {
       const timing = { ms: clock.nowMs() - startedMs, lateMs }
       const isCut = signal.aborted
       const result = block.judge(step, await compareAnswer(lab, step, answer), timing, isCut)
-      this.#options.onCommand?.({ ...progress, answer: result.actual })
+      const waitNote = answer.status === 'ok' && answer.facts?.waitedFor !== undefined ? `\n# ${answer.note}` : ''
+      this.#options.onCommand?.({ ...progress, answer: `${result.actual}${waitNote}` })
       this.#options.onJudged?.(block, result)
       if (lab.run.failure !== null)
         failBlockWithError(block, new EnvironmentFailure(`the lab stopped on an error: ${lab.run.failure.message}`))

@@ -12,6 +12,7 @@ import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
 import { withStallCheck } from '../expect/checks/stalled-work.ts'
 import { checkStuckKeys, RECOVERS_CHECK } from '../expect/checks/stuck-keys.ts'
+import { EffectWatch } from '../expect/effect-watch.ts'
 import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
@@ -44,6 +45,7 @@ export async function runFinalChecks(
   if (modeChecks) {
     // The recovery would hide what the lab's last fault does to a rule.
     if (!signal.aborted) await lab.always.catchUp()
+    if (run.mode.checks.includes(INVARIANTS_CHECK)) await outlastLastChange(lab, signal)
     if (run.load.running) await lab.execute(lab.parse('load stop'), { author: 'lab', signal })
     // A deliberate bug may never become healthy, so skip the recovery check unless there are faults to undo.
     const hasFaults = run.chaos !== null || run.faults().length > 0
@@ -84,6 +86,15 @@ export async function runFinalChecks(
   // The report needs the messages of the lab's last operations, which no periodic sample has yet.
   if (!signal.aborted) await run.sceneTracker.catchUp()
   return results
+}
+
+/** Lets the periodic samples of the invariants see the effect of the lab's last change, as `expect invariants` would. */
+async function outlastLastChange({ run, session }: Lab, signal: AbortSignal): Promise<void> {
+  const claim = { kind: 'statement', statement: { kind: 'verdict', checker: INVARIANTS_CHECK } } as const
+  await EffectWatch.of(
+    { run, session, signal, author: 'lab' },
+    { not: false, claim, time: null, text: INVARIANTS_CHECK },
+  )?.waitUntilClosed()
 }
 
 export async function withTimeout<T>(clock: RunClock, ms: number, signal: AbortSignal, work: Promise<T>): Promise<T | null> {

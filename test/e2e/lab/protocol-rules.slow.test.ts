@@ -73,6 +73,14 @@ describe('simulated only', LONG, () => {
     expect(await run(round)).toMatchObject(VALID)
   })
 
+  test.each([[['expect invariants']], [[]]])(
+    "the rules wait for a timeout among the protocol's settings, with the claims %j",
+    async (claims) => {
+      const commands = ['put a 1', 'wait 1s', 'cut n1 | n2', 'put a 2', ...claims]
+      expect(await runLab('--simulated', { mode: './takeover.js' }, commands)).toMatchObject(broken('one is active'))
+    },
+  )
+
   test('rounds of chaos accuse no right rule on states, events and clients', async () => {
     expect(await run('chaos --mode ./tickets.js --simulated --seed 1 --rounds 2')).toMatchObject(VALID)
   })

@@ -138,6 +138,11 @@ export const EARLY_CLAIMS: Readonly<Record<string, FailingLab>> = {
     ],
     reason: /\) = 2/,
   },
+  'a copy after a restart': {
+    front: ['mode: dynamo', 'nodes: 4'],
+    steps: [`${PUT} w=3`, 'let back = replica(a,1)', 'kill $back', 'put a 2 timeout=20s', 'restart $back', '!expect local(a, $back) = 1'],
+    reason: /\) = 2/,
+  },
   'after a new rate': {
     front: ['mode: jobs', 'work: 200ms'],
     steps: ['load start rate=3/s clients=64', 'wait 4s', 'load set rate=20/s', '!expect healthy'],
@@ -171,6 +176,7 @@ export const STALE_PASSES: Readonly<Record<string, FailingLab>> = {
   'a rule on a dead node': { steps: [PUT, '!always local(a, n1) = 1', 'kill n1'], reason: STALE },
   'before chaos': { front: THREE, steps: [PUT, 'chaos start every=1s', '!expect healthy', 'wait 3s'], reason: STALE },
   'before a scheduled fault': { steps: [PUT, 'after 2s kill n1', '!expect leaders = 1', 'wait 3s'], reason: STALE },
+  'before a very long timeout': { front: [...PRIMARY, 'silence: 40s'], steps: [PUT, 'kill n3', '!expect backups = 2'], reason: STALE },
   'a repeated write': {
     steps: [PUT, '!every 200ms put a 1 timeout=500ms', 'expect acked > 1 within 20s', 'kill n1', 'wait 4s'],
     reason: /^scheduled-command-failed$/,

@@ -127,6 +127,16 @@ describe('a similar lab that is right passes strictly', () => {
     expect(await faultsOf(['load start', 'wait 1s', 'kill follower', 'mark', ...claims], 'nodes: 3')).toHaveLength(1)
   })
 
+  test('a limit right after a fault and "mark", since it is watched', async () => {
+    expect(await faultsOf(['put a 1', 'kill follower', 'mark', 'expect elections = 0'], 'nodes: 3')).toHaveLength(1)
+  })
+
+  test('a claim that cannot wait for a request gets a note', async () => {
+    const steps = ['put a 1', 'let old = leader', 'cut $old | followers', 'put a 2 &', '=*', '!expect role($old) = leader', 'wait 1s']
+    const { code, suite, line } = await runLab({ front: ['nodes: 3'], steps }, ['--simulated'])
+    expect([code, suite.notes]).toMatchObject([0, [{ code: 'not-watched', line }]])
+  })
+
   test('only a claim that held before the change waits, and its answer names the change', async () => {
     const steps = ['put a 1', 'let old = leader', 'kill follower', 'expect failed = 1', 'expect leader = $old', 'expect leaders = 1']
     const { code, suite } = await runLab({ front: ['nodes: 3'], steps }, ['--simulated'])
