@@ -114,7 +114,7 @@ export const PROFILES = {
     read: () => 'calendar',
     write: (i) => `book m${i} 10 11`,
     steps: ['meet n1 n2'],
-    longTimeouts: [{ period: '4s' }],
+    longTimeouts: [{ period: '2s' }],
     names: { TITLE: 'm0' },
   },
   borg: {

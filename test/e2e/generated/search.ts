@@ -4,7 +4,7 @@ import { type LabPlan, labPlans } from './arbitraries.ts'
 import { writeLab } from './lab-text.ts'
 import { type ModeName, PROFILES } from './mode-profiles.ts'
 import { type Violation, violationsOf } from './properties.ts'
-import { runLabs } from './run-labs.ts'
+import { type LabRun, runLabs } from './run-labs.ts'
 
 export interface Finding {
   readonly seed: number
@@ -29,8 +29,20 @@ const parametersOf = (seed: number) => ({ seed, numRuns: 1, unbiased: true })
 export async function findingsOf(seeds: readonly number[], timing = 1, family = labPlans): Promise<Finding[]> {
   const labs = seeds.flatMap((seed) => fc.sample(plansOf(seed, family), parametersOf(seed)).map((plan) => writeLab(`seed-${seed}`, plan)))
   const runs = await runLabs(labs, timing)
-  const all = runs.map((run, index) => ({ seed: seeds[index] as number, timing, violations: violationsOf(run), labText: run.lab.text }))
+  const all: Finding[] = []
+  for (const [index, run] of runs.entries())
+    all.push({ seed: seeds[index] as number, timing, violations: await withoutDrift(run, timing), labText: run.lab.text })
   return all.filter(({ violations }) => violations.length > 0)
+}
+
+/** A load changes some subjects by itself, as when it causes a snapshot. An early claim counts only if it stays true without its change. */
+async function withoutDrift(run: LabRun, timing: number): Promise<Violation[]> {
+  const violations = violationsOf(run)
+  const { name, plan } = run.lab
+  const isEarly = ({ property }: Violation): boolean => property === 'earlyClaim'
+  if (plan.earlyClaim === null || !violations.some(isEarly)) return violations
+  const control = await runLabs([writeLab(name, { ...plan, earlyClaim: { ...plan.earlyClaim, change: 'status' } })], timing)
+  return control.flatMap(violationsOf).some(isEarly) ? violations.filter((violation) => !isEarly(violation)) : violations
 }
 
 /** Returns the smallest lab found within the time that violates the same property. */
