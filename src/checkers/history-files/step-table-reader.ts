@@ -28,11 +28,14 @@ export class StepTableReader implements EventReader<HistorySteps> {
   /** The positions of the `info` events by row, which the table does not hold. */
   readonly #infoPositions = new Map<number, number>()
   readonly #counts = { operations: 0, open: 0 }
-  #lastNs: number | null = null
+  readonly #eventAt: (position: number) => DraftEvent
+  /** The position of the last event of an operation that counts. */
+  #lastJudged: number | null = null
   #position = -1
   #hasUnansweredFinalRead = false
 
   constructor(semantics: KvSemantics, eventAt: (position: number) => DraftEvent) {
+    this.#eventAt = eventAt
     this.#table = new StepTable(semantics, (row) => {
       const begin = this.#table.begin(row)
       const end = this.#table.isOpen(row) ? this.#infoPositions.get(row) : this.#table.end(row)
@@ -51,7 +54,8 @@ export class StepTableReader implements EventReader<HistorySteps> {
 
   finish(): HistorySteps | null {
     if (!this.#pair(null)) return null
-    const evidence = { observations: this.#counts.operations, lastNs: this.#lastNs }
+    const lastNs = this.#lastJudged === null ? null : this.#eventAt(this.#lastJudged).time
+    const evidence = { observations: this.#counts.operations, lastNs }
     return { table: this.#table, counts: { ...this.#counts, evidence } }
   }
 
@@ -79,7 +83,7 @@ export class StepTableReader implements EventReader<HistorySteps> {
     if (operation.completion?.type === 'info') this.#infoPositions.set(row, this.#position)
     if (!isUnansweredRead(operation)) {
       this.#counts.operations += 1
-      this.#lastNs = Math.max(this.#lastNs ?? 0, (operation.completion ?? operation.invoke).time)
+      this.#lastJudged = Math.max(this.#lastJudged ?? 0, operation.completion === null ? operation.begin : this.#position)
       if (operation.outcome === 'info') this.#counts.open += 1
     } else if (isFinalRead(operation.invoke)) this.#hasUnansweredFinalRead = true
     this.#table.fill(row, operation)
