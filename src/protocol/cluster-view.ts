@@ -119,6 +119,8 @@ export interface EventOrigin {
 
 /** Receives the events of all processes of one live run, clients included. */
 export interface RunObserver {
+  /** Whether the mode's subjects use an earlier state of this process if it does not answer. */
+  hasStateOf?(id: EndpointId): boolean
   /** Gets a process's log as a resumed run found it, before the process starts. The log is null if it cannot be read. */
   onResume?(id: EndpointId, log: readonly Uint8Array[] | null): void
   onWipe?(id: EndpointId): void

@@ -15,3 +15,10 @@ export const DEFAULT_LEADER_LABELS: LeaderLabels = {
 export function leaderLabelsOf({ topology: { leaderLabels = DEFAULT_LEADER_LABELS } = {} }: Pick<Mode, 'topology'>): LeaderLabels {
   return leaderLabels
 }
+
+const LEADING_ROLES: readonly string[] = ['leader', 'primary', 'controller', 'coordinator']
+
+/** Whether a subject of `expect` with this name, also one of a user's protocol, tells which process leads the others. */
+export function isLeaderSubject(mode: Pick<Mode, 'topology'>, name: string): boolean {
+  return name === leaderLabelsOf(mode).lead || LEADING_ROLES.includes(name)
+}

@@ -3,7 +3,7 @@
 import type { Verdict } from '../../checkers/checker.ts'
 import { namesOneOf } from '../../models/anomaly-names.ts'
 import { READ_RECOVERS } from '../../models/id-workload.ts'
-import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import { isLeaderSubject } from '../../protocol/leader-labels.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { plural } from '../../util/plural.ts'
 import type { CommandScope } from '../commands/command-context.ts'
@@ -22,8 +22,6 @@ import { createFactReader, loadConflictsIn } from './fact-reader.ts'
 import { evaluateHealth } from './health-expectation.ts'
 
 type Comparison = Extract<Claim, { kind: 'comparison' }>
-
-const LEADER_SUBJECTS = ['leader', 'primary', 'controller', 'coordinator']
 
 /** Resolves the expectation's node sets once, and returns a function that evaluates it repeatedly. */
 export async function createEvaluator(scope: CommandScope, expectation: Expectation): Promise<ClaimEvaluator> {
@@ -44,7 +42,8 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
   const reading = await createFactReader(scope, fact)
   const wanted = operandValue(scope, operand)
   const rules = comparisonRulesOf(scope, comparison)
-  const needsValue = wanted !== null && namesLeader(scope, comparison)
+  // The absence of a leader is no evidence that the leader is another node.
+  const needsValue = wanted !== null && fact.kind === 'mode' && isLeaderSubject(scope.run.mode, fact.name)
   const named = operand.kind === 'variable' ? ` ($${operand.name} = ${wanted ?? 'none'})` : ''
   const unit = fact.kind === 'application' && fact.name === 'outage' ? 'ms' : ''
   const describe = (shown: FactObservation | undefined): string => `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${unit}${named}`
@@ -70,11 +69,6 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
     const note = conflicts === 0 ? '' : ` (with ${plural(conflicts, 'conflict')} of the load, which unserved-ops does not count)`
     return { holds: wrong === undefined, undecided: false, actual: `${describe(wrong ?? observations[0])}${note}` }
   }
-}
-
-/** The absence of a leader is no evidence that the leader is another node. */
-function namesLeader({ run }: CommandScope, { fact }: Comparison): boolean {
-  return fact.kind === 'mode' && [leaderLabelsOf(run.mode).lead, ...LEADER_SUBJECTS].includes(fact.name)
 }
 
 /** A quoted operand compares literally. A protocol's subject with arguments may return a stored value, and so no node, unless it `selects`. */

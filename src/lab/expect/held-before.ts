@@ -59,8 +59,9 @@ async function holdsOnEarlierViews(run: Run, change: Change, isDataUnchanged: bo
     helpers: () => helpers,
     refresh: async () => nodes,
     async inspect(id, query) {
-      isKnown &&= isDataUnchanged && [...nodes, ...helpers].find((view) => view.id === id)?.state === presentView(id)?.state
-      return isKnown ? present.inspect(id, query) : null
+      const isAsBefore = [...nodes, ...helpers].find((view) => view.id === id)?.state === presentView(id)?.state
+      isKnown &&= isDataUnchanged && (isAsBefore || run.observer?.hasStateOf?.(id) === true)
+      return isKnown && isAsBefore ? present.inspect(id, query) : null
     },
   }
   return (await evaluate(earlier)).holds && isKnown

@@ -48,6 +48,10 @@ export class RunMemory extends EventTrace {
     this.backlog.onCrash(origin)
   }
 
+  hasStateOf(id: Id): boolean {
+    return this.lastStates.has(id)
+  }
+
   onResume(id: Id, log: readonly Uint8Array[] | null): void {
     this.initialLogs.set(id, log)
   }

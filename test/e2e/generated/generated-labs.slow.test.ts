@@ -56,6 +56,13 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     earlyClaim: { change: 'cut v0 | all', claim: 'not unhealthy' },
   },
   'a master answers until it misses its chunkservers': { mode: 'gfs', earlyClaim: { change: 'isolate v0', claim: 'not unhealthy' } },
+  'a subject that asks all processes has an earlier value although one has stopped': {
+    mode: 'borg',
+    nodes: 4,
+    seed: 77904,
+    isClaimOnly: true,
+    earlyClaim: { change: 'powercut n1 n4', subject: 'host(j0.0)', claim: 'host(j0.0) = $x' },
+  },
   'a job fails on two broken servers in a row': { mode: 'jobs', lastingFaults: ['set broken=n1,n2'] },
   'lookups that are slower than the probe still succeed': { mode: 'chord', nodes: 5, lastingFaults: ['powercut n1 n4 n5'] },
   'only an isolated node answers the probe': { mode: 'bayou', nodes: 2, seed: 45924, lastingFaults: ['sleep n2', 'isolate n1'] },
