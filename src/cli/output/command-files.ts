@@ -85,7 +85,7 @@ export const COMMAND_FILES: Readonly<Record<string, CommandFiles>> = {
     inFolder: FOLDER_SCHEDULE,
   },
   explore: {
-    outputs: { '--save': file(outputKinds.schedule), '--out': savedRunFolder },
+    outputs: { '--json': fileOrStdout(outputKinds.json), '--save': file(outputKinds.schedule), '--out': savedRunFolder },
     keeps: ['--save', '--out'],
     inputs: ['--mode', '--from'],
     inFolder: FOLDER_SCHEDULE,

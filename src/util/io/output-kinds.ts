@@ -39,7 +39,8 @@ export const outputKinds = {
     name: 'a JSON result of Splitbrain',
     recognises: (text) =>
       isObjectWith({ format: COUNT, exitCode: COUNT, node: STRING }, text) ||
-      isObjectWith({ kind: /^"sim"$/, mode: STRING, bug: STRING, seeds: STRING, done: COUNT }, text),
+      isObjectWith({ kind: /^"sim"$/, mode: STRING, bug: STRING, seeds: STRING, done: COUNT }, text) ||
+      isObjectWith({ kind: /^"explore"$/, mode: STRING, bug: STRING, complete: /^(?:true|false)$/ }, text),
   },
   junit: { name: 'a JUnit report of Splitbrain', recognises: (text) => /^<\?xml [^>]*>\s*<testsuites name="splitbrain"/.test(text) },
   page: { name: 'an HTML report of Splitbrain', recognises: (text) => text.startsWith(PAGE_BEGINNING) },
