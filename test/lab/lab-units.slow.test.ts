@@ -1,5 +1,5 @@
 /** Unit tests for the parts of the lab that need no cluster. */
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
@@ -92,6 +92,7 @@ test('twenty run folders are kept, failed runs longest, and active runs always',
   const kept = folders.flatMap(({ path }, i) => (existsSync(path) ? [i] : []))
   expect(kept).toEqual([0, 1, 2, ...Array.from({ length: 18 }, (_, i) => i + 5)])
   mkdirSync(join(base, '.splitbrain', 'runs', '0-not-a-run'))
+  utimesSync(join(base, '.splitbrain', 'runs', '0-not-a-run'), 0, 0)
   makeRunFolder(base, 1, new Date(2026, 0, 3))
   expect(readdirSync(join(base, '.splitbrain', 'runs'))).not.toContain('0-not-a-run')
 })

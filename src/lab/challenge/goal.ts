@@ -15,14 +15,18 @@ export async function judgeGoal(scope: CommandScope, { steps }: LabBlock): Promi
   for (const { command, says, line } of steps) {
     if (command.name !== 'expect') continue
     const mayWait = conditions.every(({ holds }) => holds === true)
-    const { holds, undecided, counterexample, actual, wanted, violated } = await evaluate({ ...scope, line }, command.expectation, mayWait)
+    const { holds, undecided, isVacant, counterexample, actual, wanted, violated } = await evaluate(
+      { ...scope, line },
+      command.expectation,
+      mayWait,
+    )
     const verdict = violated === undefined ? undefined : scope.run.checked.get(violated)?.verdict
     const { claim, text } = command.expectation
     // The observation names only the first node of a set, although the claim holds on all.
     const holdsOnSet = holds && claim.kind === 'comparison' && 'nodes' in claim.fact && claim.fact.nodes !== null
     conditions.push({
       text: says ?? text,
-      holds: undecided && counterexample === undefined ? null : holds,
+      holds: undecided && !isVacant && counterexample === undefined ? null : holds,
       actual: holdsOnSet ? text : (wanted ?? counterexample ?? actual),
       witness: verdict === undefined ? [] : verdict.cycle === undefined ? witnessTable(verdict.witness) : formatCycle(verdict),
     })

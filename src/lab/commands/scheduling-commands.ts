@@ -8,7 +8,6 @@ import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
 import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
 import { builtInName } from '../language/commands/command-table.ts'
-import { isDisturbance } from '../run/change-log.ts'
 import type { Run } from '../run/run.ts'
 import { changeKindOf, scheduleChange } from './changes.ts'
 import type { CommandScope } from './command-context.ts'
@@ -128,10 +127,11 @@ async function after(scope: CommandScope, { ms, command, text }: AfterCommand, r
   if (fault !== null) session.endSchedule(fault)
 }
 
-/** Enters a scheduled fault or setting into the run's changes. Call the returned function when its time has come. */
+/** Enters a scheduled command into the run's changes, if it is one. Call the returned function when its time has come. */
 function announce(scope: CommandScope, text: string, command: ParsedCommand): () => void {
-  const kind = kindOf(command) === 'fault' ? 'fault' : changeKindOf(scope.run, command)
-  return kind !== null && isDisturbance(kind) ? scheduleChange(scope, kind, text) : () => {}
+  const restartsLive = command.name === 'restart' && scope.run.processViews().every(({ state }) => state === 'live')
+  const kind = makesFaults(command) || restartsLive ? 'fault' : changeKindOf(scope.run, command)
+  return kind === null ? () => {} : scheduleChange(scope, kind, text)
 }
 
 function makesFaults(command: ParsedCommand): boolean {

@@ -19,8 +19,14 @@ export function warnOfStaleEvidence({ session, line }: Scope, message: string, c
 
 export function warnIfVerdictStale(scope: Scope, name: string, { verdict, notJudged }: Verdict): void {
   if (verdict !== 'valid' || notJudged === undefined) return
-  const advice = name === INVARIANTS_CHECK ? 'Type "recover" before the check' : 'Add an operation after that command'
-  warnOfStaleEvidence(scope, `${name} is valid, but ${notJudged}. ${advice}`)
+  const advice =
+    name === INVARIANTS_CHECK ? 'Type "recover" before the check' : 'Add an operation after that command; "mark" does not limit a check'
+  // Scripts know this warning about `available` by the code that it has always had.
+  warnOfStaleEvidence(
+    scope,
+    `${name} is valid, but ${notJudged}. ${advice}`,
+    name === 'available' ? 'constant-comparison' : 'stale-evidence',
+  )
 }
 
 /** A lab may use its locks before its faults, and its keys after them. So one check of the history that covers the last fault is enough. */

@@ -10,6 +10,8 @@ export interface ClaimEvaluation {
   readonly undecided: boolean
   /** Set if it is too early to decide the condition, because the observations predate the last change, or there is no leader yet. */
   readonly early?: boolean
+  /** Set in the second case. The time without a leader counts against a deadline. */
+  readonly isVacant?: true
   readonly actual: string
   /** Set if the claim is undecided for some nodes of its set, but false for another one. Describes that node's state. */
   readonly counterexample?: string

@@ -6,9 +6,10 @@ import { findSubject } from '../commands/subject-reader.ts'
 import { warnOfScheduledChange } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
+import type { Change } from '../run/change-log.ts'
 import { findModeCheck, LIVE_POLL_MS } from './checks/mode-checks.ts'
 import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
-import { EffectWatch, isRefutable } from './effect-watch.ts'
+import { changeAheadOf, EffectWatch } from './effect-watch.ts'
 import { createEvaluator } from './expectation-evaluator.ts'
 import { debounceHealth } from './health-expectation.ts'
 import { heldBefore } from './held-before.ts'
@@ -53,13 +54,13 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
 
 /** A check runs only once, so the change must have its effect first. */
 async function expectOnce({ scope, expectation, evaluate }: Poll): Promise<CommandOutcome> {
-  const { scheduled } = scope.run.changes
   const watch = EffectWatch.of(scope, expectation)
+  const scheduled = changeAheadOf(scope, expectation, watch)
   await watch?.waitUntilClosed()
   if (scope.signal.aborted) return cancelled(expectation)
   const outcome = outcomeOf(expectation, await evaluate(), null)
   if (outcome.status !== 'ok') return outcome
-  if (scheduled !== null && isRefutable(scope, expectation)) warnOfScheduledChange(scope, expectation, scheduled)
+  if (scheduled !== null) warnOfScheduledChange(scope, expectation, scheduled)
   return watch?.explain(outcome) ?? outcome
 }
 
@@ -68,7 +69,7 @@ async function expectWithin({ scope, expectation, evaluate, pollMs, elapsedMs }:
   const { signal } = scope
   const watch = EffectWatch.of(scope, expectation)
   const heldBeforeWatch = watch === null ? null : heldBefore(scope, expectation, watch.change)
-  const warnIfPremature = prematureWarning(scope, expectation)
+  const warnIfPremature = prematureWarning(scope, expectation, changeAheadOf(scope, expectation, watch))
   /** Undefined until the first evaluation that decides the claim. */
   let isUnchanged: boolean | undefined
   let lastHeld: { readonly evaluation: ClaimEvaluation; readonly atMs: number } | null = null
@@ -101,9 +102,13 @@ async function expectWithin({ scope, expectation, evaluate, pollMs, elapsedMs }:
 }
 
 /** Returns a function to call if the claim holds at once. It warns if the claim is no effect of a change, while one is still to come. */
-function prematureWarning(scope: CommandScope, expectation: Expectation): (evaluate: ClaimEvaluator) => Promise<void> {
-  const { scheduled, last } = scope.run.changes
-  if (scheduled === null || !isRefutable(scope, expectation)) return async () => {}
+function prematureWarning(
+  scope: CommandScope,
+  expectation: Expectation,
+  scheduled: Change | null,
+): (evaluate: ClaimEvaluator) => Promise<void> {
+  const { last } = scope.run.changes
+  if (scheduled === null) return async () => {}
   const held = heldBefore(scope, expectation, last !== null && last.atNs > scheduled.atNs ? last : scheduled)
   return async (evaluate) => {
     if (await held(evaluate)) warnOfScheduledChange(scope, expectation, scheduled)
@@ -139,7 +144,7 @@ async function expectSteady(poll: Poll, byMs: number, forMs: number): Promise<Co
       lastMs = elapsedMs
       longestMs = Math.max(longestMs, heldMs)
       if (heldMs >= forMs) return ok()
-    } else if (evaluation.early === true && elapsedMs < byMs + forMs + FAULT_SETTLE_MS) {
+    } else if (evaluation.early === true && !evaluation.isVacant && elapsedMs < byMs + forMs + FAULT_SETTLE_MS) {
       // This evaluation came too soon after a fault, so neither its result nor its time counts.
       lastMs = null
     } else {

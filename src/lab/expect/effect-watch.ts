@@ -2,13 +2,15 @@
 import { isWorse } from '../../cluster/health/client-outlook.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { formatDuration } from '../../util/units.ts'
+import { isUnnoticed } from '../commands/changes.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import type { CommandOutcome } from '../commands/command-outcome.ts'
 import { withReportedNote } from '../commands/reported-note.ts'
 import { warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
-import type { Change } from '../run/change-log.ts'
+import { type Change, isDisturbance } from '../run/change-log.ts'
 import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
 import { effectTimeMs, unawaitedTimeoutOf } from './effect-time.ts'
 import { healthStatesSinceMark } from './fact-reader.ts'
@@ -20,7 +22,7 @@ const PLAYED = 'a lesson or challenge is played'
 /** The time in which the latest change may still refute a claim. */
 export class EffectWatch {
   readonly change: Change
-  /** When the change has had its effect at the latest. */
+  /** When the change has had its effect, unless a load still waits for its answers. */
   readonly endNs: number
   readonly #scope: CommandScope
   readonly #expectation: Expectation
@@ -33,7 +35,7 @@ export class EffectWatch {
     const { last } = scope.run.changes
     if (last === null || !isRefutable(scope, expectation)) return null
     const watch = new EffectWatch(scope, expectation, last)
-    return watch.#startNs < watch.endNs ? watch : null
+    return watch.#startNs < watch.endNs || watch.isOpen ? watch : null
   }
 
   private constructor(scope: CommandScope, expectation: Expectation, change: Change) {
@@ -47,7 +49,15 @@ export class EffectWatch {
 
   get isOpen(): boolean {
     const { clock } = this.#scope.run
-    return this.#hurry === null && clock.speed >= 1 && clock.nowNs() < this.endNs && !this.isOvertaken
+    const endNs = this.endNs + (this.#awaitsLoad ? DEFAULT_OPERATION_TIMEOUT_MS * 1e6 : 0)
+    return this.#hurry === null && clock.speed >= 1 && clock.nowNs() < endNs && !this.isOvertaken
+  }
+
+  /** A request that the change has hit fails only at its timeout. The health does not follow the requests to an application. */
+  get #awaitsLoad(): boolean {
+    const { load, health, mode } = this.#scope.run
+    const isUnserved = load.running && !health.areClientsServed && mode.data?.http?.isApplication !== true
+    return isUnserved && isAboutService(this.#scope, this.#expectation)
   }
 
   async waitUntilClosed(): Promise<void> {
@@ -98,12 +108,22 @@ export class EffectWatch {
   }
 }
 
+/**
+ * Returns the scheduled change that a claim comes too early for. Labs often schedule the end of a fault or load, and then make claims about
+ * the time until then. So such a change counts only for a claim that follows its command at once, and has no earlier change to watch.
+ */
+export function changeAheadOf(scope: CommandScope, expectation: Expectation, watch: EffectWatch | null): Change | null {
+  const { scheduled } = scope.run.changes
+  if (!isRefutable(scope, expectation)) return null
+  return scheduled.findLast((change) => isDisturbance(change.kind) || (watch === null && isUnnoticed(scope.run, change))) ?? null
+}
+
 function withNote(outcome: CommandOutcome, note: string): CommandOutcome {
   return { ...outcome, note: outcome.note === undefined ? note : `${outcome.note}; ${note}` }
 }
 
 /** Whether the passing of time after a change could make a claim false that is true now. */
-export function isRefutable({ run, session }: CommandScope, expectation: Expectation): boolean {
+function isRefutable({ run, session }: CommandScope, expectation: Expectation): boolean {
   const { claim, not, time } = expectation
   if (time?.kind === 'for' || time?.steadyMs !== undefined) return false
   const hasRequests = run.load.running || session.background.hasScheduledOperations

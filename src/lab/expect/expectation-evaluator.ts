@@ -62,7 +62,7 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
       return { holds: false, undecided: true, actual, ...(wrong !== undefined && { counterexample: describe(wrong) }) }
     }
     const vacant = needsValue && wrong === undefined ? observations.find(({ value }) => value === null) : undefined
-    if (vacant !== undefined) return { holds: false, undecided: true, early: true, actual: describe(vacant) }
+    if (vacant !== undefined) return { holds: false, undecided: true, early: true, isVacant: true, actual: describe(vacant) }
     if (wrong === undefined && earlier === undefined)
       warnIfConstant(scope, expectation, comparison, { wanted, observed: observations.map(({ value }) => value) })
     const conflicts = wrong === undefined ? 0 : loadConflictsIn(scope, fact)

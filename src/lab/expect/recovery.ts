@@ -9,7 +9,7 @@ import type { Expectation } from '../language/command-ast.ts'
 import { hasCrashed } from '../run/app-supervisor.ts'
 import { httpServersOf } from '../run/http-servers.ts'
 import type { Run } from '../run/run.ts'
-import { EffectWatch } from './effect-watch.ts'
+import { changeAheadOf, EffectWatch } from './effect-watch.ts'
 import { firstIndexSince } from './history-queries.ts'
 import { RecoveryWatch } from './recovery-watch.ts'
 
@@ -21,8 +21,8 @@ const STEADY_MS = 1_000
 export async function expectRecovered(scope: CommandScope, expectation: Expectation): Promise<CommandOutcome> {
   const { run, session, signal } = scope
   const { not, time, text } = expectation
-  const { scheduled } = run.changes
   const effect = EffectWatch.of(scope, expectation)
+  const scheduled = changeAheadOf(scope, expectation, effect)
   const clients = await run.load.clients()
   if (clients.length === 0) throw new Refusal('the condition "recovered" needs a running load. Type "load start" before the fault')
   const ms = time?.ms ?? 0
@@ -68,7 +68,7 @@ export async function expectRecovered(scope: CommandScope, expectation: Expectat
       run.applicationState.areWritesUnserved = false
       const after = `after ${((recoveredNs - startNs) / 1e9).toFixed(1)}s`
       if (not) return fail('expected', `${text}, but it recovered ${after}`)
-      if (scheduled !== null && scheduled === run.changes.scheduled) warnOfScheduledChange(scope, expectation, scheduled)
+      if (scheduled !== null && run.changes.scheduled.includes(scheduled)) warnOfScheduledChange(scope, expectation, scheduled)
       const outcome = { ...ok(), note: `recovered ${after}` }
       return hasWaitedForEffect && effect !== null ? effect.explain(outcome) : outcome
     }

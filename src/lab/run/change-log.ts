@@ -46,9 +46,9 @@ export class ChangeLog {
     return this.#lastDisturbance
   }
 
-  /** The change that was scheduled last, among those that have not happened yet. */
-  get scheduled(): Change | null {
-    return [...this.#scheduled].at(-1) ?? null
+  /** The changes that have not happened yet, in the order of their commands. */
+  get scheduled(): readonly Change[] {
+    return [...this.#scheduled]
   }
 
   get underWay(): readonly BegunChange[] {

@@ -53,6 +53,7 @@ export function earlyClaims(mode: ModeName, ids: readonly string[], faults: fc.A
     { weight: 4, arbitrary: fc.record({ change: faults }) },
     { weight: 3, arbitrary: faults.map((fault) => ({ earlierFault: fault, change: repairOf(fault) })) },
     { weight: 1, arbitrary: fc.tuple(schedule, faults).map(([line, fault]) => ({ change: line.replace('FAULT', fault) })) },
+    { weight: 1, arbitrary: faults.map((fault) => ({ earlierFault: fault, change: `after 1s ${repairOf(fault)}` })) },
     ...overloads.map((lines) => ({ weight: 1, arbitrary: fc.constant({ change: lines.split('\n')[0] as string }) })),
   )
   return fc.tuple(change, claim, fc.boolean()).map(([made, claimed, isIdle]) => ({

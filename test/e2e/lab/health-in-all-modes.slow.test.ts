@@ -70,8 +70,8 @@ export default p.define({ roles: { n1 }, operations: { buy: {} }, ${declared} })
 
 test('a limit on failures does not pass over a request that began late in its wait', async () => {
   const load = 'load start clients=1 rate=0.5/s mix=put:100; expect acked > 0 within 20s'
-  const { suite } = await run('mode: raft, nodes: 1', `${load}; disk n1 slow=20s; expect unserved-ops = 0`)
-  expect(suite.warnings).toMatchObject([{ code: 'pending-operations' }])
+  const { code, suite } = await run('mode: raft, nodes: 1', `${load}; disk n1 slow=20s; expect unserved-ops = 0`)
+  expect([code, suite.cases[0].commands.at(-1).passed]).toEqual([1, false])
 })
 
 test('"healthy" waits for the load after a setting has changed', async () => {

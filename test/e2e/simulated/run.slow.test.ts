@@ -162,14 +162,14 @@ test('a simulated session writes its report, refuses real servers, and goes on',
 
 test('a check of the key that gives its points to a wrong solution is reported, with that student', async () => {
   const paper = (solution) =>
-    `${lab('mode: raft\nnodes: 3\nchecks: none\nsimulated: true', '> let old = leader')}\`\`\`lab todo a\n${solution}\n\`\`\`\n\`\`\`lab check a points=2\n> expect leader != $old within 5s\n\`\`\`\n`
+    `${lab('mode: raft\nnodes: 3\nchecks: none\nsimulated: true', '> put a 1')}\`\`\`lab todo a\n> put a 2\n${solution}\n\`\`\`\n\`\`\`lab check a points=2\n> expect unserved-ops = 0\n\`\`\`\n`
   const folder = folderWith({
-    'key.md': paper('> kill leader'),
-    'class/ada.md': paper('> kill leader'),
+    'key.md': paper('> kill follower\n> put a 3'),
+    'class/ada.md': paper('> kill follower\n> put a 3'),
     'class/bob.md': paper('> kill all'),
   })
   const { out, err } = await runBuilt(['mark', 'class', '--key', 'key.md', '--csv', 'marks.csv'], '', folder)
-  expect((out + err).split('\n').filter((line) => line.includes('$old') && line.includes('warning'))).toEqual([
+  expect((out + err).split('\n').filter((line) => line.includes('unserved-ops') && line.includes('warning'))).toEqual([
     expect.stringContaining('bob'),
   ])
 })

@@ -174,7 +174,7 @@ describe('on a cluster with faults', () => {
     const ribbon = lab().run.health.timeline.since(lab().session.markNs, lab().run.clock.nowNs())
     const states = ribbon.map(({ state }) => state)
     expect(states).toContain('unhealthy')
-    expect(await say(`expect ribbon = ${states.join(' ')}`)).toBe('ok')
+    expect(await say(`expect ribbon = ${states.join(' ')} for 1ms`)).toBe('ok')
     expect(await say('expect ribbon = degraded degraded degraded within 50ms')).toContain(`ribbon = ${states.join(' ')}`)
   })
 })

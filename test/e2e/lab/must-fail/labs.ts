@@ -112,6 +112,11 @@ export const EARLY_CLAIMS: Readonly<Record<string, FailingLab>> = {
   'a verdict': { steps: [...LOAD, 'sleep n1', '!expect available'], reason: /available is invalid/ },
   'a rule': { front: THREE, steps: [PUT, '!always leaders = 1', 'isolate all'], reason: /leaders = 0/ },
   'a successor': { front: THREE, steps: [...OLD, 'kill leader', '!expect leader != $old within 50ms'], reason: /leader = none/ },
+  'a steady successor': {
+    front: THREE,
+    steps: [...OLD, 'kill leader', '!expect leader != $old within 50ms for 1s'],
+    reason: /leader = none/,
+  },
   'a successor without a majority': {
     front: THREE,
     steps: [...OLD, 'kill followers', 'kill $old', '!expect not leader = $old'],
@@ -160,6 +165,7 @@ export const EARLY_CLAIMS: Readonly<Record<string, FailingLab>> = {
   },
 }
 
+const CONSTANT = /^constant-comparison$/
 const STALE = /^stale-evidence$/
 const BUSY = ['load start rate=100/s', 'expect acked >= 100 within 20s']
 
@@ -169,13 +175,14 @@ export const STALE_PASSES: Readonly<Record<string, FailingLab>> = {
   'a counter after a setting': { front: ['mode: jobs'], steps: ['job a', 'set work=5s', '!expect acked > 0'], reason: STALE },
   elections: { steps: [PUT, 'restart n1', PUT, 'kill n1', '!expect elections > 0'], reason: STALE },
   'a latency': { steps: [...BUSY, 'kill n1', 'wait 6s', '!expect latency(p50) < 2s'], reason: STALE },
-  'a limit': { steps: [PUT, 'kill n1', '!expect unserved-ops = 0'], reason: /^constant-comparison$/ },
-  'a rule on a limit': { steps: ['!always unserved-ops = 0', PUT, 'kill n1'], reason: /^constant-comparison$/ },
-  'a verdict': { steps: [PUT, 'get a timeout=20s', '=1', 'kill n1', '!expect available'], reason: STALE },
+  'a limit': { steps: [PUT, 'kill n1', '!expect unserved-ops = 0'], reason: CONSTANT },
+  'a rule on a limit': { steps: ['!always unserved-ops = 0', PUT, 'kill n1'], reason: CONSTANT },
+  'a verdict': { steps: [PUT, 'get a timeout=20s', '=1', 'kill n1', '!expect available'], reason: CONSTANT },
   'a check': { steps: [PUT, 'get a timeout=20s', '=1', 'restart n1', '!check linearizable'], reason: STALE },
   'a rule on a dead node': { steps: [PUT, '!always local(a, n1) = 1', 'kill n1'], reason: STALE },
   'before chaos': { front: THREE, steps: [PUT, 'chaos start every=1s', '!expect healthy', 'wait 3s'], reason: STALE },
   'before a scheduled fault': { steps: [PUT, 'after 2s kill n1', '!expect leaders = 1', 'wait 3s'], reason: STALE },
+  'before a scheduled repair': { steps: [PUT, 'kill n1', 'wait 4s', 'after 1s restart n1', '!expect unhealthy', 'wait 2s'], reason: STALE },
   'before a very long timeout': { front: [...PRIMARY, 'silence: 40s'], steps: [PUT, 'kill n3', '!expect backups = 2'], reason: STALE },
   'a repeated write': {
     steps: [PUT, '!every 200ms put a 1 timeout=500ms', 'expect acked > 1 within 20s', 'kill n1', 'wait 4s'],
@@ -184,7 +191,6 @@ export const STALE_PASSES: Readonly<Record<string, FailingLab>> = {
 }
 
 const NEVER_STRUCK = /^fault-never-struck$/
-const CONSTANT = /^constant-comparison$/
 const IMPAIRMENTS = ['delay=5ms', 'jitter=5ms', 'loss=100%', 'dup=100%', 'reorder=100%', 'corrupt=100%', 'rate=1mbit']
 export const LINK_FAULTS = ['cut c7 | n1', 'hold c7 | n1', 'partition c7 | n1', ...IMPAIRMENTS.map((rule) => `link c7 | n1 ${rule}`)]
 

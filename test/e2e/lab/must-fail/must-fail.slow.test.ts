@@ -150,6 +150,11 @@ describe('a similar lab that is right passes strictly', () => {
     expect(await faultsOf([...steps, ...claim], 'nodes: 3')).toHaveLength(1)
   })
 
+  test('a claim about a fault whose repair is scheduled', async () => {
+    const steps = ['put a 1', 'let old = leader', 'let down = follower', 'kill $down', 'after 5s restart $down', 'expect leader = $old']
+    expect(await faultsOf([...steps, 'wait 1s', 'expect degraded', 'expect healthy within 10s'], 'nodes: 3')).toHaveLength(1)
+  })
+
   test('a comparison with no leader', async () => {
     expect(await faultsOf(['kill n1', 'expect leader = none'])).toHaveLength(1)
   })

@@ -34,6 +34,8 @@ test('work that never ran or never succeeded is named with its line', async () =
     ['fault-never-struck', '> after 10m kill n1'],
     ['scheduled-command-never-ran', '> every 10m put b 1'],
     ['constant-comparison', '> expect leader != old'],
+    ['stale-evidence', '> expect leader != old'],
+    ['stale-evidence', '> expect leader = 1'],
     ['scheduled-command-failed', '> after 1ms kill dead'],
     ['fault-never-struck', '> chaos start every=10m keep=none'],
     ['load-without-success', '> load start timeout=100ms'],
@@ -141,8 +143,9 @@ test('a dead node does not hide a violation on another one, and neither does a r
 test("a stored value compares literally, and a session's result has its warnings and scope", async () => {
   const lab = await openSmall({ nodes: 1 })
   try {
-    await must(lab, 'put a n1 timeout=20s', 'put b 007 timeout=20s', 'after 10m kill n1')
+    await must(lab, 'put a n1 timeout=20s', 'put b 007 timeout=20s')
     await must(lab, 'expect local(a, n1) = n1', 'expect local(a, n1) != 1', 'expect local(b, n1) != "7"', 'expect local(b, n1) > 6')
+    await must(lab, 'after 10m kill n1')
   } finally {
     await lab.close()
   }
