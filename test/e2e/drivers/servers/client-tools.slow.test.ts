@@ -39,7 +39,7 @@ const REDIS_KEYS = `
 > exec grep -q REDIS_PORT "$(command -v redis-cli)" && redis-cli keys '*'
 city
 > kill n1
-> expect primary != n1
+> expect primary = none
 > expect primary != n1 within 200ms
 `
 
