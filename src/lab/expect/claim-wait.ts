@@ -9,6 +9,7 @@ import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
 import type { Change } from '../run/change-log.ts'
 import { findModeCheck, LIVE_POLL_MS } from './checks/mode-checks.ts'
 import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
+import { effectTimeMs } from './effect-time.ts'
 import { changeAheadOf, EffectWatch } from './effect-watch.ts'
 import { createEvaluator } from './expectation-evaluator.ts'
 import { debounceHealth } from './health-expectation.ts'
@@ -66,7 +67,7 @@ async function expectOnce({ scope, expectation, evaluate }: Poll): Promise<Comma
 
 /** A claim passes as soon as it holds, unless it already held before the last change. */
 async function expectWithin({ scope, expectation, evaluate, pollMs, elapsedMs }: Poll, withinMs: number): Promise<CommandOutcome> {
-  const { signal } = scope
+  const { run, session, signal } = scope
   const watch = EffectWatch.of(scope, expectation)
   const heldBeforeWatch = watch === null ? null : heldBefore(scope, expectation, watch.change)
   const warnIfPremature = prematureWarning(scope, expectation, changeAheadOf(scope, expectation, watch))
@@ -91,8 +92,9 @@ async function expectWithin({ scope, expectation, evaluate, pollMs, elapsedMs }:
       if (!isEffectDue) return watch.explain(outcome)
       lastHeld = { evaluation, atMs: elapsedMs() }
     }
-    // A watched claim that stops holding gets its time from that moment.
-    const leftMs = (lastHeld?.atMs ?? 0) + withinMs - elapsedMs()
+    // A watched claim that stops holding gets its time from that moment. A failover may well take longer than the default time.
+    const failoverMs = evaluation.isVacant && expectation.isUntimed ? (effectTimeMs(run) + FAULT_SETTLE_MS) * session.patience : 0
+    const leftMs = (lastHeld?.atMs ?? 0) + Math.max(withinMs, failoverMs) - elapsedMs()
     if (!evaluation.holds && leftMs <= 0) {
       const outcome = outcomeOf(expectation, evaluation, elapsedMs())
       return watch === null || lastHeld === null ? outcome : watch.explainRefutation(outcome)

@@ -105,6 +105,8 @@ export interface Expectation {
    * which gets the mode's default; and `always` without a grace period.
    */
   readonly time: { readonly kind: 'within' | 'for'; readonly ms: number; readonly steadyMs?: number } | null
+  /** Set if the user wrote neither `within` nor `for`, so that `time` is a default. */
+  readonly isUntimed?: true
   /** The text after `expect` or `always`, as typed. */
   readonly text: string
 }

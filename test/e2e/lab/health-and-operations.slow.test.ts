@@ -69,7 +69,7 @@ const CASES: readonly Case[] = [
 async function withLab(mode: string, settings: Case['settings'], use: (lab: Lab) => Promise<void>): Promise<void> {
   const lab = await openLabFor({ mode, nodes: mode === 'sharded' ? 6 : 3, seed: 7, baseDir: freshFolder(), settings: settings ?? {} })
   try {
-    await must(lab, 'expect healthy within 30s', 'put a 0 timeout=20s')
+    await must(lab, 'expect healthy within 30s', `put a 0 timeout=20s${mode === 'dynamo' ? ' w=3' : ''}`)
     await use(lab)
   } finally {
     await lab.close()

@@ -98,9 +98,10 @@ export function parseExpectation(
   const expression = new ExpressionLexer(source, start, end)
   const not = expression.take('not')
   const claim = parseClaim(source, expression, word, context, commands)
+  const isUntimed = !isTimeKeyword(expression.peek())
   const time = parseTime(expression, word, claim)
   expression.finish(`the ${word}`)
-  return { not, claim, time, text: source.slice(start, end).trim() }
+  return { not, claim, time, ...(isUntimed && { isUntimed }), text: source.slice(start, end).trim() }
 }
 
 export function parseFactAlone(source: string, expression: ExpressionLexer, context: LanguageContext): Fact {

@@ -155,6 +155,10 @@ describe('a similar lab that is right passes strictly', () => {
     expect(await faultsOf([...steps, 'wait 1s', 'expect degraded', 'expect healthy within 10s'], 'nodes: 3')).toHaveLength(1)
   })
 
+  test('a successor that takes longer than the default time', async () => {
+    expect(await faultsOf(['put a 1', 'kill n1', 'expect primary != n1'], 'mode: primary', 'nodes: 3', 'lease: 4s')).toHaveLength(1)
+  })
+
   test('a comparison with no leader', async () => {
     expect(await faultsOf(['kill n1', 'expect leader = none'])).toHaveLength(1)
   })

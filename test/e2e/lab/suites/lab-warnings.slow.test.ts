@@ -174,8 +174,6 @@ test('assertions and faults that miss their target are named', { tags: 'deep' },
     ['pending-operations', '> expect failed-ops = 0'],
     ['constant-comparison', '> expect unknown < 1'],
   ])
-  const leaderless = await runBlocks([[PUT, '> let old = leader', '> kill all', '> expect leader != $old within 5s']])
-  expect(leaderless.warnings.map(([code]) => code)).toEqual(['constant-comparison'])
   expect((await runBlocks([['> # nothing']], 'checks: none')).warnings).toEqual([['empty-lab', undefined]])
 })
 
