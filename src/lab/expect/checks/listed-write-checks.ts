@@ -9,6 +9,7 @@ import {
   listedWrites,
 } from '../../../checkers/application/listed-writes.ts'
 import type { Verdict } from '../../../checkers/checker.ts'
+import { withObservation } from '../../../checkers/evidence.ts'
 import { countsOf, valid } from '../../../checkers/operation-helpers.ts'
 import { nothingJudged, withLeftOut, withNotes } from '../../../checkers/scope.ts'
 import { NO_DUPLICATES, NOTHING_LOST, READ_RECOVERS, WORK_COMPLETES } from '../../../models/id-workload.ts'
@@ -32,9 +33,11 @@ const UNCLEAR_LOSS =
 export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
   if (name === READ_RECOVERS && workload.read !== null) return { verdict: await judgeReadRecovery(run, workload), atNs: run.clock.nowNs() }
   const earlier = name === WORK_COMPLETES ? run.applicationState.stall : undefined
-  const verdict = earlier ?? judgeWithoutRead(run, workload, name) ?? (await readAndJudge(run, workload, name))
+  const judged = earlier ?? judgeWithoutRead(run, workload, name) ?? (await readAndJudge(run, workload, name))
   const { stall } = run.applicationState
   const atNs = run.clock.nowNs()
+  // The checkers count the writes. The last read, or the traffic up to now, is evidence too.
+  const verdict = judged.verdict === 'valid' ? { ...judged, evidence: withObservation(judged.evidence, atNs) } : judged
   const unused = unusedDatabaseOf(run)
   if (unused !== undefined) return { atNs, verdict: withLeftOut(verdict, [unused]) }
   if (stall === undefined) return { atNs, verdict }
