@@ -119,18 +119,19 @@ function writeEarlyClaim({ mustSucceed, attempt, recover }: Script, plan: LabPla
   const { earlierFault, change, subject, claim, isIdle } = early
   const { write, relief } = profileOf(plan.mode)
   const load = `load start clients=2 rate=10/s${isAskedByNode(plan.mode) ? ' mix=put:50,get:50' : ''}`
-  const now = `expect ${claim.startsWith('recovered') || claim === 'available' ? claim : `${claim} for 10ms`}`
+  const lasting = (time: string): string =>
+    `expect ${claim.startsWith('recovered') || claim === 'available' ? claim : `${claim} for ${time}`}`
   if (isIdle !== true) mustSucceed(load)
   if (earlierFault !== undefined) attempt(earlierFault)
   attempt(write(0))
   for (const command of [earlierFault === undefined ? 'wait 1s' : LONG_PAUSE, 'mark']) mustSucceed(command)
   if (subject !== undefined) attempt(`let x = ${subject}`)
-  mustSucceed('wait 2s')
-  const before = attempt(now)
+  // A value that comes and goes under the load may be either after the pause.
+  const before = attempt(lasting('2s'))
   attempt(change)
   const atOnce = attempt(`expect ${claim}`)
   mustSucceed(LONG_PAUSE)
-  const late = attempt(now)
+  const late = attempt(lasting('10ms'))
   if (relief !== '') attempt(relief)
   if (plan.isClaimOnly) attempt('load stop')
   else recover()
