@@ -90,7 +90,9 @@ export class EffectWatch {
       const message = `${claim} did not wait for the effect of "${text}", because ${this.#hurry}. With "for", you choose the time`
       return withReportedNote(this.#scope, outcome, { code: 'not-watched', message })
     }
-    const unawaited = this.change.kind === 'fault' && !this.isOvertaken ? unawaitedTimeoutOf(run) : undefined
+    // No long timeout passes under a fault that is already over, such as a restart.
+    const isLasting = this.change.kind === 'fault' && !this.isOvertaken && run.faults().length > 0
+    const unawaited = isLasting ? unawaitedTimeoutOf(run) : undefined
     if (unawaited !== undefined) {
       const timeout = `${unawaited.setting}=${formatDuration(unawaited.ms)}`
       warnOfStaleEvidence(this.#scope, `${claim} was judged before ${timeout} had passed since "${text}". Add a "wait", or use "for"`)

@@ -159,6 +159,11 @@ describe('a similar lab that is right passes strictly', () => {
     expect(await faultsOf(['put a 1', 'kill n1', 'expect primary != n1'], 'mode: primary', 'nodes: 3', 'lease: 4s')).toHaveLength(1)
   })
 
+  test('a very long timeout after a fault that is over', async () => {
+    const steps = ['put a 1', 'restart n3', 'expect primary = n1']
+    expect(await faultsOf(steps, 'mode: primary', 'nodes: 3', 'silence: 40s')).toHaveLength(1)
+  })
+
   test('a comparison with no leader', async () => {
     expect(await faultsOf(['kill n1', 'expect leader = none'])).toHaveLength(1)
   })
