@@ -131,7 +131,8 @@ function parseClaim(
 ): Claim {
   const token = expression.next()
   if (token.kind === 'end') reject(`${word} needs a condition, for example: ${word} healthy`, token.column)
-  if (token.text === 'used') return { kind: 'statement', statement: parseUsed(expression, commands()) }
+  // A mode may have a subject of the same name, such as Borg's `used(n1)`.
+  if (token.text === 'used' && expression.peek().text !== '(') return { kind: 'statement', statement: parseUsed(expression, commands()) }
   const subject = parseSubject(source, token, expression, context)
   const operatorToken = expression.peek()
   const op = operatorToken.kind === 'punct' ? OPS.find((item) => item === operatorToken.text) : undefined
