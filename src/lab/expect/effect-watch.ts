@@ -116,8 +116,15 @@ export class EffectWatch {
  */
 export function changeAheadOf(scope: CommandScope, expectation: Expectation, watch: EffectWatch | null): Change | null {
   const { scheduled } = scope.run.changes
-  if (!isRefutable(scope, expectation)) return null
+  const { claim, time } = expectation
+  // The prediction follows a change at once, so only one that is still to come can refute it.
+  const isPrediction = claim.kind === 'comparison' && claim.fact.kind === 'predicted' && !hasFor(time)
+  if (!isPrediction && !isRefutable(scope, expectation)) return null
   return scheduled.findLast((change) => isDisturbance(change.kind) || (watch === null && isUnnoticed(scope.run, change))) ?? null
+}
+
+function hasFor(time: Expectation['time']): boolean {
+  return time?.kind === 'for' || time?.steadyMs !== undefined
 }
 
 function withNote(outcome: CommandOutcome, note: string): CommandOutcome {
@@ -127,7 +134,7 @@ function withNote(outcome: CommandOutcome, note: string): CommandOutcome {
 /** Whether the passing of time after a change could make a claim false that is true now. */
 function isRefutable({ run, session }: CommandScope, expectation: Expectation): boolean {
   const { claim, not, time } = expectation
-  if (time?.kind === 'for' || time?.steadyMs !== undefined) return false
+  if (hasFor(time)) return false
   const hasRequests = run.load.running || session.background.hasScheduledOperations
   if (claim.kind === 'statement') {
     const { statement } = claim

@@ -183,6 +183,7 @@ export const STALE_PASSES: Readonly<Record<string, FailingLab>> = {
   'before chaos': { front: THREE, steps: [PUT, 'chaos start every=1s', '!expect healthy', 'wait 3s'], reason: STALE },
   'before a scheduled fault': { steps: [PUT, 'after 2s kill n1', '!expect leaders = 1', 'wait 3s'], reason: STALE },
   'before a scheduled repair': { steps: [PUT, 'kill n1', 'wait 4s', 'after 1s restart n1', '!expect unhealthy', 'wait 2s'], reason: STALE },
+  'a prediction before a scheduled fault': { steps: [PUT, 'after 1s kill n1', '!expect predicted = healthy', 'wait 2s'], reason: STALE },
   'before a very long timeout': { front: [...PRIMARY, 'silence: 40s'], steps: [PUT, 'kill n3', '!expect backups = 2'], reason: STALE },
   'a repeated write': {
     steps: [PUT, '!every 200ms put a 1 timeout=500ms', 'expect acked > 1 within 20s', 'kill n1', 'wait 4s'],

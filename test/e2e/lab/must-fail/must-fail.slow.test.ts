@@ -164,6 +164,10 @@ describe('a similar lab that is right passes strictly', () => {
     expect(await faultsOf(steps, 'mode: primary', 'nodes: 3', 'silence: 40s')).toHaveLength(1)
   })
 
+  test('a mode\'s subject with the name of the statement "used"', async () => {
+    expect(await faultsOf(['submit web', 'expect used(n1) != none'], 'mode: borg', 'nodes: 3')).toEqual([])
+  })
+
   test('a comparison with no leader', async () => {
     expect(await faultsOf(['kill n1', 'expect leader = none'])).toHaveLength(1)
   })
