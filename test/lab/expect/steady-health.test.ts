@@ -31,6 +31,7 @@ async function ask(line: string, seen: readonly (readonly [number, State])[], pr
   const run = {
     health,
     changes: new ChangeLog(),
+    load: { running: false },
     mode: { health: {} },
     cluster: { ids: [] },
     clock: { nowNs: () => Date.now() * 1e6 },
