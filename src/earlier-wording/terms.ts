@@ -36,6 +36,15 @@ export function withHealthTermsOf020(line: string): string {
     .replace(/\bwrites should fail:/, 'writes fail:')
 }
 
+/** Version 0.4.0 spoke of clients where only the probe had asked, and did not name the ends of a cut link. */
+export function withHealthReasonsOf040(line: string): readonly string[] {
+  const common = line
+    .replace(/\bthe primary gets no answer from\b/, 'the primary cannot reach')
+    .replace(/\b(?:[a-z]\d+ )+(?:and \d+ more )?(?:is|are) cut off[^;]*(?=;)/, 'links are cut')
+  const perNode = common.replace(/\bno answer to the probe\b/, 'no answer through any node')
+  return [common, perNode, common.replace(/\bthe probe is answered\b/, 'clients are served')]
+}
+
 /** Sentences of version 0.3.0 in reports such as `status`, which have no code that a lab could name instead. */
 export function withReportTermsOf030(line: string): string {
   return line

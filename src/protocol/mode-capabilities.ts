@@ -261,6 +261,10 @@ export interface ModeHealth {
   timeouts?(settings: Settings): readonly ProtocolTimeout[]
   /** Returns whose disk syncs a write waits for. Omitted if the lab cannot know. */
   awaitedSyncs?(settings: Settings): 'all' | 'leader' | 'quorum' | 'none'
+  /** Whether the process keeps clients' writes on its disk. It stands in for `awaitedSyncs`, where the quorum is unknown. */
+  storesWrites?(id: EndpointId): boolean
+  /** Whether two processes need the link between them, so that its cut is a failure. If omitted, every link is needed. */
+  needsLink?(a: EndpointId, b: EndpointId, leader: EndpointId | null): boolean
   /**
    * The request with which the health probe tests the cluster as a whole. It is sent as an ordinary client would send it, and any process
    * may answer. `none` turns probing off. If omitted, the probe sends a read through each node.

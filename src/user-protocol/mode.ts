@@ -52,6 +52,7 @@ export function toMode(program: Program): CustomMode {
     return new InspectedMachine({ program, role, id, nodes: members, bug, random, signatures }, settings)
   }
   const operations = Object.keys(program.operations)
+  const hasWrites = operations.some((f) => !(program.operations[f]?.readOnly ?? f === 'get'))
   const columns = columnsOf(program)
   const hasInvariants = Object.keys(definition.always ?? {}).length > 0
   const atEndChecks = atEndChecksOf(program)
@@ -94,6 +95,7 @@ export function toMode(program: Program): CustomMode {
       refillsAfterDiskLoss: true,
       serviceProbe: probeOf(program),
       predict: predictHealth,
+      storesWrites: (id) => hasWrites && Object.keys(roleOf(program, id)?.state.disk ?? {}).length > 0,
       excuseOutage(hasLostDisk) {
         if (definition.recovers === false) return 'the protocol does not guarantee recovery'
         return hasLostDisk && definition.faults?.wipe !== true ? 'the protocol does not guarantee recovery from a lost disk' : null

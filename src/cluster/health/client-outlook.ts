@@ -7,32 +7,21 @@ import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, HealthState, Mode, PredictedHealth, ProtocolTimeout, Settings } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
-import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import { formatDuration } from '../../util/units.ts'
-import {
-  deliveryRate,
-  describeLostHelpers,
-  faultView,
-  type MonitoredCluster,
-  type NetworkFaults,
-  type ObservedHealth,
-  proxyHelpers,
-} from './health-rules.ts'
+import { deliveryRate, faultView, type MonitoredCluster, type NetworkFaults, proxyHelpers } from './fault-view.ts'
+import { type ObservedHealth, worseOf } from './health-rules.ts'
+import { awaitsSyncs, blockedDisksOf, type FaultSources, type KnownFailure, knownFailureOf } from './known-failure.ts'
 
-export interface OutlookInput {
-  readonly mode: Mode
-  readonly settings: Settings
-  readonly cluster: MonitoredCluster
-  readonly network: NetworkFaults
+export interface OutlookInput extends FaultSources {
   /** The clients that are open, those of a running load included. */
   readonly clients: readonly EndpointId[]
-  readonly sync: SyncMode
   /** Whether the probe shows an outage. */
   readonly isProbeFailing?: boolean
 }
 
 export interface ClientOutlook {
   readonly predicted: PredictedHealth
+  readonly failure: KnownFailure | null
   /** The best health that clients can get, whatever the probe shows; null if the faults set no such limit. */
   readonly limit: HealthLimit | null
   /** Names the timeout that a delay exceeds; null if none does. */
@@ -54,34 +43,26 @@ interface Obstacle extends HealthLimit {
   readonly isCertain: boolean
 }
 
-const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 1, unhealthy: 2 }
-
-export function isWorse(state: HealthState, than: HealthState): boolean {
-  return SEVERITY[state] > SEVERITY[than]
-}
-
-/** Returns `other` if its state is worse than that of `health`, and `health` otherwise. */
-export function worseOf(health: ObservedHealth, other: ObservedHealth | null): ObservedHealth {
-  return other !== null && isWorse(other.state, health.state) ? { state: other.state, why: other.why } : health
-}
-
 export function clientOutlookOf(input: OutlookInput): ClientOutlook {
   const { mode, cluster, network, settings } = input
   const view = faultView(cluster, network, settings)
+  const failure = knownFailureOf(input)
   const base = countingHelpers(input, view, mode.health.predict(view))
   const links = clientLinkObstacle(input)
   const delay = delayObstacle(input, view)
   const quorum = base.writes === 'none' ? noWrites(base.why) : null
-  const disks = [diskObstacle(input, view), haltObstacle(input, view)]
+  const disks = [diskObstacle(input, view), storeObstacle(input, view), haltObstacle(input, view)]
   const obstacles = [links, clientLossObstacle(input), ...disks, delay, poorLinkObstacle(input, view), quorum].filter(
     (obstacle) => obstacle !== null,
   )
-  const worst = obstacles.reduce(worseOf, base)
+  const known = failure === null || base.state !== 'healthy' ? base : { ...base, state: 'degraded' as const, why: failure.why }
+  const worst = obstacles.reduce(worseOf, known)
   const certainties = obstacles.filter(({ isCertain }) => isCertain)
   const limit = certainties.find(({ state }) => state === 'unhealthy') ?? certainties[0] ?? null
   const spare = worst.state === 'unhealthy' ? Math.min(0, base.spare) : base.spare
   return {
-    predicted: worst === base ? base : { ...worst, spare, uncertain: base.uncertain || limit?.state !== worst.state },
+    predicted: worst === known ? known : { ...worst, spare, uncertain: base.uncertain || limit?.state !== worst.state },
+    failure,
     limit,
     exceededTimeout: delay?.why ?? null,
     areClientsCutOff: links?.state === 'unhealthy',
@@ -90,13 +71,7 @@ export function clientOutlookOf(input: OutlookInput): ClientOutlook {
   }
 }
 
-function countingHelpers(
-  { mode, cluster, network, isProbeFailing }: OutlookInput,
-  view: FaultView,
-  base: PredictedHealth,
-): PredictedHealth {
-  const lost = base.state === 'healthy' ? describeLostHelpers(mode, cluster, network) : null
-  if (lost !== null) return { ...base, state: 'degraded', why: lost }
+function countingHelpers({ mode, isProbeFailing }: OutlookInput, view: FaultView, base: PredictedHealth): PredictedHealth {
   // A protocol does not say whether its helpers can serve alone, as a database behind its caches can. Only its probe rules that out.
   const up = (view.helpers ?? []).map(({ id }) => id).filter(view.isUp)
   const mayServeAlone = typeof mode.health.serviceProbe === 'object' && up.length > 0 && isProbeFailing === false
@@ -200,38 +175,36 @@ function entryPointsOf(mode: Mode, cluster: MonitoredCluster): readonly Endpoint
 }
 
 /** Predicts writes as if the nodes whose disks take no write in time were down. */
-function diskObstacle({ mode, cluster, settings, sync }: OutlookInput, view: FaultView): Obstacle | null {
-  if (!cluster.isImpaired) return null
+function diskObstacle(input: OutlookInput, view: FaultView): Obstacle | null {
+  const { mode, cluster, settings } = input
   const awaited = mode.health.awaitedSyncs?.(settings)
-  const ignoresSlowDisks = sync === 'never' || awaited === 'none'
-  const faultOf = (id: EndpointId): string | null => {
-    const { full, fail, slowMs } = cluster.diskOf(id)
-    if (full || fail) return full ? 'full' : 'failing'
-    return !ignoresSlowDisks && slowMs >= DEFAULT_OPERATION_TIMEOUT_MS
-      ? `slower than timeout=${formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)}`
-      : null
-  }
-  const blocked = view.members.filter((id) => view.isUp(id) && faultOf(id) !== null)
-  if (blocked.length === 0) {
+  if (!cluster.isImpaired || awaited === undefined) return null
+  const up = view.members.filter(view.isUp)
+  const predictWithout = (ids: readonly EndpointId[]): PredictedHealth =>
+    mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !ids.includes(id) })
+  const blocked = blockedDisksOf(input, up)
+  if (blocked === null) {
     // A write may wait for a sync that has just begun, and then for its own.
-    const slow = view.members.filter(
-      (id) => view.isUp(id) && !ignoresSlowDisks && 2 * cluster.diskOf(id).slowMs >= DEFAULT_OPERATION_TIMEOUT_MS,
-    )
-    if (slow.length === 0) return null
-    const why = `writes may time out: a sync of ${abbreviateIds(slow)} takes over half of timeout=${formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)}`
-    const { state } = mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !slow.includes(id) })
-    return state === 'unhealthy' && awaited !== undefined ? certain('degraded', why) : null
+    const slow = awaitsSyncs(input) ? up.filter((id) => 2 * cluster.diskOf(id).slowMs >= DEFAULT_OPERATION_TIMEOUT_MS) : []
+    if (slow.length === 0 || predictWithout(slow).state !== 'unhealthy') return null
+    const timeout = formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)
+    return certain('degraded', `writes may time out: a sync of ${abbreviateIds(slow)} takes over half of timeout=${timeout}`)
   }
-  const faults = [...new Set(blocked.map(faultOf))].join(' or ')
-  const why = blocked.length === 1 ? `the disk of ${blocked[0]} is ${faults}` : `the disks of ${abbreviateIds(blocked)} are ${faults}`
-  if (awaited === undefined) return possible('degraded', why)
-  const { state, writes } = mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !blocked.includes(id) })
-  if (state === 'unhealthy' && (writes ?? 'none') === 'none') return noWrites(why)
+  const { state, writes = 'none' } = predictWithout(blocked.ids)
+  if (state === 'unhealthy' && writes === 'none') return noWrites(blocked.why)
   const { leader } = mode.health.summarize(view.nodes, settings, view.helpers)
-  const isLeaderBlocked = leader !== null && awaited !== 'quorum' && blocked.includes(leader)
+  if (leader === null || awaited === 'quorum' || !blocked.ids.includes(leader)) return null
   // A leader with a full or failing disk halts and is replaced. A slow one stays the leader.
-  if (isLeaderBlocked && !cluster.diskOf(leader).full && !cluster.diskOf(leader).fail) return noWrites(why)
-  return writes === 'some' || awaited === 'all' || isLeaderBlocked ? certain('degraded', why) : possible('degraded', why)
+  return cluster.diskOf(leader).full || cluster.diskOf(leader).fail ? null : noWrites(blocked.why)
+}
+
+/** Where a write's quorum is unknown, it needs some disk: that of a node, or that of a helper if no node stores data. */
+function storeObstacle(input: OutlookInput, view: FaultView): Obstacle | null {
+  const stores = (ids: readonly EndpointId[]): readonly EndpointId[] => ids.filter((id) => input.mode.health.storesWrites?.(id))
+  const nodes = stores(view.members)
+  const up = (nodes.length > 0 ? nodes : stores((view.helpers ?? []).map(({ id }) => id))).filter(view.isUp)
+  const blocked = blockedDisksOf(input, up)
+  return blocked?.ids.length === up.length ? noWrites(blocked.why) : null
 }
 
 /** A node with a full or failing disk halts at its next write. It then serves no reads either. */

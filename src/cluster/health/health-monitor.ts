@@ -1,35 +1,24 @@
-/**
- * Tracks the cluster's predicted health (what the active faults allow) and its observed health. That is the worst of what probe requests
- * show, what the clients' own operations show, and what the faults certainly deny to clients.
- */
+/** Collects the sources of the observed health, which `health-rules.ts` judges, and tracks the health that the active faults allow. */
 
 import { PROBE_GRACE_MS } from '../../events/scene/probe-grace-period.ts'
 import { WRITE } from '../../models/id-workload.ts'
 import { isDataError } from '../../protocol/data-errors.ts'
 import { abbreviateIds, isHelper, isUserClient } from '../../protocol/endpoint-ids.ts'
-import { describeLiars } from '../../protocol/lying-nodes.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, PredictedHealth } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
-import { type ClientOutlook, clientOutlookOf, isInReach, worseOf } from './client-outlook.ts'
+import { type ClientOutlook, clientOutlookOf, isInReach } from './client-outlook.ts'
+import { canExchange, hasCutLink, type NetworkFaults, proxyHelpers } from './fault-view.ts'
 import { HealthProbe, PROBE_TIMEOUT_MS, type ProbeOptions, SERVICE, SMALL_CLUSTER_NODES } from './health-probe.ts'
-import {
-  answerWindowMs,
-  canExchange,
-  classifyHealth,
-  classifyService,
-  describeLostHelpers,
-  hasCutLink,
-  type NetworkFaults,
-  type ObservedHealth,
-  proxyHelpers,
-  UnexpectedOutageDetector,
-} from './health-rules.ts'
+import { judgeHealth, type ObservedHealth, type ProbedHealth, worseOf } from './health-rules.ts'
 import { HealthTimeline } from './health-timeline.ts'
+import { blockedDisksOf } from './known-failure.ts'
 import { type Assumption, LimitEvidence } from './limit-evidence.ts'
 import { type FinishedOperation, OperationEvidence } from './operation-evidence.ts'
 import { possibleStatesOf } from './possible-states.ts'
+import { answerWindowMs, classifyNodes, classifyService } from './probed-health.ts'
+import { UnexpectedOutageDetector } from './unexpected-outage.ts'
 
 /** An event that the health monitor emits. `time` is in nanoseconds since the run began. */
 export type HealthEvent =
@@ -53,12 +42,12 @@ export interface HealthOptions extends ProbeOptions {
   /** Returns the open clients, those of a running load included. */
   clients(): readonly EndpointId[]
   /** How long an outage may last before it is reported as unexpected, if the active faults cannot explain it. Defaults to 5 s. */
-  readonly findingAfterMs?: number
+  findingAfterMs?(): number
   onEvent(event: HealthEvent): void
 }
 
 const FINDING_AFTER_MS = 5_000
-const SLOW_SERVICE: ObservedHealth = { state: 'degraded', why: `answers take over ${PROBE_TIMEOUT_MS / 1000} s` }
+const SLOW_SERVICE: ProbedHealth = { state: 'degraded', why: `answers take over ${PROBE_TIMEOUT_MS / 1000} s` }
 /** The codes of a wrong or abandoned request, which say nothing about the cluster. */
 const CLIENT_ERRORS: readonly unknown[] = ['malformed', 'unsupported', 'in-transaction', 'no-transaction', 'stopped']
 /**
@@ -119,7 +108,7 @@ export class HealthMonitor {
       onProgress: () => this.evaluate(),
       onFailure: (why) => options.onEvent({ type: 'probe-failed', time: options.clock.nowNs(), why }),
     })
-    this.#outageDetector = new UnexpectedOutageDetector(options.findingAfterMs ?? FINDING_AFTER_MS)
+    this.#outageDetector = new UnexpectedOutageDetector(() => options.findingAfterMs?.() ?? FINDING_AFTER_MS)
     this.#observed = { state: 'unhealthy', why: 'no answer yet', since: options.clock.nowNs() }
     this.#outlook = this.#predict()
     this.timeline.push('unhealthy', this.#observed.since)
@@ -160,9 +149,20 @@ export class HealthMonitor {
     return this.#operations.areAllServed
   }
 
-  /** The state that the probe alone shows. */
-  get probedState(): HealthState {
-    return this.#probedState
+  /** The state that the probe and the known failures show, without what is derived for the clients. */
+  get seenState(): HealthState {
+    return this.#probedState === 'healthy' && this.#outlook.failure !== null ? 'degraded' : this.#probedState
+  }
+
+  /** Whether only a known failure lowers the health, and the nodes have yet to notice it. */
+  get isFailureUnnoticed(): boolean {
+    const isProbedByNode = this.#options.mode.health.serviceProbe === undefined
+    return isProbedByNode && this.#outlook.failure?.isNoticedLater === true && this.#probedState === 'healthy' && this.#limit === null
+  }
+
+  /** Whether the disk of this process takes no write in time. */
+  isDiskBlocked(id: EndpointId): boolean {
+    return blockedDisksOf(this.#options, [id]) !== null
   }
 
   /** The latest periods in which the observed state came from the faults alone, oldest first. */
@@ -191,7 +191,7 @@ export class HealthMonitor {
   get possibleStates(): readonly HealthState[] {
     const { cluster, clock } = this.#options
     const isAllDown = this.#probedState === 'unhealthy' && cluster.views().every(({ state }) => state !== 'live')
-    const withoutProbe = isAllDown ? 'unhealthy' : this.#down.ids === '' ? 'healthy' : 'degraded'
+    const withoutProbe = isAllDown ? 'unhealthy' : this.#outlook.failure === null ? 'healthy' : 'degraded'
     return possibleStatesOf({
       observed: this.#observed.state,
       predicted: this.#outlook.predicted,
@@ -255,7 +255,8 @@ export class HealthMonitor {
     const judged = error !== null && (isDataError(error) || answerCodes?.includes(error)) ? { ...operation, isAnswer: true } : operation
     const defaultTimeoutMs = this.#options.mode.data?.operationTimeoutMs?.(f) ?? DEFAULT_OPERATION_TIMEOUT_MS
     if (error === null && endMs - startMs >= PROBE_TIMEOUT_MS && endMs - startMs < defaultTimeoutMs) this.#slowSuccess = operation
-    this.#operations.add(judged)
+    const declared = this.#options.mode.commands?.find(({ name }) => name === f)
+    this.#operations.add(declared?.kind === 'operation' ? { ...judged, isReadOnly: declared.readOnly === true } : judged)
     this.#limitEvidence.addOperation(judged)
   }
 
@@ -281,7 +282,13 @@ export class HealthMonitor {
     this.#outlook = outlook
     this.#limit = this.#limitAt(nowMs)
     const { predicted, exceededTimeout } = this.#outlook
-    const limited = worseOf(probed, this.#limit)
+    const limited = judgeHealth({
+      failure: outlook.failure?.why ?? null,
+      clients: this.#limit,
+      readsSucceed: this.#operations.readsSucceed,
+      probe: probed,
+      previous: before.observed.state,
+    })
     const worst = limited.state === 'degraded' ? { ...limited, why: this.#whyNoClientIsServed() ?? limited.why } : limited
     const namesTimeout = worst.state !== 'healthy' && exceededTimeout !== null && (outlook.limit === null || worst.why !== this.#limit?.why)
     const observed = namesTimeout ? { ...worst, why: `${worst.why}; ${exceededTimeout}` } : worst
@@ -327,10 +334,9 @@ export class HealthMonitor {
     const { limit, predicted } = this.#outlook
     // Where the limit is the clients' own links, a read refutes it as well as a write.
     const writesSucceed = this.#operations.writesSucceed || (this.#outlook.areClientsCutOff && this.areClientsServed)
-    const limited = this.#limitEvidence.update(limit, { probed: this.#probedState, writesSucceed, nowNs: nowMs * 1e6 })
+    const limited = this.#limitEvidence.update(limit, { probed: this.seenState, writesSucceed, nowNs: nowMs * 1e6 })
     const unreached = this.#whyProbeMisleads()
     if (unreached !== null) return { state: 'unhealthy', why: unreached }
-    if (limited !== null) return limited
     const hasFaults = cluster.isImpaired || this.#down.ids !== '' || network.describe().length > 0
     const hasLoad = !this.#options.clients().every(isUserClient)
     const failures = this.#operations.limit({
@@ -342,7 +348,8 @@ export class HealthMonitor {
     })
     // If the faults hit only some keys or clients, the load may be using just those.
     const isPartial = predicted.writes === 'some' || this.#outlook.hasHinderedClient
-    return failures !== null && isPartial ? { ...failures, state: 'degraded' } : failures
+    const suffered = failures !== null && isPartial ? { ...failures, state: 'degraded' as const } : failures
+    return limited === null ? suffered : worseOf(limited, suffered)
   }
 
   /** No fault cuts the probe's links, so a protocol's probe may be answered by a process that is cut off from every client. */
@@ -369,7 +376,7 @@ export class HealthMonitor {
     return `no client is served: ${clients} ${reached.length === 0 ? 'no node' : `only ${abbreviateIds(reached)}`}`
   }
 
-  #observeNodes(nowMs: number): ObservedHealth | null {
+  #observeNodes(nowMs: number): ProbedHealth | null {
     const { cluster, mode, network } = this.#options
     const { watched } = this.#probe
     const down = this.#trackStopped(nowMs)
@@ -381,7 +388,6 @@ export class HealthMonitor {
     this.#hasFirstRound ||= probed.length === watched.length
     if (!this.#hasFirstRound) return null
     const { concern } = mode.health.summarize(cluster.views(), this.#options.settings)
-    const previous = this.#probedState
     const members = probed.filter((id) => !isHelper(id))
     const helpers = proxyHelpers(mode, cluster).flatMap(({ id, state }) => {
       if (state !== 'live') return [{ id, up: false }]
@@ -390,12 +396,11 @@ export class HealthMonitor {
     const unproven = this.#probe.unproven().filter((id) => members.includes(id))
     const { state, uncertain } = this.#outlook.predicted
     // An outage lasts until a node answers, even if the faults have been repaired.
-    const expectsOutage = (state === 'unhealthy' && !uncertain) || previous === 'unhealthy'
+    const expectsOutage = (state === 'unhealthy' && !uncertain) || this.#probedState === 'unhealthy'
     const proven = members.filter((id) => !unproven.includes(id))
     const isOverdue = proven.length > 0 && state !== 'healthy' && this.sinceChangeMs > PROBE_GRACE_MS
     const cutOff = isOverdue ? unproven.filter((id) => !proven.some((other) => canExchange(network, id, other))) : []
-    const lostHelpers = describeLostHelpers(mode, cluster, network)
-    return classifyHealth({ nowMs, members, helpers, down, answeredMs, unproven, cutOff, lostHelpers, concern, previous, expectsOutage })
+    return classifyNodes({ nowMs, members, helpers, down, answeredMs, unproven, cutOff, concern, expectsOutage })
   }
 
   #trackStopped(nowMs: number): EndpointId[] {
@@ -407,8 +412,8 @@ export class HealthMonitor {
     return down
   }
 
-  #observeService(nowMs: number): ObservedHealth | null {
-    const { cluster, network } = this.#options
+  #observeService(nowMs: number): ProbedHealth | null {
+    const { cluster, mode, settings } = this.#options
     const windowMs = answerWindowMs(1)
     const answeredMs = this.#probe.answeredMs.get(SERVICE) ?? Number.NEGATIVE_INFINITY
     const isServed = this.#probe.watched.length === 0 ? null : nowMs - answeredMs <= windowMs
@@ -417,19 +422,15 @@ export class HealthMonitor {
     // Startup, including the first election, does not count as an outage.
     this.#hasFirstRound ||= (isProven && down.length === 0) || nowMs - this.#openedMs > FINDING_AFTER_MS
     if (!this.#hasFirstRound) return null
-    const probe = { liars: describeLiars(cluster.views()), isServed, isProven, refusal: this.#probe.refusal }
-    const health = classifyService({
-      nodes: cluster.ids,
-      down,
-      isCut: hasCutLink(cluster, network),
-      previous: this.#probedState,
+    return classifyService({
+      areAllNodesDown: cluster.ids.every((id) => down.includes(id)),
+      isServed,
+      isProven,
       awaitsHelper: nowMs - this.#down.sinceMs < PROBE_GRACE_MS && cluster.helperViews().some(({ state }) => state === 'live'),
-      areClientsServed: this.areClientsServed,
-      ...probe,
+      refusal: this.#probe.refusal,
+      concern:
+        mode.driver === undefined ? mode.health.summarize(cluster.views(), settings, cluster.helperViews()).concern : { kind: 'none' },
     })
-    if (health.state !== 'healthy' || this.#options.mode.driver !== undefined) return health
-    const { concern } = this.#options.mode.health.summarize(cluster.views(), this.#options.settings, cluster.helperViews())
-    return concern.kind === 'degraded' ? { state: 'degraded', why: concern.why } : health
   }
 
   /** Returns when an outage really began: the time of the last probe reply, in nanoseconds since the run began. */

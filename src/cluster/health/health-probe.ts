@@ -10,7 +10,8 @@ import type { Mode, Settings } from '../../protocol/mode.ts'
 import { messageOf } from '../../util/error-message.ts'
 import type { CancelTimer, RunClock } from '../../util/io/run-clock.ts'
 import type { ProbeConnection, ProbeConnectionOptions } from '../../workload/client-connection.ts'
-import { MIN_PROBE_INTERVAL_MS, type MonitoredCluster, proxyHelpers } from './health-rules.ts'
+import { type MonitoredCluster, proxyHelpers } from './fault-view.ts'
+import { MIN_PROBE_INTERVAL_MS } from './probed-health.ts'
 
 export interface ProbeOptions {
   readonly mode: Mode

@@ -4,8 +4,8 @@
  */
 import type { HealthState } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
-import { type HealthLimit, isWorse } from './client-outlook.ts'
-import type { ObservedHealth } from './health-rules.ts'
+import type { HealthLimit } from './client-outlook.ts'
+import { isWorse, type ObservedHealth } from './health-rules.ts'
 import { type FinishedOperation, isUnserved } from './operation-evidence.ts'
 
 /** A period in which the observed state came from the faults alone. Times are nanoseconds since the run began. */
@@ -68,7 +68,7 @@ export class LimitEvidence {
 }
 
 interface Observation {
-  /** The state that the probe alone shows. */
+  /** The state that the probe and the known failures show. */
   readonly probed: HealthState
   readonly writesSucceed: boolean
   readonly nowNs: number

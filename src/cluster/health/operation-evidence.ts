@@ -9,6 +9,8 @@ export interface FinishedOperation {
   /** Set if the error is a working system's answer, such as the conflict of a `cas`. */
   readonly isAnswer?: boolean
   readonly isOfLoad?: boolean
+  /** Set for an operation that the mode declares. */
+  readonly isReadOnly?: boolean
   readonly timeoutMs: number
   readonly startMs: number
   readonly endMs: number
@@ -36,8 +38,10 @@ const MIN_TIMEOUT_MS = 1_000
 const MIN_FAILING_MS = 2_000
 /** Without an active fault, failures count only for this long, since nothing may follow that would show their end. */
 const EXPIRY_MS = 2_000
-/** A single refusal, or one wait for a lock, can be by design. This many are not. */
+/** A single refusal can be by design. This many are not. */
 const MIN_REPEATS = 3
+/** One of a mode's own operations may time out by design, as when it waits for a lock. */
+const MIN_TIMEOUTS = 2
 /** Failures between successes count while they are at least this share of the operations. */
 const MIN_FAILING_SHARE = 0.05
 /** This many failures without any success between them are an outage, even if the probe is answered. */
@@ -75,10 +79,13 @@ export class OperationEvidence {
   readonly #failures = new Map<OperationKind, FailureRun>()
   /** The load's failures since the last served operation of any kind. */
   #consecutive: FailureRun | undefined
+  /** The load's failed writes since the last write that succeeded. A conflict stores nothing, so it does not end them. */
+  #writes: FailureRun | undefined
   /** The failures since their share was last too small, and the number of operations that were served meanwhile. */
   #frequent: FailureRun | undefined
   #servedMeanwhile = 0
-  readonly #succeeded = new Set<OperationKind>()
+  #hasRead = false
+  #hasWritten = false
   readonly #failedClients = new Set<string | undefined>()
   readonly #isClientServed = new Map<string | undefined, boolean>()
 
@@ -86,22 +93,27 @@ export class OperationEvidence {
   reset(nowMs: number): void {
     this.#sinceMs = nowMs
     this.#failures.clear()
-    this.#succeeded.clear()
+    this.#hasRead = false
+    this.#hasWritten = false
     this.#isClientServed.clear()
     this.#failedClients.clear()
     this.#frequent = undefined
   }
 
   add(operation: FinishedOperation): void {
-    const { f, client, error, isAnswer, isOfLoad, startMs } = operation
-    const kind = f === 'get' ? 'reads' : WRITES.includes(f) ? 'writes' : 'requests'
+    const { f, client, error, isAnswer, isOfLoad, isReadOnly, startMs } = operation
+    const kind = f === 'get' || isReadOnly === true ? 'reads' : WRITES.includes(f) ? 'writes' : 'requests'
     const isServed = error === null || isAnswer === true
     if (isServed) this.#consecutive = undefined
     else if (isOfLoad === true) this.#consecutive = extended(this.#consecutive, operation)
+    const isWrite = kind === 'writes' || isReadOnly === false
+    if (isWrite && error === null) this.#writes = undefined
+    else if (isWrite && !isServed && isOfLoad === true) this.#writes = extended(this.#writes, operation)
     if (startMs < this.#sinceMs) return
     if (isServed) {
       this.#failures.delete(kind)
-      if (error === null) this.#succeeded.add(kind)
+      this.#hasRead ||= error === null && kind === 'reads'
+      this.#hasWritten ||= error === null && isWrite
       this.#isClientServed.set(client, true)
       this.#servedMeanwhile++
       if (this.#failingShare < MIN_FAILING_SHARE) this.#frequent = undefined
@@ -121,7 +133,12 @@ export class OperationEvidence {
 
   /** Whether a write has succeeded, and none has failed since. */
   get writesSucceed(): boolean {
-    return this.#succeeded.has('writes') && !this.#failures.has('writes')
+    return this.#hasWritten && !this.#failures.has('writes') && !this.#failures.has('requests')
+  }
+
+  /** Whether a read has succeeded, and none has failed since. */
+  get readsSucceed(): boolean {
+    return this.#hasRead && !this.#failures.has('reads')
   }
 
   /** Whether an operation has been served, and no kind of operation is failing. */
@@ -140,13 +157,16 @@ export class OperationEvidence {
     const isRecent = ({ latest }: FailureRun): boolean => nowMs - latest.endMs < EXPIRY_MS + (hasLoad ? latest.endMs - latest.startMs : 0)
     const lasts = ({ startMs, latest }: FailureRun): boolean => latest.endMs - startMs >= MIN_FAILING_MS
     const all = this.#consecutive
-    if (all !== undefined && hasLoad && all.count >= (hasProbe ? OUTAGE_FAILURES : MIN_REPEATS) && lasts(all) && isRecent(all))
-      return { state: 'unhealthy', why: `all of the latest requests failed (${all.latest.error})` }
+    const isOutage = (run: FailureRun): boolean =>
+      hasLoad && run.count >= (hasProbe ? OUTAGE_FAILURES : MIN_REPEATS) && lasts(run) && isRecent(run)
+    if (all !== undefined && isOutage(all)) return { state: 'unhealthy', why: `all of the latest requests failed (${all.latest.error})` }
+    const writes = this.#writes
+    if (writes !== undefined && isOutage(writes))
+      return { state: 'unhealthy', why: `all of the latest writes failed (${writes.latest.error})` }
     const lasting = [...this.#failures].filter(([kind, run]) => {
-      const isClear = isOutageCode(run.latest.error) && (hasFaults || kind !== 'requests')
-      return (
-        (areExpected || (lasts(run) && (isClear || Math.max(run.count, all?.count ?? 0) >= MIN_REPEATS))) && (hasFaults || isRecent(run))
-      )
+      const isOwn = run.latest.f !== 'get' && kind !== 'writes'
+      const needed = !isOutageCode(run.latest.error) ? MIN_REPEATS : isOwn && !hasFaults ? MIN_TIMEOUTS : 1
+      return (areExpected || (lasts(run) && Math.max(run.count, all?.count ?? 0) >= needed)) && (hasFaults || isRecent(run))
     })
     const [first] = lasting
     if (first !== undefined)

@@ -8,6 +8,7 @@ import { warnIfOnlyPredicted } from '../exercised/unconfirmed-health.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { executeExpect } from '../expect/claim-wait.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
+import { holdsIn } from '../expect/health-expectation.ts'
 import type { AssertionCommand, Expectation, SettingChange } from '../language/command-ast.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
 import { type CommandOutcome, ok, Refusal } from './command-outcome.ts'
@@ -53,6 +54,7 @@ async function expectAndWarn(scope: CommandScope, expectation: Expectation): Pro
   warnIfMiscounted(scope, expectation, isFirst && !sawEffect)
   warnIfNoOperation(scope, expectation)
   warnIfCountedEarlier(scope, expectation)
+  if (holdsIn(expectation, 'degraded') && holdsIn(expectation, 'unhealthy')) scope.run.faultWatch.onFailureClaimed()
   await warnIfOnlyPredicted(scope, expectation)
   return outcome
 }

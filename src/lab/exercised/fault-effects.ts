@@ -50,12 +50,13 @@ export function networkEffect({ network, plan, history, load, clock }: Run, alon
 }
 
 /** A write that meets a full or failing disk halts its process. One that is killed or restarted may not have reported its delayed syncs. */
-export function diskEffect({ cluster }: Run, ids: readonly EndpointId[], part: keyof DiskFault): FaultEffect {
+export function diskEffect({ cluster, health }: Run, ids: readonly EndpointId[], part: keyof DiskFault): FaultEffect {
   const present = (): readonly EndpointId[] => ids.filter((id) => cluster.stateTokenOf(id) !== null)
   const stateOf = (id: EndpointId): string => `${cluster.stateTokenOf(id)} ${cluster.hostStatus(id)?.delayedSyncs ?? 0}`
   const earlier = new Map(ids.map((id) => [id, stateOf(id)]))
   return {
     isInForce: () => present().some((id) => Boolean(cluster.diskOf(id)[part])),
+    isFailure: () => present().some((id) => health.isDiskBlocked(id)),
     refresh: () => Promise.all(present().map((id) => cluster.refresh(id))),
     hasStruck: () => present().length < ids.length || ids.some((id) => stateOf(id) !== earlier.get(id)),
   }

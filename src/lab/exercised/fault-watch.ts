@@ -29,6 +29,8 @@ export interface FaultEffect {
   isInForce(): boolean
   /** `hadTime` says that the lab has waited or worked since the fault began. */
   hasStruck(hadTime: boolean): boolean
+  /** Whether the fault alone keeps the cluster from being `healthy`, even if it meets nothing. */
+  isFailure?(): boolean
   /** Fetches the counts that `hasStruck` reads, unless they are current. Rejects if there are none. */
   refresh?(): Promise<unknown> | undefined
 }
@@ -71,6 +73,15 @@ export class FaultWatch {
     this.#runningCommands++
     const ended = (): number => this.#runningCommands--
     work.then(ended, ended)
+  }
+
+  /** Call when `expect not healthy` has passed. It claims no more of a failure than that the failure exists. */
+  onFailureClaimed(): void {
+    for (const fault of this.#open) {
+      if (fault.effect.isFailure?.() !== true) continue
+      this.#open.delete(fault)
+      this.record(fault, true)
+    }
   }
 
   /** Call after each fault or repair. */

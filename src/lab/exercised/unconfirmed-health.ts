@@ -54,7 +54,7 @@ function assumptionsOf({ run, session }: CommandScope, expectation: Expectation)
   }
   const current = health.assumptions.at(-1)
   if (current === undefined || current.toNs !== null || current.isConfirmed) return []
-  return holdsIn(expectation, current.state) && !holdsIn(expectation, health.probedState) ? [current] : []
+  return holdsIn(expectation, current.state) && !holdsIn(expectation, health.seenState) ? [current] : []
 }
 
 function mayProbeConfirm(scope: CommandScope, expectation: Expectation): boolean {

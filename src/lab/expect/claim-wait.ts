@@ -80,6 +80,10 @@ async function expectWithin({ scope, expectation, evaluate, pollMs, elapsedMs }:
     const isEffectDue = watch?.isOpen === true
     const evaluation = await evaluate()
     if (signal.aborted) return cancelled(expectation)
+    if (evaluation.isAhead === true && elapsedMs() < withinMs && run.clock.speed >= 1) {
+      await abortableDelay(Math.min(pollMs, Math.max(1, withinMs - elapsedMs())), signal)
+      continue
+    }
     if (lastHeld !== null && heldLastTime && watch?.isOvertaken) return watch.explain(outcomeOf(expectation, lastHeld.evaluation, null))
     if (isUnchanged === undefined && !evaluation.undecided) {
       isUnchanged = evaluation.holds && (await heldBeforeWatch?.(evaluate)) === true

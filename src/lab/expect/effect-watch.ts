@@ -1,5 +1,5 @@
 /** The one rule of `expect` after a change: a claim that already held before it is watched until the change has had its effect. */
-import { isWorse } from '../../cluster/health/client-outlook.ts'
+import { isWorse } from '../../cluster/health/health-rules.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'

@@ -4,6 +4,7 @@ import type { HealthState } from '../../protocol/mode.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { ClaimEvaluation } from './claim-evaluation.ts'
+import { effectTimeMs } from './effect-time.ts'
 
 const NOT_KNOWN_YET: ClaimEvaluation = {
   holds: false,
@@ -22,7 +23,8 @@ export function evaluateHealth(run: CommandScope['run'], wanted: HealthState, { 
   const holds = state === wanted
   // An outage that a lab has waited for belongs in its timeline, even if the next command ends it at once.
   if (holds && state === 'unhealthy' && health.predicted.state === state) health.timeline.keepCurrent()
-  return { holds, undecided: false, actual: `it is ${state}: ${why}` }
+  const isAhead = health.isFailureUnnoticed && !satisfies('healthy') && health.sinceChangeMs < effectTimeMs(run)
+  return { holds, undecided: false, isAhead, actual: `it is ${state}: ${why}` }
 }
 
 /** Whether the expectation is a claim on health that is true in this state. */

@@ -2,8 +2,8 @@
 
 import { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterEvent } from '../../cluster/cluster-types.ts'
+import type { MonitoredCluster } from '../../cluster/health/fault-view.ts'
 import { type HealthEvent, HealthMonitor } from '../../cluster/health/health-monitor.ts'
-import type { MonitoredCluster } from '../../cluster/health/health-rules.ts'
 import type { Driver } from '../../drivers/driver.ts'
 import { openDriver } from '../../drivers/registry.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'
@@ -124,7 +124,7 @@ async function startLoad(driver: Driver, clock: RunClock, plan: LoadPlan, option
 }
 
 function openHealth(context: RunContext, driver: Driver, cluster: Cluster, clients: () => readonly EndpointId[]): Promise<HealthMonitor> {
-  const { mode, settings, patience, sync, probe = true } = context.options
+  const { mode, patience, sync, probe = true } = context.options
   return HealthMonitor.open({
     clock: context.clock,
     connect: (connection) =>
@@ -141,7 +141,7 @@ function openHealth(context: RunContext, driver: Driver, cluster: Cluster, clien
     network: context.plan,
     sync,
     clients,
-    findingAfterMs: Math.max(MIN_FINDING_DELAY_MS, mode.health.settleTimeMs?.(settings) ?? 0) * patience,
+    findingAfterMs: () => Math.max(MIN_FINDING_DELAY_MS, mode.health.settleTimeMs?.(context.settings) ?? 0) * patience,
     onEvent: (event) => context.onHealth(event),
   })
 }

@@ -1,5 +1,6 @@
 /** Jobs mode: load balancers spread jobs over servers with queues, and a coordinator runs MapReduce and Spark jobs on them. */
 
+import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { ControllerLogicFactory } from '../shared/controller/controller-interfaces.ts'
 import { councilHeartbeats, unwrapCouncil } from '../shared/controller/council-display.ts'
@@ -71,7 +72,13 @@ export const jobs: MachineMode = {
     ],
     helpers: (given) => [...balancerIds(given), ...coordinatorIds(parseJobsOptions(given).coordinator)],
   },
-  health: { refillsAfterDiskLoss: true, predict: predictJobsHealth, summarize },
+  health: {
+    refillsAfterDiskLoss: true,
+    predict: predictJobsHealth,
+    summarize,
+    // Servers talk to each other only in the shuffle of a MapReduce job, and a job that fails there counts by itself.
+    needsLink: (a, b) => isNode(a) !== isNode(b),
+  },
   data: {
     options: [
       {

@@ -4,6 +4,7 @@ import type { Mode } from '../../protocol/mode.ts'
 import { SERVER_OPERATIONS, serverMode } from '../servers/server-mode.ts'
 import { findTooManyServers } from '../servers/settings.ts'
 import { switchoverCommand } from '../servers/switchover-command.ts'
+import { isNotBetweenBackups } from '../shared/needed-links.ts'
 import { bankCommands } from './bank.ts'
 import { findResponsible } from './responsible-setting.ts'
 import { parsePostgresOptions, settings, validatePostgresSettings } from './settings.ts'
@@ -53,7 +54,7 @@ export const postgres: Mode = serverMode({
   ],
   validateSettings: (given, nodes) => findTooManyServers('postgres', nodes) ?? validatePostgresSettings(given, nodes),
   manualFailover: { promote: 'promote', rejoin: 'rejoin' },
-  health: { refillsAfterDiskLoss: true },
+  health: { refillsAfterDiskLoss: true, needsLink: isNotBetweenBackups },
   data: {
     transactions: {
       refused: {

@@ -2,6 +2,7 @@
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, PredictedHealth } from '../../protocol/mode.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { monitorIds } from './failover/monitor-ids.ts'
 import { EMPTY_ROLE_MAP, type RoleMap, readReplicasAmong } from './role-map.ts'
@@ -47,8 +48,8 @@ function predictFromRoleMap(view: FaultView): PredictedHealth {
   }
   const backups = map.backups.filter(isEligible)
   if (!canKeepServing(view, primary, map, options)) {
-    if (options.failover === 'manual') return unhealthy(view, `${primary} cannot serve, and failover=manual`)
-    if (backups.length === 0) return unhealthy(view, `${primary} cannot serve; no backup is usable`)
+    if (options.failover === 'manual') return withoutFailover(view, primary, options, `${primary} cannot serve, and failover=manual`)
+    if (backups.length === 0) return withoutFailover(view, primary, options, `${primary} cannot serve; no backup is usable`)
     // Only a backup in the in-sync set is appointed. The monitor's report may be out of date, so this is not certain.
     const inSync = activeMonitor(view.helpers ?? [])?.whole
     if (inSync !== undefined && !backups.some((id) => inSync.includes(id)))
@@ -63,6 +64,9 @@ function predictFromRoleMap(view: FaultView): PredictedHealth {
       why: `${primary} cannot serve; ${formatFaultTolerance(backups.length - 1, 'broken')}`,
     }
   }
+  // The monitor may yet remove the backups, and reads wait only behind a write.
+  if (awaitsLostBackups(view, primary, map, options))
+    return { ...unhealthy(view, `${primary} waits for a backup, for semi-wait=${view.settings['semi-wait']}`), uncertain: true }
   const missing = view.members.filter((id) => id !== primary && (!isEligible(id) || !view.isLinked(id, primary)))
   if (!canAppoint(view)) return { state: 'degraded', uncertain: view.isImpaired, spare: 0, why: 'no failover without the monitor' }
   if (missing.length === 0) return healthy(view, backups.length)
@@ -73,6 +77,20 @@ function predictFromRoleMap(view: FaultView): PredictedHealth {
     spare,
     why: `${abbreviateIds(missing)} cut off or down; ${formatFaultTolerance(spare, 'broken')}`,
   }
+}
+
+/** Reads may outlast the writes: those of a primary that needs no lease, and those of the backups. */
+function withoutFailover(view: FaultView, primary: EndpointId, { leaseUs, reads }: PrimaryOptions, why: string): PredictedHealth {
+  if (view.isUp(primary) && !Number.isFinite(leaseUs))
+    return { ...unhealthy(view, `${primary} waits for a backup that no monitor can remove`), writes: 'none' }
+  return { ...unhealthy(view, why), ...(!view.isUp(primary) && reads !== 'primary' && { writes: 'none' }) }
+}
+
+/** Whether a semi-synchronous primary reaches none of its backups, and waits for one longer than a client waits for it. */
+function awaitsLostBackups(view: FaultView, primary: EndpointId, { backups }: RoleMap, options: PrimaryOptions): boolean {
+  if (options.replication !== 'semi' || options.semiWaitUs < DEFAULT_OPERATION_TIMEOUT_MS * 1_000) return false
+  const hasStoppedWaiting = asPrimaryNodeStatus(view.nodes.find(({ id }) => id === primary)?.status)?.alone === true
+  return !hasStoppedWaiting && backups.length > 0 && !backups.some((id) => view.isUp(id) && view.isLinked(id, primary))
 }
 
 function canKeepServing(view: FaultView, primary: EndpointId, { backups }: RoleMap, { leaseUs, replication }: PrimaryOptions): boolean {

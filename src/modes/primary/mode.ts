@@ -9,6 +9,7 @@ import { SingleController } from '../shared/controller/single-controller.ts'
 import { controllerSituations as councilSituations } from '../shared/controller/situations.ts'
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
+import { isNotBetweenBackups } from '../shared/needed-links.ts'
 import { bugs } from './bugs.ts'
 import { primaryChaos } from './chaos.ts'
 import { PRIMARY_ADMIN_OPERATIONS, PrimaryClient } from './client.ts'
@@ -84,6 +85,7 @@ export const primary: MachineMode = {
     // the other monitors.
     hasRecoveredFromDiskLoss: (status) => asPrimaryNodeStatus(status)?.lost === false || (asMonitorStatus(status)?.epoch ?? 0) > 0,
     predict: predictPrimaryHealth,
+    needsLink: isNotBetweenBackups,
     findDeadEnd: deadEnd,
     settleTimeMs: (given) => {
       const { silenceUs, leaseUs } = parsePrimaryOptions(given)

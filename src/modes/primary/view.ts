@@ -113,7 +113,7 @@ function concernOf(primary: PrimaryNodeView | null): HealthConcern {
   if (primary === null) return { kind: 'unclear', why: 'there is no primary now' }
   const { map, followers, alone, replicas } = primary.status
   const unheard = followers.filter(({ isHeard }) => !isHeard).map(({ id }) => id)
-  if (unheard.length > 0) return { kind: 'degraded', why: `the primary cannot reach ${abbreviateIds(unheard)}`, nodes: unheard }
+  if (unheard.length > 0) return { kind: 'degraded', why: `the primary gets no answer from ${abbreviateIds(unheard)}`, nodes: unheard }
   if (alone) return { kind: 'degraded', why: 'backups lag, so writes do not wait for them' }
   const joining = map.others.filter((id) => !replicas.includes(id))
   if (joining.length > 0)

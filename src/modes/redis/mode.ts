@@ -4,6 +4,7 @@ import type { Mode } from '../../protocol/mode.ts'
 import { SERVER_OPERATIONS, serverMode } from '../servers/server-mode.ts'
 import { findTooManyServers } from '../servers/settings.ts'
 import { switchoverCommand } from '../servers/switchover-command.ts'
+import { isNotBetweenBackups } from '../shared/needed-links.ts'
 import { findResponsible } from './responsible-setting.ts'
 import { parseRedisOptions, presets, settings, validateRedisSettings } from './settings.ts'
 
@@ -31,6 +32,7 @@ export const redis: Mode = serverMode({
   },
   health: {
     refillsAfterDiskLoss: true,
+    needsLink: isNotBetweenBackups,
     // After a split vote the Sentinels wait for two failover timeouts. They demote an old primary about 10 s after they reach it again.
     settleTimeMs: (given) => {
       const { downAfterMs, failoverTimeoutMs, sentinelPeriods } = parseRedisOptions(given)

@@ -25,6 +25,9 @@ export function predictShardedHealth(view: FaultView): PredictedHealth {
   const uncertain = predictions.some(([, predicted]) => predicted.uncertain) || (controllerFault !== null && keysWaitForController(view))
   const spare = Math.min(...predictions.map(([, predicted]) => predicted.spare))
   if (unavailable.length === predictions.length) return { state: 'unhealthy', uncertain, spare: 0, why: 'no group has a majority' }
+  const owners = ownersOf(view)
+  if (owners.length > 0 && owners.every((owner) => unavailable.some(([group]) => group === owner)))
+    return { state: 'unhealthy', uncertain, spare: 0, why: 'no group with shards has a majority', writes: 'none' }
   const [first] = unavailable
   if (first !== undefined) return { state: 'degraded', uncertain, spare: 0, why: `${first[0]}: ${first[1].why}`, writes: 'some' }
   const degraded = predictions.find(([, { state }]) => state === 'degraded')
@@ -37,6 +40,16 @@ export function predictShardedHealth(view: FaultView): PredictedHealth {
     spare,
     why: controllerFault ?? `all ${view.members.length} up and linked`,
   }
+}
+
+/** Returns the groups that may own a key, by the newest map of a controller. Empty if the map is unknown or changing. */
+function ownersOf({ settings, helpers = [] }: FaultView): readonly string[] {
+  const statuses = helpers.flatMap(({ status, lastStatus }) => asShardControllerStatus(status ?? lastStatus) ?? [])
+  const [newest] = statuses.toSorted((a, b) => b.version - a.version)
+  if (newest === undefined || newest.moves.length > 0) return []
+  // A directory gives a new key to any group.
+  const takingNewKeys = isDirectoryPlacement(parseShardOptions(settings).placement) ? newest.map.groups : []
+  return [...new Set([...newest.map.parts.map(({ group }) => group), ...takingNewKeys])]
 }
 
 /** Returns the members that can lead their group: those that run and are linked with a majority of it. */

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { type ClientOutlook, clientOutlookOf } from '../../../src/cluster/health/client-outlook.ts'
 import { dynamo } from '../../../src/modes/dynamo/mode.ts'
+import { jobs } from '../../../src/modes/jobs/mode.ts'
+import { primary } from '../../../src/modes/primary/mode.ts'
 import { raft } from '../../../src/modes/raft/mode.ts'
 import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import type { Mode } from '../../../src/protocol/mode.ts'
@@ -32,4 +34,14 @@ describe.each([raft, dynamo])('links that deliver almost nothing, in $name mode'
     const { predicted } = outlookAfter(mode, (network) => network.link(NODES, NODES, false, { loss: 0.3 }))
     expect(predicted).toMatchObject({ state: 'healthy', uncertain: true })
   })
+})
+
+test.each([
+  [raft, ['n2'], ['n3'], true],
+  [dynamo, ['n2'], ['n3'], true],
+  [jobs, ['n2'], ['n3'], false],
+  [primary, ['n2'], ['n3'], false],
+  [raft, ['c0'], ['n3'], false],
+])('a cut is a failure only if the processes need the link (%#)', (mode, from, to, isFailure) => {
+  expect(outlookAfter(mode, (network) => network.link(from, to, false, { loss: 1 })).failure !== null).toBe(isFailure)
 })

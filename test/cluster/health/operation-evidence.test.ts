@@ -28,3 +28,16 @@ test.each([
 test('typed refusals count only if they follow each other', () => {
   expect([11, 30].map((pause) => stateAfter(`${' '.repeat(pause)}x`.repeat(3), false))).toEqual(['degraded', 'healthy'])
 })
+
+test.each([
+  ['put', undefined],
+  ['create', false],
+])('a load whose every %s fails is an outage, although its reads succeed', (f, isReadOnly) => {
+  const evidence = new OperationEvidence()
+  for (let startMs = 0; startMs < 2_500; startMs += 100) {
+    const operation = { isOfLoad: true, timeoutMs: 3_000, startMs, endMs: startMs + 1 }
+    evidence.add({ ...operation, f, isReadOnly, error: 'timeout' })
+    evidence.add({ ...operation, f: 'get', error: null })
+  }
+  expect(evidence.limit({ nowMs: 2_500, hasFaults: true, hasLoad: true, hasProbe: true, areExpected: false })?.state).toBe('unhealthy')
+})

@@ -15,7 +15,9 @@ export interface LabPlan {
   /** Subjects that the settled cluster is asked about, with and without `not`. */
   readonly subjects: readonly string[]
   readonly earlyClaim: EarlyClaim | null
-  /** Set if the lab has only the early claim. Its timeouts may then be long. */
+  /** Settings under which a fault takes long to show. */
+  readonly longTimeouts?: Readonly<Record<string, string>> | null
+  /** Set if the lab has only the early claim. */
   readonly isClaimOnly?: true
   readonly isSaved: boolean
 }
@@ -50,6 +52,7 @@ function vocabularyOf(mode: ModeName, count: number) {
   const value = oneOf('1', '2', '3', '4', '5')
   const client = oneOf('c0', 'c1', 'c2')
   const duration = oneOf('10ms', '200ms', '700ms', '2s')
+  const diskFault = oneOf('full', 'fail', 'slow=20ms', 'slow=4s')
   const health = oneOf('healthy', 'degraded', 'unhealthy')
 
   const lastingFault = fc.oneof(
@@ -58,7 +61,8 @@ function vocabularyOf(mode: ModeName, count: number) {
     ...ifAny(links.map((link) => `cut ${link}`)),
     text`link ${oneOf('all | all', 'n1 | rest', ...helpers.map((helper) => `${helper} | all`))} loss=100%`,
     ...ifAny(helpers.flatMap((helper) => [`kill ${helper}`, `sleep ${helper}`, `isolate ${helper}`, `cut ${helper} | all`])),
-    text`disk ${nodes} ${oneOf('full', 'fail', 'slow=20ms', 'slow=4s')}`,
+    text`disk ${nodes} ${diskFault}`,
+    text`disk ${oneOf('all', ...helpers)} ${diskFault}`,
   )
   const fault = fc.oneof(
     { weight: 5, arbitrary: lastingFault },
@@ -124,16 +128,17 @@ export function labPlans(mode: ModeName, nodes: number): fc.Arbitrary<LabPlan> {
     subjects: fc.array(fc.noShrink(subject), { maxLength: 6, size: 'max' }),
     lastingFaults: fc.array(lasting, { maxLength: 3, size: 'max' }),
     settings: fc.record(Object.fromEntries(choices), { requiredKeys: [] }) as fc.Arbitrary<Record<string, string>>,
+    longTimeouts: fc.constantFrom(null, null, ...profileOf(mode).longTimeouts),
   })
 }
 
 /** These labs cost a fraction of the others, so that a search reaches many more claims. */
 export function claimPlans(mode: ModeName, nodes: number): fc.Arbitrary<LabPlan> {
   const earlyClaim = earlyClaims(mode, nodeIds(nodes), vocabularyOf(mode, nodes).lastingFault)
-  const timeouts = fc.constantFrom({}, ...profileOf(mode).longTimeouts)
+  const timeouts = fc.constantFrom(null, ...profileOf(mode).longTimeouts)
   return fc.noShrink(fc.tuple(labPlans(mode, nodes), earlyClaim, timeouts)).map(([plan, claim, long]) => ({
     ...plan,
-    settings: { ...plan.settings, ...long },
+    longTimeouts: long,
     earlyClaim: claim,
     isClaimOnly: true,
   }))

@@ -47,6 +47,7 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
     ...(plan.isClaimOnly && { checks: 'none' }),
     ...fixed,
     ...settings,
+    ...plan.longTimeouts,
   })
   const text = ['---', ...frontMatter.map(([key, value]) => `${key}: ${value}`), '---', `# ${name}`, '', '```lab']
   const script = scriptOf(text)
@@ -96,7 +97,8 @@ function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: La
   const writes = isCore
     ? members.map((id, index) => `put w${index} 1 via=${id} as=c${index + 3} timeout=500ms &`)
     : OLD_CLIENTS.map((number) => `${write(number)} as=c${number} &`)
-  for (const command of [...plan.lastingFaults.flatMap((fault) => fault.split('\n')), ...writes, 'await all', SETTLE]) attempt(command)
+  const settle = plan.longTimeouts == null ? SETTLE : LONG_PAUSE
+  for (const command of [...plan.lastingFaults.flatMap((fault) => fault.split('\n')), ...writes, 'await all', settle]) attempt(command)
   // A slow disk delays that halt by its sync.
   if (plan.lastingFaults.some((fault) => fault.endsWith('slow=4s'))) attempt(SETTLE)
   const opposites = plan.subjects.map((x) => [attempt(`expect ${x} within 50ms`), attempt(`expect not ${x} within 50ms`)] as const)

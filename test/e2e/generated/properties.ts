@@ -2,11 +2,12 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { isServedBy } from '../../../src/checkers/availability.ts'
-import { ANSWER_WINDOW_MS } from '../../../src/cluster/health/health-rules.ts'
+import { ANSWER_WINDOW_MS } from '../../../src/cluster/health/probed-health.ts'
 import { summariseVerdicts } from '../../../src/events/history-verdicts.ts'
 import { isDataError } from '../../../src/protocol/data-errors.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../../src/protocol/time.ts'
 import type { CommandResult } from '../../../src/report/result.ts'
+import { clientsOverruleProbe, neverHealthyInFailure, reasonsWereSeen } from './health-properties.ts'
 import { isAskedByNode } from './mode-profiles.ts'
 import type { LabRun, Suite } from './run-labs.ts'
 
@@ -63,10 +64,10 @@ function badge(run: LabRun): string[] {
   const servesAll = gets === lines.gets.length && puts > 0 && takesPuts && balanced === lines.balanced.length
   const hasUnservedKey = lines.sameKeyGets.some((all) => all.every((line) => !succeeded(commandAt(run, line))))
   const isBalancerUseless = lines.balanced.length > 0 && balanced === 0
-  const lacksRedundancy = isAskedByNode(plan.mode) ? lacksCopies(status) : plan.lastingFaults.length > 0
+  const hasFailure = plan.lastingFaults.some((fault) => !fault.endsWith('slow=20ms')) || lacksCopies(status)
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
-    degraded: gets + puts > 0 && (!servesAll || lacksRedundancy),
+    degraded: puts > 0 && (!servesAll || hasFailure),
     unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless,
   }
   if (agrees[state] === true) return []
@@ -161,7 +162,8 @@ function savedSession({ suite, savedSuite }: LabRun): string[] {
   ]
 }
 
-const PROPERTIES = { passes, badge, opposites, earlyClaim, outputs, savedSession }
+const HEALTH_RULES = { neverHealthyInFailure, clientsOverruleProbe, reasonsWereSeen }
+const PROPERTIES = { passes, badge, ...HEALTH_RULES, opposites, earlyClaim, outputs, savedSession }
 
 export interface Violation {
   readonly property: string
@@ -169,7 +171,7 @@ export interface Violation {
 }
 
 export function violationsOf(run: LabRun): Violation[] {
-  return Object.entries(run.lab.plan.isClaimOnly ? { earlyClaim } : PROPERTIES)
+  return Object.entries(run.lab.plan.isClaimOnly ? { earlyClaim, ...HEALTH_RULES } : PROPERTIES)
     .map(([property, check]) => ({ property, details: check(run) }))
     .filter(({ details }) => details.length > 0)
 }

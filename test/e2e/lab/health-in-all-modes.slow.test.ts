@@ -37,6 +37,16 @@ test.each([
   ['mode: dynamo', 'put a 1; load start rate=5/s timeout=10s mix=get:1; link clients | all delay=1600ms; wait 9s; expect degraded'],
   ['mode: gfs', 'append log a; kill all; expect unhealthy within 10s; expect predicted = unhealthy'],
   ['mode: raft', 'put a 1; partition follower | rest; expect degraded within 800ms'],
+  ['mode: raft', 'put a 1; wait 1s; isolate leader; expect not healthy for 3s'],
+  ['mode: raft', 'put a 1; let old = leader; isolate $old; expect degraded; expect leader != $old within 1s'],
+  ['mode: raft', 'put a 1; disk follower slow=20s; expect not healthy within 10ms'],
+  ['mode: jobs', 'job a; cut n1 | n2; expect healthy for 3s'],
+  ['mode: nfs', 'create f; disk n1 slow=20s; expect unhealthy within 10ms'],
+  ['mode: borg', 'submit web; disk v0 full; expect unhealthy within 10ms'],
+  ['mode: gfs', 'append log a; disk all full; expect unhealthy within 10ms'],
+  ['mode: bayou', 'book m 10 11; disk n1 full; expect degraded for 3s'],
+  ['mode: sharded', 'put a 1; drain g2; kill g1; expect unhealthy; expect predicted = unhealthy'],
+  ['mode: raft', 'put a 1; set election=20s-21s; kill leader; wait 12s'],
   ['mode: raft', 'put a 1; always not unhealthy; leave follower; expect healthy for 1s'],
 ])('%s: %s', async (front, commands) => {
   const { code, err } = await run(front, commands)

@@ -3,7 +3,6 @@
 import fc from 'fast-check'
 import { type Definition, protocol } from 'splitbrain/protocol'
 import { describe, expect, test } from 'vitest'
-import { classifyService, type ServiceView } from '../../../src/cluster/health/health-rules.ts'
 import { COMMANDS, commandsOf, isOperation } from '../../../src/lab/language/commands/command-table.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { completeSettings, generalSettings } from '../../../src/lab/language/setting-parser.ts'
@@ -108,21 +107,6 @@ describe('the language', () => {
     expect(own.load?.nextRequest?.(context)).toEqual({ f: 'put', key: 'only', value: 'u' })
     expect(parseLine('load start keys=3', { mode: own }).ok).toBe(false)
   })
-})
-
-test('health follows the probe, the processes and the links', () => {
-  const fine: ServiceView = {
-    nodes: ['n1', 'n2'],
-    down: [],
-    isCut: false,
-    isServed: true,
-    isProven: true,
-    refusal: null,
-    previous: 'healthy',
-  }
-  const changes = [{}, { down: ['v0'] }, { isCut: true }, { isServed: false }, { isServed: null }, { isServed: null, down: ['n1', 'n2'] }]
-  const states = changes.map((change) => classifyService({ ...fine, ...change }).state)
-  expect(states).toEqual(['healthy', 'degraded', 'degraded', 'unhealthy', 'healthy', 'unhealthy'])
 })
 
 test('a history rule sees arguments and results, and can fail', async () => {

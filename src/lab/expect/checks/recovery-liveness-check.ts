@@ -1,10 +1,8 @@
 /** The liveness check at the end of every checked lab: once all faults are undone, the store must serve again. */
-import type { HealthState } from '../../../protocol/mode.ts'
+import { isWorse } from '../../../cluster/health/health-rules.ts'
 import type { CheckResult } from '../../../report/result.ts'
 import { outageExcuseOf } from '../../commands/faults/recover-command.ts'
 import type { Lab } from '../../lab.ts'
-
-const SEVERITY: Readonly<Record<HealthState, number>> = { healthy: 0, degraded: 1, unhealthy: 2 }
 
 /**
  * Undoes all faults and waits for the cluster to become healthy. If it does not, the check passes only if damage that the lab injected
@@ -27,8 +25,8 @@ export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promis
 }
 
 /**
- * Returns the injected bug or damage that excuses a failed recovery, or null. Damaged nodes are an excuse only if health is no worse than
- * predicted.
+ * Returns the injected bug or damage that excuses a failed recovery, or null. Damaged nodes are no excuse if the health is worse than a
+ * certain prediction.
  */
 function explainFailedRecovery({ run, exercised }: Lab, hasExcusedBug: boolean): string | null {
   const { damaged, health, options } = run
@@ -42,7 +40,7 @@ function explainFailedRecovery({ run, exercised }: Lab, hasExcusedBug: boolean):
   const damagedIds = views.flatMap(({ id }) => (damaged.has(id) || (excusesDiskLoss && run.lostForGood(id)) ? [id] : []))
   const dead = views.filter(({ state }) => state !== 'live')
   if (damagedIds.length === 0 || dead.some(({ id }) => !damagedIds.includes(id))) return null
-  return SEVERITY[health.observed.state] <= SEVERITY[health.predicted.state]
+  return health.predicted.uncertain || !isWorse(health.observed.state, health.predicted.state)
     ? `recovery is not expected, because an injected fault damaged ${damagedIds.join(' ')}`
     : null
 }
