@@ -10,7 +10,7 @@ import { classifyFaultChange } from './faults/fault-classification.ts'
 
 type Scope = Pick<CommandScope, 'run' | 'session'>
 
-/** No failure detector notices a change sooner than this. */
+/** With their default timeouts, the nodes need about this long to act on a change that no request has met. */
 const UNNOTICED_NS = 250e6
 const MEMBERSHIP_COMMANDS: readonly string[] = ['join', 'leave', 'remove', 'promote', 'transfer']
 
@@ -19,7 +19,8 @@ export function changeKindOf(run: Run, command: ParsedCommand): ChangeKind | nul
   if (command.name === 'set') return 'setting'
   if (command.name === 'load') return command.change.kind === 'set' ? 'setting' : 'load'
   if (command.name === 'chaos') return command.change.kind === 'stop' ? 'repair' : null
-  if (MEMBERSHIP_COMMANDS.includes(command.name) || isSwitchover(run, command)) return 'membership'
+  const isAdministration = command.name === 'mode-command' && command.kind === 'administration'
+  if (MEMBERSHIP_COMMANDS.includes(command.name) || isAdministration || isSwitchover(run, command)) return 'membership'
   const change = classifyFaultChange(command)
   return change === 'undone' ? 'repair' : change
 }
