@@ -7,7 +7,7 @@ export interface ExploreReport {
   readonly kind: 'explore'
   readonly mode: string
   readonly bug: string
-  /** It agrees with the exit code, so a search that ends at the default number of states has `passed`. */
+  /** The status agrees with the exit code, so a search that ends at the default number of states has `passed`. */
   readonly status: 'passed' | 'failed' | 'unknown'
   /** Whether the result is final for the bounds: a violation was found, or all traces within them were searched. */
   readonly complete: boolean

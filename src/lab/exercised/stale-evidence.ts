@@ -13,8 +13,12 @@ import type { Change } from '../run/change-log.ts'
 
 type Scope = Pick<CommandScope, 'session' | 'line'>
 
-export function warnOfStaleEvidence({ session, line }: Scope, message: string, code: LabWarning['code'] = 'stale-evidence'): void {
+function warn({ session, line }: Scope, code: LabWarning['code'], message: string): void {
   session.warn({ code, message, ...(line !== undefined && { line }) })
+}
+
+export function warnOfStaleEvidence(scope: Scope, message: string): void {
+  warn(scope, 'stale-evidence', message)
 }
 
 export function warnIfVerdictStale(scope: Scope, name: string, { verdict, notJudged }: Verdict): void {
@@ -22,11 +26,7 @@ export function warnIfVerdictStale(scope: Scope, name: string, { verdict, notJud
   const advice =
     name === INVARIANTS_CHECK ? 'Type "recover" before the check' : 'Add an operation after that command; "mark" does not limit a check'
   // Scripts know this warning about `available` by the code that it has always had.
-  warnOfStaleEvidence(
-    scope,
-    `${name} is valid, but ${notJudged}. ${advice}`,
-    name === 'available' ? 'constant-comparison' : 'stale-evidence',
-  )
+  warn(scope, name === 'available' ? 'constant-comparison' : 'stale-evidence', `${name} is valid, but ${notJudged}. ${advice}`)
 }
 
 /** A lab may use its locks before its faults, and its keys after them. So one check of the history that covers the last fault is enough. */
@@ -52,7 +52,7 @@ export function warnIfNoOperation(scope: CommandScope, expectation: Expectation)
   if (coverageOf(evidence, change) === 'current') return
   const advice = 'Add one, and put "mark" after that command'
   const message = `"${expectation.text}" says nothing about "${change.text}", because no operation has run since then. ${advice}`
-  warnOfStaleEvidence(scope, message, 'constant-comparison')
+  warn(scope, 'constant-comparison', message)
 }
 
 /** Call after a claim has passed. Examines counters and latencies, which include what happened before the last fault. */

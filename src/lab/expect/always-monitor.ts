@@ -149,6 +149,7 @@ export class AlwaysMonitor {
   async acrossReset(reset: () => Promise<void>): Promise<void> {
     await this.catchUp()
     for (const rule of this.#rules) if (isCheckerVerdict(rule)) await this.#poll(rule)
+    for (const rule of this.#rules) if (rule.judgement === null) this.#warnIfStale(rule)
     this.#paused = true
     await Promise.all(this.#rules.map(({ queued, polling }) => queued ?? polling))
     try {
@@ -214,20 +215,25 @@ export class AlwaysMonitor {
     }
   }
 
+  /** Call when the cluster on which a rule has held ends. */
+  #warnIfStale(rule: ArmedRule): void {
+    const scope = this.#scopeOf(rule)
+    const { last } = scope.run.changes
+    if (coverageOf(rule.evidence, last) === 'stale')
+      warnOfStaleEvidence(scope, `"always ${rule.expectation.text}" was not judged after "${last?.text}": ${whyUndecided(rule)}`)
+    warnIfNoOperation(scope, rule.expectation)
+  }
+
   async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
     const { run } = this.#scope()
     await this.#pollUntilSettled(rule, { patient })
-    const { judgement, brokenSinceNs, expectation, evidence, lastEvaluation } = rule
+    const { judgement, brokenSinceNs, expectation, evidence } = rule
     if (judgement !== null) return judgement
-    const { last } = run.changes
-    const coverage = coverageOf(evidence, last)
-    const whyUndecided = lastEvaluation?.actual ?? 'the condition was never checked'
-    if (coverage === 'none') return this.#recordFailure(rule, { holds: false, undecided: true, actual: whyUndecided }, run)
+    if (coverageOf(evidence, run.changes.last) === 'none')
+      return this.#recordFailure(rule, { holds: false, undecided: true, actual: whyUndecided(rule) }, run)
     const { text } = expectation
     if (brokenSinceNs === null) {
-      const scope = this.#scopeOf(rule)
-      if (coverage === 'stale') warnOfStaleEvidence(scope, `"always ${text}" was not judged after "${last?.text}": ${whyUndecided}`)
-      warnIfNoOperation(scope, expectation)
+      this.#warnIfStale(rule)
       return { text, verdict: 'valid', why: 'the condition was true at every check', evidence, brokenIn: null }
     }
     const seconds = ((run.clock.nowNs() - brokenSinceNs) / 1e9).toFixed(1)
@@ -310,4 +316,8 @@ function warnIfLeaderChanged({ run, session }: CommandScope, { leader, expectati
   if (current === null || current === leader) return
   const message = `"always ${expectation.text}" watches ${leader}, and not its successor ${current}. Name the nodes with "all" or "let"`
   session.warn({ code: 'outdated-role', message, ...(line !== undefined && { line }) })
+}
+
+function whyUndecided({ lastEvaluation }: ArmedRule): string {
+  return lastEvaluation?.actual ?? 'the condition was never checked'
 }

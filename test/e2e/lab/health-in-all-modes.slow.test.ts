@@ -41,7 +41,7 @@ test.each([
   ['mode: raft', 'put a 1; let old = leader; isolate $old; expect degraded; expect leader != $old within 1s'],
   ['mode: raft', 'put a 1; disk follower slow=20s; expect not healthy within 10ms'],
   ['mode: jobs', 'job a; cut n1 | n2; expect healthy for 3s'],
-  ['mode: nfs', 'create f; disk n1 slow=20s; expect unhealthy within 10ms'],
+  ['mode: nfs, checks: none', 'create f; disk n1 slow=20s; expect unhealthy within 10ms'],
   ['mode: borg', 'submit web; disk v0 full; expect unhealthy within 10ms'],
   ['mode: gfs', 'append log a; disk all full; expect unhealthy within 10ms'],
   ['mode: bayou', 'book m 10 11; disk n1 full; expect degraded for 3s'],
