@@ -39,6 +39,8 @@ export function withHealthTermsOf020(line: string): string {
 /** Version 0.4.0 spoke of clients where only the probe had asked, and did not name the ends of a cut link. */
 export function withHealthReasonsOf040(line: string): readonly string[] {
   const common = line
+    .replace(/\bthe probe fails through\b/, 'no answer through')
+    .replace(/\bthe probe waits for\b/, 'no answer yet through')
     .replace(/\bthe primary gets no answer from\b/, 'the primary cannot reach')
     .replace(/\b(?:[a-z]\d+ )+(?:and \d+ more )?(?:is|are) cut off[^;]*(?=;)/, 'links are cut')
   const perNode = common.replace(/\bno answer to the probe\b/, 'no answer through any node')

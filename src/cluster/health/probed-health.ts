@@ -68,7 +68,7 @@ export function classifyNodes(view: ProbeView): ProbedHealth {
   if (silent.length > 0) return { state: 'degraded', why: explainSilence(silent, concern) }
   if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }
   // While the nodes' state is unclear, as during an election, recent replies do not prove that the cluster has recovered.
-  const doubt = concern.kind === 'unclear' || unproven.length > 0 ? explainSilence(unproven, concern, 'no answer yet') : undefined
+  const doubt = concern.kind === 'unclear' || unproven.length > 0 ? explainSilence(unproven, concern, 'waits for') : undefined
   return { state: 'healthy', why: members.length === 1 ? 'the only node answers' : `all ${members.length} nodes answer`, doubt }
 }
 
@@ -102,8 +102,8 @@ export function classifyService({ areAllNodesDown, isServed, isProven, awaitsHel
  * Explains why nodes do not answer, normally by naming them. If the mode reports a cause that lies elsewhere, such as an election, returns
  * that instead.
  */
-function explainSilence(silent: readonly EndpointId[], concern: HealthConcern, prefix = 'no answer'): string {
-  const message = `${prefix} through ${abbreviateIds(silent)}`
+function explainSilence(silent: readonly EndpointId[], concern: HealthConcern, verb = 'fails through'): string {
+  const message = `the probe ${verb} ${abbreviateIds(silent)}`
   if (concern.kind === 'none') return concern.settling ?? message
   if (concern.kind === 'unclear') return concern.why
   const { nodes, why } = concern

@@ -93,7 +93,7 @@ describe('observed health', () => {
     const concern = { kind: 'none', settling: 'n1 has just become leader' } as const
     const view = { nowMs: 10_000, helpers: [], members, answeredMs, concern, previous: 'degraded' } as const
     expect(classifyHealth({ ...view, unproven: ['n3'] })).toEqual({ state: 'degraded', why: 'n1 has just become leader' })
-    expect(classifyHealth({ ...view, unproven: ['n3'], concern: { kind: 'none' } }).why).toBe('no answer yet through n3')
+    expect(classifyHealth({ ...view, unproven: ['n3'], concern: { kind: 'none' } }).why).toBe('the probe waits for n3')
     expect(classifyHealth({ ...view, unproven: [] }).state).toBe('healthy')
     // Every command makes the probe query all nodes again, so a pending answer alone must not degrade a healthy cluster.
     expect(classifyHealth({ ...view, unproven: ['n3'], previous: 'healthy' }).state).toBe('healthy')
@@ -111,7 +111,7 @@ describe('observed health', () => {
     const answeredMs = answered({ n1: 0, n2: 0, n3: 2_001, n4: 0 })
     expect(classifyHealth({ nowMs: 10_000, helpers: [], members, answeredMs, concern: { kind: 'none' }, previous: 'healthy' })).toEqual({
       state: 'degraded',
-      why: 'no answer through n3 n5',
+      why: 'the probe fails through n3 n5',
     })
   })
 
@@ -120,7 +120,7 @@ describe('observed health', () => {
     const why = (concern: HealthConcern): string =>
       classifyHealth({ nowMs: 10_000, helpers: [], members, answeredMs, concern, previous: 'healthy' }).why
     expect(why({ kind: 'degraded', why: 'leader does not hear n1', nodes: ['n1'] })).toBe('leader does not hear n1')
-    expect(why({ kind: 'degraded', why: 'leader does not hear n2 n3', nodes: ['n2', 'n3'] })).toBe('no answer through n2 n3')
+    expect(why({ kind: 'degraded', why: 'leader does not hear n2 n3', nodes: ['n2', 'n3'] })).toBe('the probe fails through n2 n3')
     expect(why({ kind: 'unclear', why: 'there is no leader now' })).toBe('there is no leader now')
     expect(why({ kind: 'none', settling: 'n2 has just become leader' })).toBe('n2 has just become leader')
   })

@@ -53,7 +53,7 @@ test('observed unhealthy state that contradicts the prediction is a finding', as
   const real = await openReal(3)
   const events: HealthEvent[] = []
   const { cluster, relay } = real
-  const health = await watch(real, events, { findingAfterMs: 300 })
+  const health = await watch(real, events, { findingAfterMs: () => 300 })
   await until('healthy', () => health.observed.state === 'healthy')
   // Cut the links directly in the relay, bypassing the fault plan. The health prediction is then wrong, which must be reported.
   const rules = { ...OPEN_LINK, cut: true }
