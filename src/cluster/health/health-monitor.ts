@@ -467,6 +467,7 @@ export class HealthMonitor {
       sync,
       clients: this.#options.clients(),
       isProbeFailing: this.#probedState === 'unhealthy',
+      isOnlyRead: this.#operations.isOnlyRead,
     })
     const nowMs = performance.now()
     if (cluster.ids.length > SMALL_CLUSTER_NODES)

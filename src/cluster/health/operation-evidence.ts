@@ -84,6 +84,8 @@ export class OperationEvidence {
   /** The failures since their share was last too small, and the number of operations that were served meanwhile. */
   #frequent: FailureRun | undefined
   #servedMeanwhile = 0
+  /** Whether all operations of the run were reads; undefined before the first. */
+  #isOnlyRead: boolean | undefined
   #hasRead = false
   #hasWritten = false
   readonly #failedClients = new Set<string | undefined>()
@@ -103,6 +105,7 @@ export class OperationEvidence {
   add(operation: FinishedOperation): void {
     const { f, client, error, isAnswer, isOfLoad, isReadOnly, startMs } = operation
     const kind = f === 'get' || isReadOnly === true ? 'reads' : WRITES.includes(f) ? 'writes' : 'requests'
+    this.#isOnlyRead = kind === 'reads' && this.#isOnlyRead !== false
     const isServed = error === null || isAnswer === true
     if (isServed) this.#consecutive = undefined
     else if (isOfLoad === true) this.#consecutive = extended(this.#consecutive, operation)
@@ -134,6 +137,11 @@ export class OperationEvidence {
   /** Whether a write has succeeded, and none has failed since. */
   get writesSucceed(): boolean {
     return this.#hasWritten && !this.#failures.has('writes') && !this.#failures.has('requests')
+  }
+
+  /** Whether the clients have used the cluster, but have never tried to write. */
+  get isOnlyRead(): boolean {
+    return this.#isOnlyRead === true
   }
 
   /** Whether a read has succeeded, and none has failed since. */

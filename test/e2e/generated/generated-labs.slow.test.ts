@@ -65,6 +65,7 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
   },
   'a job fails on two broken servers in a row': { mode: 'jobs', lastingFaults: ['set broken=n1,n2'] },
   'lookups that are slower than the probe still succeed': { mode: 'chord', nodes: 5, lastingFaults: ['powercut n1 n4 n5'] },
+  'full disks do not stop a service that is only read': { mode: 'chord', nodes: 6, lastingFaults: ['disk all full'] },
   'only an isolated node answers the probe': { mode: 'bayou', nodes: 2, seed: 45924, lastingFaults: ['sleep n2', 'isolate n1'] },
   'an isolated database answers the probe': { mode: 'memcache', lastingFaults: ['isolate d0', 'isolate n1 n2'] },
   'the header shows a verdict that only the table asked for': { mode: 'dynamo', steps: ['put a 1 as=c1', 'put a 2 as=c2'] },

@@ -44,7 +44,7 @@ export async function runLabs(labs: readonly GeneratedLab[], timing = 1): Promis
       lab,
       suite,
       junit: junit.children.find(({ attributes }) => attributes.file === file),
-      tableRow: lines[lines.lastIndexOf(`${file} (simulated)`) + 2]?.split(/ {2,}/) ?? [],
+      tableRow: tableRowAt(lines, lines.lastIndexOf(`${file} (simulated)`) + 2),
       events: readJsonLines(join(suite.folder, 'events.jsonl')),
       history: readJsonLines(historyFile),
       checkExitCode:
@@ -56,6 +56,18 @@ export async function runLabs(labs: readonly GeneratedLab[], timing = 1): Promis
   const saved = readdirSync(join(dir, 'saved')).length > 0 ? (await runFolder(dir, 'saved', timing)).suites : []
   if (process.env.SPLITBRAIN_KEEP_SCRATCH !== '1') rmSync(dir, { recursive: true })
   return runs.map((run) => ({ ...run, savedSuite: saved.find(({ file }) => file === `saved/${run.lab.name}.md`) }))
+}
+
+/** A long list of verdicts, the third cell, continues on indented lines. */
+function tableRowAt(lines: readonly string[], at: number): string[] {
+  const below = lines.slice(at + 1)
+  const continued = below
+    .slice(
+      0,
+      below.findIndex((line) => !line.startsWith(' ')),
+    )
+    .map((line) => line.trim())
+  return (lines[at]?.split(/ {2,}/) ?? []).map((cell, index) => (index === 2 ? [cell, ...continued].join(', ') : cell))
 }
 
 async function runFolder(dir: string, folder: string, timing: number): Promise<{ out: string; suites: Suite[]; junit: Element }> {
