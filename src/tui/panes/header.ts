@@ -45,7 +45,7 @@ export function headerRows(input: HeaderInput, columns: number, style: Style): r
   // If the reason for the health state does not fit, drop the node count, then move the label down, then drop the predicted health.
   const attempts = [true, false].flatMap((withPrediction) =>
     [...labels, []].map((label) => {
-      const end = label.length === 0 ? verdict : [...verdict, span(LABEL_GAP), ...label]
+      const end = label.length === 0 || verdict.length === 0 ? [...verdict, ...label] : [...verdict, span(LABEL_GAP), ...label]
       return { label, end, ...healthSpans(scene, withPrediction, columns - rowWidth(end), style) }
     }),
   )
@@ -61,9 +61,16 @@ export function headerRows(input: HeaderInput, columns: number, style: Style): r
 /** Returns the longest wording of the verdict that leaves room for the health state and the start of its reason. */
 function fittingVerdict({ scene, isWon, proofKeys = INVARIANTS_VIEW }: HeaderInput, columns: number, style: Style): StyledRow {
   if (isWon) return [span(`${glyphFor('holds', style)} goal met`, 'good')]
-  const badges = verdictBadges(summariseVerdicts(scene), proofKeys, style)
+  const summary = summariseVerdicts(scene)
+  if (summary.state === 'unjudged' && !hasHistory(scene)) return []
+  const badges = verdictBadges(summary, proofKeys, style)
   const healthCells = Math.min(RESERVED_HEALTH_CELLS, rowWidth(healthSpans(scene, false, columns, style).row) + 1)
   return badges.find((badge) => rowWidth(badge) + healthCells <= columns) ?? badges.at(-1) ?? []
+}
+
+/** A check is required only once it has an operation to judge. The throughput covers the operations that no check judges. */
+function hasHistory({ throughput, verdicts = [] }: Scene): boolean {
+  return verdicts.some(({ isRequired }) => isRequired) || throughput.some((point) => opsPerSecond(point) > 0)
 }
 
 /**
@@ -102,14 +109,9 @@ function withReason(
 
 function clusterLabel(scene: Scene, heldSeconds: number | null, style: Style): StyledRow {
   if (heldSeconds !== null) return [span(` frozen, ${heldSeconds} s behind; Space resumes `, 'reverse')]
-  const { nodes, tolerates } = scene
-  const servers = nodes.filter(({ id }) => isNode(id)).length
+  const servers = scene.nodes.filter(({ id }) => isNode(id)).length
   const dot = ` ${glyphFor('dot', style)} `
-  return [
-    ...modeLabel(scene, style),
-    span(`${dot}${plural(servers, 'node')}`, 'dim'),
-    ...(tolerates === null ? [] : [span(`${dot}f=${tolerates}`, 'dim')]),
-  ]
+  return [...modeLabel(scene, style), span(`${dot}${plural(servers, 'node')}`, 'dim')]
 }
 
 function speedLabel(speed: number): string {

@@ -4,6 +4,7 @@ import type { Scene } from '../../events/scene/scene.ts'
 import { type Offers, offersAll } from '../../lab/language/offers.ts'
 import type { DisplayLabels } from '../../protocol/leader-labels.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
+import { plural } from '../../util/plural.ts'
 import { textWidth } from '../../util/text-width.ts'
 import { definitionRows } from '../draw/cell-rows.ts'
 import type { BodyView } from '../screen/types.ts'
@@ -82,7 +83,7 @@ function faultsTopic(refused: readonly string[]): HelpTopic {
   }
 }
 
-function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopic {
+function glyphsTopic(leaderLabels: DisplayLabels | null, tolerates: number | null, style: Style): HelpTopic {
   const glyphs = (...names: readonly Parameters<typeof glyphFor>[0][]): string => names.map((name) => glyphFor(name, style)).join(' ')
   const roles = [glyphs('lead', 'seek', 'plain'), 'leader, candidate, follower'] as const
   const entries = (term: string) =>
@@ -101,7 +102,7 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopi
       [glyphs('healthy', 'degraded', 'unhealthy'), 'healthy; degraded (some nodes or links are down); unhealthy'],
       [glyphs('fault', 'undone'), 'a fault was injected, or undone'],
       [style.ascii ? '+--+' : '╭──╮', 'a box around nodes that can communicate; red: clients get no answer there'],
-      ['f=2', 'in the top row: the number of node failures that the store tolerates'],
+      ...(tolerates === null ? [] : [[`f=${tolerates}`, `this cluster tolerates ${plural(tolerates, 'node failure')}`] as const]),
       ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
     ],
   }
@@ -109,7 +110,7 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, style: Style): HelpTopi
 
 function topicsOf(
   { views, offers = offersAll }: HelpInput,
-  { banner, refusedFaults, facts, leaderLabels }: Scene,
+  { banner, refusedFaults, facts, leaderLabels, tolerates }: Scene,
   style: Style,
 ): readonly HelpTopic[] {
   const viewsTopic: HelpTopic = { name: 'views', lines: views.map((view) => viewHelpEntry(view, banner)) }
@@ -118,7 +119,7 @@ function topicsOf(
     keysTopic(offers),
     faultsTopic(refusedFaults ?? []),
     // A mode with facts of its own has no single leader and log.
-    glyphsTopic(facts === null ? leaderLabels : null, style),
+    glyphsTopic(facts === null ? leaderLabels : null, tolerates, style),
     ...(views.length === 0 ? [] : [viewsTopic]),
   ]
 }

@@ -106,7 +106,6 @@ export class LabScreen extends ScreenHost {
     const { source, guide } = this.#options
     const redraw = (): void => this.scheduleDraw()
     this.#unlisten = [source.listen(redraw), ...(guide === null ? [] : [guide.listen(redraw)])]
-    void Promise.resolve(this.#lab.opened).then(() => this.#showDashboardCommand())
     this.#tickTimer = setInterval(redraw, TICK_MS)
     return super.run()
   }
@@ -122,13 +121,6 @@ export class LabScreen extends ScreenHost {
   /** Returns the layout for the current state, which may be ahead of the last frame. */
   #currentLayout(): ScreenLayout {
     return layoutOf(this.#model(), this.#terminal.size)
-  }
-
-  #showDashboardCommand(): void {
-    const command = this.#lab.dashboard?.command
-    if (command === undefined || command === null) return
-    this.#transcript.note('dashboard, in another terminal:', command)
-    this.scheduleDraw()
   }
 
   interrupt(cleared = false): void {

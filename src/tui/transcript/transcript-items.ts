@@ -27,8 +27,7 @@ export interface EventItem {
 export type TranscriptItem =
   | CommandItem
   | EventItem
-  /** A note in the transcript. `command` is a shell command to copy, shown after the text. */
-  | { readonly type: 'note'; readonly text: string; readonly command?: string }
+  | { readonly type: 'note'; readonly text: string }
 
 export function isQueuedCommand(item: TranscriptItem): boolean {
   return item.type === 'command' && item.isQueued === true

@@ -66,8 +66,8 @@ export class TranscriptLog {
     return isNewest ? done : null
   }
 
-  note(text: string, command?: string): void {
-    this.#add({ type: 'note', text, ...(command === undefined ? {} : { command }) })
+  note(text: string): void {
+    this.#add({ type: 'note', text })
   }
 
   /** Adds a lab event to the transcript. Returns whether the screen needs a redraw. */

@@ -10,7 +10,7 @@ import type { Area } from '../screen/types.ts'
 import { glyphFor, healthTones } from '../style/glyphs.ts'
 import { rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 import { parseRowFilter } from '../views/row-filter.ts'
-import { answerTones, commandErrorText, labelCommand, MAX_COMMAND_CELLS, wrapToRows } from './command-result-rows.ts'
+import { answerTones, commandErrorText, MAX_COMMAND_CELLS, wrapToRows } from './command-result-rows.ts'
 import { mergedEventText } from './event-merging.ts'
 import { answerText } from './result-and-event-text.ts'
 import { type CommandItem, type EventItem, isQueuedCommand, type TranscriptItem } from './transcript-items.ts'
@@ -138,7 +138,7 @@ function itemText(item: TranscriptItem): string {
     case 'event':
       return mergedEventText(item)
     case 'note':
-      return `${item.text} ${item.command ?? ''}`
+      return item.text
   }
 }
 
@@ -168,7 +168,7 @@ function renderItem(item: TranscriptItem, nowMs: number, columns: number, style:
       return eventRows(item, columns, style)
     case 'note':
       return limitRows(
-        wrapToRows(item.command === undefined ? [item.text] : labelCommand(item.text, item.command, columns), columns, 'dim'),
+        wrapToRows([item.text], columns, 'dim'),
       )
   }
 }

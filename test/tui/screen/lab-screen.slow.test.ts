@@ -350,25 +350,25 @@ describe('the lab on a screen of 100 by 26', () => {
     }
   })
 
-  it("shows this lab's dashboard command once and in help, also through the proxy of a starting lab", async () => {
+  it("shows this lab's dashboard command only in help, also through the proxy of a starting lab", async () => {
     const lab = new FakeLab()
     lab.dashboard = { command: 'splitbrain top --lab 4711', words: 'splitbrain top --lab 4711 (in another terminal)' }
     const opening = new OpeningLab(Promise.resolve(lab), healthyScene, () => {})
     expect(opening.dashboard).toBeNull()
     await opening.opened
     expect(opening.dashboard).toEqual(lab.dashboard)
-    const { terminal, sees } = start({ columns: 80, rows: 24 }, null, lab)
-    await sees(/^dashboard, in another terminal: splitbrain top --lab 4711$/m)
+    const { terminal, sees, rows } = start({ columns: 80, rows: 24 }, null, lab)
+    await sees(/healthy/)
+    expect(rows().join('\n')).not.toContain('--lab 4711')
     terminal.type('?')
     await sees(/^ +dashboard +in another terminal: splitbrain top --lab 4711$/m)
   })
 
-  it('a long dashboard command is shown in full on its own row, also in help', async () => {
+  it('a long dashboard command is shown in full on its own row in help', async () => {
     const lab = new FakeLab()
     const command = 'node /home/ann/courses/distributed/splitbrain/bin/splitbrain.js top --lab 4711'
     lab.dashboard = { command, words: command }
     const { terminal, sees } = start({ columns: 80, rows: 24 }, null, lab)
-    await sees(new RegExp(`^dashboard, in another terminal:\\n${command}$`, 'm'))
     terminal.type('?')
     await sees(new RegExp(`^ +dashboard +in another terminal:\\n +${command}$`, 'm'))
   })
