@@ -13,6 +13,7 @@ import { newSessionCounts, type SessionCounts } from '../session/exit-summary.ts
 import type { LabPort } from '../session/lab-interface.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import type { Terminal } from '../terminal/terminal.ts'
+import { isPrediction, PredictionWatch } from '../transcript/prediction-watch.ts'
 import type { CommandItem, TranscriptItem } from '../transcript/transcript-items.ts'
 import { TranscriptLog } from '../transcript/transcript-log.ts'
 import { anchoredScrollOffset } from '../transcript/transcript-rows.ts'
@@ -47,6 +48,7 @@ export class LabScreen extends ScreenHost {
   readonly #terminal: Terminal
   readonly #options: LabScreenOptions & ScreenHostOptions
   readonly #transcript = new TranscriptLog(({ status }) => this.counts[status]++)
+  readonly #predictions = new PredictionWatch()
   readonly #pending: PendingCommands
   readonly #tour: TourTracker
   readonly counts: SessionCounts
@@ -293,7 +295,10 @@ export class LabScreen extends ScreenHost {
     if (event.type === 'departures' || event.type === 'lost-in-flight') this.scheduleDraw()
     if (event.type === 'fault') this.counts.faults++
     this.#tour.onEvent(event)
-    if (this.#transcript.addEvent(event, this.#options.now())) this.scheduleDraw()
+    const shown = isPrediction(event) ? [] : [event]
+    const disagreement = this.#predictions.poll(this.#lab.scene)
+    if (disagreement !== null) shown.push(disagreement)
+    for (const each of shown) if (this.#transcript.addEvent(each, this.#options.now())) this.scheduleDraw()
   }
 
   #showHint(hint: PromptHint): void {

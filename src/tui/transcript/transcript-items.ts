@@ -24,10 +24,7 @@ export interface EventItem {
   readonly others: readonly string[]
 }
 
-export type TranscriptItem =
-  | CommandItem
-  | EventItem
-  | { readonly type: 'note'; readonly text: string }
+export type TranscriptItem = CommandItem | EventItem | { readonly type: 'note'; readonly text: string }
 
 export function isQueuedCommand(item: TranscriptItem): boolean {
   return item.type === 'command' && item.isQueued === true

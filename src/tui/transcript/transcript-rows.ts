@@ -167,9 +167,7 @@ function renderItem(item: TranscriptItem, nowMs: number, columns: number, style:
     case 'event':
       return eventRows(item, columns, style)
     case 'note':
-      return limitRows(
-        wrapToRows([item.text], columns, 'dim'),
-      )
+      return limitRows(wrapToRows([item.text], columns, 'dim'))
   }
 }
 
