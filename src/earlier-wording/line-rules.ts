@@ -16,6 +16,8 @@ export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [...phrases.transcrip
 
 /** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */
 const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
+  // Dynamo's `converged` and `placement` named no cause.
+  [/; cause: [^;]*?(?=;| after \d|$)| in another version(?= \()/g, ''],
   // Postgres mode had its own texts for the refusals of `pay` and `total`.
   [/^(fail no-account: there is no account (.*))$/, '$1; put $2 0 opens one'],
   [/^(fail too-large: )the balance of (.*) would be too large$/, '$1$2 would have too much'],

@@ -61,7 +61,12 @@ export interface Judgement {
   readonly isRetryable?: boolean
   /** Set if the replicas agree at this moment, but not yet for long enough to pass. */
   readonly equalNow?: true
+  /** Set if the check fails only because a replica is out of date, and the settings have turned off the repair in the background. */
+  readonly remainingRepair?: RemainingRepair
 }
+
+/** `triggered` repairs run only on an occasion, such as a read or the return of a node. */
+export type RemainingRepair = 'none' | 'triggered'
 
 interface HasChecks {
   readonly checks: readonly (string | ModeCheck)[]

@@ -14,8 +14,10 @@ import { withStallCheck } from '../expect/checks/stalled-work.ts'
 import { checkStuckKeys, RECOVERS_CHECK } from '../expect/checks/stuck-keys.ts'
 import { EffectWatch } from '../expect/effect-watch.ts'
 import type { Lab } from '../lab.ts'
+import type { ParsedCommand } from '../language/command-ast.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
+import { allowStatedDivergence, statedDivergenceOf } from './stated-divergence.ts'
 
 /** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
 export const CHECK_TIMEOUT_MS = 180_000
@@ -43,6 +45,7 @@ export async function runFinalChecks(
     if (!signal.aborted) results.push(...((await withTimeout(run.clock, timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]))
   }
   if (modeChecks) {
+    const divergence = statedDivergenceOf(lab, commandsSinceReset(labRun))
     // The recovery would hide what the lab's last fault does to a rule.
     if (!signal.aborted) await lab.always.catchUp()
     if (run.mode.checks.includes(INVARIANTS_CHECK)) await outlastLastChange(lab, signal)
@@ -74,7 +77,7 @@ export async function runFinalChecks(
         if (isEmpty && !hasHttpWrites(run.history.events()))
           return [{ name, ...verdict, why: `${verdict.why}. ${NO_DATA_HINT}`, passed: false }]
         const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
-        return [{ name, ...verdict, why, passed: isExcused || verdict.verdict === wanted }]
+        return [await allowStatedDivergence(run, divergence, { name, ...verdict, why, passed: isExcused || verdict.verdict === wanted })]
       })
     }
     warnIfChecksStale(lab, results)
@@ -113,11 +116,10 @@ function timedOutResult(name: string, ms: number): CheckResult {
 /**
  * Whether the lab expects this checker to find a violation, by having an `expect not` for it after the last `reset`. For a check of node
  * state, such as `expect not converged`, this holds only with a deliberate bug: a correct store may just need more time.
+ * `stated-divergence.ts` covers a store whose repairs are off.
  */
-export function expectsViolation({ options }: Run, { parts }: LabRun, checker: string): boolean {
-  const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
-  const last = steps.slice(steps.findLastIndex(({ command }) => command.name === 'reset') + 1)
-  return last.some(({ command }) => {
+export function expectsViolation({ options }: Run, labRun: LabRun, checker: string): boolean {
+  return commandsSinceReset(labRun).some((command) => {
     if (command.name !== 'expect') return false
     const { not, claim } = command.expectation
     if (!not || claim.kind !== 'statement') return false
@@ -125,4 +127,9 @@ export function expectsViolation({ options }: Run, { parts }: LabRun, checker: s
     if (statement.kind === 'live') return options.bug !== 'none' && statement.check === checker
     return statement.kind === 'verdict' && statement.checker === checker
   })
+}
+
+function commandsSinceReset({ parts }: LabRun): readonly ParsedCommand[] {
+  const commands = parts.flatMap((part) => (part.kind === 'lab' ? part.steps.map(({ command }) => command) : []))
+  return commands.slice(commands.findLastIndex(({ name }) => name === 'reset') + 1)
 }

@@ -5,7 +5,13 @@
 import type { SimNodeView } from '../../../sim/invariants/invariant-checker.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
 import { buildRing, type RingOptions } from '../ring/ring-builder.ts'
-import { describePendingWork, findMisplacedCopies, findUnequalCopies, findUnequalTrees } from '../view/convergence-criteria.ts'
+import {
+  describePendingWork,
+  describeUnequalCopies,
+  findMisplacedCopies,
+  findUnequalCopies,
+  findUnequalTrees,
+} from '../view/convergence-criteria.ts'
 import type { DynamoStatus, KeyPeekSummary, MerkleRootsPage } from '../view/inspect-reply-types.ts'
 import { requireDynamoStatus } from './status-line.ts'
 
@@ -55,7 +61,8 @@ function checkNoPendingWork(nodes: readonly NodeSnapshot[]): string | null {
 function checkPlacement(nodes: readonly NodeSnapshot[], keys: readonly string[], options: RingOptions): string | null {
   const ring = buildRing(parseMembershipHistory(nodes[0]?.status.history ?? ''), options, { distinct: true })
   const copies = new Map(nodes.map(({ truth }) => [truth.id, copiesOf(truth, keys)]))
-  const misplaced = findMisplacedCopies(ring, copies, String) ?? findUnequalCopies(ring, copies, String)
+  const unequal = findUnequalCopies(ring, copies)
+  const misplaced = findMisplacedCopies(ring, copies, String) ?? (unequal === null ? null : describeUnequalCopies(unequal))
   if (misplaced !== null) return misplaced
   const roots = new Map(nodes.map(({ truth }) => [truth.id, rootsOf(truth)]))
   for (const [id, found] of roots) {

@@ -45,7 +45,19 @@ export function describePendingWork(id: EndpointId, { hints, incoming, outgoing 
   return null
 }
 
-export function findUnequalCopies(ring: PartitionedRing, copies: DigestsByNode, formatKey: (key: string) => string): string | null {
+export interface HeldCopy {
+  readonly id: EndpointId
+  /** Null if the node has no copy. */
+  readonly digest: string | null
+}
+
+export interface UnequalCopies {
+  readonly key: string
+  readonly partitionName: string
+  readonly copies: readonly [HeldCopy, HeldCopy]
+}
+
+export function findUnequalCopies(ring: PartitionedRing, copies: DigestsByNode): UnequalCopies | null {
   for (const key of allKeysOf(copies)) {
     const partition = ring.partitionOf(key)
     const replicas = ring.replicasOf(partition)
@@ -54,13 +66,26 @@ export function findUnequalCopies(ring: PartitionedRing, copies: DigestsByNode, 
     const [first] = digests
     const other = digests.find(({ digest }) => digest !== first?.digest)
     if (first === undefined || other === undefined) continue
-    return `key ${formatKey(key)} differs: ${describeDigest(first)}, ${describeDigest(other)} (${ring.nameOf(partition)})`
+    return { key, partitionName: ring.nameOf(partition), copies: [first, other] }
   }
   return null
 }
 
-function describeDigest({ id, digest }: { readonly id: EndpointId; readonly digest: string | null }): string {
-  return digest === null ? `${id} has no copy` : `${id} has ${digest.slice(0, 4)}`
+/** `held` says what each of the two nodes has. */
+export function describeUnequalCopies(
+  { key, partitionName, copies: [first, other] }: UnequalCopies,
+  held: readonly [string, string] = [describeDigest(first), describeDigest(other)],
+): string {
+  return `key ${key} differs: ${first.id} has ${held[0]}, ${other.id} has ${held[1]} (${partitionName})`
+}
+
+export function describeDigest({ digest }: HeldCopy): string {
+  return digest === null ? 'no copy' : digest.slice(0, 4)
+}
+
+/** Whether some node stores a key of which it is not a replica. */
+export function hasStrayCopies(ring: PartitionedRing, copies: DigestsByNode): boolean {
+  return [...copies].some(([id, stored]) => [...stored.keys()].some((key) => !ring.replicasOf(ring.partitionOf(key)).includes(id)))
 }
 
 /** Describes a key that is not stored on exactly its replicas, or returns null. A purged key is on no node, and passes. */

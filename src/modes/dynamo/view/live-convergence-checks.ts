@@ -13,12 +13,21 @@ import {
   findMisplacedCopies,
   findUnequalCopies,
   findUnequalTrees,
+  hasStrayCopies,
   quietPeriodUs,
   type RootsByNode,
 } from './convergence-criteria.ts'
+import {
+  describeRepairsOff,
+  describeUnequalValues,
+  describeUnreachable,
+  formatKey,
+  remainingRepairOf,
+  withCauses,
+} from './divergence-causes.ts'
 import { fetchDigests, fetchMerkleRoots, fetchRepairs, type PartitionRoot, type RepairReport } from './node-queries.ts'
 import { joinedNodesOf, liveStatusesOf, type ReportedStatus, ringSeenBy } from './ring-from-statuses.ts'
-import { plural, sanitizeForDisplay } from './text-format.ts'
+import { plural } from './text-format.ts'
 
 export const dynamoLiveChecks: readonly ModeCheck[] = [
   {
@@ -50,7 +59,7 @@ function quietPeriodMs(settings: Settings): number {
 interface ClusterSnapshot {
   readonly port: ClusterInspector
   readonly ring: PartitionedRing
-  readonly members: readonly EndpointId[]
+  readonly reports: readonly ReportedStatus[]
   readonly copies: DigestsByNode
   readonly roots: RootsByNode
 }
@@ -74,7 +83,7 @@ async function runCheck(port: ClusterInspector, check: (cluster: ClusterSnapshot
     copies.set(id, new Map(entries.map(([, key, digest]) => [key, digest])))
     roots.set(id, found.roots)
   }
-  return check({ port, ring, members: reports.map(({ id }) => id), copies, roots })
+  return check({ port, ring, reports, copies, roots })
 }
 
 function failure(why: string): Judgement {
@@ -82,20 +91,33 @@ function failure(why: string): Judgement {
 }
 
 function findPendingWork(nodes: readonly NodeView[], reports: readonly ReportedStatus[]): string | null {
-  const unreachable = nodes.filter(({ id }) => !reports.some((report) => report.id === id)).map(({ id }) => id)
-  if (unreachable.length > 0) return `${abbreviateIds(unreachable)} cannot be asked`
+  const silent = nodes.filter(({ id }) => !reports.some((report) => report.id === id))
+  const stopped = silent.filter(({ state }) => state !== 'live').map(({ id, state }) => `${id} is ${state}`)
+  if (silent.length > 0) return withCauses(`${abbreviateIds(silent.map(({ id }) => id))} cannot be asked`, stopped)
   const maps = new Map(reports.map(({ id, status }) => [status.mapDigest, id]))
   if (maps.size > 1) return `membership maps differ: ${[...maps].map(([digest, id]) => `${id} has ${shortDigest(digest)}`).join(', ')}`
   for (const { id, status } of reports) {
     const work = describePendingWork(id, status)
-    if (work !== null) return work
+    if (work !== null) return withCauses(work, describeUnreachable(reports))
   }
   return null
 }
 
-async function checkConverged({ port, ring, members, copies, roots }: ClusterSnapshot): Promise<Judgement> {
-  const problem = findUnequalCopies(ring, copies, formatKey) ?? findUnequalTrees(ring, roots)
-  if (problem !== null) return failure(problem)
+/** Returns the failure for copies that differ or are missing. A stray copy is no matter of repairs, so no setting explains it. */
+function divergence({ port, ring, reports, copies }: ClusterSnapshot, problem: string): Judgement {
+  if (hasStrayCopies(ring, copies)) return failure(problem)
+  const why = withCauses(problem, [...describeUnreachable(reports), ...describeRepairsOff(port.settings)])
+  const remainingRepair = remainingRepairOf(port.settings)
+  return { ...failure(why), ...(remainingRepair !== undefined && { remainingRepair }) }
+}
+
+async function checkConverged(cluster: ClusterSnapshot): Promise<Judgement> {
+  const { port, ring, reports, copies, roots } = cluster
+  const unequal = findUnequalCopies(ring, copies)
+  if (unequal !== null) return divergence(cluster, await describeUnequalValues(port, unequal))
+  const staleTree = findUnequalTrees(ring, roots)
+  if (staleTree !== null) return failure(staleTree)
+  const members = reports.map(({ id }) => id)
   const repair = await findRecentRepair(port, members)
   if (repair !== null) return { ...failure(repair), equalNow: true }
   return { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}: all replicas on ${plural(members.length, 'node')} are equal` }
@@ -116,11 +138,10 @@ async function findRecentRepair(port: ClusterInspector, members: readonly Endpoi
   return `${newest.cause} repaired key ${formatKey(newest.key)} on ${newest.id} ${ago} s ago, but the check requires ${wanted} s without repairs`
 }
 
-function checkPlacement({ ring, copies }: ClusterSnapshot): Judgement {
+function checkPlacement(cluster: ClusterSnapshot): Judgement {
+  const { ring, copies } = cluster
   const problem = findMisplacedCopies(ring, copies, formatKey)
   return problem === null
     ? { holds: true, why: `${plural(allKeysOf(copies).size, 'key')}, each on its replicas and nowhere else` }
-    : failure(problem)
+    : divergence(cluster, problem)
 }
-
-const formatKey = (key: string): string => sanitizeForDisplay(key, 40)

@@ -1,7 +1,7 @@
 /** The lab's paginated `inspect` queries to Dynamo nodes. Replies are checked, because a node may be faulty or shutting down. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector } from '../../../protocol/mode.ts'
-import type { DigestsPage, MerkleChildrenPage, MerkleRootsPage, RepairsPage } from './inspect-reply-types.ts'
+import type { DigestsPage, KeyPeekSummary, MerkleChildrenPage, MerkleRootsPage, RepairsPage } from './inspect-reply-types.ts'
 
 const MAX_PAGES = 10_000
 
@@ -51,6 +51,12 @@ export async function fetchDigests(port: ClusterInspector, node: EndpointId): Pr
     if (next !== null) args = { partition: String(next.partition), after: next.after }
   }
   return entries
+}
+
+/** Returns a node's own copy of a key, or null if the node does not reply. */
+export async function fetchKeySummary(port: ClusterInspector, node: EndpointId, key: string): Promise<KeyPeekSummary | null> {
+  const reply = await port.inspect(node, { what: 'peek', key })
+  return typeof reply === 'object' && reply !== null && 'value' in reply ? (reply as KeyPeekSummary) : null
 }
 
 export async function fetchAllKeys(port: ClusterInspector): Promise<readonly string[]> {

@@ -29,8 +29,17 @@ describe('converged', () => {
     cluster.node(second ?? '').copies.set('city', copyOf('Bergen'))
     expect(await look('converged', cluster)).toMatchObject({
       holds: false,
-      why: expect.stringMatching(/^key city differs: n\d has [0-9a-f]{4}, n\d has [0-9a-f]{4} \(p\d+\)$/),
+      why: expect.stringMatching(/^key city differs: n\d has Bergen, n\d has Oslo \(p\d+\)$/),
     })
+  })
+
+  it('names a node that its peers cannot reach, and leaves the difference to anti-entropy', async () => {
+    const cluster = filled()
+    const [first = '', second = ''] = cluster.put('city', copyOf('Oslo'))
+    cluster.node(second).copies.set('city', copyOf('Bergen'))
+    Object.assign(cluster.node(first), { down: [second] })
+    const { why, remainingRepair } = await look('converged', cluster)
+    expect([why.includes(`${first} cannot reach ${second}`), remainingRepair]).toEqual([true, undefined])
   })
 
   it('fails on equal values with different clocks, and on a replica that lacks its copy', async () => {
@@ -53,7 +62,11 @@ describe('converged', () => {
       (cluster: FakeCluster) => Object.assign(cluster.node('n2'), { outgoing: 7 }),
       'n2 keeps 7 copies that their new replicas have not confirmed',
     ],
-    ['a dead node', (cluster: FakeCluster) => Object.assign(cluster.node('n3'), { state: 'dead' }), 'n3 cannot be asked'],
+    [
+      'a dead node',
+      (cluster: FakeCluster) => Object.assign(cluster.node('n3'), { state: 'dead' }),
+      'n3 cannot be asked; cause: n3 is dead',
+    ],
   ])('fails with %s', async (_, spoil, why) => {
     const cluster = filled()
     spoil(cluster)
