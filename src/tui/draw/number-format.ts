@@ -6,6 +6,30 @@ export function opsPerSecond({ ms, ok, fail, info }: Pick<ThroughputPoint, 'ms' 
   return ms <= 0 ? 0 : roundToTwoDigits(((ok + fail + info) * 1000) / ms)
 }
 
+/** The goodput is shown if more than this fraction of the recent operations did not succeed. A healthy load has a few conflicts. */
+const NOTABLE_LOSS = 0.1
+/** The number of recent samples that are averaged, so that the goodput does not come and go with each sample. */
+const GOODPUT_SAMPLES = 4
+
+export interface OperationRates {
+  /** Operations per second that have ended, with any outcome. */
+  readonly ended: number
+  /** Operations per second that have succeeded; null if nearly all have. */
+  readonly goodput: number | null
+}
+
+export function recentRates(throughput: readonly ThroughputPoint[]): OperationRates | null {
+  const newest = throughput.at(-1)
+  if (newest === undefined) return null
+  const recent = throughput.slice(-GOODPUT_SAMPLES)
+  const sum = (field: 'ms' | 'ok' | 'fail' | 'info'): number => recent.reduce((total, point) => total + point[field], 0)
+  const all = { ms: sum('ms'), ok: sum('ok'), fail: sum('fail'), info: sum('info') }
+  const lost = all.fail + all.info
+  const ended = opsPerSecond(all)
+  if (ended === 0 || lost <= NOTABLE_LOSS * (all.ok + lost)) return { ended: opsPerSecond(newest), goodput: null }
+  return { ended, goodput: opsPerSecond({ ...all, fail: 0, info: 0 }) }
+}
+
 function roundToTwoDigits(value: number): number {
   if (value <= 0) return 0
   const scale = 10 ** Math.max(0, Math.floor(Math.log10(value)) - 1)

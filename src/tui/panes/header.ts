@@ -7,7 +7,7 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import { formatSpeed } from '../../util/lab-time.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth, wrapWords } from '../../util/text-width.ts'
-import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
+import { formatLatencyMs, type OperationRates, opsPerSecond, recentRates } from '../draw/number-format.ts'
 import { type SparkValue, sparkline } from '../draw/sparkline.ts'
 import { glyphFor, HEALTH_WORST_FIRST } from '../style/glyphs.ts'
 import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
@@ -69,8 +69,10 @@ function fittingVerdict({ scene, isWon, proofKeys = INVARIANTS_VIEW }: HeaderInp
 }
 
 /** A check is required only once it has an operation to judge. The throughput covers the operations that no check judges. */
-function hasHistory({ throughput, verdicts = [] }: Scene): boolean {
-  return verdicts.some(({ isRequired }) => isRequired) || throughput.some((point) => opsPerSecond(point) > 0)
+function hasHistory({ throughput, verdicts, commands }: Scene): boolean {
+  // Older recordings have no verdicts. Any of their commands may have been an operation.
+  const hasOperations = verdicts?.some(({ isRequired }) => isRequired) ?? commands.length > 0
+  return hasOperations || throughput.some((point) => opsPerSecond(point) > 0)
 }
 
 /**
@@ -176,10 +178,11 @@ interface ThroughputVariant {
 /** Returns renderings of throughput and latency, from the most to the least detailed. */
 function throughputVariants({ throughput }: Scene, style: Style): readonly ThroughputVariant[] {
   const newest = throughput.at(-1)
-  if (newest === undefined) return [{ parts: [], spare: 0 }]
+  const recent = recentRates(throughput)
+  if (newest === undefined || recent === null) return [{ parts: [], spare: 0 }]
   const last = throughput.slice(-SPARKLINE_CELLS * 2)
   const spark = (values: readonly SparkValue[]): Span => span(`  ${sparkline(values, SPARKLINE_CELLS, style)}`, 'hue0')
-  const rate: StyledRow = [span(String(opsPerSecond(newest)), 'bold'), span(' ops/s', 'dim')]
+  const rate = rateSpans(recent)
   const latency = latencySpans(newest)
   const growing = latency.length === 0 ? GAP_CELLS + LATENCY_CELLS : Math.max(0, LATENCY_CELLS - rowWidth(latency))
   const spare = Math.max(0, RATE_CELLS - rowWidth(rate)) + growing
@@ -191,6 +194,11 @@ function throughputVariants({ throughput }: Scene, style: Style): readonly Throu
     [rate, latency],
   ].map((parts) => ({ parts, spare }))
   return [...whole, { parts: [rate], spare: 0 }]
+}
+
+function rateSpans({ ended, goodput }: OperationRates): StyledRow {
+  const rate = [span(String(ended), 'bold'), span(' ops/s', 'dim')]
+  return goodput === null ? rate : [span('goodput ', 'dim'), span(String(goodput), 'warn'), span(' of ', 'dim'), ...rate]
 }
 
 function latencySpans({ p50Ms, p99Ms }: ThroughputPoint): StyledRow {

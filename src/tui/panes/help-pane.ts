@@ -103,6 +103,8 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, tolerates: number | nul
       [glyphs('fault', 'undone'), 'a fault was injected, or undone'],
       [style.ascii ? '+--+' : '╭──╮', 'a box around nodes that can communicate; red: clients get no answer there'],
       ...(tolerates === null ? [] : [[`f=${tolerates}`, `this cluster tolerates ${plural(tolerates, 'node failure')}`] as const]),
+      ['20 ops/s', 'operations that end in a second, even by failure or timeout'],
+      ['goodput 5', 'those of them that succeed; shown if many do not'],
       ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
     ],
   }

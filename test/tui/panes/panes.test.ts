@@ -45,31 +45,32 @@ describe('the header', () => {
 
   it('shows health, its reason and cluster activity', () => {
     expect(header(busy, 120)).toEqual([
-      expect.stringMatching(
-        /^ ◐ degraded {2}leader does not hear n3; it should get better +\? history not judged {3}raft · 5 nodes · f=2$/,
-      ),
+      expect.stringMatching(/^ ◐ degraded {2}leader does not hear n3; it should get better +\? history not judged {3}raft · 5 nodes$/),
       expect.stringMatching(/^ leader n4 {2}term 1 {2}│ {2}200 ops\/s .*│ {2}p50 1\.2 {2}p99 18 ms .*│ {2}▲ n3 dead/),
     ])
   })
 
   it('shows the reason for a predicted decline instead of the reason for current health', () => {
     const predicted = { state: 'degraded', uncertain: false, spare: 1, why: '1 of 5 down; can lose 1 more' } as const
-    expect(header({ ...healthyScene, predicted })[0]).toMatch(
-      /^ ● healthy {2}so far, but 1 of 5 down; can lose 1 more +\? history not judged {3}raft/,
-    )
+    expect(header({ ...healthyScene, predicted })[0]).toMatch(/^ ● healthy {2}so far, but 1 of 5 down; can lose 1 more +raft/)
     const observed = { state: 'healthy', why: 'all 5 nodes answer', sinceNs: 0, unconfirmed: true } as const
     expect(header({ ...healthyScene, observed, predicted })[0]).toMatch(/^ … likely degraded {2}1 of 5 down/)
     expect(header({ ...healthyScene, observed })[0]).toMatch(/^ … checking {2}waiting for the nodes/)
     const over = { state: 'unhealthy', uncertain: false, spare: 0, why: '0 of 5 up, 3 needed' } as const
-    expect(header({ ...healthyScene, predicted: over })[0]).toMatch(
-      /^ … likely unhealthy {2}0 of 5 up, 3 needed +\? history not judged {3}raft/,
-    )
+    expect(header({ ...healthyScene, predicted: over })[0]).toMatch(/^ … likely unhealthy {2}0 of 5 up, 3 needed +raft/)
     expect(header({ ...healthyScene, nowNs: 60e9, predicted: over })[0]).toMatch(/^ ● healthy {2}so far, but 0 of 5 up/)
   })
 
+  it('shows the goodput only while many operations do not succeed', () => {
+    const activity = (ok: number, info: number): string | undefined =>
+      header({ ...healthyScene, throughput: [{ atNs: 0, ms: 1000, ok, fail: 0, info, p50Ms: null, p99Ms: null, sent: {} }] }, 80)[1]
+    expect(activity(0, 20)).toMatch(/goodput 0 of 20 ops\/s/)
+    expect(activity(19, 1)).toMatch(/│ {2}20 ops\/s/)
+  })
+
   it('omits a prediction that matches the observed health, and shows starting until a node answers', () => {
-    expect(header(healthyScene)[0]).toMatch(/^ ● healthy {2}all 5 nodes answer +\? history not judged {3}raft/)
-    expect(header(emptyScene('raft', ['n1']))[0]).toMatch(/^ ◌ starting +\? history not judged {3}raft · 1 node$/)
+    expect(header(healthyScene)[0]).toMatch(/^ ● healthy {2}all 5 nodes answer +raft/)
+    expect(header(emptyScene('raft', ['n1']))[0]).toMatch(/^ ◌ starting +raft · 1 node$/)
     const silent: Scene = {
       ...healthyScene,
       observed: { state: 'unhealthy', why: 'no answer yet', sinceNs: 0 },
@@ -146,7 +147,7 @@ describe('the health reason', () => {
     ).join('\n')
 
   it('is shown in full while it fits, displaces the node count, and then moves the mode to the second row', () => {
-    expect(row(110)).toMatch(new RegExp(`${why} .*raft · 5 nodes · f=2\n`))
+    expect(row(110)).toMatch(new RegExp(`${why} .*raft · 5 nodes\n`))
     expect(row(95)).toMatch(new RegExp(`^ ✗ unhealthy {2}${why} .* raft\n`))
     expect(row(85, 'ack-early')).toMatch(new RegExp(`${why} .*not judged\n.*bug=ack-early · raft$`))
     expect(row(60, 'ack-early')).toMatch(/ no replica of the.*… .*not judged\n.*bug=ack-early · raft$/)
@@ -405,7 +406,7 @@ describe('help', () => {
   })
 
   it('explains the numbers of the top row', () => {
-    expect(helpRows(3).join('\n')).toMatch(/f=2 +in the top row[\s\S]*p50 3 +p99 9 ms +half of/)
+    expect(helpRows(3).join('\n')).toMatch(/f=2 +this cluster[\s\S]*p50 3 +p99 9 ms +half of/)
   })
 
   it('is not truncated on a small screen, and moves a description that does not fit below its term', () => {

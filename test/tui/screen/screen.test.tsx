@@ -40,7 +40,7 @@ describe('the screen', () => {
   it('has header, diagram, nodes, timeline, banner, transcript, prompt, hint and keys, from top to bottom', () => {
     const rows = drawn(model())
     expect(rows).toHaveLength(26)
-    expect(rows[0]).toMatch(/^ ● healthy .* raft · 5 nodes · f=2$/)
+    expect(rows[0]).toMatch(/^ ● healthy .* raft · 5 nodes$/)
     expect(rows[1]).toMatch(/^ leader n4 {2}term 1/)
     expect(rows[2]).toMatch(/^╭ ● n1 {2}● n2 {2}● n3 {2}★ n4 {2}● n5 ─+╮$/)
     expect(rows[4]).toMatch(/^ {5}node state role/)
