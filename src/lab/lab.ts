@@ -38,6 +38,7 @@ import type { LanguageContext } from './language/parse-context.ts'
 import { errorInPartialLine, parseLine } from './language/parser/command-parser.ts'
 import { describeProblem, describeProblemWithoutColumn } from './language/parser/parse-errors.ts'
 import { complete } from './language/tab-completion.ts'
+import { type NodeDetails, readNodeDetails } from './node-details.ts'
 import { resumeCommandLine } from './resume/resume-command-line.ts'
 import { labComputer } from './run/host/lab-computer.ts'
 import { Run } from './run/run.ts'
@@ -311,6 +312,10 @@ export class Lab implements LabPort {
   /** Runs the named check. Rejects with UsageError if it does not exist. */
   check(name: string): Promise<Verdict> {
     return runCheck(this.#run, this.#run.mode.data?.transactions === undefined ? name : checkNameOf(name))
+  }
+
+  nodeDetails(id: string): Promise<NodeDetails> {
+    return readNodeDetails(this.#scope(this.#stopping.signal, 'lab'), id)
   }
 
   on(_name: 'event', listener: (event: LabEvent) => void): () => void {

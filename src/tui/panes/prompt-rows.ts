@@ -3,7 +3,7 @@ import { type Offers, offersAll } from '../../lab/language/offers.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { cutToWidth, ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { type EditorState, isSearchFailing } from '../prompt/line-editor.ts'
-import { type ScreenState, viewState } from '../screen/screen-state.ts'
+import { canOpenNodeView, NODE_VIEW, type ScreenState, viewState } from '../screen/screen-state.ts'
 import type { BodyView } from '../screen/types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
@@ -141,12 +141,9 @@ export function hintsRow(hints: readonly KeyHint[], view: string, columns: numbe
   return spans
 }
 
-function hintsOf(
-  { focus, help, answer, editor }: ScreenState,
-  digits: readonly KeyHint[],
-  guide: string | null,
-  style: Style,
-): readonly KeyHint[] {
+function hintsOf(state: ScreenState, digits: readonly KeyHint[], guide: string | null, style: Style): readonly KeyHint[] {
+  const { focus, help, answer, editor, view } = state
+  const back: KeyHint = ['Esc', 'back']
   const arrows = glyphFor('upDown', style)
   if (help !== null)
     return [
@@ -159,6 +156,8 @@ function hintsOf(
     case 'nodes':
       return [
         [arrows, 'node'],
+        ...(view === NODE_VIEW ? [back] : []),
+        ...(canOpenNodeView(state) ? [['Enter', 'details'] as const] : []),
         ['k', 'kill'],
         ['r', 'restart'],
         ['s', 'sleep'],
@@ -179,7 +178,7 @@ function hintsOf(
         ]
       // During a lesson the row is crowded, so the quit hint comes before the hints for views, where it is not cut off.
       const quitHint: KeyHint = ['ctrl-d', 'quits']
-      const nodes: KeyHint = ['Esc', 'nodes']
+      const nodes: KeyHint = view === NODE_VIEW ? back : ['Esc', 'nodes']
       const primary: readonly KeyHint[] =
         guide === null ? [['?', 'help'], nodes, ...digits, quitHint] : [[guide, ''], ['?', 'help'], quitHint, nodes, ...digits]
       return [...primary, ['Space', 'freezes'], ['Tab', 'completes'], ['/', 'filter'], ['PgUp', 'scrolls']]

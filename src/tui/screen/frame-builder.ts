@@ -2,6 +2,7 @@
 
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Offers } from '../../lab/language/offers.ts'
+import type { NodeDetails } from '../../lab/node-details.ts'
 import { plural } from '../../util/plural.ts'
 import { helpSheet } from '../panes/help-pane.ts'
 import { mainScreenViewLines } from '../panes/mode-view.ts'
@@ -15,10 +16,11 @@ import type { CommandItem, TranscriptItem } from '../transcript/transcript-items
 import { itemRows, transcriptRows } from '../transcript/transcript-rows.ts'
 import { answerSheet } from '../views/answer-view.ts'
 import { INVARIANTS_VIEW } from '../views/invariants-view.ts'
+import { nodeSheet } from '../views/node/node-view.ts'
 import { type Sheet, type SheetRequest, sheetView } from '../views/scrollable-view-layout.ts'
 import { type ScreenLayout, screenLayout } from './layout.ts'
 import type { ScreenProps } from './Screen.tsx'
-import { type KeyContext, LAB_VIEW, OVERLAY_VIEW, type ScreenState, viewState, visibleView } from './screen-state.ts'
+import { type KeyContext, LAB_VIEW, NODE_VIEW, OVERLAY_VIEW, type ScreenState, viewState, visibleView } from './screen-state.ts'
 import type { Area, BodyView, Guide } from './types.ts'
 
 export interface ScreenModel {
@@ -28,6 +30,7 @@ export interface ScreenModel {
   /** The command that opens this lab's dashboard in another terminal, or null. */
   readonly dashboard: string | null
   readonly offers?: Offers | undefined
+  readonly nodeDetails?: NodeDetails | null
   readonly state: ScreenState
   readonly items: readonly TranscriptItem[]
   readonly done: TourProgress
@@ -47,14 +50,15 @@ export function promptSuggestion({ scene, state, done, guide }: Pick<ScreenModel
 }
 
 /** What the area between header and prompt is drawn from, in the live lab and in a replay. */
-export type BodyModel = Pick<ScreenModel, 'scene' | 'state' | 'items' | 'views' | 'dashboard' | 'offers' | 'nowMs'>
+export type BodyModel = Pick<ScreenModel, 'scene' | 'state' | 'items' | 'views' | 'dashboard' | 'offers' | 'nodeDetails' | 'nowMs'>
 
 /** Returns the open overlay or the selected view; undefined for the main lab view. */
-function bodyViewOf({ state: { view, help, answer }, views, dashboard, offers }: BodyModel): BodyView | undefined {
-  const overlay = (name: string, sheet: (request: SheetRequest) => Sheet): BodyView =>
-    sheetView({ digit: OVERLAY_VIEW, name, help: '', begins: 'top', sheet })
-  if (help !== null) return overlay('help', (request) => helpSheet({ topic: help, views, dashboard, offers }, request))
-  if (answer !== null) return overlay('answer', (request) => answerSheet(answer, request))
+function bodyViewOf({ state: { view, help, answer }, views, dashboard, offers, nodeDetails = null }: BodyModel): BodyView | undefined {
+  const keyless = (name: string, sheet: (request: SheetRequest) => Sheet): BodyView =>
+    sheetView({ digit: '', name, help: '', begins: 'top', sheet })
+  if (help !== null) return keyless('help', (request) => helpSheet({ topic: help, views, dashboard, offers }, request))
+  if (answer !== null) return keyless('answer', (request) => answerSheet(answer, request))
+  if (view === NODE_VIEW) return keyless('node', (request) => nodeSheet(nodeDetails, request))
   return views.find(({ digit }) => digit === view)
 }
 
@@ -104,6 +108,7 @@ function currentTip({ scene, state, done, guide, offers }: ScreenModel, hidden: 
   const { filter } = viewState(state)
   if (filter !== '' && state.focus !== 'filter') return `filter: ${filter} · / edits it, / then Esc clears it`
   if (hidden > 0) return `${ascii ? '^' : '↑'} ${plural(hidden, 'more row')} above: PgUp`
+  if (visibleView(state) === NODE_VIEW) return 'PgUp and PgDn scroll · / filters the data and the events'
   if (guide === null) return tipText(scene, done, offers)
   if (state.view === LAB_VIEW || visibleView(state) !== guide.view) return ''
   return `the lesson shows view ${state.view}${guide.takesDigits === true ? '' : '; 1 shows the servers'}`

@@ -19,16 +19,19 @@ import { TranscriptLog } from '../transcript/transcript-log.ts'
 import { anchoredScrollOffset } from '../transcript/transcript-rows.ts'
 import { buildFrame, isLongAnswer, layoutOf, promptSuggestion, type ScreenFrame, type ScreenModel, scrollContext } from './frame-builder.ts'
 import type { ScreenLayout } from './layout.ts'
+import { NodeDetailsPoller } from './node-details-poller.ts'
 import {
   commitHotkey,
   initialScreenState,
   isPromptIdle,
   type KeyContext,
   LAB_VIEW,
+  NODE_VIEW,
   type PromptHint,
   reduceScreen,
   type ScreenState,
   viewState,
+  visibleView,
   withOverlay,
   withView,
 } from './screen-state.ts'
@@ -51,6 +54,7 @@ export class LabScreen extends ScreenHost {
   readonly #predictions = new PredictionWatch()
   readonly #pending: PendingCommands
   readonly #tour: TourTracker
+  readonly #nodeDetails: NodeDetailsPoller | null
   readonly counts: SessionCounts
   /** The lesson to play next, if the user left with `play`. */
   lesson: string | null = null
@@ -74,6 +78,8 @@ export class LabScreen extends ScreenHost {
     this.#lab = lab
     this.#options = options
     this.#tour = new TourTracker(() => options.lessons.next())
+    const readNode = lab.nodeDetails?.bind(lab)
+    this.#nodeDetails = readNode === undefined ? null : new NodeDetailsPoller(readNode, () => this.scheduleDraw())
     this.#state = initialScreenState(options.history)
     this.counts = newSessionCounts(options.now())
     this.#pending = new PendingCommands({
@@ -141,6 +147,7 @@ export class LabScreen extends ScreenHost {
     clearInterval(this.#tickTimer ?? undefined)
     clearTimeout(this.#frameTimer ?? undefined)
     clearTimeout(this.#hotkeyTimer ?? undefined)
+    this.#nodeDetails?.follow(null)
     for (const unlisten of this.#unlisten) unlisten()
     this.#openAtExit = (this.#lab.setup ?? null) !== null
     this.#finalScene = this.#options.source.scene
@@ -221,6 +228,7 @@ export class LabScreen extends ScreenHost {
       heldSeconds,
       dashboard,
       offers,
+      nodeDetails: this.#nodeDetails?.latest ?? null,
       state: this.#state,
       items: this.#options.source.transcript ?? this.#transcript.items,
       views,
@@ -324,12 +332,19 @@ export class LabScreen extends ScreenHost {
     this.#guideView = view
   }
 
+  /** Polls the node only while its view is visible and not frozen. */
+  #followNode(): void {
+    const isLive = visibleView(this.#state) === NODE_VIEW && !this.#state.frozen && !this.leaving
+    this.#nodeDetails?.follow(isLive ? this.#state.node : null)
+  }
+
   protected frameOf(size: Area): ScreenFrame {
     const nowMs = this.#options.now()
     this.#transcript.reportSuppressed(nowMs)
     this.#keepScrollPosition(nowMs)
     this.#unfreezeOnRestart()
     this.#followGuide()
+    this.#followNode()
     if (this.#state.hint === QUIT_HINT && nowMs >= this.#quitArmedUntilMs) this.#state = { ...this.#state, hint: null }
     const model = this.#model()
     this.#animate(model.scene)

@@ -21,8 +21,10 @@ export interface PromptHint {
 export interface ScreenState {
   readonly editor: EditorState
   readonly focus: ScreenFocus
-  /** The current view, named by its number key; `1` is the main lab view. */
+  /** The current view, named by its number key, or `NODE_VIEW`. `1` is the main lab view. */
   readonly view: string
+  /** The view to which Esc returns from the node view. */
+  readonly viewBeforeNode: string
   readonly views: Readonly<Record<string, ViewState>>
   readonly node: string | null
   /** Whether the display is frozen. The cluster keeps running. */
@@ -51,6 +53,8 @@ export interface KeyContext extends HotkeyContext {
 }
 
 export const LAB_VIEW = '1'
+/** The view of the selected node, which Enter opens. */
+export const NODE_VIEW = 'node'
 /** The key of the open overlay's scroll offset and filter in `ScreenState.views`. */
 export const OVERLAY_VIEW = 'overlay'
 const INITIAL_VIEW_STATE: ViewState = { scroll: 0, filter: '', node: null }
@@ -61,6 +65,7 @@ export function initialScreenState(history: readonly string[]): ScreenState {
     editor: initialEditorState(history),
     focus: 'prompt',
     view: LAB_VIEW,
+    viewBeforeNode: LAB_VIEW,
     views: {},
     node: null,
     frozen: false,
@@ -155,7 +160,7 @@ function promptKey(state: ScreenState, key: Key, context: KeyContext): ScreenSta
   if (name === 'end' && isPromptIdle(state) && viewState(state).scroll > 0) return withView(state, { scroll: 0 })
   if (context.ghost !== null && acceptsGhostText(editor, name))
     return { ...state, editor: { ...editor, line: context.ghost, cursor: context.ghost.length } }
-  if (isEscape) return focusNodes(state, context)
+  if (isEscape) return focusNodes(closeNodeView(state), context)
   // Enter was pressed on a suggested command, which looks like typed text. Explain why it does not run.
   if (name === 'enter' && isPromptIdle(state) && context.ghost !== null)
     return { ...state, hint: { text: 'the right arrow accepts the grey suggestion, then Enter runs it', tone: 'dim' } }
@@ -251,8 +256,9 @@ function nodesKey(state: ScreenState, key: Key, context: KeyContext): ScreenStat
       case 'tab':
         return moveSelection(state, 1, context)
       case 'enter':
-        return { ...state, focus: 'prompt' }
+        return canOpenNodeView(state) ? openNodeView(state) : { ...closeNodeView(state), focus: 'prompt' }
       case 'escape':
+        if (state.view === NODE_VIEW) return closeNodeView(state)
         return state.view === LAB_VIEW ? { ...state, focus: 'prompt' } : { ...state, view: LAB_VIEW }
       default:
         return state
@@ -264,6 +270,19 @@ function nodesKey(state: ScreenState, key: Key, context: KeyContext): ScreenStat
   return handleText({ ...state, focus: 'prompt' }, hasPromptPrefix ? key.text.slice(1) : key.text, context)
 }
 
+/** With text at the prompt, Enter returns to that text instead. */
+export function canOpenNodeView({ view, node, editor }: ScreenState): boolean {
+  return view !== NODE_VIEW && node !== null && editor.line === ''
+}
+
+function openNodeView(state: ScreenState): ScreenState {
+  return withView({ ...withOverlay(state), view: NODE_VIEW, viewBeforeNode: state.view }, INITIAL_VIEW_STATE, NODE_VIEW)
+}
+
+function closeNodeView(state: ScreenState): ScreenState {
+  return state.view === NODE_VIEW ? { ...state, view: state.viewBeforeNode } : state
+}
+
 /** Uses the next key to decide whether the pending letter was a hotkey or the start of a command. */
 function resolveHotkey(before: ScreenState, pending: PendingHotkey, key: Key, context: KeyContext): ScreenState {
   const state = { ...before, letter: null }
@@ -271,6 +290,8 @@ function resolveHotkey(before: ScreenState, pending: PendingHotkey, key: Key, co
     return handleText({ ...state, focus: 'prompt' }, `${pending.char}${key.text}`, context)
   if (key.type === 'text' && state.focus === 'prompt') return resolvePromptHotkey(state, pending, key, context)
   if (pending.command !== null && key.type === 'key' && key.name === 'escape') return state
+  // Enter after a hotkey confirms its command, and does not also open the node.
+  if (pending.command !== null && key.type === 'key' && key.name === 'enter') return { ...commitHotkey(before), focus: 'prompt' }
   return handleKey(commitHotkey(before), key, context)
 }
 

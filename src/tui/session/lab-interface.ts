@@ -2,6 +2,7 @@
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
+import type { NodeDetails } from '../../lab/node-details.ts'
 import type { LabWarning } from '../../report/warning.ts'
 
 /** Completion candidates, each a replacement for `line.slice(from, cursor)`. */
@@ -32,6 +33,8 @@ export interface LabPort {
   readonly scene: Scene
   /** The present lab time. The scene's own time advances only with events. */
   nowNs?(): number
+  /** Reads what a process stores. Absent in the page, where only recorded inputs may reach the cluster. */
+  nodeDetails?(id: string): Promise<NodeDetails>
   complete(line: string, cursor: number): Completion
   /** Returns the syntax error in the completed words before the cursor, or null if they could still form a valid command. */
   wrongSoFar?(line: string, cursor: number): string | null

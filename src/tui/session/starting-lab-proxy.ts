@@ -1,6 +1,7 @@
 /** A proxy for a lab that is still starting. Commands wait until it is open, so the prompt is usable before the first node is up. */
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
+import type { NodeDetails } from '../../lab/node-details.ts'
 import type { Completion, LabDashboard, LabPort, LabSetup } from './lab-interface.ts'
 
 export class OpeningLab implements LabPort {
@@ -60,6 +61,10 @@ export class OpeningLab implements LabPort {
 
   nowNs(): number {
     return this.#lab?.nowNs?.() ?? 0
+  }
+
+  async nodeDetails(id: string): Promise<NodeDetails> {
+    return (await this.#lab?.nodeDetails?.(id)) ?? { id, lie: null, sections: [] }
   }
 
   complete(line: string, cursor: number): Completion {

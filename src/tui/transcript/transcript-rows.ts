@@ -247,7 +247,7 @@ function outcomeText(
 /** How many lines of a crashed process's log the transcript shows. `stderr` shows more. */
 const MAX_LOG_ROWS = 4
 
-function eventRows(item: EventItem, columns: number, style: Style): readonly StyledRow[] {
+export function eventRows(item: EventItem, columns: number, style: Style): readonly StyledRow[] {
   const { event } = item
   const at = `${(event.time / 1e9).toFixed(1)}s`.padStart(TIME_CELLS)
   const lines = printable(mergedEventText(item)).split('\n')

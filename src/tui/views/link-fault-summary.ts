@@ -31,6 +31,15 @@ export function summariseLinkFaults(impaired: readonly ImpairedLink[], style: St
   return lines.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))
 }
 
+/** Formats a line's endpoints: `n1 n2 ↔ n3`. */
+export function linkFaultEnds({ from, arrow, to }: LinkFaultLine): string {
+  return [formatIds(from), arrow, formatIds(to)].filter((part) => part !== '').join(' ')
+}
+
+function formatIds(ids: readonly EndpointId[]): string {
+  return ids.length > 8 ? `${ids.slice(0, 6).join(' ')} and ${ids.length - 6} more` : ids.join(' ')
+}
+
 function linesOf(words: string, links: readonly ImpairedLink[], { ascii }: Style): readonly LinkFaultLine[] {
   const pairKeys = new Set(links.map(({ from, to }) => `${from}>${to}`))
   const isSymmetric = (link: ImpairedLink): boolean => pairKeys.has(`${link.to}>${link.from}`)

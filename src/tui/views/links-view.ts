@@ -9,7 +9,7 @@ import { fitColumn } from '../draw/cell-rows.ts'
 import { levelGlyph } from '../draw/sparkline.ts'
 import { type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 import { compareEndpointNames } from './endpoint-order.ts'
-import { summariseLinkFaults } from './link-fault-summary.ts'
+import { linkFaultEnds, summariseLinkFaults } from './link-fault-summary.ts'
 import { filterLabel, parseRowFilter } from './row-filter.ts'
 import { type LegendEntry, legendRow, type Sheet, type SheetRequest, sheetTitle, sheetView } from './scrollable-view-layout.ts'
 
@@ -31,12 +31,7 @@ function sheet({ scene, state, area, style }: SheetRequest): Sheet {
   const matches = parseRowFilter(state.filter)
   const faultRows = summariseLinkFaults(scene.impairedLinks, style)
     .filter((line) => matches?.([...line.from, ...line.to], line.words) !== false)
-    .map(
-      ({ from, to, arrow, words, tone }): StyledRow => [
-        span([formatIds(from), arrow, formatIds(to)].filter((part) => part !== '').join(' '), tone),
-        span(`  ${words}`, tone === 'bad' ? 'bad' : 'plain'),
-      ],
-    )
+    .map((line): StyledRow => [span(linkFaultEnds(line), line.tone), span(`  ${line.words}`, line.tone === 'bad' ? 'bad' : 'plain')])
   const grid = buildMatrix(scene, area.columns)
   const { links = [], left: unreported = 0 } = scene.traffic ?? {}
   const legend = [
@@ -57,10 +52,6 @@ function sheet({ scene, state, area, style }: SheetRequest): Sheet {
     body: [...matrix, ...left, [], ...faultList],
     foot: [legendRow(legendEntries(style), area.columns)],
   }
-}
-
-function formatIds(ids: readonly EndpointId[]): string {
-  return ids.length > 8 ? `${ids.slice(0, 6).join(' ')} and ${ids.length - 6} more` : ids.join(' ')
 }
 
 interface LinkMatrix {

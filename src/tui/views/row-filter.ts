@@ -32,7 +32,7 @@ export function parseRowFilter(typed: string): RowFilter | null {
 }
 
 /** Whether the text contains `name` as a whole word: `cut n1 -> n3` mentions n3, but `n31` does not. */
-function mentions(text: string, name: string): boolean {
+export function mentions(text: string, name: string): boolean {
   for (let at = text.indexOf(name); at !== -1; at = text.indexOf(name, at + 1)) {
     if (!isWordChar(text[at - 1]) && !isWordChar(text[at + name.length])) return true
   }

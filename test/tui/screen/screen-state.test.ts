@@ -6,6 +6,7 @@ import {
   commitHotkey,
   initialScreenState,
   type KeyContext,
+  NODE_VIEW,
   reduceScreen,
   type ScreenState,
   viewState,
@@ -110,10 +111,10 @@ describe('an empty line', () => {
 })
 
 describe('Esc', () => {
-  it('moves focus to the node list with the leader selected; i, Enter and : return to the prompt', () => {
+  it('moves focus to the node list with the leader selected; i, : and Enter twice return to the prompt', () => {
     const nodes = type('\x1b')
     expect([nodes.focus, nodes.node]).toEqual(['nodes', 'n4'])
-    for (const key of ['i', '\r', ':']) expect(type(key, nodes).focus).toBe('prompt')
+    for (const key of ['i', '\r\r', ':']) expect(type(key, nodes).focus).toBe('prompt')
   })
 
   it('keeps the half-typed line', () => {
@@ -230,5 +231,26 @@ describe('global keys', () => {
   it.each(['', '\x1b', '?', '2/abc'])('ctrl-c after %j interrupts', (before) => {
     const [, effects] = takeEffects(type('\x03', type(before)).editor)
     expect(effects.map((effect) => effect.type)).toEqual(['interrupt'])
+  })
+})
+
+describe('the node view', () => {
+  const selected = type('\x1b', type('3'))
+  const opened = type('\r', selected)
+
+  it('opens with Enter, follows the arrows, and Esc returns to the earlier view', () => {
+    expect(type('\x1b[B', opened)).toMatchObject({ view: NODE_VIEW, node: 'n5', focus: 'nodes' })
+    expect(type('\x1b', opened)).toMatchObject({ view: '3', node: 'n4', focus: 'nodes' })
+  })
+
+  it('stays open while a command is typed, until Esc', () => {
+    const typed = type('get x\r', type('i', opened))
+    expect([typed.view, submitted(typed), type('\x1b', typed).view]).toEqual([NODE_VIEW, ['get x'], '3'])
+  })
+
+  it('does not open if the prompt has text, or if Enter confirms a hotkey', () => {
+    expect(type('\r', type('\x1b', type('get')))).toMatchObject({ view: '1', focus: 'prompt' })
+    const killed = type('\r', type('k', selected))
+    expect([killed.view, killed.focus, submitted(killed)]).toEqual(['3', 'prompt', ['kill n4']])
   })
 })
