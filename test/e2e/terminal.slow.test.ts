@@ -25,7 +25,7 @@ describe('the built lab on a real terminal', () => {
     const session = openSession(freshFolder(), ['--mode', 'dynamo', '--nodes', '3', '--w', '2', '--r', '1'])
     open.push(session)
     const { sees, type, screen } = session
-    await sees(/● healthy.*not judged/)
+    await sees(/● healthy {2}[\w ]+ {3}dynamo/)
     type('\x1b[200~put seat free w=3\npartition n1 n2 | n3\nput seat Ada via=n1\nget seat via=n3\n\x1b[201~')
     await sees(/✗ not linearizable \(not promised\) +press 6/)
     type('check linearizable\r')
@@ -36,7 +36,7 @@ describe('the built lab on a real terminal', () => {
     type('6')
     await sees(/✗ linearizable[\s\S]*get seat .* free[\s\S]*r: 1, w: 2/)
     type('reset r=2\r')
-    await sees(/● healthy.*not judged/)
+    await sees(/● healthy {2}[\w ]+ {3}dynamo/)
   })
 
   it('runs commands, completes in place, injects faults, handles a resize, and exits cleanly with 130', async () => {
