@@ -8,24 +8,8 @@ import type { CommandScope } from './commands/command-context.ts'
 import { peekLocalCopy } from './expect/fact-reader.ts'
 import { newestKeys } from './expect/history-queries.ts'
 import { quoteIfNeeded } from './language/parser/tokenizer.ts'
+import type { DataSection, NodeDetails } from './node-details-types.ts'
 import { clusterPortOf } from './run/cluster-inspector.ts'
-
-export interface DataSection {
-  readonly name: 'keys' | 'state' | 'log' | 'status' | 'stderr'
-  /** The command that shows this data at the prompt, or null if there is none. */
-  readonly command: string | null
-  /** A table's row of column names; null if the lines are no table. */
-  readonly heading: string | null
-  readonly lines: readonly string[]
-}
-
-export interface NodeDetails {
-  readonly id: EndpointId
-  /** As in `NodeView`. */
-  readonly lie: string | null
-  /** Only the sections that have lines. */
-  readonly sections: readonly DataSection[]
-}
 
 /** Each key costs one query. */
 const MAX_KEYS = 20

@@ -2,7 +2,7 @@
 
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Offers } from '../../lab/language/offers.ts'
-import type { NodeDetails } from '../../lab/node-details.ts'
+import type { NodeDetails } from '../../lab/node-details-types.ts'
 import { plural } from '../../util/plural.ts'
 import { helpSheet } from '../panes/help-pane.ts'
 import { mainScreenViewLines } from '../panes/mode-view.ts'

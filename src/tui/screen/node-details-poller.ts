@@ -1,5 +1,5 @@
 /** Asks the lab for the data of the node that the node view shows. While the view is closed it has no timer, and asks nothing. */
-import type { NodeDetails } from '../../lab/node-details.ts'
+import type { NodeDetails } from '../../lab/node-details-types.ts'
 
 /** The pause between an answer and the next request, so that a slow node never has two of them. */
 export const POLL_PAUSE_MS = 500

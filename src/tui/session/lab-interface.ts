@@ -2,7 +2,7 @@
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
-import type { NodeDetails } from '../../lab/node-details.ts'
+import type { NodeDetails } from '../../lab/node-details-types.ts'
 import type { LabWarning } from '../../report/warning.ts'
 
 /** Completion candidates, each a replacement for `line.slice(from, cursor)`. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { NodeDetails } from '../../../src/lab/node-details.ts'
+import type { NodeDetails } from '../../../src/lab/node-details-types.ts'
 import { NodeDetailsPoller, POLL_PAUSE_MS } from '../../../src/tui/screen/node-details-poller.ts'
 
 const detailsOf = (id: string): NodeDetails => ({ id, lie: null, sections: [] })

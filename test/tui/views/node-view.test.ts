@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Scene } from '../../../src/events/scene/scene.ts'
-import type { NodeDetails } from '../../../src/lab/node-details.ts'
+import type { NodeDetails } from '../../../src/lab/node-details-types.ts'
 import type { Area } from '../../../src/tui/screen/types.ts'
 import { rowWidth, type StyledRow } from '../../../src/tui/style/styled-text.ts'
 import { lastEventsOf } from '../../../src/tui/views/node/node-events.ts'

@@ -1,6 +1,6 @@
 /** Renders the sections of the node view that show the present: the node's state, its faults and its data. */
 import type { NodeScene, Scene } from '../../../events/scene/scene.ts'
-import type { DataSection, NodeDetails } from '../../../lab/node-details.ts'
+import type { DataSection, NodeDetails } from '../../../lab/node-details-types.ts'
 import { printable, wrapWords } from '../../../util/text-width.ts'
 import { localFaultText } from '../../panes/shared-status-text.ts'
 import { glyphFor, nodeGlyph } from '../../style/glyphs.ts'

@@ -1,6 +1,6 @@
 /** Arranges the view of one node: below the node table if the screen is tall, and in two columns if it is wide. */
 import type { NodeScene } from '../../../events/scene/scene.ts'
-import type { NodeDetails } from '../../../lab/node-details.ts'
+import type { NodeDetails } from '../../../lab/node-details-types.ts'
 import { nodeRows } from '../../panes/node-table.ts'
 import { WIDE_SCREEN_COLUMNS } from '../../screen/layout.ts'
 import { glyphFor } from '../../style/glyphs.ts'
