@@ -5,7 +5,7 @@
 
 import { dataGuard, type Rewrite } from '../util/data-guard.ts'
 import { rewritePhrases } from '../util/phrase-rewriter.ts'
-import { withLegacyHelpLayout, withoutAdditions } from './help-layout.ts'
+import { withLegacyHelpLayout, withoutAdditions, withoutTimeLimitOption } from './help-layout.ts'
 import { legacyCheckOutputs, rewrapped, toLegacyLine, withLegacyThemeList } from './layouts.ts'
 import { ANSWER_PHRASES, legacyWordingsOf, TRANSCRIPT_PHRASES } from './line-rules.ts'
 import { withLegacyTerms, withReportTermsOf030 } from './terms.ts'
@@ -26,7 +26,8 @@ export interface Output {
 }
 
 /** Yields the forms one by one, since the first usually matches. */
-export function* earlierForms({ kind, lines, data }: Output): Generator<EarlierForm> {
+export function* earlierForms({ kind, lines: printed, data }: Output): Generator<EarlierForm> {
+  const lines = kind === 'answer' ? withoutTimeLimitOption(printed) : printed
   const sparingData = dataGuard(lines.join('\n'), data)
   if (kind === 'transcript') {
     yield { lines: lines.map(sparingData((row) => rewritePhrases(row, TRANSCRIPT_PHRASES))), ignoresSpacing: false }
@@ -49,6 +50,8 @@ export function* earlierForms({ kind, lines, data }: Output): Generator<EarlierF
     ...legacyCheckOutputs(lines),
   ]
   for (const layout of new Map(layouts.map((rows) => [rows.join('\n'), rows])).values()) yield formOf(layout, false)
+  // The row of `for=` may have widened the first column.
+  if (lines !== printed) yield formOf(lines, true)
   for (const rewrite of [withLegacyTerms, withLegacyPhrases, (text: string) => withLegacyTerms(withLegacyPhrases(text))]) {
     const layout = rewrapped(lines, guarded(rewrite))
     if (layout !== null) yield formOf(layout, true)

@@ -8,6 +8,15 @@ const TERM_PREFIX = '  - '
 const ADDED_LINE = /^ {2}(?:in this command, |the values of \S+= are: )/
 const OPTION_ROW = /^ {2}([\w-]+=)\S+ {2,}(?=\S)/
 
+const TIME_LIMIT_ROW = /^ {2}for=DURATION +(?:ends th|restarts the nodes|stops (?:chaos|the load)).* after this time$/
+
+/** Removes the option `for=` from the page of a command that did not have it, and the heading if no other option is left. */
+export function withoutTimeLimitOption(rows: readonly string[]): readonly string[] {
+  const at = rows.findIndex((row) => TIME_LIMIT_ROW.test(row))
+  if (at < 0) return rows
+  return rows[at - 1] === OPTIONS_HEADING ? rows.toSpliced(at - 1, 2) : rows.toSpliced(at, 1)
+}
+
 export function withLegacyHelpLayout(rows: readonly string[]): readonly string[] {
   const lines = withoutAdditions(rows)
   // The list of settings is indented from its first line; the page of a command begins with its usage.

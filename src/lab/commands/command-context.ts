@@ -6,11 +6,12 @@ import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { argumentsOf, type ModeCommandSpec } from '../../protocol/mode-commands.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
-import type { SetExpr, SubjectCall, TypedArguments } from '../language/command-ast.ts'
+import type { ParsedCommand, SetExpr, SubjectCall, TypedArguments } from '../language/command-ast.ts'
 import { resolveGroups, resolveSet, type SetContext, type SetResolution } from '../language/node-set-resolver.ts'
 import { selectorsInsteadOfLeader } from '../language/parser/node-set-parser.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import type { Run } from '../run/run.ts'
+import type { ReversibleFault } from '../run/undo-stack.ts'
 import type { CountBaseline, Session } from '../session.ts'
 import { Refusal } from './command-outcome.ts'
 import { findSubject, readSubject } from './subject-reader.ts'
@@ -31,8 +32,28 @@ export interface CommandScope {
   readonly line?: number | undefined
   /** Set while an `always` rule is evaluated. Returns where its counters start, which a new block does not change. */
   readonly ruleBaseline?: () => CountBaseline
+  /** Set while a command with `for=` runs. */
+  readonly timeLimit?: TimeLimit
   /** Aborted by ctrl-C, the time limit, or the end of the lab. */
   readonly signal: AbortSignal
+}
+
+export interface TimeLimit {
+  readonly ms: number
+  /** The command adds what it has begun, which then ends after `ms`. */
+  readonly begun: (ReversibleFault | RunningGenerator)[]
+}
+
+/** A load, or chaos. */
+export interface RunningGenerator {
+  /** False once it has stopped, even if another one has started. */
+  isRunning(): boolean
+  readonly stop: ParsedCommand
+}
+
+/** Returns the end of an answer, which says how or when the command's effect ends. */
+export function endingHint({ timeLimit }: CommandScope, undo: string): string {
+  return timeLimit === undefined ? `undo: ${undo}` : `ends in ${timeLimit.ms / 1000} s`
 }
 
 /** Where a command came from. Nested commands have the origin of the top-level one. */

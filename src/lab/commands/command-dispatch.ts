@@ -16,6 +16,7 @@ import { executeNetwork } from './faults/network-commands.ts'
 import { afterRetransmissions, withPacketLossNote } from './faults/packet-loss.ts'
 import { executeProcess } from './faults/process-commands.ts'
 import { executeRecover } from './faults/recover-command.ts'
+import { withTimeLimit } from './faults/timed-faults.ts'
 import { executeUndo } from './faults/undo-command.ts'
 import { executeInspection } from './inspection-commands.ts'
 import { executeKeys } from './keys-command.ts'
@@ -28,7 +29,7 @@ import { clientOfCommand, withTransactionNote } from './transactions/open-transa
 import { executeTransaction } from './transactions/transaction-commands.ts'
 
 export async function dispatchCommand(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
-  return withPacketLossNote(scope, command, await execute(lab, scope, command))
+  return withPacketLossNote(scope, command, await withTimeLimit(lab, scope, command, (limited) => execute(lab, limited, command)))
 }
 
 async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {

@@ -152,7 +152,7 @@ async function repeat(scope: CommandScope, { ms, times, command, text }: EveryCo
 }
 
 /** Runs a scheduled command and reports its outcome as an event, since no caller awaits it. */
-async function runAndReport(
+export async function runAndReport(
   { run }: CommandScope,
   command: ParsedCommand,
   signal: AbortSignal,

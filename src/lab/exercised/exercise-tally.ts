@@ -33,7 +33,7 @@ export class ExerciseTally {
     if (this.#phases.length > 0) this.#enter(run.faults().length > 0 ? 'during' : 'after', run.clock.nowNs())
   }
 
-  /** Notices the changes that no command makes, such as the end of `sleep n1 for 2s`. */
+  /** Notices the changes that no command makes, such as the end of `kill n1 for=2s`. */
   onEvent(run: Run, event: LabEvent): void {
     if (event.type === 'chaos') this.#noteChaos(event)
     if (run.history.recorder.faults().length !== this.#seenRecords) this.update(run)

@@ -190,11 +190,9 @@ export interface TransactionCommand {
 }
 
 export type ProcessCommand =
-  | { readonly name: 'kill' | 'wake'; readonly nodes: SetExpr }
+  | { readonly name: 'kill' | 'sleep' | 'wake'; readonly nodes: SetExpr }
   /** With `isDeployment`, the nodes are copies of the application, which may wait or exit at their start. */
   | { readonly name: 'restart'; readonly nodes: SetExpr; readonly isDeployment?: true }
-  /** A null `forMs` pauses the nodes until `wake`. */
-  | { readonly name: 'sleep'; readonly nodes: SetExpr; readonly forMs: number | null }
   | { readonly name: 'powercut'; readonly nodes: SetExpr; readonly torn: boolean }
   /** With `amnesiac`, the wiped node may vote again at once, which is deliberately unsafe. */
   | { readonly name: 'wipe'; readonly nodes: SetExpr; readonly amnesiac: boolean }
@@ -416,5 +414,10 @@ export type CommandBody =
   | SessionCommand
   | ModeCommand
 
+export interface TimeLimited {
+  /** The option `for=` of a fault, of `chaos start` or of `load start`. Without it, they last until a command ends them. */
+  readonly forMs?: number
+}
+
 /** A command with its source `text`, stripped of `&`, comment and outer spaces. `background` is set if the line ended in `&`. */
-export type ParsedCommand = CommandBody & { readonly text: string; readonly background: boolean }
+export type ParsedCommand = CommandBody & TimeLimited & { readonly text: string; readonly background: boolean }

@@ -1,6 +1,6 @@
 /** Classifies commands by kind. `at 3s get city` is classified as the `get` inside it, but `after` and `every` are not unwrapped. */
 import { modes } from '../../modes/core-modes.ts'
-import type { CommandBody, DataCommand, ParsedCommand, TransactionCommand } from './command-ast.ts'
+import type { CommandBody, DataCommand, NetworkCommand, ParsedCommand, TransactionCommand } from './command-ast.ts'
 
 export const VERDICT_COMMANDS: readonly string[] = ['expect', 'check']
 
@@ -49,6 +49,11 @@ export function writesData(command: CommandBody): boolean {
   if (command.name === 'mode-command') return command.kind === 'action'
   if (command.name === 'transaction') return ['commit', 'go', 'pay', 'txn'].includes(command.word)
   return isDataCommand(command) && !isReadOnlyCommand(typedNameOf(command))
+}
+
+/** Whether a `link` command undoes a fault instead of injecting one: it is `link clear`, or only sets zeros, such as `loss=0%`. */
+export function clearsLinks(change: Extract<NetworkCommand, { name: 'link' }>['change']): boolean {
+  return change.kind === 'clear' || Object.values(change.bend).every((amount) => amount === 0 || amount === 'uniform')
 }
 
 /** Whether the line is an assertion, `let` or `mark`. Lessons hide such lines unless they fail or the student asks for them. */

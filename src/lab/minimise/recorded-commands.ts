@@ -5,6 +5,7 @@ import type { Mode } from '../../protocol/mode.ts'
 import type { Answer } from '../answer-types.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import { innermostCommand, isClientCommand } from '../language/command-classification.ts'
+import { withoutTimeLimit } from '../language/commands/time-limit-syntax.ts'
 import { parseLine } from '../language/parser/command-parser.ts'
 import { faultsAfter, faultsEndedBy, type Step, wordOf } from './steps.ts'
 
@@ -58,7 +59,9 @@ function otherCommandOf({ type, time, command, answer, status, author, sinceNs }
   const kind = otherKindOf(inner)
   // The answer of `at` includes its wait.
   const beginNs = inner === parsed.command ? Number(sinceNs) : time
-  const text = inner.text.replace(/\s*&$/, '')
+  const typed = inner.text.replace(/\s*&$/, '')
+  // The end of a load with `for=` has an event of its own.
+  const text = inner.forMs === undefined ? typed : withoutTimeLimit(typed)
   return kind && { kind, text, beginMs: beginNs / 1e6, endMs: time / 1e6, isByChaos: author === 'chaos' }
 }
 

@@ -95,7 +95,7 @@ export class Run implements RunPort {
   readonly applicationLinks = new ApplicationLinks(this)
   readonly applicationState = new ApplicationState()
   readonly faultWatch = new FaultWatch(this)
-  readonly undoStack = new UndoStack()
+  readonly undoStack = new UndoStack(this.plan)
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)
   /** The clock skew or disk delay that chaos injected on each node, and the value that it replaced. */

@@ -1,18 +1,27 @@
 /** The user's faults in the order of their injection, each with the way to reverse it. */
 import type { NetworkPlan } from '../../network/fault-plan.ts'
+import { FaultLayers } from './fault-layers.ts'
+import { NetworkEdits } from './network-edits.ts'
 
 /** Bounds the memory of a session in which `every` injects faults for hours. */
 const MAX_FAULTS = 1000
 
+export interface Reversal {
+  /** What was done, such as `restarted n3`. */
+  readonly text: string
+  /** The command that comes nearest to it, such as `restart n3`, for the timeline and for `minimise`. */
+  readonly command: string
+}
+
 export interface ReversibleFault {
   /** The command that injected the fault, such as `kill n3`. */
   readonly text: string
-  /** For a network fault: the user's network faults without it. */
-  readonly networkBefore?: NetworkPlan
-  /** False once something else has ended the fault, such as `restart` or `heal`. */
+  /** False once something else has ended the fault, such as `restart` or `heal`, and while a later fault covers it. */
   isActive(): boolean
-  /** Ends the fault, and describes what it did. */
-  reverse(): Promise<string>
+  /** Drops a fault that is not active, so that it stays ended when the faults around it are reversed. */
+  forget(): void
+  /** Ends the fault. Returns null if that changed nothing, because the fault was not active. */
+  reverse(): Promise<Reversal | null>
 }
 
 export interface IrreversibleFault {
@@ -23,7 +32,13 @@ export interface IrreversibleFault {
 export type InjectedFault = ReversibleFault | IrreversibleFault
 
 export class UndoStack {
+  readonly network: NetworkEdits
+  readonly layers = new FaultLayers()
   #faults: InjectedFault[] = []
+
+  constructor(plan: NetworkPlan) {
+    this.network = new NetworkEdits(plan)
+  }
 
   push(fault: InjectedFault): void {
     this.#faults.push(fault)
@@ -32,23 +47,21 @@ export class UndoStack {
 
   /** Returns the newest fault that has not ended, and forgets the ended ones after it. */
   peek(): InjectedFault | undefined {
-    const at = this.#faults.findLastIndex((fault) => 'whyIrreversible' in fault || fault.isActive())
-    this.#faults.length = at + 1
-    return this.#faults[at]
-  }
-
-  pop(): InjectedFault | undefined {
-    return this.peek() && this.#faults.pop()
-  }
-
-  /** Applies a repair to the saved network states, so that `undo` never brings a repaired fault back. */
-  repairNetwork(repair: (plan: NetworkPlan) => void): void {
-    for (const fault of this.#faults) {
-      if ('networkBefore' in fault && fault.networkBefore !== undefined) repair(fault.networkBefore)
+    for (let fault = this.#faults.at(-1); fault !== undefined; fault = this.#faults.at(-1)) {
+      if ('whyIrreversible' in fault || fault.isActive()) return fault
+      fault.forget()
+      this.#faults.pop()
     }
+    return undefined
+  }
+
+  remove(fault: InjectedFault): void {
+    this.#faults = this.#faults.filter((other) => other !== fault)
   }
 
   clear(): void {
     this.#faults = []
+    this.network.clear()
+    this.layers.clear()
   }
 }

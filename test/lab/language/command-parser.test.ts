@@ -30,7 +30,7 @@ describe('parsing a command line', () => {
     ['restart followers(2)', { name: 'restart', nodes: set({ kind: 'followAll', count: 2 }) }],
     ['kill random', { nodes: set({ kind: 'random', count: 1 }) }],
     ['sleep leader for=6s', { name: 'sleep', nodes: set(leader), forMs: 6000 }],
-    ['sleep n1', { forMs: null }],
+    ['cut n1 | n2 for=250ms', { name: 'cut', forMs: 250 }],
     ['powercut n1 n2 torn', { name: 'powercut', nodes: set(node('n1'), node('n2')), torn: true }],
     ['powercut all', { torn: false }],
     ['wipe n2 as=amnesiac', { name: 'wipe', amnesiac: true }],

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { LeaveTracker } from '../../../src/lab/run/membership/leave-tracker.ts'
 import type { Run } from '../../../src/lab/run/run.ts'
 import { UndoStack } from '../../../src/lab/run/undo-stack.ts'
+import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import type { LeaveProgress, NodeView } from '../../../src/protocol/mode.ts'
 import { RunClock } from '../../../src/util/io/run-clock.ts'
 import { KeyedMutex } from '../../../src/util/io/semaphore.ts'
@@ -29,8 +30,7 @@ function stand(): Stand {
     turns: new KeyedMutex(),
     last: [],
     damaged: new Map(),
-    undoStack: new UndoStack(),
-    plan: { removeEndpoint: () => undefined },
+    undoStack: new UndoStack(new NetworkPlan()),
     applyNetwork: async () => undefined,
     cluster: {
       get ids() {

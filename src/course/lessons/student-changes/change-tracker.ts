@@ -231,6 +231,7 @@ function startsGenerator(command: ParsedCommand): command is Extract<ParsedComma
 }
 
 function defersActions(command: ParsedCommand): boolean {
+  if (command.forMs !== undefined) return true
   return command.name === 'after' || command.name === 'every' || (command.name === 'chaos' && command.change.kind === 'start')
 }
 

@@ -12,7 +12,7 @@ import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import type { Run } from '../../run/run.ts'
 import type { ActiveChaos } from '../../run/run-interface.ts'
 import { scheduleChange } from '../changes.ts'
-import type { CommandScope } from '../command-context.ts'
+import { type CommandScope, endingHint } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused } from '../command-outcome.ts'
 import { type ChaosOptions, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, type ChaosLoop, ChaosRunner } from './chaos-runner.ts'
@@ -47,12 +47,18 @@ export async function executeChaos(
   })
   runner.stopping.addEventListener('abort', unschedule)
   run.chaos = runner
-  if (change.faults === 'auto') return autoStartOutcome(run)
-  return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; undo: chaos stop`)
+  scope.timeLimit?.begun.push({ isRunning: () => run.chaos === runner, stop: stopCommand('chaos') })
+  if (change.faults === 'auto') return autoStartOutcome(scope)
+  return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; ${endingHint(scope, 'chaos stop')}`)
 }
 
-function autoStartOutcome({ mode, settings, cluster, options, changed }: Run): CommandOutcome {
-  const started = ok('aimed faults, with calm periods between them; undo: chaos stop')
+function stopCommand(name: 'chaos' | 'load'): ParsedCommand {
+  return { name, change: { kind: 'stop' }, text: `${name} stop`, background: false }
+}
+
+function autoStartOutcome(scope: CommandScope): CommandOutcome {
+  const { mode, settings, cluster, options, changed } = scope.run
+  const started = ok(`aimed faults, with calm periods between them; ${endingHint(scope, 'chaos stop')}`)
   const given = [...options.given, ...changed].map(({ name }) => name)
   const needed = Object.entries(mode.chaos?.(settings, cluster.ids.length).neededSettings ?? {})
   const missing = needed.flatMap(([name, value]) => (given.includes(name) ? [] : `${name}=${value}`))
@@ -120,9 +126,10 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     seed: String(run.options.seed),
   })
   watchForSuccess(scope, command.text)
-  return ok(
-    `${change.clients} clients${isDriverLoad || run.mode.load?.hasOwnWorkload === true ? '' : ` on ${change.keys} keys`}; undo: load stop`,
-  )
+  const { starts } = run.load
+  scope.timeLimit?.begun.push({ isRunning: () => run.load.running && run.load.starts === starts, stop: stopCommand('load') })
+  const keys = isDriverLoad || run.mode.load?.hasOwnWorkload === true ? '' : ` on ${change.keys} keys`
+  return ok(`${change.clients} clients${keys}; ${endingHint(scope, 'load stop')}`)
 }
 
 /** A write over HTTP that is given up counts as hung, so it first gets its whole timeout. */

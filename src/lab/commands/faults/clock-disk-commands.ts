@@ -7,7 +7,8 @@ import { escapeControls } from '../../../util/control-characters.ts'
 import { CLOCK_ADVICE, clockEffect, DISK_ADVICE, diskEffect } from '../../exercised/fault-effects.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
-import { type CommandScope, hasDisk, rememberLastTargets, resolveNodes } from '../command-context.ts'
+import type { Reversal } from '../../run/undo-stack.ts'
+import { type CommandScope, endingHint, hasDisk, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal, report } from '../command-outcome.ts'
 import { faultRecord } from './fault-classification.ts'
 import { HALT_TIMEOUT_MS } from './recover-command.ts'
@@ -38,17 +39,20 @@ export async function executeClock(scope: CommandScope, command: ClockCommand): 
     return ok(`the clocks of ${names} are ${scope.author === 'chaos' ? 'no longer affected by chaos' : 'correct again'}`)
   if (scope.author === 'person') watchClocks(scope, command, before)
   rememberLastTargets(scope, ids)
+  const part = command.change.kind === 'skew' ? 'skewMs' : 'drift'
   recordNodeFault(scope, {
     text: `clock ${names} ${command.change.kind}`,
-    ids,
-    stateOf: (id) => usersClockFault(run, id),
-    async reverse(affected) {
-      for (const id of affected) run.cluster.setClock([id], before.get(id) ?? NO_CLOCK_FAULT)
-      run.recordFault(faultRecord('undo', affected, `clock ${affected.join(' ')}`))
-      return `restored the previous clock of ${affected.join(' ')}`
+    name: part,
+    before: new Map([...before].map(([id, fault]) => [id, fault[part]])),
+    read: (id) => usersClockFault(run, id)[part],
+    async reverse(previous) {
+      for (const [id, amount] of previous) run.cluster.setClock([id], { ...run.cluster.clockOf(id), [part]: amount })
+      const affected = [...previous.keys()].join(' ')
+      run.recordFault(faultRecord('undo', [...previous.keys()], `clock ${affected}`))
+      return { text: `restored the previous clock of ${affected}`, command: `clock ${affected} ok` }
     },
   })
-  return ok(`changed the clock of ${names}; undo: clock ${names} ok`)
+  return ok(`changed the clock of ${names}; ${endingHint(scope, `clock ${names} ok`)}`)
 }
 
 function watchClocks({ run, line }: CommandScope, { text, change }: ClockCommand, before: ReadonlyMap<EndpointId, ClockFault>): void {
@@ -126,41 +130,63 @@ function changeDisks(scope: CommandScope, ids: readonly EndpointId[], change: De
     change.kind === 'ok' || (change.kind === 'slow' && change.ms === 0 && ids.some((id) => run.cluster.diskOf(id).slowMs > 0))
   if (author === 'person' && !isRepair)
     run.faultWatch.begin({ text, line, advice: DISK_ADVICE }, diskEffect(run, ids, change.kind === 'slow' ? 'slowMs' : change.kind))
-  const reverse = diskRestorer(scope, ids)
+  const record = change.kind === 'ok' ? null : diskFaultRecorder(scope, ids, change.kind)
   for (const id of ids) applyDiskChange(scope, id, change)
-  if (change.kind !== 'ok')
-    recordNodeFault(scope, { text: `disk ${names} ${change.kind}`, ids, stateOf: (id) => usersDiskFault(scope.run, id), reverse })
+  record?.()
   switch (change.kind) {
     case 'ok':
       return `the disks of ${names} ${scope.author === 'chaos' ? 'are no longer affected by chaos' : repairText(scope.run, ids)}`
     case 'slow':
-      return `disk of ${names}: slow; undo: disk ${names} ok`
+      return `disk of ${names}: slow; ${endingHint(scope, `disk ${names} ok`)}`
     case 'full':
     case 'fail':
-      return `disk of ${names}: ${change.kind}; undo: disk ${names} ok, then restart ${names}`
+      return `disk of ${names}: ${change.kind}; ${endingHint(scope, `disk ${names} ok, then restart ${names}`)}`
   }
 }
 
-/** Returns a function that restores the present state of the disks, and restarts the nodes that have halted since. */
-function diskRestorer({ run, session }: CommandScope, ids: readonly EndpointId[]): (ids: readonly EndpointId[]) => Promise<string> {
-  const { cluster } = run
-  const isDead = (id: EndpointId): boolean => run.processViews().some((view) => view.id === id && view.state === 'dead')
-  const before = new Map(ids.map((id) => [id, usersDiskFault(run, id)]))
-  const deadBefore = ids.filter(isDead)
-  return async (affected) => {
-    const failing = affected.filter((id) => cluster.diskOf(id).full || cluster.diskOf(id).fail)
-    for (const id of affected) cluster.setDisk([id], before.get(id) ?? NO_DISK_FAULT)
-    run.recordFault(faultRecord('undo', affected, `disk ${affected.join(' ')}`))
-    // A node may be halting on a disk error right now, so wait until it answers or exits.
-    await Promise.all(failing.map((id) => cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
-    const halted = failing.filter((id) => isDead(id) && !deadBefore.includes(id))
-    const restored = `restored the previous disk state of ${affected.join(' ')}`
-    if (halted.length === 0) return restored
-    session.noteUsed('restart')
-    await cluster.restart(halted)
-    run.recordFault(faultRecord('restart', halted))
-    return `${restored}, and restarted ${halted.join(' ')}`
+/** Call before the disks change, and call the returned function after it. Reversing the fault also restarts the nodes that it halted. */
+function diskFaultRecorder(scope: CommandScope, ids: readonly EndpointId[], kind: 'slow' | 'full' | 'fail'): () => void {
+  const { run } = scope
+  const part = kind === 'slow' ? 'slowMs' : kind
+  const read = (id: EndpointId): number | boolean => usersDiskFault(run, id)[part]
+  const before = new Map(ids.map((id) => [id, read(id)]))
+  const deadForOtherReasons = ids.filter((id) => isDead(run, id) && !takesNoWrite(run, id))
+  const reverse = async (previous: ReadonlyMap<EndpointId, number | boolean>): Promise<Reversal> => {
+    const affected = [...previous.keys()]
+    const names = affected.join(' ')
+    const failing = affected.filter((id) => takesNoWrite(run, id) && !deadForOtherReasons.includes(id))
+    for (const [id, value] of previous) run.cluster.setDisk([id], { ...run.cluster.diskOf(id), [part]: value })
+    run.recordFault(faultRecord('undo', affected, `disk ${names}`))
+    const restarted = await restartHalted(
+      scope,
+      failing.filter((id) => !takesNoWrite(run, id)),
+    )
+    const restarts = restarted.length === 0 ? '' : `, and restarted ${restarted.join(' ')}`
+    return { text: `restored the previous disk state of ${names}${restarts}`, command: `disk ${names} ok` }
   }
+  return () => recordNodeFault(scope, { text: `disk ${ids.join(' ')} ${kind}`, name: part, before, read, reverse })
+}
+
+/** Restarts those of the nodes that have halted on a disk error, and returns them. A node that the user has killed stays down. */
+async function restartHalted({ run, session }: CommandScope, ids: readonly EndpointId[]): Promise<readonly EndpointId[]> {
+  const { cluster, undoStack } = run
+  // A node may be halting on a disk error right now, so wait until it answers or exits.
+  await Promise.all(ids.map((id) => cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
+  const halted = ids.filter((id) => isDead(run, id) && undoStack.layers.top('process', id, cluster.stateTokenOf(id)) === undefined)
+  if (halted.length === 0) return halted
+  session.noteUsed('restart')
+  await cluster.restart(halted)
+  run.recordFault(faultRecord('restart', halted))
+  return halted
+}
+
+function isDead(run: Run, id: EndpointId): boolean {
+  return run.processViews().some((view) => view.id === id && view.state === 'dead')
+}
+
+function takesNoWrite({ cluster }: Run, id: EndpointId): boolean {
+  const { full, fail } = cluster.diskOf(id)
+  return full || fail
 }
 
 function repairText({ cluster }: Run, ids: readonly EndpointId[]): string {

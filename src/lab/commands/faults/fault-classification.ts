@@ -1,6 +1,8 @@
 /** Classifies commands as injecting or undoing a fault, for `expect faults` and the event stream. */
 import type { Fault, FaultEvent } from '../../../history/event-types.ts'
-import type { CommandBody, LinkImpairmentChange, ParsedCommand } from '../../language/command-ast.ts'
+import type { CommandBody, ParsedCommand } from '../../language/command-ast.ts'
+import { clearsLinks } from '../../language/command-classification.ts'
+import { withoutTimeLimit } from '../../language/commands/time-limit-syntax.ts'
 
 export type FaultChange = 'fault' | 'undone'
 
@@ -35,7 +37,7 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
     case 'clock':
       return command.change.kind === 'ok' ? 'undone' : 'fault'
     case 'link':
-      return command.change.kind === 'clear' || clearsImpairment(command.change.bend) ? 'undone' : 'fault'
+      return clearsLinks(command.change) ? 'undone' : 'fault'
     // There is no default, so that a new command does not compile until it is classified.
     case 'put':
     case 'append':
@@ -104,9 +106,12 @@ export function resolvedFaultText(command: ParsedCommand, recorded: readonly Fau
   return recorded.findLast(({ kind }) => kind === command.name)?.text ?? command.text
 }
 
-/** Like `resolvedFaultText`, but with both the nodes and the options, so that the text repeats the fault. */
+/**
+ * Like `resolvedFaultText`, but with both the nodes and the options, so that the text repeats the fault. The end of a
+ * fault with `for=` has an event of its own, so that option is left out.
+ */
 export function repeatableFaultText(command: ParsedCommand, recorded: readonly FaultEvent[]): string {
-  const resolved = resolvedFaultText(command, recorded)
+  const resolved = withoutTimeLimit(resolvedFaultText(command, recorded))
   const record = recorded.findLast(({ kind }) => kind === command.name)
   if (command.name === 'powercut' && command.torn) return `${resolved} torn`
   if (command.name === 'wipe' && command.amnesiac) return `${resolved} as=amnesiac`
@@ -115,11 +120,6 @@ export function repeatableFaultText(command: ParsedCommand, recorded: readonly F
   if (command.name === 'link') return [record.text.replace(/ \S+=.*/, ''), ...(resolved.match(/\S+=\S+/g) ?? [])].join(' ')
   if (command.name !== 'clock' && command.name !== 'disk') return resolved
   return resolved.replace(` ${command.nodes.text} `, () => ` ${record.nodes.join(' ')} `)
-}
-
-/** Whether a `link` command only sets zeros, such as `loss=0% delay=0ms`, and so undoes a fault instead of injecting one. */
-function clearsImpairment(impairment: LinkImpairmentChange): boolean {
-  return Object.values(impairment).every((amount) => amount === 0 || amount === 'uniform')
 }
 
 /** Builds the history's record of a fault command. `args` is the text after the command's name. */

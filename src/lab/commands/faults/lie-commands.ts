@@ -1,6 +1,6 @@
 /** Executes `lie` and `honest`. */
 import type { LieCommand } from '../../language/command-ast.ts'
-import { type CommandScope, rememberLastTargets, resolveNodes } from '../command-context.ts'
+import { type CommandScope, endingHint, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, refused } from '../command-outcome.ts'
 import { faultRecord } from './fault-classification.ts'
 import { recordNodeFault } from './undo-command.ts'
@@ -24,22 +24,23 @@ export async function executeLie(scope: CommandScope, command: LieCommand): Prom
   for (const id of ids) run.setLie(id, command.how)
   recordNodeFault(scope, {
     text: `lie ${names} ${command.how}`,
-    ids,
-    stateOf: lieOf,
-    async reverse(liars) {
+    name: 'lie',
+    before,
+    read: lieOf,
+    async reverse(previous) {
       scope.session.noteUsed('honest')
-      for (const id of liars) {
-        const lie = before.get(id)
+      for (const [id, lie] of previous) {
         run.setLie(id, lie ?? null)
         run.recordFault(lie === undefined ? faultRecord('honest', [id]) : faultRecord('lie', [id], `${id} ${lie}`))
       }
       await run.refresh()
-      return `restored the previous behaviour of ${liars.join(' ')}`
+      const liars = [...previous.keys()].join(' ')
+      return { text: `restored the previous behaviour of ${liars}`, command: `honest ${liars}` }
     },
   })
   run.recordFault(faultRecord('lie', ids, `${names} ${command.how}`))
   rememberLastTargets(scope, ids)
   // A node that has answered a later query has received the lie, so the next command cannot overtake it.
   await run.refresh()
-  return ok(`${names} ${ids.length === 1 ? 'lies' : 'lie'}: ${command.how}; undo: honest ${names}`)
+  return ok(`${names} ${ids.length === 1 ? 'lies' : 'lie'}: ${command.how}; ${endingHint(scope, `honest ${names}`)}`)
 }

@@ -1,14 +1,14 @@
 /** Executes network fault commands such as `partition`: updates the set of link faults, then applies it to the relay at once. */
 
 import type { Fault } from '../../../history/event-types.ts'
-import type { NetworkPlan } from '../../../network/fault-plan.ts'
 import { plural } from '../../../util/plural.ts'
 import { NETWORK_ADVICE, networkEffect } from '../../exercised/fault-effects.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
-import { type CommandScope, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
+import type { NetworkChange } from '../../run/network-edits.ts'
+import { type CommandScope, endingHint, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { classifyFaultChange, faultRecord } from './fault-classification.ts'
-import { recordNetworkFault } from './undo-command.ts'
+import { type NetworkRepair, recordNetworkFault } from './undo-command.ts'
 
 export async function executeNetwork(scope: CommandScope, command: NetworkCommand & { readonly text: string }): Promise<CommandOutcome> {
   const { run } = scope
@@ -16,20 +16,27 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
   switch (command.name) {
     case 'partition': {
       const fault = await partition(scope, command.shape)
-      return ok(`${fault.text}; undo: heal`)
+      return ok(`${fault.text}; ${endingHint(scope, 'heal')}`)
     }
     case 'isolate': {
       const { ids } = await resolveNodes(scope, command.nodes)
       for (const id of ids) await ensureClient(scope, id)
-      await inject(scope, faultRecord('isolate', ids), (plan) => plan.isolate(ids, scope.author))
+      await inject(scope, faultRecord('isolate', ids), (plan) => plan.isolate(ids, scope.author), healOf(`${ids.join(' ')} | rest clients`))
       rememberLastTargets(scope, ids)
-      return ok(`isolated ${ids.join(' ')}; undo: heal`)
+      return ok(`isolated ${ids.join(' ')}; ${endingHint(scope, 'heal')}`)
     }
     case 'cut': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      await inject(scope, faultRecord('cut', [...as, ...bs], text), (plan) => plan.cut(as, bs, command.link.oneWay, scope.author))
+      await inject(
+        scope,
+        faultRecord('cut', [...as, ...bs], text),
+        (plan) => plan.cut(as, bs, command.link.oneWay, scope.author),
+        healOf(text),
+      )
       const stallsBoth = command.link.oneWay && run.mode.faults?.transport === 'tcp'
-      return ok(`cut ${text}${stallsBoth ? '; both directions stall, because TCP needs acknowledgements' : ''}; undo: heal`)
+      return ok(
+        `cut ${text}${stallsBoth ? '; both directions stall, because TCP needs acknowledgements' : ''}; ${endingHint(scope, 'heal')}`,
+      )
     }
     case 'disconnect': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
@@ -40,13 +47,13 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
         if (scope.author === 'person') run.faultWatch.record({ text: fault.text, line: scope.line, advice: NETWORK_ADVICE }, count > 0)
         return ok(`closed ${plural(count, 'connection')} between ${text}`)
       }
-      await inject(scope, faultRecord('disconnect', [...as, ...bs], text), (plan) => plan.disconnect(as, bs, scope.author))
-      return ok(`disconnected ${text}; undo: heal`)
+      await inject(scope, faultRecord('disconnect', [...as, ...bs], text), (plan) => plan.disconnect(as, bs, scope.author), healOf(text))
+      return ok(`disconnected ${text}; ${endingHint(scope, 'heal')}`)
     }
     case 'hold': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      await inject(scope, faultRecord('hold', [...as, ...bs], text), (plan) => plan.hold(as, bs, command.link.oneWay))
-      return ok(`holding ${text}; undo: release`)
+      await inject(scope, faultRecord('hold', [...as, ...bs], text), (plan) => plan.hold(as, bs, command.link.oneWay), RELEASE)
+      return ok(`holding ${text}; ${endingHint(scope, 'release')}`)
     }
     case 'release': {
       // Release the held datagrams first, to get their count. Updating the link faults would also deliver them, but without counting them.
@@ -63,30 +70,36 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
   }
 }
 
-const REPAIR_COMMANDS: Readonly<Record<string, string>> = { hold: 'release', link: 'link' }
+const HEAL: NetworkRepair = { name: 'heal', command: 'heal' }
+const RELEASE: NetworkRepair = { name: 'release', command: 'release' }
+const CLEAR_LINKS: NetworkRepair = { name: 'link', command: 'link clear' }
+
+function healOf(sides: string): NetworkRepair {
+  return { name: 'heal', command: `heal ${sides}` }
+}
 
 /** `text` names the fault in the lab's result. */
-async function inject(scope: CommandScope, fault: Fault, change: (plan: NetworkPlan) => void, text = fault.text): Promise<void> {
+async function inject(
+  scope: CommandScope,
+  fault: Fault,
+  change: NetworkChange,
+  repairedBy: NetworkRepair,
+  text = fault.text,
+): Promise<void> {
   const { run, author, line } = scope
-  const before = run.plan.copyUserFaults()
-  change(run.plan)
+  const edit = run.undoStack.network.apply(change, author === 'person')
   // Chaos draws its links at random, so some of them are idle.
   if (author === 'person') {
     const alone = run.plan.copyWithoutFaults()
     change(alone)
     run.faultWatch.begin({ text, line, advice: NETWORK_ADVICE }, networkEffect(run, alone))
   }
-  recordNetworkFault(scope, fault.text, before, REPAIR_COMMANDS[fault.kind] ?? 'heal')
+  recordNetworkFault(scope, fault.text, edit, repairedBy)
   await run.applyNetwork(fault)
 }
 
-function repair({ run }: CommandScope, change: (plan: NetworkPlan) => void): void {
-  change(run.plan)
-  run.undoStack.repairNetwork((saved) => {
-    // The repair may name an endpoint that is newer than the saved state.
-    for (const id of run.plan.endpoints) saved.addEndpoint(id)
-    change(saved)
-  })
+function repair({ run, author }: CommandScope, change: NetworkChange): void {
+  run.undoStack.network.apply(change, author === 'person')
 }
 
 /** Executes `heal`. When issued by chaos, it removes only chaos's own partitions and blocked links, not the user's. */
@@ -114,13 +127,14 @@ async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { n
   const { run } = scope
   if (shape.kind === 'named') {
     const fault = faultRecord('partition', [], shape.topology)
-    await inject(scope, fault, (plan) => plan.partitionAs(shape.topology, run.cluster.ids))
+    const nodes = [...run.cluster.ids]
+    await inject(scope, fault, (plan) => plan.partitionAs(shape.topology, nodes), HEAL)
     return fault
   }
   const groups = await resolveNodeGroups(scope, shape.groups, true)
   for (const id of groups.flat()) await ensureClient(scope, id)
   const fault = faultRecord('partition', groups.flat(), groups.map((group) => group.join(' ')).join(' | '))
-  await inject(scope, fault, (plan) => plan.partition(groups, scope.author))
+  await inject(scope, fault, (plan) => plan.partition(groups, scope.author), HEAL)
   rememberLastTargets(scope, groups[0] ?? [])
   return fault
 }
@@ -138,15 +152,15 @@ async function link(
   }
   const { as, bs, text } = await resolveLinkEnds(scope, change.link)
   const fault = faultRecord('link', [...as, ...bs], text)
-  const setRules = (plan: NetworkPlan): void => plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
-  if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, setRules, typed)
+  const setRules: NetworkChange = (plan) => plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
+  if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, setRules, CLEAR_LINKS, typed)
   else {
     repair(scope, setRules)
     await run.applyNetwork(fault)
     if (scope.author === 'chaos') return ok(`ended a link fault on ${text}`)
   }
   const { exceededTimeout } = run.health
-  return { ...ok(`link fault on ${text}; undo: link clear`), ...(exceededTimeout !== null && { note: exceededTimeout }) }
+  return { ...ok(`link fault on ${text}; ${endingHint(scope, 'link clear')}`), ...(exceededTimeout !== null && { note: exceededTimeout }) }
 }
 
 async function resolveLinkEnds(

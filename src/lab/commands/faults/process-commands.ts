@@ -6,10 +6,10 @@ import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
+import { plural } from '../../../util/plural.ts'
 import type { ProcessCommand } from '../../language/command-ast.ts'
 import type { Run } from '../../run/run.ts'
-import { beginChange } from '../changes.ts'
-import { type CommandScope, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
+import { type CommandScope, endingHint, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { withReportedNote } from '../reported-note.ts'
 import { classifyFaultChange, faultRecord } from './fault-classification.ts'
@@ -42,20 +42,18 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
   if (command.name === 'restart' && command.isDeployment === true) return deploy(scope, targets)
   const names = targets.join(' ')
   const who = targets.map((id) => describeNode(scope, id)).join(' ')
+  const before = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
   const lossText = await apply(run, command, targets)
   // Record the fault only after it has taken effect, so that the history never shows a fault before it happened.
   run.recordFault(faultRecord(command.name, targets))
   if (classifyFaultChange(command) === 'fault') {
     rememberLastTargets(scope, targets)
-    recordReversal(scope, command, targets)
+    recordReversal(scope, command, before)
   }
-  if (command.name === 'sleep' && command.forMs !== null) void wakeLater(scope, targets, command.forMs)
   const notes = skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
-  const outcome = ok(`${actionText(command, who)}${lossText}${notes}${undoHint(command, names)}`)
-  if (!looksLikeShellSleep(command)) return outcome
-  const { text } = command.nodes
-  const message = `"sleep ${text}" freezes the node ${names}. To wait, write "wait ${text}s". If you mean the node, write "sleep ${names}"`
-  return withReportedNote(scope, outcome, { code: 'sleep-number', message })
+  const outcome = ok(`${actionText(scope, command, who)}${lossText}${notes}${undoHint(scope, command, names)}`)
+  const message = command.name === 'sleep' && scope.timeLimit === undefined ? numberAsNodeNote(command.nodes.text, targets) : null
+  return message === null ? outcome : withReportedNote(scope, outcome, { code: 'sleep-number', message })
 }
 
 async function deploy(scope: CommandScope, targets: readonly EndpointId[]): Promise<CommandOutcome> {
@@ -73,13 +71,22 @@ async function deploy(scope: CommandScope, targets: readonly EndpointId[]): Prom
   return ok(`deployed ${names}`)
 }
 
-function looksLikeShellSleep(command: ProcessCommand): boolean {
-  return command.name === 'sleep' && command.forMs === null && /^\d+$/.test(command.nodes.text)
+/** Returns a note for a `sleep` whose last word may have been meant as seconds, as in `sleep 5` and `sleep n2 5`. */
+function numberAsNodeNote(typed: string, targets: readonly EndpointId[]): string | null {
+  const words = typed.split(/\s+/)
+  const number = words.pop() ?? ''
+  // In `sleep 1 2`, all nodes are written as numbers.
+  if (!/^\d+$/.test(number) || words.some((word) => /^\d|,$/.test(word))) return null
+  const names = targets.join(' ')
+  if (words.length === 0)
+    return `"sleep ${number}" freezes the node ${names}. To wait, write "wait ${number}s". If you mean the node, write "sleep ${names}"`
+  const timed = `sleep ${words.join(' ')} for=${number}s`
+  return `this froze ${plural(targets.length, 'node')}, because ${number} means n${number}. For ${number} seconds, type "wake ${names}" and then "${timed}"`
 }
 
-function recordReversal(scope: CommandScope, { name }: ProcessCommand, targets: readonly EndpointId[]): void {
+function recordReversal(scope: CommandScope, { name }: ProcessCommand, before: ReadonlyMap<EndpointId, string | null>): void {
   const { run, session } = scope
-  const { text } = faultRecord(name, targets)
+  const { text } = faultRecord(name, [...before.keys()])
   if (name === 'wipe') {
     recordForUndo(scope, { text, whyIrreversible: 'the data is deleted, so the node can restart only with an empty disk' })
     return
@@ -87,13 +94,17 @@ function recordReversal(scope: CommandScope, { name }: ProcessCommand, targets: 
   const inverse = name === 'sleep' ? 'wake' : 'restart'
   recordNodeFault(scope, {
     text,
-    ids: targets,
-    stateOf: (id) => run.cluster.stateTokenOf(id),
-    async reverse(ids) {
-      session.noteUsed(inverse)
-      await run.cluster[inverse](ids)
-      run.recordFault(faultRecord(inverse, ids))
-      return `${PAST_TENSE[inverse]} ${ids.join(' ')}${name === 'powercut' ? '; any unsynced writes stay lost' : ''}`
+    name: 'process',
+    before,
+    read: (id) => run.cluster.stateTokenOf(id),
+    async reverse(previous) {
+      const repair = faultRecord(inverse, [...previous.keys()])
+      // Existing labs rely on the end of `sleep for=` not counting as a `wake`.
+      if (name !== 'sleep' || scope.timeLimit === undefined) session.noteUsed(inverse)
+      await run.cluster[inverse](repair.nodes)
+      run.recordFault(repair)
+      const loss = name === 'powercut' ? '; any unsynced writes stay lost' : ''
+      return { text: `${PAST_TENSE[inverse]} ${repair.nodes.join(' ')}${loss}`, command: repair.text }
     },
   })
 }
@@ -134,21 +145,21 @@ const PAST_TENSE: Readonly<Record<ProcessCommand['name'], string>> = {
   wipe: 'wiped',
 }
 
-function actionText(command: ProcessCommand, who: string): string {
-  if (command.name === 'sleep' && command.forMs !== null) return `put ${who} to sleep for ${command.forMs / 1000} s`
+function actionText({ timeLimit }: CommandScope, command: ProcessCommand, who: string): string {
+  if (command.name === 'sleep' && timeLimit !== undefined) return `put ${who} to sleep for ${timeLimit.ms / 1000} s`
   if (command.name === 'wipe' && command.amnesiac) return `wiped ${who}; it forgot its votes but will vote again (unsafe on purpose)`
   return `${PAST_TENSE[command.name]} ${who}`
 }
 
-function undoHint(command: ProcessCommand, names: string): string {
+function undoHint(scope: CommandScope, command: ProcessCommand, names: string): string {
   switch (command.name) {
     case 'kill':
     case 'powercut':
-      return `; undo: restart ${names}`
+      return `; ${endingHint(scope, `restart ${names}`)}`
     case 'wipe':
       return '; the data are gone; restart starts it empty'
     case 'sleep':
-      return command.forMs === null ? `; undo: wake ${names}` : ''
+      return scope.timeLimit === undefined ? `; undo: wake ${names}` : ''
     case 'restart':
     case 'wake':
       return ''
@@ -190,32 +201,4 @@ function describeNode({ run }: CommandScope, id: EndpointId): string {
   const { leader, term } = run.summary()
   const labels = leaderLabelsOf(run.mode)
   return id === leader && term !== null ? `${id} (${labels.lead}, ${labels.term} ${term})` : id
-}
-
-/**
- * Wakes the nodes after a timed pause (`sleep n1 for=6s`), even if the lab block has ended. A node paused again in the meantime stays
- * paused.
- */
-async function wakeLater(scope: CommandScope, targets: readonly EndpointId[], forMs: number): Promise<void> {
-  const { run } = scope
-  const asleep = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
-  await run.clock.delay(forMs, run.ending)
-  if (!run.ending.aborted) await run.turns.runExclusive(targets, () => wakeIfUnchanged(scope, asleep))
-}
-
-async function wakeIfUnchanged(scope: CommandScope, asleep: ReadonlyMap<EndpointId, string | null>): Promise<void> {
-  const { run } = scope
-  const ids = [...asleep].flatMap(([id, standing]) => (run.cluster.stateTokenOf(id) === standing ? [id] : []))
-  if (ids.length === 0 || run.ending.aborted) return
-  const command = `wake ${ids.join(' ')}`
-  const endChange = beginChange(scope, 'repair', command, asleep)
-  try {
-    await run.cluster.wake(ids)
-    run.recordFault(faultRecord('wake', ids))
-    run.events.emit('undone', `${ids.join(' ')} woke`, { command })
-  } catch (error) {
-    run.events.emit('note', `could not wake ${ids.join(' ')}: ${String(error)}`)
-  } finally {
-    endChange('repair')
-  }
 }

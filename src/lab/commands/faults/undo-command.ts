@@ -1,64 +1,94 @@
 /** Executes `undo`, and lets the fault commands record how each fault is reversed. */
-import { isDeepStrictEqual } from 'node:util'
-import type { NetworkPlan } from '../../../network/fault-plan.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { InjectedFault } from '../../run/undo-stack.ts'
+import type { FaultedValue, FaultLayer } from '../../run/fault-layers.ts'
+import type { NetworkEdit } from '../../run/network-edits.ts'
+import type { InjectedFault, Reversal } from '../../run/undo-stack.ts'
 import type { CommandScope } from '../command-context.ts'
 import { type CommandOutcome, ok, refused } from '../command-outcome.ts'
 import { faultRecord } from './fault-classification.ts'
 
 export async function executeUndo({ run }: CommandScope): Promise<CommandOutcome> {
-  const fault = run.undoStack.pop()
+  const fault = run.undoStack.peek()
   if (fault === undefined) {
     if (run.chaos !== null) return refused('cannot undo a single fault while chaos is running. Type "chaos stop"')
     return refused(run.faults().length === 0 ? 'there is no fault to undo' : 'none of your faults can be undone separately. Type "recover"')
   }
-  if ('reverse' in fault) return ok(`undid ${fault.text}: ${await fault.reverse()}`)
+  run.undoStack.remove(fault)
+  if ('reverse' in fault) return ok(`undid ${fault.text}: ${(await fault.reverse())?.text ?? 'it had just ended'}`)
   const earlier = run.undoStack.peek()
   const next = earlier === undefined ? '' : `; the next undo applies to ${earlier.text}`
   return refused(`cannot undo "${fault.text}": ${fault.whyIrreversible}${next}`)
 }
 
 /** Only the user's faults are recorded, because chaos ends its own. */
-export function recordForUndo({ run, author }: CommandScope, fault: InjectedFault): void {
-  if (author === 'person') run.undoStack.push(fault)
+export function recordForUndo({ run, author, timeLimit }: CommandScope, fault: InjectedFault): void {
+  if (author !== 'person') return
+  run.undoStack.push(fault)
+  if ('reverse' in fault) timeLimit?.begun.push(fault)
 }
 
-interface NodeFault {
+interface NodeFault<T> {
   readonly text: string
-  readonly ids: readonly EndpointId[]
-  /** Reads what the fault has changed. The fault is active on a node while this value stays the same. */
-  stateOf(id: EndpointId): unknown
-  reverse(ids: readonly EndpointId[]): Promise<string>
+  /** Which value of a process the fault changes. */
+  readonly name: FaultedValue
+  /** That value before the fault, for each process that the fault has hit. */
+  readonly before: ReadonlyMap<EndpointId, T>
+  read(id: EndpointId): T
+  /** Ends the fault on the processes on which it is still in force. The map has the value to restore on each. */
+  reverse(previous: ReadonlyMap<EndpointId, T>): Promise<Reversal>
 }
 
 /** Records a fault that has just taken effect on some nodes. */
-export function recordNodeFault(scope: CommandScope, { text, ids, stateOf, reverse }: NodeFault): void {
-  const injected = new Map(ids.map((id) => [id, stateOf(id)]))
-  const exists = (id: EndpointId): boolean => scope.run.processViews().some((view) => view.id === id)
-  const affected = (): EndpointId[] => ids.filter((id) => exists(id) && isDeepStrictEqual(stateOf(id), injected.get(id)))
+export function recordNodeFault<T>(scope: CommandScope, { text, name, before, read, reverse }: NodeFault<T>): void {
+  const { run, author } = scope
+  if (author !== 'person') return
+  const { layers } = run.undoStack
+  const own = [...before].map(([id, previous]): [EndpointId, FaultLayer<T>] => [id, { previous, injected: read(id) }])
+  for (const [id, layer] of own) layers.add(name, id, layer)
+  const exists = (id: EndpointId): boolean => run.processViews().some((view) => view.id === id)
+  const inForce = (): typeof own => own.filter(([id, layer]) => exists(id) && layers.top(name, id, read(id)) === layer)
+  const forget = (): void => {
+    for (const [id, layer] of own) layers.remove(name, id, layer)
+  }
   recordForUndo(scope, {
     text,
-    isActive: () => affected().length > 0,
-    reverse: () => scope.run.turns.runExclusive(ids, () => reverse(affected())),
+    isActive: () => inForce().length > 0,
+    forget,
+    reverse: () =>
+      run.turns.runExclusive([...before.keys()], async () => {
+        const previous = new Map(inForce().map(([id, layer]) => [id, layer.previous]))
+        forget()
+        return previous.size === 0 || run.ending.aborted ? null : reverse(previous)
+      }),
   })
 }
 
+export interface NetworkRepair {
+  readonly name: 'heal' | 'release' | 'link'
+  /** The whole command that comes nearest to ending only this fault. */
+  readonly command: string
+}
+
 /** Records a network fault. It is reversed in one update, so the other faults do not end even for a moment. */
-export function recordNetworkFault(scope: CommandScope, text: string, networkBefore: NetworkPlan, repairCommand: string): void {
-  const { run, session } = scope
+export function recordNetworkFault(scope: CommandScope, text: string, edit: NetworkEdit, repair: NetworkRepair): void {
+  const { run, session, timeLimit } = scope
+  const { network } = run.undoStack
+  edit.isAwaited = timeLimit !== undefined
   recordForUndo(scope, {
     text,
-    networkBefore,
-    isActive: () => !isDeepStrictEqual(run.plan.copyUserFaults().describe(), networkBefore.describe()),
+    isActive: () => network.hasEffect(edit),
+    forget: () => network.takeBack(edit),
     async reverse() {
-      // A lab that says `expect not used heal` must also notice a heal by `undo`.
-      session.noteUsed(repairCommand)
       await run.sceneTracker.sampleCopiesInPartition()
-      run.plan.restoreUserFaults(networkBefore)
+      const hadEffect = network.hasEffect(edit)
+      network.takeBack(edit)
+      if (!hadEffect) return null
+      // A lab that says `expect not used heal` must also notice a heal by `undo` or `for=`.
+      session.noteUsed(repair.name)
       await run.applyNetwork(faultRecord('undo', [], text))
       const left = run.plan.describe()
-      return left.length === 0 ? 'all links open' : `still active: ${left.join('; ')}`
+      if (left.length > 0) return { text: `still active: ${left.join('; ')}`, command: repair.command }
+      return { text: 'all links open', command: repair.name === 'heal' ? 'heal' : repair.command }
     },
   })
 }

@@ -12,6 +12,7 @@ import { type CommandDefinition, inGroup, plainCommand } from './command-definit
 import type { ArgSpec, OptionSpec } from './command-spec.ts'
 import { diskCommand } from './disk-syntax.ts'
 import { allowedChaosFaults } from './refused-faults.ts'
+import { optionsBesidesTimeLimit, TIME_LIMIT_OPTION, withTimeLimitOption } from './time-limit-syntax.ts'
 import { isolationOption } from './transaction-syntax.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }
@@ -45,7 +46,7 @@ function withDriverLoad(command: CommandDefinition, clients: number): CommandDef
     help: `runs the workload's operations continuously, until you type "load stop"`,
     examples: ['load start', 'load start clients=10 rate=20/s', 'load set rate=50/s', 'load stop'],
     options: command.options
-      .filter(({ name }) => ['clients', 'rate', 'timeout'].includes(name))
+      .filter(({ name }) => ['clients', 'rate', 'timeout', TIME_LIMIT_OPTION].includes(name))
       .map((option) => (option.name === 'clients' ? { ...option, help: `number of clients; ${clients} by default` } : option)),
   }
 }
@@ -102,7 +103,7 @@ function parseLoadTransactions(
 
 export const disturbanceCommands: readonly CommandDefinition[] = [
   ...inGroup('clock and disk', [
-    {
+    withTimeLimitOption({
       name: 'clock',
       usage: ['clock S +60s', 'clock S drift=1%', 'clock S ok'],
       help: 'shifts clocks, or makes them run fast or slow; the argument "ok" resets them',
@@ -110,70 +111,76 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
       args: [NODES, { kind: 'skew', choices: ['ok'], optional: true }],
       options: [{ name: 'drift', kind: 'signed-percent', help: 'the clock runs this much faster, or slower if the value is negative' }],
       parse: parseClock,
-    },
-    diskCommand,
+    }),
+    withTimeLimitOption(diskCommand, 'ends the fault slow=, full or fail after this time'),
   ]),
   ...inGroup('chaos and load', [
-    {
-      name: 'chaos',
-      usage: [
-        'chaos start faults=auto',
-        'chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]',
-        'chaos stop',
-      ],
-      help: 'injects random faults until you type "chaos stop"',
-      examples: ['chaos start faults=auto', 'chaos start faults=kill,cut every=2s hold=3s keep=majority', 'chaos stop'],
-      args: [{ kind: 'word', choices: ['start', 'stop'] }],
-      subcommandOptions: new Map([['stop', []]]),
-      options: [
-        {
-          name: 'faults',
-          kind: 'choices',
-          choices: ['auto', ...CHAOS_FAULTS],
-          help: 'auto: partitions and more, aimed at leaders; or a list of faults for single random nodes',
-        },
-        { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
-        { name: 'hold', kind: 'duration', min: 50, help: 'duration of a fault; 3s by default' },
-        {
-          name: 'keep',
-          kind: 'choice',
-          choices: ['majority', 'none'],
-          help: 'majority: a majority of the nodes always stays up; none: no such limit',
-        },
-      ],
-      parse: parseChaos,
-    },
-    {
-      name: 'load',
-      usage: [
-        'load start [clients=3] [keys=10] [rate=200/s] [mix=put:40,get:50,cas:10] [hot=50%] [spread=zipf] [timeout=3s]',
-        'load set rate=50/s',
-        'load stop',
-      ],
-      help: 'sends requests continuously, with unique values, until you type "load stop"',
-      examples: ['load start', 'load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10', 'load set rate=50/s', 'load stop'],
-      terms: { set: 'changes the rate of the running load. Each client waits for its answer, so a high rate needs many clients' },
-      args: [{ kind: 'word', choices: ['start', 'set', 'stop'] }],
-      subcommandOptions: new Map([
-        ['set', ['rate']],
-        ['stop', []],
-      ]),
-      options: [
-        { name: 'clients', kind: 'count', min: 1, max: 64, help: 'number of clients; 3 by default' },
-        { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'number of keys; 10 by default' },
-        { name: 'rate', kind: 'ops-rate', help: 'total operations per second, or max; 200/s by default' },
-        { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'how often each operation is sent, relative to the others' },
-        { name: 'hot', kind: 'percent', help: 'share of operations that use the first key, such as k1 or sum1' },
-        {
-          name: 'spread',
-          kind: 'choice',
-          choices: ['even', 'zipf'],
-          help: 'even: all keys are used equally often; zipf: key N is used 1/N as often as the first',
-        },
-        { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'timeout of a request; 3s by default' },
-      ],
-      parse: parseLoad,
-    },
+    withTimeLimitOption(
+      {
+        name: 'chaos',
+        usage: [
+          'chaos start faults=auto',
+          'chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]',
+          'chaos stop',
+        ],
+        help: 'injects random faults until you type "chaos stop"',
+        examples: ['chaos start faults=auto', 'chaos start faults=kill,cut every=2s hold=3s keep=majority', 'chaos stop'],
+        args: [{ kind: 'word', choices: ['start', 'stop'] }],
+        subcommandOptions: new Map([['stop', []]]),
+        options: [
+          {
+            name: 'faults',
+            kind: 'choices',
+            choices: ['auto', ...CHAOS_FAULTS],
+            help: 'auto: partitions and more, aimed at leaders; or a list of faults for single random nodes',
+          },
+          { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
+          { name: 'hold', kind: 'duration', min: 50, help: 'duration of a fault; 3s by default' },
+          {
+            name: 'keep',
+            kind: 'choice',
+            choices: ['majority', 'none'],
+            help: 'majority: a majority of the nodes always stays up; none: no such limit',
+          },
+        ],
+        parse: parseChaos,
+      },
+      'stops chaos after this time',
+    ),
+    withTimeLimitOption(
+      {
+        name: 'load',
+        usage: [
+          'load start [clients=3] [keys=10] [rate=200/s] [mix=put:40,get:50,cas:10] [hot=50%] [spread=zipf] [timeout=3s]',
+          'load set rate=50/s',
+          'load stop',
+        ],
+        help: 'sends requests continuously, with unique values, until you type "load stop"',
+        examples: ['load start', 'load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10', 'load set rate=50/s', 'load stop'],
+        terms: { set: 'changes the rate of the running load. Each client waits for its answer, so a high rate needs many clients' },
+        args: [{ kind: 'word', choices: ['start', 'set', 'stop'] }],
+        subcommandOptions: new Map([
+          ['set', ['rate']],
+          ['stop', []],
+        ]),
+        options: [
+          { name: 'clients', kind: 'count', min: 1, max: 64, help: 'number of clients; 3 by default' },
+          { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'number of keys; 10 by default' },
+          { name: 'rate', kind: 'ops-rate', help: 'total operations per second, or max; 200/s by default' },
+          { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'how often each operation is sent, relative to the others' },
+          { name: 'hot', kind: 'percent', help: 'share of operations that use the first key, such as k1 or sum1' },
+          {
+            name: 'spread',
+            kind: 'choice',
+            choices: ['even', 'zipf'],
+            help: 'even: all keys are used equally often; zipf: key N is used 1/N as often as the first',
+          },
+          { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'timeout of a request; 3s by default' },
+        ],
+        parse: parseLoad,
+      },
+      'stops the load after this time',
+    ),
   ]),
   ...inGroup('recovery', [
     plainCommand('undo', 'reverses your last fault that is still active; repeat it for earlier ones'),
@@ -219,7 +226,7 @@ function parseChaos(cursor: ArgumentCursor): CommandBody {
   if (parseSubcommand(cursor, ['start', 'stop']) === 'stop') return { name: 'chaos', change: { kind: 'stop' } }
   const wanted = cursor.list('faults') ?? allowedChaosFaults(cursor.context.mode, DEFAULT_CHAOS_FAULTS)
   if (wanted.includes('auto')) {
-    if (wanted.length > 1 || Object.keys(cursor.options()).length > 1)
+    if (wanted.length > 1 || optionsBesidesTimeLimit(cursor).length > 1)
       reject('faults=auto chooses the faults and their times itself, and takes no other fault or option', 1, 'chaos start faults=auto')
     return { name: 'chaos', change: { kind: 'start', faults: 'auto' } }
   }

@@ -1,11 +1,11 @@
 /** A command's description together with its parser, and the builders of the lists of built-in commands. */
-import type { CommandBody, ParsedCommand } from '../command-ast.ts'
+import type { CommandBody, ParsedCommand, TimeLimited } from '../command-ast.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import type { Token } from '../parser/tokenizer.ts'
 import type { CommandGroup, CommandSpec } from './command-spec.ts'
 
 export interface CommandDefinition extends CommandSpec {
-  parse(cursor: ArgumentCursor, inner: NestedParser): CommandBody
+  parse(cursor: ArgumentCursor, inner: NestedParser): CommandBody & TimeLimited
 }
 
 /** The parser's services for a command whose argument is raw text or another command. */

@@ -4,6 +4,7 @@ import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject, rejectIfUnavailable } from '../parser/parse-errors.ts'
 import type { CommandEntry } from './command-definition.ts'
 import { faultRefusal } from './refused-faults.ts'
+import { optionsBesidesTimeLimit } from './time-limit-syntax.ts'
 
 const DISK_WORDS = ['full', 'fail', 'flip', 'truncate', 'snapshot', 'restore', 'files', 'ok'] as const
 /** Maps disk faults that users may try, but that `disk` does not have, to the command to suggest instead. */
@@ -58,7 +59,7 @@ function parseDisk(cursor: ArgumentCursor): CommandBody {
     if (cursor.takeWord(word)) reject(`disk has no fault "${word}"; type: ${instead(nodes.text)}`, column)
   const change = readChange(cursor)
   rejectIfUnavailable(faultRefusal(cursor.context.mode, `disk ${change.kind}`), column)
-  const unused = Object.keys(cursor.options()).find((name) => name !== change.kind && !(name in change))
+  const unused = optionsBesidesTimeLimit(cursor).find((name) => name !== change.kind && !(name in change))
   if (unused !== undefined) reject(`disk ${change.kind} has no option ${unused}=`, column)
   return { name: 'disk', nodes, change }
 }

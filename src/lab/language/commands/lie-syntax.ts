@@ -4,29 +4,33 @@ import { type ArgumentCursor, abbreviate } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { joinWithOr } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
-import { type CommandDefinition, inGroup, nodeSetCommand } from './command-definition.ts'
+import { type CommandDefinition, type CommandEntry, inGroup, nodeSetCommand } from './command-definition.ts'
+import { TIME_LIMIT_OPTION, withTimeLimitOption } from './time-limit-syntax.ts'
 
 const MAX_ARGUMENT_CHARS = 256
 
 export function lieCommands({ faults: { lies } = {} }: Mode): CommandDefinition[] {
   if (lies === undefined) return []
   const names = Object.keys(lies.kinds)
-  return inGroup('processes', [
-    {
-      name: 'lie',
-      usage: ['lie S HOW', 'lie S HOW=ARG'],
-      help: 'makes nodes break the protocol, even after a restart, until you type "honest" or "recover"',
-      terms: lies.kinds,
-      examples: [`lie n1 ${names[0]}`],
-      args: [{ kind: 'nodes' }, { kind: 'word', choices: names }],
-      reads: 'free',
-      parse(cursor, { tokens }) {
-        // A misspelt lie would otherwise be read as one more node, and the error would be about nodes.
-        const last = tokens.at(-1)
-        const isBare = last?.kind === 'word' && tokens.length > 1 && cursor.settings.length === 0
-        return { name: 'lie', nodes: cursor.nodes(isBare ? [last.text, ...names] : names), how: parseHow(cursor, lies) }
-      },
+  const lie: CommandEntry = {
+    name: 'lie',
+    usage: ['lie S HOW', 'lie S HOW=ARG'],
+    help: 'makes nodes break the protocol, even after a restart, until you type "honest" or "recover"',
+    terms: lies.kinds,
+    examples: [`lie n1 ${names[0]}`],
+    args: [{ kind: 'nodes' }, { kind: 'word', choices: names }],
+    reads: 'free',
+    parse(cursor, { tokens }) {
+      // A misspelt lie would otherwise be read as one more node, and the error would be about nodes.
+      const words = tokens.filter(({ kind }) => kind !== 'option')
+      const last = words.at(-1)
+      const isBare = last?.kind === 'word' && words.length > 1 && cursor.settings.length === 0
+      return { name: 'lie', nodes: cursor.nodes(isBare ? [last.text, ...names] : names), how: parseHow(cursor, lies) }
     },
+  }
+  return inGroup('processes', [
+    // A protocol's own lie of that name keeps its meaning.
+    names.includes(TIME_LIMIT_OPTION) ? lie : withTimeLimitOption(lie),
     nodeSetCommand('honest', 'makes lying nodes follow the protocol again; their state stays as it is', 'honest n1', 'honest all'),
   ])
 }

@@ -7,6 +7,7 @@ import { listNodes } from '../parser/node-set-parser.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { type CommandDefinition, inGroup, plainCommand } from './command-definition.ts'
 import type { OptionSpec } from './command-spec.ts'
+import { TIME_LIMIT_OPTION, withTimeLimitOption } from './time-limit-syntax.ts'
 
 const TOPOLOGIES: readonly Topology[] = ['halves', 'bridge', 'ring']
 
@@ -27,7 +28,7 @@ const IMPAIRMENT_OPTIONS: readonly OptionSpec[] = [
 ]
 
 export const networkCommands: readonly CommandDefinition[] = inGroup('network', [
-  {
+  withTimeLimitOption({
     name: 'partition',
     usage: ['partition A B | C D', 'partition halves|bridge|ring'],
     help: 'makes a network partition: messages pass only within each group. Replaces the previous partition',
@@ -40,23 +41,23 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
     examples: ['partition n1 n2 | rest', 'partition leader c0 | rest c1', 'partition halves'],
     args: [{ kind: 'groups', choices: TOPOLOGIES }],
     parse: (cursor) => ({ name: 'partition', shape: parsePartition(cursor) }),
-  },
-  {
+  }),
+  withTimeLimitOption({
     name: 'isolate',
     usage: ['isolate S'],
     help: 'cuts all network links of each of these nodes',
     examples: ['isolate leader'],
     args: [{ kind: 'nodes' }],
     parse: (cursor) => ({ name: 'isolate', nodes: cursor.nodesAndServices() }),
-  },
-  {
+  }),
+  withTimeLimitOption({
     name: 'cut',
     usage: ['cut A | B', 'cut A -> B'],
     help: 'cuts links, both ways or one way. Earlier cuts stay',
     examples: ['cut n1 | n2 n3', 'cut leader -> rest'],
     args: [{ kind: 'groups' }],
     parse: (cursor) => ({ name: 'cut', link: parseLink(cursor) }),
-  },
+  }),
   {
     name: 'heal',
     usage: ['heal', 'heal A | B', 'heal A -> B'],
@@ -65,16 +66,16 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
     args: [{ kind: 'groups', optional: true }],
     parse: (cursor) => (cursor.atEnd ? { name: 'heal' } : { name: 'heal', link: parseLink(cursor) }),
   },
-  {
+  withTimeLimitOption({
     name: 'hold',
     usage: ['hold A -> B', 'hold A | B'],
     help: 'holds messages back until you type "release", so they arrive late',
     examples: ['hold leader -> n3'],
     args: [{ kind: 'groups' }],
     parse: (cursor) => ({ name: 'hold', link: parseLink(cursor) }),
-  },
+  }),
   plainCommand('release', 'delivers the messages that the command "hold" has held back'),
-  {
+  withTimeLimitOption({
     name: 'link',
     usage: ['link A | B delay=50ms jitter=10ms shape=exp loss=5% dup=1% reorder=2% corrupt=1% rate=1mbit', 'link A -> B …', 'link clear'],
     help: 'makes links slow or lossy; "link clear" makes all of them normal again',
@@ -82,12 +83,12 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
     args: [{ kind: 'groups', choices: ['clear'] }],
     options: IMPAIRMENT_OPTIONS,
     parse: (cursor) => ({ name: 'link', change: cursor.takeWord('clear') ? { kind: 'clear' } : parseImpairment(cursor) }),
-  },
+  }),
 ])
 
 /** The commands that exist only in a mode whose nodes talk over TCP. Elsewhere a user's protocol may use their names. */
 export const tcpCommands: readonly CommandDefinition[] = inGroup('network', [
-  {
+  withTimeLimitOption({
     name: 'disconnect',
     usage: ['disconnect A | B'],
     help: 'resets the connections between the two sides, including new ones, until you type "heal". In contrast, "cut" makes connections hang',
@@ -111,7 +112,7 @@ export const tcpCommands: readonly CommandDefinition[] = inGroup('network', [
         )
       return { name: 'disconnect', link, ...(cursor.text('as') === 'close' && { closes: true }) }
     },
-  },
+  }),
 ])
 
 function parsePartition(cursor: ArgumentCursor): PartitionShape {
@@ -204,7 +205,7 @@ function parseImpairment(cursor: ArgumentCursor): { kind: 'bend'; link: ReturnTy
   if (shape !== undefined) bend.shape = shape
   if (Object.keys(bend).length === 0) {
     const operator = link.oneWay ? '->' : '|'
-    const options = cursor.spec.options.map(({ name }) => `${name}=`).join(', ')
+    const options = cursor.spec.options.flatMap(({ name }) => (name === TIME_LIMIT_OPTION ? [] : `${name}=`)).join(', ')
     reject(
       `missing link fault; give one or more of ${options}`,
       cursor.column,

@@ -1,11 +1,17 @@
 /** Syntax and help of `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe`. */
+
 import { type CommandDefinition, inGroup, nodeSetCommand } from './command-definition.ts'
 import type { ArgSpec } from './command-spec.ts'
+import { withTimeLimitOption } from './time-limit-syntax.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }
+const RESTARTS = 'restarts the nodes after this time'
 
 export const processCommands: readonly CommandDefinition[] = inGroup('processes', [
-  nodeSetCommand('kill', 'kills node processes (SIGKILL), but keeps their data on disk', 'kill leader', 'kill n1 n2', 'kill random(2)'),
+  withTimeLimitOption(
+    nodeSetCommand('kill', 'kills node processes (SIGKILL), but keeps their data on disk', 'kill leader', 'kill n1 n2', 'kill random(2)'),
+    RESTARTS,
+  ),
   {
     name: 'restart',
     usage: ['restart S'],
@@ -17,24 +23,29 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
     ],
     parse: (cursor) => ({ name: 'restart', nodes: cursor.nodes(), ...(cursor.text('as') === 'deployment' && { isDeployment: true }) }),
   },
-  {
-    name: 'sleep',
-    usage: ['sleep S [for=T]'],
-    help: 'freezes nodes (SIGSTOP) until you type "wake", or for a given time',
-    examples: ['sleep leader', 'sleep n1 n2 for=6s'],
-    args: [NODES],
-    options: [{ name: 'for', kind: 'duration', min: 1, help: 'wakes the nodes after this time' }],
-    parse: (cursor) => ({ name: 'sleep', nodes: cursor.nodes(), forMs: cursor.number('for') ?? null }),
-  },
+  withTimeLimitOption(
+    {
+      name: 'sleep',
+      usage: ['sleep S [for=T]'],
+      help: 'freezes nodes (SIGSTOP) until you type "wake", or for a given time',
+      examples: ['sleep leader', 'sleep n1 n2 for=6s'],
+      args: [NODES],
+      parse: (cursor) => ({ name: 'sleep', nodes: cursor.nodes() }),
+    },
+    'wakes the nodes after this time',
+  ),
   nodeSetCommand('wake', 'resumes sleeping nodes (SIGCONT)', 'wake asleep', 'wake n1'),
-  {
-    name: 'powercut',
-    usage: ['powercut S [torn]'],
-    help: 'kills nodes and discards data not yet on disk; with "torn", only part of the last write is stored',
-    examples: ['powercut all', 'powercut n1 torn'],
-    args: [NODES, { kind: 'word', choices: ['torn'], optional: true }],
-    parse: (cursor) => ({ name: 'powercut', nodes: cursor.nodes(['torn']), torn: cursor.takeWord('torn') }),
-  },
+  withTimeLimitOption(
+    {
+      name: 'powercut',
+      usage: ['powercut S [torn]'],
+      help: 'kills nodes and discards data not yet on disk; with "torn", only part of the last write is stored',
+      examples: ['powercut all', 'powercut n1 torn'],
+      args: [NODES, { kind: 'word', choices: ['torn'], optional: true }],
+      parse: (cursor) => ({ name: 'powercut', nodes: cursor.nodes(['torn']), torn: cursor.takeWord('torn') }),
+    },
+    RESTARTS,
+  ),
   {
     name: 'wipe',
     usage: ['wipe S'],

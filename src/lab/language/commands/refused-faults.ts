@@ -2,6 +2,7 @@
 import type { Mode } from '../../../protocol/mode.ts'
 import { CHAOS_FAULTS, type ChaosFault } from '../command-ast.ts'
 import type { CommandSpec } from './command-spec.ts'
+import { TIME_LIMIT_OPTION } from './time-limit-syntax.ts'
 
 /** The commands and `link` options that chaos types to inject and undo each of its faults. */
 const CHAOS_FAULT_WORDS: Readonly<Record<ChaosFault, readonly string[]>> = {
@@ -66,7 +67,8 @@ function withoutRefusedDiskFaults<C extends CommandSpec>(disk: C, mode: Mode): C
     help: "damages a stopped server's files: flips a bit, cuts off the end, or restores the snapshot",
     usage: disk.usage.filter(isOffered),
     terms: Object.fromEntries(Object.entries(disk.terms ?? {}).filter(([word]) => isAllowed(word))),
-    options: disk.options.filter(({ name }) => isAllowed(name)),
+    // Only the faults of the device can end after a time, and they are refused together.
+    options: disk.options.filter(({ name }) => isAllowed(name) && name !== TIME_LIMIT_OPTION),
     examples: disk.examples.filter(isOffered),
     args: disk.args.map((arg) => (arg.choices === undefined ? arg : { ...arg, choices: arg.choices.filter(isAllowed) })),
   }

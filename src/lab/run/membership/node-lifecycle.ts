@@ -19,8 +19,7 @@ export async function addNode(run: RunPort, id: EndpointId): Promise<void> {
 /** Kills a node and removes it, with every fault that names it. Rejects if `Cluster.retire` does. */
 export async function retireNode(run: RunPort, id: EndpointId): Promise<void> {
   await run.cluster.retire(id)
-  run.plan.removeEndpoint(id)
-  run.undoStack.repairNetwork((saved) => saved.removeEndpoint(id))
+  run.undoStack.network.apply((plan) => plan.removeEndpoint(id))
   run.last = run.last.filter((other) => other !== id)
   run.damaged.delete(id)
   await run.applyNetwork({ kind: 'retired', nodes: [id], text: `${id} is gone` })

@@ -1,0 +1,58 @@
+/** Syntax and help of the option `for=`, which ends what a command began. */
+import type { CommandBody } from '../command-ast.ts'
+import { clearsLinks } from '../command-classification.ts'
+import type { ArgumentCursor } from '../parser/argument-cursor.ts'
+import { reject } from '../parser/parse-errors.ts'
+import type { CommandEntry } from './command-definition.ts'
+
+export const TIME_LIMIT_OPTION = 'for'
+
+/** Adds `for=` to a command. `help` says what happens when the time is over. */
+export function withTimeLimitOption(entry: CommandEntry, help = 'ends this fault after this time'): CommandEntry {
+  return {
+    ...entry,
+    options: [...(entry.options ?? []), { name: TIME_LIMIT_OPTION, kind: 'duration', min: 1, help }],
+    parse(cursor, inner) {
+      const body = entry.parse(cursor, inner)
+      const forMs = cursor.number(TIME_LIMIT_OPTION)
+      if (forMs === undefined) return body
+      const why = whyNoTimeLimit(body)
+      if (why !== null) reject(`for= cannot be used here, because ${why}`, optionColumn(cursor))
+      return { ...body, forMs }
+    },
+  }
+}
+
+/** Returns the names of the options that were given, except `for=`. */
+export function optionsBesidesTimeLimit(cursor: ArgumentCursor): readonly string[] {
+  return Object.keys(cursor.options()).filter((name) => name !== TIME_LIMIT_OPTION)
+}
+
+/** Returns the text of a command that has a time limit, without the limit. */
+export function withoutTimeLimit(text: string): string {
+  return text.replace(/\s+for=\S+/, '')
+}
+
+function optionColumn({ line, column }: ArgumentCursor): number {
+  const token = line.tokens.find((given) => given.kind === 'option' && given.name === TIME_LIMIT_OPTION)
+  return token === undefined ? column : token.start + 1
+}
+
+const IS_REPAIR = 'this command ends a fault. To run it later, put "after 5s" before it'
+
+/** Returns why this form of a command has nothing that could end later, or null. */
+function whyNoTimeLimit(command: CommandBody): string | null {
+  switch (command.name) {
+    case 'disconnect':
+      return command.closes ? 'as=close happens only once' : null
+    case 'link':
+      return clearsLinks(command.change) ? IS_REPAIR : null
+    case 'clock':
+      return command.change.kind === 'ok' ? IS_REPAIR : null
+    case 'disk':
+      if (['slow', 'full', 'fail'].includes(command.change.kind)) return null
+      return command.change.kind === 'ok' ? IS_REPAIR : `"disk ${command.change.kind}" happens only once`
+    default:
+      return null
+  }
+}
