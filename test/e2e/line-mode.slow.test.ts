@@ -37,7 +37,7 @@ test('without /proc, nodes still run, pause, resume and can be killed', async ()
 test('an invalid line gets a suggestion, the remaining lines run, and the exit code is 2', async () => {
   const ran = await runBuilt([], 'putt city Oslo\nput city Oslo\nkill n9\n')
   expect(ran.code).toBe(2)
-  expect(ran.err).toContain('Did you mean put?')
+  expect(ran.err).toContain('Did you mean put city Oslo?')
   expect(ran.err).toContain('n9')
   expect(answers(ran.out)).toContain('ok')
   expect(ran.err).not.toContain('    at ')

@@ -2,6 +2,7 @@
 
 import { modesSharing } from '../../modes/mode-table.ts'
 import type { GlossaryEntry, Mode } from '../../protocol/mode.ts'
+import { commandMeantBy } from './command-synonyms.ts'
 import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
 import { commandsOf, hasCommand } from './commands/command-table.ts'
 import { faultRefusal } from './commands/refused-faults.ts'
@@ -18,7 +19,7 @@ import { subjectUsage } from './parser/subject-call-parser.ts'
 import { withModeRoleNames } from './role-names.ts'
 import { definitionsInModes, findScreenTerms, glossaryOf } from './screen-glossary.ts'
 import { allSettings } from './setting-parser.ts'
-import { COMMAND_SYNONYMS, nearestWord } from './spelling-suggestions.ts'
+import { nearestWord } from './spelling-suggestions.ts'
 
 export type HelpResult =
   | { readonly ok: true; readonly lines: readonly string[] }
@@ -153,8 +154,7 @@ function canBeTyped(line: string, { mode, modes }: LanguageContext): boolean {
 }
 
 function unknownTopic(word: string, context: LanguageContext): HelpResult {
-  const synonym = Object.hasOwn(COMMAND_SYNONYMS, word) ? COMMAND_SYNONYMS[word] : undefined
-  const near = synonym ?? nearestWord(word, helpTopics(context))
+  const near = commandMeantBy(word) ?? nearestWord(word, helpTopics(context))
   const message = `no help on "${word.slice(0, 40)}". Type "help" to list the topics`
   return near === undefined || context.offers?.(near) === false ? { ok: false, message } : { ok: false, message, nearest: near }
 }

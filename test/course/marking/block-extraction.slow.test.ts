@@ -93,7 +93,7 @@ describe('rejected blocks', () => {
 
   it("a parse error rejects only its own block, and that block's checks are skipped", () => {
     const taken = take(KEY, both(['> kill n1', '> klil n1'], ['> status']))
-    expect(taken.refused).toEqual(new Map([['crash', expect.stringMatching(/^ada\.md:3: .*klil.*Did you mean kill\?$/)]]))
+    expect(taken.refused).toEqual(new Map([['crash', expect.stringMatching(/^ada\.md:3: .*klil.*Did you mean kill n1\?$/)]]))
     expect(commands(taken)).toEqual(['put a 1', 'let first = leader', 'status', 'expect failed = 0'])
     expect(take(KEY, both(['put b 2'], [])).refused.get('crash')).toBe('ada.md:2: a command must begin with "> ". Write > put b 2')
   })

@@ -152,7 +152,7 @@ describe('validating a partial line', () => {
   it.each([
     ['kil leader', 4, 'unknown command kil. Did you mean kill?'],
     ['kill n9 foo', 8, 'unknown node n9; the nodes are n1 … n5'],
-    ['at 3s sleep folower ', 12 + 8, 'unknown node or set "folower". Did you mean follower?'],
+    ['at 3s sleep folower ', 12 + 8, 'unknown node or set "folower". Did you mean at 3s sleep follower?'],
     ['ring city', 5, '"ring" needs another mode (dynamo). To start a new cluster that supports it, type: reset mode=dynamo'],
   ])('%s: an invalid word is reported once the cursor is past the space after it', (line, from, said) => {
     for (let cursor = 0; cursor <= line.length; cursor++) expect(errorInPartialLine(line, cursor, five)).toBe(cursor < from ? null : said)

@@ -72,7 +72,7 @@ describe('parsing expect', () => {
 
   it.each([
     ['expect', 'column 7: expect needs a condition, for example: expect healthy'],
-    ['expect healty', 'column 8: unknown subject healty; type "help expect" to list what you can test. Did you mean healthy?'],
+    ['expect healty', 'column 8: unknown subject healty; type "help expect" to list what you can test. Did you mean expect healthy?'],
     ['expect leader', 'column 14: leader needs a comparison. Did you mean expect leader != none?'],
     ['expect commit(n1) within 2s', 'column 19: commit(n1) needs a comparison. Did you mean expect commit(n1) = 1?'],
     ['expect healthy = yes', 'column 16: healthy is true or false, so it cannot be compared with ='],
@@ -89,9 +89,15 @@ describe('parsing expect', () => {
     ['expect term > none', 'column 15: > compares only numbers, but "none" is not a number. Use = or != with none'],
     ['expect term > "3"', 'column 15: > compares only numbers, but "3" is text. Write a number without quotes'],
     ['expect term =', 'column 14: a value is missing after ='],
-    ['expect term = $d', 'column 15: there is no variable $d yet; define it with let d = VALUE. Did you mean $c?'],
-    ['expect predicted = helthy', 'column 20: a health state must be healthy, degraded or unhealthy, not "helthy". Did you mean healthy?'],
-    ['expect ribbon = heathy', 'column 17: a health state must be healthy, degraded or unhealthy, not "heathy". Did you mean healthy?'],
+    ['expect term = $d', 'column 15: there is no variable $d yet; define it with let d = VALUE. Did you mean expect term = $c?'],
+    [
+      'expect predicted = helthy',
+      'column 20: a health state must be healthy, degraded or unhealthy, not "helthy". Did you mean expect predicted = healthy?',
+    ],
+    [
+      'expect ribbon = heathy',
+      'column 17: a health state must be healthy, degraded or unhealthy, not "heathy". Did you mean expect ribbon = healthy?',
+    ],
     ['expect ribbon > healthy', 'column 17: "ribbon" (the health timeline) can only be compared with = or !=, not >'],
     ['expect healthy within soon', 'column 23: within takes a duration like 250ms or 3s, not "soon"'],
     ['expect healthy for 2s within 3s', 'column 23: "within" must come before "for", as in: within 8s for 2s'],
@@ -106,8 +112,8 @@ describe('parsing expect', () => {
       'column 16: "always" applies until the lab ends, so it cannot be used with "for". For a limited time, use "expect" with "for"',
     ],
     ['expect not used', 'column 16: "used" must be followed by a command name, for example: expect not used restart'],
-    ['expect not used partion', 'column 17: there is no command partion. Did you mean partition?'],
-    ['expect not used crash', 'column 17: there is no command crash. Did you mean kill?'],
+    ['expect not used partion', 'column 17: there is no command partion. Did you mean expect not used partition?'],
+    ['expect not used crash', 'column 17: there is no command crash. Did you mean expect not used kill?'],
   ])('%s', (line, message) => {
     expect(refused(line)).toBe(message)
   })

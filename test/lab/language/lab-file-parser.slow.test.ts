@@ -189,10 +189,10 @@ describe('lab file errors are reported with their line numbers', () => {
       'a.md:3: unknown key nods. Did you mean nodes?',
       'a.md:4: the field "limit" takes a duration like 60s or 2m, not "soon"',
       'a.md:5: heartbeat takes a duration like 250ms or 3s, not "fast"',
-      'a.md:9: unknown command kil (column 3). Did you mean kill?',
+      'a.md:9: unknown command kil (column 3). Did you mean kill n1?',
       'a.md:10: a command line must begin with "> ", including the space',
       'a.md:11: unknown node n9; the nodes are n1 … n5 (column 8)',
-      'a.md:12: timeout= takes a duration like 250ms or 3s, not "1" (column 17)',
+      'a.md:12: timeout= takes a duration like 250ms or 3s, not "1" (column 17). Did you mean get x timeout=1s?',
       'a.md:14: in the first line of a block, "lab" can be followed by a mode, "todo NAME" or "check NAME", but not by todoo. Did you mean todo?',
     ])
   })

@@ -27,6 +27,33 @@ test.each([
   ['partition leader followers', 'partition leader | followers'],
   ['partition n1 n2 n3 n4 n5', 'partition halves'],
   ['partition all', 'partition halves'],
+  ['partition n1 for=5s', 'partition n1 | rest for=5s'],
+  ['heal n1', 'heal n1 | rest clients'],
+  ['heal all', 'heal'],
+  ['heal in 5s', 'after 5s heal'],
+  ['cut n1 n2', 'cut n1 | n2'],
+  ['cut n1 <-> n2', 'cut n1 | n2'],
+  ['cut n1 to n2 for 5s', 'cut n1 -> n2 for=5s'],
+  ['link n1 delay=100ms', 'link n1 | rest delay=100ms'],
+  ['latency n1 n2 100', 'link n1 | n2 delay=100ms'],
+  ['loss 0.1', 'link all | all loss=10%'],
+  ['clock n1 5s', 'clock n1 +5s'],
+  ['disk full n1', 'disk n1 full'],
+  ['restart n1 for=5s', 'kill n1 for=5s'],
+  ['stop load', 'load stop'],
+  ['after 2 kil n1 &', 'after 2s kill n1 &'],
+  ['ps', 'nodes'],
+  ['dynamo', 'reset mode=dynamo'],
+  ['tutorial', 'learn'],
+  ['put city New York', 'put city "New York"'],
+  ['set city Oslo', 'put city Oslo'],
+  ['kill -STOP n1', 'sleep n1'],
+  ['docker network connect bridge n1', 'heal n1 | rest clients'],
+  ['kubectl get pods -A', 'nodes'],
+  ['kubectl delete pod/n1', 'kill n1'],
+  ['kubectl scale --replicas=7', 'reset nodes=7'],
+  ['toxiproxy-cli toxic add -t latency -a latency=100 n1', 'link n1 | rest delay=100ms'],
+  [':partition-random-halves', 'partition halves'],
 ])('"%s" gets the suggestion "%s", which parses', (line, suggestion) => {
   expect(suggestionFor(line)).toBe(suggestion)
   expect(parseLine(suggestion, five).ok).toBe(true)
@@ -34,6 +61,24 @@ test.each([
 
 test.each(['after 1s sleep 2s', 'sleep n9 5s', 'put color # later'])('"%s" gets no suggestion, since none would parse', (line) => {
   expect(suggestionFor(line)).toBeUndefined()
+})
+
+test('any way to say a fault on a node gets a line that parses, with that node and duration', () => {
+  const guesses = fc.record({
+    prefix: fc.constantFrom('', 'docker ', 'after 1s '),
+    verb: fc.constantFrom('kill', 'crash', 'stop', 'pause', 'sleep', 'isolate', 'block', 'cut', 'partition', 'hold', 'Kill', 'isolat'),
+    node: fc.constantFrom('n2', 'N2', 'node2', 'node n2'),
+    duration: fc.constantFrom('for=5s', 'for 5s', '5s', 'for=5', 'duration=5s', '--for=5s', 'for 5 seconds'),
+  })
+  fc.assert(
+    fc.property(guesses, ({ prefix, verb, node, duration }) => {
+      const line = `${prefix}${verb} ${node} ${duration}`
+      const command = parsed(parseLine(line, five).ok ? line : (suggestionFor(line) ?? line))
+      const fault = command.name === 'after' ? command.command : command
+      expect(fault).toMatchObject({ forMs: 5000, text: expect.stringContaining('n2') })
+    }),
+    { numRuns: 200 },
+  )
 })
 
 test('a suggested partition parses, and has "rest" only if a node is left', () => {

@@ -40,7 +40,7 @@ describe('n0 and services', () => {
   it.each([
     ['kill lin-kv', 'lin-kv is a service of the lab and has no process; to cut it off, type: isolate lin-kv'],
     ['kill n4', 'unknown node n4; the nodes are n0 … n3'],
-    ['cut n0 | lin-vk', 'Did you mean lin-kv?'],
+    ['cut n0 | lin-vk', 'Did you mean cut n0 | lin-kv?'],
     ['partition n0 lin-kv | rest lin-kv', 'lin-kv is in two groups'],
     ['partition n0 lin-kv | n1', 'n2, n3 are in no group'],
   ])('refuses %s', (line, message) => expect(refused(line, context)).toContain(message))
@@ -78,7 +78,7 @@ describe('refused faults', () => {
 describe('modes that are loaded on demand', () => {
   it('knows their names before they are loaded', () => {
     expect(completions('reset mode=mae', five)).toEqual(['maelstrom'])
-    expect(refused('reset mode=malestrom')).toContain('Did you mean maelstrom?')
+    expect(refused('reset mode=malestrom')).toContain('Did you mean reset mode=maelstrom?')
     expect(parsed('reset mode=maelstrom workload=get')).toMatchObject({ mode: 'maelstrom', settings: [{ name: 'workload', value: 'get' }] })
   })
 

@@ -28,7 +28,7 @@ describe('options that the mode adds to data commands', () => {
     ['get cart w=1', 'column 10: get has no option w='],
     ['put cart eggs w=0', 'column 17: w= must be at least 1, not 0'],
     ['put cart eggs w=two', 'column 17: w= takes a whole number, not "two"'],
-    ['put cart eggs quorum=stric', 'column 22: quorum= takes sloppy or strict, not "stric". Did you mean strict?'],
+    ['put cart eggs quorum=stric', 'column 22: quorum= takes sloppy or strict, not "stric". Did you mean put cart eggs quorum=strict?'],
     ['put cart eggs context=', 'column 23: context= takes a text, not ""'],
     ['put cart eggs blind blind', 'column 21: "blind" is one word too many. Usage: put K V [blind]'],
   ])('%s is refused', (line, why) => {

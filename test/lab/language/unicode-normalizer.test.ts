@@ -88,7 +88,7 @@ describe('typographic and invisible Unicode characters', () => {
 
   it.each([
     ['put city “Turku', 'column 10: this quote is never closed'],
-    ['❯ kil n1', 'column 3: unknown command kil. Did you mean kill?'],
+    ['❯ kil n1', 'column 3: unknown command kil. Did you mean kill n1?'],
     ['\u200bkill\u200b n9', 'column 8: unknown node n9; the nodes are n1 … n5'],
     ['cut n1 → n9', 'column 10: unknown node n9; the nodes are n1 … n5'],
   ])('%s is rejected at its original column', (line, message) => {

@@ -9,10 +9,10 @@ import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { allSettings, MAX_NODES, readSetting, requireMode } from '../setting-parser.ts'
 import { type CommandDefinition, inGroup, plainCommand } from './command-definition.ts'
-import type { ArgSpec, OptionSpec } from './command-spec.ts'
+import { type ArgSpec, type OptionSpec, TIME_LIMIT_OPTION } from './command-spec.ts'
 import { diskCommand } from './disk-syntax.ts'
 import { allowedChaosFaults } from './refused-faults.ts'
-import { optionsBesidesTimeLimit, TIME_LIMIT_OPTION, withTimeLimitOption } from './time-limit-syntax.ts'
+import { optionsBesidesTimeLimit, withTimeLimitOption } from './time-limit-syntax.ts'
 import { isolationOption } from './transaction-syntax.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }

@@ -69,6 +69,9 @@ export type OptionKind =
   | 'node'
   | 'text'
 
+/** The option that ends a fault, a load or chaos after a time. */
+export const TIME_LIMIT_OPTION = 'for'
+
 export interface OptionSpec {
   readonly name: string
   readonly kind: OptionKind

@@ -5,7 +5,8 @@ import { reject } from '../parser/parse-errors.ts'
 import { joinWithOr } from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
 import { type CommandDefinition, type CommandEntry, inGroup, nodeSetCommand } from './command-definition.ts'
-import { TIME_LIMIT_OPTION, withTimeLimitOption } from './time-limit-syntax.ts'
+import { TIME_LIMIT_OPTION } from './command-spec.ts'
+import { withTimeLimitOption } from './time-limit-syntax.ts'
 
 const MAX_ARGUMENT_CHARS = 256
 

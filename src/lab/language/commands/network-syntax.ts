@@ -6,8 +6,8 @@ import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { listNodes } from '../parser/node-set-parser.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { type CommandDefinition, inGroup, plainCommand } from './command-definition.ts'
-import type { OptionSpec } from './command-spec.ts'
-import { TIME_LIMIT_OPTION, withTimeLimitOption } from './time-limit-syntax.ts'
+import { type OptionSpec, TIME_LIMIT_OPTION } from './command-spec.ts'
+import { withTimeLimitOption } from './time-limit-syntax.ts'
 
 const TOPOLOGIES: readonly Topology[] = ['halves', 'bridge', 'ring']
 

@@ -1,8 +1,7 @@
 /** Applies `ModeFaults.refused`: removes those faults from the command table, and words the error for a user who types one. */
 import type { Mode } from '../../../protocol/mode.ts'
 import { CHAOS_FAULTS, type ChaosFault } from '../command-ast.ts'
-import type { CommandSpec } from './command-spec.ts'
-import { TIME_LIMIT_OPTION } from './time-limit-syntax.ts'
+import { type CommandSpec, TIME_LIMIT_OPTION } from './command-spec.ts'
 
 /** The commands and `link` options that chaos types to inject and undo each of its faults. */
 const CHAOS_FAULT_WORDS: Readonly<Record<ChaosFault, readonly string[]>> = {

@@ -4,8 +4,7 @@ import { clearsLinks } from '../command-classification.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
 import type { CommandEntry } from './command-definition.ts'
-
-export const TIME_LIMIT_OPTION = 'for'
+import { TIME_LIMIT_OPTION } from './command-spec.ts'
 
 /** Adds `for=` to a command. `help` says what happens when the time is over. */
 export function withTimeLimitOption(entry: CommandEntry, help = 'ends this fault after this time'): CommandEntry {

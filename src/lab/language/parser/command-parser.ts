@@ -4,13 +4,14 @@ import { modesSharing } from '../../../modes/mode-table.ts'
 import { usesProtocolApi } from '../../../protocol/machine-mode.ts'
 import type { ParsedCommand } from '../command-ast.ts'
 import { VERDICT_COMMANDS } from '../command-classification.ts'
+import { adviceInsteadOfCommand } from '../command-synonyms.ts'
 import { commandRefusal, commandsOf, hasCommand, isOperation } from '../commands/command-table.ts'
 import { type LanguageContext, modesOf, otherModeHint } from '../parse-context.ts'
 import { allSettings } from '../setting-parser.ts'
 import { nearestCommand } from '../spelling-suggestions.ts'
 import { ArgumentCursor, abbreviate } from './argument-cursor.ts'
 import { normalizeKeywords } from './keywords-to-ascii.ts'
-import { type Correction, correctionsOf } from './line-corrections.ts'
+import { findCorrection } from './line-corrections.ts'
 import {
   describeProblemWithoutColumn,
   type ParseOutcome,
@@ -38,7 +39,12 @@ export function parseLine(source: string, context: LanguageContext): ParseResult
   const { text, columnOf } = normalizeKeywords(normalizeLine(source), (name) => commandsOf(context.mode).find((spec) => spec.name === name))
   const result = parseNormalized(text, context)
   if (result.ok) return { ok: true, command: result.value }
-  return { ok: false, error: { ...result.error, ...findCorrection(text, result.error, context), column: columnOf(result.error.column) } }
+  const problemOf = (line: string): ParseProblem | null => {
+    const guessed = parseNormalized(line, context)
+    return guessed.ok ? null : guessed.error
+  }
+  const correction = findCorrection(text, result.error, { context, commands: commandsOf(context.mode), problemOf })
+  return { ok: false, error: { ...result.error, ...correction, column: columnOf(result.error.column) } }
 }
 
 function parseNormalized(text: string, context: LanguageContext): ParseOutcome<ParsedCommand> {
@@ -46,12 +52,6 @@ function parseNormalized(text: string, context: LanguageContext): ParseOutcome<P
     const line = tokenize(text)
     return parseTokens(line, line.tokens, context, [])
   })
-}
-
-function findCorrection(text: string, problem: ParseProblem, context: LanguageContext): Correction | undefined {
-  const line = tryParse(() => tokenize(text))
-  if (!line.ok || problem.later) return undefined
-  return correctionsOf(line.value, problem, commandsOf(context.mode)).find(({ nearest }) => parseNormalized(nearest, context).ok)
 }
 
 /** Checks an unfinished line up to the cursor. Returns an error only if no further typing can fix it; otherwise null. */
@@ -113,8 +113,10 @@ function unknownCommand(name: string, column: number, context: LanguageContext):
     commandRefusal(mode, name) ?? otherModeHint(context, name, (other) => hasCommand(other, name), instead, modesSharing(name))
   if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
   if (isOperation(name)) reject(`${name} is not a command of ${mode.name}`, column)
+  const advice = adviceInsteadOfCommand(name.toLowerCase())
+  if (advice !== undefined) rejectDefinitely(`unknown command ${name}. ${advice}`, column)
   const names = commandsOf(context.mode).map((spec) => spec.name)
-  const near = name === 'rollback' && names.includes('abort') ? 'abort' : nearestCommand(name, names)
+  const near = nearestCommand(name, names)
   rejectDefinitely(`unknown command ${abbreviate(name)}${near === undefined ? '; type help for a list' : ''}`, column, near)
 }
 

@@ -1,8 +1,11 @@
-/** Guesses what a refused line was meant to be. The parser suggests a guess only if it accepts it. */
-import { quote } from '../../../util/quoted-text.ts'
+/** Finds the whole line that a refused line was meant to be. It applies guesses one after the other, until the parser accepts the line. */
 import type { CommandSpec } from '../commands/command-spec.ts'
-import type { ParseProblem } from './parse-errors.ts'
-import type { TokenizedLine } from './tokenizer.ts'
+import type { LanguageContext } from '../parse-context.ts'
+import { argumentGuesses } from './argument-guesses.ts'
+import { commandGuesses } from './command-guesses.ts'
+import type { Guess } from './guess.ts'
+import { type ParseProblem, tryParse } from './parse-errors.ts'
+import { type TokenizedLine, tokenize } from './tokenizer.ts'
 
 export interface Correction {
   readonly message: string
@@ -10,49 +13,69 @@ export interface Correction {
   readonly nearest: string
 }
 
+export interface Grammar {
+  readonly context: LanguageContext
+  readonly commands: readonly CommandSpec[]
+  /** Returns null for a line that parses. */
+  problemOf(line: string): ParseProblem | null
+}
+
 /** A longer suggestion would not fit into a one-line error. */
 const MAX_COMMAND_LENGTH = 120
+/** A line that needs more guesses has too little to do with the result. */
+const MAX_GUESSES_IN_A_ROW = 8
+/** Bounds the time of the search, which also runs while the user types. */
+const MAX_LINES_TRIED = 60
 const TIMERS = ['at', 'after', 'every']
-/** A duration as people write it: `5s`, `for 5s`, `for=5s`, `5 seconds`. */
-const SPOKEN_DURATION = /(?:^| )(?:for[ =])?(\d+(?:\.\d+)?) ?(ms|s|m|h)(?:ec|econd|in|inute|our)?s?(?= |$)/
 
-export function correctionsOf(line: TokenizedLine, problem: ParseProblem, specs: readonly CommandSpec[]): readonly Correction[] {
-  if (line.end > MAX_COMMAND_LENGTH) return []
-  const words = line.tokens.map(({ start, end }) => line.source.slice(start, end))
-  const at = words.findIndex((word) => !TIMERS.includes(word) && specs.some(({ name }) => name === word))
-  const spec = specs.find(({ name }) => name === words[at])
-  if (spec === undefined) return []
-  const args = words.slice(at + 1)
-  const guesses = [
-    spec.name === 'sleep' ? sleepWithDuration(args.join(' '), problem) : null,
-    optionsWithEquals(spec, args),
-    problem.column > line.end ? commentAsValue(spec, args, line.source.slice(line.end)) : null,
+export function findCorrection(text: string, problem: ParseProblem, grammar: Grammar): Correction | undefined {
+  const tried = new Set([text])
+  const search = (line: string, refusal: ParseProblem, guessesLeft: number): Correction | undefined => {
+    if (guessesLeft === 0) return undefined
+    for (const guess of guessedLines(line, refusal, grammar)) {
+      if (tried.has(guess.nearest) || tried.size > MAX_LINES_TRIED) continue
+      tried.add(guess.nearest)
+      const next = grammar.problemOf(guess.nearest)
+      const found = next === null ? guess : search(guess.nearest, next, guessesLeft - 1)
+      if (found !== undefined) return { message: guess.message, nearest: found.nearest }
+    }
+    return undefined
+  }
+  return search(text, problem, MAX_GUESSES_IN_A_ROW)
+}
+
+/** Returns the lines that one guess makes of a refused line, the most likely first. They need not parse. */
+function guessedLines(text: string, problem: ParseProblem, { context, commands }: Grammar): readonly Correction[] {
+  const tokenized = tryParse(() => tokenize(text))
+  if (!tokenized.ok || tokenized.value.end > MAX_COMMAND_LENGTH) return []
+  const line = tokenized.value
+  const words = line.tokens.map(({ start, end }) => text.slice(start, end))
+  let at = 0
+  while (TIMERS.includes(words[at] ?? '') && words.length > at + 2 && problem.column > (line.tokens[at + 1]?.end ?? 0)) at += 2
+  const command = words.slice(at)
+  const spec = commands.find(({ name }) => name === command[0])
+  // An argument that needs another mode is no mistake of form, and the parser says what to do.
+  if (problem.later && spec !== undefined) return []
+  const comment = problem.column > line.end ? text.slice(line.end) : ''
+  const guesses: readonly Guess[] = [
+    ...commandGuesses(command, commands, context),
+    ...(spec === undefined ? [] : argumentGuesses({ spec, args: command.slice(1), comment, context })),
+    ...parserGuesses(line, at, problem),
   ]
-  return guesses
-    .filter((guess) => guess !== null)
-    .map(({ message, nearest }) => ({ message, nearest: [...words.slice(0, at), nearest, ...(line.background ? ['&'] : [])].join(' ') }))
+  return guesses.map((guess) => ({
+    message: guess.message ?? problem.message,
+    nearest: [...words.slice(0, at), ...guess.words, ...(line.background ? ['&'] : [])].join(' '),
+  }))
 }
 
-function sleepWithDuration(args: string, problem: ParseProblem): Correction | null {
-  if (/^\d+(?:\.\d+)?$/.test(args)) return { message: problem.message, nearest: `wait ${args}s` }
-  const [written, amount, unit] = SPOKEN_DURATION.exec(args) ?? []
-  if (written === undefined) return null
-  const nodes = args.replace(written, '').trim()
-  return nodes === ''
-    ? { message: '"sleep" freezes nodes, and "wait" lets time pass', nearest: `wait ${amount}${unit}` }
-    : { message: '"sleep" takes its duration as the option for=', nearest: `sleep ${nodes} for=${amount}${unit}` }
-}
-
-/** Rewrites `delay 50ms` and `delay = 50ms` as `delay=50ms`. */
-function optionsWithEquals({ name, options }: CommandSpec, args: readonly string[]): Correction | null {
-  const isOption = (word: string | undefined): boolean => options.some((option) => option.name === word)
-  if (!args.some(isOption)) return null
-  const parts = args.filter((word, at) => word !== '=' || !isOption(args[at - 1])).map((word) => (isOption(word) ? `${word}=` : `${word} `))
-  return { message: 'an option is written as name=value, without spaces', nearest: `${name} ${parts.join('').trimEnd()}` }
-}
-
-function commentAsValue({ name }: CommandSpec, args: readonly string[], comment: string): Correction | null {
-  if (!/^\s+#\S/.test(comment) || comment.length > MAX_COMMAND_LENGTH) return null
-  const quoted = comment.replace(/\s#\s.*/, '').replace(/(?<=\s)#\S+/g, (word) => quote(word))
-  return { message: '# begins a comment, so a text that begins with # needs quotes', nearest: [name, ...args, quoted.trim()].join(' ') }
+/** Uses the parser's own suggestion, which replaces the word at the error, the name of the option there, or the whole command. */
+function parserGuesses({ source, tokens, end }: TokenizedLine, commandAt: number, { nearest, column }: ParseProblem): readonly Guess[] {
+  if (nearest === undefined) return []
+  const before = source.slice(tokens[commandAt]?.start ?? 0, column - 1)
+  const after = source.slice(column - 1, end).replace(nearest.endsWith('=') ? /^[^\s=]*=/ : /^[^\s,|()=]*/, '')
+  const inPlace = { words: [`${before}${nearest}${after}`] }
+  // A single word, such as `nodes` for a misspelt argument, may be a command only by chance.
+  if (!nearest.includes(' ')) return [inPlace]
+  const options = tokens.slice(commandAt + 1).filter((token) => token.kind === 'option' && !nearest.includes(`${token.name}=`))
+  return [{ words: [nearest, ...options.map((token) => source.slice(token.start, token.end))] }, { words: [nearest] }, inPlace]
 }

@@ -148,7 +148,7 @@ test('an environment error exits with 3; a bad file, seed or tag is a usage erro
   expect(toJunit(ran.run)).toContain('<error type="environment"')
   await expect(run({ 'a.md': file, 'b.md': labText(block('Bad', ['> putt city Oslo'])) })).rejects.toMatchObject({
     code: 'usage',
-    message: expect.stringMatching(/b\.md:\d+: .*Did you mean put\?/),
+    message: expect.stringMatching(/b\.md:\d+: .*Did you mean put city Oslo\?/),
   })
   await expect(run({ 'a.md': file }, { seed: 'seven' })).rejects.toMatchObject({ code: 'usage' })
   await expect(run({ 'a.md': file }, { tags: ['nightly'] })).rejects.toMatchObject({ code: 'usage' })

@@ -1,0 +1,95 @@
+/** Guesses which command was meant by the first words of a refused line, such as those of another tool. */
+import { findModeEntry, modeWithSynonym } from '../../../modes/mode-table.ts'
+import { SYNONYM_ARGUMENTS, synonymOf } from '../command-synonyms.ts'
+import type { CommandSpec } from '../commands/command-spec.ts'
+import type { LanguageContext } from '../parse-context.ts'
+import { type Guess, isNodeWord, isOptionWord } from './guess.ts'
+
+/** Programs whose subcommands resemble the lab's commands. */
+const TOOLS = [
+  ...['sudo', 'splitbrain', 'docker', 'docker-compose', 'compose', 'container', 'podman', 'kubectl', 'systemctl'],
+  ...['toxiproxy', 'toxiproxy-cli', 'blockade', 'pumba', 'nemesis', 'jepsen', 'etcdctl', 'redis-cli', 'show', 'inject', 'use', 'switch'],
+]
+const LONGEST_SYNONYM = 3
+
+export function commandGuesses(words: readonly string[], commands: readonly CommandSpec[], context: LanguageContext): readonly Guess[] {
+  const [first = '', second = '', ...more] = words
+  const isCommand = (word: string): boolean => commands.some(({ name }) => name === word)
+  // `stop load` and `n1 kill` have their command second.
+  const isReversed = isCommand(second) && (isNodeWord(first, context) || takesKeyword(commands, second, first))
+  return [
+    ...(isReversed ? [{ words: [second, first, ...more] }] : []),
+    ...synonymGuesses(words, isCommand(first) ? 2 : 1, context),
+    ...(TOOLS.includes(first) && second !== '' && !isCommand(first) ? toolGuesses(words.slice(1), context) : []),
+    ...modeGuesses(words, context),
+    ...(['nodes', 'reset'].includes(first) && /^\d+$/.test(second) ? [{ words: ['reset', `nodes=${second}`] }] : []),
+  ]
+}
+
+function takesKeyword(commands: readonly CommandSpec[], name: string, word: string): boolean {
+  return commands.some((spec) => spec.name === name && spec.args[0]?.choices?.includes(word) === true)
+}
+
+/** A synonym comes first, since `kubectl get pods` would otherwise become a `get` of the key `pods`. */
+function toolGuesses(words: readonly string[], context: LanguageContext): readonly Guess[] {
+  return [...synonymGuesses(words, 2, context), { words }]
+}
+
+interface Synonym {
+  /** The lab's command, perhaps with arguments and an option's example value. */
+  readonly head: readonly string[]
+  /** The words that follow the synonym. */
+  readonly args: readonly string[]
+}
+
+function findSynonym(words: readonly string[], fewestWords: number): Synonym | null {
+  for (let count = Math.min(LONGEST_SYNONYM, words.length); count >= fewestWords; count--) {
+    // Jepsen writes the names of its operations as keywords, such as `:start-partition`.
+    const phrase = words.slice(0, count).join(' ').toLowerCase().replace(/^:/, '')
+    const head = synonymOf(phrase)
+    if (head !== undefined) return { head: head.split(' '), args: words.slice(count) }
+  }
+  return null
+}
+
+function synonymGuesses(words: readonly string[], fewestWords: number, context: LanguageContext): readonly Guess[] {
+  const synonym = findSynonym(words, fewestWords)
+  if (synonym === null) return []
+  const { head, args } = synonym
+  const nodes = args.filter((word) => isNodeWord(word, context))
+  // `delete n1` is about a node, and not about a key of that name.
+  if (head[0] === 'del' && nodes.length > 0) return [{ words: ['kill', ...nodes] }]
+  // Another tool's command has words that mean nothing here, such as the name of a network.
+  const known = args
+    .map((word) => word.replace(/^--(?:replicas=|(?=[a-z]+=))/, ''))
+    .filter((word) => nodes.includes(word) || /^[+-]?\d|^[a-z]+=\d/.test(word))
+  const hasFlags = args.some((word) => /^--?[a-z]/i.test(word))
+  // Without `for`, the number after it would be read as a node.
+  if (args.includes('for')) return [{ words: withArguments(head, args) }]
+  return (hasFlags ? [known, args] : [args, known]).map((kept) => ({ words: withArguments(head, kept) }))
+}
+
+/** Puts the arguments in the place of `S`, or at the end. An amount among them replaces the example value, as in `latency n1 50ms`. */
+function withArguments(head: readonly string[], args: readonly string[]): readonly string[] {
+  const example = head.find(isOptionWord)
+  const isAmount = (word: string, at: number): boolean =>
+    /^\d/.test(word) && args[at - 1] !== 'for' && (/\D/.test(word) || at === args.length - 1)
+  const amount = example === undefined ? undefined : args.find(isAmount)
+  const others = args.filter((word) => word !== amount)
+  const hasOwnOption = args.some((word) => isOptionWord(word) && !word.startsWith('for='))
+  return (head.includes(SYNONYM_ARGUMENTS) ? head : [...head, SYNONYM_ARGUMENTS]).flatMap((word) => {
+    if (word === SYNONYM_ARGUMENTS) return others
+    if (word !== example) return word
+    return amount !== undefined ? word.replace(/=.*/, `=${amount}`) : hasOwnOption ? [] : word
+  })
+}
+
+/** Rewrites `dynamo`, `mode dynamo`, `reset dynamo` and `set mode=dynamo`. */
+function modeGuesses(words: readonly string[], { offers }: LanguageContext): readonly Guess[] {
+  const [word = '', ...settings] = words
+    .join(' ')
+    .replace(/^(?:(?:re)?set |start )?(?:(?:--)?mode[ =])?/, '')
+    .split(' ')
+  const mode = findModeEntry(word.toLowerCase())?.name ?? modeWithSynonym(word.toLowerCase())
+  return mode === undefined || offers?.(`mode=${mode}`) === false ? [] : [{ words: ['reset', `mode=${mode}`, ...settings] }]
+}
