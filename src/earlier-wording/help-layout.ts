@@ -10,6 +10,14 @@ const OPTION_ROW = /^ {2}([\w-]+=)\S+ {2,}(?=\S)/
 
 const TIME_LIMIT_ROW = /^ {2}for=DURATION +(?:ends th|restarts the nodes|stops (?:chaos|the load)).* after this time$/
 
+const SETTING_HEADING = 'there is also a setting with this name in'
+
+/** Removes the setting from the end of the page of a check. */
+export function withoutSettingOfCheck(rows: readonly string[]): readonly string[] {
+  const at = rows.findIndex((row) => row.startsWith(SETTING_HEADING))
+  return at < 0 ? rows : rows.slice(0, at)
+}
+
 /** Removes the option `for=` from the page of a command that did not have it, and the heading if no other option is left. */
 export function withoutTimeLimitOption(rows: readonly string[]): readonly string[] {
   const at = rows.findIndex((row) => TIME_LIMIT_ROW.test(row))

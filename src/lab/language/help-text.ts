@@ -7,7 +7,7 @@ import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
 import { commandsOf, hasCommand } from './commands/command-table.ts'
 import { faultRefusal } from './commands/refused-faults.ts'
 import { type CourseTerm, findTerm, NO_LESSON } from './glossary-entry.ts'
-import { OPTIONS_HEADING, wrapHelpLine } from './help-layout.ts'
+import { OPTIONS_HEADING, SETTING_HEADING, wrapHelpLine } from './help-layout.ts'
 import { describePlaceholders, formatOption, longValueLists } from './help-placeholders.ts'
 import { offeredCommands, offersAll } from './offers.ts'
 import type { LanguageContext } from './parse-context.ts'
@@ -76,12 +76,20 @@ function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResu
   const elsewhere =
     faultRefusal(context.mode, word) ?? otherModeHint(context, word, (mode) => hasCommand(mode, word), undefined, modesSharing(word))
   const lines = [...(elsewhere === undefined ? [] : [elsewhere]), ...wordHelp(word, context)]
-  if (lines.length > 0) return { ok: true, lines }
   const setting = allSettings(context.mode, modesOf(context)).filter(({ name }) => name === word)
+  if (lines.length > 0) return { ok: true, lines: [...lines, ...settingLinesFor(word, context)] }
   if (setting.length > 0) return { ok: true, lines: settingsHelp(setting) }
   const subjects = subjectsNamed(word, context.mode)
   if (subjects.length === 0) return unknownTopic(word, context)
   return { ok: true, lines: [...subjects, '  the command "expect" tests this; see "help expect"'] }
+}
+
+/** Returns the help of the setting that shares its name with a check, as `tables` does. It may belong to another mode. */
+function settingLinesFor(word: string, context: LanguageContext): readonly string[] {
+  if (!describedChecks(context).some(({ name }) => name === word)) return []
+  const owner = [context.mode, ...modesOf(context)].find(({ settings }) => settings.some(({ name }) => name === word))
+  if (owner === undefined) return []
+  return [`${SETTING_HEADING} ${owner.name} mode:`, ...settingsHelp(owner.settings.filter(({ name }) => name === word))]
 }
 
 /** Defines the subjects of `expect` that have this name. */

@@ -24,6 +24,23 @@ const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'restarting', means: 'the process of the node has ended, and a new process is starting' },
   { word: 'role', means: 'the column that shows the role of a node' },
   { word: 'memory', means: 'the column that says how much memory the process of a node uses' },
+  {
+    word: 'probe',
+    means: "the lab's own client, p0. It keeps reading through each node to observe the health, and no network fault affects it",
+  },
+  { word: 'p0', means: 'the probe: it asks each node whether it still answers' },
+  { word: 'can lose', means: 'how many more nodes may fail before the cluster stops working' },
+  { word: 'observed', means: 'the health that the probe and the clients see now' },
+  { word: 'uncertain', means: 'the predicted health depends on timing or on chance, so the observed health may differ' },
+  { word: 'history', means: 'the record of all operations of the clients, each with its start, end and answer. The checks judge it' },
+  { word: 'checker', means: 'tests one guarantee on the history. Type "check" to run the checkers' },
+  { word: 'verdict', means: 'the result of a check: valid, invalid, or unknown if it could not decide' },
+  { word: 'valid', means: 'the check found no violation in this history. Another run may still have one' },
+  { word: 'invalid', means: 'the check found a violation, and shows the operations that prove it' },
+  { word: 'final reads', means: 'the reads that the lab makes before a check, to see whether the acknowledged writes are still there' },
+  { word: 'conflict', means: 'an operation failed because of another one, as when "cas" finds another value. It changed nothing' },
+  { word: 'halted', means: 'the node stopped itself, or would not start, because of its disk' },
+  { word: 'simulated', means: 'the nodes run on a simulated computer in virtual time, so the same commands give the same run' },
 ]
 
 export function glossaryOf(mode: Mode): readonly GlossaryEntry[] {

@@ -49,6 +49,14 @@ test.each(COURSE_TERMS)('$word', (course) => {
   expect(lines('words').some((line) => line.includes(word))).toBe(true)
 })
 
+test.each(['probe', 'can lose', 'verdict', 'final reads'])('has help on "%s", which the lab itself uses', (word) => {
+  expect(lines(word)[0]).toMatch(new RegExp(`^${word}: `))
+})
+
+test('a check that shares its name with a setting shows the setting too, in any mode', () => {
+  for (const mode of modes) expect(lines('tables', mode)).toContainEqual(expect.stringMatching(/^ +tables=none /))
+})
+
 test('lookup accepts spaces, plurals, capitals and synonyms', () => {
   expect(lines('Stale reads')).toEqual(lines('stale-read'))
   expect(lines('leader election', dynamo)).toEqual(lines('election', dynamo))
