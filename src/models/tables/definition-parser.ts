@@ -17,7 +17,7 @@ import {
   textOrderAdvice,
   validateRange,
 } from './table-schema.ts'
-import { rangesOverlap, splitRange, type ValueRange } from './value-ranges.ts'
+import { rangesOverlap, splitRange, type ValueRange, withPrefixOfUpperBound } from './value-ranges.ts'
 
 /** Maximum number of user-defined tables: enough for any lesson, and few enough to list on one screen. */
 const MAX_TABLES = 16
@@ -218,7 +218,9 @@ function parseHorizontalFragmentation(tokens: readonly Token[], columns: readonl
     if (other !== undefined)
       refuse(`${column.name} ${formatRange(other)} and ${formatRange(range)} overlap, but each value may be listed only once${hint}`)
   }
-  return { by: 'rows', column: column.name, pieces }
+  if (column.kind !== 'text') return { by: 'rows', column: column.name, pieces }
+  const extended = pieces.map((piece) => ({ ...piece, ranges: piece.ranges.map((range) => withPrefixOfUpperBound(range, all)) }))
+  return { by: 'rows', column: column.name, pieces: extended }
 }
 
 function parseFragmentCount([colon, count, ...rest]: readonly Token[], { name }: TableColumn): number {

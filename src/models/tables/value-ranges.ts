@@ -44,6 +44,26 @@ function endsBefore(kind: ColumnKind, { to, excludesTo = false }: ValueRange, { 
   return order < 0 || (order === 0 && (excludesTo || excludesFrom))
 }
 
+/** Sorts after every character, because texts are compared by their UTF-16 code units. */
+const LAST_CODE_UNIT = '\uffff'
+
+/**
+ * Extends a range of texts to those that begin with its upper bound, so that `N..Z` holds `Zoe`. It ends where one of `others` begins. A
+ * single value stays as it is, and so does a bound of only digits, which is ordered as a number.
+ */
+export function withPrefixOfUpperBound(range: ValueRange, others: readonly ValueRange[]): ValueRange {
+  const { from, to } = range
+  if (to === null || from === to || /^\d+$/.test(to)) return range
+  const starts = others.flatMap((other) => (other.from !== null && other.from !== to && other.from.startsWith(to) ? other.from : []))
+  return { from, to: starts.toSorted()[0] ?? to + LAST_CODE_UNIT, excludesTo: true }
+}
+
+/** Returns a value that is both a lower and an upper bound, so that no other value is in all the ranges. Otherwise returns null. */
+export function singleValueOf(kind: ColumnKind, ranges: readonly ValueRange[]): string | null {
+  const isUpperBound = (value: string): boolean => ranges.some(({ to }) => to !== null && compareValues(kind, to, value) === 0)
+  return ranges.map(({ from }) => from).find((from) => from !== null && isUpperBound(from)) ?? null
+}
+
 export function rangeContains(kind: ColumnKind, range: ValueRange, value: string | null): boolean {
   return value !== null && rangesOverlap(kind, [range, { from: value, to: value }])
 }

@@ -123,3 +123,8 @@ test('Tab offers tables and their columns', () => {
   const offered = (line: string): readonly string[] => complete(line, line.length, { mode: sharded }, names).candidates
   expect(['table ', 'update t a p', 'select t price<5 s'].map(offered)).toEqual([['users', 'artists', 't'], ['price='], ['show=']])
 })
+
+test.each(['price=4..4', 'price>=4.0 price<=4'])('on a hashed table, %s asks the one fragment that price=4 asks', (range) => {
+  const table = filled(HASHED, ['a 4', 'b 5'])
+  expect(table.run('select', range)).toEqual(table.run('select', 'price=4'))
+})

@@ -17,8 +17,15 @@ import {
   type TableRow,
   validateRow,
 } from '../../../../models/tables/table-row.ts'
-import { columnOf, type FragmentedTable, isHashed, type TableFragment, textOrderAdvice } from '../../../../models/tables/table-schema.ts'
-import { rangesOverlap, splitRange } from '../../../../models/tables/value-ranges.ts'
+import {
+  canonicalValue,
+  columnOf,
+  type FragmentedTable,
+  isHashed,
+  type TableFragment,
+  textOrderAdvice,
+} from '../../../../models/tables/table-schema.ts'
+import { rangesOverlap, singleValueOf, splitRange } from '../../../../models/tables/value-ranges.ts'
 import { alignColumns } from '../../../../util/aligned-columns.ts'
 import { parseRowRecord } from '../rows/row-record.ts'
 import { keySpellingsOf, rowReadRequest } from './row-read-and-cas.ts'
@@ -112,10 +119,14 @@ function factsOf(rows: readonly KeyedRow[], show: readonly string[], asked: stri
 function fragmentsToRead(table: FragmentedTable, query: SelectQuery): readonly TableFragment[] {
   const { rangeColumn, fragments } = table
   if (rangeColumn !== null) {
-    const candidates = query.where.has(rangeColumn) ? fragmentsForRow(table, query.where) : fragments
-    const bounds = query.ranges.filter(({ column }) => column.name === rangeColumn)
+    const column = columnOf(table, rangeColumn)
+    const { kind } = column
+    const bounds = query.ranges.filter((range) => range.column.name === rangeColumn)
+    // A range of one value, such as `4..4`, has one hash.
+    const single = singleValueOf(kind, bounds)
+    const where = single === null ? query.where : new Map([[rangeColumn, canonicalValue(column, single)], ...query.where])
+    const candidates = where.has(rangeColumn) ? fragmentsForRow(table, where) : fragments
     if (bounds.length === 0) return candidates
-    const { kind } = columnOf(table, rangeColumn)
     return candidates.filter(({ range }) => range !== 'null' && range?.some((one) => rangesOverlap(kind, [one, ...bounds])))
   }
   const wanted = new Set(usedColumns(query))
