@@ -71,6 +71,8 @@ export interface LoadReport {
   readonly events: readonly HistoryEvent[]
   readonly ok: number
   readonly fail: number
+  /** How many of the failed operations lost to another one, as a `cas` can without any fault. */
+  readonly conflicts: number
   readonly info: number
   readonly latency: LatencySummary
   /** No later report will hold an event older than this time, so the history may be written out up to here. */

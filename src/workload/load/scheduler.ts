@@ -41,7 +41,7 @@ export class LoadScheduler {
   readonly #spare: LoadClient[] = []
   readonly #latencies = new LatencyHistogram()
   #events: HistoryEvent[] = []
-  #counts = { ok: 0, fail: 0, info: 0 }
+  #counts = { ok: 0, fail: 0, conflicts: 0, info: 0 }
   #nextId = 1
   #nextClient = 0
   #rate: number
@@ -117,6 +117,7 @@ export class LoadScheduler {
     loadClient.current = null
     loadClient.generator.recordResult(current.choice, result)
     this.#counts[result.outcome]++
+    if (result.outcome === 'fail' && result.code === 'conflict') this.#counts.conflicts++
     if (result.outcome === 'ok') {
       this.#latencies.record(endNs - current.startNs)
       this.#successIntervalNs = (endNs - (this.#firstBeginNs ?? endNs)) / this.#counts.ok

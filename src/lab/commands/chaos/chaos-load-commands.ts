@@ -6,7 +6,7 @@ import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { plural } from '../../../util/plural.ts'
 import { formatOpsRate } from '../../../util/units.ts'
-import { type Drain, SPARE_INTERVAL_MS } from '../../../workload/types.ts'
+import { type Drain, type LoadReport, SPARE_INTERVAL_MS } from '../../../workload/types.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import type { Run } from '../../run/run.ts'
@@ -88,10 +88,7 @@ function chaosStopOutcome({ injected, stuck, unconfirmed }: ActiveChaos): Comman
 export async function executeLoad(scope: CommandScope, command: Extract<ParsedCommand, { name: 'load' }>): Promise<CommandOutcome> {
   const { run } = scope
   const { change } = command
-  if (change.kind === 'stop') {
-    const { ok: done, fail: failed, info, latency } = await run.load.stop(drainOf(scope))
-    return ok(`${done} ok, ${failed} fail, ${info} unknown; p50 ${latency.p50Ms.toFixed(1)} ms, p99 ${latency.p99Ms.toFixed(1)} ms`)
-  }
+  if (change.kind === 'stop') return ok(loadSummary(await run.load.stop(drainOf(scope))))
   const appRate = run.mode.data?.http?.isApplication === true ? appSpecOf(run.settings)?.ratePerSecond : null
   const rate = appRate ?? change.ratePerSecond
   if (change.kind === 'set') {
@@ -130,6 +127,17 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
   scope.timeLimit?.begun.push({ isRunning: () => run.load.running && run.load.starts === starts, stop: stopCommand('load') })
   const keys = isDriverLoad || run.mode.load?.hasOwnWorkload === true ? '' : ` on ${change.keys} keys`
   return ok(`${change.clients} clients${keys}; ${endingHint(scope, 'load stop')}`)
+}
+
+function loadSummary({ ok: done, fail: failed, conflicts, info, latency }: LoadReport): string {
+  const counts = [
+    `${done} ok`,
+    ...(conflicts === 0 ? [] : [plural(conflicts, 'conflict')]),
+    `${failed - conflicts} fail`,
+    `${info} unknown`,
+  ]
+  const latencies = latency.count === 0 ? 'no request succeeded' : `p50 ${latency.p50Ms.toFixed(1)} ms, p99 ${latency.p99Ms.toFixed(1)} ms`
+  return `${counts.join(', ')}; ${latencies}`
 }
 
 /** A write over HTTP that is given up counts as hung, so it first gets its whole timeout. */
