@@ -91,7 +91,7 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
   if (taken !== null) throw new UsageError(taken)
   const first = argv[0] ?? ''
   const isSubcommand = first !== '' && !first.startsWith('-')
-  if (first === 'help') return dispatch([...argv.slice(1, 2), '--help'], context)
+  if (first === 'help') return dispatch([...argv.slice(1, 2).map((topic) => (topic === 'all' ? '--all' : topic)), '--help'], context)
   if (first === 'maelstrom') return (await import('./commands/maelstrom.ts')).maelstromCommand(context, argv.slice(1))
   const start = isSubcommand ? await subcommandStartOf(first, argv) : await labStartOf(argv)
   let code: number = exit.passed
@@ -100,7 +100,7 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
   }
   const asksForHelp = argv.includes('--help') || argv.includes('-h')
   const benchNames = first === 'bench' && asksForHelp ? (await import('../bench/bench-command.ts')).BENCH_NAMES : []
-  const { program, settingFlags } = buildProgram({ context, start, benchNames, done })
+  const { program, settingFlags } = buildProgram({ context, start, benchNames, listsAll: argv.includes('--all'), done })
   const subcommands = [...program.commands.map((command) => command.name()), 'help']
   if (isSubcommand && !subcommands.includes(first)) throw new UsageError(unknownCommandMessage(first, subcommands))
   if (!isSubcommand && flagValue('--app', argv) !== null && !program.options.some(({ long }) => long === '--app'))
@@ -129,7 +129,7 @@ function unknownCommandMessage(word: string, subcommands: readonly string[]): st
     return `unknown command "${word}". To run that schedule, write ${hint('run')}. To step through it, write ${hint('debug')}`
   const mode = namesMode(word) ? word : modeWithSynonym(word)
   return mode === undefined
-    ? `${unknownWordMessage('command', word, subcommands)}; ${commandHint('splitbrain --help')} lists them`
+    ? `${unknownWordMessage('command', word, subcommands)}; ${commandHint('splitbrain help --all')} lists them`
     : `unknown command "${word}". To open that mode, write ${commandHint(`splitbrain --mode ${shellQuote(mode)}`)}`
 }
 

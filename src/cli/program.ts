@@ -20,7 +20,7 @@ import { SettingFlags } from './flags/setting-flags.ts'
 import { addSimFlags } from './flags/sim-flags.ts'
 import { addWatchFlag } from './flags/watch-flag.ts'
 import { HELP_LAYOUT } from './output/commander-output.ts'
-import { rootHelp } from './root-help.ts'
+import { fullRootHelp, shortRootHelp } from './root-help.ts'
 
 const CHECK_HELP = `
 Reads JSON Lines, a JSON list, EDN and history.txt as Jepsen and Knossos write
@@ -48,6 +48,8 @@ export interface ProgramOptions {
   readonly start: LabStart | null
   /** For the help of `bench`. Other commands leave them out, since the benchmarks are slow to load. */
   readonly benchNames?: readonly string[]
+  /** Whether the program's help lists all commands and modes. */
+  readonly listsAll?: boolean
   done(code: number): void
 }
 
@@ -63,6 +65,7 @@ export function buildProgram(parts: ProgramOptions): BuiltProgram {
   const settingFlags = new Map<string, SettingFlags>()
   if (start !== null) settingFlags.set(program.name(), addLabFlags(program, start.mode))
   const fullHelp = program.configureHelp(HELP_LAYOUT).createHelp()
+  const rootHelp = parts.listsAll === true ? fullRootHelp : shortRootHelp
   program.configureHelp({
     formatHelp: (command, helper) => (command.parent === null ? rootHelp(command) : fullHelp.formatHelp(command, helper)),
   })

@@ -1,4 +1,4 @@
-/** The text of `splitbrain --help`. */
+/** The texts of `splitbrain --help` and `splitbrain help --all`. */
 import type { Command } from 'commander'
 import { type ModeEntry, modeTable } from '../modes/mode-table.ts'
 
@@ -13,14 +13,39 @@ function modeRows(kind: ModeEntry['kind']): string {
   return modes.map(({ name, summary }) => row(`--mode ${name}`, summary)).join('\n')
 }
 
-export function rootHelp({ commands }: Command): string {
-  return `Usage: splitbrain [options]            open the live lab
+const HEAD = `Usage: splitbrain [options]            open the live lab
        splitbrain <command> [options]
 
-Run a real cluster on this machine, inject faults, and check its guarantees.
+Run a real cluster on this machine, inject faults, and check its guarantees.`
+
+/** As many as fit on a screen of 24 rows, with the note on how to call the program and the shell's prompt. */
+const COMMON_COMMANDS = ['learn', 'play', 'run', 'chaos', 'sim', 'check', 'new', 'report']
+
+function commandRows(commands: readonly Command[]): string {
+  return commands.map((command) => row(`splitbrain ${command.name()}`, command.description())).join('\n')
+}
+
+export function shortRootHelp({ commands }: Command): string {
+  const common = COMMON_COMMANDS.flatMap((name) => commands.filter((command) => command.name() === name))
+  const coreModes = modeTable.filter(({ kind }) => kind === 'core').map(({ name }) => name)
+  return `${HEAD}
+
+${commandRows(common)}
+
+${row('--mode <name>', `${coreModes.join(', ')}, and more`)}
+${row('--nodes <count>', 'the number of nodes')}
+
+New here? Run splitbrain learn. In the lab, type help.
+All commands, modes and examples: splitbrain help --all
+The options of a command: splitbrain <command> --help
+`
+}
+
+export function fullRootHelp({ commands }: Command): string {
+  return `${HEAD}
 
 Commands:
-${commands.map((command) => row(`splitbrain ${command.name()}`, command.description())).join('\n')}
+${commandRows(commands)}
 
 Options of the live lab:
   --mode <name>         the protocol or server to run (see below)

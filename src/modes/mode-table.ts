@@ -9,7 +9,7 @@ import { isModePath } from './mode-path.ts'
 
 interface Entry {
   readonly name: string
-  /** What `splitbrain --help` says about the mode. */
+  /** What `splitbrain help --all` says about the mode. */
   readonly summary: string
   /** Other names that users may guess for the mode. They do not select it, but produce an error that suggests the right name. */
   readonly synonyms?: readonly string[]

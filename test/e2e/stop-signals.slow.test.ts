@@ -49,7 +49,7 @@ test.skipIf(!existsSync('/dev/full'))('failing to write output to a full disk gi
 test.each([
   ['run smoke', 3, /^splitbrain: the current folder no longer exists. Change to another folder, and try again\n$/],
   ['run smoke --folder runs', 3, /^splitbrain: the current folder no longer exists. Change to another folder, and try again\n$/],
-  ['rnu smoke', 2, /^splitbrain: unknown command "rnu", did you mean run\?; node \/\S+ --help lists them\n$/],
+  ['rnu smoke', 2, /^splitbrain: unknown command "rnu", did you mean run\?; node \/\S+ help --all lists them\n$/],
 ])('in a deleted working directory, %s prints a one-line error', async (args, code, message) => {
   const script = `rmdir "$PWD" && exec "$0" "$1" ${args}`
   const child = start('/bin/sh', ['-c', script, process.execPath, COMMAND], { cwd: freshFolder(), stdio: 'pipe' })

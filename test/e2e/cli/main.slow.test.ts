@@ -51,7 +51,7 @@ describe('flags consumed by npm start', () => {
 
 describe('a mistyped argument: one-line error with a suggestion, exit 2', () => {
   it.each([
-    [['rnu', 'labs'], 'splitbrain: unknown command "rnu", did you mean run?; splitbrain --help lists them\n'],
+    [['rnu', 'labs'], 'splitbrain: unknown command "rnu", did you mean run?; splitbrain help --all lists them\n'],
     [['--nodse', '3'], "splitbrain: unknown option '--nodse' (Did you mean --nodes?)\n"],
     [['--pre-vot', 'off'], "splitbrain: unknown option '--pre-vot' (Did you mean --pre-vote?)\n"],
     [['--mode', 'rfat'], `splitbrain: unknown mode "rfat", did you mean raft? (${MODE_NAMES.join(', ')})\n`],
@@ -127,7 +127,12 @@ describe('help and version', () => {
   it('begin with a usage line, and fit 80 columns', async () => {
     const { commands } = buildProgram({ context: testContext().context, start: null, done: () => {} }).program
     const names = [...commands.map((command) => command.name()), 'maelstrom test']
-    const lines = ['--help', ...names.map((name) => `${name} --help`), ...MODE_NAMES.map((mode) => `--mode ${mode} --help-flags`)]
+    const lines = [
+      '--help',
+      'help --all',
+      ...names.map((name) => `${name} --help`),
+      ...MODE_NAMES.map((mode) => `--mode ${mode} --help-flags`),
+    ]
     for (const line of lines) {
       const { stdout } = await cli(line.split(' '))
       expect(stdout, line).toMatch(/^Usage: /)
@@ -141,7 +146,7 @@ describe('help and version', () => {
   })
 
   it('list every mode and every command', async () => {
-    const { stdout } = await cli(['--help'])
+    const { stdout } = await cli(['help', '--all'])
     for (const mode of MODE_NAMES) expect(stdout).toContain(mode === 'raft' ? 'Raft' : `--mode ${mode} `)
     const { commands } = buildProgram({ context: testContext().context, start: null, done: () => {} }).program
     for (const command of commands) expect(stdout).toContain(`  splitbrain ${command.name()} `)
@@ -151,7 +156,8 @@ describe('help and version', () => {
     for (const argv of [['--help'], ['-h'], ['help']]) {
       const { code, stdout } = await cli(argv)
       expect(code).toBe(0)
-      expect(stdout).toContain('splitbrain run smoke')
+      expect(stdout).toContain('splitbrain help --all')
+      expect(stdout.split('\n').length).toBeLessThanOrEqual(24)
     }
     expect((await cli(['run', '--help'])).stdout).toContain('--until-fail')
     expect((await cli(['help', 'run'])).stdout).toContain('--until-fail')
