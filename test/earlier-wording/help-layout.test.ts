@@ -8,6 +8,7 @@ const mode = await loadMode('raft')
 
 it.each([
   ['put', ['put K V', '  stores a value', '  as=       the client *', '  via=      *', '  timeout=  how long *', '*', 'for example', '*']],
+  ['kill', ['kill S', '  kills node processes *', '  in this command, S selects nodes *', 'for example', '*']],
   ['reads', ['  reads=index  how * (index lease) · live', '*']],
 ])('accepts the earlier layout of "help %s", but not for another page', async (topic, earlier) => {
   const matches = async (word: string) => {

@@ -32,6 +32,7 @@ const SCOPES: readonly (readonly [places: string, words: string])[] = [
   ['primary bayou gfs', 'primary'],
   ['primary', 'backup epoch fencing'],
   ['dynamo', 'ring sibling'],
+  ['jobs', 'capacity'],
   ['log/', 'agreement validity integrity termination'],
   ['clocks/', 'concurrent happened-before happens-before'],
   ['clients/ coordination/ gfs', 'at-least-once at-most-once exactly-once'],

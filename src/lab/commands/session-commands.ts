@@ -16,7 +16,7 @@ import { outputKinds } from '../../util/io/output-kinds.ts'
 import type { DashboardEndpoint } from '../attach/dashboard-socket.ts'
 import type { LabPort } from '../lab-interface.ts'
 import type { ParsedCommand, SessionCommand, SettingChange } from '../language/command-ast.ts'
-import { helpFor } from '../language/help-text.ts'
+import { ALL_COMMANDS, helpFor } from '../language/help-text.ts'
 import type { SaveResult } from '../language/lab-file/session-export.ts'
 import { allSettings, checkSetting } from '../language/setting-parser.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
@@ -31,7 +31,7 @@ type ResetCommand = Extract<ParsedCommand, { name: 'reset' }>
 
 export function executeHelp(lab: LabPort, topic: string | null): CommandOutcome {
   const help = helpFor(topic, lab.language)
-  const dashboardLines = topic === null && lab.dashboard !== null ? ['', ...dashboardHelpLines(lab.dashboard)] : []
+  const dashboardLines = topic === ALL_COMMANDS && lab.dashboard !== null ? ['', ...dashboardHelpLines(lab.dashboard)] : []
   if (help.ok) return report([...help.lines, ...dashboardLines])
   return refused(`${help.message}${help.nearest === undefined ? '' : `. Did you mean ${help.nearest}?`}`)
 }

@@ -2,9 +2,10 @@
 
 import { modesSharing } from '../../modes/mode-table.ts'
 import type { GlossaryEntry, Mode } from '../../protocol/mode.ts'
+import { commandNameOfLine } from './command-classification.ts'
 import { commandMeantBy } from './command-synonyms.ts'
 import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
-import { commandsOf, hasCommand } from './commands/command-table.ts'
+import { builtInName, commandsOf, hasCommand } from './commands/command-table.ts'
 import { faultRefusal } from './commands/refused-faults.ts'
 import { type CourseTerm, findTerm, NO_LESSON } from './glossary-entry.ts'
 import { OPTIONS_HEADING, SETTING_HEADING, wrapHelpLine } from './help-layout.ts'
@@ -25,7 +26,9 @@ export type HelpResult =
   | { readonly ok: true; readonly lines: readonly string[] }
   | { readonly ok: false; readonly message: string; readonly nearest?: string }
 
-const OTHER_TOPICS = ['settings', 'expect', 'sets', 'faults', 'words'] as const
+/** The topic that lists every command. */
+export const ALL_COMMANDS = 'all'
+const OTHER_TOPICS = [ALL_COMMANDS, 'settings', 'expect', 'sets', 'faults', 'words'] as const
 const FAULT_GROUPS: readonly string[] = ['processes', 'network', 'clock and disk', 'chaos and load']
 /** Topics whose help pages exist only in the TUI. */
 const SCREEN_TOPICS: readonly string[] = ['keys', 'signs', 'views']
@@ -55,6 +58,7 @@ function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResu
   const word = topic.trim().toLowerCase()
   if (context.offers?.(word) === false) return { ok: true, lines: [`"${word}" does not work here. Type "help" to list the commands`] }
   if (word === 'start') return { ok: true, lines: overview(context) }
+  if (word === ALL_COMMANDS) return { ok: true, lines: allCommands(context) }
   if (word === 'faults') return { ok: true, lines: faultsHelp(context) }
   const spec = offeredCommandsOf(context).find(({ name }) => name === word)
   if (SCREEN_TOPICS.includes(word))
@@ -84,10 +88,14 @@ function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResu
   return { ok: true, lines: [...subjects, '  the command "expect" tests this; see "help expect"'] }
 }
 
-/** Returns the help of the setting that shares its name with a check, as `tables` does. It may belong to another mode. */
+/**
+ * Returns the help of a setting that the page of a check or a term would hide: one with the name of a check, such as `tables`, which may
+ * belong to another mode, or one of a user's protocol.
+ */
 function settingLinesFor(word: string, context: LanguageContext): readonly string[] {
-  if (!describedChecks(context).some(({ name }) => name === word)) return []
-  const owner = [context.mode, ...modesOf(context)].find(({ settings }) => settings.some(({ name }) => name === word))
+  const isCheck = describedChecks(context).some(({ name }) => name === word)
+  const modes = isCheck ? [context.mode, ...modesOf(context)] : context.mode.source === undefined ? [] : [context.mode]
+  const owner = modes.find(({ settings }) => settings.some(({ name }) => name === word))
   if (owner === undefined) return []
   return [`${SETTING_HEADING} ${owner.name} mode:`, ...settingsHelp(owner.settings.filter(({ name }) => name === word))]
 }
@@ -172,8 +180,36 @@ function groupsOf(context: LanguageContext): string[] {
   return COMMAND_GROUPS.filter((group) => used.has(group))
 }
 
+/** The commands that a newcomer needs first, each as a line to type. */
+const FIRST_COMMANDS: readonly (readonly [line: string, does: string])[] = [
+  ['put city Oslo', 'stores a value'],
+  ['get city', 'reads it'],
+  ['kill n1', 'crashes a node'],
+  ['sleep n1 for=5s', 'freezes a node; for= ends a fault after a time'],
+  ['partition n1 | rest', 'splits the network'],
+  ['check', 'checks the answers so far against the guarantees'],
+  ['reset nodes=3', 'starts a new cluster, with other settings or mode='],
+  ['learn', 'lists the lessons'],
+  ['help kill', 'explains a command, a setting or a word'],
+  ['quit', 'stops the cluster and quits'],
+]
+
 function overview(context: LanguageContext): string[] {
-  const { mode } = context
+  const offered = offeredCommandsOf(context).map(({ name }) => name)
+  const rows = FIRST_COMMANDS.filter(([line]) => offered.includes(commandNameOfLine(line)) && canBeTyped(line, context))
+  return [
+    ...twoColumns(rows),
+    '',
+    `"${builtInName(context.mode, 'recover')}" ends all faults. "help ${ALL_COMMANDS}" lists all commands and topics`,
+    ...suggestedLines(context.mode),
+  ]
+}
+
+function suggestedLines({ display: { banner } = {} }: Mode): string[] {
+  return banner === undefined ? [] : [`Try: ${banner.tries.join(' · ')}`]
+}
+
+function allCommands(context: LanguageContext): string[] {
   const rows = groupsOf(context).map((group): [string, string] => {
     const names = offeredCommandsOf(context).filter((spec) => spec.group === group)
     return [group, names.map(({ name }) => name).join(' ')]
@@ -182,7 +218,7 @@ function overview(context: LanguageContext): string[] {
     ...twoColumns(rows),
     '',
     'help COMMAND, help GROUP, help faults, help settings, help expect, help sets, help words',
-    ...(mode.display?.banner === undefined ? [] : [`Try: ${mode.display?.banner.tries.join(' · ')}`]),
+    ...suggestedLines(context.mode),
   ]
 }
 

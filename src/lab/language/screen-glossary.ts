@@ -32,7 +32,7 @@ const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'can lose', means: 'how many more nodes may fail before the cluster stops working' },
   { word: 'observed', means: 'the health that the probe and the clients see now' },
   { word: 'uncertain', means: 'the predicted health depends on timing or on chance, so the observed health may differ' },
-  { word: 'history', means: 'the record of all operations of the clients, each with its start, end and answer. The checks judge it' },
+  { word: 'history', means: 'the record of all operations of the clients, each with its start, end and answer. Type "ops" to list it' },
   { word: 'checker', means: 'tests one guarantee on the history. Type "check" to run the checkers' },
   { word: 'verdict', means: 'the result of a check: valid, invalid, or unknown if it could not decide' },
   { word: 'valid', means: 'the check found no violation in this history. Another run may still have one' },

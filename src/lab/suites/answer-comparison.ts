@@ -2,12 +2,15 @@
 import type { LabWarning } from '../../report/warning.ts'
 import { quotedStringsIn } from '../../util/quoted-text.ts'
 import type { Answer } from '../answer-types.ts'
+import { executeHelp } from '../commands/session-commands.ts'
 import type { LabPort } from '../lab-interface.ts'
 import { formatAnswer, rephraseForDisplay } from '../language/answers/answer-format.ts'
 import { expectedLinesOf, matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../language/answers/answer-matching.ts'
 import { alternativesOf, isAnyLines } from '../language/answers/expected-line.ts'
+import type { ParsedCommand } from '../language/command-ast.ts'
 import { answerFormatOf, innermostCommand, isDataCommandLine, VERDICT_COMMANDS } from '../language/command-classification.ts'
 import { hasCommand } from '../language/commands/command-table.ts'
+import { ALL_COMMANDS } from '../language/help-text.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
 import { parseLine } from '../language/parser/command-parser.ts'
 
@@ -33,7 +36,7 @@ export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer)
     return { ...printed, outcome: 'mismatch', why: `expected ${expected[0]}, got ${first}` }
   const match = matchAnswer(expected, printed)
   if (match.ok) return { ...printed, outcome: 'match', warning: warningOf(step, answer) }
-  if (await matchesEarlierWording(expected, printed, typedData(lab)))
+  if (await matchesEarlierWording(expected, earlierPageOf(lab, command) ?? printed, typedData(lab)))
     return { ...printed, outcome: 'earlier-wording', warning: warningOf(step, answer) }
   const why = `expected ${match.expected}, got ${match.actual}`
   const forgotten = expected.find((line) => looksLikeCommand(lab, line, printed))
@@ -42,6 +45,13 @@ export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer)
   const [facts] = expectedLinesOf(printed)
   const isBareStatus = expected.length === 1 && expected[0]?.trim() === answer.status && facts?.startsWith(answer.status) === true
   return { ...printed, outcome: 'mismatch', why: isBareStatus ? `${why}; to accept any sentence after the status, write: ${facts}` : why }
+}
+
+/** Earlier versions answered a plain `help` with the page that `help all` shows. */
+function earlierPageOf(lab: LabPort, command: ParsedCommand): PrintedAnswer | null {
+  if (command.name !== 'help' || (command.topic ?? 'start') !== 'start') return null
+  const answer = executeHelp(lab, ALL_COMMANDS)
+  return { answer, lines: formatAnswer({ ...answer, ms: 0 }, command.name) }
 }
 
 function namesStatus({ expected: [first = ''] }: LabStep, { status }: Answer): boolean {

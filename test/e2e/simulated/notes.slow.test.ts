@@ -8,7 +8,7 @@ const PARTITION = '> partition n1 n2 | n3 n4'
 
 test.each([
   ['raft', ['> put a 1', '> sleep 2'], ['sleep-number']],
-  ['raft', ['> put a 1', '> sleep n2 3'], ['sleep-number']],
+  ['raft', ['> put a 1', '> sleep n2 3', '> wake asleep'], ['sleep-number']],
   ['raft', ['> put a 1', '> after 1s sleep 2', '> wait 2s'], ['sleep-number']],
   ['raft', ['> sleep n2', '> sleep 3 for=1s', '> wait 2s'], []],
   ['dynamo', [PARTITION, '> join n5', '> wait 5s'], ['join-bridges-partition']],

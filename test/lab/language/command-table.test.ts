@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { COMMANDS, commandsOf } from '../../../src/lab/language/commands/command-table.ts'
 import { helpFor, helpTopics } from '../../../src/lab/language/help-text.ts'
 import type { LanguageContext } from '../../../src/lab/language/parse-context.ts'
+import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { complete } from '../../../src/lab/language/tab-completion.ts'
 import { dynamo, five, inDynamo, parsed, raft, refused } from './mode-syntax-fixtures.ts'
 
@@ -129,8 +130,16 @@ describe('the table of commands', () => {
 })
 
 describe('help', () => {
-  it('fits a screen and names every command', () => {
+  it('begins with ten lines to type, and fits 80 columns', () => {
     const help = helpFor(null, five)
+    if (!help.ok) throw new Error(help.message)
+    const examples = help.lines.slice(0, help.lines.indexOf('')).map((line) => line.trim().split(/ {2,}/)[0] ?? '')
+    expect(examples.filter((line) => parseLine(line, five).ok)).toHaveLength(10)
+    expect(help.lines.filter(({ length }) => length > 80)).toEqual([])
+  })
+
+  it('names every command on one further screen', () => {
+    const help = helpFor('all', five)
     if (!help.ok) throw new Error(help.message)
     expect(help.lines.length).toBeLessThanOrEqual(22)
     for (const { name } of commandsOf(raft)) expect(help.lines.join(' ')).toContain(name)
