@@ -18,7 +18,7 @@ export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [...phrases.transcrip
 const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
   // Dynamo's `converged` and `placement` named no cause.
   [/; cause: [^;]*?(?=;| after \d|$)| in another version(?= \()/g, ''],
-  [/(?<=\d unknown; )no request succeeded$/, 'p50 0.0 ms, p99 0.0 ms'],
+  [/(?<=; )no request succeeded$/, 'p50 0.0 ms, p99 0.0 ms'],
   // Postgres mode had its own texts for the refusals of `pay` and `total`.
   [/^(fail no-account: there is no account (.*))$/, '$1; put $2 0 opens one'],
   [/^(fail too-large: )the balance of (.*) would be too large$/, '$1$2 would have too much'],
@@ -65,18 +65,18 @@ const CHOICES = /(?<=[aA]vailable(?: \w+)?: |one of: |these options: |one or mor
 /** Returns every earlier wording of an answer line, newest first; empty if its wording never changed. */
 export function legacyWordingsOf(line: string): readonly string[] {
   const spaced = line.replace(CHOICES, (list) => list.replaceAll(', ', ' '))
-  const wordings = [
-    ...new Set([line, spaced, ...[line, ...withHealthReasonsOf040(line)].flatMap((text) => [text, withHealthTermsOf020(text)])]),
-  ].flatMap((text) => rewritePhrases(text, ANSWER_PHRASES))
-  const wordings = [...new Set([line, spaced, withHealthTermsOf020(line), withConflictsAsFailures(line)])].flatMap((text) =>
-    rewritePhrases(text, ANSWER_PHRASES),
-  )
+  const reasons = [line, ...withHealthReasonsOf040(line)].flatMap((text) => [text, withHealthTermsOf020(text)])
+  const variants = new Set([line, spaced, ...reasons, withConflictsAsFailures(line)])
+  const wordings = [...variants].flatMap((text) => rewritePhrases(text, ANSWER_PHRASES))
   return [...wordings.slice(1), ...wordings.flatMap(applyRules)]
 }
 
 /** `load stop` counted conflicts among the failures. */
 function withConflictsAsFailures(line: string): string {
-  return line.replace(/(?<=\d ok, )(\d+) conflicts?, (\d+)(?= fail)/, (_, conflicts, failed) => String(Number(conflicts) + Number(failed)))
+  return line.replace(
+    /(?<=\d ok, )(\d+)( fail, \d+ unknown), (\d+) conflicts?/,
+    (_, failed, between, conflicts) => `${Number(failed) + Number(conflicts)}${between}`,
+  )
 }
 
 function applyRules(line: string): readonly string[] {

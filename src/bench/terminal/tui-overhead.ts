@@ -125,7 +125,7 @@ async function startLoad(lab: TerminalLab): Promise<{ stop(): Promise<number> }>
       lab.enter('load stop')
       let operations = 0
       const toMs = await lab.until('the end of the load', (text) => {
-        const counted = /ok (\d+) ok, (?:(\d+) conflicts?, )?(\d+) fail, (\d+) unknown/.exec(text)
+        const counted = /ok (\d+) ok, (\d+) fail, (\d+) unknown(?:, (\d+) conflict)?/.exec(text)
         if (counted === null) return false
         operations = counted.slice(1).reduce((sum, count = '0') => sum + Number(count), 0)
         return true

@@ -130,11 +130,12 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
 }
 
 function loadSummary({ ok: done, fail: failed, conflicts, info, latency }: LoadReport): string {
+  // Scripts read the first three counts, so the conflicts come last.
   const counts = [
     `${done} ok`,
-    ...(conflicts === 0 ? [] : [plural(conflicts, 'conflict')]),
     `${failed - conflicts} fail`,
     `${info} unknown`,
+    ...(conflicts === 0 ? [] : [plural(conflicts, 'conflict')]),
   ]
   const latencies = latency.count === 0 ? 'no request succeeded' : `p50 ${latency.p50Ms.toFixed(1)} ms, p99 ${latency.p99Ms.toFixed(1)} ms`
   return `${counts.join(', ')}; ${latencies}`
