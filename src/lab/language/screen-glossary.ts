@@ -5,7 +5,7 @@ import { matchesTerm } from './glossary-entry.ts'
 const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'node', means: 'one server: a process of its own on this machine' },
   { word: 'f', means: 'how many nodes may fail while the store still works' },
-  { word: 'healthy', means: 'the store answers through every node (degraded: only some nodes; unhealthy: no node)' },
+  { word: 'healthy', means: 'nothing has failed (degraded: something has, but the store still serves; unhealthy: it does not)' },
   { word: 'predicted', means: 'the health expected from the active faults; the observed health follows a moment later' },
   { word: 'fault', means: 'what you broke: a node, a link, a clock or a disk. Type "undo" to reverse a fault' },
   { word: 'c0', means: 'the client at this prompt; choose c1, c2 … with as=c1. The clients of a load are l1, l2 …' },
@@ -13,7 +13,7 @@ const COMMON_TERMS: readonly GlossaryEntry[] = [
   { word: 'unknown', means: 'no answer came: the write may have happened, may happen later, or never' },
   { word: 'ribbon', means: 'the health timeline: the health of the cluster over time, with a mark under it for each fault' },
   { word: 'seed', means: 'decides every random choice: the same seed gives the same choices' },
-  { word: 'degraded', means: 'the store still answers, but not through every node, or a part of it is in trouble' },
+  { word: 'degraded', means: 'a node, a link or a disk has failed, or some requests do, but the store still serves' },
   { word: 'unhealthy', means: 'no node answers, or the store can take no write' },
   { word: 'p99', means: 'the 99th percentile of latency: 99% of the operations took at most this long' },
   { word: 'state', means: 'the column that says whether the process of a node runs: starting, live, asleep, dead or restarting' },

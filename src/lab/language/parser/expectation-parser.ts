@@ -44,9 +44,9 @@ const OPS: readonly ComparisonOp[] = ['=', '!=', '<', '<=', '>', '>=']
 
 /** The values that `expect` can test in all modes, with their help texts. Modes and checkers add more. */
 const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
-  ['healthy', 'the cluster answers through every node (observed)'],
-  ['degraded', 'the cluster answers through only some nodes (observed)'],
-  ['unhealthy', 'the cluster answers through no node (observed)'],
+  ['healthy', 'nothing in the cluster has failed (observed)'],
+  ['degraded', 'something has failed, but the cluster serves (observed)'],
+  ['unhealthy', 'the cluster does not serve (observed)'],
   ['recovered', 'the requests of the running load succeed again and keep succeeding, as in "expect recovered within 5s"'],
   ['predicted', 'the health that the lab expects with the current faults, as in predicted = degraded'],
   ['failed', 'how many nodes are dead or asleep'],
