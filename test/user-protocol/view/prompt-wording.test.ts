@@ -44,7 +44,7 @@ test('a word of the role column selects the processes that have the role', () =>
 })
 
 test('a surplus word gets a spelling hint, and no advice that the protocol would refuse', () => {
-  expect(problemOf('read log RAW', gfs)).toMatchObject({ nearest: 'raw', message: expect.stringContaining('read FILE') })
+  expect(problemOf('read log RAW', gfs)).toMatchObject({ nearest: 'read log raw', message: expect.stringContaining('read FILE') })
   expect(problemOf('write a 1 two words', nfs)?.message).toBe('"words" is one word too many. Usage: write FILE BLOCK WORD')
 })
 
