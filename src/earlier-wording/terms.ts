@@ -44,7 +44,11 @@ export function withHealthReasonsOf040(line: string): readonly string[] {
     .replace(/\bthe primary gets no answer from\b/, 'the primary cannot reach')
     .replace(/\b(?:[a-z]\d+ )+(?:and \d+ more )?(?:is|are) cut off[^;]*(?=;)/, 'links are cut')
   const perNode = common.replace(/\bno answer to the probe\b/, 'no answer through any node')
-  return [common, perNode, common.replace(/\bthe probe is answered\b/, 'clients are served')]
+  const silent = line.replace(
+    /\b((?:n\d+ )+(?:and \d+ more )?)(?:is|are) (?:down|cut off.*)$/,
+    (_, ids) => `no answer through ${ids.trim()}`,
+  )
+  return [common, perNode, silent, common.replace(/\bthe probe is answered\b/, 'clients are served')]
 }
 
 /** Sentences of version 0.3.0 in reports such as `status`, which have no code that a lab could name instead. */

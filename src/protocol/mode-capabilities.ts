@@ -259,8 +259,8 @@ export interface ModeHealth {
   failureTimeoutMs?(settings: Settings): number
   /** Returns the timeouts that a delay can exceed, the one with the worst effect first. */
   timeouts?(settings: Settings): readonly ProtocolTimeout[]
-  /** Returns whose disk syncs a write waits for. Omitted if the lab cannot know. */
-  awaitedSyncs?(settings: Settings): 'all' | 'leader' | 'quorum' | 'none'
+  /** Returns whose disk syncs a write waits for. Omitted or undefined if the lab cannot know. */
+  awaitedSyncs?(settings: Settings): 'all' | 'leader' | 'quorum' | 'none' | undefined
   /** Whether the process keeps clients' writes on its disk. It stands in for `awaitedSyncs`, where the quorum is unknown. */
   storesWrites?(id: EndpointId): boolean
   /** Whether two processes need the link between them, so that its cut is a failure. If omitted, every link is needed. */

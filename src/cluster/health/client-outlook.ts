@@ -3,7 +3,7 @@
  * quorums, and delays that exceed a timeout.
  */
 import type { LinkRules } from '../../network/types.ts'
-import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
+import { abbreviateIds, isHelper } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultView, HealthState, Mode, PredictedHealth, ProtocolTimeout, Settings } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
@@ -166,7 +166,9 @@ function clientLinkObstacle({ mode, cluster, network, clients, settings }: Outlo
     if (leaderless[0] !== undefined) return certain('degraded', describe(leaderless, leaderless[0], [leader]))
   }
   const missed = entries.filter((id) => !reaches(first, id))
-  return possible('degraded', describe([first], first, missed))
+  // A protocol's client can try another node, but nothing stands in for a helper such as its master or its database.
+  const isNeeded = mode.health.serviceProbe !== undefined && (missed.some(isHelper) || cluster.ids.every((id) => missed.includes(id)))
+  return (isNeeded ? certain : possible)('degraded', describe([first], first, missed))
 }
 
 /** Returns the processes to which clients may send their requests. In a user's protocol, that can be any process. */
@@ -186,11 +188,8 @@ function diskObstacle(input: OutlookInput, view: FaultView): Obstacle | null {
     mode.health.predict({ ...view, isUp: (id) => view.isUp(id) && !ids.includes(id) })
   const blocked = blockedDisksOf(input, up)
   if (blocked === null) {
-    // A write may wait for a sync that has just begun, and then for its own.
-    const slow = awaitsSyncs(input) ? up.filter((id) => 2 * cluster.diskOf(id).slowMs >= DEFAULT_OPERATION_TIMEOUT_MS) : []
-    if (slow.length === 0 || predictWithout(slow).state !== 'unhealthy') return null
-    const timeout = formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)
-    return certain('degraded', `writes may time out: a sync of ${abbreviateIds(slow)} takes over half of timeout=${timeout}`)
+    const slow = slowDisksOf(input, up)
+    return slow.length > 0 && predictWithout(slow).state === 'unhealthy' ? slowWrites(slow) : null
   }
   const { state, writes = 'none' } = predictWithout(blocked.ids)
   if (state === 'unhealthy' && writes === 'none') return noWrites(blocked.why)
@@ -206,9 +205,21 @@ function storeObstacle(input: OutlookInput, view: FaultView): Obstacle | null {
   if (input.isOnlyRead === true) return null
   const stores = (ids: readonly EndpointId[]): readonly EndpointId[] => ids.filter((id) => input.mode.health.storesWrites?.(id))
   const nodes = stores(view.members)
-  const up = (nodes.length > 0 ? nodes : stores((view.helpers ?? []).map(({ id }) => id))).filter(view.isUp)
-  const blocked = blockedDisksOf(input, up)
-  return blocked?.ids.length === up.length ? noWrites(blocked.why) : null
+  const all = nodes.length > 0 ? nodes : stores((view.helpers ?? []).map(({ id }) => id))
+  const blocked = blockedDisksOf(input, all)
+  const usable = all.filter((id) => view.isUp(id) && !blocked?.ids.includes(id))
+  if (usable.length === 0) return blocked && noWrites(blocked.why)
+  return slowDisksOf(input, usable).length === usable.length ? slowWrites(usable) : null
+}
+
+/** A write may wait for a sync that has just begun, and then for its own. */
+function slowDisksOf(input: OutlookInput, among: readonly EndpointId[]): readonly EndpointId[] {
+  return awaitsSyncs(input) ? among.filter((id) => 2 * input.cluster.diskOf(id).slowMs >= DEFAULT_OPERATION_TIMEOUT_MS) : []
+}
+
+function slowWrites(slow: readonly EndpointId[]): Obstacle {
+  const timeout = formatDuration(DEFAULT_OPERATION_TIMEOUT_MS)
+  return certain('degraded', `writes may time out: a sync of ${abbreviateIds(slow)} takes over half of timeout=${timeout}`)
 }
 
 /** A node with a full or failing disk halts at its next write. It then serves no reads either. */

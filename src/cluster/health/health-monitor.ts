@@ -283,7 +283,7 @@ export class HealthMonitor {
     this.#limit = this.#limitAt(nowMs)
     const { predicted, exceededTimeout } = this.#outlook
     const limited = judgeHealth({
-      failure: outlook.failure?.why ?? null,
+      failure: outlook.failure,
       clients: this.#limit,
       readsSucceed: this.#operations.readsSucceed,
       probe: probed,
@@ -347,17 +347,29 @@ export class HealthMonitor {
       areExpected: predicted.state !== 'healthy',
     })
     // If the faults hit only some keys or clients, the load may be using just those.
-    const isPartial = predicted.writes === 'some' || this.#outlook.hasHinderedClient
+    const isPartial = predicted.writes === 'some' || this.#mayOtherClientSucceed()
     const suffered = failures !== null && isPartial ? { ...failures, state: 'degraded' as const } : failures
     return limited === null ? suffered : worseOf(limited, suffered)
+  }
+
+  /** Whether the faults hinder clients, and some client reaches a process that none of the failing clients reaches. */
+  #mayOtherClientSucceed(): boolean {
+    const { hasHinderedClient, clientReach } = this.#outlook
+    if (!hasHinderedClient || clientReach === null) return hasHinderedClient
+    const tried = [...clientReach].flatMap(([client, reached]) => (this.#operations.hasFailed(client) ? reached : []))
+    return [...clientReach.values()].flat().some((id) => !tried.includes(id))
   }
 
   /** No fault cuts the probe's links, so a protocol's probe may be answered by a process that is cut off from every client. */
   #whyProbeMisleads(): string | null {
     const { mode, cluster } = this.#options
-    const { answeredBy } = this.#probe
-    const reached = [...(this.#outlook.clientReach?.values() ?? [[answeredBy]])].flat()
-    if (mode.health.serviceProbe === undefined || answeredBy === undefined || reached.includes(answeredBy)) return null
+    const { clientReach } = this.#outlook
+    if (mode.health.serviceProbe === undefined || clientReach === null) return null
+    const reached = [...clientReach.values()].flat()
+    // Several processes may answer in turn, so the latest answer alone would make the health alternate.
+    const sinceMs = Math.max(...this.#probe.answerersMs.values()) - answerWindowMs(1)
+    const [answeredBy] = [...this.#probe.answerersMs].find(([id, atMs]) => atMs >= sinceMs && !reached.includes(id)) ?? []
+    if (answeredBy === undefined) return null
     const reachesLive = [...cluster.views(), ...cluster.helperViews()].some(({ id, state }) => state === 'live' && reached.includes(id))
     const isOutage = reachesLive ? this.#operations.areNoneServed : !this.areClientsServed && !this.#outlook.areClientsCutOff
     return isOutage ? `no client reaches ${answeredBy}, which answers the probe` : null

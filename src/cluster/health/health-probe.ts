@@ -65,8 +65,8 @@ export class HealthProbe {
   readonly #stopped = new Set<EndpointId>()
   /** The error code with which the last probe was refused; null unless it definitely failed. */
   refusal: string | null = null
-  /** The process that gave the latest successful answer, if the client says so. */
-  answeredBy: EndpointId | undefined
+  /** The time of each process's latest successful answer, if the client names the process. */
+  readonly answerersMs = new Map<EndpointId, number>()
   #endpoint: ProbeConnection | null = null
   #stopTimer: CancelTimer | null = null
   #nextId = 1
@@ -214,7 +214,7 @@ export class HealthProbe {
     if (probe === undefined) return
     const { node, atMs } = probe
     this.#pending.delete(id)
-    if (outcome === 'ok') this.answeredBy = server
+    if (outcome === 'ok' && server !== undefined) this.answerersMs.set(server, this.#options.clock.nowMs())
     this.refusal = outcome === 'fail' ? (code ?? null) : null
     // A proxy that replies `no-quorum` counts as healthy: the problem lies with the nodes behind it, which are probed separately.
     if (outcome === 'ok' || (isHelper(node) && code === 'no-quorum')) {

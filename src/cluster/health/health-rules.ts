@@ -4,7 +4,9 @@
  * 2. What clients get overrules what the probe gets.
  * 3. The reason says only what was seen, so it comes from the source that decides the state.
  */
+import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState } from '../../protocol/mode.ts'
+import type { KnownFailure } from './known-failure.ts'
 
 export interface ObservedHealth {
   readonly state: HealthState
@@ -16,13 +18,14 @@ export interface ObservedHealth {
 export interface ProbedHealth extends ObservedHealth {
   /** Why the probe cannot yet show a return to `healthy`, as when its answers predate a repair. */
   readonly doubt?: string | undefined
+  /** The nodes that do not answer, if `why` says no more than that. */
+  readonly silent?: readonly EndpointId[]
   /** What the probe adds to the name of a failure. */
   readonly note?: string | undefined
 }
 
 export interface HealthSources {
-  /** Names a failure that the lab knows of; null if there is none. */
-  readonly failure: string | null
+  readonly failure: KnownFailure | null
   /** The best health that the clients get; null if nothing limits it. */
   readonly clients: ObservedHealth | null
   /** Whether a client's read has been served since the latest change. */
@@ -34,7 +37,9 @@ export interface HealthSources {
 export function judgeHealth({ failure, clients, readsSucceed, probe, previous }: HealthSources): ObservedHealth {
   // The probe's silence would be a misleading reason for an outage in which clients still read.
   if (clients?.state === 'unhealthy' && readsSucceed) return clients
-  const named = probe.note === undefined ? failure : failure && `${failure}; ${probe.note}`
+  if (failure !== null && probe.silent?.every((id) => failure.ids.includes(id)))
+    return worseOf({ state: 'degraded', why: failure.why }, clients)
+  const named = failure && [failure.why, ...(probe.note === undefined ? [] : [probe.note])].join('; ')
   const doubt = previous === 'healthy' ? undefined : probe.doubt
   return [degraded(named), clients, degraded(doubt)].reduce(worseOf, { state: probe.state, why: probe.why })
 }

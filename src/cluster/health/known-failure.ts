@@ -19,6 +19,8 @@ export interface FaultSources {
 
 export interface KnownFailure {
   readonly why: string
+  /** The processes that `why` names as failed. */
+  readonly ids: readonly EndpointId[]
   /** Set if a node is cut off or has a blocked disk. The other nodes, and so the probe, notice that only later. */
   readonly isNoticedLater?: true
 }
@@ -30,12 +32,12 @@ export function knownFailureOf(sources: FaultSources): KnownFailure | null {
   const helpers = cluster.helperViews().filter(({ id }) => mode.driver === undefined || !isAppCopy(id))
   const processes = [...cluster.views().filter(({ id }) => members.includes(id)), ...helpers]
   const down = processes.flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
-  if (down.length > 0) return { why: `${subjectOf(down)} down` }
+  if (down.length > 0) return { why: `${subjectOf(down)} down`, ids: down }
   const liars = describeLiars(processes)
-  if (liars !== null) return { why: liars }
+  if (liars !== null) return { why: liars, ids: processes.flatMap(({ id, lie }) => (lie === undefined ? [] : id)) }
   const ids = processes.map(({ id }) => id)
   const disks = blockedDisksOf(sources, ids)
-  return findCut(sources, ids) ?? (disks === null ? null : { why: disks.why, isNoticedLater: true })
+  return findCut(sources, ids) ?? (disks === null ? null : { ...disks, isNoticedLater: true })
 }
 
 function subjectOf(ids: readonly EndpointId[]): string {
@@ -52,8 +54,10 @@ function findCut({ mode, settings, cluster, network }: FaultSources, ids: readon
   if (lost.length === 0) return null
   const cutOff = ids.filter((id) => lost.every((peer) => isLost(id, peer)))
   const isTotal = cluster.ids.every((id) => lost.includes(id) || cutOff.includes(id))
-  const why = `${subjectOf(cutOff)} cut off${isTotal && cutOff.length === 1 ? '' : ` from ${abbreviateIds(lost)}`}`
-  return isTotal && cutOff.every(isHelper) ? { why } : { why, isNoticedLater: true }
+  const others = ids.filter((id) => !cutOff.includes(id))
+  const more = others.some((a) => others.some((b) => isLost(a, b))) ? ', and more links are cut' : ''
+  const why = `${subjectOf(cutOff)} cut off${isTotal && cutOff.length === 1 ? '' : ` from ${abbreviateIds(lost)}`}${more}`
+  return { why, ids: cutOff, ...(!(isTotal && cutOff.every(isHelper)) && { isNoticedLater: true }) }
 }
 
 /** Whether writes wait for the syncs of a disk at all. */
@@ -62,7 +66,7 @@ export function awaitsSyncs({ mode, settings, sync }: FaultSources): boolean {
 }
 
 /** Returns those of the processes whose disks take no write within a client's default timeout; null if there are none. */
-export function blockedDisksOf(sources: FaultSources, among: readonly EndpointId[]): { ids: readonly EndpointId[]; why: string } | null {
+export function blockedDisksOf(sources: FaultSources, among: readonly EndpointId[]): KnownFailure | null {
   if (!sources.cluster.isImpaired) return null
   const faultOf = (id: EndpointId): string | null => {
     const { full, fail, slowMs } = sources.cluster.diskOf(id)

@@ -46,6 +46,8 @@ const MIN_TIMEOUTS = 2
 const MIN_FAILING_SHARE = 0.05
 /** This many failures without any success between them are an outage, even if the probe is answered. */
 const OUTAGE_FAILURES = 10
+/** So are `MIN_REPEATS` failures that go on for this long, which is longer than one timeout. Without a load, they then count for as long. */
+const OUTAGE_MS = 5_000
 
 export function isOutageCode(code: string | null | undefined): boolean {
   return code != null && OUTAGE_CODES.includes(code)
@@ -79,7 +81,7 @@ export class OperationEvidence {
   readonly #failures = new Map<OperationKind, FailureRun>()
   /** The load's failures since the last served operation of any kind. */
   #consecutive: FailureRun | undefined
-  /** The load's failed writes since the last write that succeeded. A conflict stores nothing, so it does not end them. */
+  /** The failed writes since the last write that succeeded. A conflict stores nothing, so it does not end them. */
   #writes: FailureRun | undefined
   /** The failures since their share was last too small, and the number of operations that were served meanwhile. */
   #frequent: FailureRun | undefined
@@ -95,6 +97,7 @@ export class OperationEvidence {
   reset(nowMs: number): void {
     this.#sinceMs = nowMs
     this.#failures.clear()
+    if (this.#writes?.latest.isOfLoad !== true) this.#writes = undefined
     this.#hasRead = false
     this.#hasWritten = false
     this.#isClientServed.clear()
@@ -111,7 +114,7 @@ export class OperationEvidence {
     else if (isOfLoad === true) this.#consecutive = extended(this.#consecutive, operation)
     const isWrite = kind === 'writes' || isReadOnly === false
     if (isWrite && error === null) this.#writes = undefined
-    else if (isWrite && !isServed && isOfLoad === true) this.#writes = extended(this.#writes, operation)
+    else if (isWrite && !isServed && (isOfLoad === true || this.#isTypedOutage(operation))) this.#writes = extended(this.#writes, operation)
     if (startMs < this.#sinceMs) return
     if (isServed) {
       this.#failures.delete(kind)
@@ -124,9 +127,18 @@ export class OperationEvidence {
       this.#failedClients.add(client)
       if (kind !== 'writes') this.#isClientServed.set(client, false)
       this.#failures.set(kind, extended(this.#failures.get(kind), operation))
-      this.#frequent = extended(this.#frequent, operation)
+      this.#frequent = extended(this.#frequent, operation, true)
       if (this.#frequent.count === 1) this.#servedMeanwhile = 0
     }
+  }
+
+  #isTypedOutage(operation: FinishedOperation): boolean {
+    return operation.startMs >= this.#sinceMs && isUnserved(operation) && isOutageCode(operation.error)
+  }
+
+  /** Whether an operation of the client has failed since the latest change. */
+  hasFailed(client: string): boolean {
+    return this.#failedClients.has(client)
   }
 
   /** Whether the client's latest operation was served; undefined if none tells. A failed write does not, since reads may still work. */
@@ -165,8 +177,11 @@ export class OperationEvidence {
     const isRecent = ({ latest }: FailureRun): boolean => nowMs - latest.endMs < EXPIRY_MS + (hasLoad ? latest.endMs - latest.startMs : 0)
     const lasts = ({ startMs, latest }: FailureRun): boolean => latest.endMs - startMs >= MIN_FAILING_MS
     const all = this.#consecutive
+    const isLong = ({ startMs, count, latest }: FailureRun): boolean => count >= MIN_REPEATS && latest.endMs - startMs >= OUTAGE_MS
+    const isCurrent = (run: FailureRun): boolean =>
+      hasLoad ? isRecent(run) : run.latest.startMs >= this.#sinceMs && nowMs - run.latest.endMs < (hasFaults ? OUTAGE_MS : EXPIRY_MS)
     const isOutage = (run: FailureRun): boolean =>
-      hasLoad && run.count >= (hasProbe ? OUTAGE_FAILURES : MIN_REPEATS) && lasts(run) && isRecent(run)
+      isCurrent(run) && (isLong(run) || (hasLoad && run.count >= (hasProbe ? OUTAGE_FAILURES : MIN_REPEATS) && lasts(run)))
     if (all !== undefined && isOutage(all)) return { state: 'unhealthy', why: `all of the latest requests failed (${all.latest.error})` }
     const writes = this.#writes
     if (writes !== undefined && isOutage(writes))
@@ -174,7 +189,10 @@ export class OperationEvidence {
     const lasting = [...this.#failures].filter(([kind, run]) => {
       const isOwn = run.latest.f !== 'get' && kind !== 'writes'
       const needed = !isOutageCode(run.latest.error) ? MIN_REPEATS : isOwn && !hasFaults ? MIN_TIMEOUTS : 1
-      return (areExpected || (lasts(run) && Math.max(run.count, all?.count ?? 0) >= needed)) && (hasFaults || isRecent(run))
+      const isRepeated = run.latest.isOfLoad !== true && run.count >= MIN_REPEATS
+      const keepsFailing = isRepeated || (lasts(run) && Math.max(run.count, all?.count ?? 0) >= needed)
+      // A mode's own operation may be refused by design, but a `put` or `get` is not.
+      return (areExpected || keepsFailing) && (hasFaults || isRecent(run) || (isRepeated && !isOwn))
     })
     const [first] = lasting
     if (first !== undefined)
@@ -191,8 +209,8 @@ export class OperationEvidence {
   }
 }
 
-/** A failure that began long after the previous one starts a new run. */
-function extended(run: FailureRun | undefined, latest: FinishedOperation): FailureRun {
-  if (run !== undefined && latest.startMs - run.latest.endMs < EXPIRY_MS) return { ...run, count: run.count + 1, latest }
+/** With `endsAtPause`, a failure that began long after the previous one starts a new run. A person may pause for any time. */
+function extended(run: FailureRun | undefined, latest: FinishedOperation, endsAtPause = latest.isOfLoad === true): FailureRun {
+  if (run !== undefined && !(endsAtPause && latest.startMs - run.latest.endMs >= EXPIRY_MS)) return { ...run, count: run.count + 1, latest }
   return { startMs: latest.startMs, firstEndMs: latest.endMs, count: 1, latest }
 }

@@ -65,10 +65,16 @@ export function classifyNodes(view: ProbeView): ProbedHealth {
     if (unreachable.length < helpers.length) return { state: 'degraded', why }
     return { state: 'unhealthy', why: `${why}: no node is reachable` }
   }
-  if (silent.length > 0) return { state: 'degraded', why: explainSilence(silent, concern) }
+  if (silent.length > 0) {
+    const cause = causeOfSilence(silent, concern)
+    return cause === undefined
+      ? { state: 'degraded', why: `the probe fails through ${abbreviateIds(silent)}`, silent }
+      : { state: 'degraded', why: cause }
+  }
   if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }
   // While the nodes' state is unclear, as during an election, recent replies do not prove that the cluster has recovered.
-  const doubt = concern.kind === 'unclear' || unproven.length > 0 ? explainSilence(unproven, concern, 'waits for') : undefined
+  const isInDoubt = concern.kind === 'unclear' || unproven.length > 0
+  const doubt = isInDoubt ? (causeOfSilence(unproven, concern) ?? `the probe waits for ${abbreviateIds(unproven)}`) : undefined
   return { state: 'healthy', why: members.length === 1 ? 'the only node answers' : `all ${members.length} nodes answer`, doubt }
 }
 
@@ -98,14 +104,10 @@ export function classifyService({ areAllNodesDown, isServed, isProven, awaitsHel
   return { state: 'healthy', why: `all processes are up; ${note}`, note }
 }
 
-/**
- * Explains why nodes do not answer, normally by naming them. If the mode reports a cause that lies elsewhere, such as an election, returns
- * that instead.
- */
-function explainSilence(silent: readonly EndpointId[], concern: HealthConcern, verb = 'fails through'): string {
-  const message = `the probe ${verb} ${abbreviateIds(silent)}`
-  if (concern.kind === 'none') return concern.settling ?? message
+/** Returns what the mode reports, if that lies elsewhere than in the silent nodes, as an election does. */
+function causeOfSilence(silent: readonly EndpointId[], concern: HealthConcern): string | undefined {
+  if (concern.kind === 'none') return concern.settling
   if (concern.kind === 'unclear') return concern.why
   const { nodes, why } = concern
-  return nodes === undefined || silent.every((id) => nodes.includes(id)) ? message : why
+  return nodes === undefined || silent.every((id) => nodes.includes(id)) ? undefined : why
 }

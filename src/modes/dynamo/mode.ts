@@ -97,10 +97,11 @@ export const dynamo: MachineMode = {
         breaksLink: true,
       },
     ],
-    // With `durability=one`, W replicas can acknowledge a write before the one that syncs it.
     awaitedSyncs: (given) => {
       const { durability, n, w } = parseDynamoOptions(given)
-      if (durability !== 'all') return 'none'
+      if (durability === 'buffered') return 'none'
+      // Only one replica syncs, and with W < N the others can acknowledge a write before it.
+      if (durability === 'one') return w < n ? 'none' : undefined
       // No fallback node stands in for the coordinator, so with W = N it needs its own disk even in a sloppy quorum.
       return w >= n ? 'all' : 'quorum'
     },

@@ -11,7 +11,21 @@ import { activeMonitor, asPrimaryNodeStatus } from './view.ts'
 
 export function predictPrimaryHealth(view: FaultView): PredictedHealth {
   const predicted = predictFromRoleMap(view)
+  const wait = predicted.state === 'degraded' ? describeLongWait(view) : null
+  if (wait !== null) return { ...unhealthy(view, wait), uncertain: true, writes: 'none' }
   return dependsOnLeadingMonitor(view) ? { ...predicted, uncertain: true } : predicted
+}
+
+/** Says what the writes wait for until the monitor changes the role map, if that takes longer than a client waits. Otherwise null. */
+function describeLongWait(view: FaultView): string | null {
+  const { silenceUs, leaseUs, replication } = parsePrimaryOptions(view.settings)
+  const { primary, backups } = newestMap(view)
+  const isLong = (us: number): boolean => Number.isFinite(us) && us > DEFAULT_OPERATION_TIMEOUT_MS * 1_000
+  if (primary === null) return null
+  const lost = replication === 'sync' ? backups.filter((id) => !view.isUp(id) || !view.isLinked(id, primary)) : []
+  const isPrimaryLost = !view.isUp(primary) || (lost.length > 0 && !hasMonitor(view, primary))
+  if (isPrimaryLost) return isLong(silenceUs) || isLong(leaseUs) ? `the monitor has not replaced ${primary} yet` : null
+  return lost.length > 0 && isLong(silenceUs) ? `the monitor has not removed ${abbreviateIds(lost)} yet` : null
 }
 
 /** Whether a running server is linked with only some of the monitors. Only the one that leads counts, and that can change. */

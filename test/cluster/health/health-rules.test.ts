@@ -5,7 +5,7 @@ const STATES = ['healthy', 'degraded', 'unhealthy']
 const CALM = { failure: null, clients: null, readsSucceed: false, probe: { state: 'healthy', why: 'probe' }, previous: 'healthy' }
 
 test.each(STATES)('a known failure rules out healthy after %s', (previous) => {
-  expect(judgeHealth({ ...CALM, previous, failure: 'failure' })).toEqual({ state: 'degraded', why: 'failure' })
+  expect(judgeHealth({ ...CALM, previous, failure: { why: 'failure', ids: ['n1'] } })).toEqual({ state: 'degraded', why: 'failure' })
 })
 
 test.each(['degraded', 'unhealthy'])('clients that are %s overrule an answered probe', (state) => {
@@ -20,4 +20,10 @@ test('a silent probe is not the reason for an outage in which clients read', () 
 test('a doubt delays the return to healthy, but does not end it', () => {
   const probe = { ...CALM.probe, doubt: 'doubt' }
   expect(STATES.map((previous) => judgeHealth({ ...CALM, probe, previous }).state)).toEqual(['healthy', 'degraded', 'degraded'])
+})
+
+test('a failure is the reason for silent nodes only if it explains them all', () => {
+  const whyWith = (silent) =>
+    judgeHealth({ ...CALM, failure: { why: 'failure', ids: ['n1'] }, probe: { state: 'degraded', why: 'probe', silent } }).why
+  expect([['n1'], ['n1', 'n2']].map(whyWith)).toEqual(['failure', 'probe'])
 })

@@ -25,8 +25,16 @@ test.each([
   expect(stateAfter(outcomes)).toBe(state)
 })
 
-test('typed refusals count only if they follow each other', () => {
-  expect([11, 30].map((pause) => stateAfter(`${' '.repeat(pause)}x`.repeat(3), false))).toEqual(['degraded', 'healthy'])
+test('three typed refusals count at any pace, unless a success comes between them', () => {
+  const outcomes = ['xxx', `${' '.repeat(30)}x`.repeat(3), 'xx', 'xx.x']
+  expect(outcomes.map((each) => stateAfter(each, false))).toEqual(['degraded', 'degraded', 'healthy', 'healthy'])
+})
+
+test('three typed writes that time out are an outage, but only for a while', () => {
+  const evidence = new OperationEvidence()
+  for (const startMs of [0, 3_000, 6_000]) evidence.add({ f: 'put', error: 'timeout', timeoutMs: 3_000, startMs, endMs: startMs + 3_000 })
+  const stateAt = (nowMs) => evidence.limit({ nowMs, hasFaults: true, hasLoad: false, hasProbe: true, areExpected: true })?.state
+  expect([9_000, 15_000].map(stateAt)).toEqual(['unhealthy', 'degraded'])
 })
 
 test.each([

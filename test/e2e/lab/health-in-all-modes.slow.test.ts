@@ -46,6 +46,10 @@ test.each([
   ['mode: gfs', 'append log a; disk all full; expect unhealthy within 10ms'],
   ['mode: bayou', 'book m 10 11; disk n1 full; expect degraded for 3s'],
   ['mode: sharded', 'put a 1; drain g2; kill g1; expect unhealthy; expect predicted = unhealthy'],
+  ['mode: raft', 'load start rate=20/s mix=put:100; wait 1s; cut leader | clients; expect unhealthy within 10s for 3s'],
+  ['mode: primary, silence: 8s', 'put a 1; kill primary; expect unhealthy; expect degraded within 15s'],
+  ['mode: memcache', 'put a 1; cut clients | d0; expect not healthy for 3s'],
+  ['mode: dynamo, nodes: 3, w: 3, durability: one', 'put a 1; disk all slow=5s; expect not healthy for 1s'],
   ['mode: raft', 'put a 1; set election=20s-21s; kill leader; wait 12s'],
   ['mode: raft', 'put a 1; always not unhealthy; leave follower; expect healthy for 1s'],
 ])('%s: %s', async (front, commands) => {
