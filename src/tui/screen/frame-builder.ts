@@ -62,19 +62,28 @@ function bodyViewOf({ state: { view, help, answer }, views, dashboard, offers, n
   return views.find(({ digit }) => digit === view)
 }
 
-/** Renders the visible view with the transcript's tail, or else the transcript. `hidden` is as in `transcriptRows`. */
+/** The numbers of transcript rows that are out of sight: those of the newest result above the area, and all below it. */
+interface HiddenRows {
+  readonly above: number
+  readonly below: number
+}
+
+/** Renders the visible view with the transcript's tail, or else the transcript. */
 export function renderBody(
   model: BodyModel,
   layout: ScreenLayout,
   style: Style,
-): Pick<ScreenProps, 'view' | 'transcript'> & { readonly hidden: number } {
+): Pick<ScreenProps, 'view' | 'transcript'> & { readonly hidden: HiddenRows } {
   const { scene, items, nowMs } = model
   const state = viewState(model.state)
   const view = bodyViewOf(model)?.rows(scene, state, layout.view, style) ?? null
   // Every view has the end of the transcript below it, so that the result of the last command stays visible.
-  if (view !== null) return { view, transcript: transcriptRows(items, { back: 0, filter: '', nowMs }, layout.tail, style).rows, hidden: 0 }
-  const { rows, hidden } = transcriptRows(items, { back: state.scroll, filter: state.filter, nowMs }, layout.transcript, style)
-  return { view, transcript: rows, hidden }
+  if (view !== null) {
+    const tail = transcriptRows(items, { back: 0, filter: '', nowMs }, layout.tail, style)
+    return { view, transcript: tail.rows, hidden: { above: 0, below: 0 } }
+  }
+  const { rows, hidden, back } = transcriptRows(items, { back: state.scroll, filter: state.filter, nowMs }, layout.transcript, style)
+  return { view, transcript: rows, hidden: { above: hidden, below: back } }
 }
 
 /** Returns what keys need to select and scroll views. `scrollRange` costs as much as rendering the area, so it runs only to scroll. */
@@ -103,11 +112,12 @@ export function isLongAnswer(item: CommandItem, view: string, layout: ScreenLayo
 /** A scroll offset larger than any transcript. */
 const ALL_ROWS = 1_000_000
 
-/** Returns the tip below the prompt. `hidden` is the number of rows of the newest result that have scrolled off the top. */
-function currentTip({ scene, state, done, guide, offers }: ScreenModel, hidden: number, { ascii }: Style): string {
+/** Returns the tip below the prompt. */
+function currentTip({ scene, state, done, guide, offers }: ScreenModel, { above, below }: HiddenRows, { ascii }: Style): string {
   const { filter } = viewState(state)
   if (filter !== '' && state.focus !== 'filter') return `filter: ${filter} · / edits it, / then Esc clears it`
-  if (hidden > 0) return `${ascii ? '^' : '↑'} ${plural(hidden, 'more row')} above: PgUp`
+  if (below > 0) return `${ascii ? 'v' : '↓'} ${plural(below, 'more row')} below: PgDn`
+  if (above > 0) return `${ascii ? '^' : '↑'} ${plural(above, 'more row')} above: PgUp`
   if (visibleView(state) === NODE_VIEW) return 'PgUp and PgDn scroll · / filters the data and the events'
   if (guide === null) return tipText(scene, done, offers)
   if (state.view === LAB_VIEW || visibleView(state) !== guide.view) return ''

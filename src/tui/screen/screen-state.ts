@@ -146,7 +146,19 @@ export function scrolledRows(state: ScreenState, key: Key, page: number): number
 const GLOBAL_EDITOR_KEYS: readonly string[] = ['ctrl-c', 'ctrl-d', 'ctrl-z', 'ctrl-l']
 
 function edit(state: ScreenState, key: Key, { complete }: KeyContext): ScreenState {
-  return { ...state, editor: reduceKeys(state.editor, [key], complete) }
+  const editor = reduceKeys(state.editor, [key], complete)
+  const hasSubmitted = editor.effects.slice(state.editor.effects.length).some(({ type }) => type === 'submit')
+  // An open answer or a scrolled transcript would hide the result of the new command.
+  return { ...(hasSubmitted ? atNewestRow(withOverlay(state)) : state), editor }
+}
+
+function atNewestRow(state: ScreenState): ScreenState {
+  return withView(state, { scroll: 0 }, LAB_VIEW)
+}
+
+/** Submits the command that a key stands for. The text at the prompt stays. */
+function submitForKey(state: ScreenState, line: string): ScreenState {
+  return { ...atNewestRow(state), editor: withEffect(state.editor, { type: 'submit', line, follows: false }) }
 }
 
 function promptKey(state: ScreenState, key: Key, context: KeyContext): ScreenState {
@@ -164,8 +176,7 @@ function promptKey(state: ScreenState, key: Key, context: KeyContext): ScreenSta
   // Enter was pressed on a suggested command, which looks like typed text. Explain why it does not run.
   if (name === 'enter' && isPromptIdle(state) && context.ghost !== null)
     return { ...state, hint: { text: 'the right arrow accepts the grey suggestion, then Enter runs it', tone: 'dim' } }
-  // Submitting a command closes an open answer, and scrolls the transcript back to its newest row.
-  return edit(name === 'enter' && editor.line !== '' ? withView(withOverlay(state), { scroll: 0 }, LAB_VIEW) : state, key, context)
+  return edit(state, key, context)
 }
 
 function acceptsGhostText({ line, cursor, search }: EditorState, name: string): boolean {
@@ -212,7 +223,7 @@ function globalHotkey(state: ScreenState, char: string, context: KeyContext): Sc
     case '0':
     case '.': {
       const line = timeCommandOf(char, context)
-      return line === null ? null : { ...state, editor: withEffect(state.editor, { type: 'submit', line, follows: false }) }
+      return line === null ? null : submitForKey(state, line)
     }
     default:
       return null
@@ -311,8 +322,7 @@ export function commitHotkey(state: ScreenState): ScreenState {
   const command = state.letter?.command ?? null
   const current = { ...state, letter: null }
   if (command === null) return current
-  const editor = withEffect(current.editor, { type: 'submit', line: command, follows: false })
-  return { ...withView(current, { scroll: 0 }, LAB_VIEW), hint: null, editor }
+  return { ...submitForKey(current, command), hint: null }
 }
 
 function nodeHotkey(state: ScreenState, char: string, context: KeyContext): ScreenState {

@@ -222,6 +222,20 @@ describe('scrolling', () => {
     expect(viewState(type('2\x1b[5~', undefined, { scrollRange: reach })).scroll).toBe(0)
   })
 
+  it.each([
+    ['a paste', '\x1b[200~put x 1\nget x\n\x1b[201~'],
+    ['a paste while a node is selected', '\x1b[200~get x\n\x1b[201~', 'nodes' as const],
+    ['a key that changes the speed', '-'],
+  ])('%s resets the scroll position', (_, keys, focus: ScreenState['focus'] = 'prompt') => {
+    expect(viewState(type(keys, { ...type('\x1b[5~'), focus }, { speed: 1 })).scroll).toBe(0)
+  })
+
+  it('a paste closes an open answer only if it submits a line', () => {
+    const open: ScreenState = { ...initialScreenState([]), answer: { type: 'command', line: 'check', sinceMs: 0, outcome: null } }
+    expect(type('\x1b[200~get x\n\x1b[201~', open).answer).toBeNull()
+    expect(type('\x1b[200~get x\x1b[201~', open).answer).toBe(open.answer)
+  })
+
   it('submitting a command resets the scroll position', () => {
     expect(viewState(type('get x\r', type('\x1b[5~'))).scroll).toBe(0)
   })

@@ -7,7 +7,7 @@ import widestRow from '../../../src/tui/render/cached-widest-line.ts'
 import RowOutput from '../../../src/tui/render/fast-ink-output.ts'
 import { buildFrame, type ScreenModel } from '../../../src/tui/screen/frame-builder.ts'
 import { Screen } from '../../../src/tui/screen/Screen.tsx'
-import { initialScreenState } from '../../../src/tui/screen/screen-state.ts'
+import { initialScreenState, withView } from '../../../src/tui/screen/screen-state.ts'
 import { views } from '../../../src/tui/views/registry.ts'
 import { healthyScene, ok } from '../fake-lab.ts'
 
@@ -53,6 +53,13 @@ describe('the screen', () => {
     expect(rows[22]).toBe('❯ put city Oslo  → ok  n4 4 ms')
     expect(rows[23]).toBe('❯ put city Oslo')
     expect(rows[25]).toMatch(/^ \? help {2}Esc nodes {2}1-6 views {2}ctrl-d quits/)
+  })
+
+  it('counts the rows below a scrolled transcript', () => {
+    const items = Array.from({ length: 40 }, (_, at) => ({ type: 'note', text: `note ${at}` }) as const)
+    const state = withView(initialScreenState([]), { scroll: 7 })
+    expect(drawn(model(healthyScene, { items, state }))[24]).toMatch(/↓ 7 /)
+    expect(drawn(model(healthyScene, { items }))[24]).not.toMatch(/↓/)
   })
 
   it('a view replaces the body and keeps the newest answer visible', () => {
