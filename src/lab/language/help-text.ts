@@ -8,6 +8,7 @@ import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
 import { builtInName, commandsOf, hasCommand } from './commands/command-table.ts'
 import { faultRefusal } from './commands/refused-faults.ts'
 import { type CourseTerm, findTerm, NO_LESSON } from './glossary-entry.ts'
+import { HEALTH_HELP, HEALTH_TOPIC } from './health-help.ts'
 import { OPTIONS_HEADING, SETTING_HEADING, wrapHelpLine } from './help-layout.ts'
 import { describePlaceholders, formatOption, longValueLists } from './help-placeholders.ts'
 import { offeredCommands, offersAll } from './offers.ts'
@@ -28,7 +29,7 @@ export type HelpResult =
 
 /** The topic that lists every command. */
 export const ALL_COMMANDS = 'all'
-const OTHER_TOPICS = [ALL_COMMANDS, 'settings', 'expect', 'sets', 'faults', 'words'] as const
+const OTHER_TOPICS = [ALL_COMMANDS, 'settings', 'expect', 'sets', 'faults', 'words', HEALTH_TOPIC] as const
 const FAULT_GROUPS: readonly string[] = ['processes', 'network', 'clock and disk', 'chaos and load']
 /** Topics whose help pages exist only in the TUI. */
 const SCREEN_TOPICS: readonly string[] = ['keys', 'signs', 'views']
@@ -84,8 +85,9 @@ function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResu
   if (lines.length > 0) return { ok: true, lines: [...lines, ...settingLinesFor(word, context)] }
   if (setting.length > 0) return { ok: true, lines: settingsHelp(setting) }
   const subjects = subjectsNamed(word, context.mode)
-  if (subjects.length === 0) return unknownTopic(word, context)
-  return { ok: true, lines: [...subjects, '  the command "expect" tests this; see "help expect"'] }
+  if (subjects.length > 0) return { ok: true, lines: [...subjects, '  the command "expect" tests this; see "help expect"'] }
+  // This page comes last, because a user's protocol may have its own meaning for the word.
+  return word === HEALTH_TOPIC ? { ok: true, lines: HEALTH_HELP } : unknownTopic(word, context)
 }
 
 /**

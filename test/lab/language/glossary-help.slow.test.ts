@@ -53,6 +53,10 @@ test.each(['probe', 'can lose', 'verdict', 'final reads'])('has help on "%s", wh
   expect(lines(word)[0]).toMatch(new RegExp(`^${word}: `))
 })
 
+test('"help health" has three rules in every mode', () => {
+  for (const mode of modes) expect(lines('health', mode).filter((line) => /^ +\d\. /.test(line))).toHaveLength(3)
+})
+
 test('a check that shares its name with a setting shows the setting too, in any mode', () => {
   for (const mode of modes) expect(lines('tables', mode)).toContainEqual(expect.stringMatching(/^ +tables=none /))
 })
