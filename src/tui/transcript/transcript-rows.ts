@@ -186,9 +186,9 @@ function commandRows(item: CommandItem, nowMs: number, columns: number, style: S
   const tail = aside === '' ? [] : [span(`  ${aside}`, 'dim')]
   const below = (texts: readonly string[], textTone: Tone): readonly StyledRow[] =>
     wrapToRows(texts, columns - 2, textTone).map((row) => [span('  '), ...row])
-  // The note on a failed request may be its only explanation, so it must not be cut off.
-  const hasReason = outcome.type === 'answer' && outcome.answer.status !== 'ok' && outcome.answer.note !== undefined
-  if (hasReason && rowWidth([...head, ...tail]) > columns) return limitRows([head, ...below(lines, tone), ...below([aside], 'dim')])
+  // A note may be the only explanation of an answer, so it must not be cut off.
+  const hasNote = outcome.type === 'answer' && outcome.answer.note !== undefined
+  if (hasNote && rowWidth([...head, ...tail]) > columns) return limitRows([head, ...below(lines, tone), ...below([aside], 'dim')])
   if (only !== null) {
     const oneRow = [...head, arrow, span(only, tone), ...tail]
     if (rowWidth(oneRow) <= columns) return [oneRow]

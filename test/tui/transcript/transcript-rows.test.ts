@@ -81,6 +81,13 @@ describe('a command', () => {
     ])
   })
 
+  it('a note that does not fit beside the command is wrapped below the answer', () => {
+    const note = 'a long remark '.repeat(8).trim()
+    const drawn = rows([command('sleep 2', answer({ note }))])
+    expect(drawn.every((row) => row.length <= 80)).toBe(true)
+    expect(drawn.map((row) => row.trim()).join(' ')).toContain(note)
+  })
+
   it('a table keeps its rows', () => {
     expect(rows([command('nodes', answer({ value: 'n1  live\nn2  dead' }))])).toEqual(['❯ nodes  4 ms', '  n1  live', '  n2  dead'])
   })
