@@ -73,7 +73,7 @@ export function exitSummaryOf(
 /** Returns the summary lines: session activity, verdict, and the commands to replay and rerun the session. */
 export function exitSummaryLines({ counts, scene, nowMs, run, setup, judged, again, where = '' }: ExitSummaryInput): readonly string[] {
   const state = isStarting(scene) ? null : (scene.observed?.state ?? null)
-  const shortStatus = `${scene.timing === undefined ? '' : 'simulated: '}${describeActivity(counts, nowMs)}; ended ${state ?? 'starting'}`
+  const shortStatus = `${scene.timing === undefined ? '' : 'simulated: '}${describeActivity(counts, nowMs)}; ended ${state ?? 'during startup'}`
   const fullStatus = [shortStatus, ...(state === null ? [] : leaderOrFacts(scene))].join(', ')
   const broken = invariantsNotChecked(scene.invariants, judged).filter(({ holds }) => holds === false)
   const hasViolation = broken.length > 0 || judged.some(({ verdict }) => verdict === 'invalid')

@@ -41,7 +41,7 @@ describe('the summary after a session', () => {
   it('reports a cluster that had no time to answer as starting, not unhealthy', () => {
     const begun = { ...healthyScene, healthTimeline: [{ state: 'unhealthy', fromNs: 0 }], nowNs: 5e8, marks: [] } as const
     const scene = { ...begun, observed: { state: 'unhealthy', why: 'no answer yet', sinceNs: 0 }, leader: null, term: 0 } as const
-    expect(exitSummaryLines({ ...input, scene })[0]).toBe('2 commands (2 ok) in 42 s, 0 faults; ended starting')
+    expect(exitSummaryLines({ ...input, scene })[0]).toBe('2 commands (2 ok) in 42 s, 0 faults; ended during startup')
     expect(exitSummaryLines({ ...input, scene: { ...scene, nowNs: 60e9 } })[0]).toMatch(/ended unhealthy, no leader, term 0$/)
   })
 
