@@ -12,6 +12,7 @@ import { rowWidth, type Span, type Style, type StyledRow, span, type Tone } from
 import { parseRowFilter } from '../views/row-filter.ts'
 import { answerTones, commandErrorText, MAX_COMMAND_CELLS, wrapToRows } from './command-result-rows.ts'
 import { mergedEventText } from './event-merging.ts'
+import { narrowTables } from './narrow-tables.ts'
 import { answerText } from './result-and-event-text.ts'
 import { type CommandItem, type EventItem, isQueuedCommand, type TranscriptItem } from './transcript-items.ts'
 
@@ -180,7 +181,9 @@ function commandRows(item: CommandItem, nowMs: number, columns: number, style: S
     const row = [...head, span('  '), ...waitingSpans(item, nowMs, columns - rowWidth(head) - 2, style)]
     return [row, ...reason.map((part): StyledRow => [span('  '), ...part])]
   }
-  const { lines, tone, aside } = outcomeText(line, outcome)
+  const { lines: wide, tone, aside } = outcomeText(line, outcome)
+  // The spaces in the user's data must stay as they are.
+  const lines = outcome.type === 'answer' && outcome.answer.isReport === true ? narrowTables(wide, columns - 2) : wide
   const only = lines.length === 1 ? (lines[0] ?? '') : null
   const arrow = span(`  ${glyphFor('answer', style)} `, 'dim')
   const tail = aside === '' ? [] : [span(`  ${aside}`, 'dim')]

@@ -92,6 +92,24 @@ describe('a command', () => {
     expect(rows([command('nodes', answer({ value: 'n1  live\nn2  dead' }))])).toEqual(['❯ nodes  4 ms', '  n1  live', '  n2  dead'])
   })
 
+  describe('a table that is too wide', () => {
+    const value = ['2 nodes', 'node  state  last  stored on', 'n1    live     12  東京', 'n2    dead      -'].join('\n')
+    const drawn = (columns: number) => rows([command('nodes', answer({ value, isReport: true }))], { columns }).slice(1)
+
+    it('gets narrower gaps if that is enough', () => {
+      expect(drawn(27)).toEqual(['  2 nodes', '  node state last stored on', '  n1   live    12 東京', '  n2   dead     -'])
+    })
+
+    it('is otherwise split into parts that repeat the first column', () => {
+      const parts = ['  node  state  last', '  n1    live     12', '  n2    dead      -', '', '  node  stored on', '  n1    東京', '  n2']
+      expect(drawn(26)).toEqual(['  2 nodes', ...parts])
+    })
+
+    it('is only wrapped if it is the output of a program', () => {
+      expect(rows([command('exec ./table', answer({ value }))], { columns: 27 })).toContain('  n1    live     12  東京')
+    })
+  })
+
   it('an error names the bad word; a stopped command says whether it may still take effect', () => {
     expect(rows([command('gte city', { type: 'error', error: new BadLine('unknown command "gte", did you mean get?') })])).toEqual([
       '❯ gte city  → unknown command "gte", did you mean get?',
