@@ -11,6 +11,7 @@ import { leaderLabelsOf } from '../protocol/leader-labels.ts'
 import type { Exercised } from '../report/exercised.ts'
 import { CleanupStack } from '../util/cleanup-stack.ts'
 import { messageOf } from '../util/error-message.ts'
+import { commandHintForAnyFolder } from '../util/io/command-hint.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
 import { Semaphore } from '../util/io/semaphore.ts'
 import type { Answer, LabEvent, LineOutcome } from './answer-types.ts'
@@ -162,6 +163,7 @@ export class Lab implements LabPort {
       checkers: [...checkCatalog.values()],
       courseTerms: this.services.course?.terms ?? [],
       offers: this.offers,
+      shellHint: commandHintForAnyFolder,
     }
   }
 

@@ -52,7 +52,7 @@ const SYNONYMS_BY_COMMAND: Readonly<Record<string, readonly string[]>> = {
   'link S corrupt=10%': ['corrupt'],
   'link S rate=1mbit': ['throttle', 'bandwidth'],
   'link clear': ['fast', 'toxic remove', 'toxic delete', 'link reset', 'link ok', 'link off', 'clear links', 'clear link', 'tc qdisc del'],
-  clock: ['skew', 'bump-clock', 'clock-skew', 'clock skew'],
+  clock: ['skew', 'bump-clock', 'bump-time', 'clock-skew', 'clock skew'],
   'clock S drift=1%': ['drift'],
   'clock all ok': ['reset-clock', 'clock reset'],
   'disk S full': ['fill', 'fill disk', 'disk full', 'enospc'],
@@ -80,7 +80,19 @@ const SYNONYMS_BY_COMMAND: Readonly<Record<string, readonly string[]>> = {
     'describe',
     'inspect',
   ],
-  status: ['leader', 'leaders', 'health', 'info', 'state', 'cluster', 'cluster-info', 'faults', 'endpoint status', 'endpoint health'],
+  status: [
+    'leader',
+    'leaders',
+    'who',
+    'health',
+    'info',
+    'state',
+    'cluster',
+    'cluster-info',
+    'faults',
+    'endpoint status',
+    'endpoint health',
+  ],
   metrics: ['stats'],
   events: ['get events'],
   ops: ['history'],
@@ -91,6 +103,7 @@ const SYNONYMS_BY_COMMAND: Readonly<Record<string, readonly string[]>> = {
   step: ['next'],
   'speed 1': ['continue'],
   transfer: ['elect', 'move-leader'],
+  join: ['add node', 'add server', 'add member', 'member add'],
   leave: ['unjoin', 'decommission', 'drain'],
   learn: ['tutorial', 'tutorials', 'tour', 'lesson', 'lessons', 'course', 'demo', 'guide', 'intro'],
   help: ['man', 'h', '?', '-h', '--help', 'commands', 'usage'],
@@ -114,8 +127,8 @@ export function commandMeantBy(phrase: string): string | undefined {
 }
 
 /** Returns what to do instead of typing a word for which no single line can be suggested. */
-export function adviceInsteadOfCommand(word: string): string | undefined {
-  if (SHELL_COMMANDS.includes(word)) return `In another terminal, run: splitbrain ${word}`
+export function adviceInsteadOfCommand(word: string, shellHint = (command: string): string => command): string | undefined {
+  if (SHELL_COMMANDS.includes(word)) return `In another terminal, run: ${shellHint(`splitbrain ${word}`)}`
   if (word === 'mode') return 'To start a cluster in another mode, type: reset mode=NAME'
   return word === 'clear' ? 'To end all faults, type "recover". To redraw the screen, press ctrl-l' : undefined
 }

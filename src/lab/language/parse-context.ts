@@ -25,6 +25,8 @@ export interface LanguageContext {
   readonly courseTerms?: readonly CourseTerm[]
   /** If omitted, help and completion offer everything. */
   readonly offers?: Offers
+  /** Rewrites a `splitbrain` command so that it works in another terminal. If omitted, the command is suggested as it is. */
+  readonly shellHint?: (command: string) => string
 }
 
 export interface CheckDescription {

@@ -67,7 +67,10 @@ describe('bad input', () => {
       'column 13: missing link fault; give one or more of delay=, jitter=, shape=, loss=, dup=, reorder=, corrupt=, rate=. Did you mean link n1 | n2 delay=50ms?',
     ],
     // Clock and disk.
-    ['clock n1', 'column 9: a clock offset is missing. Usage: clock S +60s, or clock S drift=1%, or clock S ok'],
+    [
+      'clock n1',
+      'column 9: a clock offset is missing. Usage: clock S +60s, or clock S drift=1%, or clock S ok. Did you mean clock n1 +60s?',
+    ],
     ['clock n1 60s', 'column 10: unknown node or set "60s". Did you mean clock n1 +60s?'],
     ['clock n1 +60', 'column 10: "+60" is not a clock offset; write +60s or -250ms. Did you mean clock n1 +60s?'],
     ['disk n2 slow', 'column 9: disk has no fault "slow"; type: disk n2 slow=200ms'],
@@ -122,7 +125,10 @@ describe('bad input', () => {
     ['set elction=1-2', 'column 5: unknown setting elction. Did you mean set election=1-2?'],
     ['set election=600-300', 'column 14: election takes two durations, low first, like 300-600 or 300ms-600ms, not "600-300"'],
     ['set pre-vote=maybe', 'column 14: pre-vote must be on or off, not "maybe"'],
-    ['set sync=never', 'column 5: the setting "sync" cannot change while the cluster runs. Did you mean reset sync=never?'],
+    [
+      'set sync=never',
+      'column 5: the setting "sync" cannot change while the cluster runs. "reset" starts a new cluster, and the data is lost. Did you mean reset sync=never?',
+    ],
     ['set city Oslo', 'column 5: "set" changes settings, as in set NAME=VALUE. To store a value, use "put". Did you mean put city Oslo?'],
     ['set', 'column 4: missing setting: write set NAME=VALUE. Type "help settings" to list the settings'],
     ['reset preset=papr', 'column 14: preset must be default, paper or fast, not "papr". Did you mean reset preset=paper?'],

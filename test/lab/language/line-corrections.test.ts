@@ -53,6 +53,17 @@ test.each([
   ['kubectl delete pod/n1', 'kill n1'],
   ['kubectl scale --replicas=7', 'reset nodes=7'],
   ['toxiproxy-cli toxic add -t latency -a latency=100 n1', 'link n1 | rest delay=100ms'],
+  ['kill --help', 'help kill'],
+  ['kill n1 -h', 'help kill'],
+  ['status --help', 'help status'],
+  ['add node', 'join n6'],
+  ['add node n7', 'join n7'],
+  ['who is leader', 'status'],
+  ['who is the leader?', 'status'],
+  ['bump-time n1', 'clock n1 +60s'],
+  ['bump-time n1 5s', 'clock n1 +5s'],
+  ['load 10 for 2s', 'load start clients=10 for=2s'],
+  ['load 50/s', 'load start rate=50/s'],
   [':partition-random-halves', 'partition halves'],
 ])('"%s" gets the suggestion "%s", which parses', (line, suggestion) => {
   expect(suggestionFor(line)).toBe(suggestion)
@@ -61,6 +72,22 @@ test.each([
 
 test.each(['after 1s sleep 2s', 'sleep n9 5s', 'put color # later'])('"%s" gets no suggestion, since none would parse', (line) => {
   expect(suggestionFor(line)).toBeUndefined()
+})
+
+test.each([
+  ['scale 7', true],
+  ['kubectl scale --replicas=7', true],
+  ['dynamo', true],
+  ['reset 7', false],
+])('the suggestion of "reset" for "%s" warns about the data: %s', (line, warns) => {
+  const result = parseLine(line, five)
+  expect(!result.ok && result.error.message.includes('data is lost')).toBe(warns)
+})
+
+test('a command for another terminal is written as the host says, with its whole path', () => {
+  const program = `node ${'/folder'.repeat(10)}/splitbrain.js`
+  const result = parseLine('top', { ...five, shellHint: (command) => command.replace('splitbrain', program) })
+  expect(result).toMatchObject({ error: { message: expect.stringContaining(`${program} top`) } })
 })
 
 test('any way to say a fault on a node gets a line that parses, with that node and duration', () => {

@@ -30,7 +30,10 @@ const RULES: readonly Rule[] = [
   keyAndValue,
   withoutFillerWords,
   linkSides,
+  loadAmount,
   missingStart,
+  missingOffset,
+  missingNewNode,
   singleEquals,
   withoutFlags,
   withoutArguments,
@@ -230,10 +233,32 @@ function linkSides(command: RefusedCommand): Guess | null {
   return withArgs(command, [...nodes, '|', spec.name === 'heal' ? 'rest clients' : 'rest', ...options])
 }
 
+/** Rewrites `load 10` and `load start 50/s`. */
+function loadAmount(command: RefusedCommand): Guess | null {
+  if (command.spec.name !== 'load') return null
+  const changed = command.args.map((word) => word.replace(/^\d+$/, 'clients=$&').replace(/^\d+\/s$/, 'rate=$&'))
+  return withArgs(command, changed)
+}
+
 /** Rewrites `load` and `chaos every=1s`. */
 function missingStart(command: RefusedCommand): Guess | null {
   const { spec, args } = command
   return spec.args[0]?.choices?.includes('start') === true && args.every(isOptionWord) ? withArgs(command, ['start', ...args]) : null
+}
+
+/** Completes `clock n1` with an example. */
+function missingOffset(command: RefusedCommand): Guess | null {
+  const { spec, args, context } = command
+  const hasOnlyNodes = args.length > 0 && args.every((word) => !NUMBER.test(word) && isNodeWord(word, context))
+  return hasOnlyNodes && spec.args.some(({ kind }) => kind === 'skew') ? withArgs(command, [...args, '+60s']) : null
+}
+
+/** Completes `join` with the name that follows the cluster's highest. */
+function missingNewNode(command: RefusedCommand): Guess | null {
+  const { spec, args, context } = command
+  if (spec.name !== 'join' || context.nodes === undefined || !args.every(isOptionWord)) return null
+  const numbers = context.nodes.map((id) => Number(/^n(\d+)$/.exec(id)?.[1] ?? 0))
+  return withArgs(command, [`n${Math.max(0, ...numbers) + 1}`, ...args])
 }
 
 /** Rewrites `expect leader == n1`. */

@@ -11,13 +11,16 @@ const TOOLS = [
   ...['toxiproxy', 'toxiproxy-cli', 'blockade', 'pumba', 'nemesis', 'jepsen', 'etcdctl', 'redis-cli', 'show', 'inject', 'use', 'switch'],
 ]
 const LONGEST_SYNONYM = 3
+const HELP_FLAGS = ['--help', '-h']
 
 export function commandGuesses(words: readonly string[], commands: readonly CommandSpec[], context: LanguageContext): readonly Guess[] {
   const [first = '', second = '', ...more] = words
   const isCommand = (word: string): boolean => commands.some(({ name }) => name === word)
   // `stop load` and `n1 kill` have their command second.
   const isReversed = isCommand(second) && (isNodeWord(first, context) || takesKeyword(commands, second, first))
+  const asksForHelp = isCommand(first) && words.some((word) => HELP_FLAGS.includes(word))
   return [
+    ...(asksForHelp ? [{ words: ['help', first], message: 'commands take no flags here' }] : []),
     ...(isReversed ? [{ words: [second, first, ...more] }] : []),
     ...synonymGuesses(words, isCommand(first) ? 2 : 1, context),
     ...(TOOLS.includes(first) && second !== '' && !isCommand(first) ? toolGuesses(words.slice(1), context) : []),
@@ -59,6 +62,8 @@ function synonymGuesses(words: readonly string[], fewestWords: number, context: 
   const nodes = args.filter((word) => isNodeWord(word, context))
   // `delete n1` is about a node, and not about a key of that name.
   if (head[0] === 'del' && nodes.length > 0) return [{ words: ['kill', ...nodes] }]
+  // The parser's message for `add node` is about the addition of numbers.
+  if (head[0] === 'join') return [{ words: [...head, ...args], message: '"join" adds a node to the cluster' }]
   // Another tool's command has words that mean nothing here, such as the name of a network.
   const known = args
     .map((word) => word.replace(/^--(?:replicas=|(?=[a-z]+=))/, ''))

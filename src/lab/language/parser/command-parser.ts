@@ -14,6 +14,7 @@ import { normalizeKeywords } from './keywords-to-ascii.ts'
 import { findCorrection } from './line-corrections.ts'
 import {
   describeProblemWithoutColumn,
+  LanguageError,
   type ParseOutcome,
   type ParseProblem,
   reject,
@@ -113,8 +114,9 @@ function unknownCommand(name: string, column: number, context: LanguageContext):
     commandRefusal(mode, name) ?? otherModeHint(context, name, (other) => hasCommand(other, name), instead, modesSharing(name))
   if (elsewhere !== undefined) rejectUnavailable(elsewhere, column)
   if (isOperation(name)) reject(`${name} is not a command of ${mode.name}`, column)
-  const advice = adviceInsteadOfCommand(name.toLowerCase())
-  if (advice !== undefined) rejectDefinitely(`unknown command ${name}. ${advice}`, column)
+  const advice = adviceInsteadOfCommand(name.toLowerCase(), context.shellHint)
+  // `rejectDefinitely` shortens long words, which would break the path in a shell command.
+  if (advice !== undefined) throw new LanguageError({ message: `unknown command ${name}. ${advice}`, column, never: true })
   const names = commandsOf(context.mode).map((spec) => spec.name)
   const near = nearestCommand(name, names)
   rejectDefinitely(`unknown command ${abbreviate(name)}${near === undefined ? '; type help for a list' : ''}`, column, near)

@@ -41,7 +41,15 @@ export function findCorrection(text: string, problem: ParseProblem, grammar: Gra
     }
     return undefined
   }
-  return search(text, problem, MAX_GUESSES_IN_A_ROW)
+  const correction = search(text, problem, MAX_GUESSES_IN_A_ROW)
+  return correction && withResetWarning(text, correction)
+}
+
+/** Someone who typed another word, such as `scale`, expects the data to stay. */
+function withResetWarning(text: string, { message, nearest }: Correction): Correction {
+  const isReset = (line: string): boolean => /^\s*reset\b/.test(line)
+  if (!isReset(nearest) || isReset(text)) return { message, nearest }
+  return { message: `${message}. "reset" starts a new cluster, and the data is lost`, nearest }
 }
 
 /** Returns the lines that one guess makes of a refused line, the most likely first. They need not parse. */
