@@ -36,9 +36,24 @@ export function withHealthTermsOf020(line: string): string {
     .replace(/\bwrites should fail:/, 'writes fail:')
 }
 
+/** The help of version 0.4.0 defined the health by the probe alone. */
+const HEALTH_DEFINITIONS: readonly (readonly [now: string, before: string])[] = [
+  [
+    'nothing has failed (degraded: something has, but the store still serves; unhealthy: it does not)',
+    'the store answers through every node (degraded: only some nodes; unhealthy: no node)',
+  ],
+  [
+    'a node, a link or a disk has failed, or some requests do, but the store still serves',
+    'the store still answers, but not through every node, or a part of it is in trouble',
+  ],
+  ['nothing in the cluster has failed (observed)', 'the cluster answers through every node (observed)'],
+  ['something has failed, but the cluster serves (observed)', 'the cluster answers through only some nodes (observed)'],
+  ['the cluster does not serve (observed)', 'the cluster answers through no node (observed)'],
+]
+
 /** Version 0.4.0 spoke of clients where only the probe had asked, and did not name the ends of a cut link. */
 export function withHealthReasonsOf040(line: string): readonly string[] {
-  const common = line
+  const common = HEALTH_DEFINITIONS.reduce((text, [now, before]) => text.replace(now, before), line)
     .replace(/\bthe probe fails through\b/, 'no answer through')
     .replace(/\bthe probe waits for\b/, 'no answer yet through')
     .replace(/\bthe primary gets no answer from\b/, 'the primary cannot reach')

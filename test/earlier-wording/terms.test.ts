@@ -21,6 +21,7 @@ test.each([
   ['observed unhealthy: writes fail: *', 'observed unhealthy: writes should fail: no majority'],
   ['observed degraded: no answer through n3', 'observed degraded: the probe fails through n3'],
   ['observed degraded: no answer through n2 n3', 'observed degraded: n2 n3 are down'],
+  ['unhealthy  the cluster answers through no node (observed)', 'unhealthy  the cluster does not serve (observed)'],
   ['observed unhealthy: no answer through any node in 1 s', 'observed unhealthy: no answer to the probe in 1 s'],
   ['*are up; clients are served', 'observed healthy: all processes are up; the probe is answered'],
   ['*: links are cut; the probe is answered', 'observed degraded: n1 n2 are cut off from n3 n4 n5; the probe is answered'],
