@@ -38,6 +38,15 @@ test('a deliberate bug fails the lab, and all outputs agree on its violation', {
   expect(await violatedProperties([{ settings, steps, isSaved: true }])).toEqual([['passes']])
 })
 
+test('a badge that always says "healthy" violates all three rules of the health', { timeout: LIMIT_MS }, async () => {
+  const steps = ['load start rate=10/s', 'isolate n1 n2', 'wait 10s']
+  const [run] = await runLabs([writeLab('false-badge', { ...EMPTY, steps })])
+  const isObserved = ({ type, which }) => type === 'health' && which === 'observed'
+  const events = [{ ...run.events.find(isObserved), why: 'clients are served' }, ...run.events.filter((event) => !isObserved(event))]
+  const rules = ['neverHealthyInFailure', 'clientsOverruleProbe', 'reasonsWereSeen']
+  expect([run, { ...run, events }].map((each) => violationsOf(each).map(({ property }) => property))).toEqual([[], rules])
+})
+
 const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
   'a full disk shows only at the next write': { earlyClaim: { change: 'disk n3 full', claim: 'not degraded' } },
   'a cut link shows only when a failure detector notices it': {
