@@ -208,8 +208,10 @@ function storeObstacle(input: OutlookInput, view: FaultView): Obstacle | null {
   const all = nodes.length > 0 ? nodes : stores((view.helpers ?? []).map(({ id }) => id))
   const blocked = blockedDisksOf(input, all)
   const usable = all.filter((id) => view.isUp(id) && !blocked?.ids.includes(id))
-  if (usable.length === 0) return blocked && noWrites(blocked.why)
-  return slowDisksOf(input, usable).length === usable.length ? slowWrites(usable) : null
+  if (usable.length > 0) return slowDisksOf(input, usable).length === usable.length ? slowWrites(usable) : null
+  if (blocked !== null) return noWrites(blocked.why)
+  // The nodes may take writes for a while without a helper that is down, so only the clients can tell.
+  return nodes.length > 0 ? noWrites('no node with data is up') : null
 }
 
 /** A write may wait for a sync that has just begun, and then for its own. */

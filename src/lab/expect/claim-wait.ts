@@ -66,7 +66,8 @@ async function expectOnce({ scope, expectation, evaluate }: Poll): Promise<Comma
 }
 
 /** A claim passes as soon as it holds, unless it already held before the last change. */
-async function expectWithin({ scope, expectation, evaluate, pollMs, elapsedMs }: Poll, withinMs: number): Promise<CommandOutcome> {
+async function expectWithin(poll: Poll, withinMs: number): Promise<CommandOutcome> {
+  const { scope, expectation, evaluate, pollMs, elapsedMs } = poll
   const { run, session, signal } = scope
   const watch = EffectWatch.of(scope, expectation)
   const heldBeforeWatch = watch === null ? null : heldBefore(scope, expectation, watch.change)
@@ -78,12 +79,8 @@ async function expectWithin({ scope, expectation, evaluate, pollMs, elapsedMs }:
   for (;;) {
     // The watch is asked first, since the effect may come while the claim is evaluated.
     const isEffectDue = watch?.isOpen === true
-    const evaluation = await evaluate()
+    const evaluation = await evaluateOnceNoticed(poll, withinMs)
     if (signal.aborted) return cancelled(expectation)
-    if (evaluation.isAhead === true && elapsedMs() < withinMs && run.clock.speed >= 1) {
-      await abortableDelay(Math.min(pollMs, Math.max(1, withinMs - elapsedMs())), signal)
-      continue
-    }
     if (lastHeld !== null && heldLastTime && watch?.isOvertaken) return watch.explain(outcomeOf(expectation, lastHeld.evaluation, null))
     if (isUnchanged === undefined && !evaluation.undecided) {
       isUnchanged = evaluation.holds && (await heldBeforeWatch?.(evaluate)) === true
@@ -105,6 +102,19 @@ async function expectWithin({ scope, expectation, evaluate, pollMs, elapsedMs }:
     }
     await abortableDelay(evaluation.holds ? pollMs : Math.min(pollMs, Math.max(1, leftMs)), signal)
   }
+}
+
+/** Repeats an evaluation that is ahead of the nodes, until they have noticed the failure, the time is over, or the next change begins. */
+async function evaluateOnceNoticed({ scope, evaluate, pollMs, elapsedMs }: Poll, withinMs: number): Promise<ClaimEvaluation> {
+  const { run, signal } = scope
+  let evaluation = await evaluate()
+  const { last } = run.changes
+  while (evaluation.isAhead === true && elapsedMs() < withinMs && run.clock.speed >= 1 && !signal.aborted) {
+    await abortableDelay(Math.min(pollMs, Math.max(1, withinMs - elapsedMs())), signal)
+    if (last !== null && run.changes.after(last).length > 0) break
+    evaluation = await evaluate()
+  }
+  return evaluation
 }
 
 /** Returns a function to call if the claim holds at once. It warns if the claim is no effect of a change, while one is still to come. */

@@ -14,6 +14,7 @@ import { type Change, isDisturbance } from '../run/change-log.ts'
 import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
 import { effectTimeMs, unawaitedTimeoutOf } from './effect-time.ts'
 import { healthStatesSinceMark } from './fact-reader.ts'
+import { holdsIn } from './health-expectation.ts'
 
 const POLL_MS = 20
 /** `run` has watched the claims of a lesson, so its player need not mention them. */
@@ -65,10 +66,17 @@ export class EffectWatch {
     while (this.isOpen && !signal.aborted) await abortableDelay(POLL_MS, signal)
   }
 
-  /** Whether a later change has begun, which the claim is not about. A repair does not take back what a fault has done to the service. */
+  /** Whether a later change has begun, which the claim is not about. */
   get isOvertaken(): boolean {
     const later = this.#scope.run.changes.after(this.change)
-    return later.some(({ kind }) => kind !== 'repair' || !isAboutService(this.#scope, this.#expectation))
+    return later.some(({ kind }) => kind !== 'repair' || !this.#outlastsRepair)
+  }
+
+  /** A repair does not take back what a fault has done to the service, but it is meant to end a state such as `degraded`. */
+  get #outlastsRepair(): boolean {
+    const { claim } = this.#expectation
+    const isHealth = claim.kind === 'statement' && claim.statement.kind === 'health'
+    return isHealth ? holdsIn(this.#expectation, 'healthy') : isAboutService(this.#scope, this.#expectation)
   }
 
   /** Whether the claim is a ribbon that a worse state may still enter, so that even a new ribbon is only a part of the effect. */

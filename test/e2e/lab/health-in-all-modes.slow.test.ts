@@ -50,6 +50,9 @@ test.each([
   ['mode: primary, silence: 8s', 'put a 1; kill primary; expect unhealthy; expect degraded within 15s'],
   ['mode: memcache', 'put a 1; cut clients | d0; expect not healthy for 3s'],
   ['mode: dynamo, nodes: 3, w: 3, durability: one', 'put a 1; disk all slow=5s; expect not healthy for 1s'],
+  ['mode: raft', 'put a 1; kill n2 for=2s; wait 500ms; kill n3 for=2s; expect degraded'],
+  ['mode: dynamo', 'put a 1; cut n2 | n3 for=100ms; expect degraded'],
+  ['mode: gfs', 'append log a; kill all; expect unhealthy for 3s'],
   ['mode: raft', 'put a 1; set election=20s-21s; kill leader; wait 12s'],
   ['mode: raft', 'put a 1; always not unhealthy; leave follower; expect healthy for 1s'],
 ])('%s: %s', async (front, commands) => {
