@@ -48,7 +48,7 @@ test.each([
   ['mode: sharded', 'put a 1; drain g2; kill g1; expect unhealthy; expect predicted = unhealthy'],
   ['mode: raft', 'load start rate=20/s mix=put:100; wait 1s; cut leader | clients; expect unhealthy within 10s for 3s'],
   ['mode: primary, silence: 8s', 'put a 1; kill primary; expect unhealthy; expect degraded within 15s'],
-  ['mode: memcache', 'put a 1; cut clients | d0; expect not healthy for 3s'],
+  ['mode: memcache, checks: none', 'put a 1; cut clients | d0; expect not healthy for 3s'],
   ['mode: dynamo, nodes: 3, w: 3, durability: one', 'put a 1; disk all slow=5s; expect not healthy for 1s'],
   ['mode: raft', 'put a 1; kill n2 for=2s; wait 500ms; kill n3 for=2s; expect degraded'],
   ['mode: dynamo', 'put a 1; cut n2 | n3 for=100ms; expect degraded'],

@@ -129,9 +129,7 @@ describe('on a cluster with faults', () => {
 
   test('health observed before a fault does not satisfy an expectation after it', async () => {
     await must('let alone = follower', 'isolate $alone')
-    expect(await say('expect healthy within 100ms')).toMatch(
-      /^fail expected: .*the health is not known yet, because some nodes have not answered since the last fault/,
-    )
+    expect(await say('expect healthy within 100ms')).toMatch(/^fail expected: .*it is degraded/)
     expect(await say('expect healthy for 100ms')).toMatch(/^fail expected: .*it is degraded/)
     await must('heal', 'expect healthy within 10s')
   })
