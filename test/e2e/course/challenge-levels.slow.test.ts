@@ -81,10 +81,21 @@ test.for(levels)('$name accepts no offer that is no cure', { tags: 'deep' }, ({ 
   }),
 )
 
-test.for(levels)('the saved solution of $name wins on real processes', { tags: 'deep' }, ({ name, solution }) =>
+/**
+ * The shortest attack on Figure 8 needs n1's first pre-vote to succeed, which depends on the phase of its election timer.
+ * With a wait, there is time for a second pre-vote.
+ */
+const ATTACKS_FOR_ANY_TIMING = {
+  'challenges/committed-and-gone': ['partition n1 | n2 n3', 'partition n1 n2 | n3', 'wait 1s', 'partition n1 | n2 n3'],
+}
+
+// The simulated timings show in every run what real processes would show only by chance.
+test.for(levels)('the saved solution of $name wins with six timings and on real processes', { tags: 'deep' }, ({ name, solution }) =>
   withChallenge(name, async ({ type, baseDir }) => {
-    await type(...solution, `save ${baseDir}/attack.md`)
-    const { code, out, err } = await runBuilt(['run', 'attack.md'], '', baseDir)
-    expect(code, out + err).toBe(0)
+    await type(...(ATTACKS_FOR_ANY_TIMING[name] ?? solution), `save ${baseDir}/attack.md`)
+    for (const flags of [['--simulated', '--repeat', '6'], []]) {
+      const { code, out, err } = await runBuilt(['run', 'attack.md', ...flags], '', baseDir)
+      expect(code, out + err).toBe(0)
+    }
   }),
 )
