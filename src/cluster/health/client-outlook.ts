@@ -18,7 +18,7 @@ export interface OutlookInput extends FaultSources {
   /** Whether the probe shows an outage. */
   readonly isProbeFailing?: boolean
   /** Whether the clients have used the cluster, but have never tried to write. */
-  readonly isOnlyRead?: boolean
+  readonly hasOnlyReads?: boolean
 }
 
 export interface ClientOutlook {
@@ -202,7 +202,7 @@ function diskObstacle(input: OutlookInput, view: FaultView): Obstacle | null {
 /** Where a write's quorum is unknown, it needs some disk: that of a node, or that of a helper if no node stores data. */
 function storeObstacle(input: OutlookInput, view: FaultView): Obstacle | null {
   // The disks may hold no data of clients at all, as in a lookup service.
-  if (input.isOnlyRead === true) return null
+  if (input.hasOnlyReads === true) return null
   const stores = (ids: readonly EndpointId[]): readonly EndpointId[] => ids.filter((id) => input.mode.health.storesWrites?.(id))
   const nodes = stores(view.members)
   const all = nodes.length > 0 ? nodes : stores((view.helpers ?? []).map(({ id }) => id))

@@ -479,7 +479,7 @@ export class HealthMonitor {
       sync,
       clients: this.#options.clients(),
       isProbeFailing: this.#probedState === 'unhealthy',
-      isOnlyRead: this.#operations.isOnlyRead,
+      hasOnlyReads: this.#operations.hasOnlyReads,
     })
     const nowMs = performance.now()
     if (cluster.ids.length > SMALL_CLUSTER_NODES)

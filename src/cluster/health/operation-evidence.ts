@@ -46,7 +46,10 @@ const MIN_TIMEOUTS = 2
 const MIN_FAILING_SHARE = 0.05
 /** This many failures without any success between them are an outage, even if the probe is answered. */
 const OUTAGE_FAILURES = 10
-/** So are `MIN_REPEATS` failures that go on for this long, which is longer than one timeout. Without a load, they then count for as long. */
+/**
+ * `MIN_REPEATS` failures that span this time are an outage too. It is longer than one client timeout. Without a load, the outage ends
+ * this long after the last failure.
+ */
 const OUTAGE_MS = 5_000
 
 export function isOutageCode(code: string | null | undefined): boolean {
@@ -87,7 +90,7 @@ export class OperationEvidence {
   #frequent: FailureRun | undefined
   #servedMeanwhile = 0
   /** Whether all operations of the run were reads; undefined before the first. */
-  #isOnlyRead: boolean | undefined
+  #hasOnlyReads: boolean | undefined
   #hasRead = false
   #hasWritten = false
   readonly #failedClients = new Set<string | undefined>()
@@ -108,7 +111,7 @@ export class OperationEvidence {
   add(operation: FinishedOperation): void {
     const { f, client, error, isAnswer, isOfLoad, isReadOnly, startMs } = operation
     const kind = f === 'get' || isReadOnly === true ? 'reads' : WRITES.includes(f) ? 'writes' : 'requests'
-    this.#isOnlyRead = kind === 'reads' && this.#isOnlyRead !== false
+    this.#hasOnlyReads = kind === 'reads' && this.#hasOnlyReads !== false
     const isServed = error === null || isAnswer === true
     if (isServed) this.#consecutive = undefined
     else if (isOfLoad === true) this.#consecutive = extended(this.#consecutive, operation)
@@ -152,8 +155,8 @@ export class OperationEvidence {
   }
 
   /** Whether the clients have used the cluster, but have never tried to write. */
-  get isOnlyRead(): boolean {
-    return this.#isOnlyRead === true
+  get hasOnlyReads(): boolean {
+    return this.#hasOnlyReads === true
   }
 
   /** Whether a read has succeeded, and none has failed since. */

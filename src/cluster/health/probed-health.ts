@@ -23,7 +23,7 @@ export interface ProbeView {
   readonly answeredMs: ReadonlyMap<EndpointId, number>
   /** Nodes whose last reply was to a probe sent before the latest fault or repair. */
   readonly unproven?: readonly EndpointId[]
-  /** Those unproven nodes whose silence a cut link explains, so that it counts before the answer window has passed. */
+  /** The nodes of `unproven` that are behind a cut link. They count as silent before the answer window has passed. */
   readonly cutOff?: readonly EndpointId[]
   /** Problems that the nodes report themselves, from `ModeHealth.summarize`. */
   readonly concern: HealthConcern

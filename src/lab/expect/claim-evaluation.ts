@@ -13,7 +13,7 @@ export interface ClaimEvaluation {
   /** Set in the second case. The time without a leader counts against a deadline. */
   readonly isVacant?: true
   /** Set if the claim holds only through a failure that the nodes have yet to notice. Labs use such a claim to wait until they have. */
-  readonly isAhead?: boolean
+  readonly isFailureUnnoticed?: boolean
   readonly actual: string
   /** Set if the claim is undecided for some nodes of its set, but false for another one. Describes that node's state. */
   readonly counterexample?: string

@@ -109,7 +109,7 @@ async function evaluateOnceNoticed({ scope, evaluate, pollMs, elapsedMs }: Poll,
   const { run, signal } = scope
   let evaluation = await evaluate()
   const { last } = run.changes
-  while (evaluation.isAhead === true && elapsedMs() < withinMs && run.clock.speed >= 1 && !signal.aborted) {
+  while (evaluation.isFailureUnnoticed === true && elapsedMs() < withinMs && run.clock.speed >= 1 && !signal.aborted) {
     await abortableDelay(Math.min(pollMs, Math.max(1, withinMs - elapsedMs())), signal)
     if (last !== null && run.changes.after(last).length > 0) break
     evaluation = await evaluate()

@@ -23,8 +23,8 @@ export function evaluateHealth(run: CommandScope['run'], wanted: HealthState, { 
   const holds = state === wanted
   // An outage that a lab has waited for belongs in its timeline, even if the next command ends it at once.
   if (holds && state === 'unhealthy' && health.predicted.state === state) health.timeline.keepCurrent()
-  const isAhead = health.isFailureUnnoticed && !satisfies('healthy') && health.sinceChangeMs < effectTimeMs(run)
-  return { holds, undecided: false, isAhead, actual: `it is ${state}: ${why}` }
+  const isFailureUnnoticed = health.isFailureUnnoticed && !satisfies('healthy') && health.sinceChangeMs < effectTimeMs(run)
+  return { holds, undecided: false, isFailureUnnoticed, actual: `it is ${state}: ${why}` }
 }
 
 /** Whether the expectation is a claim on health that is true in this state. */

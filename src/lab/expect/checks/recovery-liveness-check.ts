@@ -10,29 +10,36 @@ import type { Lab } from '../../lab.ts'
  */
 export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promise<CheckResult> {
   const recovered = await lab.typeAs('lab', 'recover')
-  const explanation = recovered.ok ? null : explainFailedRecovery(lab, hasExcusedBug)
-  return {
+  const result: CheckResult = {
     name: 'termination',
     verdict: recovered.ok ? 'valid' : 'invalid',
-    why: explanation === null ? recovered.text : `${recovered.text}; ${explanation}`,
+    why: recovered.text,
     evidence: { observations: 1, lastNs: lab.run.clock.nowNs() },
     witness: [],
     operations: 0,
     open: 0,
-    passed: recovered.ok || explanation !== null,
-    ...(explanation !== null && { excused: true }),
+    passed: recovered.ok,
   }
+  const excuse = recovered.ok ? null : excuseOfFailedRecovery(lab, hasExcusedBug)
+  if (excuse === null) return result
+  const why = `${recovered.text}; ${excuse.why}`
+  return excuse.isCertain ? { ...result, why, passed: true, excused: true } : { ...result, why, verdict: 'unknown' }
+}
+
+interface Excuse {
+  readonly why: string
+  readonly isCertain: boolean
 }
 
 /**
- * Returns the injected bug or damage that excuses a failed recovery, or null. Damaged nodes are no excuse if the health is worse than a
- * certain prediction.
+ * Returns the injected bug or damage that excuses a failed recovery, or null. If the health is worse than predicted, damaged nodes are no
+ * excuse, or only a possible one if the prediction is uncertain.
  */
-function explainFailedRecovery({ run, exercised }: Lab, hasExcusedBug: boolean): string | null {
+function excuseOfFailedRecovery({ run, exercised }: Lab, hasExcusedBug: boolean): Excuse | null {
   const { damaged, health, options } = run
-  if (hasExcusedBug) return `the deliberate bug "${options.bug}" is enabled in this run, and can prevent recovery`
-  const excuse = outageExcuseOf(run)
-  if (excuse !== null) return excuse
+  if (hasExcusedBug) return { why: `the deliberate bug "${options.bug}" is enabled in this run, and can prevent recovery`, isCertain: true }
+  const outageExcuse = outageExcuseOf(run)
+  if (outageExcuse !== null) return { why: outageExcuse, isCertain: true }
   const views = run.processViews()
   // `faults=auto` wipes a disk only if the system is meant to survive that.
   const wipes = run.history.recorder.faults().filter(({ kind }) => kind === 'wipe').length
@@ -40,7 +47,10 @@ function explainFailedRecovery({ run, exercised }: Lab, hasExcusedBug: boolean):
   const damagedIds = views.flatMap(({ id }) => (damaged.has(id) || (excusesDiskLoss && run.lostForGood(id)) ? [id] : []))
   const dead = views.filter(({ state }) => state !== 'live')
   if (damagedIds.length === 0 || dead.some(({ id }) => !damagedIds.includes(id))) return null
-  return health.predicted.uncertain || !isWorse(health.observed.state, health.predicted.state)
-    ? `recovery is not expected, because an injected fault damaged ${damagedIds.join(' ')}`
+  const damage = `an injected fault damaged ${damagedIds.join(' ')}`
+  if (!isWorse(health.observed.state, health.predicted.state))
+    return { why: `recovery is not expected, because ${damage}`, isCertain: true }
+  return health.predicted.uncertain
+    ? { why: `${damage}, and the lab cannot tell whether the system must survive that`, isCertain: false }
     : null
 }

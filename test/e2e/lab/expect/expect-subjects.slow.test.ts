@@ -132,6 +132,10 @@ describe('on a cluster with faults', () => {
     expect(await say('expect healthy within 100ms')).toMatch(/^fail expected: .*it is degraded/)
     expect(await say('expect healthy for 100ms')).toMatch(/^fail expected: .*it is degraded/)
     await must('heal', 'expect healthy within 10s')
+    // A delay is no known failure, so only later probes can tell the health.
+    await must('link n1 | n2 n3 delay=500ms', 'link n2 | n3 delay=500ms')
+    expect(await say('expect healthy within 100ms')).toMatch(/^fail expected: .*the health is not known yet/)
+    await must('link clear', 'expect healthy within 10s')
   })
 
   test('a dead node counts as failed and degrades the cluster', async () => {
