@@ -3,16 +3,19 @@ import { parseJsonObject } from '../util/io/json-lines.ts'
 import { boolean, fields, list, number, optional, text } from '../util/schema.ts'
 import { hasStrictWarning } from './exit-codes.ts'
 import { isSavedResult, isWarning, upgradeSuite } from './recording/saved-result-schema.ts'
-import type { RunResult } from './result.ts'
+import type { RunResult, SuiteResult } from './result.ts'
 import { distinctWarnings } from './run-warnings.ts'
 
-const isRunResult = fields<RunResult>({
+type StoredRun = RunResult & { readonly searches?: readonly SuiteResult[] }
+
+const isRunResult = fields<StoredRun>({
   version: text,
   node: text,
   platform: text,
   startedAt: text,
   patience: number,
   suites: list(isSavedResult),
+  searches: optional(list(isSavedResult)),
   warnings: optional(list(isWarning)),
   strict: optional(boolean),
   unwritten: optional(list(text)),
@@ -24,16 +27,17 @@ const isRunResult = fields<RunResult>({
 export function parseRunResult(source: string): RunResult | null {
   const run = parseJsonObject(source)
   if (!isRunResult(run)) return null
-  const result = run as unknown as RunResult
-  return { ...result, suites: result.suites.map(upgradeSuite) }
+  const { searches = [], ...result } = run as unknown as StoredRun
+  return { ...result, suites: [...searches, ...result.suites.map(upgradeSuite)] }
 }
 
 /** Merges the results of a split CI run. Suites are ordered as in an unsplit run, and the duration is that of the longest part. */
 export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: readonly string[] = []): RunResult {
   const [first] = runs
   const distinctValues = (pick: (run: RunResult) => string): string => [...new Set(runs.map(pick))].join(', ')
-  const suites = runs
-    .flatMap((run) => run.suites)
+  const all = runs.flatMap((run) => run.suites)
+  const labs = all
+    .filter(({ search }) => search === undefined)
     .sort(
       (a, b) =>
         a.round - b.round || (a.file < b.file ? -1 : a.file > b.file ? 1 : 0) || (a.configurationIndex ?? 0) - (b.configurationIndex ?? 0),
@@ -48,7 +52,7 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: re
     platform: distinctValues(({ platform }) => platform),
     startedAt: runs.map(({ startedAt }) => startedAt).sort()[0] ?? first.startedAt,
     patience: Math.max(...runs.map(({ patience }) => patience)),
-    suites,
+    suites: [...all.filter(({ search }) => search !== undefined), ...labs],
     ...(warnings.length > 0 && { warnings }),
     ...(isStrict && { strict: true }),
     ...(unwritten.length === 0 ? {} : { unwritten }),

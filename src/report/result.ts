@@ -219,9 +219,21 @@ export interface Simulation {
   readonly hash?: string
 }
 
+/** What the search of `splitbrain chaos` ran. */
+export interface SearchCoverage {
+  readonly seeds: number
+  readonly faults: number
+  /** The first seed of the simulator that broke a rule. Absent if none did. */
+  readonly finding?: { readonly seed: number; readonly rule: string }
+}
+
 export interface SuiteResult {
   readonly file: string
   readonly title: string
+  /** Names the suite in JUnit, in place of a file and a title that differ from run to run. */
+  readonly testName?: string
+  /** Set if the suite is no lab, but the search of `splitbrain chaos`. */
+  readonly search?: SearchCoverage
   readonly mode: string
   /** The mode and the settings that a matrix or the command line chose, as in `dynamo r=1 w=1`. Absent if they chose nothing. */
   readonly configuration?: string

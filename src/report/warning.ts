@@ -21,6 +21,7 @@ export type WarningCode =
   | 'skipped-file'
   | 'unknown-option'
   | 'unwatched-process'
+  | 'undecided-seeds'
 
 export interface LabWarning {
   readonly code: WarningCode

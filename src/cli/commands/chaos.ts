@@ -1,23 +1,26 @@
-/** `splitbrain chaos`: writes a lab for each round, and hands them to `run`. */
+/** `splitbrain chaos`: searches in the simulator, and then hands a lab for each round to `run`. */
 import { randomInt } from 'node:crypto'
+import { availableParallelism } from 'node:os'
+import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
 import { writeRounds } from '../../lab/chaos-rounds/round-files.ts'
 import { whyUnknownCheck } from '../../lab/language/lab-file/added-checks.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
 import { labContext } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { whyNotSimulated } from '../../protocol/machine-mode.ts'
+import { isMachineMode, needsMachinesMessage, whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
+import { formatCiSlice } from '../../util/ci-slice.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import type { CliContext } from '../context.ts'
-import { type ChaosFlags, DEFAULT_ROUNDS } from '../flags/chaos-flags.ts'
+import type { ChaosFlags } from '../flags/chaos-flags.ts'
 import { readAssignment } from '../flags/configuration-flags.ts'
 import { modeFromFlag } from '../flags/mode-flag.ts'
-import { runCommand } from './run.ts'
+import { type RunCommandOptions, runCommand } from './run.ts'
 
 export async function chaosCommand(context: CliContext, flags: ChaosFlags): Promise<number> {
-  const { mode: modeName = 'raft', nodes, set = [], seed, rounds, check: checks = [], keepGoing, ...runFlags } = flags
+  const { mode: modeName = 'raft', nodes, set = [], seed, rounds, jobs, check: checks = [], keepGoing, ...runFlags } = flags
   if (modeName === 'maelstrom')
     throw new UsageError(
       `Maelstrom's nodes have their own faults. Run ${commandHint('splitbrain maelstrom test')} with --nemesis partition`,
@@ -27,17 +30,48 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   if (settings.some(({ name }) => name === 'seed')) throw new UsageError('each round has its own seed. Give the first with --seed')
   if (flags.shard !== undefined && seed === undefined)
     throw new UsageError('--shard divides one list of rounds, so give every machine the same --seed')
-  refuseUnfit(optionsFromSettings(mode, settings).mode, flags)
+  const options = optionsFromSettings(mode, settings)
+  refuseUnfit(options.mode, flags)
   const first = seed === undefined ? randomInt(1, 1_000_000) : Number(seed)
-  const length = rounds ?? DEFAULT_ROUNDS[flags.simulated === true ? 'simulated' : 'real']
+  const searches = includesSearch(mode, flags)
+  const length = rounds ?? defaultRounds(flags, searches)
   const specs = Array.from({ length }, (_, index) => ({ mode, settings, checks, seed: first + index }))
-  const files = writeRounds(specs, flags.folder ?? '.')
-  const options = {
-    recordsFailures: false,
-    stopsAtViolation: keepGoing !== true,
-    reproduce: (result: SuiteResult) => repeatCommand(flags, result),
+  const baseDir = flags.folder ?? '.'
+  const files = writeRounds(specs, baseDir)
+  const runSearch: RunCommandOptions['firstSuite'] = async (output, signal) => {
+    const { runSearchSuite } = await import('../../lab/chaos-search/search-suite.ts')
+    const { shard, patience, strict } = flags
+    const reproduce = repeatCommand({ ...flags, check: [] }, { seed: String(first) }, 0) + shardFlag(flags)
+    return runSearchSuite({ mode, options, checks, seed: first, jobs, shard, patience, strict, baseDir, reproduce, signal, ...output })
   }
-  return runCommand(context, files, { ...runFlags, tag: [], repeat: 1 }, options)
+  // Real clusters would delay each other's timers.
+  const roundJobs = jobs ?? (flags.simulated === true ? availableParallelism() : 1)
+  return runCommand(
+    context,
+    files,
+    { ...runFlags, jobs: Math.max(1, Math.min(roundJobs, length)), tag: [], repeat: 1 },
+    {
+      firstSuite: searches ? runSearch : undefined,
+      recordsFailures: false,
+      stopsAtViolation: keepGoing !== true,
+      reproduce: (result) => repeatCommand(flags, result, 1),
+      testNameOf: (result) => `chaos.round-${Number(result.seed) - first + 1}`,
+    },
+  )
+}
+
+/** Throws UsageError if the flags ask for a search that is impossible, or for nothing at all. */
+function includesSearch(mode: Mode, { search, rounds }: ChaosFlags): boolean {
+  if (search === false && rounds === 0) throw new UsageError('--rounds 0 and --no-search leave nothing to run. Leave out one of them')
+  const isAskedFor = search === true || rounds === 0
+  if (isAskedFor && !isMachineMode(mode))
+    throw new UsageError(`${needsMachinesMessage(mode, 'the search')}. Leave out ${search === true ? '--search' : '--rounds 0'}`)
+  return isAskedFor || (search === undefined && rounds === undefined && isMachineMode(mode))
+}
+
+function defaultRounds({ simulated }: ChaosFlags, searches: boolean): number {
+  if (simulated === true) return DEFAULT_ROUNDS.simulated
+  return searches ? DEFAULT_ROUNDS.realAfterSearch : DEFAULT_ROUNDS.real
 }
 
 function refuseUnfit(mode: Mode, { simulated, check = [] }: ChaosFlags): void {
@@ -54,10 +88,15 @@ function refuseUnfit(mode: Mode, { simulated, check = [] }: ChaosFlags): void {
 }
 
 /** The command names no lab file, so that it also works away from the machine on which the round failed. */
-function repeatCommand({ mode, nodes, set, check, patience, strict }: ChaosFlags, { seed, simulated }: SuiteResult): string {
-  const values = { mode, nodes, set, check, seed, rounds: 1, patience: patience === 1 ? undefined : patience }
+function repeatCommand(flags: ChaosFlags, { seed, simulated }: Pick<SuiteResult, 'seed' | 'simulated'>, rounds: number): string {
+  const { mode, nodes, set, check, patience, strict } = flags
+  const values = { mode, nodes, set, check, seed, rounds, patience: patience === 1 ? undefined : patience }
   const words = Object.entries(values).flatMap(([name, given = []]) =>
     [given].flat().map((value) => `--${name} ${shellQuote(String(value))}`),
   )
   return `splitbrain chaos ${words.join(' ')}${strict ? ' --strict' : ''}${simulationFlags(simulated ?? null)}`
+}
+
+function shardFlag({ shard }: ChaosFlags): string {
+  return shard === undefined ? '' : ` --shard ${formatCiSlice(shard)}`
 }

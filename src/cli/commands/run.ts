@@ -9,6 +9,7 @@ import { shortLabPath } from '../../lab/suites/bundled-labs.ts'
 import { readFailedTests } from '../../lab/suites/failed-tests.ts'
 import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { emptyRun } from '../../report/empty-run.ts'
 import { combineExitCodes, exitOfRun } from '../../report/exit-codes.ts'
 import { githubAnnotations, githubStepSummary } from '../../report/formats/github-actions.ts'
 import { toJson } from '../../report/formats/json.ts'
@@ -33,38 +34,54 @@ import { ProgressLine } from '../output/progress-line.ts'
 import { ReportPageWriter } from '../output/report-page-writer.ts'
 import { formatLabList } from './list-labs.ts'
 
+export interface RunCommandOptions extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures' | 'testNameOf'> {
+  /** A suite that runs before the labs, and prints its own lines. With it, there may be no labs. */
+  readonly firstSuite?: ((output: SuiteOutput, signal: AbortSignal) => Promise<SuiteResult>) | undefined
+}
+
+export interface SuiteOutput {
+  print(lines: readonly string[]): void
+  showProgress(text: string | null): void
+}
+
 export async function runCommand(
   baseContext: CliContext,
   paths: readonly string[],
   flags: RunFlags,
-  options: Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures'> = {},
+  { firstSuite, ...options }: RunCommandOptions = {},
 ): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')
   const { context } = progress
   const shrinkable: SuiteResult[] = []
   const onUnmasked = (result: SuiteResult): void => void (isShrinkable(result) && shrinkable.push(result))
   const request = { ...(await toRequest(context, paths, flags)), ...options, onUnmasked }
+  const hasLabs = request.paths.length > 0
+  if (!hasLabs && firstSuite === undefined) throw new UsageError("missing required argument 'paths'")
   // When a report goes to standard output, human-readable output goes to standard error.
   const stream = flags.json === '-' || flags.junit === '-' ? 'stderr' : 'stdout'
   const humanOutput = context[stream]
   if (flags.check === true || flags.list === true) return listOnly(context, request, humanOutput, flags.list === true)
   const pages = flags.report === undefined ? null : new ReportPageWriter(flags.report, context.modules.writePage)
   const outputs = requestedReports(flags, context, pages)
-  await pages?.prepare(request, context.modules.listLabs)
+  if (hasLabs) await pages?.prepare(request, context.modules.listLabs)
   checkWritable(outputs.keys())
-  const run = await withStopSignal(context, (signal) =>
-    context.modules.runLabs(
-      request,
-      (event) => {
-        if (event.type === 'suite-end') progress.done(suiteName(event.result))
-        printLines(humanOutput, fitToTerminal(context, progressLines(forTerminal(event, request), request.jobs)))
-        if (event.type === 'suite-end' && flags.minimise !== true) printLines(humanOutput, minimiseHint(event.result, shrinkable))
-        if (event.type === 'suite-start') progress.begin(suiteName(event), event.of)
-        if (event.type === 'suite-end') pages?.add(event.result)
-      },
-      signal,
-    ),
-  ).finally(() => progress.end())
+  const print = (lines: readonly string[]): void => printLines(humanOutput, fitToTerminal(context, lines))
+  const onEvent = (event: RunEvent): void => {
+    if (event.type === 'suite-end') progress.done(suiteName(event.result))
+    print(progressLines(forTerminal(event, request), request.jobs))
+    if (event.type === 'suite-end' && flags.minimise !== true) printLines(humanOutput, minimiseHint(event.result, shrinkable))
+    if (event.type === 'suite-start') progress.begin(suiteName(event), event.of)
+    if (event.type === 'suite-end') pages?.add(event.result)
+  }
+  const runAll = async (signal: AbortSignal): Promise<RunResult> => {
+    if (firstSuite === undefined) return context.modules.runLabs(request, onEvent, signal)
+    const begun = emptyRun(request)
+    const first = await firstSuite({ print, showProgress: (text) => progress.show(text) }, signal)
+    pages?.add(first)
+    const labs = hasLabs && !signal.aborted ? await context.modules.runLabs(request, onEvent, signal) : begun
+    return { ...labs, startedAt: begun.startedAt, suites: [first, ...labs.suites], ms: first.ms + labs.ms }
+  }
+  const run = await withStopSignal(context, runAll).finally(() => progress.end())
   // Finding no labs is an error, except with `--shard`: there may be fewer labs than CI machines.
   if (run.suites.length === 0 && flags.shard === undefined) throw new UsageError(noLabsMessage(request))
   printLines(
@@ -117,7 +134,6 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     throw new UsageError("--failed repeats this machine's part of the labs already. Leave out --shard")
   const failed = flags.failed === true ? readFailedTests(flags.folder) : undefined
   const selected = paths.length > 0 ? paths : [...new Set(failed?.map(({ file }) => file))]
-  if (selected.length === 0) throw new UsageError("missing required argument 'paths'")
   return {
     paths: selected,
     failed,

@@ -1,11 +1,11 @@
 /** Flags of `splitbrain chaos`. */
 import { Command } from 'commander'
-import { integerParser, parseNodeCount, parseSeedFlag } from './number-parsers.ts'
+import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
+import { integerParser, parseJobCount, parseNodeCount, parseSeedFlag } from './number-parsers.ts'
 import { addRunFlags, collect, type RunFlags } from './run-flags.ts'
 
 /** The flags that go to `run` as they are. */
 const OF_RUN = [
-  'jobs',
   'shard',
   'strict',
   'patience',
@@ -22,29 +22,40 @@ const OF_RUN = [
 ] as const
 
 const MAX_ROUNDS = 1000
-/** Either takes about a minute. */
-export const DEFAULT_ROUNDS = { real: 3, simulated: 10 }
 
 export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mode' | 'nodes' | 'set' | 'seed'> {
   readonly rounds?: number
+  readonly search?: boolean
+  readonly jobs?: number
   readonly check?: readonly string[]
   readonly keepGoing?: true
 }
 
 export function addChaosFlags(command: Command): void {
-  const { real, simulated } = DEFAULT_ROUNDS
+  const { real, realAfterSearch, simulated } = DEFAULT_ROUNDS
   command
     .option('--mode <name>', 'a built-in mode, or your protocol file or service file; raft by default')
     .option('--nodes <count>', 'the number of nodes', parseNodeCount)
-    .option('--set <name=value>', 'a setting that every round keeps (repeatable)', collect)
+    .option('--set <name=value>', 'a setting that the search and every round keep (repeatable)', collect)
     .option(
       '--rounds <count>',
-      `how many clusters to attack; ${real} by default, or ${simulated} if simulated`,
-      integerParser(1, MAX_ROUNDS),
+      `play this many rounds, and no search; 0 only searches. By default ${realAfterSearch} after a search, ${real} without, or ${simulated} if simulated`,
+      integerParser(0, MAX_ROUNDS),
     )
-    .option('--seed <seed>', 'the seed of the first round; each further round takes the next. Random by default', parseSeedFlag)
-    .option('--check <name>', 'also run a check that the system does not promise (repeatable)', collect)
+    .option('--search', 'search in the simulator first, also with --rounds')
+    .option('--no-search', 'play only the rounds')
+    .option(
+      '--seed <seed>',
+      'the seed of the search and the first round; each further round takes the next. Random by default',
+      parseSeedFlag,
+    )
+    .option('--check <name>', 'in the rounds, also run a check that the system does not promise (repeatable)', collect)
     .option('--keep-going', 'run the remaining rounds after one has failed')
+    .option(
+      '--jobs <count>',
+      'how many seeds or rounds run at once; one per CPU core by default, but one round on real processes',
+      parseJobCount,
+    )
   const run = new Command()
   addRunFlags(run)
   for (const option of run.options) if (OF_RUN.some((name) => name === option.attributeName())) command.addOption(option)

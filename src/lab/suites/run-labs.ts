@@ -4,13 +4,13 @@ import { dirname, resolve } from 'node:path'
 import { findMode } from '../../modes/core-modes.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import type { LoadedSchedule } from '../../modes/load-schedule.ts'
-import { packageVersion } from '../../package.ts'
 import { whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { emptyRun } from '../../report/empty-run.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
-import { type CiSlice, ciSliceOf, formatCiSlice } from '../../util/ci-slice.ts'
+import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { Refusal } from '../commands/command-outcome.ts'
@@ -52,6 +52,8 @@ export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOpt
   readonly course?: Course | undefined
   /** Whether to look for no schedule files. A lab's own command `run` must not load the protocol that such a file names. */
   readonly labsOnly?: boolean
+  /** Gives a lab's result its `testName`. */
+  readonly testNameOf?: (result: SuiteResult) => string
   /** Whether to store what did not pass, for `--failed`. */
   readonly recordsFailures?: boolean
   /** Receives each lab's result with its credentials, for a caller that runs the lab again. */
@@ -65,7 +67,7 @@ type TaskOutcome = LabTaskOutcome & { readonly masked: SuiteResult }
 
 /** Runs the labs. Rejects up front with UsageError if a file does not parse, or with Refusal if a lab would run itself. */
 export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult> {
-  const startedAt = new Date().toISOString()
+  const begun = emptyRun(given)
   const startedMs = performance.now()
   const warnings: LabWarning[] = []
   const warn = (warning: LabWarning): void => {
@@ -90,18 +92,7 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
   const { unmasked, ...results } = await runTasks(allTasks(tests, request), request, report, signal)
   const unrecorded = recordFailures(tests, unmasked, request)
   if (unrecorded !== null) request.note?.(unrecorded)
-  return {
-    version: packageVersion(),
-    node: process.version,
-    platform: `${process.platform} ${process.arch}`,
-    startedAt,
-    patience: request.patience,
-    ...results,
-    ...(warnings.length > 0 && { warnings }),
-    ...(request.strict === true && { strict: true }),
-    ...(request.shard === undefined ? {} : { shards: [formatCiSlice(request.shard)] }),
-    ms: performance.now() - startedMs,
-  }
+  return { ...begun, ...results, ...(warnings.length > 0 && { warnings }), ms: performance.now() - startedMs }
 }
 
 /** A lab that was found in a folder is skipped instead, and so is one of a lab's modes if another can run. */
@@ -216,7 +207,8 @@ async function runTask(
       : await runSimulatedSuite({ task, options, run: runOptionsForLab({ source, labRun }, options), timing, runner }, report, signal)
   // The advice for a lab that can be simulated adds flags of `run` to its command.
   const { canBeSimulated, ...plain } = outcome.result
-  const result = request.reproduce === undefined ? outcome.result : { ...plain, reproduce: request.reproduce(plain) }
+  const unnamed = request.reproduce === undefined ? outcome.result : { ...plain, reproduce: request.reproduce(plain) }
+  const result = request.testNameOf === undefined ? unnamed : { ...unnamed, testName: request.testNameOf(unnamed) }
   request.onUnmasked?.(result)
   const masked = credentials.mask(result)
   const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(masked))])]

@@ -8,7 +8,11 @@ import { verdictTableOf } from '../verdict-table.ts'
 export const RESULT_FORMAT = 1
 
 export function toJson(run: RunResult): string {
-  const suites = run.suites.map((suite) => ({ ...suite, status: suiteLabel(suite) }))
-  const model = { format: RESULT_FORMAT, exitCode: exitOfRun(run), ...run, suites, table: verdictTableOf(run) }
+  const all = run.suites.map((suite) => ({ ...suite, status: suiteLabel(suite) }))
+  // Scripts expect a lab in each entry of `suites`, so the searches of `splitbrain chaos` have their own list.
+  const suites = all.filter(({ search }) => search === undefined)
+  const searches = all.filter(({ search }) => search !== undefined)
+  const lists = { suites, ...(searches.length > 0 && { searches }) }
+  const model = { format: RESULT_FORMAT, exitCode: exitOfRun(run), ...run, ...lists, table: verdictTableOf(run) }
   return `${escapeJsonControls(JSON.stringify(model, null, 2))}\n`
 }

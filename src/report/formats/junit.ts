@@ -23,6 +23,7 @@ import {
   incidentTitle,
 } from './reporter-phrases.ts'
 import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT, noteLine, warningLine } from './scope-phrases.ts'
+import { describeSearchScope } from './search-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
@@ -112,8 +113,8 @@ function tableSuite(run: RunResult): readonly string[] {
 }
 
 function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase[]): readonly string[] {
-  const name = `${suite.title} ${modeAndRound(suite)}`
-  const classname = `${className(suite.file)} ${modeAndRound(suite)}`
+  const name = `${suite.testName ?? suite.title} ${modeAndRound(suite)}`
+  const classname = `${suite.testName ?? className(suite.file)} ${modeAndRound(suite)}`
   const properties = {
     seed: suite.seed,
     mode: suite.mode,
@@ -123,6 +124,7 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     patience: String(run.patience),
     reproduce: suite.reproduce,
     ...(suite.exercised !== undefined && { exercised: describeExercised(suite.exercised) }),
+    ...(suite.search !== undefined && { searched: describeSearchScope(suite) }),
     ...suite.settings,
     ...simulationProperties(suite),
   }

@@ -33,6 +33,7 @@ import {
   noteLine,
   warningLine,
 } from './scope-phrases.ts'
+import { searchCoverageLines, searchFindingLines } from './search-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
 
@@ -196,7 +197,9 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
     '',
     ...lines,
     '',
+    ...searchCoverageLines(run.suites),
     ...chaosCoverageLines(run.suites),
+    ...searchFindingLines(run.suites),
     ...failedTimingLines(run),
     ...notesOfRun(run).map(noteLine),
     ...warnings.map(warningLine),

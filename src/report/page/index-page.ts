@@ -5,6 +5,7 @@ import { countSuites, exitCodeLabel, exitOfRun, suiteLabel } from '../exit-codes
 import { applicationName } from '../formats/diagnosis-phrases.ts'
 import { formatHealthTimeline, formatReportDuration } from '../formats/reporter-phrases.ts'
 import { describeExercised } from '../formats/scope-phrases.ts'
+import { describeSearchScope } from '../formats/search-phrases.ts'
 import { simulationNotes } from '../formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
@@ -57,9 +58,10 @@ function detailsOf({ suites }: RunResult, list: Table | undefined): Pick<Table, 
     const rows = list.rows.map((row, at) => [...row.slice(first, -1), suites[at]?.skipped ?? row.at(-1) ?? ''])
     return { head: list.head.slice(first), rows }
   }
-  const rows = suites.map(({ skipped, ribbon, exercised }) => [
-    skipped ?? formatHealthTimeline(ribbon),
-    exercised === undefined ? '' : describeExercised(exercised),
-  ])
+  const rows = suites.map((suite) => [suite.skipped ?? formatHealthTimeline(suite.ribbon), exercisedCell(suite)])
   return withSimulationColumn({ head: ['observed health', 'exercised'], rows }, suites)
+}
+
+function exercisedCell(suite: SuiteResult): string {
+  return suite.exercised === undefined ? describeSearchScope(suite) : describeExercised(suite.exercised)
 }

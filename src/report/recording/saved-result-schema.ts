@@ -16,6 +16,7 @@ import type {
   Incident,
   NamedVerdict,
   RequestSummary,
+  SearchCoverage,
   Stall,
   UserOutage,
   WriteCounts,
@@ -99,6 +100,8 @@ export const isVerdict = fields<Verdict>(verdictFields) as (value: unknown) => v
 export const isSavedResult = fields<SavedResult>({
   file: text,
   title: text,
+  testName: optional(text),
+  search: optional(fields<SearchCoverage>({ seeds: number, faults: number, finding: optional(fields({ seed: number, rule: text })) })),
   mode: text,
   configuration: optional(text),
   configurationIndex: optional(number),

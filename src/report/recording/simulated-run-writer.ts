@@ -44,6 +44,11 @@ export function checkOutFolder(folder: string): void {
 /** Writes the run into the folder. Throws UnusableFolder or EnvironmentFailure. */
 export function saveRun(folder: string, run: RunDescription): void {
   checkOutFolder(folder)
+  writeRunFiles(folder, run)
+}
+
+/** Writes the run into a folder that the caller owns. Throws EnvironmentFailure. */
+export function writeRunFiles(folder: string, run: RunDescription): void {
   const lines = (items: readonly object[]): string => items.map((item) => `${JSON.stringify(item)}\n`).join('')
   try {
     makeFolder(folder)

@@ -12,11 +12,14 @@ import type { SimOverrides } from '../simulation.ts'
 import { mergeRemarks, remarksOf, type SeedRemarks } from './seed-remarks.ts'
 import { SEED_WORKER_HEAP } from './v8-settings.ts'
 
-export interface SeedRange extends SimOverrides {
-  readonly mode: MachineMode
+export interface SeedRange extends SeedPoolOptions {
   /** First and last seed, both included. */
   readonly from: number
   readonly to: number
+}
+
+export interface SeedPoolOptions extends SimOverrides {
+  readonly mode: MachineMode
   readonly bug?: string
   /** Number of worker threads. Default: one per core. */
   readonly jobs?: number
@@ -34,6 +37,8 @@ export interface SeedRange extends SimOverrides {
    * caller terminates them. A new worker needs seconds of CPU time until V8 has optimized the simulator.
    */
   readonly idleWorkers?: Worker[]
+  /** Ends the workers at once. The seeds that they are running get no result. */
+  readonly signal?: AbortSignal
   /** Called as seeds finish, with the number done and the seeds that have failed so far. */
   onProgress?(done: number, invalid: readonly number[], valid: number): void
 }
@@ -76,21 +81,34 @@ const DEFAULT_MAX_INVALID = 10
 
 /** Runs the seeds on worker threads and summarises the results. Rejects if a worker dies, which no seed should be able to cause. */
 export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
-  const { mode, from, to, nodes, settings, scenario, bug = 'none', maxInvalid = DEFAULT_MAX_INVALID } = range
-  const jobs = Math.max(1, Math.min(range.jobs ?? availableParallelism(), to - from + 1))
+  const { from, to, firstSeed = from } = range
   const started = performance.now()
+  const results = await runSeedList({ ...range, firstSeed }, { length: to - from + 1, at: (index) => from + index })
+  return summarizeSeeds(results, (performance.now() - started) / 1000)
+}
+
+/** Ascending seeds. A range may be too long for an array. */
+interface SeedList {
+  readonly length: number
+  at(index: number): number | undefined
+}
+
+/** Starts the seeds in their order, and returns the results in that order. */
+export async function runSeedList(range: SeedPoolOptions & { readonly firstSeed: number }, list: SeedList): Promise<SimResult[]> {
+  const { mode, nodes, settings, scenario, bug = 'none', maxInvalid = DEFAULT_MAX_INVALID } = range
+  const jobs = Math.min(Math.max(1, range.jobs ?? availableParallelism()), list.length)
   const results: SimResult[] = []
   const invalid: number[] = []
   // A search for the first failure would waste the rest of a batch.
   const seedsPerJob = maxInvalid === 1 ? 1 : SEEDS_PER_JOB
-  const repeatsBelow = range.repeatAll === true ? Number.POSITIVE_INFINITY : (range.firstSeed ?? from) + FIRST_REPEATED_SEEDS
+  const repeatsBelow = range.repeatAll === true ? Number.POSITIVE_INFINITY : range.firstSeed + FIRST_REPEATED_SEEDS
   let valid = 0
-  let next = from
+  let next = 0
   let isFound = false
   const nextJob = (): SeedJob | null => {
-    if (isFound || next > to || invalid.length >= maxInvalid) return null
+    if (isFound || next >= list.length || invalid.length >= maxInvalid) return null
     const seeds: number[] = []
-    while (seeds.length < seedsPerJob && next <= to) seeds.push(next++)
+    while (seeds.length < seedsPerJob && next < list.length) seeds.push(list.at(next++) as number)
     return { mode: handleOf(mode), bug, overrides: { nodes, settings, scenario }, seeds, repeatsBelow }
   }
   const onResults = (batch: readonly SimResult[]): void => {
@@ -103,12 +121,12 @@ export async function runSeeds(range: SeedRange): Promise<SeedRangeSummary> {
     range.onProgress?.(results.length, invalid, valid)
   }
   await Promise.all(Array.from({ length: jobs }, () => runWorker(range, nextJob, onResults)))
-  return summarize(results, (performance.now() - started) / 1000)
+  return results.sort((a, b) => a.seed - b.seed)
 }
 
 /** Gives a worker one job after another, until there is none. The signal ends the worker at once, even within a job. */
 export function runWorker<Reply>(
-  { workerFile, idleWorkers, signal }: Pick<SeedRange, 'workerFile' | 'idleWorkers'> & { readonly signal?: AbortSignal },
+  { workerFile, idleWorkers, signal }: Pick<SeedPoolOptions, 'workerFile' | 'idleWorkers' | 'signal'>,
   nextJob: () => object | null,
   onReply: (reply: Reply) => void,
 ): Promise<void> {
@@ -144,8 +162,7 @@ export function runWorker<Reply>(
   })
 }
 
-function summarize(results: readonly SimResult[], seconds: number): SeedRangeSummary {
-  const ordered = [...results].sort((a, b) => a.seed - b.seed)
+export function summarizeSeeds(ordered: readonly SimResult[], seconds: number): SeedRangeSummary {
   const totals: SimTotals = { ...(Object.fromEntries(COUNTS.map((name) => [name, 0])) as Counts), marks: {}, situations: {} }
   for (const { stats } of ordered) {
     for (const name of COUNTS) totals[name] += stats[name]

@@ -99,7 +99,7 @@ describe('a round', LONG, () => {
     '--check linearisble',
     '--set r=9',
     '--set seed=3',
-    '--rounds 0',
+    '--rounds -1',
     '--mode maelstrom',
     '--shard 1/2',
     '--mode jobs --check linearizable',

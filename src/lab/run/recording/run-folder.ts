@@ -1,6 +1,6 @@
 /**
  * Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Pruning keeps twenty finished runs, and deletes failed runs last.
- * A finding of the simulator gets `<time>-finding-<pid>`, which holds only a schedule and so never becomes the latest run.
+ * A finding of the simulator gets `<time>-finding-<pid>`, which never becomes the latest run.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'

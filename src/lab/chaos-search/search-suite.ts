@@ -1,0 +1,156 @@
+/** Runs the search of `splitbrain chaos`, and gives its result the form of a lab's, so that one summary covers it and the rounds. */
+
+import type { Mode } from '../../protocol/mode.ts'
+import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
+import { describeSearch, findingCommandLines } from '../../report/formats/search-phrases.ts'
+import type { CaseResult, SuiteResult } from '../../report/result.ts'
+import type { LabWarning } from '../../report/warning.ts'
+import { replayCommandLine } from '../../sim/cli/replay-command-line.ts'
+import type { SaveArgs } from '../../sim/cli/save-run.ts'
+import { formatUnknownShare, simExitCode } from '../../sim/cli/sim-command.ts'
+import { describeFailure, explainRule } from '../../sim/invariants/rule-meanings.ts'
+import type { SimViolation } from '../../sim/runner/run-violation.ts'
+import { formatRefusals } from '../../sim/runner/seed-remarks.ts'
+import { formatScope } from '../../sim/runner/seed-scope.ts'
+import { type SeedRangeSummary, summarizeSeeds } from '../../sim/runner/seed-worker-pool.ts'
+import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
+import { exit } from '../../util/exit-code-table.ts'
+import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
+import { plural } from '../../util/plural.ts'
+import { type ChosenOptions, formatKeptSettings, keptSettingsOf, searchSubjectOf } from './kept-settings.ts'
+import { reportFinding } from './search-finding.ts'
+import { searchSeeds } from './seed-search.ts'
+
+/** Ends the search of a protocol whose steps are very slow, or on a very busy machine. `--patience` multiplies it. */
+const TIME_LIMIT_MS = 45_000
+const HEADING = 'Random seeds, with all rules at every step'
+
+export interface SearchRequest {
+  readonly mode: Mode
+  readonly options: ChosenOptions
+  /** The checks of `--check`, which only rounds run. */
+  readonly checks: readonly string[]
+  readonly seed: number
+  readonly jobs: number | undefined
+  readonly shard: CiSlice | undefined
+  readonly patience: number
+  readonly strict: boolean | undefined
+  readonly baseDir: string
+  /** The command that repeats this search. */
+  readonly reproduce: string
+  readonly signal: AbortSignal
+  print(lines: readonly string[]): void
+  /** Null ends the text. */
+  showProgress(text: string | null): void
+}
+
+export async function runSearchSuite(request: SearchRequest): Promise<SuiteResult> {
+  const startedMs = performance.now()
+  const empty = emptySuite(request)
+  request.print(['', `${empty.file}  ${empty.title}  [${empty.mode}]`])
+  const suite = await search(request, empty).finally(() => request.showProgress(null))
+  if (suite.skipped !== undefined) request.print([`  - skipped: ${suite.skipped}`])
+  if (request.signal.aborted) request.print(['', '  interrupted'])
+  return { ...suite, cut: request.signal.aborted ? 'interrupted' : 'none', ms: performance.now() - startedMs }
+}
+
+async function search(request: SearchRequest, empty: SuiteResult): Promise<SuiteResult> {
+  const { options, seed, jobs, shard, signal, showProgress } = request
+  const kept = keptSettingsOf(request.mode, options)
+  if (kept.unsupported.length > 0) return skippedSuite(empty, `the search, since the simulator lacks ${kept.unsupported.join(' ')}`)
+  const subject = await searchSubjectOf(request.mode, options)
+  const startedMs = performance.now()
+  const limitMs = Math.ceil(TIME_LIMIT_MS * request.patience)
+  const stop = new LinkedAbortSignal(signal, AbortSignal.timeout(limitMs))
+  const { results, end } = await searchSeeds({
+    ...{ ...subject, seed, shard, signal: stop.signal },
+    ...(jobs !== undefined && { jobs }),
+    onProgress: (seeds) => showProgress(`searching: ${plural(seeds, 'seed')}`),
+  }).finally(() => stop.release())
+  if (results.length === 0 && end === 'no-fit-seeds')
+    return skippedSuite(empty, `the search, since the simulator's seeds do not draw ${formatKeptSettings(kept)}`)
+  const summary = summarizeSeeds(results, (performance.now() - startedMs) / 1000)
+  const { opsOk, opsFail, opsInfo, faults } = summary.totals
+  const counted = { ...empty, search: { seeds: summary.done, faults }, operations: { ok: opsOk, fail: opsFail, info: opsInfo } }
+  const [failed] = summary.invalid
+  if (failed?.violation !== undefined) return failedSuite(request, counted, subject, { ...failed, violation: failed.violation })
+  if (signal.aborted) return withCase(counted, 'skipped', 'interrupted')
+  const outOfScope = leftOutOf(request, summary)
+  if (end === 'aborted') outOfScope.push(`further seeds, since the search reached its limit of ${formatReportDuration(limitMs)}`)
+  if (end === 'no-fit-seeds') outOfScope.push(`further seeds, since few of them draw ${formatKeptSettings(kept)}`)
+  return suiteWithoutFinding(request, { ...counted, outOfScope }, summary)
+}
+
+function leftOutOf({ mode, checks }: SearchRequest, { remarks, totals }: SeedRangeSummary): string[] {
+  const ownChecks = checks.length === 0 ? [] : [`--check ${checks.join(', ')}, which only the rounds run`]
+  return [...ownChecks, ...formatScope(remarks), ...formatUnknownShare(mode, totals)]
+}
+
+/**
+ * Undecided seeds are a warning, because the rounds may still judge code that the simulator cannot run. A search in which no seed was
+ * decided does not pass.
+ */
+function suiteWithoutFinding({ strict, print }: SearchRequest, counted: SuiteResult, summary: SeedRangeSummary): SuiteResult {
+  const isDecided = summary.valid > 0 && simExitCode(summary) === exit.passed
+  const warned = isDecided ? counted : { ...counted, warnings: [undecidedWarning(summary)], ...(strict === true && { strict }) }
+  if (summary.valid === 0) return skippedSuite(warned, 'the search, since none of its seeds has a verdict')
+  const coverage = describeSearch(counted, { seeds: summary.done, faults: summary.totals.faults })
+  print([`  ✓ ${HEADING}  ${formatReportDuration(summary.seconds * 1000)}`, `  no rule is broken in ${coverage}`])
+  return withCase(warned, 'passed', null)
+}
+
+function undecidedWarning({ done, valid, thin, remarks }: SeedRangeSummary): LabWarning {
+  const reasons = formatRefusals(remarks).slice(0, 1)
+  if (thin.length > 0) reasons.push(`in ${thin.length} of them too few operations succeeded, as in seed ${thin[0]}`)
+  const count =
+    done === 0 ? 'no seed of the search ended in time' : `${done - valid} of the search's ${plural(done, 'seed')} have no verdict`
+  return { code: 'undecided-seeds', message: [count, ...reasons].join('; ') }
+}
+
+interface FailedSeed {
+  readonly seed: number
+  readonly scenario: string
+  readonly violation: SimViolation
+}
+
+async function failedSuite(
+  request: SearchRequest,
+  counted: SuiteResult,
+  args: Omit<SaveArgs, 'print'>,
+  failed: FailedSeed,
+): Promise<SuiteResult> {
+  const { seed, scenario, violation } = failed
+  const lines: string[] = []
+  const print = (line: string): void => {
+    lines.push(line)
+    request.print([line && `    ${line}`])
+  }
+  request.print([`  ✗ ${HEADING}`])
+  print(`seed ${seed} (${scenario}) ${describeFailure(violation.invariant)}: ${violation.why}`)
+  const meaning = explainRule(args.mode, violation.invariant)
+  if (meaning !== null) print(meaning.trim())
+  request.showProgress(`shrinking seed ${seed}`)
+  const folder = await reportFinding({ ...args, print, signal: request.signal }, seed, request.baseDir)
+  const search = { seeds: 0, faults: 0, ...counted.search, finding: { seed, rule: violation.invariant } }
+  const suite = { ...counted, search, folder, reproduce: `${replayCommandLine(args, seed)} --minimise` }
+  request.print(findingCommandLines(suite))
+  return withCase(suite, 'failed', lines.join('\n').trim())
+}
+
+function emptySuite({ mode, options, seed, shard, reproduce }: SearchRequest): SuiteResult {
+  const part = shard === undefined ? '' : ` ${formatCiSlice(shard)}`
+  return {
+    ...{ file: `search${part}`, title: `Search, seed ${seed}`, testName: `chaos.search${part}`, mode: mode.name, round: 1 },
+    ...{ nodes: options.nodes, seed: String(seed), settings: Object.fromEntries(options.given.map(({ name, value }) => [name, value])) },
+    ...{ cases: [], checks: [], verdicts: [], ribbon: [], stalls: [], incidents: [], hostLoss: [] },
+    ...{ search: { seeds: 0, faults: 0 }, operations: { ok: 0, fail: 0, info: 0 }, cut: 'none', folder: null, reproduce, ms: 0 },
+  }
+}
+
+function skippedSuite(suite: SuiteResult, skipped: string): SuiteResult {
+  return { ...withCase(suite, 'skipped', null), skipped }
+}
+
+function withCase(suite: SuiteResult, status: CaseResult['status'], why: string | null): SuiteResult {
+  return { ...suite, cases: [{ file: suite.file, line: 1, heading: HEADING, status, why, commands: [], events: [], stalls: [], ms: 0 }] }
+}

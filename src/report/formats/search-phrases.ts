@@ -1,0 +1,43 @@
+/** The sentences about the search of `splitbrain chaos`, which all reporters share. */
+import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { displayPath } from '../../util/io/user-script-files.ts'
+import { plural } from '../../util/plural.ts'
+import type { SearchCoverage, SuiteResult } from '../result.ts'
+
+export function describeSearch({ operations }: Pick<SuiteResult, 'operations'>, { seeds, faults }: SearchCoverage): string {
+  const count = operations.ok + operations.fail + operations.info
+  return `${plural(seeds, 'seed')} of the simulator, with ${plural(faults, 'fault')} and ${plural(count, 'operation')}`
+}
+
+/** Says what the searches of a run covered and left out. A split CI run has one for each part. */
+export function searchCoverageLines(suites: readonly SuiteResult[]): readonly string[] {
+  const searches = suites.filter(({ search, skipped }) => search !== undefined && skipped === undefined)
+  if (searches.length === 0) return []
+  const sum = (pick: (suite: SuiteResult) => number | undefined): number => searches.reduce((all, suite) => all + (pick(suite) ?? 0), 0)
+  const operations = {
+    ok: sum((one) => one.operations.ok),
+    fail: sum((one) => one.operations.fail),
+    info: sum((one) => one.operations.info),
+  }
+  const coverage = { seeds: sum((one) => one.search?.seeds), faults: sum((one) => one.search?.faults) }
+  const leftOut = new Set(searches.flatMap(({ outOfScope = [] }) => outOfScope))
+  return [`searched: ${describeSearch({ operations }, coverage)}`, ...Array.from(leftOut, (clause) => `not searched: ${clause}`)]
+}
+
+/** The same for one suite, on one line. Empty for a lab. */
+export function describeSearchScope(suite: SuiteResult): string {
+  return searchCoverageLines([suite]).join('; ')
+}
+
+/** Repeats each finding at the end of the output, since the rounds have scrolled it away. */
+export function searchFindingLines(suites: readonly SuiteResult[]): readonly string[] {
+  return suites.flatMap((suite) => {
+    const finding = suite.search?.finding
+    return finding === undefined ? [] : [`✗ the search found a violation: ${finding.rule}`, ...findingCommandLines(suite)]
+  })
+}
+
+export function findingCommandLines({ reproduce, folder }: Pick<SuiteResult, 'reproduce' | 'folder'>): readonly string[] {
+  const again = `    again     ${commandHint(reproduce)}`
+  return folder === null ? [again] : [again, `    debug     ${commandHint(`splitbrain debug ${shellQuote(displayPath(folder))}`)}`]
+}
