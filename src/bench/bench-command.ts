@@ -1,6 +1,6 @@
 /** The `splitbrain bench` command: runs a benchmark and prints its measurements, without any pass/fail threshold. */
 import { UsageError } from '../lab/usage-error.ts'
-import { benchChaos, TUNED_MODES, UNTUNED_MODES } from './chaos-power.ts'
+import { benchChaos, MAIN_MODES, OTHER_MODES } from './chaos-power.ts'
 import { benchDynamo } from './dynamo-throughput.ts'
 import { benchExplore } from './explore/search-speed.ts'
 import { benchFailover } from './failover-time.ts'
@@ -60,8 +60,8 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   'shrink-full': (print) => benchShrink(print, FULL_BUDGET),
   transactions: benchTransactions,
   simulated: benchSimulatedComputer,
-  chaos: (print) => benchChaos(print, TUNED_MODES),
-  'chaos-full': (print) => benchChaos(print, UNTUNED_MODES),
+  chaos: (print) => benchChaos(print, MAIN_MODES),
+  'chaos-full': (print) => benchChaos(print, OTHER_MODES),
   page: (print) => benchPage(print, QUICK_PAGE),
   'page-full': (print) => benchPage(print, FULL_PAGE),
   // The simulator comes last, because it changes V8's flags for the whole process.

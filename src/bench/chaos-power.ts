@@ -1,28 +1,36 @@
-/** Counts the deliberate bugs that five simulated rounds of `splitbrain chaos` find, against plain `chaos start` for the same virtual time. */
+/** Counts the deliberate bugs that `splitbrain chaos --simulated` finds, and those that its first rounds find without the search. */
 import { availableParallelism } from 'node:os'
-import { FAULT_SECONDS, roundLab } from '../lab/chaos-rounds/round-lab.ts'
+import { DEFAULT_ROUNDS } from '../lab/chaos-rounds/default-rounds.ts'
+import { roundLab } from '../lab/chaos-rounds/round-lab.ts'
+import { searchSubjectOf } from '../lab/chaos-search/kept-settings.ts'
+import { searchSeeds } from '../lab/chaos-search/seed-search.ts'
+import type { SettingChange } from '../lab/language/command-ast.ts'
+import { optionsFromSettings } from '../lab/run/options-from-settings.ts'
 import { runLabs } from '../lab/suites/run-labs.ts'
 import { loadMode } from '../modes/load-mode.ts'
 import { modeTable } from '../modes/mode-table.ts'
 import { CLOCK_BUGS } from '../protocol/add-clock-bugs-to-mode.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
 import { exitOfRun } from '../report/exit-codes.ts'
+import { runSeedList } from '../sim/runner/seed-worker-pool.ts'
 import { runSimulatedLab } from '../simulated-lab/thread-pool.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { inScratchFolder } from './measurement/scratch-folder.ts'
 
-const SEEDS = [1, 2, 3, 4, 5]
+/** Nothing was tuned on this seed. */
+const SEED = 7001
+/** Rounds alone miss most bugs, so all ten would double the time of the benchmark. */
+const ROUNDS_ALONE = 5
 
-/** The planner was tuned on this mode's bugs, and on no others. */
-export const TUNED_MODES: readonly string[] = ['raft']
-export const UNTUNED_MODES = modeTable.flatMap(({ name, kind }) => (kind === 'external' || TUNED_MODES.includes(name) ? [] : name))
+export const MAIN_MODES: readonly string[] = ['raft', 'dynamo']
+export const OTHER_MODES = modeTable.flatMap(({ name, kind }) => (kind === 'external' || MAIN_MODES.includes(name) ? [] : name))
 
-/** The settings without which a bug's code does not run, by mode. Both methods get them. */
+/** The settings without which a bug's code does not run, by mode. */
 const NEEDED_SETTINGS: Readonly<Record<string, readonly (readonly [bugs: RegExp, settings: Settings])[]>> = {
   raft: [[/lease|forget-promise/, { reads: 'lease' }]],
   dynamo: [
     [/count-at-once|trust-one-map/, { quorum: 'strict' }],
-    [/equal-dominates|prune-own-dot/, { versions: 'classic' }],
+    [/equal-dominates|prune-own-dot/, { versions: 'merged' }],
   ],
   sharded: [
     [/no-first-committer|blind-retry|-per-group|read-past-prepared|floor|readers-miss-stamp/, { isolation: 'snapshot' }],
@@ -32,27 +40,28 @@ const NEEDED_SETTINGS: Readonly<Record<string, readonly (readonly [bugs: RegExp,
   pbft: [[/always-2f-plus-1/, { nodes: '5' }]],
 }
 
-type LabWriter = (mode: Mode, settings: Settings, seed: number) => string
-
-const METHODS: Readonly<Record<string, LabWriter>> = {
-  'splitbrain chaos': (mode, settings, seed) =>
-    roundLab({ mode, seed, checks: [], settings: Object.entries(settings).map(([name, value]) => ({ name, value })) }),
-  'plain chaos start': (mode, settings, seed) => {
-    const front = Object.entries({ mode: mode.name, seed, ...settings, 'excuse-bug': false }).map(([name, value]) => `${name}: ${value}`)
-    return ['---', ...front, '---', '```lab', '> load start rate=60/s', '> chaos start', `> wait ${FAULT_SECONDS}s`, '```'].join('\n')
-  },
+interface Trial {
+  readonly bug: string
+  readonly bySearch: boolean
+  /** The number of the first round that found the bug; null if none that ran did. */
+  readonly round: number | null
 }
+
+type FailureTest = (lab: string) => Promise<boolean>
 
 export function benchChaos(print: (line: string) => void, modeNames: readonly string[]): Promise<void> {
   return inScratchFolder(async ({ folder }) => {
     const fails = failureTest(folder)
     for (const name of modeNames) {
-      const mode = await loadMode(name)
-      print(`chaos     ${name}: deliberate bugs found in ${SEEDS.length} simulated rounds`)
-      for (const [method, write] of Object.entries(METHODS)) {
-        const found = await foundBugs(mode, (settings, seed) => fails(write(mode, settings, seed)))
-        print(`          ${method}: ${found.length} of ${ownBugs(mode).length}  ${found.join(' ')}`)
+      const trials = await tryBugs(await loadMode(name), fails)
+      const row = (method: string, isFound: (trial: Trial) => boolean): void => {
+        const missed = trials.filter((trial) => !isFound(trial)).map(({ bug }) => bug)
+        print(`          ${method}: ${trials.length - missed.length} of ${trials.length}; missed: ${missed.sort().join(' ') || 'none'}`)
       }
+      print(`chaos     ${name}: deliberate bugs found from seed ${SEED}`)
+      row(`the search and ${DEFAULT_ROUNDS.simulated} rounds`, ({ bySearch, round }) => bySearch || round !== null)
+      row('the search alone', ({ bySearch }) => bySearch)
+      row(`${ROUNDS_ALONE} rounds alone`, ({ round }) => round !== null && round <= ROUNDS_ALONE)
     }
   })
 }
@@ -62,23 +71,50 @@ function ownBugs({ bugs }: Mode): string[] {
   return bugs.flatMap(({ name }) => (CLOCK_BUGS.some((bug) => bug.name === name) ? [] : name))
 }
 
-/** A bug counts as found if a round fails with it, and the same round does not fail without it. */
-async function foundBugs(mode: Mode, fails: (settings: Settings, seed: number) => Promise<boolean>): Promise<string[]> {
-  const found: string[] = []
+async function tryBugs(mode: Mode, fails: FailureTest): Promise<Trial[]> {
+  const trials: Trial[] = []
   const remaining = ownBugs(mode).values()
   const work = async (): Promise<void> => {
     for (const bug of remaining) {
-      const [, settings = {}] = NEEDED_SETTINGS[mode.name]?.find(([bugs]) => bugs.test(bug)) ?? []
-      for (const seed of SEEDS)
-        if (!found.includes(bug) && (await fails({ ...settings, bug }, seed)) && !(await fails(settings, seed))) found.push(bug)
+      const [, needed = {}] = NEEDED_SETTINGS[mode.name]?.find(([bugs]) => bugs.test(bug)) ?? []
+      const settings = Object.entries(needed).map(([name, value]) => ({ name, value }))
+      const bySearch = await searchFinds(mode, settings, bug)
+      const rounds = bySearch ? ROUNDS_ALONE : DEFAULT_ROUNDS.simulated
+      trials.push({ bug, bySearch, round: await firstFindingRound(mode, settings, bug, { rounds, fails }) })
     }
   }
   await Promise.all(Array.from({ length: availableParallelism() }, work))
-  return found.sort()
+  return trials
+}
+
+/** A bug counts as found if a seed fails with it, but not without it. */
+async function searchFinds(mode: Mode, settings: readonly SettingChange[], bug: string): Promise<boolean> {
+  const subject = await searchSubjectOf(mode, optionsFromSettings(mode, settings))
+  const { signal } = new AbortController()
+  const { results, end } = await searchSeeds({ ...subject, bug, seed: SEED, jobs: 1, signal, onProgress: () => {} })
+  const seed = results.at(-1)?.seed
+  if (end !== 'violation' || seed === undefined) return false
+  const [control] = await runSeedList({ ...subject, firstSeed: seed }, [seed])
+  return control?.verdict !== 'invalid'
+}
+
+/** A bug counts as found if a round fails with it, but not without it. */
+async function firstFindingRound(
+  mode: Mode,
+  settings: readonly SettingChange[],
+  bug: string,
+  { rounds, fails }: { readonly rounds: number; readonly fails: FailureTest },
+): Promise<number | null> {
+  for (let round = 1; round <= rounds; round++) {
+    const control = { mode, settings, checks: [], seed: SEED + round - 1 }
+    const faulty = { ...control, settings: [...settings, { name: 'bug', value: bug }] }
+    if ((await fails(roundLab(faulty))) && !(await fails(roundLab(control)))) return round
+  }
+  return null
 }
 
 /** A simulated lab always ends in the same way, so each text runs once. */
-function failureTest(baseDir: string): (lab: string) => Promise<boolean> {
+function failureTest(baseDir: string): FailureTest {
   const known = new Map<string, Promise<boolean>>()
   const once = { paths: ['-'], tags: [], jobs: 1, repeat: 1, untilFail: false, bail: false, seed: null, patience: 1, update: false }
   const fails = async (stdin: string): Promise<boolean> => {
