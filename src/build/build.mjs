@@ -80,7 +80,7 @@ const programs = {
   'task-process': 'src/modes/jobs/task-runner/task-process.ts',
   'import-hooks': 'src/modes/jobs/task-runner/import-hooks.ts',
   stage: 'src/course/marking/programs/stage-main.ts',
-  challenge: 'src/cli/maelstrom/challenge-main.ts',
+  challenge: 'src/cli/maelstrom/glomers-main.ts',
   marking: 'src/course/marking/runs/runner-main.ts',
   bench: 'src/bench/relay/relay-and-ping-workers.ts',
   bare: 'src/bench/baseline/baseline-main.ts',

@@ -1,7 +1,7 @@
 /** `splitbrain maelstrom test|analyze`: tests nodes that speak Maelstrom's protocol, with Maelstrom's options and exit codes. */
 import { Command, CommanderError } from 'commander'
-import { challenges, formatMessagesPerOperation } from '../../lab/maelstrom/challenges.ts'
-import { earlierMessagesPerOperation } from '../../lab/maelstrom/earlier-challenge-runs.ts'
+import { earlierMessagesPerOperation } from '../../lab/maelstrom/earlier-glomers-runs.ts'
+import { challenges, formatMessagesPerOperation } from '../../lab/maelstrom/glomers-challenges.ts'
 import { OverheadMeter } from '../../lab/maelstrom/overhead-meter.ts'
 import type { TestOutput } from '../../lab/maelstrom/test-log.ts'
 import type { TestOptions } from '../../lab/maelstrom/test-options.ts'

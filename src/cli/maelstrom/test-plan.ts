@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { Command } from 'commander'
 import { shellProgram } from '../../drivers/maelstrom/node-program.ts'
-import { type ChallengeRun, challenges } from '../../lab/maelstrom/challenges.ts'
+import { challenges, type GlomersRun } from '../../lab/maelstrom/glomers-challenges.ts'
 import type { TestOptions } from '../../lab/maelstrom/test-options.ts'
 import { runOptionsOfTest } from '../../lab/maelstrom/test-settings.ts'
 import { readTextFile } from '../../lab/suites/encoding-aware-file.ts'
@@ -34,7 +34,7 @@ export function planTest(command: Command): TestPlan {
   const given = Object.entries(flags).filter(([name]) => command.getOptionValueSource(name) === 'cli')
   const seed = flags.seed === undefined ? randomInt(1_000_000) : Number(flags.seed)
   const overridden = new Set<string>()
-  const planRun = ({ flags: words, limits }: ChallengeRun): TestOptions => {
+  const planRun = ({ flags: words, limits }: GlomersRun): TestOptions => {
     const preset = addMaelstromTestFlags(new Command()).parse(words.split(' '), { from: 'user' }).opts<MaelstromFlags>()
     const options = optionsOf({ ...preset, ...Object.fromEntries(given) }, command.args, seed)
     for (const [name, value] of given) {

@@ -8,13 +8,13 @@ import { makeFolder } from '../../util/io/make-folder.ts'
 import { findChallengeKey, findExercise, HIDDEN_STAGES, noExerciseMessage, RULES, SKELETON, SOLUTION } from '../exercise-lookup.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 import { provideDeclarations, referenceLine } from './editor-type-declarations.ts'
-import { newChallengeHandout } from './new-challenge-handout.ts'
+import { newGlomersHandout } from './new-glomers-handout.ts'
 import { modeFlag } from './new-protocol.ts'
 
 /** Copies exercise `name` into `target`, and returns the lines to print. Writes nothing if any of the files already exists. */
 export function newExercise(name: string, target: string): string[] {
   const key = findChallengeKey(name)
-  if (key !== null) return newChallengeHandout(key, target)
+  if (key !== null) return newGlomersHandout(key, target)
   const source = findExercise(name)
   if (source === null) throw new UsageError(noExerciseMessage(name))
   if (pathKindOf(target) === 'file') throw new UsageError(`${target} is a file. Name a folder for the exercise`)

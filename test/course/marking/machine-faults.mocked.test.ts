@@ -1,5 +1,5 @@
 import { beforeEach, expect, test, vi } from 'vitest'
-import { judgeCrash } from '../../../src/course/marking/nodes/challenge-run.ts'
+import { judgeCrash } from '../../../src/course/marking/nodes/glomers-run.ts'
 import { machineFaultIn } from '../../../src/course/marking/nodes/machine-faults.ts'
 import { papers } from './submission-fixtures.ts'
 

@@ -2,7 +2,7 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { expect, test } from 'vitest'
-import { readChallengeKey } from '../../../src/course/marking/nodes/challenge-key.ts'
+import { readGlomersKey } from '../../../src/course/marking/nodes/glomers-key.ts'
 import { listFiles } from '../../../src/course/marking/nodes/submission-files.ts'
 import { findSubmissionFolders } from '../../../src/course/marking/nodes/submission-folders.ts'
 import { packKey } from '../../../src/course/marking/platforms/packed-key.ts'
@@ -24,7 +24,7 @@ test.each([
   ['python3 node.py', 'node.yaml ada/node.yaml', '. (warning)'],
 ])('with %s, the folder of %s has the students %s', (run, files, students) => {
   const root = folderWith(files)
-  const found = findSubmissionFolders([root], readChallengeKey(keyFile(run)), false)
+  const found = findSubmissionFolders([root], readGlomersKey(keyFile(run)), false)
   expect(found.map(({ top, warning }) => `${relative(root, top) || '.'}${warning === null ? '' : ' (warning)'}`).join(' ')).toBe(students)
 })
 

@@ -2,7 +2,7 @@
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, test } from 'vitest'
-import { readChallengeKey } from '../../../src/course/marking/nodes/challenge-key.ts'
+import { readGlomersKey } from '../../../src/course/marking/nodes/glomers-key.ts'
 import { papers } from '../../course/marking/submission-fixtures.ts'
 import { cli } from '../../e2e/course/autograder.ts'
 import { needs } from '../../needs.ts'
@@ -36,7 +36,7 @@ const NODES: Readonly<Record<string, Nodes>> = {
   '6c': { file: 'txn.py', wrong: { 'no-copy': NO_COPY, 'each-write': 'G1b' }, alsoRight: ['slow-copy'] },
 }
 
-const cases = readChallengeKey('exercises/gossip-glomers/challenges.yaml').challenges.flatMap(({ id, title, points }) => {
+const cases = readGlomersKey('exercises/gossip-glomers/challenges.yaml').challenges.flatMap(({ id, title, points }) => {
   const nodes = NODES[id]
   if (nodes === undefined) throw new Error(`add a right and a wrong node for challenge ${id}`)
   const caseOf = (variant: string, earned: number, why: string) => {
@@ -54,7 +54,7 @@ beforeEach((context) => {
 })
 
 test.concurrent.for(cases)('challenge $id gives the node $variant $earned points', async ({ id, root, row }, { expect }) => {
-  cpSync('test/fixtures/marking-nodes/challenges', join(root, 'in/ada'), { recursive: true })
+  cpSync('test/fixtures/marking-nodes/glomers', join(root, 'in/ada'), { recursive: true })
   const { stdout } = await cli(root, 'mark in --key gossip-glomers --csv -')
   expect(stdout.split('\n').find((line) => line.startsWith(`ada,${id} `))).toMatch(row)
 })

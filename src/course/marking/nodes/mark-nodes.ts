@@ -6,7 +6,7 @@ import { type Marker, markClass } from '../mark-class.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from '../marking-types.ts'
 import { concurrencyLimitsFor } from '../runs/host-capacity.ts'
 import { markInPasses } from '../runs/scheduler.ts'
-import { readChallengeKey } from './challenge-key.ts'
+import { readGlomersKey } from './glomers-key.ts'
 import { type NodeSubmission, readSubmission } from './node-submission.ts'
 import { findSubmissionFolders } from './submission-folders.ts'
 import { SubmissionMarker } from './submission-marker.ts'
@@ -25,7 +25,7 @@ export async function markNodes(
 ): Promise<MarkResult> {
   if (request.seeds !== undefined || request.seedFromName)
     throw new UsageError('--seeds and --seed-from apply only to labs. The seed of a challenge is set in the answer key')
-  const key = readChallengeKey(keyFile)
+  const key = readGlomersKey(keyFile)
   const folders = findSubmissionFolders(request.solutions, key, request.single !== undefined)
   const csv = request.csv === null ? null : resolve(request.csv)
   const tops = folders.map(({ top }) => top)

@@ -1,7 +1,7 @@
 /** The commands that build and start a node. A submission gives them in `node.yaml`, and a key may give defaults. */
 
 import { statSync } from 'node:fs'
-import { challenges } from '../../../lab/maelstrom/challenges.ts'
+import { challenges } from '../../../lab/maelstrom/glomers-challenges.ts'
 import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { systemReasonOf } from '../../../util/io/environment-errors.ts'

@@ -5,7 +5,7 @@ import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { workFingerprint } from '../submissions/work-fingerprint.ts'
-import type { ChallengeKey } from './challenge-key.ts'
+import type { GlomersKey } from './glomers-key.ts'
 import { type CommandTable, NODE_FILE, readNodeFile } from './node-commands.ts'
 import type { Outcome } from './run-judgement.ts'
 import { fingerprintOf, listFiles, type SubmittedFile } from './submission-files.ts'
@@ -25,7 +25,7 @@ export interface NodeSubmission {
 const PACKED: Outcome = { result: 'unmarkable', why: 'it is an archive. Unpack it into a folder, and mark again' }
 
 /** `csv` is the absolute path of the table of marks, which is no part of a submission even if it lies in its folder. */
-export function readSubmission({ student, root, nodeFiles }: SubmissionFolder, key: ChallengeKey, csv: string | null): NodeSubmission {
+export function readSubmission({ student, root, nodeFiles }: SubmissionFolder, key: GlomersKey, csv: string | null): NodeSubmission {
   let files: readonly SubmittedFile[] = []
   let commands: CommandTable = new Map()
   let problem: Outcome | null = null

@@ -19,7 +19,7 @@ export interface JudgedRun {
 export type RunEnding = JudgedRun | { readonly kind: 'crashed'; readonly why: string; readonly nodeFailure: NodeFailure | null }
 
 /** A message from the process that runs a challenge. The operations, with the final ones, lie between `started` and `stopped`. */
-export type ChallengeReport = RunEnding | { readonly kind: 'started' | 'stopped' } | { readonly kind: 'stall'; readonly ms: number }
+export type GlomersReport = RunEnding | { readonly kind: 'started' | 'stopped' } | { readonly kind: 'stall'; readonly ms: number }
 
 /** How the machine treated a run. A wait is the share of the time for which the worst-off thread of the lab or a node had no CPU. */
 export interface HostConditions {

@@ -7,7 +7,7 @@ import type { FolderEntry } from '../../../util/io/raw-paths.ts'
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import { entriesOf } from '../submissions/unmarked-entries.ts'
-import type { ChallengeKey } from './challenge-key.ts'
+import type { GlomersKey } from './glomers-key.ts'
 
 export interface SubmissionFolder {
   readonly student: string
@@ -33,7 +33,7 @@ const NOT_A_PROJECT = /^\.|^(?:__pycache__|node_modules)$/
 const MAX_DEPTH = 4
 
 /** Each path is one submission or a folder of them; with `isSingle` always the former. Throws UsageError for a missing path. */
-export function findSubmissionFolders(paths: readonly string[], key: ChallengeKey, isSingle: boolean): SubmissionFolder[] {
+export function findSubmissionFolders(paths: readonly string[], key: GlomersKey, isSingle: boolean): SubmissionFolder[] {
   const defaultWords = new Set(key.challenges.flatMap(({ defaults }) => `${defaults.build ?? ''} ${defaults.run ?? ''}`.split(/[\s/'"]+/)))
   const tops = [...new Set(paths.flatMap((path) => studentsAt(path, defaultWords, isSingle)))]
   const nameOf = (top: string): string => sanitiseLine(basename(top)).normalize('NFC')

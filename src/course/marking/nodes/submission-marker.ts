@@ -8,8 +8,8 @@ import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { StudentMarked } from '../marking-types.ts'
 import { type AttemptConditions, type ScoredAttempt, SeedSampler } from '../runs/repeat-until-stable.ts'
 import type { SchedulableGroup } from '../runs/scheduler.ts'
-import { type ChallengeKey, type KeyChallenge, testCommand } from './challenge-key.ts'
-import { runChallenge } from './challenge-run.ts'
+import { type GlomersKey, type KeyChallenge, testCommand } from './glomers-key.ts'
+import { runChallenge } from './glomers-run.ts'
 import { buildNode } from './node-build.ts'
 import { commandsFor, NODE_FILE, type NodeCommands } from './node-commands.ts'
 import type { NodeSubmission } from './node-submission.ts'
@@ -18,7 +18,7 @@ import { copyFiles, rememberFiles } from './submission-files.ts'
 import type { Workspace } from './workspace.ts'
 
 export interface MarkingSetup {
-  readonly key: ChallengeKey
+  readonly key: GlomersKey
   readonly workspace: Workspace
   /** The limit for five nodes together. It grows in proportion for more nodes. */
   readonly memoryMb: number

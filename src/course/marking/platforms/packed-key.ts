@@ -12,7 +12,7 @@ import { readAnswerKey } from '../answer-key.ts'
 import { parseExerciseFence } from '../exercise-block-finder.ts'
 import { removeHiddenChecks } from '../handout.ts'
 import { replaceFenceBodies } from '../handout-filling.ts'
-import { durationS, type KeyChallenge, keyWithout, readChallengeKey } from '../nodes/challenge-key.ts'
+import { durationS, type KeyChallenge, keyWithout, readGlomersKey } from '../nodes/glomers-key.ts'
 import { readExercise } from '../programs/exercise-loader.ts'
 import { repairScript } from '../submissions/script-repair.ts'
 import { HALF_CORE_RATE, TIME_LIMIT_SECONDS } from './platform-limits.ts'
@@ -60,7 +60,7 @@ async function packExercise(folder: string): Promise<PackedKey> {
 }
 
 function packChallenges(file: string): PackedKey {
-  const { challenges } = readChallengeKey(file)
+  const { challenges } = readGlomersKey(file)
   const hidden = challenges.filter((challenge) => challenge.hidden).map(({ id }) => id)
   const without = (ids: readonly string[]): PackedFile[] => [{ name: CHALLENGES, content: keyWithout(file, ids) }]
   return {

@@ -8,7 +8,7 @@ import { type EdnValue, ednFloat, keyword } from '../../../history/formats/synta
 import { messageOf } from '../../../util/error-message.ts'
 import { plural } from '../../../util/plural.ts'
 import { CHECK_LIMITS } from '../../expect/checks/checker-thread.ts'
-import type { Figures } from '../challenges.ts'
+import type { Figures } from '../glomers-challenges.ts'
 import { needsFullJudgement } from '../test-options.ts'
 import { nodeIdsOfTest } from '../test-settings.ts'
 import { type FaultPeriod, faultPeriods } from './fault-periods.ts'

@@ -5,7 +5,7 @@
 
 import { join } from 'node:path'
 import { describe, test } from 'vitest'
-import { readChallengeKey } from '../../../../src/course/marking/nodes/challenge-key.ts'
+import { readGlomersKey } from '../../../../src/course/marking/nodes/glomers-key.ts'
 import { type Ran, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const TWO = '--node-count 2 --time-limit 2 --rate 100'
@@ -31,7 +31,7 @@ describe.concurrent('maelstrom test', () => {
     ['5b', 'kafka never-stored', /kafka: invalid: lost-write/],
     ['6c', 'txn-rw-register abort-after-writing', /txn-rw-register: invalid: .*G1a/],
   ] as const)('fails challenge %s of the shipped key, which is shorter and slower, for %s', async ([id, node, explanation], { expect }) => {
-    const challenge = readChallengeKey(join(ROOT, 'exercises/gossip-glomers/challenges.yaml')).challenges.find((one) => one.id === id)
+    const challenge = readGlomersKey(join(ROOT, 'exercises/gossip-glomers/challenges.yaml')).challenges.find((one) => one.id === id)
     expect(await run(`${node} ${challenge?.words.join(' ')}`)).toMatchObject({ code: 1, out: expect.stringMatching(explanation) })
   })
 

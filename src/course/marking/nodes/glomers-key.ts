@@ -1,6 +1,6 @@
 /** Reads the key for Maelstrom nodes: the challenges with their points, the default commands and the limits. */
 import { parse, stringify } from 'yaml'
-import { type Challenge, challenges } from '../../../lab/maelstrom/challenges.ts'
+import { challenges, type GlomersChallenge } from '../../../lab/maelstrom/glomers-challenges.ts'
 import { TOPOLOGIES } from '../../../lab/maelstrom/test-options.ts'
 import { RECOVERY_S } from '../../../lab/maelstrom/test-phases.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
@@ -8,7 +8,7 @@ import { displayPath } from '../../../util/io/user-script-files.ts'
 import type { Field } from '../../../util/yaml-reader.ts'
 import { commandsIn, type NodeCommands, readYamlFile, yamlTextOf } from './node-commands.ts'
 
-export interface KeyChallenge extends Challenge {
+export interface KeyChallenge extends GlomersChallenge {
   readonly id: string
   readonly points: number
   readonly hidden: boolean
@@ -18,7 +18,7 @@ export interface KeyChallenge extends Challenge {
   readonly defaults: NodeCommands
 }
 
-export interface ChallengeKey {
+export interface GlomersKey {
   readonly challenges: readonly KeyChallenge[]
   readonly buildTimeLimitS: number
 }
@@ -37,7 +37,7 @@ const MIN_TIME_LIMIT_S = 5
 const MIN_AVAILABILITY_TIME_LIMIT_S = 15
 
 /** Throws UsageError with the file and the line of a mistake. */
-export function readChallengeKey(path: string): ChallengeKey {
+export function readGlomersKey(path: string): GlomersKey {
   return readYamlFile(path, displayPath(path), (root) => {
     const expected = 'one line for each challenge, such as 3c: 2'
     if (!root.hasKeys) root.fail(`the answer key needs the line "challenges:", followed by ${expected}`)
@@ -55,7 +55,7 @@ export function readChallengeKey(path: string): ChallengeKey {
 function readChallenge(id: string, field: Field, keySeed: number, defaults: NodeCommands): KeyChallenge {
   const known = ['points', 'hidden', 'time-limit', 'rate', 'seed', 'strict', 'topology', 'latency', 'build', 'run']
   const fields = field.isText ? new Map([['points', field]]) : field.map('its points, such as 2 or { points: 2, hidden: true }', known)
-  const challenge = challenges.get(id) as Challenge
+  const challenge = challenges.get(id) as GlomersChallenge
   const flags = challenge.runs.map((run) => run.flags).join(' ')
   const timeLimit = fields.get('time-limit')
   if (challenge.runs.some(({ limits }) => limits !== undefined))

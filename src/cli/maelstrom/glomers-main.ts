@@ -1,10 +1,10 @@
 /**
  * Entry point of the process in which `mark` performs one run of a challenge. Its arguments are the folder for `store/`, the index of the
- * run, and the words of `maelstrom test`. It writes each `ChallengeReport` as a JSON line to standard output.
+ * run, and the words of `maelstrom test`. It writes each `GlomersReport` as a JSON line to standard output.
  */
 import { writeSync } from 'node:fs'
 import { Command } from 'commander'
-import type { ChallengeReport } from '../../course/marking/nodes/run-judgement.ts'
+import type { GlomersReport } from '../../course/marking/nodes/run-judgement.ts'
 import { OverheadMeter } from '../../lab/maelstrom/overhead-meter.ts'
 import { judgePace } from '../../lab/maelstrom/pace.ts'
 import { decisiveCheck, isSafetyViolation } from '../../lab/maelstrom/results/analysis.ts'
@@ -30,7 +30,7 @@ for (let turn = 0; turn < 2; turn++) await new Promise(setImmediate)
 report(summarise(outcome))
 process.exit(0)
 
-function summarise(outcome: TestOutcome): ChallengeReport {
+function summarise(outcome: TestOutcome): GlomersReport {
   if (outcome.ending === 'interrupted') return { kind: 'crashed', why: 'the run was interrupted', nodeFailure: null }
   if (outcome.ending === 'crashed') return { kind: 'crashed', why: outcome.why, nodeFailure: outcome.nodeFailure }
   const { analysis, record, evidence } = outcome
@@ -50,6 +50,6 @@ function summarise(outcome: TestOutcome): ChallengeReport {
   }
 }
 
-function report(message: ChallengeReport): void {
+function report(message: GlomersReport): void {
   writeSync(1, `${JSON.stringify(message)}\n`)
 }

@@ -4,11 +4,11 @@ import { RECOVERY_S } from '../../../lab/maelstrom/test-phases.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
-import type { KeyChallenge } from './challenge-key.ts'
+import type { KeyChallenge } from './glomers-key.ts'
 import { machineFaultOfNode } from './machine-faults.ts'
 import {
-  type ChallengeReport,
   failedUnless,
+  type GlomersReport,
   type HostConditions,
   judgeRun,
   type Outcome,
@@ -18,7 +18,7 @@ import {
 import { MAX_PROCESSES, type UsageMeter } from './usage-meter.ts'
 import type { Workspace } from './workspace.ts'
 
-export interface ChallengeJob {
+export interface GlomersJob {
   readonly challenge: KeyChallenge
   /** The built copy of the submission. */
   readonly folder: string
@@ -33,7 +33,7 @@ const INIT_TIMEOUT_S = 10
 const SPARE_TIME_S = 300
 
 /** A challenge is passed if all its runs are. `restore` is called before each. */
-export async function runChallenge(workspace: Workspace, job: ChallengeJob, restore: () => void, signal: AbortSignal): Promise<Outcome> {
+export async function runChallenge(workspace: Workspace, job: GlomersJob, restore: () => void, signal: AbortSignal): Promise<Outcome> {
   for (const index of job.challenge.runs.keys()) {
     restore()
     const scratch = workspace.newFolder()
@@ -44,7 +44,7 @@ export async function runChallenge(workspace: Workspace, job: ChallengeJob, rest
   return { result: 'passed' }
 }
 
-async function performRun(workspace: Workspace, job: ChallengeJob, index: number, scratch: string, signal: AbortSignal): Promise<Outcome> {
+async function performRun(workspace: Workspace, job: GlomersJob, index: number, scratch: string, signal: AbortSignal): Promise<Outcome> {
   const { challenge, folder, run, memoryMb, patience } = job
   const timeline = new Timeline()
   const words = [...challenge.words, '--init-timeout', String(INIT_TIMEOUT_S * patience), `--run=${run}`]
@@ -108,12 +108,12 @@ class Timeline {
     const lines = (this.#unfinishedLine + text).split('\n')
     this.#unfinishedLine = lines.pop() ?? ''
     for (const line of lines) {
-      const report = parseJsonObject(line) as ChallengeReport | null
+      const report = parseJsonObject(line) as GlomersReport | null
       if (report !== null) this.#add(report, meter)
     }
   }
 
-  #add(report: ChallengeReport, meter: UsageMeter): void {
+  #add(report: GlomersReport, meter: UsageMeter): void {
     if (report.kind === 'judged' || report.kind === 'crashed') this.ending = report
     else if (report.kind === 'stall') {
       // A stall is reported after its end, so it may have begun before the operations, or be reported after them.

@@ -4,7 +4,7 @@ import { join, relative } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { findChallengeKey } from '../../../src/course/exercise-lookup.ts'
-import { readChallengeKey, testCommand } from '../../../src/course/marking/nodes/challenge-key.ts'
+import { readGlomersKey, testCommand } from '../../../src/course/marking/nodes/glomers-key.ts'
 import { commandsFor, readNodeFile } from '../../../src/course/marking/nodes/node-commands.ts'
 import { findSubmissionFolders } from '../../../src/course/marking/nodes/submission-folders.ts'
 import { packKey } from '../../../src/course/marking/platforms/packed-key.ts'
@@ -20,7 +20,7 @@ function fileOf(text: string | Buffer): string {
 const KEY = 'seed: 7\nbuild:\nchallenges:\n  3c: 3\n  1: { points: 1, time-limit: 5, hidden: true } # the secret one\n'
 
 test('a key gives each challenge its points and the command that repeats it', () => {
-  const { challenges } = readChallengeKey(fileOf(KEY))
+  const { challenges } = readGlomersKey(fileOf(KEY))
   expect(challenges.map((one) => [one.points, one.hidden, testCommand(one, { build: 'make', run: './node a' })])).toEqual([
     [3, false, "make && splitbrain maelstrom test --challenge 3c --seed 7 --run './node a'"],
     [1, true, "make && splitbrain maelstrom test --challenge 1 --seed 7 --time-limit 5 --run './node a'"],
@@ -28,7 +28,7 @@ test('a key gives each challenge its points and the command that repeats it', ()
 })
 
 test('logs and transactions are strict unless the key says otherwise', () => {
-  const { challenges } = readChallengeKey(fileOf('challenges:\n  5a: 1\n  6a: 1\n  6c: { points: 1, strict: false, latency: 5 }'))
+  const { challenges } = readGlomersKey(fileOf('challenges:\n  5a: 1\n  6a: 1\n  6c: { points: 1, strict: false, latency: 5 }'))
   expect(challenges.map(({ words }) => words.slice(4).join(' '))).toEqual([
     '--strict',
     '--strict',
@@ -37,8 +37,8 @@ test('logs and transactions are strict unless the key says otherwise', () => {
 })
 
 test('a key that Windows saved reads like a clean one', () => {
-  const [clean, windows] = [readChallengeKey(fileOf(KEY)), `\ufeff${KEY.replaceAll('\n', '\r\n')}`]
-  for (const encoding of ['utf8', 'utf16le'] as const) expect(readChallengeKey(fileOf(Buffer.from(windows, encoding)))).toEqual(clean)
+  const [clean, windows] = [readGlomersKey(fileOf(KEY)), `\ufeff${KEY.replaceAll('\n', '\r\n')}`]
+  for (const encoding of ['utf8', 'utf16le'] as const) expect(readGlomersKey(fileOf(Buffer.from(windows, encoding)))).toEqual(clean)
 })
 
 test.each([
@@ -51,17 +51,17 @@ test.each([
   ['challenges:\n  2: { points: 1, time-limit: 5 }', /:2: .* from 15 to/],
   ['#'.repeat(70_000), /at most 65536 bytes/],
 ])('a wrong key is refused with its line (%#)', (text, message) => {
-  expect(() => readChallengeKey(fileOf(text))).toThrow(message)
+  expect(() => readGlomersKey(fileOf(text))).toThrow(message)
 })
 
 test('a missing key is named', () => {
-  expect(() => readChallengeKey('nowhere.yml')).toThrow('nowhere.yml: there is no such file')
+  expect(() => readGlomersKey('nowhere.yml')).toThrow('nowhere.yml: there is no such file')
 })
 
 test('any text is either read or refused with a usage error', () => {
   const word = fc.constantFrom(...'challenges:|3c:|1:|points:|run:|build:|hidden:|true|2|{|}|,|-|*a|"|\n|\n  |\n    '.split('|'))
   fc.assert(
-    fc.property(fc.array(word, { maxLength: 12 }), fc.constantFrom(readChallengeKey, readNodeFile), (words, read) => {
+    fc.property(fc.array(word, { maxLength: 12 }), fc.constantFrom(readGlomersKey, readNodeFile), (words, read) => {
       try {
         read(fileOf(words.join(' ')))
       } catch (error) {
@@ -94,7 +94,7 @@ test("a student's node is found below the folders of an unpacked archive", () =>
     'di.zip': '',
   })
   const found = (path: string, isSingle = false) =>
-    findSubmissionFolders([join(root, path)], readChallengeKey(fileOf(KEY)), isSingle).map((one) => [one.student, relative(root, one.root)])
+    findSubmissionFolders([join(root, path)], readGlomersKey(fileOf(KEY)), isSingle).map((one) => [one.student, relative(root, one.root)])
   expect(found('.')).toEqual([
     ['ada', 'ada'],
     ['bob', 'bob/hw/v2'],
@@ -105,10 +105,10 @@ test("a student's node is found below the folders of an unpacked archive", () =>
 })
 
 test('a packed key means the same, and its public form has no trace of a hidden challenge', async () => {
-  const key = readChallengeKey(fileOf(KEY))
+  const key = readGlomersKey(fileOf(KEY))
   const { files, publicFiles } = await packKey(fileOf(KEY))
-  expect(readChallengeKey(fileOf(files[0]?.content ?? ''))).toEqual(key)
-  expect(readChallengeKey(fileOf(publicFiles?.[0]?.content ?? '')).challenges).toEqual(key.challenges.slice(0, 1))
+  expect(readGlomersKey(fileOf(files[0]?.content ?? ''))).toEqual(key)
+  expect(readGlomersKey(fileOf(publicFiles?.[0]?.content ?? '')).challenges).toEqual(key.challenges.slice(0, 1))
   expect(publicFiles?.[0]?.content).not.toContain('secret')
 })
 

@@ -7,15 +7,15 @@ import { packagePath } from '../../package.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { plural } from '../../util/plural.ts'
-import { type KeyChallenge, readChallengeKey, testCommand } from '../marking/nodes/challenge-key.ts'
+import { type KeyChallenge, readGlomersKey, testCommand } from '../marking/nodes/glomers-key.ts'
 import { NODE_FILE } from '../marking/nodes/node-commands.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 
 const STARTER = { run: 'python3 node.py' }
 
 /** Returns the lines to print. Nothing is copied from the key's folder, which may hold solutions, and hidden challenges are left out. */
-export function newChallengeHandout(keyFile: string, target: string): string[] {
-  const shown = readChallengeKey(keyFile).challenges.filter(({ hidden }) => !hidden)
+export function newGlomersHandout(keyFile: string, target: string): string[] {
+  const shown = readGlomersKey(keyFile).challenges.filter(({ hidden }) => !hidden)
   if (pathKindOf(target) === 'file') throw new UsageError(`${target} is a file. Name a folder for the exercise`)
   const starter = (name: string): [string, string] => [name, readFileSync(packagePath(`exercises/gossip-glomers/${name}`), 'utf8')]
   // A starter's `node.yaml` would override the commands of a key that has its own.

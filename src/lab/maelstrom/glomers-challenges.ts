@@ -1,7 +1,7 @@
 /** The 14 steps of the Gossip Glomers challenges (fly.io/dist-sys): the runs that each needs, and the figures that it must reach. */
 import type { FigureLimits } from './test-options.ts'
 
-export interface ChallengeRun {
+export interface GlomersRun {
   /** The options of `maelstrom test`, separated by spaces. */
   readonly flags: string
   readonly limits?: FigureLimits
@@ -15,10 +15,10 @@ interface ChallengeSize {
   readonly rate: number
 }
 
-export interface Challenge extends ChallengeSize {
+export interface GlomersChallenge extends ChallengeSize {
   readonly title: string
   /** The challenge is passed if every run is valid and within its limits. */
-  readonly runs: readonly ChallengeRun[]
+  readonly runs: readonly GlomersRun[]
   /** An earlier step, which this step should beat in messages per operation. The challenge sets no number. */
   readonly improvesOn?: string
 }
@@ -33,20 +33,20 @@ function challenge(
   title: string,
   size: Omit<ChallengeSize, 'timeLimitS'> & Partial<ChallengeSize>,
   ...flags: readonly string[]
-): Challenge {
+): GlomersChallenge {
   const { nodes, rate, timeLimitS = 20 } = size
   const runs = flags.map((own) => ({ flags: `${own} --node-count ${nodes} --time-limit ${timeLimitS} --rate ${rate}` }))
   return { title, nodes, timeLimitS, rate, runs }
 }
 
 /** The figures are judged without faults. A second run shows that the same node also survives partitions. */
-function efficientBroadcast(title: string, limits: FigureLimits): Challenge {
+function efficientBroadcast(title: string, limits: FigureLimits): GlomersChallenge {
   const flags = '-w broadcast --latency 100'
   const { runs, ...rest } = challenge(title, { nodes: 25, rate: 100 }, flags, `${flags} ${PARTITION}`)
   return { ...rest, runs: runs.map((run, index) => (index === 0 ? { ...run, limits } : run)) }
 }
 
-export const challenges: ReadonlyMap<string, Challenge> = new Map([
+export const challenges: ReadonlyMap<string, GlomersChallenge> = new Map([
   ['1', challenge('echo', { nodes: 1, rate: 5, timeLimitS: 10 }, '-w echo')],
   ['2', challenge('unique ids', { nodes: 3, rate: 1000, timeLimitS: 30 }, `-w unique-ids ${TOTAL} ${PARTITION}`)],
   ['3a', challenge('broadcast on one node', { nodes: 1, rate: 10 }, '-w broadcast')],
