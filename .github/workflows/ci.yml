@@ -19,7 +19,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The check needs the tags.
+          # The check needs the tags, and the commits of earlier releases.
           fetch-depth: 0
       - run: bash .ci/check-version
   test:
@@ -63,7 +63,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 24
       - uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/install-mongodb > "$RUNNER_TEMP/mongodb-folder"
       - run: bash .ci/install-servers --full && npm ci

@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 24
       - run: bash .ci/check-version "$GITHUB_REF_NAME"
       - run: npm ci --no-audit --no-fund && npm pack
       - uses: actions/upload-artifact@v6
