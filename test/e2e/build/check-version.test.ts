@@ -1,5 +1,5 @@
 /** Runs `.ci/check-version` in a small repository. */
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
@@ -26,5 +26,13 @@ test('a released version may name only its own commit', () => {
   commit({ version: '1.0.0', description: 'changed' })
   expect(check()).toBe(1)
   commit({ version: '1.0.1', description: 'changed' })
+  expect(check()).toBe(0)
+
+  const untagged = run('git', ['rev-parse', '--short=8', 'HEAD']).stdout
+  mkdirSync(join(cwd, 'test/fixtures/releases', untagged), { recursive: true })
+  expect(check()).toBe(0)
+  commit({ version: '1.0.1', description: 'changed again' })
+  expect(check()).toBe(1)
+  commit({ version: '1.0.2', description: 'changed again' })
   expect(check()).toBe(0)
 })
