@@ -1,6 +1,4 @@
-/**
- * Tests that each file in docs/transcripts matches the actual output. REWRITE=1 regenerates the files; review the diff before committing.
- */
+/** Tests that each stored transcript matches the actual output. REWRITE=1 regenerates the files; review the diff before committing. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +6,7 @@ import { expect, test } from 'vitest'
 import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
 import { playTranscript } from '../../../src/sim/transcript/player.ts'
 
-const FOLDER = 'docs/transcripts'
+const FOLDER = 'test/fixtures/transcripts'
 
 test.each(readdirSync(FOLDER).filter((name) => name.endsWith('.txt')))('%s', async (name) => {
   const file = join(FOLDER, name)
