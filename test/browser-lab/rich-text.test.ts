@@ -51,7 +51,7 @@ it('loses no word of any text in its passages', () => {
   const keepsWords = fc.property(fc.string({ unit: piece, maxLength: 30 }), (text) => {
     expect(count(JSON.stringify(passagesOf(text).map((passage) => richBlocks(passage, context))))).toBe(count(text))
   })
-  fc.assert(keepsWords, { seed: 1, numRuns: 300 })
+  fc.assert(keepsWords, { numRuns: 300 })
 })
 
 describe('glossary terms', () => {

@@ -32,7 +32,7 @@ it.each([
     expect(matchesMove(pattern, move, 'leader')).toBe(true)
     expect(named).toEqual(pattern.name === 'partition' && !text.includes('rest') ? NODES : [...new Set(named)])
   })
-  fc.assert(property, { seed: 1 })
+  fc.assert(property)
 })
 
 it("a node's menu offers only the challenge's moves", () => {

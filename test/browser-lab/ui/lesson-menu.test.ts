@@ -51,7 +51,7 @@ describe('the search', () => {
       const title = parts.join(' ')
       return searchLessons(indexLessons([{ ...(LESSONS[0] as MenuLesson), title }], {}), title).length === 1
     }
-    fc.assert(fc.property(titles, isFound), { seed: 1 })
+    fc.assert(fc.property(titles, isFound))
   })
 })
 

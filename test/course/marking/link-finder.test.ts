@@ -20,7 +20,7 @@ it('finds any link exactly once, whatever surrounds it', () => {
     const link = linkOf({ setup: { lesson }, inputs, untilMs: 20, origin: { build: '1', hash: '0123456789abcdef' } })
     expect(findLinks(surround(`https://example.org/lab.html#${link}`))).toEqual([link])
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  fc.assert(property, { numRuns: 300 })
 })
 
 it('ends a link without a run before the punctuation', () => {
