@@ -5,6 +5,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { packageVersion } from '../../package.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { BROWSER_LAB_BEGINNING } from '../../util/io/output-kinds.ts'
+import { scriptHash } from '../../util/io/script-hash.ts'
 import { DATA_IDS, type PageContent, type PageFigure } from './page-content.ts'
 
 interface BuiltShell {
@@ -19,10 +20,9 @@ interface BuiltShell {
  * WebAssembly. xterm.js writes styles at run time; a style cannot load anything under this policy. Figures are data URLs.
  */
 function policyFor(scripts: readonly string[]): string {
-  const hashes = scripts.map((script) => `'sha256-${createHash('sha256').update(script).digest('base64')}'`)
   return [
     "default-src 'none'",
-    `script-src ${hashes.join(' ')} 'wasm-unsafe-eval'`,
+    `script-src ${scripts.map(scriptHash).join(' ')} 'wasm-unsafe-eval'`,
     'worker-src blob:',
     'img-src data:',
     "style-src 'unsafe-inline'",

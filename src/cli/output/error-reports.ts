@@ -9,6 +9,7 @@ import { escapeXml } from '../../report/formats/junit.ts'
 import { withoutWorkflowCommands } from '../../report/formats/workflow-command-escaping.ts'
 import { characterReference } from '../../report/markup-escaping.ts'
 import { html } from '../../report/page/html.ts'
+import { securityPolicy } from '../../report/page/security-policy.ts'
 import type { RunResult } from '../../report/result.ts'
 import { escapeJsonControls } from '../../util/control-characters.ts'
 import { type OutputKind, outputKinds } from '../../util/io/output-kinds.ts'
@@ -78,7 +79,7 @@ function errorJunit({ message }: CommandError): string {
 function errorPage({ message }: CommandError): string {
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
-<title>no result</title></head>
+<title>no result</title>${securityPolicy()}</head>
 <body><h1>No result</h1><pre>${message}</pre></body></html>
 `.source
 }

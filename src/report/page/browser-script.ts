@@ -1,6 +1,8 @@
 /** Loads the report page's script, which the build compiles from `browser/`. */
 import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
+import { scriptHash } from '../../util/io/script-hash.ts'
 import { Html } from './html.ts'
 
 /** Returns the content of the script element. The CDATA markers keep the page well-formed XML. */
@@ -18,4 +20,10 @@ export interface BuiltViewer {
 /** Returns the viewer of the picture, which the build compiles from `browser-lab/ui/viewer/`. */
 export function builtViewer(): BuiltViewer {
   return JSON.parse(readFileSync(bundlePath('run-viewer.json'), 'utf8')) as BuiltViewer
+}
+
+/** Returns the hashes of the two scripts that a run's page may execute: its own, and the viewer, which the first unpacks and inserts. */
+export function pageScriptHashes(): string[] {
+  const viewer = gunzipSync(Buffer.from(builtViewer().base64, 'base64'))
+  return [scriptHash(pageScript().source), scriptHash(viewer)]
 }

@@ -15,6 +15,7 @@ import type { Table } from '../table.ts'
 import { html } from './html.ts'
 import { tableSection } from './sections/table.ts'
 import { noteParagraphs, warningsSection } from './sections/warnings.ts'
+import { securityPolicy } from './security-policy.ts'
 import { badgeToneOf, statusBadge } from './status-badge.ts'
 import { PAGE_STYLES } from './styles.ts'
 
@@ -36,7 +37,7 @@ export function indexPage(run: RunResult, pages: readonly SuitePage[]): string {
   const legend = isFailover ? html`<ul class="facts note">${list.notes.map((note) => html`<li>${note}</li>`)}</ul>` : null
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
-<title>${`${passed} of ${plural(run.suites.length, 'lab')} passed`}</title><style>${PAGE_STYLES}td:not(:last-child),th{overflow-wrap:normal}td .sign,thead th{white-space:nowrap}</style></head>
+<title>${`${passed} of ${plural(run.suites.length, 'lab')} passed`}</title>${securityPolicy()}<style>${PAGE_STYLES}td:not(:last-child),th{overflow-wrap:normal}td .sign,thead th{white-space:nowrap}</style></head>
 <body><header><p class="outcome">${statusBadge(badgeToneOf(outcome), outcome)}</p><h1>${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}</h1>
 ${applications.map((name) => html`<p>application <strong>${name}</strong></p>`)}<p class="note">${run.startedAt}, splitbrain ${run.version}, Node ${run.node}, ${run.platform}${run.patience === 1 ? '' : `, patience ${run.patience}`}</p>${(run.missing ?? []).map((why) => html`<p>${why}</p>`)}</header>
 <main>${warningsSection(warnings, { strict: warnings.some(({ strict }) => strict) })}${noteParagraphs(notesOfRun(run))}<table><thead><tr><th scope="col">lab</th><th scope="col">mode</th><th scope="col">result</th><th scope="col" class="number">time</th>${head.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>

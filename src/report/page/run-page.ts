@@ -7,7 +7,7 @@ import { describeSimulation, simulationFlags } from '../formats/simulation-phras
 import type { ReportData } from '../recording/model.ts'
 import { simulationOf } from '../recording/recorded-simulation.ts'
 import { tablesOf } from '../run-tables.ts'
-import { pageScript } from './browser-script.ts'
+import { pageScript, pageScriptHashes } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
 import { applicationOutputSection } from './sections/application-output.ts'
 import { causeSection } from './sections/cause.ts'
@@ -24,6 +24,7 @@ import { timelineSection } from './sections/timeline.ts'
 import { isSimulated, outcomeBadge, runOutcomeLabel, verdictsSection } from './sections/verdicts.ts'
 import { collectHighlights, violationsSection } from './sections/violations.ts'
 import { noteParagraphs, warningsSection } from './sections/warnings.ts'
+import { securityPolicy } from './security-policy.ts'
 import { statusBadge } from './status-badge.ts'
 import { HATCH_PATTERNS, PAGE_STYLES } from './styles.ts'
 
@@ -54,6 +55,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
 <title>${`${title}: ${runOutcomeLabel(recording) ?? 'no result'}`}</title>
+${securityPolicy(pageScriptHashes())}
 <style>${PAGE_STYLES}</style></head>
 <body><a class="skip" href="#verdicts">To the verdicts</a>
 ${HATCH_PATTERNS}
