@@ -13,6 +13,7 @@ import type { SimViolation } from '../../sim/runner/run-violation.ts'
 import { formatRefusals } from '../../sim/runner/seed-remarks.ts'
 import { formatScope } from '../../sim/runner/seed-scope.ts'
 import { type SeedRangeSummary, summarizeSeeds } from '../../sim/runner/seed-worker-pool.ts'
+import type { SimulatedMode } from '../../sim/simulation.ts'
 import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
@@ -75,15 +76,18 @@ async function search(request: SearchRequest, empty: SuiteResult): Promise<Suite
   const [failed] = summary.invalid
   if (failed?.violation !== undefined) return failedSuite(request, counted, subject, { ...failed, violation: failed.violation })
   if (signal.aborted) return withCase(counted, 'skipped', 'interrupted')
-  const outOfScope = leftOutOf(request, summary)
+  const outOfScope = leftOutOf(request, subject.mode, summary)
   if (end === 'aborted') outOfScope.push(`further seeds, since the search reached its limit of ${formatReportDuration(limitMs)}`)
   if (end === 'no-fit-seeds') outOfScope.push(`further seeds, since few of them draw ${formatKeptSettings(kept)}`)
   return suiteWithoutFinding(request, { ...counted, outOfScope }, summary)
 }
 
-function leftOutOf({ mode, checks }: SearchRequest, { remarks, totals }: SeedRangeSummary): string[] {
-  const ownChecks = checks.length === 0 ? [] : [`--check ${checks.join(', ')}, which only the rounds run`]
-  return [...ownChecks, ...formatScope(remarks), ...formatUnknownShare(mode, totals)]
+function leftOutOf({ checks }: SearchRequest, mode: SimulatedMode, { remarks, totals }: SeedRangeSummary): string[] {
+  const { scenarios = [], directedScenarios } = mode.simulation
+  const clauses: string[] = []
+  if (scenarios.length > 0 || directedScenarios !== undefined) clauses.push('the scenarios that were written for known bugs')
+  if (checks.length > 0) clauses.push(`--check ${checks.join(', ')}, which only the rounds run`)
+  return [...clauses, ...formatScope(remarks), ...formatUnknownShare(mode, totals)]
 }
 
 /**

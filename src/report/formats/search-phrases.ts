@@ -1,7 +1,9 @@
 /** The sentences about the search of `splitbrain chaos`, which all reporters share. */
+import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { plural } from '../../util/plural.ts'
+import { exitOfSuite } from '../exit-codes.ts'
 import type { SearchCoverage, SuiteResult } from '../result.ts'
 
 export function describeSearch({ operations }: Pick<SuiteResult, 'operations'>, { seeds, faults }: SearchCoverage): string {
@@ -21,7 +23,7 @@ export function searchCoverageLines(suites: readonly SuiteResult[]): readonly st
   }
   const coverage = { seeds: sum((one) => one.search?.seeds), faults: sum((one) => one.search?.faults) }
   const leftOut = new Set(searches.flatMap(({ outOfScope = [] }) => outOfScope))
-  return [`searched: ${describeSearch({ operations }, coverage)}`, ...Array.from(leftOut, (clause) => `not searched: ${clause}`)]
+  return [`searched: ${describeSearch({ operations }, coverage)}`, ...Array.from(leftOut, (clause) => `left out of the search: ${clause}`)]
 }
 
 /** The same for one suite, on one line. Empty for a lab. */
@@ -31,9 +33,12 @@ export function describeSearchScope(suite: SuiteResult): string {
 
 /** Repeats each finding at the end of the output, since the rounds have scrolled it away. */
 export function searchFindingLines(suites: readonly SuiteResult[]): readonly string[] {
+  const rounds = suites.filter(({ search }) => search === undefined)
+  const isUnseen = rounds.length > 0 && rounds.every((round) => exitOfSuite(round) === exit.passed)
+  const note = isUnseen ? '. No client of the rounds saw a failure' : ''
   return suites.flatMap((suite) => {
     const finding = suite.search?.finding
-    return finding === undefined ? [] : [`✗ the search found a violation: ${finding.rule}`, ...findingCommandLines(suite)]
+    return finding === undefined ? [] : [`✗ the search found a violation of "${finding.rule}"${note}`, ...findingCommandLines(suite)]
   })
 }
 

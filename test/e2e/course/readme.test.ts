@@ -28,8 +28,8 @@ async function runAsWritten(command) {
   const cwd = freshFolder()
   for (const name of ['package.json', 'bin', 'examples', 'labs']) symlinkSync(join(ROOT, name), join(cwd, name))
   const { exitCode, all } = await execa(command, { shell: true, cwd, input: '', all: true, reject: false })
-  // The examples that shrink a run start from a violation.
-  expect(exitCode, all).toBe(command.includes(' --minimise') ? 1 : 0)
+  // The example of chaos attacks a deliberate bug.
+  expect(exitCode, all).toBe(command.includes(' bug=') ? 1 : 0)
 }
 
 for (const command of COMMANDS) {
