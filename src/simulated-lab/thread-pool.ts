@@ -33,7 +33,6 @@ function runJob(job: Job, isReusable: boolean, onEvent: (event: RunEvent) => voi
       worker.off('message', onMessage).off('error', onError).unref()
       if (isReusable && result.type === 'done') idle.push(worker)
       else void worker.terminate()
-      if (result.type === 'stopped') for (const folder of result.folders) releaseRunFolder(folder)
       resolve(result)
     }
     const onMessage = (message: FromThread): void => (message.type === 'event' ? onEvent(message.event) : end(message))
@@ -58,8 +57,9 @@ export const runSimulatedLab: SimulatedLabRunner = async (lab, timing, report, s
 /** Rejects if the computer has had to stop. */
 async function runMarkingJob<Result>(job: Job, signal: AbortSignal): Promise<Result> {
   const end = await runJob(job, true, () => {}, signal)
-  if (end.type === 'stopped') throw new Error(end.why)
-  return end.value as Result
+  if (end.type === 'done') return end.value as Result
+  for (const folder of end.folders) releaseRunFolder(folder)
+  throw new Error(end.why)
 }
 
 /** A submission's timing is its seed, so that each seed tries another one. */

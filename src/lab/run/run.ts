@@ -90,6 +90,8 @@ export class Run implements RunPort {
   judged = false
   /** Cleared in a challenge, where a check must judge only the student's own requests. */
   makesFinalReads = true
+  /** Set by a caller that writes to the run folder after the run has closed, and then calls `releaseRunFolder`. */
+  holdsFolder = false
   chaos: ActiveChaos | null = null
   readonly turns = new KeyedMutex()
   readonly applicationLinks = new ApplicationLinks(this)
@@ -170,7 +172,7 @@ export class Run implements RunPort {
       () => this.clock.speed,
     )
     this.#closers.push(
-      () => options.holdFolder === true || releaseRunFolder(this.folder.path),
+      () => this.holdsFolder || options.holdFolder === true || releaseRunFolder(this.folder.path),
       () => this.events.close(),
       () => this.history.close(),
       stopStalls,

@@ -19,6 +19,7 @@ import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-u
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
+import { releaseRunFolder } from '../run/recording/run-folder.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
 import { resolveLabPath } from './bundled-labs.ts'
@@ -212,6 +213,7 @@ async function runTask(
   request.onUnmasked?.(result)
   const masked = credentials.mask(result)
   const unkept = [...new Set([...outcome.unkept, ...collectWriteError(() => writeSuiteResult(masked))])]
+  if (result.folder !== null && request.holdFolders !== true) releaseRunFolder(result.folder)
   reportMasked({ type: 'suite-end', result: masked })
   return { ...outcome, result, masked, unkept }
 }

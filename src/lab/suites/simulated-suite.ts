@@ -3,6 +3,7 @@
 import { whyNotSimulated } from '../../protocol/machine-mode.ts'
 import { handleOf } from '../../protocol/mode-handle.ts'
 import type { CaseResult, CheckResult, RunEvent, SuiteResult } from '../../report/result.ts'
+import { releaseRunFolder } from '../run/recording/run-folder.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { LabSource } from './lab-loader.ts'
 import { type LabTask, type LabTaskOptions, type LabTaskOutcome, type SimulatedLabRunner, unfinishedResult } from './lab-task.ts'
@@ -51,6 +52,8 @@ export async function runSimulatedSuite(
   )
   if ('result' in outcome) return outcome
   const { why, isCrash, folders } = outcome
+  // The caller releases the last folder, as after `runSuite`.
+  for (const folder of folders.slice(0, -1)) releaseRunFolder(folder)
   const result = {
     ...unfinishedResult(task, run, { timing, why: 'the simulated computer has stopped', ended }),
     folder: folders.at(-1) ?? null,

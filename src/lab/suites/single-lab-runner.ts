@@ -67,7 +67,10 @@ export interface SuiteOutcome {
   readonly unkept: readonly string[]
 }
 
-/** Runs one lab in one mode. Never rejects: all failures are reported in the result. */
+/**
+ * Runs one lab in one mode. Never rejects: all failures are reported in the result. The result's folder is still marked as in use, because
+ * a parallel run could prune it before it shows a failure. The caller stores the result there, and then calls `releaseRunFolder`.
+ */
 export async function runSuite(options: SuiteOptions): Promise<SuiteOutcome> {
   if (options.labRun.challenge !== undefined) await labComputer().fixTiming()
   return new SuiteRunner(options).run()
@@ -200,6 +203,7 @@ class SuiteRunner {
     } catch (error) {
       failBlockWithError(this.#blocks.findLast((block) => block.begun) ?? this.#blocks[0], error)
     }
+    lab.run.holdsFolder = true
     await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
     return { checks, healthTimeline }
   }

@@ -1,4 +1,6 @@
 /** Runs a submission in one mode on a fresh cluster. The request and the result are serialisable for IPC. */
+
+import { releaseRunFolder } from '../../../lab/run/recording/run-folder.ts'
 import type { RunOptions } from '../../../lab/run/run-options.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
@@ -62,6 +64,7 @@ export const runSubmission: SubmissionRunner = async ({ source, mode, namesServe
       onBlock: () => {},
     })
     if (unfit === null || starts === MAX_CLUSTER_STARTS || signal.aborted) return { outcome, starved: wasStarved() }
+    if (outcome.result.folder !== null) releaseRunFolder(outcome.result.folder)
   }
 }
 

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { LabRun, ParsedLab as LabText } from '../../../lab/language/lab-file/lab-file-types.ts'
+import { releaseRunFolder } from '../../../lab/run/recording/run-folder.ts'
 import type { RunOptions } from '../../../lab/run/run-options.ts'
 import { writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
 import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
@@ -129,5 +130,7 @@ function saveRun(
     return { result, why: null }
   } catch (error) {
     return { result, why: `the run could not be saved: ${messageOf(error)}` }
+  } finally {
+    releaseRunFolder(suite.folder)
   }
 }

@@ -115,7 +115,11 @@ function newFolder(runs: string, name: string): string {
 
 /** Marks the folder as no longer in use, so that it may be pruned. */
 export function releaseRunFolder(path: string): void {
-  rmSync(join(path, 'pid'), { force: true })
+  try {
+    rmSync(join(path, 'pid'), { force: true })
+  } catch {
+    // The mark names this process, so it expires when the process ends.
+  }
 }
 
 export function removeRunFolder(path: string): void {
@@ -178,7 +182,7 @@ function prune(runs: string): void {
 /** Whether another thread or process has just made the folder, and may not have written its `pid` yet. Ask this before `isRunOpen`. */
 function isBeingMade(path: string): boolean {
   try {
-    return readdirSync(path).every((name) => name === 'pid') && Date.now() - statSync(path).mtimeMs < MARKING_MS
+    return readdirSync(path).every((name) => name === 'pid') && ageMs(path) < MARKING_MS
   } catch {
     return false
   }
@@ -187,10 +191,16 @@ function isBeingMade(path: string): boolean {
 export function isRunOpen(path: string): boolean {
   try {
     const marked = ownerStateOf(readFileSync(join(path, 'pid'), 'utf8'))
-    return marked === 'elsewhere' ? Date.now() - statSync(join(path, 'events.jsonl')).mtimeMs < ABANDONED_AFTER_MS : marked === 'running'
+    return marked === 'elsewhere' ? ageMs(join(path, 'events.jsonl')) < ABANDONED_AFTER_MS : marked === 'running'
   } catch {
     return false
   }
+}
+
+/** Avoids `Date.now`, which shows the simulated time in a thread that has loaded one of Node's modules for a simulated protocol. */
+function ageMs(path: string): number {
+  const now = new Date()
+  return now.getTime() - statSync(path).mtimeMs
 }
 
 /** Whether the folder holds a finding, or its result.json reports a failure. A run with neither does not count as failed. */
