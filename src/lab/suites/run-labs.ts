@@ -13,13 +13,14 @@ import type { LabWarning } from '../../report/warning.ts'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import type { Course, LabFileRequest } from '../injected-services.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-update.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
-import { releaseRunFolder } from '../run/recording/run-folder.ts'
+import { markAsLatest, releaseRunFolder, removeRunFolder } from '../run/recording/run-folder.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
 import { resolveLabPath } from './bundled-labs.ts'
@@ -32,6 +33,7 @@ import { credentialsOfLab, writeSuiteResult } from './result-files.ts'
 import { allTasks, isSimulated, type RoundOptions, type SuiteTask, subjectsOf, withSeeds } from './round-plan.ts'
 import { howToRunReal, runSimulatedSuite } from './simulated-suite.ts'
 import { runSuite } from './single-lab-runner.ts'
+import { TaskOrder, type Turn } from './task-order.ts'
 import { loadTests } from './test-loader.ts'
 
 export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOptions, RoundOptions {
@@ -39,6 +41,11 @@ export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOpt
   readonly bail: boolean
   /** Like `bail`, but the run goes on after a lab that only has no verdict. */
   readonly stopsAtViolation?: boolean
+  /**
+   * Whether to report the same labs in the same order with any number of `jobs`. The run then ends at the first lab of the list that stops
+   * it. Later labs that had begun are dropped, and their run folders are removed.
+   */
+  readonly inOrder?: boolean
   /** Returns the command that repeats a lab, if another command than `run` has made it. */
   readonly reproduce?: (result: SuiteResult) => string
   /** Overrides the setting `bin` of the labs whose mode has it. A relative path starts at the working directory. */
@@ -137,6 +144,8 @@ async function runTasks(
   const suites: (TaskOutcome | undefined)[] = []
   const unwritten: string[] = []
   const answers = new Map<LabSource, RecordedAnswer[]>()
+  const order = new TaskOrder()
+  const started: { readonly result: SuiteResult; readonly turn: Turn }[] = []
   let stop = false
   let hasRun = false
   /** The prerequisite that is running. No other lab starts meanwhile. */
@@ -152,26 +161,46 @@ async function runTasks(
       if (task === undefined || (task.round > 1 && !hasRun && !suites.includes(undefined))) return
       const index = suites.push(undefined) - 1
       const isPrerequisite = 'source' in task && task.source.lab.prerequisite === true
-      const running = runTask(task, request, report, signal)
+      // In an order of its own, a task waits for no other and drops none.
+      const turn = (request.inOrder === true ? order : new TaskOrder()).begin()
+      const running = runInTurn(task, turn, request, report, signal)
       if (isPrerequisite) prerequisite = running
       const outcome = await running
       if (isPrerequisite) prerequisite = null
-      unwritten.push(...outcome.unkept)
-      suites[index] = outcome
       hasRun ||= outcome.result.skipped === undefined
-      if ('source' in task) answers.set(task.source, [...(answers.get(task.source) ?? []), ...outcome.answers])
-      stop ||= signal.aborted || ((request.bail || request.untilFail || isPrerequisite) && exitOfSuite(outcome.result) !== 0)
-      stop ||= request.stopsAtViolation === true && exitOfSuite(outcome.result) === exit.failed
+      started.push({ result: outcome.result, turn })
+      turn.inTurn(() => {
+        unwritten.push(...outcome.unkept)
+        suites[index] = outcome
+        if ('source' in task) answers.set(task.source, [...(answers.get(task.source) ?? []), ...outcome.answers])
+      })
+      const isLast = endsRun(outcome.result, isPrerequisite, request)
+      stop ||= isLast || signal.aborted
+      // After ctrl-C nothing is dropped, since a later lab may have found a violation.
+      turn.end(isLast && !signal.aborted)
     }
   }
   await Promise.all(Array.from({ length: Math.max(1, request.jobs) }, worker))
   const ended = suites.filter((suite) => suite !== undefined)
   const unmasked = ended.map(({ result }) => result)
+  for (const { result, turn } of started) if (turn.dropped.aborted) removeFoldersOf(result)
+  const lastFolder = unmasked.findLast(({ folder }) => folder !== null)?.folder
+  if (request.inOrder === true && lastFolder != null) markAsLatest(lastFolder)
   for (const [source, given] of request.update ? answers : []) {
     if (hasAllAnswers(source, unmasked)) unwritten.push(...collectWriteError(() => rewriteAnswers(source, given)))
     else request.note?.(`${source.file} is not updated, because some of its configurations did not run to the end`)
   }
   return { suites: ended.map(({ masked }) => masked), unmasked, ...(unwritten.length === 0 ? {} : { unwritten }) }
+}
+
+function endsRun(result: SuiteResult, isPrerequisite: boolean, { bail, untilFail, stopsAtViolation }: RunLabsRequest): boolean {
+  const code = exitOfSuite(result)
+  if (bail || untilFail || isPrerequisite) return code !== exit.passed
+  return stopsAtViolation === true && code === exit.failed
+}
+
+function removeFoldersOf({ folder, earlier = [] }: SuiteResult): void {
+  for (const path of folder === null ? earlier : [...earlier, folder]) removeRunFolder(path)
 }
 
 /** The configurations of a matrix share the expected answers, so the answers of only some would make the others fail. */
@@ -180,6 +209,20 @@ function hasAllAnswers({ file, lab }: LabSource, suites: readonly SuiteResult[])
   return lab.runs.every(
     ({ configuration }) => configuration === undefined || complete.some((suite) => suite.configuration === configuration.name),
   )
+}
+
+/** Each task listens to a signal of its own, since Node warns about more than ten listeners on one. */
+function runInTurn(
+  task: SuiteTask,
+  { inTurn, dropped }: Turn,
+  request: RunLabsRequest,
+  report: (event: RunEvent) => void,
+  signal: AbortSignal,
+): Promise<TaskOutcome> {
+  const stopping = new LinkedAbortSignal(signal, dropped)
+  const onUnmasked = (result: SuiteResult): void => inTurn(() => request.onUnmasked?.(result))
+  const onEvent = (event: RunEvent): void => inTurn(() => report(event))
+  return runTask(task, { ...request, onUnmasked }, onEvent, stopping.signal).finally(() => stopping.release())
 }
 
 async function runTask(

@@ -132,6 +132,10 @@ export function removeRunFolder(path: string): void {
   else rmSync(join(dirname(runs), 'latest'), { force: true })
 }
 
+export function markAsLatest(path: string): void {
+  updateLatestLink(dirname(path), path)
+}
+
 /** Returns the argument that selects this run in `replay` and `report`: empty for the latest run, else its name or its path. */
 export function runArgumentFor(path: string, cwd = process.cwd()): string {
   const base = baseOfRun(path)
