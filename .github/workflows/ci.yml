@@ -54,7 +54,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [unit, e2e, labs, bench, course, generated, growth, load, page, search, seeds]
+        part: [unit, e2e, labs, bench, course, generated, growth, load, page, search, seeds, threads]
     env:
       SPLITBRAIN_REQUIRE_SERVERS: 1
       SPLITBRAIN_KEEP_SCRATCH: 1

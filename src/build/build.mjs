@@ -95,6 +95,12 @@ const namedChunks = { guest: 'src/simulated-lab/guest.ts', execa: 'execa' }
 
 const RELAY = 'src/network/udp/relay-worker.ts'
 
+/**
+ * A simulated computer runs a program's entry file anew for each process or thread, and V8 then optimises its code anew. These entries
+ * move the relay into shared chunks, which are loaded once.
+ */
+const sharedOnSimulatedComputer = { relay: RELAY, 'relay-core': 'src/network/udp/relay.ts' }
+
 const machineModes = readdirSync('src/modes').filter((mode) => existsSync(`src/modes/${mode}/process-main.ts`))
 const nodePrograms = {
   ...Object.fromEntries(machineModes.map((mode) => [`node-${mode}`, `src/modes/${mode}/process-main.ts`])),
@@ -154,10 +160,9 @@ function joinDeclarations(folder) {
 
 /** The command line and the node processes are chunks, which their entry files load from the code cache. */
 const chunkPrograms = Object.fromEntries(
-  Object.entries({ cli: 'src/cli/main.ts', ...nodePrograms, ...threadPrograms, ...namedChunks }).map(([name, path]) => [
-    `chunk-${name}`,
-    path,
-  ]),
+  Object.entries({ cli: 'src/cli/main.ts', ...nodePrograms, ...threadPrograms, ...namedChunks, ...sharedOnSimulatedComputer }).map(
+    ([name, path]) => [`chunk-${name}`, path],
+  ),
 )
 const draft = draftFolder('dist')
 const results = await Promise.all([

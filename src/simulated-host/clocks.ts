@@ -17,6 +17,7 @@ export interface Clocks {
   readonly performance: { now(): number }
   uptime(): number
   readonly hrtime: { bigint(): bigint }
+  reset(): void
 }
 
 /** `onRead` is called at each reading of `performance.now()` or `uptime()`, which is how a long computation watches its deadline. */
@@ -40,6 +41,9 @@ export function createClocks(loop: EventLoop, timing: Timing, onRead: () => void
         lastNs = Math.max(lastNs + 1, loop.nowUs * 1_000)
         return BigInt(lastNs)
       },
+    },
+    reset() {
+      lastNs = 0
     },
   }
 }

@@ -43,11 +43,12 @@ export class Computer {
   /** The imitated modules, by their names without `node:`. */
   readonly modules: Readonly<Record<string, Members>>
   readonly processes: Processes
-  readonly #options: ComputerOptions
+  #options: ComputerOptions
   readonly #loop = new EventLoop()
   readonly #timing: Timing
   readonly #network: Network
-  readonly #runner: LoopRunner
+  readonly #resetClocks: () => void
+  #runner: LoopRunner
   readonly #failure = deferred<ComputerFailure>()
   #failed: ComputerFailure | null = null
   readonly #waiting = new Set<(failure: ComputerFailure) => void>()
@@ -62,7 +63,8 @@ export class Computer {
     const partial: MakePartial = (name, members) => this.partial(name, members)
     const files = new Files(loop, timing, platform, partial)
     const timers = createTimers(loop, timing)
-    const { hrtime, uptime, ...clocks } = createClocks(loop, timing, () => this.#limitComputation())
+    const { hrtime, uptime, reset, ...clocks } = createClocks(loop, timing, () => this.#limitComputation())
+    this.#resetClocks = reset
     const onCrash = (cause: unknown): void => this.#fail(new ComputerFailure('crash', messageOf(cause), { cause }))
     this.#network = new Network(loop, timing, platform, partial)
     this.processes = new Processes({ loop, timing, files, platform, findProgram, onCrash })
@@ -97,6 +99,10 @@ export class Computer {
   /** Equal runs have equal hashes. */
   get hash(): string {
     return this.#network.hash
+  }
+
+  get hasFailed(): boolean {
+    return this.#failed !== null
   }
 
   /** Resolves if the computer has had to stop. */
@@ -173,6 +179,21 @@ export class Computer {
   stop(): void {
     this.#runner.stop()
     this.#loop.end(this.#loop.main)
+  }
+
+  /**
+   * Makes a computer that was stopped, and has not failed, like a new one. Its globals and modules stay the same objects, so code that
+   * holds them can run again.
+   */
+  restart(changes: Pick<ComputerOptions, 'seed' | 'computeLimitMs'>): void {
+    this.#options = { ...this.#options, ...changes }
+    const { seed, platform, pace } = this.#options
+    this.#loop.reset()
+    this.#timing.reset(seed)
+    this.#network.reset()
+    this.processes.reset()
+    this.#resetClocks()
+    this.#runner = new LoopRunner(this.#loop, platform, pace)
   }
 
   #fail(failure: ComputerFailure): void {

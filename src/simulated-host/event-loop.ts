@@ -36,12 +36,22 @@ export class TaskEnded extends Error {}
 export class EventLoop {
   nowUs = 0
   eventCount = 0
-  readonly main = new Task(0)
+  main = new Task(0)
   /** The task whose event or microtasks run now. Code from outside the computer runs as the main task. */
   current = this.main
-  readonly #events = new Heap<LoopEvent>()
+  #events = new Heap<LoopEvent>()
   readonly #ticks: (() => void)[] = []
   #taskCount = 1
+
+  /** Drops all tasks and events, and starts the time again. `eventCount` goes on, since it only tells events apart. */
+  reset(): void {
+    this.nowUs = 0
+    this.main = new Task(0)
+    this.current = this.main
+    this.#events = new Heap()
+    this.#ticks.length = 0
+    this.#taskCount = 1
+  }
 
   /** Creates a thread of `process`, or without it a new process. */
   createTask(process?: Task): Task {

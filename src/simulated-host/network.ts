@@ -36,6 +36,13 @@ export class Network {
     this.#partial = partial
   }
 
+  reset(): void {
+    this.#sockets.clear()
+    this.#lastPort = FIRST_PORT - 1
+    this.#hashLow = 0
+    this.#hashHigh = 0
+  }
+
   /** A digest of the time and the bytes of every datagram so far. Equal runs have equal hashes. */
   get hash(): string {
     return [this.#hashHigh, this.#hashLow].map((word) => (word >>> 0).toString(16).padStart(8, '0')).join('')

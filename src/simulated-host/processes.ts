@@ -44,7 +44,14 @@ export class Processes {
 
   constructor(options: ProcessesOptions) {
     this.#options = options
-    const { loop, platform, onCrash } = options
+    this.reset()
+  }
+
+  /** Forgets all processes, and makes the loop's main task the main process. */
+  reset(): void {
+    const { loop, platform, onCrash } = this.#options
+    this.#byPid.clear()
+    this.#lastPid = MAIN_PID
     const end = (code: number | null): void => onCrash(new Error(`the main process exited with code ${code}`))
     const main = { task: loop.main, pid: MAIN_PID, argv: [], events: new platform.Emitter(), end }
     this.#byPid.set(MAIN_PID, main)

@@ -17,12 +17,18 @@ export type Delay = keyof typeof RANGES_US
 
 export class Timing {
   readonly #loop: EventLoop
-  #seed: number
+  #seed = 0
   #draws = 0
   isFixed = false
 
   constructor(loop: EventLoop, seed: number) {
     this.#loop = loop
+    this.reset(seed)
+  }
+
+  reset(seed: number): void {
+    this.isFixed = false
+    this.#draws = 0
     this.#seed = mix(mix(seed >>> 0) ^ Math.floor(seed / 2 ** 32))
   }
 

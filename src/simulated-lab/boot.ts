@@ -22,6 +22,10 @@ export interface SimulatedLab {
   /** The run folders that were made so far. */
   readonly folders: readonly string[]
   stop(): void
+  /** After `stop`: whether `restart` would give the same runs as `boot`. */
+  canRestart(): boolean
+  /** Starts the stopped computer anew. It keeps its loaded code, and so all that V8 has optimised. */
+  restart(options: Omit<BootOptions, 'pace'>): Promise<void>
 }
 
 export interface BootOptions {
@@ -64,7 +68,13 @@ function refuseOtherFunctions(guestProcess: object, computer: Computer): void {
     if (typeof value === 'function' && !(name in guestProcess)) Reflect.set(guestProcess, name, () => computer.refuse(`process.${name}`))
 }
 
-export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab {
+function computeLimitMs(patience = 1): number {
+  return CHECK_LIMITS.timeMs * patience
+}
+
+export function boot(options: BootOptions): SimulatedLab {
+  const { pace, patience } = options
+  let { timing } = options
   const findProgram = (command: readonly string[]): (() => void) => {
     // No simulated process can outlive the lab, so the watchdog only has to wait until it is dismissed.
     if (command.at(-1) === WATCHDOG) return () => void guestProcess.on('end-of-input', () => guestProcess.exit(0))
@@ -72,7 +82,7 @@ export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab 
     const file = program === process.execPath ? (args.find((arg) => !arg.startsWith('--')) ?? '') : ''
     return chunks.programOf(file) ?? computer.refuse(`the program ${file || program}`)
   }
-  const computer: Computer = new Computer({ seed: timing, pace, platform, findProgram, computeLimitMs: CHECK_LIMITS.timeMs * patience })
+  const computer: Computer = new Computer({ seed: timing, pace, platform, findProgram, computeLimitMs: computeLimitMs(patience) })
   const guestProcess = computer.globals.process as NodeJS.Process
   refuseOtherFunctions(guestProcess, computer)
   const chunks: ChunkInstances = new ChunkInstances(computer, (path) => moduleOn(computer, path))
@@ -100,5 +110,14 @@ export function boot({ timing, pace, patience = 1 }: BootOptions): SimulatedLab 
     // The rejections of the last event are still to come.
     setImmediate(() => running.delete(computer))
   }
-  return { computer, guest, folders, stop }
+  const restart: SimulatedLab['restart'] = async (next) => {
+    // This immediate follows that of `stop`.
+    await new Promise((resolve) => setImmediate(resolve))
+    timing = next.timing
+    folders.length = 0
+    guest.resetModules()
+    computer.restart({ seed: timing, computeLimitMs: computeLimitMs(next.patience) })
+    running.add(computer)
+  }
+  return { computer, guest, folders, stop, restart, canRestart: () => !computer.hasFailed && guest.canResetModules() }
 }

@@ -1,6 +1,6 @@
 /**
  * Runs the build's own chunks on a simulated computer. Each computer gets new instances of them, in which parameters hide the real
- * globals. Its processes and threads share those instances, except for the file that each one starts from.
+ * globals. Its processes and threads share those instances, except for the file that each one starts from. A restart keeps them.
  */
 import { basename } from 'node:path'
 import type { Computer } from '../simulated-host/computer.ts'

@@ -9,6 +9,7 @@ import type { RunEvent } from '../report/result.ts'
 
 export { setLabComputer } from '../lab/run/host/lab-computer.ts'
 export { observation } from '../runtime/process/run-observer.ts'
+export { canResetModules, resetModules } from '../util/per-computer.ts'
 
 const course = async () => (await import('../course/bundled-course.ts')).bundledCourse
 

@@ -13,7 +13,8 @@ export type Job = { readonly timing: number; readonly patience: number } & (
 export type ToThread = Job | 'abort'
 
 export type JobEnd =
-  | { readonly type: 'done'; readonly value: unknown }
+  /** `isReusable` is false if the job may have left something in the thread that would change the next one. */
+  | { readonly type: 'done'; readonly value: unknown; readonly isReusable: boolean }
   /** The computer had to stop, or its thread has ended. */
   | { readonly type: 'stopped'; readonly why: string; readonly isCrash: boolean; readonly folders: readonly string[] }
 

@@ -12,18 +12,37 @@ import type { FromThread, Job, JobEnd, ToThread } from './thread-messages.ts'
 /** How long an interrupted lab gets to close its run folder before its thread is terminated. */
 const ABORT_GRACE_MS = 2_000
 
-const idle: Worker[] = []
+/** The value of `userCode` for a job that runs only Splitbrain's own code. */
+const NO_USER_CODE = ''
+
+/** The threads that wait for a job, each with the user's code that it has run. */
+const idle = new Map<Worker, string>()
 
 function startThread(): Worker {
   const worker = new Worker(bundlePath('simulated.js'), { name: 'simulated', execArgv: [] })
   // A thread's error is reported by the job that it runs, and an idle one is replaced.
-  worker.on('error', () => {}).on('exit', () => idle.includes(worker) && idle.splice(idle.indexOf(worker), 1))
+  worker.on('error', () => {}).on('exit', () => idle.delete(worker))
   return worker
 }
 
-/** `isReusable` is false if the job runs a user's code, which may change the built-in objects that the computers of a thread share. */
-function runJob(job: Job, isReusable: boolean, onEvent: (event: RunEvent) => void, signal: AbortSignal): Promise<JobEnd> {
-  const worker = (isReusable ? idle.pop() : undefined) ?? startThread()
+/** The loader cannot see every trace that a user's code leaves in a thread, so only the same code follows it there. */
+function takeThread(userCode: string): Worker {
+  const [fitting] = [...idle].findLast(([, code]) => code === userCode) ?? []
+  if (fitting !== undefined) {
+    idle.delete(fitting)
+    return fitting
+  }
+  // Otherwise each protocol file of a run would leave a thread behind.
+  const [unfit] = [...idle].find(([, code]) => code !== NO_USER_CODE) ?? []
+  if (unfit !== undefined) {
+    idle.delete(unfit)
+    void unfit.terminate()
+  }
+  return startThread()
+}
+
+function runJob(job: Job, userCode: string, onEvent: (event: RunEvent) => void, signal: AbortSignal): Promise<JobEnd> {
+  const worker = takeThread(userCode)
   const send = (message: ToThread): void => worker.postMessage(message)
   return new Promise((resolve) => {
     let grace: NodeJS.Timeout | undefined
@@ -31,7 +50,7 @@ function runJob(job: Job, isReusable: boolean, onEvent: (event: RunEvent) => voi
       clearTimeout(grace)
       signal.removeEventListener('abort', onAbort)
       worker.off('message', onMessage).off('error', onError).unref()
-      if (isReusable && result.type === 'done') idle.push(worker)
+      if (result.type === 'done' && result.isReusable) idle.set(worker, userCode)
       else void worker.terminate()
       resolve(result)
     }
@@ -49,14 +68,15 @@ function runJob(job: Job, isReusable: boolean, onEvent: (event: RunEvent) => voi
 }
 
 export const runSimulatedLab: SimulatedLabRunner = async (lab, timing, report, signal) => {
-  const isReusable = lab.protocols.every((handle) => typeof handle === 'string')
-  const end = await runJob({ lab, timing, patience: lab.options.patience }, isReusable, report, signal)
+  const files = lab.protocols.filter((handle) => typeof handle !== 'string')
+  const userCode = files.length === 0 ? NO_USER_CODE : JSON.stringify(files)
+  const end = await runJob({ lab, timing, patience: lab.options.patience }, userCode, report, signal)
   return end.type === 'done' ? (end.value as LabTaskOutcome) : end
 }
 
 /** Rejects if the computer has had to stop. */
 async function runMarkingJob<Result>(job: Job, signal: AbortSignal): Promise<Result> {
-  const end = await runJob(job, true, () => {}, signal)
+  const end = await runJob(job, NO_USER_CODE, () => {}, signal)
   if (end.type === 'done') return end.value as Result
   for (const folder of end.folders) releaseRunFolder(folder)
   throw new Error(end.why)

@@ -6,6 +6,7 @@
  */
 
 import { isBytes } from '../util/io/bytes.ts'
+import { perComputer } from '../util/per-computer.ts'
 import { copyPlain, isScalar, type Path, setOwn } from './plain-data.ts'
 import { ProtocolMistake } from './protocol-errors.ts'
 import type { Containers } from './realm.ts'
@@ -29,14 +30,14 @@ const OWN_CONTAINERS: Containers = { Object, Array }
 const MAX_NEW_SLOTS = 1_000_000
 
 /** The key of the `table[key]` that a user's file is evaluating. It holds until the next read of the state. */
-let tableKey: unknown
+const evaluating = perComputer<{ tableKey: unknown }>(() => ({ tableKey: undefined }))
 
 /**
  * Called by a user's file with the key of each `table[key]`, and returns it. Such a key is data, so it must not find the inherited
  * `constructor` or `__proto__`, while `state.constructor` and a package's code must.
  */
 export function noteTableKey<T>(key: T): T {
-  if (typeof key === 'string') tableKey = key
+  if (typeof key === 'string') evaluating.tableKey = key
   return key
 }
 
@@ -167,8 +168,8 @@ class Branch implements ProxyHandler<Container> {
     if (name === IS_TRACKED) return IS_TRACKED
     const value =
       this.#journal.reader === null || Object.hasOwn(raw, name) ? raw[name as Key] : Reflect.get(this.#prototype(), name, this.proxy)
-    const noted = tableKey
-    tableKey = undefined
+    const noted = evaluating.tableKey
+    evaluating.tableKey = undefined
     // The proxy may hide the inherited `toString`, so provide the conversion that a template string needs.
     if (name === Symbol.toPrimitive && this.#array === null) return () => String(raw)
     if (isScalar(value) || value === undefined) return value

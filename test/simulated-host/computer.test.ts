@@ -12,6 +12,37 @@ test('an hour passes in virtual time, and timers fire in the order of their dead
   expect(Math.floor(computer.nowMs / 1_000)).toBe(3_600)
 })
 
+test('a restarted computer runs like a new one, and nothing of its earlier run goes on', async () => {
+  const observe = ({ computer, process, performance, wait }) =>
+    computer.run(async () => {
+      const socket = computer.modules.dgram.createSocket()
+      socket.bind()
+      socket.send(new Uint8Array([1]), socket.address().port)
+      const { pid } = computer.processes.spawn(['idle'], null)
+      await wait(100)
+      return [
+        pid,
+        socket.address().port,
+        computer.hash,
+        performance.now(),
+        process.hrtime.bigint(),
+        computer.modules.crypto.randomInt(0, 1e9),
+      ]
+    })
+  const used = computerWith()
+  let ticks = 0
+  await observe(used)
+  await used.computer.run(async () => {
+    await used.computer.fixTiming()
+    used.setInterval(() => ticks++, 1)
+  })
+  used.computer.stop()
+  const ticksAtStop = ticks
+  used.computer.restart({ seed: 1, computeLimitMs: 1_000 })
+  expect(await observe(used)).toEqual(await observe(computerWith()))
+  expect(ticks).toBe(ticksAtStop)
+})
+
 test('a stopped process does nothing until it continues, and a killed one never again', async () => {
   let ticks = 0
   const { computer, process, wait } = computerWith(({ setInterval }) => setInterval(() => ticks++, 10))

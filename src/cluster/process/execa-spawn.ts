@@ -3,6 +3,7 @@
  * the orphan watchdog. IPC uses Node's own `ipc` stdio entry, because execa's `ipc: true` would process each message a second time.
  */
 import type { Options, ResultPromise } from 'execa'
+import { perComputer } from '../../util/per-computer.ts'
 
 const EXECA_DEFAULTS: Options = {
   buffer: false,
@@ -29,11 +30,11 @@ export type StartedProcess = ResultPromise
 
 export type StartProcess = (command: readonly [program: string, ...args: string[]], options: SpawnOptions) => StartedProcess
 
-let cachedStarter: Promise<StartProcess> | null = null
+const cached = perComputer<{ starter: Promise<StartProcess> | null }>(() => ({ starter: null }))
 
 export function processStarter(): Promise<StartProcess> {
-  cachedStarter ??= loadExeca()
-  return cachedStarter
+  cached.starter ??= loadExeca()
+  return cached.starter
 }
 
 async function loadExeca(): Promise<StartProcess> {

@@ -13,6 +13,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { crc32 } from '../../util/io/native-crc32.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
+import { perComputer } from '../../util/per-computer.ts'
 import type { ClientConnection, ConnectionListener } from '../../workload/client-connection.ts'
 
 export interface ClientEndpointOptions extends ConnectionListener {
@@ -36,7 +37,7 @@ export interface ClientEndpointOptions extends ConnectionListener {
  * Counts the clients opened by this thread. Each gets the next value as its incarnation number, which tells it from earlier clients with
  * its id.
  */
-let lastIncarnation = 0
+const incarnations = perComputer(() => ({ last: 0 }))
 
 /** Opens the socket that the clients of a load share. Rejects with EnvironmentFailure if it cannot be opened. */
 export function openSharedSocket(): Promise<RelaySocket> {
@@ -55,7 +56,7 @@ export class ClientEndpoint implements ClientConnection {
 
   /** Opens a socket and connects the client. Rejects with EnvironmentFailure if no socket can be opened, or with the error of `connect`. */
   static async open(options: ClientEndpointOptions): Promise<ClientEndpoint> {
-    const { id, runId, machine, incarnation = ++lastIncarnation } = options
+    const { id, runId, machine, incarnation = ++incarnations.last } = options
     const core = new NodeCore({ id, runId, incarnation, machine, crc32, durable: false })
     core.recover({ log: EMPTY_STREAM, bulk: EMPTY_STREAM }, false)
     const opening = UdpEndpoint.open({

@@ -3,6 +3,7 @@
 import type { EndpointId } from '../../protocol/machine.ts'
 import { type ActionResult, findModeCommand } from '../../protocol/mode-commands.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
+import { perComputer } from '../../util/per-computer.ts'
 import { type ReplySource, runsUserCode } from '../language/answers/failure-reason-rewording.ts'
 import type { ModeCommand } from '../language/command-ast.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
@@ -13,7 +14,7 @@ import { executeAdministration } from './membership/mode-admin-commands.ts'
 
 const ACTION_TIMEOUT_MS = 10_000
 const ACTION_POLL_MS = 5
-let lastActionId = 0
+const actions = perComputer(() => ({ lastId: 0 }))
 
 export async function executeModeCommand(scope: CommandScope, command: ModeCommand): Promise<CommandOutcome> {
   const { mode } = scope.run
@@ -47,7 +48,7 @@ async function runAction(
 ): Promise<CommandOutcome> {
   const state = run.processViews().find(({ id }) => id === node)?.state
   if (state !== 'live') return refused(`${node} is ${state ?? 'not a running process'}, so it cannot run ${name}`)
-  const id = ++lastActionId
+  const id = ++actions.lastId
   const token = run.cluster.stateTokenOf(node)
   run.cluster.control(node, { type: 'act', id, name, args })
   const endNs = run.clock.nowNs() + ACTION_TIMEOUT_MS * session.patience * 1e6

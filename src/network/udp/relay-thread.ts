@@ -5,6 +5,7 @@ import { type Deferred, deferred } from '../../util/deferred.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import type { SharedClock } from '../../util/io/run-clock.ts'
+import { perComputer } from '../../util/per-computer.ts'
 import type { TouchCounts, UdpRelay } from '../types.ts'
 import { unpackTrace } from './datagram-trace.ts'
 import type { RelayMethods, RelayRequest, RelayResponse, RelayWorkerData } from './relay-worker.ts'
@@ -34,17 +35,17 @@ export interface UdpRelayOptions {
  */
 const CLOSE_TIMEOUT_MS = 2_000
 
-let spareThread: RelayThread | null = null
+const threads = perComputer<{ spare: RelayThread | null }>(() => ({ spare: null }))
 
 /** Starts the thread for the next `startUdpRelay` in advance, because its start takes about 50 ms. It does not keep the process alive. */
 export function startSpareRelayThread(): void {
-  spareThread ??= new RelayThread()
+  threads.spare ??= new RelayThread()
 }
 
 /** Starts the relay thread without waiting for it. Early requests are answered once it is up, or rejected if it fails to start. */
 export function startUdpRelay({ seed, clock }: UdpRelayOptions): UdpRelay {
-  const thread = spareThread ?? new RelayThread()
-  spareThread = null
+  const thread = threads.spare ?? new RelayThread()
+  threads.spare = null
   thread.begin({ seed: String(seed), clock })
   let touched: TouchCounts = {}
   return {

@@ -1,6 +1,7 @@
 /** Where compiled files run: in Splitbrain's own context, or in a realm. */
 import { createRequire, isBuiltin } from 'node:module'
 import { compileFunction } from 'node:vm'
+import { perComputer } from '../../util/per-computer.ts'
 import { ProtocolMistake } from '../protocol-errors.ts'
 import type { CompiledModule, ModuleImport } from './compiled-protocol.ts'
 import { globalsWith, packageGlobalsWith, restrictPackage } from './deterministic-globals.ts'
@@ -33,11 +34,13 @@ export interface CodeHost {
 
 const functions = new WeakMap<object, ModuleFunction>()
 
-let resolver: typeof import('import-meta-resolve') | undefined
+type Resolver = typeof import('import-meta-resolve')
+
+const lazy = perComputer<{ resolver: Resolver | null }>(() => ({ resolver: null }))
 
 /** Makes `resolveUrl` work in Splitbrain's own context. Loading the resolver for all protocols would slow down the start of every process. */
 export async function loadResolver(): Promise<void> {
-  resolver ??= await import('import-meta-resolve')
+  lazy.resolver ??= await import('import-meta-resolve')
 }
 
 /** `onShared` is told of each file that Node loads, and that all instances in this thread therefore share. */
@@ -63,7 +66,7 @@ export function ownContext(userFiles: object, onShared: (specifier: string) => v
       onShared(specifier)
       return loaded
     },
-    resolveUrl: (specifier, parent) => (resolver as NonNullable<typeof resolver>).resolve(specifier, parent),
+    resolveUrl: (specifier, parent) => (lazy.resolver as Resolver).resolve(specifier, parent),
     Promise,
     createExports: () => ({}),
   }

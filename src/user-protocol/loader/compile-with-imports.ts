@@ -4,6 +4,7 @@ import { basename, extname, resolve } from 'node:path'
 import type { ModeSource } from '../../protocol/mode.ts'
 import { ModeLoadError } from '../../protocol/mode-load-error.ts'
 import { displayPath, importCandidates } from '../../util/io/user-script-files.ts'
+import { perComputer } from '../../util/per-computer.ts'
 import type { CompiledProtocol } from './compiled-protocol.ts'
 import { ModuleGraph, SCRIPT } from './compiler/module-graph.ts'
 import { isFile } from './compiler/project-files.ts'
@@ -27,10 +28,10 @@ export function compileProtocol(file: string, baseDir: string, reservedNames: re
   return { path, compiled: JSON.stringify(compiled) }
 }
 
-const warned = new Set<string>()
+const warnings = perComputer(() => ({ given: new Set<string>() }))
 
 /** For the thread that compiles a protocol. Its workers and node processes get the compiled code, and would repeat each warning. */
 export function warnOnce(text: string): void {
-  if (!warned.has(text)) process.emitWarning(text, { type: 'SplitbrainWarning' })
-  warned.add(text)
+  if (!warnings.given.has(text)) process.emitWarning(text, { type: 'SplitbrainWarning' })
+  warnings.given.add(text)
 }

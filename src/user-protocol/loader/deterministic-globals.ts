@@ -3,6 +3,7 @@
  * network throw an error that says what to use instead.
  */
 import { type Random, seededRandom } from '../../protocol/random.ts'
+import { perComputer } from '../../util/per-computer.ts'
 import { copyPlain } from '../plain-data.ts'
 import { ProtocolMistake } from '../protocol-errors.ts'
 import { branchingRandom, handlerSources, hasRandom, isInHandler, type Sources } from '../sources.ts'
@@ -28,7 +29,7 @@ const PROCESS = { exit: EXIT, abort: EXIT, nextTick: TIMER }
 /** The time that a package reads outside a handler. The simulator's clocks start at it, so the time since loading is plausible. */
 const LOAD_TIME_MS = 1_700_000_000_000
 
-let fixedRandom = lazyRandom('')
+const fixed = perComputer(() => ({ random: lazyRandom('') }))
 
 /** Few calls draw anything, so the generator is made at the first draw. */
 function lazyRandom(seed: string): () => number {
@@ -41,18 +42,18 @@ function lazyRandom(seed: string): () => number {
 
 /** Runs code that may use packages outside a handler, such as a rule. There they get numbers that depend only on `seed`. */
 export function withFixedRandom<T>(seed: string, call: () => T): T {
-  const outer = fixedRandom
-  fixedRandom = lazyRandom(seed)
+  const outer = fixed.random
+  fixed.random = lazyRandom(seed)
   try {
     return call()
   } finally {
-    fixedRandom = outer
+    fixed.random = outer
   }
 }
 
 /** A package is never refused, since its user cannot change it. */
 export const PACKAGE_SOURCES: Sources = {
-  random: () => (hasRandom() ? handlerSources.random() : fixedRandom()),
+  random: () => (hasRandom() ? handlerSources.random() : fixed.random()),
   nowMs: () => (isInHandler() ? handlerSources.nowMs() : 0),
   wallMs: () => (isInHandler() ? handlerSources.wallMs() : LOAD_TIME_MS),
 }

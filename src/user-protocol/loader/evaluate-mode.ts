@@ -7,6 +7,7 @@ import { ModeLoadError } from '../../protocol/mode-load-error.ts'
 import { protocol } from '../../protocol/public/index.ts'
 import type { Protocol } from '../../protocol/public/types.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
+import { watchForLastingChange } from '../../util/per-computer.ts'
 import { toMode } from '../mode.ts'
 import { type Locate, ProtocolMistake, packagePlaceOf } from '../protocol-errors.ts'
 import { type Program, type ProtocolFile, toProgram } from '../resolved-definition.ts'
@@ -107,6 +108,7 @@ async function evaluate<T>(
 ): Promise<T> {
   const { modules } = compiled
   const instances = await prepareInstances(source.path, compiled, output)
+  watchLastingState(source.path, instances.unproven)
   const lines = new SourceLines(modules)
   try {
     return use(instances, lines)
@@ -118,6 +120,12 @@ async function evaluate<T>(
       cause: error,
     })
   }
+}
+
+/** Call it after the loader's own changes to built-in objects, and before the user's files run. */
+function watchLastingState(file: string, unproven: string | null): void {
+  const builtIns = unproven === null ? BuiltInSnapshot.take() : null
+  watchForLastingChange(file, () => builtIns === null || builtIns.changes().length > 0)
 }
 
 async function prepareInstances(entry: string, compiled: CompiledProtocol, { printer, note }: Output): Promise<Instances | RealmInstances> {

@@ -1,4 +1,6 @@
 /** Builds JavaScript's and Node's functions for time and randomness on the given sources, so that a seed repeats their results. */
+
+import { perComputer } from '../../util/per-computer.ts'
 import { ProtocolMistake } from '../protocol-errors.ts'
 import { handlerSources, runningProcess, type Sources } from '../sources.ts'
 import { overlay } from './overlay.ts'
@@ -61,12 +63,12 @@ export function seededGlobals(sources: Sources, global: typeof globalThis = glob
 /** The timelines of processes with plain roles. */
 const timelines = new WeakMap<object, Timeline>()
 /** The marks that were set outside a handler, as while a file loads. Their time is 0, and every process starts with them. */
-const loadMarks = new Map<string, number>()
+const atLoad = perComputer(() => ({ marks: new Map<string, number>() }))
 
 function runningTimeline(): Timeline {
   const key = runningProcess()
-  if (key === null) return new Timeline(() => 0, loadMarks)
-  const timeline = timelines.get(key) ?? new Timeline(handlerSources.nowMs, new Map(loadMarks))
+  if (key === null) return new Timeline(() => 0, atLoad.marks)
+  const timeline = timelines.get(key) ?? new Timeline(handlerSources.nowMs, new Map(atLoad.marks))
   timelines.set(key, timeline)
   return timeline
 }

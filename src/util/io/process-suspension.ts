@@ -1,24 +1,26 @@
 /** Suspends this process on ctrl-Z, and stops the clocks of its runs meanwhile, so that no timeout expires in the lab or in a node. */
+
+import { perComputer } from '../per-computer.ts'
 import type { RunClock } from './run-clock.ts'
 
 /** How long to wait for the SIGTSTP that this process sends itself. It arrives before the next event-loop turn, so this is ample. */
 const STOP_DELAY_MS = 20
 
-const clocks = new Set<RunClock>()
+const running = perComputer(() => ({ clocks: new Set<RunClock>() }))
 
 /** Returns a function that ends the arrangement. */
 export function pauseWhileSuspended(clock: RunClock): () => void {
-  clocks.add(clock)
+  running.clocks.add(clock)
   updateListener()
   return () => {
-    clocks.delete(clock)
+    running.clocks.delete(clock)
     updateListener()
   }
 }
 
 /** Sends SIGTSTP to `pid`, which is this process or its group (0). */
 export function suspendProcess(pid: number, resumed?: () => void): void {
-  const paused = [...clocks]
+  const paused = [...running.clocks]
   const noticeMs = Math.max(0, ...paused.map((clock) => clock.pause()))
   // The relay's thread must deliver messages until the clocks have stopped. This thread blocks, so that no command begins meanwhile.
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, noticeMs)
@@ -40,5 +42,5 @@ function onSignal(): void {
 
 function updateListener(): void {
   process.off('SIGTSTP', onSignal)
-  if (clocks.size > 0) process.on('SIGTSTP', onSignal)
+  if (running.clocks.size > 0) process.on('SIGTSTP', onSignal)
 }

@@ -3,6 +3,7 @@ import { Worker } from 'node:worker_threads'
 import type { Verdict } from '../../../checkers/checker.ts'
 import type { CheckRequest, CheckWorkerMessage } from '../../../checkers/checker-worker.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
+import { perComputer } from '../../../util/per-computer.ts'
 
 /** Limits on a checker's search (time, and configurations explored) when a user or a lab file is waiting for the verdict. */
 export const CHECK_LIMITS = { timeMs: 30_000, configurations: 2_000_000 } as const
@@ -14,7 +15,7 @@ const IDLE_WORKER_MS = 10_000
 /** A worker whose check took longer than this may hold a lot of memory, so it is terminated instead of reused. */
 const MAX_REUSABLE_CHECK_MS = 200
 
-let idleWorker: { readonly worker: Worker; readonly timer: NodeJS.Timeout } | null = null
+const workers = perComputer<{ idle: { readonly worker: Worker; readonly timer: NodeJS.Timeout } | null }>(() => ({ idle: null }))
 
 /**
  * Runs a check in a worker thread. The verdict is `unknown` if the worker fails or times out, which can happen because some checkers have
@@ -28,7 +29,7 @@ export function checkInThread(request: CheckRequest, onStart: () => void = () =>
     const end = (verdict: Verdict, isReusable: boolean): void => {
       clearTimeout(timer)
       worker.off('message', onMessage).off('error', onError).off('exit', onExit)
-      if (isReusable && idleWorker === null) keepIdle(worker)
+      if (isReusable && workers.idle === null) keepIdle(worker)
       else void worker.terminate()
       resolve(verdict)
     }
@@ -59,13 +60,13 @@ function newThread(): Worker {
   worker.unref()
   worker.on('error', () => {})
   worker.on('exit', () => {
-    if (idleWorker?.worker === worker) takeIdleWorker()
+    if (workers.idle?.worker === worker) takeIdleWorker()
   })
   return worker
 }
 
 function keepIdle(worker: Worker): void {
-  idleWorker = { worker, timer: setTimeout(endIdleChecker, IDLE_WORKER_MS).unref() }
+  workers.idle = { worker, timer: setTimeout(endIdleChecker, IDLE_WORKER_MS).unref() }
 }
 
 export function endIdleChecker(): void {
@@ -73,9 +74,9 @@ export function endIdleChecker(): void {
 }
 
 function takeIdleWorker(): Worker | null {
-  if (idleWorker === null) return null
-  const { worker, timer } = idleWorker
+  if (workers.idle === null) return null
+  const { worker, timer } = workers.idle
   clearTimeout(timer)
-  idleWorker = null
+  workers.idle = null
   return worker
 }

@@ -1,5 +1,6 @@
 /** Detects event-loop stalls by noticing late timers. A stall means a busy host or a suspended process (ctrl-Z), not a slow store. */
 import { performance } from 'node:perf_hooks'
+import { perComputer } from '../../../util/per-computer.ts'
 
 const TICK_MS = 25
 const STALL_MS = 50
@@ -17,25 +18,26 @@ export interface ThreadStall {
   readonly labMs: number
 }
 
-/** When the last suspension ended. All labs in a process share one SIGCONT listener, because Node warns about more than ten. */
-let continuedMs = Number.NEGATIVE_INFINITY
-/** When the listener last ran. On a busy host that may be long after the suspension ended. */
-let signalledMs = Number.NEGATIVE_INFINITY
-let listening = false
+const thread = perComputer(() => ({
+  /** When the last suspension ended. All labs in a process share one SIGCONT listener, because Node warns about more than ten. */
+  continuedMs: Number.NEGATIVE_INFINITY,
+  /** When the listener last ran. On a busy host that may be long after the suspension ended. */
+  signalledMs: Number.NEGATIVE_INFINITY,
+  listening: false,
+  /** When the lab last computed for a command on this thread. `endMs` is infinite until it has finished. */
+  ownWork: { startMs: 0, endMs: 0 },
+}))
 
 export function wasContinuedWithin(ms: number): boolean {
-  return performance.now() - continuedMs <= ms
+  return performance.now() - thread.continuedMs <= ms
 }
-
-/** When the lab last computed for a command on this thread. `endMs` is infinite until it has finished. */
-let ownWork = { startMs: 0, endMs: 0 }
 
 /** Runs work that may block this thread, such as a protocol's query. Its time is not reported as a stall. */
 export async function withoutStallReport<T>(work: () => Promise<T>): Promise<T> {
   const span = { startMs: performance.now(), endMs: Number.POSITIVE_INFINITY }
   // Back-to-back spans are merged, because the next command may start before the late timer runs.
-  if (span.startMs - ownWork.endMs < TICK_MS) span.startMs = ownWork.startMs
-  ownWork = span
+  if (span.startMs - thread.ownWork.endMs < TICK_MS) span.startMs = thread.ownWork.startMs
+  thread.ownWork = span
   try {
     return await work()
   } finally {
@@ -45,11 +47,11 @@ export async function withoutStallReport<T>(work: () => Promise<T>): Promise<T> 
 
 /** Reports each stall of this thread after it ends. `readSpeed` gives the speed of lab time. Returns a function that stops watching. */
 export function watchStalls(onStall: (stall: ThreadStall) => void, readSpeed: () => number = () => 1): () => void {
-  if (!listening) {
-    listening = true
+  if (!thread.listening) {
+    thread.listening = true
     process.on('SIGCONT', () => {
-      signalledMs = performance.now()
-      continuedMs = signalledMs
+      thread.signalledMs = performance.now()
+      thread.continuedMs = thread.signalledMs
     })
   }
   let expectedMs = performance.now() + TICK_MS
@@ -60,7 +62,7 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, readSpeed: ()
   let lacksSignal = false
   const timer = setInterval(() => {
     const nowMs = performance.now()
-    const ownMs = Math.max(0, Math.min(nowMs, ownWork.endMs) - Math.max(expectedMs, ownWork.startMs))
+    const ownMs = Math.max(0, Math.min(nowMs, thread.ownWork.endMs) - Math.max(expectedMs, thread.ownWork.startMs))
     const ms = nowMs - expectedMs - ownMs
     expectedMs = nowMs + TICK_MS
     const cpuBeforeMs = cpuMs
@@ -69,14 +71,14 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, readSpeed: ()
     lacksSignal = false
     if (ms <= STALL_MS) return
     const wasIdle = ms >= MIN_UNSIGNALLED_PAUSE_MS && cpuMs - cpuBeforeMs < ms * MAX_CPU_SHARE_IN_PAUSE
-    if (wasIdle) continuedMs = nowMs
+    if (wasIdle) thread.continuedMs = nowMs
     // The speed is read now, because a clock that ctrl-Z stopped may run again by the time of the report.
     const labMs = ms * readSpeed()
     // Defer the report until it is known whether the process was suspended: Node delivers SIGCONT only after it has run the timers.
     immediate = setImmediate(() => {
       // A signal that the previous stall explains counts again only after a longer wait, since that wait is the likelier suspension.
-      const isExplained = previousLacksSignal || signalledMs <= previous.reportedMs
-      const hasSignal = signalledMs - (nowMs - ms) >= (isExplained ? previous.ms : 0)
+      const isExplained = previousLacksSignal || thread.signalledMs <= previous.reportedMs
+      const hasSignal = thread.signalledMs - (nowMs - ms) >= (isExplained ? previous.ms : 0)
       previous = { ms, reportedMs: performance.now() }
       lacksSignal = wasIdle && !hasSignal
       onStall({ ms, stopped: wasIdle || hasSignal, labMs })
