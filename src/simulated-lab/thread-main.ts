@@ -1,5 +1,6 @@
 /** A worker thread that runs jobs on one simulated computer, which it restarts between them. `thread-pool.ts` is its other end. */
 import { parentPort } from 'node:worker_threads'
+import { tuneV8ForSeeds } from '../sim/runner/v8-settings.ts'
 import { ComputerFailure } from '../simulated-host/computer.ts'
 import { messageOf } from '../util/error-message.ts'
 import { boot, type SimulatedLab } from './boot.ts'
@@ -27,6 +28,7 @@ async function run(job: Job, signal: AbortSignal): Promise<JobEnd> {
   }
 }
 
+tuneV8ForSeeds()
 parentPort?.on('message', async (message: ToThread) => {
   if (message === 'abort') return abort.abort()
   abort = new AbortController()

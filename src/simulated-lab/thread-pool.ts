@@ -6,6 +6,7 @@ import { releaseRunFolder } from '../lab/run/recording/run-folder.ts'
 import type { LabTaskOutcome, SimulatedLabRunner } from '../lab/suites/lab-task.ts'
 import { DEFAULT_TIMING, timingFrom } from '../protocol/timing-seed.ts'
 import type { RunEvent } from '../report/result.ts'
+import { SEED_WORKER_HEAP } from '../sim/runner/v8-settings.ts'
 import { bundlePath } from '../util/io/bundle-paths.ts'
 import type { FromThread, Job, JobEnd, ToThread } from './thread-messages.ts'
 
@@ -19,7 +20,7 @@ const NO_USER_CODE = ''
 const idle = new Map<Worker, string>()
 
 function startThread(): Worker {
-  const worker = new Worker(bundlePath('simulated.js'), { name: 'simulated', execArgv: [] })
+  const worker = new Worker(bundlePath('simulated.js'), { name: 'simulated', execArgv: [], resourceLimits: SEED_WORKER_HEAP })
   // A thread's error is reported by the job that it runs, and an idle one is replaced.
   worker.on('error', () => {}).on('exit', () => idle.delete(worker))
   return worker

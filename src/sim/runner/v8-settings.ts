@@ -1,4 +1,4 @@
-/** V8's settings for running many seeds. They change only speed and memory. */
+/** V8's settings for running many seeds, or labs on a simulated computer. They change only speed and memory. */
 import { setFlagsFromString } from 'node:v8'
 
 /** The heap limits of a seed worker. A young generation twice as large as Node 20's means fewer garbage collections. */

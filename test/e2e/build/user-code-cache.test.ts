@@ -29,10 +29,11 @@ const SOURCES = {
     vm.Script = class extends vm.Script {
       constructor(...args) {
         super(...args)
-        isCached ??= this.cachedDataRejected === false
+        if (args[0] !== '') isCached ??= this.cachedDataRejected === false
       }
     }
     console.log(require('./cli.cjs').word(), isCached ? 'cached' : 'compiled')
+    if (process.env.V8_FLAG) require('node:v8').setFlagsFromString(process.env.V8_FLAG)
     process.exit(Number(process.argv[2]))`,
   'chunk-cli.cjs': 'module.exports={word:()=>"hello"}',
   'chunk-node-raft.cjs': 'require("./chunk-SHARED1.cjs")',
@@ -65,6 +66,11 @@ beforeAll(() => {
 })
 beforeEach(() => rmSync(state, { recursive: true, force: true }))
 afterAll(() => rmSync(folder, { recursive: true }))
+
+it("writes no cache after a command has changed one of V8's flags, since later runs would reject it", () => {
+  runCli({ env: { V8_FLAG: '--max-inlined-bytecode-size-cumulative=150' } })
+  expect(existsSync(caches)).toBe(false)
+})
 
 it('caches the chunks that the command used and those of node processes, and uses them in the next run', () => {
   expect(readdirSync(fillCache()).sort()).toEqual(['chunk-SHARED1.cjs.bin', 'chunk-cli.cjs.bin', 'chunk-node-raft.cjs.bin'])
