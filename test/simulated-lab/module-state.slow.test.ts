@@ -41,6 +41,7 @@ const HARMLESS = {
     'modes/dynamo/view/ring-from-statuses.ts': ['ringCache'],
     'modes/sharded/shard-map/placement.ts': ['initialShardCache'],
     'user-protocol/interned/call-handler.ts': ['UNREAD'],
+    'util/io/ed25519-signatures.ts': ['signed'],
     'util/io/process-identity.ts': ['cachedNamespaceId'],
   },
   'it is set only during a synchronous call': {

@@ -42,6 +42,8 @@ export function stampedEventsOf(event: LabEvent): readonly StampedEvent[] {
 export class StampedEventIndex {
   readonly #capacity: number
   readonly #byName = new Map<string, StampedEvent>()
+  /** Yields the names from the oldest on. A new iterator for each eviction would step over all deleted entries again. */
+  #oldestFirst: Iterator<string, undefined> | null = null
   readonly #newestSent = new Map<EndpointId, StampedEvent>()
 
   constructor(capacity = 20_000) {
@@ -76,7 +78,8 @@ export class StampedEventIndex {
     const before = this.#newestSent.get(stamped.id)
     if (stamped.to !== null && (before === undefined || stamped.atNs >= before.atNs)) this.#newestSent.set(stamped.id, stamped)
     if (this.#byName.size <= this.#capacity) return
-    const [oldest] = this.#byName.keys()
+    this.#oldestFirst ??= this.#byName.keys()
+    const oldest = this.#oldestFirst.next().value
     if (oldest !== undefined) this.#byName.delete(oldest)
   }
 }

@@ -56,6 +56,7 @@ describe('signatures and lies in a live process', () => {
       other.verify('n1', 'hellp', signature),
       other.verify('n2', 'hello', signature),
       other.verify('n1', 'hello', 'x'),
+      new Ed25519Signatures(8).verify('n1', 'hello', signature),
     ]).not.toContain(true)
   })
 

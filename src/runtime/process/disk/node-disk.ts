@@ -64,6 +64,8 @@ export class NodeDisk {
   /** Aborted when the fault changes, so that the delayed fsyncs recompute their delay. */
   #faultChange = new AbortController()
   #syncs = 0
+  /** The last result of `syncP99Us`, which holds until the next fsync. */
+  #p99 = { syncs: 0, us: 0 }
   #delayedSyncs = 0
   #runningSyncs = 0
   readonly #delays = new Set<{ readonly endMs: number }>()
@@ -140,8 +142,11 @@ export class NodeDisk {
 
   /** The 99th percentile of recent fsync latencies, including injected delay; 0 before the first fsync. */
   syncP99Us(): number {
-    const sorted = [...this.#samplesUs].sort((a, b) => a - b)
-    return percentile(sorted, 0.99) ?? 0
+    if (this.#p99.syncs !== this.#syncs) {
+      const sorted = this.#samplesUs.toSorted((a, b) => a - b)
+      this.#p99 = { syncs: this.#syncs, us: percentile(sorted, 0.99) ?? 0 }
+    }
+    return this.#p99.us
   }
 
   /** Stops background fsyncs. Writes in flight finish but are not reported. */
