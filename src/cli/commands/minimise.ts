@@ -5,11 +5,12 @@ import { join } from 'node:path'
 import { type MinimalLab, type Minimised, minimise, type Trials } from '../../lab/minimise/minimise.ts'
 import { type Recording, readRecording } from '../../lab/minimise/recording.ts'
 import type { LabRunner } from '../../lab/minimise/replayer.ts'
+import { releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { Credentials } from '../../protocol/application/credentials.ts'
 import { isMachineMode } from '../../protocol/machine-mode.ts'
 import type { Settings } from '../../protocol/mode.ts'
-import { exitOfRun } from '../../report/exit-codes.ts'
+import { exitOfRun, exitOfSuite } from '../../report/exit-codes.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -26,8 +27,8 @@ import { writeOutput } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
 const DEFAULT_LIMIT_MS = { simulated: 60_000, real: 300_000 }
-/** More real clusters at once would disturb each other's timeouts. */
-const JOBS = Math.min(2, availableParallelism())
+/** Only the first failing candidate of a batch counts, so further threads would cost memory and save little. */
+const JOBS = Math.min(8, availableParallelism())
 const NO_VIOLATION = 'no check was violated, and no process crashed'
 const LAB_FILE = 'minimal.md'
 
@@ -118,8 +119,10 @@ function makeScratchFolder(runFolder: string): string {
 function labRunner({ modules }: CliContext, baseDir: string, patience: number): LabRunner {
   const once = { paths: ['-'], tags: [], jobs: 1, repeat: 1, untilFail: false, bail: false, seed: null, update: false }
   return async (text, timing, signal) => {
-    const request = { ...once, stdin: text, baseDir, patience, ...(timing !== null && { simulated: true, timing }) }
+    const request = { ...once, stdin: text, baseDir, patience, holdFolders: true, ...(timing !== null && { simulated: true, timing }) }
     const [suite] = (await modules.runLabs(request, () => {}, signal)).suites
+    // The search reads the folders of failed replays again. If they were pruned, its result would depend on the number of jobs.
+    if (suite?.folder != null && exitOfSuite(suite) !== exit.failed) releaseRunFolder(suite.folder)
     return suite === undefined || signal.aborted ? null : suite
   }
 }

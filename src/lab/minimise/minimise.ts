@@ -12,11 +12,14 @@ import type { Violation } from './violation.ts'
 /** The share of the time for the search. The rest is for the trials of its result. */
 const SEARCH_SHARE = 0.75
 const REAL_TRIALS = 6
+/** More real clusters at once would disturb each other's timeouts. */
+const MAX_REAL_JOBS = 2
 
 export interface MinimiseOptions {
   readonly recording: Recording
   readonly run: LabRunner
   readonly limitMs: number
+  /** How many simulated replays run at once. */
   readonly jobs: number
   readonly signal: AbortSignal
   /** `commands` is the length of the best lab so far; null if the failure has not come back yet. */
@@ -59,7 +62,8 @@ export async function minimise({ recording, run, limitMs, jobs, signal, onProgre
     onProgress({ phase, replays: replayer.count, commands: lengths.length === 0 ? null : Math.min(...lengths) })
   }
   const replayer: Replayer = new Replayer(recording, (...args) => run(...args).finally(show))
-  const shrinker = new Shrinker({ recording, replayer, isSimulated, jobs, signal: searching.signal, onProgress: show })
+  const searchJobs = isSimulated ? jobs : Math.min(jobs, MAX_REAL_JOBS)
+  const shrinker = new Shrinker({ recording, replayer, isSimulated, jobs: searchJobs, signal: searching.signal, onProgress: show })
   try {
     await shrinker.run()
     const isCutShort = searching.signal.aborted
@@ -140,10 +144,9 @@ class Finish {
 
   async #trials(script: Script, conditions: readonly Conditions[]): Promise<Trials | null> {
     const replays: Replay[] = []
-    for (let at = 0; at < conditions.length; at += this.#jobs)
-      replays.push(
-        ...(await Promise.all(conditions.slice(at, at + this.#jobs).map((one) => this.#replayer.replay(script, one, this.#signal)))),
-      )
+    const jobs = conditions[0]?.timing === null ? Math.min(this.#jobs, MAX_REAL_JOBS) : this.#jobs
+    for (let at = 0; at < conditions.length; at += jobs)
+      replays.push(...(await Promise.all(conditions.slice(at, at + jobs).map((one) => this.#replayer.replay(script, one, this.#signal)))))
     const ended = replays.filter(({ exitCode }) => exitCode !== null)
     return ended.length === 0 ? null : { failed: ended.filter(({ violation }) => violation !== null).length, of: ended.length }
   }
