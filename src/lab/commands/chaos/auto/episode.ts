@@ -10,6 +10,7 @@ import * as network from './network-faults.ts'
 import * as node from './node-faults.ts'
 import * as operator from './operator-actions.ts'
 import type { SystemLimits } from './system-limits.ts'
+import { CHANCE, FAILOVERS, type Range } from './tuning.ts'
 
 const SCRIPTS: Readonly<Record<FaultKind, FaultScript>> = {
   partition: network.partition,
@@ -74,12 +75,11 @@ export class Episode {
     const cancel = longestFaultMs === undefined ? null : this.#runner.run.clock.after(longestFaultMs, () => this.#overdue.abort())
     const random = seededRandom(`${seed}/main`)
     const foreground = async (): Promise<void> => {
-      if (background.length > 0) await this.#wait(random, 0.2, 0.4)
+      if (background.length > 0) await this.#wait(random, FAILOVERS.beforeMainFault)
       const mainEnded = new AbortController()
       const followUps = this.#followUp(mainEnded.signal)
       await this.#strike(main, victim, random, () => this.#hold(length, random))
-      // Much of the repair, such as the transfer of a snapshot, comes just after the fault.
-      await this.#wait(random, 0.3, 0.3)
+      await this.#wait(random, FAILOVERS.afterMainFault)
       mainEnded.abort()
       await followUps
     }
@@ -96,8 +96,11 @@ export class Episode {
     for (const kind of followUps) {
       const victim = await nextMoment(this.#runner.run, moments, until)
       if (victim === null) return
-      if (random.chance(0.5)) await this.#wait(random, 0, 0.05)
-      await this.#strike(kind, victim, random, () => (random.chance(0.6) ? this.#wait(random, 0, 0.2) : this.#wait(random, 0.6, 1.2)))
+      if (random.chance(CHANCE.followUpIsLate)) await this.#wait(random, FAILOVERS.beforeLateFollowUp)
+      await this.#strike(kind, victim, random, () => {
+        const isBrief = random.chance(CHANCE.followUpIsBrief)
+        return this.#wait(random, isBrief ? FAILOVERS.briefFollowUp : FAILOVERS.longerFollowUp)
+      })
     }
   }
 
@@ -114,7 +117,7 @@ export class Episode {
       isPlain: this.#plan.isPlain,
       limits: this.#limits,
       spared: this.#spared,
-      wait: (low, high) => this.#wait(random, low, high),
+      wait: (failovers) => this.#wait(random, failovers),
       inject: async (command, undo) => {
         const injected = this.#ending.signal.aborted ? null : await this.#runner.inject({ command, undo })
         if (injected === null) return false
@@ -131,18 +134,17 @@ export class Episode {
   }
 
   async #hold(length: EpisodePlan['length'], random: Random): Promise<void> {
-    if (length === 'short') return this.#wait(random, 0.05, 0.5)
-    if (length === 'long') return this.#wait(random, 4, 7)
+    if (length === 'short') return this.#wait(random, FAILOVERS.shortFault)
+    if (length === 'long') return this.#wait(random, FAILOVERS.longFault)
     const { run } = this.#runner
     const { failoverMs, knowsTimeouts, profile } = this.#limits
-    if (!this.#leaders.includes(this.#plan.victim) || profile.manualFailover !== undefined) return this.#wait(random, 1, 1.8)
+    if (!this.#leaders.includes(this.#plan.victim) || profile.manualFailover !== undefined) return this.#wait(random, FAILOVERS.usualFault)
     const hasSuccessor = (): boolean => leadersOf(run).some((id) => !this.#leaders.includes(id))
     await waitUntil(run, hasSuccessor, failoverMs * MAX_FAILOVERS[knowsTimeouts ? 'stated' : 'guessed'], this.#ending.signal)
-    // The clients must find the successor, and write there, before the old leader's answers are wrong.
-    await this.#wait(random, 0.5, 1.1)
+    await this.#wait(random, FAILOVERS.afterSuccessor)
   }
 
-  #wait(random: Random, low: number, high: number): Promise<void> {
+  #wait(random: Random, [low, high]: Range): Promise<void> {
     return this.#runner.run.clock.delay(this.#limits.failoverMs * (low + (high - low) * random.next()), this.#ending.signal)
   }
 }

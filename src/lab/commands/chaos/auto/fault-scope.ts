@@ -4,6 +4,7 @@ import type { FaultKind } from '../../../../protocol/mode-chaos.ts'
 import type { Random } from '../../../../protocol/random.ts'
 import type { Run } from '../../../run/run.ts'
 import type { SystemLimits } from './system-limits.ts'
+import type { Range } from './tuning.ts'
 
 export interface FaultScope {
   readonly run: Run
@@ -18,7 +19,7 @@ export interface FaultScope {
   /** Executes a command, and resolves to whether it succeeded. Once chaos is stopping, it does nothing. */
   inject(command: string, undo?: string): Promise<boolean>
   /** Waits for a random time between these multiples of `limits.failoverMs`. */
-  wait(low: number, high: number): Promise<void>
+  wait(failovers: Range): Promise<void>
   /** Waits for as long as the planner wants this fault to last. */
   hold(): Promise<void>
   /** Runs a further fault to its end against the same victim, of one of these kinds that the system allows. */

@@ -5,6 +5,7 @@ import { bridge, ring } from '../../../../network/partition-topologies.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { clientsOf, peersOf, serversOf } from './cluster-roles.ts'
 import type { FaultScope } from './fault-scope.ts'
+import { AMOUNT, CHANCE, FAILOVERS, type Range } from './tuning.ts'
 
 /** The longest delay that `link` accepts. */
 const MAX_DELAY_MS = 60_000
@@ -27,7 +28,7 @@ function impair({ inject }: FaultScope, sides: string, rules: string): Promise<b
 }
 
 /** Returns a delay between these multiples of a failover. */
-function drawDelay({ random, limits }: FaultScope, low: number, high: number): string {
+function drawDelay({ random, limits }: FaultScope, [low, high]: Range): string {
   const ms = limits.failoverMs * (low + (high - low) * random.next())
   return `${Math.ceil(Math.min(ms, MAX_DELAY_MS, (limits.profile.longestFaultMs ?? Number.POSITIVE_INFINITY) / 2))}ms`
 }
@@ -48,8 +49,8 @@ export function separate(scope: FaultScope, minority: readonly EndpointId[]): Pr
 export async function partition(scope: FaultScope): Promise<void> {
   const { run, random, victim } = scope
   const peers = random.shuffle(peersOf(run, victim))
-  if (peers.length >= 2 && !scope.isPlain && random.chance(0.3)) {
-    const { cuts } = (peers.length >= 3 && random.chance(0.5) ? ring : bridge)([victim, ...peers])
+  if (peers.length >= 2 && !scope.isPlain && random.chance(CHANCE.sidesOverlap)) {
+    const { cuts } = (peers.length >= 3 && random.chance(CHANCE.ring) ? ring : bridge)([victim, ...peers])
     const links = cuts.flatMap(([from, to]) => [
       { from, to },
       { from: to, to: from },
@@ -58,15 +59,19 @@ export async function partition(scope: FaultScope): Promise<void> {
   } else {
     const most = Math.max(0, Math.floor(peers.length / 2) - 1)
     const companions = peers.slice(0, random.pick([0, most, most, random.between(0, most)]))
-    const strangers = otherServers(scope).filter((id) => peers.length > 0 && !peers.includes(id) && random.chance(0.2))
+    const strangers = otherServers(scope).filter(
+      (id) => peers.length > 0 && !peers.includes(id) && random.chance(CHANCE.strangerInMinority),
+    )
     await separate(scope, [victim, ...companions, ...strangers])
   }
   await scope.hold()
 }
 
 export async function cutOneWay(scope: FaultScope): Promise<void> {
-  const [victim, others] = [[scope.victim], otherServers(scope)]
-  await block(scope, 'cut', scope.random.chance(0.6) ? sidesOf(others, '->', victim) : sidesOf(victim, '->', others))
+  const { random, victim } = scope
+  const others = otherServers(scope)
+  const isDeaf = random.chance(CHANCE.victimIsDeaf)
+  await block(scope, 'cut', isDeaf ? sidesOf(others, '->', [victim]) : sidesOf([victim], '->', others))
   await scope.hold()
 }
 
@@ -82,26 +87,28 @@ export async function loseAnswers(scope: FaultScope): Promise<void> {
   const sides = sidesOf(serversOf(run), '->', clientsOf(run))
   if (run.mode.faults?.transport === 'tcp') {
     // TCP sends a lost packet again, so an answer is lost only if its connection closes while it is on its way.
-    await impair(scope, sides, `delay=${drawDelay(scope, 0.3, 0.5)}`)
-    await scope.wait(0.15, 0.25)
+    await impair(scope, sides, `delay=${drawDelay(scope, FAILOVERS.delayOfLostAnswers)}`)
+    await scope.wait(FAILOVERS.beforeClosing)
     await scope.inject(`disconnect ${sidesOf(serversOf(run), '|', clientsOf(run))} as=close`)
     return
   }
-  await impair(scope, sides, `loss=${random.between(40, 80)}%`)
-  await scope.wait(0.2, 0.5)
+  await impair(scope, sides, `loss=${random.between(...AMOUNT.lostAnswersPercent)}%`)
+  await scope.wait(FAILOVERS.whileLosingAnswers)
   await scope.addFault('kill', 'partition')
 }
 
 /** Answers to the clients or to the victim arrive after a failover, when what they say is no longer true. */
 export async function delayAnswers(scope: FaultScope): Promise<void> {
   const { run, random, victim, limits } = scope
-  const [others, clients] = [otherServers(scope), clientsOf(run)]
-  if (others.length === 0 || random.chance(0.3)) {
-    if (clients.length > 0) await impair(scope, sidesOf(serversOf(run), '->', clients), `delay=${drawDelay(scope, 0.4, 1.2)}`)
+  const others = otherServers(scope)
+  const clients = clientsOf(run)
+  if (others.length === 0 || random.chance(CHANCE.clientsAnsweredLate)) {
+    if (clients.length > 0)
+      await impair(scope, sidesOf(serversOf(run), '->', clients), `delay=${drawDelay(scope, FAILOVERS.delayToClients)}`)
     return scope.hold()
   }
-  await impair(scope, sidesOf(others, '->', [victim]), `delay=${drawDelay(scope, 0.4, 1)}`)
-  await scope.wait(0.1, 0.6)
+  await impair(scope, sidesOf(others, '->', [victim]), `delay=${drawDelay(scope, FAILOVERS.delayToVictim)}`)
+  await scope.wait(FAILOVERS.beforeMuting)
   const deaf = [...others, ...clients.filter((_, index) => index % 2 === 1)]
   if (limits.excluded['one-way'] === undefined) await block(scope, 'cut', sidesOf([victim], '->', deaf))
   await scope.hold()
@@ -115,16 +122,17 @@ async function impairAll(scope: FaultScope, rules: string): Promise<void> {
 }
 
 export function loseMessages(scope: FaultScope): Promise<void> {
-  return impairAll(scope, `loss=${scope.random.between(5, 25)}%`)
+  return impairAll(scope, `loss=${scope.random.between(...AMOUNT.lossPercent)}%`)
 }
 
 /** The jitter is as large as the delay, so that datagrams overtake each other. */
 export function delayMessages(scope: FaultScope): Promise<void> {
-  const delay = drawDelay(scope, 0.01, 0.08)
+  const delay = drawDelay(scope, FAILOVERS.delayOfAllLinks)
   return impairAll(scope, `delay=${delay} jitter=${delay}`)
 }
 
 /** Exponential delays make a few copies arrive long after their originals. */
 export function duplicateMessages(scope: FaultScope): Promise<void> {
-  return impairAll(scope, `dup=${scope.random.between(30, 70)}% delay=${drawDelay(scope, 0.02, 0.12)} shape=exp`)
+  const percent = scope.random.between(...AMOUNT.duplicatesPercent)
+  return impairAll(scope, `dup=${percent}% delay=${drawDelay(scope, FAILOVERS.delayOfDuplicates)} shape=exp`)
 }

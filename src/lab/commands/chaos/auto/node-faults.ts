@@ -4,6 +4,7 @@ import type { EndpointId } from '../../../../protocol/machine.ts'
 import { liveProcesses, peersOf } from './cluster-roles.ts'
 import type { FaultScope } from './fault-scope.ts'
 import { separate } from './network-faults.ts'
+import { AMOUNT, CHANCE, FAILOVERS } from './tuning.ts'
 
 /** Returns the victim, alone or with a minority, a majority or all of its group, or with every process. */
 function drawVictims({ run, random, victim }: FaultScope, shareAlone: number): readonly EndpointId[] {
@@ -20,24 +21,23 @@ async function stop(scope: FaultScope, command: string, ids: readonly EndpointId
   if (victims.length === 0) return
   const names = victims.sort(compareIds).join(' ')
   if (!(await scope.inject(`${command} ${names}${option}`, `${command === 'sleep' ? 'wake' : 'restart'} ${names}`))) return
-  // Without a majority, more time changes little.
   const takesMajority = victims.length > 1 && 2 * victims.length > peersOf(run, scope.victim).length
-  await (takesMajority ? scope.wait(0, 0.4) : scope.hold())
+  await (takesMajority ? scope.wait(FAILOVERS.withoutMajority) : scope.hold())
 }
 
 export function kill(scope: FaultScope): Promise<void> {
-  return stop(scope, 'kill', drawVictims(scope, 0.7))
+  return stop(scope, 'kill', drawVictims(scope, CHANCE.killsOne))
 }
 
 /** If the victim is also cut off, it wakes to its clients' requests, and to no message that says what has changed. */
 export async function pause(scope: FaultScope): Promise<void> {
   const { random, limits, victim } = scope
-  const isCutOff = random.chance(0.5) && limits.excluded.partition === undefined
+  const isCutOff = random.chance(CHANCE.wakesCutOff) && limits.excluded.partition === undefined
   await stop(isCutOff ? { ...scope, hold: () => separate(scope, [victim]).then(scope.hold) } : scope, 'sleep', [victim])
 }
 
 export function cutPower(scope: FaultScope): Promise<void> {
-  return stop(scope, 'powercut', drawVictims(scope, 0.15), scope.random.chance(0.3) ? ' torn' : '')
+  return stop(scope, 'powercut', drawVictims(scope, CHANCE.powerCutOfOne), scope.random.chance(CHANCE.tornWrite) ? ' torn' : '')
 }
 
 /** A cluster loses one disk at most, since the lab cannot tell when every system has copied the lost data again. */
@@ -51,15 +51,17 @@ export async function wipe(scope: FaultScope): Promise<void> {
 export async function slowDisks(scope: FaultScope): Promise<void> {
   const { run, random, limits } = scope
   const names = run.cluster.ids.join(' ')
-  await scope.inject(`disk ${names} slow=${Math.ceil((limits.failoverMs * random.between(6, 20)) / 100)}ms`, `disk ${names} ok`)
+  const syncMs = Math.ceil((limits.failoverMs * random.between(...AMOUNT.slowDiskPercent)) / 100)
+  await scope.inject(`disk ${names} slow=${syncMs}ms`, `disk ${names} ok`)
   await scope.hold()
 }
 
 export async function changeClock({ random, victim, limits, inject, hold }: FaultScope): Promise<void> {
   const { driftPercent = 0 } = limits.profile
-  const drift = `drift=${random.chance(0.75) ? -driftPercent : driftPercent}%`
-  const jump = `${random.pick(['+', '-'])}${random.between(1, 20)}s`
-  await inject(`clock ${victim} ${driftPercent > 0 && random.chance(0.5) ? drift : jump}`, `clock ${victim} ok`)
+  const drift = `drift=${random.chance(CHANCE.driftIsSlow) ? -driftPercent : driftPercent}%`
+  const jump = `${random.pick(['+', '-'])}${random.between(...AMOUNT.clockJumpSeconds)}s`
+  const drifts = driftPercent > 0 && random.chance(CHANCE.clockDrifts)
+  await inject(`clock ${victim} ${drifts ? drift : jump}`, `clock ${victim} ok`)
   await hold()
 }
 

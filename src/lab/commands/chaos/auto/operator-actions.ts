@@ -3,6 +3,7 @@ import { isNode, nodeIds } from '../../../../protocol/endpoint-ids.ts'
 import { leadersOf } from './cluster-roles.ts'
 import type { FaultScope } from './fault-scope.ts'
 import { separate } from './network-faults.ts'
+import { CHANCE, FAILOVERS } from './tuning.ts'
 
 /** A change of membership must outlast the faults beside it, or nobody would know whether to undo it. */
 const LONG_TIMEOUT = 'timeout=60s'
@@ -13,19 +14,20 @@ const MIN_MEMBERS = 3
 export async function changeMembers({ run, random, victim, spared, inject, wait, addFault }: FaultScope): Promise<void> {
   const { ids } = run.cluster
   const isInLog = run.mode.membership?.isInLog === true
-  const leaves = isNode(victim) && ids.length > MIN_MEMBERS && random.chance(0.5)
+  const leaves = isNode(victim) && ids.length > MIN_MEMBERS && random.chance(CHANCE.memberLeaves)
   const node = leaves ? victim : (nodeIds(ids.length + 1).find((id) => !ids.includes(id)) ?? victim)
   // Without a replicated log, `leave` gives up the data of a dead node.
   if (!isInLog) spared.add(node)
-  const option = isInLog && random.chance(0.5) ? (leaves ? ' process=runs' : ' as=learner') : ''
+  const unusual = leaves ? ' process=runs' : ' as=learner'
+  const option = isInLog && random.chance(CHANCE.unusualMember) ? unusual : ''
   const [change, undo] = leaves ? ['leave', 'join'] : ['join', 'leave']
   if (!(await inject(`${change} ${node}${option} ${LONG_TIMEOUT}`, `${undo} ${node} ${LONG_TIMEOUT}`))) return
-  await (leaves ? wait(0.3, 1) : addFault('partition', 'kill'))
+  await (leaves ? wait(FAILOVERS.whileMemberIsOut) : addFault('partition', 'kill'))
 }
 
 export async function maintain({ random, limits, inject, wait }: FaultScope): Promise<void> {
   const { command, undo } = random.pick(limits.profile.maintenance ?? [])
-  if (await inject(command, undo)) await wait(0.2, 0.6)
+  if (await inject(command, undo)) await wait(FAILOVERS.afterMaintenance)
 }
 
 /** Cuts off or kills the leader, and promotes a follower unless the system has done so itself. */
@@ -34,8 +36,9 @@ export async function failOver(scope: FaultScope): Promise<void> {
   const [leader] = leadersOf(run)
   const { promote, rejoin } = limits.profile.manualFailover ?? {}
   if (leader === undefined || promote === undefined) return
-  await (scope.isPlain || random.chance(0.6) ? separate(scope, [leader]) : inject(`kill ${leader}`, `restart ${leader}`))
-  await wait(0.8, 1.4)
+  const keepsRunning = scope.isPlain || random.chance(CHANCE.oldLeaderRuns)
+  await (keepsRunning ? separate(scope, [leader]) : inject(`kill ${leader}`, `restart ${leader}`))
+  await wait(FAILOVERS.beforePromotion)
   if (leadersOf(run).every((id) => id === leader)) await inject(promote, rejoin && `${rejoin} ${leader}`)
-  await wait(0.3, 0.8)
+  await wait(FAILOVERS.afterPromotion)
 }

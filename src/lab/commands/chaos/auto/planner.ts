@@ -10,6 +10,7 @@ import type { ChaosRunner } from '../chaos-runner.ts'
 import { COMMON_MOMENTS, leadersOf, waitUntil } from './cluster-roles.ts'
 import { Episode, type EpisodePlan } from './episode.ts'
 import { type SystemLimits, systemLimitsOf } from './system-limits.ts'
+import { AMOUNT, CHANCE } from './tuning.ts'
 
 /** The kinds that disturb the cluster without stopping it, and so accompany another fault. */
 const BACKGROUND_KINDS: readonly FaultKind[] = ['loss', 'delay', 'dup', 'clock', 'disk', 'lie']
@@ -77,29 +78,30 @@ function planEpisode(
   const isAlone = isPlain || main === 'promote' || (main === 'maintenance' && run.mode.driver !== undefined)
   // A power cut loses only what is not synced yet, which is little unless the disks are slow.
   const needed: FaultKind[] = main === 'powercut' && limits.excluded.disk === undefined ? ['disk'] : []
-  const background = new Set([...needed, ...swarm.filter((kind) => isBackground(kind) && random.chance(0.4))])
-  const followUps = instantKinds.length === 0 ? [] : Array.from({ length: random.between(0, 2) }, () => random.pick(instantKinds))
+  const background = new Set([...needed, ...swarm.filter((kind) => isBackground(kind) && random.chance(CHANCE.background))])
+  const followUps =
+    instantKinds.length === 0 ? [] : Array.from({ length: random.between(...AMOUNT.followUps) }, () => random.pick(instantKinds))
   return {
     main,
     isPlain,
     length: isPlain ? 'failover' : drawLength(limits, random),
     background: isAlone ? [] : [...background],
     followUps: isAlone ? [] : followUps,
-    moments: [...COMMON_MOMENTS, ...(limits.profile.moments ?? [])].filter(() => random.chance(0.5)),
-    victim: drawVictim(run, isPlain ? 1 : 0.7, random),
+    moments: [...COMMON_MOMENTS, ...(limits.profile.moments ?? [])].filter(() => random.chance(CHANCE.watchesMoment)),
+    victim: drawVictim(run, isPlain ? 1 : CHANCE.victimLeads, random),
   }
 }
 
 function drawLength({ knowsTimeouts }: SystemLimits, random: Random): EpisodePlan['length'] {
-  if (random.chance(knowsTimeouts ? 0.03 : 0.15)) return 'long'
-  return random.chance(0.2) ? 'short' : 'failover'
+  if (random.chance(knowsTimeouts ? CHANCE.longWithStatedTimeouts : CHANCE.longWithGuessedTimeouts)) return 'long'
+  return random.chance(CHANCE.short) ? 'short' : 'failover'
 }
 
 function drawVictim(run: Run, leaderShare: number, random: Random): EndpointId {
   const { ids, helperIds } = run.cluster
   const leaders = leadersOf(run)
   if (random.chance(leaderShare) && leaders.length > 0) return random.pick(leaders)
-  return random.pick(helperIds.length > 0 && random.chance(0.3) ? helperIds : ids)
+  return random.pick(helperIds.length > 0 && random.chance(CHANCE.victimIsHelper) ? helperIds : ids)
 }
 
 /** Waits until the system has made some progress, but only for a few failovers: one that is stuck gets further faults. */
@@ -109,7 +111,7 @@ async function calm({ run, stopping }: ChaosRunner, random: Random): Promise<voi
   const unlisten = run.history.recorder.listen(({ type }) => {
     if (type === 'ok') succeeded++
   })
-  await run.clock.delay((failoverMs * random.between(10, 40)) / 100, stopping)
+  await run.clock.delay((failoverMs * random.between(...AMOUNT.calmPercent)) / 100, stopping)
   await waitUntil(run, () => (run.load.running ? succeeded >= CALM_OPERATIONS : run.health.healthy), 3 * failoverMs, stopping)
   unlisten()
 }
