@@ -15,6 +15,7 @@ import { pbsChecker } from './staleness/pbs-checker.ts'
 import { stalenessChecker } from './staleness/staleness-report.ts'
 import { keyValueOnly } from './subhistory-check.ts'
 import { TRANSACTION_CHECKS } from './transactions/recorded/check-specs.ts'
+import { freshReadsChecker } from './versions/fresh-reads.ts'
 import { sessionsChecker } from './versions/session-guarantees.ts'
 import { versionsChecker } from './versions/versions-checker.ts'
 import { watchesChecker } from './watches/checker.ts'
@@ -26,6 +27,7 @@ export const plainCheckers: readonly Checker[] = [
     nothingLostChecker,
     versionsChecker,
     sessionsChecker,
+    freshReadsChecker,
     setChecker,
     setFullChecker,
     counterChecker,

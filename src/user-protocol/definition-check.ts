@@ -13,7 +13,7 @@ export const RESERVED_HANDLERS: readonly string[] = ['start', 'timers', 'request
  * list.
  */
 export const BUILT_IN_CHECKS: readonly string[] = `linearizable nothing-lost versions sessions set set-full counter staleness pbs
-  availability available locks queue`.split(/\s+/)
+  fresh-reads availability available locks queue`.split(/\s+/)
 
 type Keys = readonly string[]
 type Check = (value: unknown, keys: Keys) => void

@@ -11,16 +11,8 @@ import { describeOperation, describeRead, operationTimeFormatter, withViolationT
 import { linearizabilityChecker } from '../linearizability/checker.ts'
 import { clientOperations } from '../operation-helpers.ts'
 import { type SessionStep, sessionStepsOf } from './client-session-replay.ts'
-import {
-  findAncestors,
-  hasLineage,
-  pathBetween,
-  searchAncestors,
-  type VersionGraph,
-  type VersionRead,
-  versionGraphs,
-  withAncestors,
-} from './version-graph.ts'
+import { MissedVersions } from './missed-versions.ts'
+import { findAncestors, hasLineage, type VersionGraph, type VersionRead, versionGraphs } from './version-graph.ts'
 import { withLogIndexLineage } from './versions-from-log-index.ts'
 
 const GUARANTEES = ['read-your-writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'] as const
@@ -109,11 +101,7 @@ class KeySessionChecker {
   readonly #graph: VersionGraph
   readonly #counts: ReadonlyMap<Guarantee, GuaranteeCount>
   readonly #violations: GuaranteeViolation[]
-  /**
-   * For each version, the history position of the first delete that may have superseded it. From then on reads may show neither, since
-   * tombstones get purged.
-   */
-  readonly #deletedFrom: ReadonlyMap<string, number>
+  readonly #missedVersions: MissedVersions
   /** The versions that a read must also reflect if it returns a given write, by the write's name. */
   readonly #dependencies = new Map<string, readonly Dependency[]>()
   readonly #violatingWrites = new Set<string>()
@@ -122,7 +110,7 @@ class KeySessionChecker {
     this.#graph = graph
     this.#counts = counts
     this.#violations = breaches
-    this.#deletedFrom = deletedFrom(graph)
+    this.#missedVersions = new MissedVersions(graph)
   }
 
   check(): void {
@@ -185,34 +173,15 @@ class KeySessionChecker {
   }
 
   /** Returns those of `names` that the read neither returns nor supersedes. Empty if it returns a version of unknown ancestry. */
-  #missing({ operation, seen }: VersionRead, names: readonly string[]): string[] {
-    const shown = new Set(seen)
-    const absent = names.filter((name) => !shown.has(name))
-    if (absent.length === 0) return []
-    const newer = searchAncestors(this.#graph, seen, absent)
-    if (newer.vague) return []
-    return absent.filter((name) => !newer.found.has(name) && !this.#mayBePurged(name, operation, seen))
-  }
-
-  /**
-   * Whether a version may be missing from a read because it was deleted and the tombstone was purged. If the missing version is itself a
-   * delete, the read must not return anything that it deleted.
-   */
-  #mayBePurged(name: string, read: HistoryOperation, seen: readonly string[]): boolean {
-    if (this.#graph.versions.get(name)?.deletes === true) return findAncestors(this.#graph, [name], seen).size === 0
-    return (this.#deletedFrom.get(name) ?? Number.POSITIVE_INFINITY) < read.end
+  #missing(read: VersionRead, names: readonly string[]): string[] {
+    return this.#missedVersions.among(names, read) ?? []
   }
 
   #recordViolation(guarantee: Guarantee, name: string, read: VersionRead, related: readonly HistoryOperation[]): void {
     if (this.#violations.some((violation) => violation.guarantee === guarantee)) return
-    const version = this.#graph.versions.get(name)
-    const missed = version?.write
-    const writers = read.seen.flatMap((item) => this.#graph.versions.get(item)?.write ?? [])
+    const missed = this.#graph.versions.get(name)?.write
     const why = explainViolation(guarantee, this.#graph.key, read.operation, missed, related[0] ?? null)
-    // If the read missed a delete and returned the deleted version, add the chain of writes between the two to the evidence.
-    const [back] = version?.deletes === true ? findAncestors(this.#graph, [name], read.seen) : []
-    const path = back === undefined ? [] : pathBetween(this.#graph, [name], back).map(({ write }) => write)
-    const witness = [...(missed === undefined ? [] : [missed]), ...path, ...writers, ...related, read.operation]
+    const witness = [...this.#missedVersions.witnessOf(name, read), ...related, read.operation]
     this.#violations.push({ guarantee, key: this.#graph.key, why, witness })
   }
 }
@@ -239,22 +208,4 @@ function explainViolation(
   const later = other === null ? 'a write' : describeOperation(other)
   const did = guarantee === 'monotonic writes' ? 'written' : 'read'
   return withViolationTitle('order', key, `${now}, with ${later}, but without what that client had ${did} before: ${what}`)
-}
-
-function deletedFrom(graph: VersionGraph): Map<string, number> {
-  const from = new Map<string, number>()
-  const deletes = [...graph.versions.values()].filter(({ deletes }) => deletes).sort((a, b) => a.write.begin - b.write.begin)
-  for (const { write, over } of deletes) {
-    const fresh = over.filter((name) => !from.has(name))
-    for (const name of fresh) {
-      if (from.has(name)) continue
-      from.set(name, write.begin)
-      for (const older of graph.versions.get(name)?.over ?? []) fresh.push(older)
-    }
-  }
-  for (const { f, begin } of graph.nameless) {
-    if (f !== 'del') continue
-    for (const name of withAncestors(graph, graph.versions.keys())) from.set(name, Math.min(begin, from.get(name) ?? begin))
-  }
-  return from
 }

@@ -2,12 +2,16 @@
 import type { Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
+import { guaranteesFreshReads, parseDynamoOptions } from './settings.ts'
 
-export function dynamoChaos({ w, durability }: Settings): ChaosProfile {
+export function dynamoChaos(settings: Settings): ChaosProfile {
+  const options = parseDynamoOptions(settings)
+  const { n, r, w, quorum, durability } = options
+  const quorumsOverlap = quorum === 'strict' && r + w > n
   return {
-    survivesWipe: Number(w) >= 2 && durability === 'all',
+    survivesWipe: w >= 2 && durability === 'all',
     driftPercent: 10,
-    checks: [INVARIANTS_CHECK],
+    checks: quorumsOverlap && guaranteesFreshReads(options) ? [INVARIANTS_CHECK, 'fresh-reads'] : [INVARIANTS_CHECK],
     moments: ['hints-kept', 'hints-delivered', 'handed-over', 'arrived', 'map'],
     variations: [
       [{}, { 'clean-at': '4kb' }],

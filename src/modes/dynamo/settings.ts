@@ -294,6 +294,14 @@ export function parseDynamoOptions(given: Settings): DynamoOptions {
   }
 }
 
+/**
+ * Whether these settings guarantee fresh strict-quorum reads. That requires a versioning scheme that loses no writes, synced writes and one
+ * initial ring.
+ */
+export function guaranteesFreshReads({ versions, durability, founders }: DynamoOptions): boolean {
+  return (versions === 'dotted' || versions === 'merged') && durability === 'all' && founders === null
+}
+
 /** Returns the options with one setting changed. Only valid values of the two timeouts that clients and load balancers use are applied. */
 export function withTimeoutSetting(options: DynamoOptions, name: string, value: string): DynamoOptions {
   if (name !== 'detector-timeout' && name !== 'forward-timeout') return options

@@ -13,7 +13,7 @@ import type { ScriptedFault } from '../../../sim/nemesis/scripted-fault.ts'
 import type { ScenarioChanges } from '../../../sim/runner/scenario.ts'
 import type { ClientRequest, RecoveryPhase, SimTest, Workload } from '../../../sim/sim-test.ts'
 import { plural } from '../../../util/plural.ts'
-import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
+import { type DynamoOptions, guaranteesFreshReads, parseDynamoOptions } from '../settings.ts'
 import { convergenceBoundUs } from '../view/convergence-criteria.ts'
 import { CausalityGraph, type GraphWrite } from './causality-graph.ts'
 import { checkFinalRead, checkNoPhantom } from './final-read-oracle.ts'
@@ -185,14 +185,6 @@ export class DynamoSimTest implements SimTest, Workload {
       checkFinalRead(this.#graph, key, lineage.seen, this.checker, guarantees)
     }
   }
-}
-
-/**
- * Whether these settings guarantee fresh strict-quorum reads. That requires a versioning scheme that loses no writes, synced writes and one
- * initial ring.
- */
-export function guaranteesFreshReads({ versions, durability, founders }: DynamoOptions): boolean {
-  return (versions === 'dotted' || versions === 'merged') && durability === 'all' && founders === null
 }
 
 /** Returns the value that a write stored: null for a delete, undefined if the client computed the value and did not report it. */

@@ -2,8 +2,7 @@
 import { finalChecksOf } from '../../../protocol/mode-checks.ts'
 import type { Simulation, StepGuide } from '../../../sim/simulation.ts'
 import { RUNTIME_RULES } from '../../shared/sim/step-guide.ts'
-import { parseDynamoOptions } from '../settings.ts'
-import { guaranteesFreshReads } from './sim-test.ts'
+import { guaranteesFreshReads, parseDynamoOptions } from '../settings.ts'
 
 /** A reply is handled by the function that sent the request. */
 const NODE_HANDLERS = {
