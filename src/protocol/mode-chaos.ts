@@ -24,6 +24,17 @@ export const FAULT_KINDS = [
 ] as const
 export type FaultKind = (typeof FAULT_KINDS)[number]
 
+/** The kinds that disturb the cluster without stopping it, and so accompany another fault. */
+export const BACKGROUND_KINDS: readonly FaultKind[] = ['loss', 'delay', 'dup', 'clock', 'disk', 'lie']
+
+/** The options of `chaos start faults=auto`. */
+export interface AutoFaultOptions {
+  /** The only kinds to use, in the order in which they take turns. Default: the planner draws a few at a time. */
+  readonly kinds?: readonly FaultKind[] | undefined
+  /** The background kinds that accompany every episode. */
+  readonly alongside?: readonly FaultKind[] | undefined
+}
+
 /** A command, and the command that ends its effect. */
 export interface FaultCommand {
   readonly command: string

@@ -43,6 +43,8 @@ export interface LoadPlan {
   /** Further clients, which send only while all of `clients` wait for their answers. */
   readonly spareClients?: readonly EndpointId[]
   readonly keys: number
+  /** The number of the first key. Default 1. */
+  readonly firstKey?: number
   /** Operations per second over all clients; 0 means that each client sends as soon as it is answered. */
   readonly rate: number
   readonly mix: Readonly<Record<string, number>>

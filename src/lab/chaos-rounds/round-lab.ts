@@ -6,12 +6,16 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { attempt } from '../../util/attempt.ts'
 import { systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
 import type { SettingChange } from '../language/command-ast.ts'
+import { LAB_PREFIX, modeSubjectOf } from '../language/parser/expectation-parser.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
-import { hasOwnRequests, loadCommand } from './round-load.ts'
+import { secondChaosCommand } from './round-faults.ts'
+import { hasOwnRequests, loadCommand, loadShapeOf, secondLoadCommand } from './round-load.ts'
 
 export const FAULT_SECONDS = 20
 /** A system with long timeouts gets a longer round, which has room for this many failovers. */
 const MIN_FAILOVERS = 6
+/** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
+const SECOND_PART_SHARE = 0.4
 /** With fewer successful operations during the faults, a pass would show too little. */
 const MIN_SERVED = 50
 const RECOVERY_SECONDS = 30
@@ -41,29 +45,58 @@ export function roundLab(spec: RoundSpec): string {
     ...(checks.length > 0 && { checks: checks.join(', ') }),
     limit: `${15 * seconds}s`,
   }
-  const commands = [
-    loadCommand(mode, limits, spec.seed, random),
+  const load = loadCommand(mode, limits, spec.seed, random)
+  const acked = labSubject(mode, 'acked')
+  const recovery = recoveryCommands(mode, limits.profile, Math.max(RECOVERY_SECONDS, seconds))
+  // A seed's first part never changes, so that the command printed for a failure finds it in later versions too.
+  const firstPart = [
+    load,
     '# no verdict if this fails: the system served no request before the first fault',
-    `expect acked >= 1 within ${RECOVERY_SECONDS}s`,
+    `expect ${acked} >= 1 within ${RECOVERY_SECONDS}s`,
     'chaos start faults=auto',
     `wait ${seconds}s`,
     '# no verdict if this fails: the system served too few requests during the faults',
-    `expect acked >= ${MIN_SERVED}`,
+    `expect ${acked} >= ${MIN_SERVED}`,
     'chaos stop',
     '# no verdict if this fails: no fault struck',
-    'expect faults >= 1',
-    ...recoveryCommands(mode, limits.profile, Math.max(RECOVERY_SECONDS, seconds)),
+    `expect ${labSubject(mode, 'faults')} >= 1`,
+    ...recovery,
   ]
+  const shape = loadShapeOf(spec.seed)
+  const secondPart = [
+    ...(keepsLoad(mode, limits.profile) ? [] : ['load stop', secondLoadCommand(mode, limits, spec.seed)]),
+    secondChaosCommand(limits, spec.seed, shape, random),
+    `wait ${Math.ceil(SECOND_PART_SHARE * seconds)}s`,
+    'chaos stop',
+    ...recovery,
+  ]
+  const commands = [...firstPart, '# The second part has other faults.', ...secondPart]
   const header = stringify(front, { schema: 'failsafe', lineWidth: 0 })
   return `---\n${header}---\n# Chaos, seed ${spec.seed}\n\n## Faults under load, then recovery\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
 }
 
+/** Returns the name by which a lab reads its own subject in this mode. */
+function labSubject(mode: Mode, name: string): string {
+  return modeSubjectOf(mode, name, false) === undefined ? name : `${LAB_PREFIX}${name}`
+}
+
+function mustRecover(mode: Mode): boolean {
+  return (mode.health.excuseOutage?.(false) ?? null) === null
+}
+
+/** Whether one load runs through the whole round. New clients might wait for ever for what the old ones hold, such as a lock. */
+function keepsLoad(mode: Mode, { answers }: ChaosProfile): boolean {
+  if (hasOwnRequests(mode)) return answers === 'some' || !mustRecover(mode)
+  return mode.load?.clients !== undefined
+}
+
 /** The final check `termination` only probes with reads, so the round also demands that the load is served again. */
 function recoveryCommands(mode: Mode, { answers = 'all' }: ChaosProfile, seconds: number): string[] {
-  if ((mode.health.excuseOutage?.(false) ?? null) !== null) return []
-  if (!hasOwnRequests(mode)) return [`expect recovered within ${seconds}s`]
+  if (!mustRecover(mode)) return []
+  if (!hasOwnRequests(mode)) return [`expect ${labSubject(mode, 'recovered')} within ${seconds}s`]
+  const acked = labSubject(mode, 'acked')
   // A failure of a mode's own operation may be an answer, so only successes are counted.
-  const someSucceed = ['mark', `expect acked >= 10 within ${seconds}s`]
+  const someSucceed = ['mark', `expect ${acked} >= 10 within ${seconds}s`]
   if (answers === 'some') return someSucceed
   const unstated =
     '# no verdict if this fails: some requests get no answer. Say whether they must, with recovers.mustAnswer or recovers.mayWait'
@@ -74,7 +107,7 @@ function recoveryCommands(mode: Mode, { answers = 'all' }: ChaosProfile, seconds
     `load start clients=3 rate=60/s timeout=${MAX_TIMEOUT}`,
     'mark',
     ...(answers === 'unstated' ? [unstated] : []),
-    `expect acked >= ${MIN_SERVED} within ${2 * seconds}s`,
+    `expect ${acked} >= ${MIN_SERVED} within ${2 * seconds}s`,
   ]
 }
 

@@ -2,6 +2,7 @@
 
 import type { TRANSACTION_CONTROLS, WHOLE_TRANSACTIONS } from '../../models/transactions.ts'
 import type { HealthState } from '../../protocol/mode.ts'
+import type { AutoFaultOptions } from '../../protocol/mode-chaos.ts'
 import type { Json, JsonObject } from '../../util/exact-json.ts'
 
 export type SetItem =
@@ -279,7 +280,7 @@ export type DisturbanceCommand =
             readonly holdMs: number
             readonly keep: 'majority' | 'none'
           }
-        | { readonly kind: 'start'; readonly faults: 'auto' }
+        | ({ readonly kind: 'start'; readonly faults: 'auto' } & AutoFaultOptions)
         | { readonly kind: 'stop' }
     }
   | {
@@ -289,6 +290,8 @@ export type DisturbanceCommand =
             readonly kind: 'start'
             readonly clients: number
             readonly keys: number
+            /** The number of the first key, if it is given. */
+            readonly firstKey?: number
             /** Operations per second over all clients; 0 means unthrottled. */
             readonly ratePerSecond: number
             readonly mix: Readonly<Record<string, number>>

@@ -9,6 +9,8 @@ import { CoordinationLoad } from './coordination-load.ts'
 export interface OperationGeneratorOptions {
   readonly client: EndpointId
   readonly keys: number
+  /** The number of the first key. Default 1. */
+  readonly firstKey?: number | undefined
   /** The relative frequency of each operation, by name: `get`, `put`, `del`, `cas`, `add`, `mul` or `append`. */
   readonly mix: Readonly<Record<string, number>>
   readonly spread?: KeyDistribution | undefined
@@ -92,7 +94,8 @@ export class OperationGenerator implements OperationSource {
   }
 
   #pickKey(family: KeyFamily): string {
-    const number = this.#pickKeyNumber()
+    const { firstKey = 1 } = this.#options
+    const number = firstKey - 1 + this.#pickKeyNumber()
     if (family !== 'list') return `${family}${number}`
     return `list${number}-${Math.floor(this.#appends++ / APPENDS_PER_LIST)}`
   }

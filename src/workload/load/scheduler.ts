@@ -67,6 +67,7 @@ export class LoadScheduler {
       new OperationGenerator({
         client: id,
         keys: plan.keys,
+        firstKey: plan.firstKey,
         mix: plan.mix,
         spread: plan.spread,
         seed: plan.seed,

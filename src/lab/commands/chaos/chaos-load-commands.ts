@@ -3,6 +3,7 @@
 import { firstUnusedInteger } from '../../../history/unused-integer.ts'
 import { appSpecOf } from '../../../protocol/application/app-spec.ts'
 import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
+import type { AutoFaultOptions } from '../../../protocol/mode-chaos.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { plural } from '../../../util/plural.ts'
 import { formatOpsRate } from '../../../util/units.ts'
@@ -14,6 +15,7 @@ import type { ActiveChaos } from '../../run/run-interface.ts'
 import { scheduleChange } from '../changes.ts'
 import { type CommandScope, endingHint } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused } from '../command-outcome.ts'
+import { systemLimitsOf } from './auto/system-limits.ts'
 import { type ChaosOptions, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, type ChaosLoop, ChaosRunner } from './chaos-runner.ts'
 import { injectListedFaults } from './listed-faults.ts'
@@ -35,7 +37,7 @@ export async function executeChaos(
     await chaos.stop()
     return chaosStopOutcome(chaos)
   }
-  const loop = change.faults === 'auto' ? (await import('./auto/planner.ts')).injectAutoFaults : listedFaultLoop(run, change)
+  const loop = change.faults === 'auto' ? await autoFaultLoop(run, change) : listedFaultLoop(run, change)
   if (run.chaos !== null) throw new Refusal('chaos is already running. To end it, type "chaos stop"')
   const progress = scope.session.background.begin({ kind: 'chaos', text: command.text, line: scope.line })
   const unschedule = scheduleChange(scope, 'fault', command.text)
@@ -65,6 +67,15 @@ function autoStartOutcome(scope: CommandScope): CommandOutcome {
   return missing.length === 0
     ? started
     : { ...started, note: `${mode.name} is meant to survive these faults only with ${missing.join(' ')}` }
+}
+
+async function autoFaultLoop({ mode, settings, cluster }: Run, options: AutoFaultOptions): Promise<ChaosLoop> {
+  const { injectAutoFaults } = await import('./auto/planner.ts')
+  const { excluded } = systemLimitsOf(mode, settings, cluster.ids.length)
+  const { kinds = [], alongside = [] } = options
+  const unfit = [...kinds, ...alongside].find((kind) => excluded[kind] !== undefined)
+  if (unfit !== undefined) throw new Refusal(`chaos cannot use the kind "${unfit}" here: ${excluded[unfit]}`)
+  return (runner, seed) => injectAutoFaults(runner, seed, options)
 }
 
 function listedFaultLoop(run: Run, options: ChaosOptions): ChaosLoop {
@@ -116,6 +127,7 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     clients: ids.slice(0, change.clients),
     ...(spares > 0 && { spareClients: ids.slice(change.clients) }),
     keys: change.keys,
+    ...(change.firstKey !== undefined && { firstKey: change.firstKey }),
     rate,
     mix,
     spread: { hot: change.hot, zipf: change.spread === 'zipf' },

@@ -3,6 +3,7 @@
 import { MAX_TRANSACTION_KEYS, WHOLE_TRANSACTIONS } from '../../../models/transactions.ts'
 import { namesMode } from '../../../modes/mode-table.ts'
 import type { Mode } from '../../../protocol/mode.ts'
+import { BACKGROUND_KINDS, FAULT_KINDS, type FaultKind } from '../../../protocol/mode-chaos.ts'
 import { CHAOS_FAULTS, type CommandBody, DEFAULT_CHAOS_FAULTS } from '../command-ast.ts'
 import { modesOf } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
@@ -16,6 +17,7 @@ import { optionsBesidesTimeLimit, withTimeLimitOption } from './time-limit-synta
 import { isolationOption } from './transaction-syntax.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }
+const AUTO_OPTIONS = ['kinds', 'with']
 const LOAD_OPERATIONS = ['put', 'get', 'del', 'cas', 'add', 'mul', 'append']
 /** The default operation weights of `load`, filtered by what the mode supports. */
 const DEFAULT_MIX: readonly (readonly [string, number])[] = [
@@ -94,6 +96,7 @@ function parseLoadTransactions(
   const isolation = cursor.text('isolation')
   const used = WHOLE_TRANSACTIONS.filter((f) => (mix[f] ?? 0) > 0)
   if (used.length === 0) return isolation === undefined ? undefined : reject('isolation= needs transactions: add mix=pay or mix=txn', 1)
+  if ('first-key' in cursor.options()) reject('first-key= cannot be used with transactions, which number their own keys', 1)
   if (used.some((f) => f !== 'txn') && (keys < 2 || keys > MAX_TRANSACTION_KEYS))
     reject(`keys= must be 2 to ${MAX_TRANSACTION_KEYS} in a load of transfers, because one transaction reads all accounts`, 1)
   const unused = ['hot', 'spread'].find((name) => name in cursor.options() && Object.keys(mix).every((f) => f === 'txn'))
@@ -119,7 +122,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
       {
         name: 'chaos',
         usage: [
-          'chaos start faults=auto',
+          'chaos start faults=auto [kinds=kill,sleep] [with=delay]',
           'chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]',
           'chaos stop',
         ],
@@ -134,6 +137,8 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
             choices: ['auto', ...CHAOS_FAULTS],
             help: 'auto: partitions and more, aimed at leaders; or a list of faults for single random nodes',
           },
+          { name: 'kinds', kind: 'choices', choices: FAULT_KINDS, help: 'for faults=auto: the only kinds of fault to use, in this order' },
+          { name: 'with', kind: 'choices', choices: BACKGROUND_KINDS, help: 'for faults=auto: the kinds that accompany the other faults' },
           { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
           { name: 'hold', kind: 'duration', min: 50, help: 'duration of a fault; 3s by default' },
           {
@@ -166,6 +171,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
         options: [
           { name: 'clients', kind: 'count', min: 1, max: 64, help: 'number of clients; 3 by default' },
           { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'number of keys; 10 by default' },
+          { name: 'first-key', kind: 'count', min: 1, max: 100_000, help: 'number of the first key, as in k1; 1 by default' },
           { name: 'rate', kind: 'ops-rate', help: 'total operations per second, or max; 200/s by default' },
           { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'how often each operation is sent, relative to the others' },
           { name: 'hot', kind: 'percent', help: 'share of operations that use the first key, such as k1 or sum1' },
@@ -225,11 +231,9 @@ function parseSubcommand<W extends string>(cursor: ArgumentCursor, choices: read
 function parseChaos(cursor: ArgumentCursor): CommandBody {
   if (parseSubcommand(cursor, ['start', 'stop']) === 'stop') return { name: 'chaos', change: { kind: 'stop' } }
   const wanted = cursor.list('faults') ?? allowedChaosFaults(cursor.context.mode, DEFAULT_CHAOS_FAULTS)
-  if (wanted.includes('auto')) {
-    if (wanted.length > 1 || optionsBesidesTimeLimit(cursor).length > 1)
-      reject('faults=auto chooses the faults and their times itself, and takes no other fault or option', 1, 'chaos start faults=auto')
-    return { name: 'chaos', change: { kind: 'start', faults: 'auto' } }
-  }
+  if (wanted.includes('auto')) return parseAutoChaos(cursor, wanted)
+  const misplaced = AUTO_OPTIONS.find((name) => name in cursor.options())
+  if (misplaced !== undefined) reject(`${misplaced}= needs faults=auto`, 1)
   return {
     name: 'chaos',
     change: {
@@ -242,6 +246,18 @@ function parseChaos(cursor: ArgumentCursor): CommandBody {
   }
 }
 
+function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): CommandBody {
+  const others = optionsBesidesTimeLimit(cursor).filter((name) => name !== 'faults' && !AUTO_OPTIONS.includes(name))
+  if (faults.length > 1 || others.length > 0)
+    reject('faults=auto chooses the faults and their times itself, and takes only kinds=, with= and for=', 1, 'chaos start faults=auto')
+  // The parser has compared both lists with their choices.
+  const kinds = cursor.list('kinds') as readonly FaultKind[] | undefined
+  const alongside = cursor.list('with') as readonly FaultKind[] | undefined
+  if (kinds?.every((kind) => BACKGROUND_KINDS.includes(kind)))
+    reject(`kinds= needs a main kind, such as kill. ${BACKGROUND_KINDS.join(', ')} only accompany one`, 1)
+  return { name: 'chaos', change: { kind: 'start', faults: 'auto', ...(kinds && { kinds }), ...(alongside && { alongside }) } }
+}
+
 function parseLoad(cursor: ArgumentCursor): CommandBody {
   const kind = parseSubcommand(cursor, ['start', 'set', 'stop'])
   if (kind === 'stop') return { name: 'load', change: { kind: 'stop' } }
@@ -251,9 +267,12 @@ function parseLoad(cursor: ArgumentCursor): CommandBody {
     const ratePerSecond = cursor.number('rate') ?? reject('load set needs a rate, as in "load set rate=50/s"', cursor.column)
     return { name: 'load', change: { kind, ratePerSecond } }
   }
-  const unused = ['mix', 'keys', 'hot', 'spread'].find((name) => mode.load?.hasOwnWorkload === true && name in cursor.options())
+  const unused = ['mix', 'keys', 'first-key', 'hot', 'spread'].find(
+    (name) => mode.load?.hasOwnWorkload === true && name in cursor.options(),
+  )
   if (unused !== undefined) reject(`${unused}= does not apply: the workload of ${mode.name} chooses the requests`, 1)
   const keys = cursor.number('keys') ?? 10
+  const firstKey = cursor.number('first-key')
   const mix = cursor.weights('mix') ?? Object.fromEntries(defaultMix(mode))
   const transactions = parseLoadTransactions(cursor, mix, keys)
   return {
@@ -262,6 +281,7 @@ function parseLoad(cursor: ArgumentCursor): CommandBody {
       kind: 'start',
       clients: cursor.number('clients') ?? mode.load?.clients ?? 3,
       keys,
+      ...(firstKey !== undefined && { firstKey }),
       ratePerSecond: cursor.number('rate') ?? 200,
       mix,
       ...(transactions !== undefined && { transactions }),

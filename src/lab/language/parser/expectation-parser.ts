@@ -2,7 +2,7 @@
 
 import { ANOMALY_WORDS } from '../../../models/anomaly-names.ts'
 import { checkNameOf } from '../../../models/transactions.ts'
-import type { Mode } from '../../../protocol/mode.ts'
+import type { Mode, SubjectSpec } from '../../../protocol/mode.ts'
 import { normalizeDecimal } from '../../../util/decimal.ts'
 import { parseDuration, parseSkew } from '../../../util/units.ts'
 import {
@@ -38,6 +38,9 @@ export const DEFAULT_WITHIN_MS = 2000
  * s old.
  */
 const HEALTH_WITHIN_MS = 4000
+
+/** `lab.acked` is the lab's own subject, even if a protocol declares one of that name. */
+export const LAB_PREFIX = 'lab.'
 
 const HEALTH_STATES = ['healthy', 'degraded', 'unhealthy'] as const
 const OPS: readonly ComparisonOp[] = ['=', '!=', '<', '<=', '>', '>=']
@@ -166,15 +169,13 @@ function parseUsed(expression: ExpressionLexer, commands: readonly string[]): St
 type Subject = { readonly fact: Fact } | { readonly statement: Statement }
 
 function parseSubject(source: string, token: ExprToken, expression: ExpressionLexer, context: LanguageContext): Subject {
-  const name = token.text
+  const name = token.text.startsWith(LAB_PREFIX) ? token.text.slice(LAB_PREFIX.length) : token.text
   if (token.kind !== 'word') reject(`"${name}" cannot be tested. Type "help expect" to list what you can test`, token.column)
   const health = HEALTH_STATES.find((state) => state === name)
   if (health !== undefined) return { statement: { kind: 'health', state: health } }
-  // Subjects may share a name, as `term` and `term(n1)` do. The last one that fits is meant.
-  const named = context.mode.subjects.filter((item) => item.name === name)
-  const hasBracket = expression.peek().text === '('
-  const own = named.findLast(({ args }) => (hasBracket ? args.length > 0 : args !== 'node')) ?? named.at(-1)
-  if (own?.args === 'node') return { fact: { kind: 'mode', name, args: [], nodes: bracketNodes(source, name, expression, context) } }
+  const own = modeSubjectOf(context.mode, token.text, expression.peek().text === '(')
+  if (own?.args === 'node')
+    return { fact: { kind: 'mode', name: own.name, args: [], nodes: bracketNodes(source, own.name, expression, context) } }
   if (own !== undefined) return { fact: { kind: 'mode', ...parseSubjectCall(own, token.column, expression), nodes: null } }
   const count = COUNTS.find((item) => item === name)
   if (count !== undefined) return { fact: { kind: 'count', name: count satisfies CountName } }
@@ -217,6 +218,15 @@ function parseSubject(source: string, token: ExprToken, expression: ExpressionLe
     default:
       return unknownSubject(token, context)
   }
+}
+
+/** Subjects may share a name, as `term` and `term(n1)` do. The last one that fits is meant. */
+export function modeSubjectOf(mode: Mode, name: string, hasBracket: boolean): SubjectSpec | undefined {
+  const named = mode.subjects.filter((item) => item.name === name)
+  const fitting = named.findLast(({ args }) => (hasBracket ? args.length > 0 : args !== 'node'))
+  // A node's field needs its node, so the bare name is left to the lab's subject.
+  const isLabs = !hasBracket && COMMON_SUBJECTS.some(([written]) => written.replace(/[( ].*/, '') === name)
+  return isLabs ? fitting : (fitting ?? named.at(-1))
 }
 
 function applicationSubjectsOf({ driver, settings }: Mode): typeof APPLICATION_SUBJECTS {

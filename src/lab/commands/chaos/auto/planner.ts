@@ -1,28 +1,32 @@
-/**
- * The planner of `chaos start faults=auto`. It alternates episodes of faults with calm periods. As in swarm testing (Groce et al., 2012),
- * a series of episodes uses only a few kinds of fault, so that each kind strikes often and no other kind always hides its effect.
- */
+/** The planner of `chaos start faults=auto`. It alternates episodes of faults with calm periods. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { FAULT_KINDS, type FaultKind } from '../../../../protocol/mode-chaos.ts'
+import { type AutoFaultOptions, FAULT_KINDS, type FaultKind } from '../../../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../../../protocol/random.ts'
 import type { Run } from '../../../run/run.ts'
 import type { ChaosRunner } from '../chaos-runner.ts'
 import { COMMON_MOMENTS, leadersOf, waitUntil } from './cluster-roles.ts'
 import { Episode, type EpisodePlan } from './episode.ts'
+import { drawSwarm, isBackground, SWARM } from './swarm.ts'
 import { type SystemLimits, systemLimitsOf } from './system-limits.ts'
 import { AMOUNT, CHANCE } from './tuning.ts'
 
-/** The kinds that disturb the cluster without stopping it, and so accompany another fault. */
-const BACKGROUND_KINDS: readonly FaultKind[] = ['loss', 'delay', 'dup', 'clock', 'disk', 'lie']
 /** The kinds that take effect at once, and so can hit a moment. */
 const INSTANT_KINDS: readonly FaultKind[] = ['partition', 'one-way', 'kill', 'sleep', 'powercut']
-/** Every swarm has those of these kinds that the system allows, because they test what it is built for. */
-const CONSTANT_KINDS: readonly FaultKind[] = ['promote', 'partition', 'lie']
-const SWARM = { mainKinds: 4, backgroundKinds: 2, episodes: 10, perShuffle: 3 }
 /** A calm period lasts until this many operations have succeeded. */
 const CALM_OPERATIONS = 10
 
-export async function injectAutoFaults(runner: ChaosRunner, seed: string): Promise<void> {
+/** An episode's place in its series. */
+interface Turn {
+  /** The kinds of the series. */
+  readonly swarm: readonly FaultKind[]
+  readonly index: number
+  /** Whether this is the plain case: a leader is cut off until it has a successor. */
+  readonly isPlain: boolean
+  /** The background kinds that are not left to chance. */
+  readonly alongside: readonly FaultKind[]
+}
+
+export async function injectAutoFaults(runner: ChaosRunner, seed: string, options: AutoFaultOptions): Promise<void> {
   const { run, stopping } = runner
   const firstSwarm = Math.abs(run.options.seed) + run.chaosStarts - 1
   for (let count = 0; !stopping.aborted; count++) {
@@ -30,14 +34,17 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string): Promi
     const random = seededRandom(`${seed}/${count}`)
     await calm(runner, random)
     if (stopping.aborted) return
-    const limits = limitsOf(run)
-    if (count === 0) run.events.emit('chaos', undefined, { excluded: limits.excluded })
-    const swarm = drawSwarm(limits, firstSwarm + Math.floor(count / SWARM.episodes))
+    if (count === 0) run.events.emit('chaos', undefined, { excluded: limitsOf(run).excluded })
+    const limits = narrowed(limitsOf(run), options)
+    const alongside = allowedOf(options.alongside ?? [], limits)
+    const turn: Turn =
+      options.kinds === undefined
+        ? drawnTurn(drawSwarm(limits, firstSwarm + Math.floor(count / SWARM.episodes)), count, alongside)
+        : listedTurn(allowedOf(options.kinds, limits), count, alongside)
+    // A `set` or a change of members may have ruled out every listed main kind.
+    if (options.kinds !== undefined && turn.swarm.every(isBackground)) continue
     const beganMs = run.clock.nowMs()
-    await new Episode(runner, limits, {
-      seed: `${seed}/${count}`,
-      ...planEpisode(run, limits, swarm, count % SWARM.episodes, random),
-    }).play()
+    await new Episode(runner, limits, { seed: `${seed}/${count}`, ...planEpisode(run, limits, turn, random) }).play()
     // Two episodes in close succession would act as one fault that is too long.
     if (limits.profile.longestFaultMs !== undefined) await run.clock.delay(run.clock.nowMs() - beganMs, stopping)
   }
@@ -48,37 +55,40 @@ function limitsOf({ mode, settings, cluster }: Run): SystemLimits {
   return systemLimitsOf(mode, settings, cluster.ids.length)
 }
 
-const isBackground = (kind: FaultKind): boolean => BACKGROUND_KINDS.includes(kind)
-
-/** Consecutive swarms take consecutive parts of one shuffled list, so that a few rounds together try every kind. */
-function drawSwarm({ excluded }: SystemLimits, number: number): FaultKind[] {
-  const isAllowed = (kind: FaultKind): boolean => excluded[kind] === undefined
-  const shuffled = seededRandom(`swarm/${Math.floor(number / SWARM.perShuffle)}`).shuffle(FAULT_KINDS)
-  const take = (count: number, ofBackground: boolean): FaultKind[] => {
-    const kinds = shuffled.filter((kind) => isAllowed(kind) && !CONSTANT_KINDS.includes(kind) && isBackground(kind) === ofBackground)
-    const start = ((number % SWARM.perShuffle) * count) % kinds.length
-    return [...kinds.slice(start), ...kinds.slice(0, start)].slice(0, count)
-  }
-  return [...CONSTANT_KINDS.filter(isAllowed), ...take(SWARM.mainKinds, false), ...take(SWARM.backgroundKinds, true)]
+/** Excludes the kinds that `kinds=` leaves out, since the script of one fault may add another. */
+function narrowed(limits: SystemLimits, { kinds, alongside = [] }: AutoFaultOptions): SystemLimits {
+  if (kinds === undefined) return limits
+  const unlisted = FAULT_KINDS.filter((kind) => !kinds.includes(kind) && !alongside.includes(kind))
+  return { ...limits, excluded: { ...Object.fromEntries(unlisted.map((kind) => [kind, 'kinds= leaves it out'])), ...limits.excluded } }
 }
 
-/** The main kinds take turns. The first episode of a swarm is the plain case: a leader is cut off until it has a successor. */
-function planEpisode(
-  run: Run,
-  limits: SystemLimits,
-  swarm: readonly FaultKind[],
-  index: number,
-  random: Random,
-): Omit<EpisodePlan, 'seed'> {
+function allowedOf(kinds: readonly FaultKind[], { excluded }: SystemLimits): FaultKind[] {
+  return kinds.filter((kind) => excluded[kind] === undefined)
+}
+
+function drawnTurn(swarm: readonly FaultKind[], count: number, alongside: readonly FaultKind[]): Turn {
+  const index = count % SWARM.episodes
+  return { swarm, index, isPlain: index === 0, alongside }
+}
+
+/** The listed background kinds take turns too, so that each strikes even in a short series. */
+function listedTurn(swarm: readonly FaultKind[], index: number, alongside: readonly FaultKind[]): Turn {
+  const background = swarm.filter(isBackground)
+  const due = background[index % background.length]
+  return { swarm, index, isPlain: false, alongside: due === undefined ? alongside : [...alongside, due] }
+}
+
+/** The main kinds take turns. */
+function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random): Omit<EpisodePlan, 'seed'> {
+  const { swarm, index, isPlain, alongside } = turn
   const mainKinds = swarm.filter((kind) => !isBackground(kind))
   const main = mainKinds[index % mainKinds.length] ?? 'delay'
   const instantKinds = swarm.filter((kind) => INSTANT_KINDS.includes(kind))
-  const isPlain = index === 0
   // The lab itself carries out these procedures, and a fault in their middle would test the lab instead of the system.
   const isAlone = isPlain || main === 'promote' || (main === 'maintenance' && run.mode.driver !== undefined)
   // A power cut loses only what is not synced yet, which is little unless the disks are slow.
   const needed: FaultKind[] = main === 'powercut' && limits.excluded.disk === undefined ? ['disk'] : []
-  const background = new Set([...needed, ...swarm.filter((kind) => isBackground(kind) && random.chance(CHANCE.background))])
+  const background = new Set([...alongside, ...needed, ...swarm.filter((kind) => isBackground(kind) && random.chance(CHANCE.background))])
   const followUps =
     instantKinds.length === 0 ? [] : Array.from({ length: random.between(...AMOUNT.followUps) }, () => random.pick(instantKinds))
   return {
