@@ -9,8 +9,6 @@ import type { LoadShape } from './round-load.ts'
 const MIN_MAIN_KINDS = 4
 /** The first part always has partitions, and they can keep another fault from showing its effect. */
 const PARTITION_CHANCE = 0.5
-/** The episodes before a wipe. The disk must first get some of the new keys. */
-const EPISODES_BEFORE_WIPE = 2
 
 /** Returns the command that starts the faults. */
 export function secondChaosCommand(limits: SystemLimits, seed: number, shape: LoadShape, random: Random): string {
@@ -37,17 +35,18 @@ function secondKinds(limits: SystemLimits, seed: number, shape: LoadShape, rando
     if (allowed.includes(kind) && !list.includes(kind)) list.push(kind)
   }
 
-  for (const kind of unused) if (!next.includes(kind)) add(kind)
   // A lost disk shows best on keys that are seldom overwritten. A cluster loses only one.
-  if (shape === 'quiet' && unused.includes('wipe')) add('wipe')
+  if (shape === 'quiet' && unused.includes('wipe')) {
+    add('wipe')
+    // Slow links keep the node empty for longer, while it already serves.
+    add('delay')
+  }
+  for (const kind of unused) if (!next.includes(kind)) add(kind)
   if (random.chance(PARTITION_CHANCE)) add('partition')
   const spare = [...unused, ...first].filter((kind) => !isBackground(kind) && kind !== 'partition' && kind !== 'wipe')
   for (const kind of spare) if (main.length < MIN_MAIN_KINDS) add(kind)
   // A power cut loses little unless the disks are slow.
   if (main.includes('powercut')) add('disk')
   add('lie')
-
-  const ordered: FaultKind[] = main.filter((kind) => kind !== 'wipe')
-  if (main.includes('wipe')) ordered.splice(EPISODES_BEFORE_WIPE, 0, 'wipe')
-  return [...ordered, ...background]
+  return [...main, ...background]
 }

@@ -16,6 +16,8 @@ export const FAULT_SECONDS = 20
 const MIN_FAILOVERS = 6
 /** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
 const SECOND_PART_SHARE = 0.4
+/** The quiet keys get values before the first fault, which could otherwise lose nothing. */
+const FILL_TIME = '1500ms'
 /** With fewer successful operations during the faults, a pass would show too little. */
 const MIN_SERVED = 50
 const RECOVERY_SECONDS = 30
@@ -63,8 +65,9 @@ export function roundLab(spec: RoundSpec): string {
     ...recovery,
   ]
   const shape = loadShapeOf(spec.seed)
+  const secondLoad = ['load stop', secondLoadCommand(mode, limits, spec.seed), ...(shape === 'quiet' ? [`wait ${FILL_TIME}`] : [])]
   const secondPart = [
-    ...(keepsLoad(mode, limits.profile) ? [] : ['load stop', secondLoadCommand(mode, limits, spec.seed)]),
+    ...(keepsLoad(mode, limits.profile) ? [] : secondLoad),
     secondChaosCommand(limits, spec.seed, shape, random),
     `wait ${Math.ceil(SECOND_PART_SHARE * seconds)}s`,
     'chaos stop',

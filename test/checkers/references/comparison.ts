@@ -19,7 +19,7 @@ import type { Reference } from './reference.ts'
 import { lastReadShowsWrites, linearizable, mutex } from './registers.ts'
 import { splitRow } from './tables.ts'
 import { asInMaelstrom, constantTotal, interactive, isolation, withCrowds } from './transactions.ts'
-import { sessions, staleness, versions } from './versions.ts'
+import { freshReads, sessions, staleness, versions } from './versions.ts'
 import { watches } from './watches.ts'
 
 /** Each round tries this many edits of its history to find an invalid one. */
@@ -56,6 +56,7 @@ const LAB: Cases = {
   ...SHARED,
   linearizable: [{ ...keyValue('get', 'put', 'cas', 'cas'), effort: 16 }, keyValue('get', 'put', 'del', 'add', 'append')],
   bank: [bank('pay', 'balances')],
+  'fresh-reads': [freshReads],
   ...Object.fromEntries(
     (['read-committed', 'snapshot-isolation', 'serializable', 'strict-serializable'] as const).map((model) => [
       model,

@@ -128,6 +128,23 @@ export const sessions: Reference = {
   },
 }
 
+/** Each read reflects the latest of the writes that were acknowledged before it. */
+export const freshReads: Reference = {
+  name: 'siblings',
+  store: siblingStore,
+  judge(operations) {
+    const lineage = new Lineage(operations)
+    const { reads, writes, unanswered } = lineage
+    const dueAt = (read: HistoryOperation): string[] => {
+      const names = writes.filter(({ end }) => end < read.begin).map(nameOf)
+      return names.filter((name) => !names.some((other) => lineage.supersedes(other, name)))
+    }
+    if (lineage.isAcausal) return 'any'
+    if (reads.some((read) => dueAt(read).some((name) => !lineage.reflects(read, name)))) return unanswered.length > 0 ? 'any' : 'invalid'
+    return reads.some((read) => dueAt(read).length > 0) ? 'valid' : 'unknown'
+  },
+}
+
 /** A read is stale if it lacks the write that was acknowledged last before it, or an earlier sibling that a later read still shows. */
 export const staleness: Reference = {
   name: 'siblings',

@@ -43,6 +43,13 @@ describe('its power', LONG, () => {
     expect((await run(`chaos --simulated --seed 1 --rounds 5 --set bug=${bug}`)).code).toBe(1)
   })
 
+  test.each([
+    ['--set quorum=strict --set bug=count-at-once --seed 1', 'fresh-reads'],
+    ['--set bug=no-grace --seed 2', 'nothing-lost'],
+  ])('a round of Dynamo with %s breaks %s', { tags: 'deep' }, async (flags, check) => {
+    expect(await run(`chaos --mode dynamo ${flags} --simulated --rounds 1`)).toMatchObject({ code: 1, violated: [check] })
+  })
+
   test('the same rounds pass without a bug, and split the clients too', async () => {
     const { code, err, suites } = await run('chaos --simulated --seed 1 --rounds 5 --strict')
     expect(code, err).toBe(0)
@@ -121,6 +128,20 @@ test("chaos stop undoes its faults, and leaves the user's", LONG, async () => {
   ]
   const { code, out } = await runBuilt(['--simulated', '--seed', '1'], lines.join('\n'))
   expect([code, /^ok healed n1 \| n2.*: (.*)$/m.exec(out)?.[1]], out).toEqual([0, 'cut c0 -> n1'])
+})
+
+test('kinds= and with= choose the faults, also those that one fault adds to another', LONG, async () => {
+  const dir = freshFolder()
+  const play = (options) => {
+    const commands = ['load start rate=20/s first-key=7 keys=1', `chaos start faults=auto ${options}`, 'wait 6s']
+    writeFileSync(join(dir, 'a.md'), `---\nmode: raft\nnodes: 3\nseed: 5\n---\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`)
+    return run('run a.md --simulated', dir)
+  }
+  const [suite] = (await play('kinds=lost-answers,sleep with=delay')).suites
+  expect(Object.keys(suite.exercised.chaos.struck).sort()).toEqual(['delay', 'lost-answers', 'sleep'])
+  expect(commandsOfChaos(suite).filter((line) => /^(partition|cut|kill)/.test(line))).toEqual([])
+  expect(new Set(readFileSync(join(suite.folder, 'history.jsonl'), 'utf8').match(/\bk\d+/g))).toEqual(new Set(['k7']))
+  expect((await play('kinds=promote')).suites[0].cases[0].commands[1].passed).toBe(false)
 })
 
 test("the summary names a lab's own faults beside those of chaos", LONG, async () => {

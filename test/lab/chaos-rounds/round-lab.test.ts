@@ -1,11 +1,14 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { roundLab } from '../../../src/lab/chaos-rounds/round-lab.ts'
+import { drawSwarm } from '../../../src/lab/commands/chaos/auto/swarm.ts'
 import { systemLimitsOf } from '../../../src/lab/commands/chaos/auto/system-limits.ts'
+import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../../src/modes/mode-table.ts'
+import { FAULT_KINDS } from '../../../src/protocol/mode-chaos.ts'
 
 const changes = (settings) => Object.entries(settings).map(([name, value]) => ({ name, value }))
 
@@ -54,6 +57,73 @@ test.each([
 ])('%s with %j gets no %s', async (name, given, kinds) => {
   const { mode, settings, nodes } = optionsFromSettings(await loadMode(name), changes(given))
   expect(Object.keys(systemLimitsOf(mode, settings, nodes).excluded)).toEqual(kinds.split(' '))
+})
+
+const commandsOf = ({ parts }) => parts.flatMap(({ steps = [] }) => steps.map(({ command }) => command))
+const startsOf = (round, name) => commandsOf(round).flatMap((one) => (one.name === name && one.change.kind === 'start' ? one.change : []))
+
+test('a round begins with the whole round that its seed had in 0.4.0', async () => {
+  const stored = readFileSync('test/fixtures/releases/67645a7a/stored/round.md', 'utf8').replace(/```\n$/, '')
+  const { text } = (await rounds('raft', { bug: 'local-reads' }, 4))[3]
+  expect(text.slice(0, stored.length)).toBe(stored)
+})
+
+test.each(['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres'])(
+  'any two consecutive rounds of %s draw every kind',
+  async (name) => {
+    const { mode, settings, nodes } = optionsFromSettings(await loadMode(name), [])
+    const limits = systemLimitsOf(mode, settings, nodes)
+    const listed = (await rounds(name, {}, 10)).map((round) => startsOf(round, 'chaos')[1].kinds)
+    const drawn = listed.map((kinds, seed) => [...drawSwarm(limits, seed), ...kinds])
+    const allowed = new Set(FAULT_KINDS.filter((kind) => !(kind in limits.excluded)))
+    for (let seed = 1; seed < drawn.length; seed++) expect(new Set([...drawn[seed - 1], ...drawn[seed]])).toEqual(allowed)
+    expect(new Set(listed.map((kinds) => kinds.includes('partition')))).toEqual(new Set([true, false]))
+  },
+)
+
+test('the second parts take turns between quiet keys and a contended one, and leave the first keys alone', async () => {
+  const seconds = (await rounds('raft', {}, 2)).map((round) => ({ ...startsOf(round, 'load')[1], ...startsOf(round, 'chaos')[1] }))
+  expect(seconds).toMatchObject([
+    { keys: 60, firstKey: 4 },
+    { keys: 1, firstKey: 4, alongside: ['delay'] },
+  ])
+})
+
+test.each([
+  [{ quorum: 'strict' }, true],
+  [{ preset: 'strict', r: '3', w: '1' }, true],
+  [{}, false],
+  [{ quorum: 'strict', r: '1' }, false],
+  [{ quorum: 'strict', versions: 'lww' }, false],
+  [{ quorum: 'strict', durability: 'one' }, false],
+  [{ quorum: 'strict', founders: 'n1,n2/n3,n4,n5' }, false],
+])('whether rounds of dynamo with %j check fresh reads is %s', async (given, isChecked) => {
+  const [{ addedChecks }] = await rounds('dynamo', given, 1)
+  expect(addedChecks.includes('fresh-reads')).toBe(isChecked)
+})
+
+test.each([
+  ['fields', 'node'],
+  ['declared subjects', []],
+])("a round reads the lab's subjects, although %s have their names", async (_, args) => {
+  const raft = await loadMode('raft')
+  const mode = { ...raft, subjects: ['acked', 'faults', 'recovered'].map((name) => ({ name, args, help: '' })) }
+  const claimOf = (line) => parseLine(line, { mode }).command.expectation.claim
+  const claims = roundLab({ mode, seed: 1, checks: [], settings: [] })
+    .match(/(?<=^> )expect .*/gm)
+    .map(claimOf)
+  expect(claims.map(({ fact, statement }) => (fact ?? statement).kind)).toEqual(['acked', 'acked', 'count', 'recovered', 'recovered'])
+  expect(claimOf(args === 'node' ? 'expect acked(n1) = 1' : 'expect acked = 1').fact.kind).toBe('mode')
+})
+
+test.each([
+  'chaos start kinds=kill',
+  'chaos start faults=auto kinds=delay',
+  'chaos start faults=auto with=kill',
+  'chaos start faults=auto kinds=kill every=1s',
+  'load start mix=pay first-key=2',
+])('"%s" is a mistake', async (line) => {
+  expect(parseLine(line, { mode: await loadMode('sharded') }).ok).toBe(false)
 })
 
 test('the planner names no mode', () => {

@@ -84,6 +84,15 @@ function withoutRefusedChaosFaults<C extends CommandSpec>(chaos: C, mode: Mode):
   return {
     ...chaos,
     usage: chaos.usage.map((form) => form.replace(/(?<=faults=)[\w,-]+/, allowedOf)),
-    options: chaos.options.map((option) => (option.name === 'faults' ? { ...option, choices, refusedChoices } : option)),
+    options: chaos.options.map((option) => {
+      if (option.name === 'faults') return { ...option, choices, refusedChoices }
+      if (option.name !== 'kinds' && option.name !== 'with') return option
+      const refusedKinds = new Map(option.choices?.map((kind) => [kind, faultRefusal(mode, kind)]))
+      return {
+        ...option,
+        choices: (option.choices ?? []).filter((kind) => refusedKinds.get(kind) === undefined),
+        refusedChoices: refusedKinds,
+      }
+    }),
   }
 }

@@ -82,6 +82,11 @@ export const RULES: Readonly<Record<string, FailingLab>> = {
   'within and for': { steps: ['after 200ms kill n1', `!expect failed = 0 ${SOON} for 20s`], reason: /failed = 1/ },
   'expected answer': { steps: [PUT, '!get a timeout=20s', '=2'], reason: /^1\b/ },
   check: { steps: [...LOSS, '!check linearizable'], reason: /invalid/ },
+  'fresh reads': {
+    front: ['mode: dynamo', 'nodes: 3', 'r: 1', 'w: 1', 'anti-entropy: off'],
+    steps: ['cut n1 | n2 n3', `${PUT} via=n1`, 'get a via=n2 timeout=20s', '=*', '!expect fresh-reads'],
+    reason: /fresh-reads is invalid/,
+  },
   always: { steps: [PUT, '!always local(a, n1) = 1', 'put a 2 timeout=20s', PUT], reason: /\) = 2/ },
   'always on health': { steps: [PUT, '!always healthy', 'kill n1'], reason: /it is unhealthy/ },
   'always through a restart': { front: THREE, steps: [PUT, '!always healthy', 'restart all', PUT], reason: /it is (degraded|unhealthy)/ },
