@@ -3,20 +3,28 @@ import { FAULT_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import type { Random } from '../../protocol/random.ts'
 import { drawSwarm, isBackground } from '../commands/chaos/auto/swarm.ts'
 import type { SystemLimits } from '../commands/chaos/auto/system-limits.ts'
-import type { LoadShape } from './round-load.ts'
+import { type LoadShape, loadShapeOf } from './round-load.ts'
 
 /** The second part has time for about four episodes. */
 const MIN_MAIN_KINDS = 4
 /** The first part always has partitions, and they can keep another fault from showing its effect. */
 const PARTITION_CHANCE = 0.5
+/** The usual length of one episode, in failovers. */
+const WIPE_FAILOVERS = 3
 
-/** Returns the command that starts the faults. */
-export function secondChaosCommand(limits: SystemLimits, seed: number, shape: LoadShape, random: Random): string {
+/** Returns the commands that run the faults for this many seconds, and end them. */
+export function secondFaultCommands(limits: SystemLimits, seed: number, seconds: number, random: Random): string[] {
+  const shape = loadShapeOf(seed)
   const kinds = secondKinds(limits, seed, shape, random)
+  const withDelay = limits.excluded.delay === undefined ? ' with=delay' : ''
+  const others = kinds.filter((kind) => kind !== 'wipe')
   // The list needs a main kind, and a protocol may rule out all of them.
-  const listed = kinds.every(isBackground) ? '' : ` kinds=${kinds.join(',')}`
-  const delayed = shape === 'contended' && limits.excluded.delay === undefined ? ' with=delay' : ''
-  return `chaos start faults=auto${listed}${delayed}`
+  const listed = others.every(isBackground) ? '' : ` kinds=${others.join(',')}`
+  const commands = [`chaos start faults=auto${listed}${shape === 'contended' ? withDelay : ''}`, `wait ${seconds}s`, 'chaos stop']
+  if (!kinds.includes('wipe')) return commands
+  // A wipe comes last, when the disk has the new keys and little is overwritten any more. Slow links keep the node empty for longer.
+  const wipeMs = Math.ceil(WIPE_FAILOVERS * limits.failoverMs)
+  return [...commands, `chaos start faults=auto kinds=wipe${withDelay}`, `wait ${wipeMs}ms`, 'chaos stop']
 }
 
 /**
@@ -36,11 +44,7 @@ function secondKinds(limits: SystemLimits, seed: number, shape: LoadShape, rando
   }
 
   // A lost disk shows best on keys that are seldom overwritten. A cluster loses only one.
-  if (shape === 'quiet' && unused.includes('wipe')) {
-    add('wipe')
-    // Slow links keep the node empty for longer, while it already serves.
-    add('delay')
-  }
+  if (shape === 'quiet' && unused.includes('wipe')) add('wipe')
   for (const kind of unused) if (!next.includes(kind)) add(kind)
   if (random.chance(PARTITION_CHANCE)) add('partition')
   const spare = [...unused, ...first].filter((kind) => !isBackground(kind) && kind !== 'partition' && kind !== 'wipe')

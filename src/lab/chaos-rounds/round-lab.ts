@@ -8,16 +8,14 @@ import { systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { LAB_PREFIX, modeSubjectOf } from '../language/parser/expectation-parser.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
-import { secondChaosCommand } from './round-faults.ts'
-import { hasOwnRequests, loadCommand, loadShapeOf, secondLoadCommand } from './round-load.ts'
+import { secondFaultCommands } from './round-faults.ts'
+import { hasOwnRequests, loadCommand, secondLoadCommand } from './round-load.ts'
 
 export const FAULT_SECONDS = 20
 /** A system with long timeouts gets a longer round, which has room for this many failovers. */
 const MIN_FAILOVERS = 6
 /** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
 const SECOND_PART_SHARE = 0.4
-/** The quiet keys get values before the first fault, which could otherwise lose nothing. */
-const FILL_TIME = '1500ms'
 /** With fewer successful operations during the faults, a pass would show too little. */
 const MIN_SERVED = 50
 const RECOVERY_SECONDS = 30
@@ -64,13 +62,9 @@ export function roundLab(spec: RoundSpec): string {
     `expect ${labSubject(mode, 'faults')} >= 1`,
     ...recovery,
   ]
-  const shape = loadShapeOf(spec.seed)
-  const secondLoad = ['load stop', secondLoadCommand(mode, limits, spec.seed), ...(shape === 'quiet' ? [`wait ${FILL_TIME}`] : [])]
   const secondPart = [
-    ...(keepsLoad(mode, limits.profile) ? [] : secondLoad),
-    secondChaosCommand(limits, spec.seed, shape, random),
-    `wait ${Math.ceil(SECOND_PART_SHARE * seconds)}s`,
-    'chaos stop',
+    ...(keepsLoad(mode, limits.profile) ? [] : ['load stop', secondLoadCommand(mode, limits, spec.seed)]),
+    ...secondFaultCommands(limits, spec.seed, Math.ceil(SECOND_PART_SHARE * seconds), random),
     ...recovery,
   ]
   const commands = [...firstPart, '# The second part has other faults.', ...secondPart]

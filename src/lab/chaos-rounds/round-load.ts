@@ -23,7 +23,7 @@ export type LoadShape = 'contended' | 'quiet'
 
 const SHAPES: Readonly<Record<LoadShape, { readonly keys: number; readonly rate: string; readonly mix: Mix }>> = {
   contended: { keys: 1, rate: RATE, mix: { get: 45, put: 25, append: 10, cas: 15, del: 5 } },
-  // The higher rate gives most keys a value before the first fault.
+  // The higher rate gives most keys a value within the first episodes.
   quiet: { keys: 60, rate: '120/s', mix: { get: 30, put: 35, append: 10, cas: 5, del: 25 } },
 }
 /** In failovers. With a shorter timeout, one key would collect more writes of unknown outcome than a checker can order. */

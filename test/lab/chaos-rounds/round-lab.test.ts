@@ -73,7 +73,7 @@ test.each(['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres'])(
   async (name) => {
     const { mode, settings, nodes } = optionsFromSettings(await loadMode(name), [])
     const limits = systemLimitsOf(mode, settings, nodes)
-    const listed = (await rounds(name, {}, 10)).map((round) => startsOf(round, 'chaos')[1].kinds)
+    const listed = (await rounds(name, {}, 10)).map((round) => startsOf(round, 'chaos').flatMap(({ kinds = [] }) => kinds))
     const drawn = listed.map((kinds, seed) => [...drawSwarm(limits, seed), ...kinds])
     const allowed = new Set(FAULT_KINDS.filter((kind) => !(kind in limits.excluded)))
     for (let seed = 1; seed < drawn.length; seed++) expect(new Set([...drawn[seed - 1], ...drawn[seed]])).toEqual(allowed)
