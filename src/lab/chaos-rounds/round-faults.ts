@@ -9,8 +9,8 @@ import { type LoadShape, loadShapeOf } from './round-load.ts'
 const MIN_MAIN_KINDS = 4
 /** The first part always has partitions, and they can keep another fault from showing its effect. */
 const PARTITION_CHANCE = 0.5
-/** The usual length of one episode, in failovers. */
-const WIPE_FAILOVERS = 3
+/** The usual length of an episode with a wipe, in failovers. */
+const WIPE_FAILOVERS = 3.5
 
 /** Returns the commands that run the faults for this many seconds, and end them. */
 export function secondFaultCommands(limits: SystemLimits, seed: number, seconds: number, random: Random): string[] {

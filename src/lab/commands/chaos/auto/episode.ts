@@ -44,6 +44,8 @@ export interface EpisodePlan {
   /** `short` ends before the system reacts, `failover` after it, and `long` outlasts longer timeouts too. */
   readonly length: 'short' | 'failover' | 'long'
   readonly background: readonly FaultKind[]
+  /** How long the episode goes on after its main fault, in failovers. */
+  readonly tail: Range
   /** Each strikes the process that next reaches one of `moments`. */
   readonly followUps: readonly FaultKind[]
   readonly moments: readonly string[]
@@ -70,7 +72,7 @@ export class Episode {
 
   /** Resolves when every fault of the episode is undone. */
   async play(): Promise<void> {
-    const { seed, main, victim, length, background } = this.#plan
+    const { seed, main, victim, length, background, tail } = this.#plan
     const { longestFaultMs } = this.#limits.profile
     const cancel = longestFaultMs === undefined ? null : this.#runner.run.clock.after(longestFaultMs, () => this.#overdue.abort())
     const random = seededRandom(`${seed}/main`)
@@ -79,7 +81,7 @@ export class Episode {
       const mainEnded = new AbortController()
       const followUps = this.#followUp(mainEnded.signal)
       await this.#strike(main, victim, random, () => this.#hold(length, random))
-      await this.#wait(random, FAILOVERS.afterMainFault)
+      await this.#wait(random, tail)
       mainEnded.abort()
       await followUps
     }

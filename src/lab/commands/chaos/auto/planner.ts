@@ -8,7 +8,7 @@ import { COMMON_MOMENTS, leadersOf, waitUntil } from './cluster-roles.ts'
 import { Episode, type EpisodePlan } from './episode.ts'
 import { drawSwarm, isBackground, SWARM } from './swarm.ts'
 import { type SystemLimits, systemLimitsOf } from './system-limits.ts'
-import { AMOUNT, CHANCE } from './tuning.ts'
+import { AMOUNT, CHANCE, FAILOVERS } from './tuning.ts'
 
 /** The kinds that take effect at once, and so can hit a moment. */
 const INSTANT_KINDS: readonly FaultKind[] = ['partition', 'one-way', 'kill', 'sleep', 'powercut']
@@ -96,6 +96,7 @@ function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random)
     isPlain,
     length: isPlain ? 'failover' : drawLength(limits, random),
     background: isAlone ? [] : [...background],
+    tail: main === 'wipe' && alongside.length > 0 ? FAILOVERS.afterAccompaniedWipe : FAILOVERS.afterMainFault,
     followUps: isAlone ? [] : followUps,
     moments: [...COMMON_MOMENTS, ...(limits.profile.moments ?? [])].filter(() => random.chance(CHANCE.watchesMoment)),
     victim: drawVictim(run, isPlain ? 1 : CHANCE.victimLeads, random),

@@ -64,6 +64,8 @@ export const FAILOVERS = {
   beforeMainFault: [0.2, 0.4],
   /** Follow-up faults stay possible, since much of the repair, such as the transfer of a snapshot, comes just after a fault. */
   afterMainFault: [0.3, 0.3],
+  /** The same after a wipe that `with=` or `kinds=` gives a background. The clients must find the empty node again while its repair is still disturbed. */
+  afterAccompaniedWipe: [1.5, 1.5],
   /** Ends before the system reacts. */
   shortFault: [0.05, 0.5],
   /** Outlasts the stated timeouts, where no successor can be awaited. */
