@@ -35,7 +35,7 @@ function checkFreshReads(history: readonly HistoryEvent[]): Verdict {
     const version = graph.versions.get(missed?.[0] ?? '')
     if (version === undefined) continue
     const witness = [...new MissedVersions(graph).witnessOf(version.name, read), read.operation]
-    return { ...invalid(explain(graph.key, read, version), witness), key: graph.key, missed: true, ...counts, evidence }
+    return { ...invalid(explain(graph.key, read, version), witness), key: graph.key, ...counts, evidence }
   }
   const unclear = reads.filter(({ missed }) => missed === null).length
   const leftOut = unclear === 0 ? [] : [`${plural(unclear, 'get')} returned an unanswered write, which may have replaced a missing one`]

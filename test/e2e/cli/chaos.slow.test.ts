@@ -45,7 +45,7 @@ describe('its power', LONG, () => {
 
   test.each([
     ['--set quorum=strict --set bug=count-at-once --seed 1', 'fresh-reads'],
-    ['--set bug=no-grace --seed 2', 'nothing-lost'],
+    ['--set bug=no-incarnation --seed 2', 'nothing-lost'],
   ])('a round of Dynamo with %s breaks %s', { tags: 'deep' }, async (flags, check) => {
     expect(await run(`chaos --mode dynamo ${flags} --simulated --rounds 1`)).toMatchObject({ code: 1, violated: [check] })
   })
@@ -137,7 +137,7 @@ test('kinds= and with= choose the faults, also those that one fault adds to anot
     writeFileSync(join(dir, 'a.md'), `---\nmode: raft\nnodes: 3\nseed: 5\n---\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`)
     return run('run a.md --simulated', dir)
   }
-  const [suite] = (await play('kinds=lost-answers,sleep with=delay')).suites
+  const [suite] = (await play('kinds=sleep,lost-answers with=delay')).suites
   expect(Object.keys(suite.exercised.chaos.struck).sort()).toEqual(['delay', 'lost-answers', 'sleep'])
   expect(commandsOfChaos(suite).filter((line) => /^(partition|cut|kill)/.test(line))).toEqual([])
   expect(new Set(readFileSync(join(suite.folder, 'history.jsonl'), 'utf8').match(/\bk\d+/g))).toEqual(new Set(['k7']))
