@@ -3,7 +3,7 @@ import { FAULT_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import type { Random } from '../../protocol/random.ts'
 import { drawSwarm, isBackground } from '../commands/chaos/auto/swarm.ts'
 import type { SystemLimits } from '../commands/chaos/auto/system-limits.ts'
-import { type LoadShape, loadShapeOf } from './round-load.ts'
+import { loadShapeOf, wipesQuietKeys } from './round-load.ts'
 
 /** The second part has time for about four episodes. */
 const MIN_MAIN_KINDS = 4
@@ -15,7 +15,7 @@ const WIPE_FAILOVERS = 3.5
 /** Returns the commands that run the faults for this many seconds, and end them. */
 export function secondFaultCommands(limits: SystemLimits, seed: number, seconds: number, random: Random): string[] {
   const shape = loadShapeOf(seed)
-  const kinds = secondKinds(limits, seed, shape, random)
+  const kinds = secondKinds(limits, seed, random)
   const withDelay = limits.excluded.delay === undefined ? ' with=delay' : ''
   const others = kinds.filter((kind) => kind !== 'wipe')
   // The list needs a main kind, and a protocol may rule out all of them.
@@ -31,7 +31,7 @@ export function secondFaultCommands(limits: SystemLimits, seed: number, seconds:
  * Takes the kinds that the first parts of this seed and the next both lack, so that any two consecutive rounds draw every kind. Those come
  * early in the list, since its end may not be reached.
  */
-function secondKinds(limits: SystemLimits, seed: number, shape: LoadShape, random: Random): FaultKind[] {
+function secondKinds(limits: SystemLimits, seed: number, random: Random): FaultKind[] {
   const allowed = random.shuffle(FAULT_KINDS).filter((kind) => limits.excluded[kind] === undefined)
   const first = drawSwarm(limits, Math.abs(seed))
   const next = drawSwarm(limits, Math.abs(seed + 1))
@@ -43,8 +43,7 @@ function secondKinds(limits: SystemLimits, seed: number, shape: LoadShape, rando
     if (allowed.includes(kind) && !list.includes(kind)) list.push(kind)
   }
 
-  // A lost disk shows best on keys that are seldom overwritten. A cluster loses only one.
-  if (shape === 'quiet' && unused.includes('wipe')) add('wipe')
+  if (wipesQuietKeys(limits, seed)) add('wipe')
   for (const kind of unused) if (!next.includes(kind)) add(kind)
   if (random.chance(PARTITION_CHANCE)) add('partition')
   const spare = [...unused, ...first].filter((kind) => !isBackground(kind) && kind !== 'partition' && kind !== 'wipe')

@@ -2,6 +2,7 @@
 import type { Mode } from '../../protocol/mode.ts'
 import { isOwnOperation } from '../../protocol/mode-commands.ts'
 import type { Random } from '../../protocol/random.ts'
+import { drawSwarm } from '../commands/chaos/auto/swarm.ts'
 import type { SystemLimits } from '../commands/chaos/auto/system-limits.ts'
 
 type Mix = Readonly<Record<string, number>>
@@ -16,15 +17,16 @@ const COORDINATION: Mix = { ...LOCKS, ...QUEUES, ...WATCHES }
 /** Each side of a partition needs several clients, since a client that waits for a write cannot read. */
 const CLIENTS = 8
 const RATE = '60/s'
+/** A wiped node is empty only briefly, and must get writes in that time. Elsewhere this rate overwrites too much. */
+const RATE_FOR_WIPE = '120/s'
 const KEY_COUNT = 3
 
 /** On one `contended` key, requests overlap. On many `quiet` keys, a lost write or delete is not overwritten before the final reads. */
 export type LoadShape = 'contended' | 'quiet'
 
-const SHAPES: Readonly<Record<LoadShape, { readonly keys: number; readonly rate: string; readonly mix: Mix }>> = {
-  contended: { keys: 1, rate: RATE, mix: { get: 45, put: 25, append: 10, cas: 15, del: 5 } },
-  // The higher rate gives most keys a value within the first episodes.
-  quiet: { keys: 60, rate: '120/s', mix: { get: 30, put: 35, append: 10, cas: 5, del: 25 } },
+const SHAPES: Readonly<Record<LoadShape, { readonly keys: number; readonly mix: Mix }>> = {
+  contended: { keys: 1, mix: { get: 45, put: 25, append: 10, cas: 15, del: 5 } },
+  quiet: { keys: 60, mix: { get: 30, put: 35, append: 10, cas: 5, del: 25 } },
 }
 /** In failovers. With a shorter timeout, one key would collect more writes of unknown outcome than a checker can order. */
 const SECOND_TIMEOUT = 2.5
@@ -45,13 +47,21 @@ export function loadShapeOf(seed: number): LoadShape {
   return seed % 2 === 0 ? 'quiet' : 'contended'
 }
 
+/** A lost disk shows best on quiet keys. A cluster loses only one, so the first part must not have drawn it. */
+export function wipesQuietKeys(limits: SystemLimits, seed: number): boolean {
+  if (loadShapeOf(seed) !== 'quiet' || limits.excluded.wipe !== undefined) return false
+  return !drawSwarm(limits, Math.abs(seed)).includes('wipe')
+}
+
 /** Returns the command that starts the load of the second part. It takes new keys, so as not to overwrite what the first part has lost. */
-export function secondLoadCommand(mode: Mode, { profile, failoverMs }: SystemLimits, seed: number): string {
+export function secondLoadCommand(mode: Mode, limits: SystemLimits, seed: number): string {
+  const { profile, failoverMs } = limits
   if (mode.load?.clients !== undefined) return `load start clients=${CLIENTS} rate=${RATE}`
   const timeout = `timeout=${Math.round(failoverMs * SECOND_TIMEOUT)}ms`
   if (mode.load?.hasOwnWorkload === true) return `load start clients=${CLIENTS} rate=${RATE} ${timeout}`
   const shape = loadShapeOf(seed)
-  const { keys, rate } = SHAPES[shape]
+  const { keys } = SHAPES[shape]
+  const rate = wipesQuietKeys(limits, seed) ? RATE_FOR_WIPE : RATE
   const common = `load start clients=${CLIENTS} rate=${rate} ${timeout} keys=${keys} first-key=${KEY_COUNT + 1}`
   const mix = hasOwnRequests(mode) ? mixInTurn(profile.mixes ?? [], seed) : secondMixOf(mode, shape)
   return mix === undefined ? common : `${common} mix=${mix}`

@@ -45,6 +45,7 @@ describe('its power', LONG, () => {
 
   test.each([
     ['--set quorum=strict --set bug=count-at-once --seed 1', 'fresh-reads'],
+    ['--set bug=no-grace --seed 4', 'nothing-lost'],
     ['--set bug=no-incarnation --seed 2', 'nothing-lost'],
   ])('a round of Dynamo with %s breaks %s', { tags: 'deep' }, async (flags, check) => {
     expect(await run(`chaos --mode dynamo ${flags} --simulated --rounds 1`)).toMatchObject({ code: 1, violated: [check] })
