@@ -53,6 +53,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     {
       firstSuite: searches ? runSearch : undefined,
       recordsFailures: false,
+      inOrder: true,
       stopsAtViolation: keepGoing !== true,
       reproduce: (result) => repeatCommand(flags, result, 1),
       testNameOf: (result) => `chaos.round-${Number(result.seed) - first + 1}`,

@@ -34,7 +34,8 @@ import { ProgressLine } from '../output/progress-line.ts'
 import { ReportPageWriter } from '../output/report-page-writer.ts'
 import { formatLabList } from './list-labs.ts'
 
-export interface RunCommandOptions extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures' | 'testNameOf'> {
+export interface RunCommandOptions
+  extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures' | 'testNameOf' | 'inOrder'> {
   /** A suite that runs before the labs, and prints its own lines. With it, there may be no labs. */
   readonly firstSuite?: ((output: SuiteOutput, signal: AbortSignal) => Promise<SuiteResult>) | undefined
 }

@@ -1,2 +1,2 @@
-/** How many rounds `splitbrain chaos` plays unless it is told. With the search, each takes about a minute on two cores. */
+/** How many rounds `splitbrain chaos` plays by default. Two draw every kind of fault, and each takes over 30 s on real processes. */
 export const DEFAULT_ROUNDS = { simulated: 10, realAfterSearch: 2, real: 3 }

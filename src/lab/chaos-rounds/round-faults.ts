@@ -1,4 +1,4 @@
-/** Chooses the faults of the second part of a round of `splitbrain chaos`. */
+/** Chooses the faults of a round of `splitbrain chaos`. */
 import { FAULT_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import type { Random } from '../../protocol/random.ts'
 import { drawSwarm, isBackground } from '../commands/chaos/auto/swarm.ts'
@@ -7,12 +7,26 @@ import { loadShapeOf, wipesQuietKeys } from './round-load.ts'
 
 /** The second part has time for about four episodes. */
 const MIN_MAIN_KINDS = 4
-/** The first part always has partitions, and they can keep another fault from showing its effect. */
+/** Partitions can keep another fault from showing its effect, so one round in this many has none. */
+const PERIOD_WITHOUT_PARTITIONS = 7
+/** The second part of another round has partitions. */
 const PARTITION_CHANCE = 0.5
 /** The usual length of an episode with a wipe, in failovers. */
 const WIPE_FAILOVERS = 3.5
 
-/** Returns the commands that run the faults for this many seconds, and end them. */
+export function firstFaultCommand(limits: SystemLimits, seed: number): string {
+  const kinds = kindsWithoutPartitions(limits, seed)
+  return kinds === null ? 'chaos start faults=auto' : `chaos start faults=auto kinds=${kinds.join(',')}`
+}
+
+/** Returns null unless this round leaves out partitions. That needs a system which has them, and another main kind. */
+function kindsWithoutPartitions(limits: SystemLimits, seed: number): FaultKind[] | null {
+  if (seed % PERIOD_WITHOUT_PARTITIONS !== 0 || limits.excluded.partition !== undefined) return null
+  const kinds = drawSwarm(limits, Math.abs(seed)).filter((kind) => kind !== 'partition')
+  return kinds.every(isBackground) ? null : kinds
+}
+
+/** Returns the commands that run the faults of the second part for this many seconds, and end them. */
 export function secondFaultCommands(limits: SystemLimits, seed: number, seconds: number, random: Random): string[] {
   const shape = loadShapeOf(seed)
   const kinds = secondKinds(limits, seed, random)
@@ -45,7 +59,7 @@ function secondKinds(limits: SystemLimits, seed: number, random: Random): FaultK
 
   if (wipesQuietKeys(limits, seed)) add('wipe')
   for (const kind of unused) if (!next.includes(kind)) add(kind)
-  if (random.chance(PARTITION_CHANCE)) add('partition')
+  if (kindsWithoutPartitions(limits, seed) === null && random.chance(PARTITION_CHANCE)) add('partition')
   const spare = [...unused, ...first].filter((kind) => !isBackground(kind) && kind !== 'partition' && kind !== 'wipe')
   for (const kind of spare) if (main.length < MIN_MAIN_KINDS) add(kind)
   // A power cut loses little unless the disks are slow.

@@ -8,10 +8,10 @@ import { systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { LAB_PREFIX, modeSubjectOf } from '../language/parser/expectation-parser.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
-import { secondFaultCommands } from './round-faults.ts'
+import { firstFaultCommand, secondFaultCommands } from './round-faults.ts'
 import { hasOwnRequests, loadCommand, secondLoadCommand } from './round-load.ts'
 
-export const FAULT_SECONDS = 20
+const FAULT_SECONDS = 20
 /** A system with long timeouts gets a longer round, which has room for this many failovers. */
 const MIN_FAILOVERS = 6
 /** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
@@ -48,12 +48,12 @@ export function roundLab(spec: RoundSpec): string {
   const load = loadCommand(mode, limits, spec.seed, random)
   const acked = labSubject(mode, 'acked')
   const recovery = recoveryCommands(mode, limits.profile, Math.max(RECOVERY_SECONDS, seconds))
-  // A seed's first part never changes, so that the command printed for a failure finds it in later versions too.
+  // A change to a seed's first part would keep the commands that were printed for earlier failures from finding them.
   const firstPart = [
     load,
     '# no verdict if this fails: the system served no request before the first fault',
     `expect ${acked} >= 1 within ${RECOVERY_SECONDS}s`,
-    'chaos start faults=auto',
+    firstFaultCommand(limits, spec.seed),
     `wait ${seconds}s`,
     '# no verdict if this fails: the system served too few requests during the faults',
     `expect ${acked} >= ${MIN_SERVED}`,

@@ -41,7 +41,7 @@ test('nodes that start in the same millisecond tie, but not in a schedule from b
 test.each([
   ['false', 1, ['recovers']],
   ['true', 0, []],
-])('with fixed=%s, a round of chaos ends with %i on a key that is always busy', async (fixed, code, invalid) => {
+])('with fixed=%s, a round of chaos ends with %i on a key that is always busy', { timeout: 300_000 }, async (fixed, code, invalid) => {
   const flags = `--mode ./busy-key.js --set fixed=${fixed} --simulated --seed 1 --rounds 1 --json -`
   const ran = await runBuilt(['chaos', ...flags.split(' ')], '', folder)
   const [{ checks }] = JSON.parse(ran.out).suites

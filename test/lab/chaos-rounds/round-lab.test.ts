@@ -81,6 +81,12 @@ test.each(['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres'])(
   },
 )
 
+test('one round in seven has no partition in either part', async () => {
+  const starts = (await rounds('raft', {}, 15)).map((round) => startsOf(round, 'chaos'))
+  const mayPartition = ({ kinds }) => kinds === undefined || kinds.includes('partition')
+  expect(starts.flatMap((ofRound, seed) => (ofRound.some(mayPartition) ? [] : seed))).toEqual([0, 7, 14])
+})
+
 test('the second parts take turns between quiet keys and a contended one, and leave the first keys alone', async () => {
   const seconds = (await rounds('raft', {}, 2)).map((round) => ({ ...startsOf(round, 'load')[1], ...startsOf(round, 'chaos')[1] }))
   expect(seconds).toMatchObject([
