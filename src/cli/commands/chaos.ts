@@ -62,8 +62,9 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
 }
 
 /** Throws UsageError if the flags ask for a search that is impossible, or for nothing at all. */
-function includesSearch(mode: Mode, { search, rounds }: ChaosFlags): boolean {
+function includesSearch(mode: Mode, { search, rounds, check }: ChaosFlags): boolean {
   if (search === false && rounds === 0) throw new UsageError('--rounds 0 and --no-search leave nothing to run. Leave out one of them')
+  if (check !== undefined && rounds === 0) throw new UsageError('only rounds run the checks of --check. Leave out --rounds 0')
   const isAskedFor = search === true || rounds === 0
   if (isAskedFor && !isMachineMode(mode))
     throw new UsageError(`${needsMachinesMessage(mode, 'the search')}. Leave out ${search === true ? '--search' : '--rounds 0'}`)

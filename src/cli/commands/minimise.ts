@@ -2,10 +2,11 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
+import { FOLDER_SCHEDULE } from '../../events/saved-steps.ts'
 import { type MinimalLab, type Minimised, minimise, type Trials } from '../../lab/minimise/minimise.ts'
 import { type Recording, readRecording } from '../../lab/minimise/recording.ts'
 import type { LabRunner } from '../../lab/minimise/replayer.ts'
-import { releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
+import { isFindingFolder, releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { Credentials } from '../../protocol/application/credentials.ts'
 import { isMachineMode } from '../../protocol/machine-mode.ts'
@@ -53,6 +54,9 @@ export async function minimiseAfterRun(
 ): Promise<void> {
   if (exitOfRun(run) !== exit.failed) return
   printLine(context.stdout, '')
+  const onlySearchFailed = run.suites.every((suite) => suite.search !== undefined || exitOfSuite(suite) !== exit.failed)
+  if (onlySearchFailed)
+    return printLine(context.stdout, 'no lab is written, since no round failed. The run that the search found is already shrunk')
   if (failed?.folder == null) return printLine(context.stdout, `nothing to shrink: ${NO_VIOLATION}`)
   const request = { folder: failed.folder, limitMs: flags.minimiseTime, patience: flags.patience, secretSettings: failed.settings }
   await minimiseRun(context, request).catch((error: unknown) => printLine(context.stderr, `splitbrain: ${messageOf(error)}`))
@@ -60,6 +64,10 @@ export async function minimiseAfterRun(
 
 /** Returns 0 if it has written a lab, and the code of `unknown` if the failure did not come back. */
 async function minimiseRun(baseContext: CliContext, request: MinimiseRequest): Promise<number> {
+  if (isFindingFolder(request.folder))
+    throw new UsageError(
+      `${displayPath(request.folder)} is a finding of the simulator, which cannot become a lab. Its ${FOLDER_SCHEDULE} is already a test`,
+    )
   const recording = await shrinkableRecording(request)
   const limitMs = request.limitMs ?? DEFAULT_LIMIT_MS[isMachineMode(recording.mode) ? 'simulated' : 'real']
   const progress = new ProgressLine(baseContext, false)

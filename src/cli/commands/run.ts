@@ -4,7 +4,7 @@ import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
 import { isShrinkable } from '../../lab/minimise/violation.ts'
-import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
+import { folderFlagFor, markAsLatest } from '../../lab/run/recording/run-folder.ts'
 import { shortLabPath } from '../../lab/suites/bundled-labs.ts'
 import { readFailedTests } from '../../lab/suites/failed-tests.ts'
 import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
@@ -80,13 +80,14 @@ export async function runCommand(
     const first = await firstSuite({ print, showProgress: (text) => progress.show(text) }, signal)
     pages?.add(first)
     const labs = hasLabs && !signal.aborted ? await context.modules.runLabs(request, onEvent, signal) : begun
+    // `report` and `replay` should open the failure, and not a lab that passed after it.
+    if (first.folder !== null && exitOfRun(labs) !== exit.failed) markAsLatest(first.folder)
     return { ...labs, startedAt: begun.startedAt, suites: [first, ...labs.suites], ms: first.ms + labs.ms }
   }
   const run = await withStopSignal(context, runAll).finally(() => progress.end())
   // Finding no labs is an error, except with `--shard`: there may be fewer labs than CI machines.
   if (run.suites.length === 0 && flags.shard === undefined) throw new UsageError(noLabsMessage(request))
-  printLines(
-    humanOutput,
+  print(
     run.suites.length === 0
       ? ['nothing to run: the part that --shard selects contains no labs']
       : formatVerdictTable({ ...run, suites: run.suites.map(withShortPath) }),

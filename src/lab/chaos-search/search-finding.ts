@@ -36,7 +36,9 @@ export async function reportFinding(args: SaveArgs, seed: number, baseDir: strin
 
 async function printShrunk(args: SaveArgs, { schedule, violation, steps, stepsBefore, ended }: ShrunkSchedule): Promise<void> {
   const { mode, bug, signal, print } = args
-  print(`${plural(stepsBefore, 'step')} became ${steps}${ended === 'finished' ? '' : ', and more time may remove others'}`)
+  print(
+    `${plural(stepsBefore, 'step')} became ${steps} that break the same rule${ended === 'finished' ? '' : '. More time may remove others'}`,
+  )
   print('')
   const stall = violation.isStall ? await runWithPauses(explainStall({ mode, bug, schedule }), signal) : null
   await printSummary(args, schedule, [], stall)

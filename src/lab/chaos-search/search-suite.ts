@@ -14,7 +14,7 @@ import { formatRefusals } from '../../sim/runner/seed-remarks.ts'
 import { formatScope } from '../../sim/runner/seed-scope.ts'
 import { type SeedRangeSummary, summarizeSeeds } from '../../sim/runner/seed-worker-pool.ts'
 import type { SimulatedMode } from '../../sim/simulation.ts'
-import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
+import type { CiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { plural } from '../../util/plural.ts'
@@ -142,7 +142,7 @@ async function failedSuite(
 }
 
 function emptySuite({ mode, options, seed, shard, reproduce }: SearchRequest): SuiteResult {
-  const part = shard === undefined ? '' : ` ${formatCiSlice(shard)}`
+  const part = shard === undefined ? '' : `-${shard.part}-of-${shard.of}`
   return {
     ...{ file: `search${part}`, title: `Search, seed ${seed}`, testName: `chaos.search${part}`, mode: mode.name, round: 1 },
     ...{ nodes: options.nodes, seed: String(seed), settings: Object.fromEntries(options.given.map(({ name, value }) => [name, value])) },

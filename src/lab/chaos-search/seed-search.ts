@@ -40,7 +40,7 @@ export interface SeedSearchOptions extends Omit<SeedPoolOptions, 'mode' | 'onPro
 export interface SeedSearchResult {
   /** In the order of their seeds. Only the last can be a violation. */
   readonly results: readonly SimResult[]
-  readonly end: 'violation' | 'work-done' | 'no-fit-seeds' | 'aborted'
+  readonly end: 'violation' | 'work-done' | 'no-fit-seeds' | 'all-refused' | 'aborted'
 }
 
 export async function searchSeeds(options: SeedSearchOptions): Promise<SeedSearchResult> {
@@ -60,6 +60,7 @@ export async function searchSeeds(options: SeedSearchOptions): Promise<SeedSearc
       }
       if (options.signal.aborted) return { results, end: 'aborted' }
       if (batch.length < size) return { results, end: 'no-fit-seeds' }
+      if (results.every(({ refusal }) => refusal !== undefined)) return { results, end: 'all-refused' }
     }
     return { results, end: 'work-done' }
   } finally {

@@ -1,7 +1,7 @@
 /** Tests the search of `splitbrain chaos` through the built command. */
 import { once } from 'node:events'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { start } from '../../start.ts'
 import { COMMAND, freshFolder, runBuilt } from '../built-cli-runner.ts'
@@ -40,6 +40,8 @@ describe('a finding', LONG, () => {
     ])
     expect((await runBuilt(search.reproduce.split(' ').slice(1), '', dir)).code).toBe(1)
     expect((await runBuilt(['run', join(search.folder, 'run.schedule')], '', dir)).code).toBe(1)
+    expect(basename(realpathSync(join(dir, '.splitbrain/latest')))).toBe(basename(search.folder))
+    expect((await runBuilt(['minimise'], '', dir)).code).toBe(2)
     const [{ page }] = JSON.parse(readFileSync(join(dir, 'out/result.json'), 'utf8')).searches
     expect(existsSync(join(dir, 'out', page))).toBe(true)
     expect(readFileSync(join(dir, 'out/junit.xml'), 'utf8')).toMatch(/<testsuites [^>]*failures="1"/)
@@ -78,6 +80,18 @@ describe('a search without a finding', LONG, () => {
     expect([code, search.status, search.skipped]).toEqual([3, 'skipped', expect.stringContaining(setting.split('=')[0])])
   })
 
+  test('warns, and does not pass, if the simulator cannot run the code', async () => {
+    const dir = freshFolder()
+    const source = `import { readFileSync } from 'node:fs'
+import { protocol } from 'splitbrain/protocol'
+const p = protocol()
+const n1 = p.objectRole({}, { create: () => ({ text: readFileSync('mine.js', 'utf8') }), receive: () => {}, request: () => null })
+export default p.define({ roles: { n1 } })`
+    writeFileSync(join(dir, 'mine.js'), source)
+    const { code, err, search } = await chaos('--mode ./mine.js --seed 1 --rounds 0', dir)
+    expect([code, search.status, search.warnings.map(({ code }) => code)], err).toEqual([3, 'skipped', ['undecided-seeds']])
+  })
+
   test('ends at ctrl-c with a result, and plays no round', async () => {
     const dir = freshFolder()
     const child = start(process.execPath, [COMMAND, 'chaos', '--seed', '1', '--json', 'out.json'], { cwd: dir })
@@ -99,6 +113,9 @@ test('--rounds alone plays no search, and JUnit names the round in the same way 
   expect(junitNames(join(dir, '13.xml'))).toEqual(junitNames(join(dir, '1.xml')))
 })
 
-test.each(['--rounds 0 --no-search', '--mode etcd --search', '--mode etcd --rounds 0'])('refuses %s', async (flags) => {
-  expect((await runBuilt(['chaos', ...flags.split(' ')])).code).toBe(2)
-})
+test.each(['--rounds 0 --no-search', '--rounds 0 --check sessions', '--mode etcd --search', '--mode etcd --rounds 0'])(
+  'refuses %s',
+  async (flags) => {
+    expect((await runBuilt(['chaos', ...flags.split(' ')])).code).toBe(2)
+  },
+)

@@ -1,6 +1,6 @@
 /**
  * Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Pruning keeps twenty finished runs, and deletes failed runs last.
- * A finding of the simulator gets `<time>-finding-<pid>`, which never becomes the latest run.
+ * A finding of the simulator gets `<time>-finding-<pid>`, which becomes the latest run only through `markAsLatest`.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
@@ -64,6 +64,10 @@ export function openFindingFolder(base: string): FindingFolder {
   } catch (cause) {
     throw new EnvironmentFailure(`cannot write a run folder in ${runsUnder(base)}: ${systemReasonOf(cause)}`, cause)
   }
+}
+
+export function isFindingFolder(path: string): boolean {
+  return basename(path).includes(`-${FINDING}-`) && existsSync(join(path, FOLDER_SCHEDULE))
 }
 
 function closeFindingFolder(path: string): void {
