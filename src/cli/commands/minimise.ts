@@ -56,7 +56,7 @@ export async function minimiseAfterRun(
   printLine(context.stdout, '')
   const onlySearchFailed = run.suites.every((suite) => suite.search !== undefined || exitOfSuite(suite) !== exit.failed)
   if (onlySearchFailed)
-    return printLine(context.stdout, 'no lab is written, since no round failed. The run that the search found is already shrunk')
+    return printLine(context.stdout, 'no lab is written, since no round failed. The command "again" shrinks what the search found')
   if (failed?.folder == null) return printLine(context.stdout, `nothing to shrink: ${NO_VIOLATION}`)
   const request = { folder: failed.folder, limitMs: flags.minimiseTime, patience: flags.patience, secretSettings: failed.settings }
   await minimiseRun(context, request).catch((error: unknown) => printLine(context.stderr, `splitbrain: ${messageOf(error)}`))

@@ -18,7 +18,7 @@ const CORE_MODE_WORK = 500_000
 const PROTOCOL_WORK = 250_000
 /** The cost of starting and checking a run, in the same unit. */
 const WORK_PER_SEED = 200
-/** Seeds run in batches, whose size follows from the work of the earlier ones. It at most triples, since a few seeds tell little. */
+/** Seeds run in batches, whose size follows from the work of the earlier ones. It has a limit, since a few seeds tell little. */
 const FIRST_BATCH = 8
 const MAX_BATCH_GROWTH = 3
 /** A smaller rest of the work is not worth another batch, at whose end threads are idle. */
