@@ -16,6 +16,12 @@ const namesIn = (page: Page, selector: string) =>
 const plays = (page: Page, lesson: string) => page.locator(`main[data-phase=running][data-lesson="${lesson}"]`).waitFor()
 const sendKeys = (page: Page, text: string) => page.evaluate((text) => globalThis.splitbrain.send({ type: 'keys', text }), text)
 
+/** The mode's name and the list of lessons arrive after the lab has opened. They move the header's buttons, so a tap could miss. */
+async function headerIsComplete(page: Page): Promise<void> {
+  await page.locator('.mode-button b:not(:empty)').waitFor({ state: 'attached' })
+  await page.locator('.challenges-button').waitFor({ state: 'attached' })
+}
+
 describeInChromium('the lessons and the help of the page', (visit) => {
   let url: string
   beforeAll(async () => {
@@ -31,6 +37,7 @@ describeInChromium('the lessons and the help of the page', (visit) => {
         await page.evaluate((text) => localStorage.setItem('splitbrain/progress/chord--hops.json', text), JSON.stringify(old))
         await page.reload()
         await opened(page)
+        await headerIsComplete(page)
         await lessonsButton(page).tap()
         expect(await page.locator('[data-continue]').getAttribute('data-continue')).toBe('chord/hops')
         expect(await namesIn(page, 'dialog [data-name]:visible')).toEqual(FIRST_PATH)
