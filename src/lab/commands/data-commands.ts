@@ -101,9 +101,11 @@ export async function invokeOperation(
   const timestamp = result.outcome === 'ok' && !READS_AND_BEGIN.includes(operation.f) ? result.facts?.timestamp : undefined
   if (timestamp !== undefined) session.commitTimestamps.set(client, timestamp).set(null, timestamp)
   const cutOff = isOutageCode(result.code) ? describeCutOff(run, client, via) : null
+  // An operation that was abandoned, as by `every stop`, has not waited for its whole timeout.
+  const waitedMs = until?.aborted === true ? Math.ceil((result.endNs - result.startNs) / 1e6) : timeoutMs
   return {
     result: cutOff === null ? result : { ...result, note: result.note === undefined ? cutOff : `${cutOff}; ${result.note}` },
-    timeoutMs,
+    timeoutMs: Math.min(timeoutMs, waitedMs),
   }
 }
 
