@@ -97,12 +97,13 @@ export async function invokeOperation(
   // completion.
   const until = Math.max(defaultMs, options.timeoutMs ?? 0) > DEFAULT_OPERATION_TIMEOUT_MS ? scope.signal : undefined
   const client = options.as ?? FIRST_CLIENT
+  const beginNs = run.clock.nowNs()
   const result = await run.operate(client, request, until)
   const timestamp = result.outcome === 'ok' && !READS_AND_BEGIN.includes(operation.f) ? result.facts?.timestamp : undefined
   if (timestamp !== undefined) session.commitTimestamps.set(client, timestamp).set(null, timestamp)
   const cutOff = isOutageCode(result.code) ? describeCutOff(run, client, via) : null
   // An operation that was abandoned, as by `every stop`, has not waited for its whole timeout.
-  const waitedMs = until?.aborted === true ? Math.ceil((result.endNs - result.startNs) / 1e6) : timeoutMs
+  const waitedMs = until?.aborted === true ? Math.ceil((run.clock.nowNs() - beginNs) / 1e6) : timeoutMs
   return {
     result: cutOff === null ? result : { ...result, note: result.note === undefined ? cutOff : `${cutOff}; ${result.note}` },
     timeoutMs: Math.min(timeoutMs, waitedMs),
