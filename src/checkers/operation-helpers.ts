@@ -103,7 +103,7 @@ export function witnessOf(operations: readonly (HistoryOperation | null | undefi
 }
 
 /** A verdict without its counts. */
-export type Judgement = Pick<Verdict, 'verdict' | 'why' | 'witness'>
+export type Judgement = Pick<Verdict, 'verdict' | 'kind' | 'why' | 'witness'>
 
 export const valid = (why: string): Judgement => ({ verdict: 'valid', why, witness: [] })
 export const undecided = (why: string): Judgement => ({ verdict: 'unknown', why, witness: [] })

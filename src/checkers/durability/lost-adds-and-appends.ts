@@ -1,7 +1,7 @@
 import Big from 'big.js'
 import { parseDecimal } from '../../util/decimal.ts'
 import { plural } from '../../util/plural.ts'
-import { describeOperation, describeResult, operationTimeFormatter, timeOf, withViolationTitle } from '../explain/violation-phrases.ts'
+import { describeOperation, describeResult, operationTimeFormatter, timeOf, titledViolation } from '../explain/violation-phrases.ts'
 import type { KeyViolation, KvOperation } from '../linearizability/register-model.ts'
 
 type Steps = readonly KvOperation[]
@@ -21,7 +21,7 @@ export function findLostAppend(key: string, writes: Steps, steps: Steps, last: K
     const why =
       `${describeOperation(lost.operation)} was confirmed at ${at(lost.operation)} and nothing replaced the value since, but ${describeResult(last)} at ` +
       `${at(last.operation)}, without it`
-    return { why: withViolationTitle('lost', key, why), witness: [lost, last] }
+    return { ...titledViolation('lost', key, why), witness: [lost, last] }
   }
   return null
 }
@@ -48,5 +48,5 @@ export function findLostAdds(key: string, writes: Steps, steps: Steps, last: KvO
   if (signs === 1 ? finalValue.gte(sum) : finalValue.lte(sum)) return null
   const latest = counted.at(-1)
   const why = `${plural(counted.length, 'confirmed add makes', 'confirmed adds make')} ${sum.toFixed()}, but ${describeResult(last)} at ${timeOf(last.operation)}, after all these adds`
-  return { why: withViolationTitle('lost', key, why), witness: latest === undefined ? [last] : [latest, last] }
+  return { ...titledViolation('lost', key, why), witness: latest === undefined ? [last] : [latest, last] }
 }

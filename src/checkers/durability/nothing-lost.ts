@@ -3,7 +3,7 @@ import { plural } from '../../util/plural.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { explainDuplicateWrite } from '../explain/duplicate-writes.ts'
 import { describeUnreadKeys } from '../explain/value-format.ts'
-import { describeLostWrite, describeResult, timeOf, withViolationTitle } from '../explain/violation-phrases.ts'
+import { describeLostWrite, describeResult, timeOf, titledViolation } from '../explain/violation-phrases.ts'
 import {
   BUILT_IN_KV,
   eventsOfSteps,
@@ -48,7 +48,8 @@ function checkNothingLost(history: readonly HistoryEvent[], _limits: CheckLimits
         const why = `${loss.why}${explainDuplicateWrite(loss.witness, stepOperations)}`
         // The witness of a value that nobody wrote has no write.
         const isMissed = loss.witness.some(isMutation)
-        return { verdict: 'invalid', why, witness: eventsOfSteps(loss.witness), key, ...(isMissed && { missed: true }), ...counts }
+        const witness = eventsOfSteps(loss.witness)
+        return { verdict: 'invalid', kind: loss.kind, why, witness, key, ...(isMissed && { missed: true }), ...counts }
       }
     }
     if (writes.some(({ end }) => last === null || end > last.begin)) unread.push(key)
@@ -79,7 +80,7 @@ function findLostWrite(key: string, writes: readonly KvOperation[], steps: reado
     // twice.
     if (steps.some(({ step }) => step.kind === 'change')) return null
     const why = `${describeResult(last)} at ${timeOf(last.operation)}, but nobody ever wrote it`
-    return { why: withViolationTitle('nobody', key, why), witness: [last] }
+    return { ...titledViolation('nobody', key, why), witness: [last] }
   }
   const lost = writes
     .filter(({ begin, end }) => begin > latestEnd && end < last.begin)
@@ -88,7 +89,7 @@ function findLostWrite(key: string, writes: readonly KvOperation[], steps: reado
   const source = producers.find(({ end }) => end === latestEnd)
   const read = firstReadMissing(lost, steps, last)
   return {
-    why: withViolationTitle('lost', key, describeLostWrite(lost.operation, read, read !== last)),
+    ...titledViolation('lost', key, describeLostWrite(lost.operation, read, read !== last)),
     witness: [...(source === undefined ? [] : [source]), lost, read],
   }
 }

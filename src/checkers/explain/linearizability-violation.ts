@@ -21,7 +21,7 @@ import {
   describeResult,
   operationTimeFormatter,
   timeOf,
-  withViolationTitle,
+  titledViolation,
 } from './violation-phrases.ts'
 
 /** The budget for finding an explanation. If it runs out, the explanation is less specific but still true. */
@@ -66,9 +66,9 @@ export function explainNonLinearizable(key: string, table: StepTable, all: Rows,
     isLinearizable: (rows) => check(rows).verdict === 'valid',
     evidence: () => evidence(context, check),
   }
-  const { why, witness } = explainLast(context)
+  const { witness, ...explanation } = explainLast(context)
   // An `info` event may come after the impossible result, so an operation with unknown outcome is shown without it.
-  return { why, witness: [...new Set(witness)].map((row) => table.describe(table.isOpen(row) ? table.withoutAnswer(row) : row)) }
+  return { ...explanation, witness: [...new Set(witness)].map((row) => table.describe(table.isOpen(row) ? table.withoutAnswer(row) : row)) }
 }
 
 function explainLast(context: ViolationContext): Explanation {
@@ -114,12 +114,12 @@ function explainFailedWriteObserved({ key, table, last, others, evidence }: Viol
   const readerRow = others.find((row) => table.required(row) === value && table.end(row) < writtenFrom)
   if (readerRow === undefined) {
     const why = `${describeOperation(failed)} was refused at ${timeOf(failed)}, but earlier answers show that it took effect`
-    return { why: withViolationTitle('refused', key, why), witness: [...evidence(), last] }
+    return { ...titledViolation('refused', key, why), witness: [...evidence(), last] }
   }
   const reader = table.describe(readerRow)
   const at = operationTimeFormatter([reader.operation, failed])
   const why = `${describeResult(reader)} at ${at(reader.operation)}, but ${describeOperation(failed)} was refused at ${at(failed)}, and nobody else had written it`
-  return { why: withViolationTitle('refused', key, why), witness: [readerRow, last] }
+  return { ...titledViolation('refused', key, why), witness: [readerRow, last] }
 }
 
 function explainSpuriousCasFailure({ key, table, last, evidence }: ViolationContext): Explanation | null {
@@ -131,7 +131,7 @@ function explainSpuriousCasFailure({ key, table, last, evidence }: ViolationCont
       ? `although it found ${formatHistoryValue(value[0])}, as expected`
       : `although the key held ${formatHistoryValue(value[0])}`
   const why = `${describeOperation(operation)} was refused at ${timeOf(operation)}, ${although}`
-  return { why: withViolationTitle('wrong', key, why), witness: evidence() }
+  return { ...titledViolation('wrong', key, why), witness: evidence() }
 }
 
 function explainSiblingRead({ key, table, last }: ViolationContext): Explanation | null {
@@ -139,7 +139,7 @@ function explainSiblingRead({ key, table, last }: ViolationContext): Explanation
   if (read.step.kind !== 'see-many') return null
   const { length } = read.step.values
   const why = `${describeResult(read)} at ${timeOf(read.operation)}: ${length} values at once, but a linearizable key holds only one value`
-  return { why: withViolationTitle('several', key, why), witness: [last] }
+  return { ...titledViolation('several', key, why), witness: [last] }
 }
 
 /**
@@ -168,7 +168,7 @@ function explainDoubleCas(context: ViolationContext): Explanation | null {
       ? ', but both expected an empty key, and only the first can have found it empty'
       : ` from ${formatHistoryValue(table.values.valueAt(from))}, which was written only once`
   const why = `${named.join(' and ')} both succeeded${once}`
-  return { why: withViolationTitle('won', key, why), witness: [...writers, ...pair, last] }
+  return { ...titledViolation('won', key, why), witness: [...writers, ...pair, last] }
 }
 
 /** Returns the row that wrote `value`. If several did, returns one that was acknowledged. */
@@ -192,14 +192,14 @@ function explainPhantomValue({ key, table, all, last }: ViolationContext): Expla
   if (writerRow === undefined) {
     const isOwnValue = read.f === 'cas' && String(writtenValueOf(read)) === value
     const why = `${describeResult(result)} at ${timeOf(read)}, but nobody ever wrote it${isOwnValue ? ', unless this failed cas did' : ''}`
-    return { why: withViolationTitle('nobody', key, why), witness: [last] }
+    return { ...titledViolation('nobody', key, why), witness: [last] }
   }
   const writer = table.operation(writerRow)
   const late = writer.begin > read.end
   const at = operationTimeFormatter(late ? [read, { ...writer, completion: null }] : [read, writer])
   const what = late ? `only began at ${at({ ...writer, completion: null })}` : `had been refused at ${at(writer)}, and nobody else wrote it`
   const why = `${describeResult(result)} at ${at(read)}, but ${describeOperation(writer)} ${what}`
-  return { why: withViolationTitle('nobody', key, why), witness: late ? [last] : [last, writerRow] }
+  return { ...titledViolation('nobody', key, why), witness: late ? [last] : [last, writerRow] }
 }
 
 function explainStaleRead(context: ViolationContext): Explanation | null {
@@ -212,7 +212,7 @@ function explainStaleRead(context: ViolationContext): Explanation | null {
     const by = table.operation(replaced.by)
     const at = operationTimeFormatter([by, read.operation])
     const why = `${describeResult(read)} at ${at(read.operation)}, but ${describeOverwrite(table, value, replaced)} at ${at(by)}`
-    return { why: withViolationTitle('stale', key, why), witness: [...replaced.writers, replaced.by, last] }
+    return { ...titledViolation('stale', key, why), witness: [...replaced.writers, replaced.by, last] }
   }
   // The value may come from a cas with unknown outcome. The read then proves that this cas succeeded, although the key no longer held the
   // value that it expected.
@@ -227,7 +227,7 @@ function explainStaleRead(context: ViolationContext): Explanation | null {
   const why =
     `${describeResult(read)} at ${at(read.operation)}, so ${describeOperation(table.operation(cas))} succeeded, but ` +
     `${describeOverwrite(table, from, before)} at ${at(by)}, before that cas began`
-  return { why: withViolationTitle('stale', key, why), witness: [...before.writers, before.by, cas, last] }
+  return { ...titledViolation('stale', key, why), witness: [...before.writers, before.by, cas, last] }
 }
 
 function describeOverwrite(table: StepTable, value: number, { by }: OverwriteEvidence): string {
@@ -251,7 +251,7 @@ function explainLostOrDuplicated({ key, table, steps, last, others, isLinearizab
     const confirmed = candidate === last ? '' : `, confirmed at ${at(operation)},`
     const why = `${describeResult(result)} at ${at(result.operation)}, as if ${describeOperation(operation)}${confirmed} had ${what}`
     const pair = selectRows(steps, (row) => row === candidate || row === last)
-    return { why: withViolationTitle(kind, key, why), witness: isLinearizable(pair) ? evidence() : [candidate, last] }
+    return { ...titledViolation(kind, key, why), witness: isLinearizable(pair) ? evidence() : [candidate, last] }
   }
   const lost = tried.findLast((candidate) => isLinearizable(selectRows(steps, (row) => row !== candidate)))
   if (lost !== undefined) return violation('lost', lost, 'never happened')
@@ -277,7 +277,7 @@ function explainWrongResult(context: ViolationContext): Explanation {
     correct === undefined
       ? 'no order of the earlier operations gives this result'
       : `${describeRegisterValue(table.values.valueAt(table.after(correct)))} would have been a correct result`
-  return { why: withViolationTitle('wrong', key, `${describeResult(result)} at ${at}, but ${what}`), witness: [...evidence(), last] }
+  return { ...titledViolation('wrong', key, `${describeResult(result)} at ${at}, but ${what}`), witness: [...evidence(), last] }
 }
 
 /** Returns the last MAX_CANDIDATES of the key's distinct values, in the order in which they first occur. */

@@ -1,6 +1,6 @@
 /** Explains a linearizability violation of a mutex in terms of acquire and release. */
 import type { Explanation, Rows, StepTable } from '../linearizability/step-table.ts'
-import { describeOperation, operationTimeFormatter, timeOf, withViolationTitle } from './violation-phrases.ts'
+import { describeOperation, operationTimeFormatter, timeOf, titledViolation } from './violation-phrases.ts'
 
 /** Explains why `last`, the first operation that cannot be linearized, is impossible. Null unless it is a successful acquire or release. */
 export function explainMutexViolation(
@@ -24,9 +24,9 @@ export function explainMutexViolation(
     const why =
       `${describeOperation(earlier)} succeeded at ${at(earlier)} and ${describeOperation(operation)} at ${at(operation)}, ` +
       `with no ${f === 'acquire' ? 'release' : 'acquire'} between them`
-    return { why: withViolationTitle(kind, key, why), witness: [previous, last] }
+    return { ...titledViolation(kind, key, why), witness: [previous, last] }
   }
   const state = f === 'acquire' ? 'held' : 'free'
   const why = `${describeOperation(operation)} succeeded at ${timeOf(operation)}, but the lock was ${state} in every order that fits the other answers`
-  return { why: withViolationTitle(kind, key, why), witness: [...evidence(), last] }
+  return { ...titledViolation(kind, key, why), witness: [...evidence(), last] }
 }

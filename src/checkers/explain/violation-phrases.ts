@@ -101,13 +101,13 @@ const TITLES = {
   order: 'Writes out of order in',
 } as const
 
-export function withViolationTitle(kind: keyof typeof TITLES, key: string, sentence: string): string {
-  const title = TITLES[kind]
-  const noun = kind === 'heldTwice' || kind === 'notHeld' ? 'lock' : 'key'
-  return `${key === '' ? title.slice(0, title.lastIndexOf(' ')) : `${title} ${noun} ${key}`}: ${sentence}`
+export interface TitledViolation {
+  readonly kind: keyof typeof TITLES
+  readonly why: string
 }
 
-export function hasViolationTitle(why: string, kind: keyof typeof TITLES): boolean {
+export function titledViolation(kind: TitledViolation['kind'], key: string, sentence: string): TitledViolation {
   const title = TITLES[kind]
-  return why.startsWith(title.slice(0, title.lastIndexOf(' ')))
+  const noun = kind === 'heldTwice' || kind === 'notHeld' ? 'lock' : 'key'
+  return { kind, why: `${key === '' ? title.slice(0, title.lastIndexOf(' ')) : `${title} ${noun} ${key}`}: ${sentence}` }
 }

@@ -68,9 +68,10 @@ function keyOf(table: StepTable, rows: Rows): string {
   return table.operation(rows[0] as number).key ?? ''
 }
 
-function invalidVerdict(table: StepTable, rows: Rows, result: InvalidKey): Pick<Verdict, 'verdict' | 'why' | 'witness' | 'key'> {
+function invalidVerdict(table: StepTable, rows: Rows, result: InvalidKey): Pick<Verdict, 'verdict' | 'kind' | 'why' | 'witness' | 'key'> {
   const key = keyOf(table, rows)
-  const { why, witness } = explainNonLinearizable(key, table, rows, result) ?? {
+  const { kind, why, witness } = explainNonLinearizable(key, table, rows, result) ?? {
+    kind: 'wrong',
     why: `${key === '' ? '' : `in key ${key}, `}no order of these operations explains their results`,
     witness: [...new Set(result.witness)].map((row) => table.describe(row)),
   }
@@ -78,7 +79,7 @@ function invalidVerdict(table: StepTable, rows: Rows, result: InvalidKey): Pick<
     selectRows(rows, (row) => table.isUnsequenced(row)),
     (row) => table.operation(row),
   )
-  return { verdict: 'invalid', why: `${why}${explainDuplicateWrite(witness, unsequenced)}`, witness: eventsOfSteps(witness), key }
+  return { verdict: 'invalid', kind, why: `${why}${explainDuplicateWrite(witness, unsequenced)}`, witness: eventsOfSteps(witness), key }
 }
 
 function unknownVerdict(

@@ -34,6 +34,7 @@ export interface KvOperation {
 }
 
 export interface KeyViolation {
+  readonly kind: string
   readonly why: string
   readonly witness: readonly KvOperation[]
 }

@@ -10,6 +10,7 @@ import { type KvOperation, type KvSemantics, kvOperationOf, type RegisterStep, s
 export type Rows = Int32Array
 
 export interface Explanation {
+  readonly kind: string
   readonly why: string
   /** The rows that show the violation. A row may occur twice. */
   readonly witness: readonly number[]

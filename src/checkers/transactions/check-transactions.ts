@@ -154,7 +154,7 @@ function verdictOf(table: TransactionTable, models: readonly string[], anomalies
     const broken = models.filter((model) => forbiddenBy([model]).has(type)).join(' or ')
     const name = everydayNameOf(type) === type.replace('-', ' ') ? type : `${type} (${everydayNameOf(type)})`
     const why = `not ${broken}${ordered.findings.byType.has(type) ? assuming : ''}: ${name}: ${explanation}`
-    return { verdict: 'invalid', why, witness, ...counts, ...(cycle !== undefined && { cycle }) }
+    return { verdict: 'invalid', kind: type, why, witness, ...counts, ...(cycle !== undefined && { cycle }) }
   }
   const committed = countOf(OK)
   const gaveUp = committed === 0 ? 'no transaction committed, so there is nothing to check' : ordered.gaveUp

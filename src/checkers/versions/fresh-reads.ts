@@ -3,7 +3,14 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { evidenceOf } from '../evidence.ts'
-import { describeOperation, describeRead, displayTimeOf, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
+import {
+  describeOperation,
+  describeRead,
+  displayTimeOf,
+  operationTimeFormatter,
+  type TitledViolation,
+  titledViolation,
+} from '../explain/violation-phrases.ts'
 import { dataOperations, invalid, undecided, valid } from '../operation-helpers.ts'
 import { withLeftOut } from '../scope.ts'
 import { MissedVersions } from './missed-versions.ts'
@@ -35,7 +42,8 @@ function checkFreshReads(history: readonly HistoryEvent[]): Verdict {
     const version = graph.versions.get(missed?.[0] ?? '')
     if (version === undefined) continue
     const witness = [...new MissedVersions(graph).witnessOf(version.name, read), read.operation]
-    return { ...invalid(explain(graph.key, read, version), witness), key: graph.key, ...counts, evidence }
+    const { kind, why } = explain(graph.key, read, version)
+    return { ...invalid(why, witness), kind, key: graph.key, ...counts, evidence }
   }
   const unclear = reads.filter(({ missed }) => missed === null).length
   const leftOut = unclear === 0 ? [] : [`${plural(unclear, 'get')} returned an unanswered write, which may have replaced a missing one`]
@@ -59,8 +67,8 @@ function judgeReads(graph: VersionGraph): JudgedRead[] {
   })
 }
 
-function explain(key: string, { operation }: VersionRead, { write }: WrittenVersion): string {
+function explain(key: string, { operation }: VersionRead, { write }: WrittenVersion): TitledViolation {
   const at = operationTimeFormatter([operation, write])
   const sentence = `${describeRead(operation)} at ${at(operation)}, without ${describeOperation(write)}, confirmed at ${at(write)}`
-  return withViolationTitle('stale', key, sentence)
+  return titledViolation('stale', key, sentence)
 }

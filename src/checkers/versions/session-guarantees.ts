@@ -7,7 +7,13 @@ import { isFinalRead } from '../../history/final-reads.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { eventsOfOperations, formatCountAndPercent } from '../explain/value-format.ts'
-import { describeOperation, describeRead, operationTimeFormatter, withViolationTitle } from '../explain/violation-phrases.ts'
+import {
+  describeOperation,
+  describeRead,
+  operationTimeFormatter,
+  type TitledViolation,
+  titledViolation,
+} from '../explain/violation-phrases.ts'
 import { linearizabilityChecker } from '../linearizability/checker.ts'
 import { clientOperations } from '../operation-helpers.ts'
 import { type SessionStep, sessionStepsOf } from './client-session-replay.ts'
@@ -21,6 +27,7 @@ type Guarantee = (typeof GUARANTEES)[number]
 interface GuaranteeViolation {
   readonly guarantee: Guarantee
   readonly key: string
+  readonly kind: string
   readonly why: string
   readonly witness: readonly HistoryOperation[]
 }
@@ -63,7 +70,7 @@ function checkWithLineage(history: readonly HistoryEvent[]): Verdict {
   const [first] = report.breaches
   if (first !== undefined) {
     const why = `${first.why}; ${rates(({ broken }) => broken > 0)}`
-    return { verdict: 'invalid', why, witness: eventsOfOperations(first.witness), key: first.key, rows, ...counts }
+    return { verdict: 'invalid', kind: first.kind, why, witness: eventsOfOperations(first.witness), key: first.key, rows, ...counts }
   }
   if ([...report.counts.values()].every(({ judged }) => judged === 0))
     return { verdict: 'unknown', why: 'no client used a key again after reading or writing it', witness: [], ...counts }
@@ -180,9 +187,9 @@ class KeySessionChecker {
   #recordViolation(guarantee: Guarantee, name: string, read: VersionRead, related: readonly HistoryOperation[]): void {
     if (this.#violations.some((violation) => violation.guarantee === guarantee)) return
     const missed = this.#graph.versions.get(name)?.write
-    const why = explainViolation(guarantee, this.#graph.key, read.operation, missed, related[0] ?? null)
+    const explanation = explainViolation(guarantee, this.#graph.key, read.operation, missed, related[0] ?? null)
     const witness = [...this.#missedVersions.witnessOf(name, read), ...related, read.operation]
-    this.#violations.push({ guarantee, key: this.#graph.key, why, witness })
+    this.#violations.push({ guarantee, key: this.#graph.key, ...explanation, witness })
   }
 }
 
@@ -195,17 +202,17 @@ function explainViolation(
   read: HistoryOperation,
   missed: HistoryOperation | undefined,
   other: HistoryOperation | null,
-): string {
+): TitledViolation {
   const at = operationTimeFormatter([read, missed, other].filter((item) => item != null))
   const what = missed === undefined ? 'a write' : describeOperation(missed)
   const now = `${describeRead(read)} at ${at(read)}`
   if (guarantee === 'read-your-writes') {
     const confirmed = missed === undefined ? '' : `, confirmed at ${at(missed)}`
-    return withViolationTitle('own', key, `${now}, without its own write: ${what}${confirmed}`)
+    return titledViolation('own', key, `${now}, without its own write: ${what}${confirmed}`)
   }
   if (guarantee === 'monotonic reads')
-    return withViolationTitle('older', key, `${now}, without ${what}, which it had already read${other === null ? '' : ` at ${at(other)}`}`)
+    return titledViolation('older', key, `${now}, without ${what}, which it had already read${other === null ? '' : ` at ${at(other)}`}`)
   const later = other === null ? 'a write' : describeOperation(other)
   const did = guarantee === 'monotonic writes' ? 'written' : 'read'
-  return withViolationTitle('order', key, `${now}, with ${later}, but without what that client had ${did} before: ${what}`)
+  return titledViolation('order', key, `${now}, with ${later}, but without what that client had ${did} before: ${what}`)
 }

@@ -4,7 +4,7 @@ import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { describeUnreadKeys, eventsOfOperations, formatPercentOf, nameOfOperation } from '../explain/value-format.ts'
-import { describeOperation, describeRead, operationTimeFormatter, timeOf, withViolationTitle } from '../explain/violation-phrases.ts'
+import { describeOperation, describeRead, operationTimeFormatter, timeOf, titledViolation } from '../explain/violation-phrases.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { countKinds, withLeftOut } from '../scope.ts'
 import { MEMBERSHIP_OPERATIONS } from '../subhistory-check.ts'
@@ -34,6 +34,7 @@ export const versionsChecker: Checker = {
 
 interface VersionViolation {
   readonly key: string
+  readonly kind: string
   readonly why: string
   readonly witness: readonly HistoryOperation[]
   readonly missed?: true
@@ -132,7 +133,7 @@ function findLostWrite({ graph, last, lost: [lost] }: WriteOutcomes): VersionVio
   const nothing = read.operation.completion?.value === null ? 'and nobody had deleted it' : 'which had not replaced it'
   const why = `${describeOperation(lost.write)} was confirmed at ${at(lost.write)}, but ${describeRead(read.operation)} at ${at(read.operation)}, ${nothing}${stays}`
   const witness = [...writersOf(graph, read), lost.write, read.operation]
-  return { key: graph.key, why: withViolationTitle('lost', graph.key, why), witness, missed: true }
+  return { key: graph.key, ...titledViolation('lost', graph.key, why), witness, missed: true }
 }
 
 const MAX_LOOKBACK_READS = 200
@@ -158,7 +159,7 @@ function findResurrection({ graph, last, undone: [undone] }: WriteOutcomes): Ver
     `${describeOperation(undone.write)}, confirmed at ${at(undone.write)}, had deleted ${value === undefined ? resurrected : `what ${describeOperation(value)} wrote`}, but ` +
     `${describeRead(last.operation)} at ${at(last.operation)}`
   const witness = [...writersOf(graph, last), ...path, last.operation]
-  return { key: graph.key, why: withViolationTitle('back', graph.key, why), witness, missed: true }
+  return { key: graph.key, ...titledViolation('back', graph.key, why), witness, missed: true }
 }
 
 function findPhantom({ graph, phantoms: [phantom] }: WriteOutcomes, failedWrites: FailedWrites): VersionViolation | null {
@@ -167,7 +168,7 @@ function findPhantom({ graph, phantoms: [phantom] }: WriteOutcomes, failedWrites
   const write = graph.versions.get(name)?.write ?? failedWrites.get(name)
   const why = `${describeRead(read.operation)} at ${timeOf(read.operation)}, but ${describePhantom(kind, name, write)}`
   const witness = write === undefined ? [read.operation] : [write, read.operation]
-  return { key: graph.key, why: withViolationTitle('nobody', graph.key, why), witness }
+  return { key: graph.key, ...titledViolation('nobody', graph.key, why), witness }
 }
 
 function describePhantom(kind: PhantomVersion['why'], name: string, write: HistoryOperation | undefined): string {
@@ -195,7 +196,7 @@ function findFalseSibling(graph: VersionGraph, read: VersionRead): VersionViolat
   if (newer === undefined || older === undefined) return null
   const how = path.some(({ f }) => f === 'del') ? 'had deleted' : 'had replaced'
   const why = `${describeRead(read.operation)} at ${timeOf(read.operation)}, but ${describeOperation(newer)} ${how} what ${describeOperation(older)} wrote`
-  return { key: graph.key, why: withViolationTitle('replaced', graph.key, why), witness: [...path, read.operation] }
+  return { key: graph.key, ...titledViolation('replaced', graph.key, why), witness: [...path, read.operation] }
 }
 
 function writersOf(graph: VersionGraph, read: VersionRead): HistoryOperation[] {

@@ -162,7 +162,7 @@ function findFirst<T>(items: readonly T[], find: (item: T) => Judgement | null):
 }
 
 function broken(rule: string, watch: RecordedWatch, what: string, shown: readonly HistoryOperation[]): Judgement {
-  return invalid(`${rule}: ${describeWatch(watch)} ${what}`, [...new Set(shown)])
+  return { ...invalid(`${rule}: ${describeWatch(watch)} ${what}`, [...new Set(shown)]), kind: rule }
 }
 
 function idOf({ revision, key }: Pick<WatchEvent, 'revision' | 'key'>): string {

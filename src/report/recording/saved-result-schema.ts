@@ -69,6 +69,7 @@ const verdictFields = {
   operations: number,
   open: number,
   evidence: optional(fields<Evidence>({ observations: number, lastNs: (value) => value === null || number(value) })),
+  kind: optional(text),
   notJudged: optional(text),
   missed: optional(boolean),
   lostValue: optional((value) => text(value) || number(value)),

@@ -64,7 +64,8 @@ function judge(
   const neverSent = gaps.byName.get('never-sent')?.examples[0]
   if (neverSent !== undefined) return { verdict: 'unknown', why: `${neverSent.why}, so the logs cannot be judged`, ...summary }
   const [worst] = found
-  if (worst !== undefined) return { verdict: 'invalid', ...evidenceOf(worst.first), why: `${worst.name}: ${worst.first.why}`, ...summary }
+  if (worst !== undefined)
+    return { verdict: 'invalid', kind: worst.name, ...evidenceOf(worst.first), why: `${worst.name}: ${worst.first.why}`, ...summary }
   const [unpolled] = undecided
   if (unpolled !== undefined)
     return { verdict: 'unknown', why: `${describeEntry(unpolled)} has not been polled yet: poll it, then check again` }

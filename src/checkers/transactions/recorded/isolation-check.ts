@@ -55,7 +55,7 @@ export function checkIsolation(
   if (worst !== undefined) {
     const { type, summary, witness, cycle } = worst
     const broken = models.filter((model) => forbiddenBy([model]).has(type)).join(' or ')
-    return conclude({ verdict: 'invalid', why: `not ${broken}: ${summary}`, witness, ...(cycle !== undefined && { cycle }) })
+    return conclude({ verdict: 'invalid', kind: type, why: `not ${broken}: ${summary}`, witness, ...(cycle !== undefined && { cycle }) })
   }
   // A wrong sum proves a lost update or a read skew, even if the history does not tell which versions the transfers read.
   const totals = forbidden.has('G-single-item') ? judgeTotals(onKeys, deadlineMs) : null

@@ -195,7 +195,7 @@ async function judgeInvariants({ sceneTracker, clock }: Run): Promise<TimedVerdi
   const verdict: Verdict =
     broken === undefined
       ? { verdict: held > 0 ? 'valid' : 'unknown', why: summary, ...counts }
-      : { verdict: 'invalid', why: `${broken.name}: ${broken.why}`, ...counts }
+      : { verdict: 'invalid', kind: broken.name, why: `${broken.name}: ${broken.why}`, ...counts }
   return { atNs: clock.nowNs(), verdict: withLeftOut(verdict, skipped) }
 }
 

@@ -1,7 +1,7 @@
 /** Names the setting or deliberate bug that explains a violation. The mode judges its own settings; those of all modes are judged here. */
 import type { Verdict } from '../../../checkers/checker.ts'
 import { unsequencedSendsOf } from '../../../checkers/explain/duplicate-writes.ts'
-import { describeOperation, hasViolationTitle } from '../../../checkers/explain/violation-phrases.ts'
+import { describeOperation } from '../../../checkers/explain/violation-phrases.ts'
 import { forbiddenBy } from '../../../checkers/transactions/consistency-models.ts'
 import type { FaultEvent } from '../../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../../history/operation-pairing.ts'
@@ -69,8 +69,8 @@ function blameBug(check: string, { options: { mode, bug } }: CheckedRun, mustBeC
   return isCaught || (isPromised && !mustBeCaught) ? { name: `--bug ${bug}`, effect } : null
 }
 
-function isMissedWrite({ missed, why }: Verdict): boolean {
-  return missed === true || (['stale', 'lost', 'own', 'won'] as const).some((kind) => hasViolationTitle(why, kind))
+function isMissedWrite({ missed, kind = '' }: Verdict): boolean {
+  return missed === true || ['stale', 'lost', 'own', 'won'].includes(kind)
 }
 
 function findMissedWrite(verdict: Verdict, check: string, operations: readonly HistoryOperation[], run: CheckedRun): MissedWrite | null {
