@@ -124,6 +124,8 @@ export type SampleEvent =
       readonly seed: number
       readonly bug: string
       readonly settings?: Readonly<Record<string, string>>
+      /** The names of the settings that have a mask in place of a value. Only runs of external programs have it, since 0.5.0. */
+      readonly maskedSettings?: readonly string[]
       readonly tolerates: number | null
       readonly banner?: ModeBanner
       /** The operations that the mode's clients support. Absent in older recordings. */

@@ -58,7 +58,7 @@ export class Host implements ServerHost {
     this.nodes = initialNodeIds(mode, nodes, settings)
     this.helpers = (mode.topology?.helpers?.(settings) ?? []).filter((id) => !isAppCopy(id))
     this.settings = settings
-    this.secrets = new Secrets(this.password, loginSecretsOf(settings), new Credentials(process.env, { mode, settings }).values)
+    this.secrets = new Secrets(this.password, loginSecretsOf(settings), new Credentials(process.env, { mode, settings }).index)
     this.runId = runId
     for (const id of this.members) this.#firstSpawns.set(id, deferred())
     setMaxListeners(0, this.#ending.signal)

@@ -50,6 +50,7 @@ import { MembershipClient } from './membership/membership-client.ts'
 import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './recording/event-emitters.ts'
 import { EventStream } from './recording/event-stream.ts'
 import { HistoryLog } from './recording/history-log.ts'
+import { saveMaskedSettings } from './recording/masked-settings.ts'
 import { type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
 import { RunTimeline } from './recording/run-timeline.ts'
 import { SceneTracker } from './recording/view-model-tracker.ts'
@@ -375,7 +376,9 @@ export class Run implements RunPort {
     if (this.mode.driver === undefined) this.#closers.push(pauseWhileSuspended(this.clock))
     const components = await openRunComponents(this.#context(), this.#closers, signal)
     this.#components = components
-    this.events.emit('started', undefined, startedFields(this.options, components.cluster, components.health))
+    const masked = this.credentials.maskedAmong(this.options.settings)
+    saveMaskedSettings(this.folder.path, masked)
+    this.events.emit('started', undefined, startedFields(this.options, components.cluster, components.health, Object.keys(masked)))
     this.#closers.push(this.sceneTracker.startSampling(this, components.watch))
     if (this.options.speed !== undefined) await this.setSpeed(this.options.speed)
     if (!this.mode.operations.includes('get') && this.mode.data?.http === undefined) await this.#announceAddresses()

@@ -1,5 +1,7 @@
 /** Finds the passwords, keys and tokens in what a user has written: settings, service files, commands and environment variables. */
-import { percentDecoded } from '../../util/secrets.ts'
+import { attempt } from '../../util/attempt.ts'
+import { schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
+import { percentDecoded } from '../../util/masking/unescaped-text.ts'
 import type { Settings } from '../mode.ts'
 import { membersOf, parseJson } from './json-path.ts'
 
@@ -14,8 +16,15 @@ const FIELD = new RegExp(String.raw`(?<![\w%[\]-])([\w%[\]-]+)\\?["']?\s*[:=]\s*
 const OPTION = new RegExp(String.raw`(?<!\S)--?([\w-]+)\s+(?!-)${VALUE}`, 'g')
 /** A line of a configuration file, such as Redis's `requirepass hunter2`. */
 const DIRECTIVE = new RegExp(String.raw`^[ \t]*([\w.-]+)[ \t]+${VALUE}[ \t;\r]*$`, 'gm')
-/** A password after a user's name, in a URL or in curl's option, or a token in place of both. */
-const USER_AND_PASSWORD = /:\/\/[^\s:/@]*:([^\s/]+)@|(?:-u|--user)\s+["']?[^\s:]+:([^\s"']+)|:\/\/([^\s:/@]{16,})@/g
+const CURL_USER = /(?:-u|--user)\s+["']?[^\s:]+:([^\s"']+)/g
+/** A URL without its scheme, up to its last `@`. What follows may have placeholders or several hosts, which `URL` refuses. */
+const URL_WITH_USER = /:\/\/(?:(?!:\/\/)[^\s"])+@/g
+/** The user and password of an address without a scheme, such as MySQL's `user:password@tcp(host)/db`. */
+const BARE_USER = /(?<![^\s"'=,])[\w.@-]+:(?!\/\/)([^\s"]+)@/g
+/** A longer user's name without a password is taken for a token. */
+const MAX_USER_LENGTH = 15
+/** A shorter item of a list or pair, such as the user in `admin:password`, is no secret by itself. */
+const MIN_ITEM_LENGTH = 6
 const SCHEME = /^(?:Basic|Bearer|Token) +/i
 /** A placeholder or a variable only names a secret. */
 const NO_SECRET = /^(\{[\w.]+\}|\$\{?\w+\}?|\{[\w.]*|\$\{\w*|true|false|null|none|Basic|Bearer|Token)$/i
@@ -47,7 +56,13 @@ export function secretsIn(key: string, value: unknown, isCredential: IsCredentia
 function secretsOfVariable(name: string, text: string, isCredential: IsCredential): string[] {
   const value = text.replace(SCHEME, '')
   const isWhole = isCredential(name, value) && !/\{[\w.]+\}/.test(value) && !NO_SECRET.test(value)
-  return [...(isWhole ? [value] : []), ...secretsOfText(text, isCredential)]
+  return [...(isWhole ? [value, ...itemsOf(value)] : []), ...secretsOfText(text, isCredential)]
+}
+
+/** A program may print one key of a list, or the password of a pair. */
+function itemsOf(value: string): string[] {
+  if (value.includes('://') || parseJson(value) !== undefined) return []
+  return value.split(/\s*[,;:]\s*/).filter(({ length }) => length >= MIN_ITEM_LENGTH)
 }
 
 function secretsOfText(text: string, isCredential: IsCredential): string[] {
@@ -57,7 +72,17 @@ function secretsOfText(text: string, isCredential: IsCredential): string[] {
   const fields = [...ofForm, ...matches.map(([, name, ...values]) => [name, values.find(Boolean)])]
   const written = fields.flatMap(([name = '', value]) => (value && isCredential(name, value) ? [value] : []))
   const decoded = written.map((value) => (isForm ? percentDecoded(value.replaceAll('+', ' ')) : String(parseJson(`"${value}"`) ?? value)))
-  const afterScheme = [...text.matchAll(/authorization: *\w+ +([^\s"']+)/gi), ...text.matchAll(USER_AND_PASSWORD)]
-  const found = [...written, ...decoded, ...afterScheme.map(([, ...values]) => values.find(Boolean) ?? '')]
+  const afterScheme = schemeCredentialsIn(text).map(({ start, end }) => text.slice(start, end))
+  const afterName = [/authorization: *\w+ +([^\s"']+)/gi, CURL_USER, BARE_USER].flatMap((pattern) => [...text.matchAll(pattern)])
+  const ofUrls = (text.match(URL_WITH_USER) ?? []).flatMap(secretsOfUrl)
+  const found = [...written, ...decoded, ...afterScheme, ...afterName.map(([, value = '']) => value), ...ofUrls]
   return found.filter((secret) => !NO_SECRET.test(secret))
+}
+
+function secretsOfUrl(upToHost: string): string[] {
+  const url = attempt(() => new URL(`scheme${upToHost}host`))
+  // A password with a raw `/` or `#` makes no valid URL, but some clients accept it.
+  if (url === undefined) return /^:\/\/[^:]*:(.+)@$/.exec(upToHost)?.slice(1) ?? []
+  const secret = url.password === '' && url.username.length > MAX_USER_LENGTH ? url.username : url.password
+  return secret === '' ? [] : [percentDecoded(secret)]
 }

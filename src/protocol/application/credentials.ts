@@ -2,10 +2,12 @@
  * The credentials that the user has given to a run of external programs. Whatever leaves the run as an event, a result or a report passes
  * `mask`. The programs themselves, and the comparison of a lab's answers, get the real values.
  */
-import { patternOf, SECRET_MASK } from '../../util/secrets.ts'
+import { schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
+import { SecretIndex, withMasks } from '../../util/masking/secret-index.ts'
 import type { Mode, Settings } from '../mode.ts'
 import { CREDENTIAL_NAME, loginSecretsOf, secretsIn } from './credential-search.ts'
 import { isRecord, parseJson } from './json-path.ts'
+import { isTokenLike, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
@@ -16,41 +18,51 @@ const DESCRIBING_NAME = /(?:^|[_-])(?:files?|path|dir|sock|prefix|suffix|mode|ty
 const SYSTEM_VARIABLE = /^(?:OLD)?PWD$|^(?:XDG|DBUS|DESKTOP|npm_package)_|^SPLITBRAIN_SECRETS$/
 /** In a store's tool or request, a short `key` is that of a record. */
 const MIN_BARE_KEY_LENGTH = 16
-/** A secret such as `postgres` or `1234` also occurs in the lab's own text. */
+/** A secret such as `postgres` or `1234` also occurs in other texts, so it is masked only behind a name. */
 const ORDINARY_WORD = /^(?:[a-z]{1,11}|\d{1,11}|.{1,5})$/s
 /** The fields that programs read as codes and paths. */
-const CODE_FIELDS = new Set(['type', 'name', 'mode', 'status', 'verdict', 'code', 'node', 'seed', 'file', 'folder', 'earlier'])
+const CODE_FIELDS = new Set([
+  'type',
+  'name',
+  'mode',
+  'status',
+  'verdict',
+  'code',
+  'node',
+  'seed',
+  'file',
+  'folder',
+  'earlier',
+  'maskedSettings',
+])
 /** The commands that hand text to a program. */
 const PROGRAM_COMMAND = /\b(?:exec|reset) /
 
+/** What may stand between a name and its value: in a command, JSON, YAML or a line of a log. */
+const SEPARATOR = String.raw`(?: is)?[\s\\"':=,+>|-]{1,40}$`
+
 export class Credentials {
-  readonly #values = new Set<string>()
+  readonly index = new SecretIndex()
   /** The further names that the user has listed, in lower case. */
   readonly #names: readonly string[]
+  /** Matches a text that ends in a credential's name, or in a user's name before a password. */
+  readonly #label: RegExp
   readonly #isEnabled: boolean
-  #pattern: RegExp | null = null
 
   /** `run` is absent for a text that belongs to no run. A mode of our own starts no program that could use a credential. */
   constructor(inherited: Variables, run?: { readonly mode: Mode; readonly settings: Settings }) {
     this.#isEnabled = run === undefined || run.mode.driver !== undefined
     this.#names = (inherited.SPLITBRAIN_SECRETS ?? '').toLowerCase().match(/[\w.-]+/g) ?? []
+    const names = [SECRET_NAME.source, ...this.#names].join('|')
+    const afterUser = String.raw`(?:://|-u |--user )[^\s:/]{0,80}:$`
+    this.#label = new RegExp(String.raw`(?:${names})[\w%\]-]{0,40}(?: is)?[\s\\"':=]{1,8}$|${afterUser}`, 'i')
     if (!this.#isEnabled) return
-    // Of other inherited variables only URLs and connection strings are searched, since a commit message may read like `session: timeout`.
-    for (const [name, value = ''] of Object.entries(inherited))
-      if (this.#isCredential(name, value) && !SYSTEM_VARIABLE.test(name)) this.#search('env', { [name]: value })
-      else for (const text of value.match(/^[\w ]+=[^;\n]*;.*|:\/\/\S+/g) ?? []) this.#search('text', text)
+    this.#search('env', Object.fromEntries(Object.entries(inherited).filter(([name]) => !SYSTEM_VARIABLE.test(name))))
     if (run === undefined) return
     const { mode, settings } = run
     this.#add(loginSecretsOf(settings))
-    for (const [name, text] of Object.entries(settings))
-      if (name === 'app-env')
-        this.#search('env', parseJson(text) ?? Object.fromEntries(text.split(/\s+/).map((pair) => pair.split(/=(.*)/))))
-      else if (name.startsWith('app')) this.#search(name, parseJson(text) ?? text)
+    for (const [name, text] of Object.entries(settings)) if (name.startsWith('app')) this.#addFromSetting(name, text)
     if (mode.driver === 'service') this.#search('service', parseJson(mode.source?.compiled ?? ''))
-  }
-
-  get values(): readonly string[] {
-    return [...this.#values]
   }
 
   addFrom(text: string): void {
@@ -63,7 +75,35 @@ export class Credentials {
 
   /** Returns a text, or a copy of plain data, without the credentials. */
   mask<Data>(data: Data): Data {
-    return this.#pattern === null ? data : (masked(data, this.#pattern) as Data)
+    if (!this.#isEnabled) return data
+    return masked(data, (text) => withMasks(text, [...this.index.spansIn(text), ...schemeCredentialsIn(text)])) as Data
+  }
+
+  /** Returns those of the settings that `mask` changes, with their real values. */
+  maskedAmong(settings: Settings): Settings {
+    const shown = this.mask(settings)
+    return Object.fromEntries(Object.entries(settings).filter(([name, value]) => shown[name] !== value))
+  }
+
+  #addFromSetting(name: string, text: string): void {
+    if (name === 'app-env') {
+      const variables = parseJson(text) ?? Object.fromEntries(text.split(/\s+/).map((pair) => pair.split(/=(.*)/)))
+      this.#search('env', variables)
+      this.#withhold(withheldVariables(variables))
+      return
+    }
+    this.#search(name, parseJson(text) ?? text)
+    if (name === 'app-setup') this.#withhold(withheldArguments(text))
+    // The command that starts the application says what was tested, so it loses only what reads like a key.
+    if (name === 'app') this.#withhold(withheldArguments(text).filter(({ value }) => isTokenLike(value)))
+  }
+
+  #withhold(values: readonly WithheldValue[]): void {
+    for (const { name, value } of values) {
+      // A long word, such as a quoted script, is known by its end.
+      const escapedName = name.slice(-40).replace(/\W/g, '\\$&')
+      this.index.add(value, isTokenLike(value) ? undefined : new RegExp(escapedName + SEPARATOR))
+    }
   }
 
   #search(key: string, value: unknown): void {
@@ -76,14 +116,7 @@ export class Credentials {
   }
 
   #add(found: readonly string[]): void {
-    const { size } = this.#values
-    for (const value of found) this.#values.add(value)
-    if (this.#values.size === size) return
-    const [words, others] = [true, false].map((isWord) => patternOf(this.values.filter((value) => ORDINARY_WORD.test(value) === isWord)))
-    const names = [SECRET_NAME.source, ...this.#names].join('|')
-    // An ordinary word is masked only behind a credential's name, or a user's name.
-    const label = String.raw`(?:${names})[\w%\]-]{0,40}[\s\\"':=]{1,8}|(?:://|-u |--user )[^\s:/]{0,80}:`
-    this.#pattern = new RegExp(`${others}|(?=${words})(?<=${label})(?:${words})`, 'gi')
+    for (const value of found) this.index.add(value, ORDINARY_WORD.test(value) ? this.#label : undefined)
   }
 }
 
@@ -95,9 +128,9 @@ export function maskedError(message: string, inherited: Variables): string {
   return credentials.mask(message)
 }
 
-function masked(data: unknown, pattern: RegExp): unknown {
-  if (typeof data === 'string') return data.replace(pattern, SECRET_MASK)
-  if (Array.isArray(data)) return data.map((item) => masked(item, pattern))
+function masked(data: unknown, maskText: (text: string) => string): unknown {
+  if (typeof data === 'string') return maskText(data)
+  if (Array.isArray(data)) return data.map((item) => masked(item, maskText))
   if (!isRecord(data) || Object.getPrototypeOf(data) !== Object.prototype) return data
-  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, CODE_FIELDS.has(key) ? value : masked(value, pattern)]))
+  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, CODE_FIELDS.has(key) ? value : masked(value, maskText)]))
 }

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Credentials } from '../../../src/protocol/application/credentials.ts'
 import { shellQuote } from '../../../src/util/io/command-hint.ts'
+import { Secrets } from '../../../src/util/secrets.ts'
 
 const of = (settings, inherited = {}, mode = { driver: 'redis' }) => new Credentials(inherited, { mode, settings })
 
@@ -38,12 +39,12 @@ it('leaves codes and paths as they are', () => {
 })
 
 it('takes no description of a credential for one', () => {
-  const inherited = { PWD: '/home/me/shop', TOKEN_FILE: '/run/token-1', SSH_AUTH_SOCK: '/tmp/agent.1', MESSAGE: 'session: time-out' }
+  const inherited = { PWD: '/home/me/shop', TOKEN_FILE: '/run/token-1', SSH_AUTH_SOCK: '/tmp/agent.1' }
   const settings = {
-    'app-env': 'KEY_PREFIX=orders-1 DB_PASSWORD={password} USE_AUTH=true',
+    'app-env': 'KEY_PREFIX=orders DB_PASSWORD={password} USE_AUTH=true',
     'app-write': JSON.stringify({ request: 'PUT /{id}?key=city-1', headers: { 'Idempotency-Key': 'order-{id}' } }),
   }
-  expect(of(settings, inherited).values).toEqual([])
+  expect(of(settings, inherited).mask([settings, inherited])).toEqual([settings, inherited])
 })
 
 it('masks the names that the user lists', () => {
@@ -83,4 +84,53 @@ it('masks any value of a variable, however it is quoted', () => {
       expect(of({ 'app-env': env }).mask(texts).join()).not.toContain('hush')
     }),
   )
+})
+
+const logOf = (env, inherited, line) => new Secrets(null, [], of({ 'app-env': JSON.stringify(env) }, inherited).index).mask(line)
+
+it.each([
+  'smtp://shop@example.com:hush-41@mail.example.com:587',
+  'mongodb://shop:hush-41@a:1,b:2/shop',
+  'redis://a:hush-40@a:1,redis://b:hush-41@b:1',
+  'postgres://shop:hush-41/#@db/shop',
+  'shop:hush-41@tcp(db.example.com:3306)/shop',
+  'host=db user=shop password=hush-41',
+  '{"db": {"password":"hush-41"}}',
+  'Basic hush-41',
+])('finds the credential of %s, written or inherited', (value) => {
+  const line = `got ${value.match(/hush-41[^@"]*/)[0]} here`
+  expect([logOf({ CONFIG: value }, {}, line), logOf({}, { CONFIG: value }, line)]).toEqual(['got SECRET here', 'got SECRET here'])
+})
+
+it.each([
+  ['Authorization: Basic hush', 'Authorization: Basic SECRET'],
+  ['sent Bearer aHVzaA==, then', 'sent Bearer SECRET, then'],
+  ["{ PAYMENT_API_KEY: 'hush 1' }", "{ PAYMENT_API_KEY: 'SECRET' }"],
+  ['connect amqp://shop:hush@queue failed', 'connect amqp://shop:SECRET@queue failed'],
+  ['accepted hush-two', 'accepted SECRET'],
+  ['QUEUE_KEY is orders', 'QUEUE_KEY is SECRET'],
+  ['serving /orders on localhost; database ready'],
+  ['Basic authentication failed: Bearer token expired. KeyError: REDIS_URL'],
+])('masks the line %s of a log', (line, masked = line) => {
+  const env = { SESSION_DRIVER: 'database', QUEUE_KEY: 'orders', PASSPORT_STRATEGY: 'local', API_KEYS: 'hush-one,hush-two' }
+  expect(logOf(env, {}, line)).toBe(masked)
+})
+
+it.each([
+  ['app-env', 'POOL=5 MODE=test WAIT=2.5s DB={url} LICENCE=AB-12-34', 'POOL=5 MODE=test WAIT=2.5s DB={url} LICENCE=SECRET'],
+  ['app-env', '{"JWT_SECRET":"{password}","ODD":"a \\"bb\\" c"}', '{"JWT_SECRET":"{password}","ODD":"SECRET"}'],
+  ['app-setup', 'npx prisma db:migrate && node seed.js --rows 50', 'npx prisma db:migrate && node seed.js --rows 50'],
+  ['app-setup', 'redis-cli -a hush AUTH hushed; mysql -phush -e "grant all"', 'redis-cli -a SECRET AUTH SECRET mysql SECRET -e "SECRET"'],
+  ['app-setup', '["redis-cli","-a","hush"]', '["redis-cli","-a","SECRET"]'],
+  ['app', 'node server.js -m fast -k Zq8vTr41xKp9', 'node server.js -m fast -k SECRET'],
+])('quotes only the harmless values of %s: %s', (name, value, shown) => {
+  const credentials = of({ [name]: value })
+  expect(credentials.mask(value)).toBe(shown)
+  expect(credentials.maskedAmong({ [name]: value })).toEqual(shown === value ? {} : { [name]: value })
+})
+
+it('masks a very long secret, and what a log has kept of it', () => {
+  const key = Array.from({ length: 8_000 }, (_, at) => `k${at}`).join('')
+  const masked = of({}, { KEYSTORE_B64: key }).mask([`a ${key} b`, key.slice(5_000, 9_000)])
+  expect([masked[0], masked[1].length < 60]).toEqual(['a SECRET b', true])
 })

@@ -46,7 +46,12 @@ export function emitClusterEvent(
 }
 
 /** Returns the fields of the `started` event, from which the UI's view model is initialized. */
-export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'start'>, { observed }: Pick<HealthMonitor, 'observed'>) {
+export function startedFields(
+  options: RunOptions,
+  { start }: Pick<Cluster, 'start'>,
+  { observed }: Pick<HealthMonitor, 'observed'>,
+  maskedSettings: readonly string[],
+) {
   const { mode, nodes, seed, settings, bug, bugNodes, sync } = options
   const { boundMs, readyMs } = start
   const { display: { banner } = {}, topology: { leaderLabels } = {} } = mode
@@ -68,7 +73,7 @@ export function startedFields(options: RunOptions, { start }: Pick<Cluster, 'sta
     ...(mode.display?.messageLabels && { messageLabels: [...mode.display.messageLabels] }),
     ...(mode.display?.probeMessages && { probeMessages: mode.display.probeMessages }),
     ...(mode.faults?.refused && { refusedFaults: Object.keys(mode.faults?.refused) }),
-    ...(mode.driver !== undefined && { driver: mode.driver }),
+    ...(mode.driver !== undefined && { driver: mode.driver, maskedSettings }),
     ...(simulation !== null && { timing: simulation.timing }),
     ...(mode.source && { source: mode.source.path }),
   }

@@ -7,7 +7,7 @@ import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const INHERITED = { CI_DEPLOY_TOKEN: 'hush-inherited', MIRROR: 'http://ci:hush-mirror@127.0.0.1:1', SPLITBRAIN_SECRETS: 'LICENCE' }
 /** The files that docs/guides/ci.md calls raw. */
-const RAW = /\/nodes\/\w+\.log$|\/client\.log$|\/data\/|\/failed\.json$|\.splitbrain\/chaos\//
+const RAW = /\/nodes\/\w+\.log$|\/client\.log$|\/data\/|\/(?:failed|masked-settings)\.json$|\.splitbrain\/chaos\//
 
 async function run(args, commands = []) {
   const dir = freshFolder()
@@ -50,8 +50,9 @@ describe.runIf(process.platform === 'linux')('secrets', () => {
     expect(JSON.parse(settings['app-env'])).toMatchObject({
       POOL: 'visible-5',
       DB_PASSWORD: 'SECRET',
-      CACHE: 'redis://:SECRET@127.0.0.1:1',
+      CACHE: 'SECRET',
     })
+    expect(settings['app-setup']).toBe('true redis-cli -a SECRET')
     expect(reproduce).toContain('PAYMENT_SECRET=SECRET')
   })
 

@@ -2,7 +2,7 @@
 import type { Selector } from '../../../../protocol/application/answer-statements.ts'
 import { parseJson, select } from '../../../../protocol/application/json-path.ts'
 import type { ValueSource } from '../../../../protocol/application/login-steps.ts'
-import { percentDecoded } from '../../../../util/secrets.ts'
+import { percentDecoded } from '../../../../util/masking/unescaped-text.ts'
 import type { HttpAnswer } from '../exchange.ts'
 import type { CookieJar } from './cookie-jar.ts'
 

@@ -1,0 +1,83 @@
+/**
+ * Finds the values of an application's variables and commands that results leave out because they are not plainly harmless. So a
+ * credential of an unknown form or name stays out too.
+ */
+import { isCredentialName } from './credential-search.ts'
+import { isRecord, membersOf, parseJson } from './json-path.ts'
+
+/** A value, and the word before it: the name of its variable, or the previous word of its command. */
+export interface WithheldValue {
+  readonly name: string
+  readonly value: string
+}
+
+/** Such as `500`, `2.5s` or `127.0.0.1`. A longer number may be a PIN or an account. */
+const NUMBER = /^-?\d{1,6}(?:\.\d{1,3}){0,3}[a-zA-Z%]{0,3}$/
+/** Such as `production`, `INFO` or `utf-8`. */
+const PLAIN_WORD = /^(?:[A-Z]?[a-z]{1,11}|[A-Z]{1,11})(?:-?\d)?$/
+const PLACEHOLDER = /\$?\{[\w.-]+\}|\$\w+/g
+const FILE_NAME = /^[\w./-]+\.[a-z]{1,4}$|^\.{1,2}\/[\w./-]*$/
+/** Such as `redis-cli` or `db:migrate`. */
+const SUBCOMMAND = /^[a-z]+(?:[-:_][a-z]+)*$/
+/** A longer word with one dash may be an option and its value, as in `mysql -psecret`. */
+const OPTION = /^(?:--[a-z-]*|-[a-zA-Z]{1,2})$/
+const SHORT_OPTION = /^-[a-zA-Z]$/
+const SHELL_OPERATOR = /^(?:&&?|\|\|?|;)$/
+const WORD = /(?:"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']|["'])+/g
+const MIN_TOKEN_LENGTH = 12
+
+export function withheldVariables(variables: unknown): WithheldValue[] {
+  return membersOf(variables).flatMap(([name, value]) => (isHarmless(String(value)) ? [] : { name, value: String(value) }))
+}
+
+/** `setting` is a command line, or JSON with a list of words or a map of commands. */
+export function withheldArguments(setting: string): WithheldValue[] {
+  const parsed = parseJson(setting) ?? setting
+  const commands = isRecord(parsed) ? Object.values(parsed) : [parsed]
+  return commands.flatMap((command) => withheldWords(Array.isArray(command) ? command.map(String) : wordsOf(String(command))))
+}
+
+/** Whether a value reads like a generated key. Such a value is part of no other text, so it can be masked wherever it stands. */
+export function isTokenLike(value: string): boolean {
+  const isOneWord = /^\w[\w+/.~-]*={0,2}$/.test(value) && !FILE_NAME.test(value)
+  return isOneWord && value.length >= MIN_TOKEN_LENGTH && /\d/.test(value) && /[a-z]/i.test(value)
+}
+
+function isHarmless(value: string): boolean {
+  const written = value.replace(PLACEHOLDER, '')
+  return written === '' || NUMBER.test(written) || PLAIN_WORD.test(written)
+}
+
+function wordsOf(line: string): string[] {
+  return (line.match(WORD) ?? []).map(unquoted)
+}
+
+function unquoted(word: string): string {
+  return /^(["']).*\1$/s.test(word) ? word.slice(1, -1) : word
+}
+
+function withheldWords(words: readonly string[]): WithheldValue[] {
+  const withheld: WithheldValue[] = []
+  let hasProgram = false
+  let hasOptions = false
+  for (const [at, word] of words.entries()) {
+    const previous = words[at - 1] ?? ''
+    const [, name, value = ''] = /^([\w-]+)=(.*)$/s.exec(word) ?? []
+    if (SHELL_OPERATOR.test(word)) {
+      hasProgram = false
+      hasOptions = false
+    } else if (name !== undefined) withheld.push(...withheldVariables({ [name]: unquoted(value) }))
+    else if (!hasProgram) hasProgram = true
+    else if (OPTION.test(word)) hasOptions = true
+    else if (!isHarmlessArgument(word, previous, hasOptions)) withheld.push({ name: previous, value: word })
+  }
+  return withheld
+}
+
+function isHarmlessArgument(word: string, previous: string, followsOptions: boolean): boolean {
+  if (FILE_NAME.test(word) || word.replace(PLACEHOLDER, '') === '') return true
+  if (isCredentialName(previous)) return false
+  // One letter does not say what its value is: `-a` gives redis-cli a password.
+  if (SHORT_OPTION.test(previous)) return NUMBER.test(word)
+  return isHarmless(word) || (!followsOptions && SUBCOMMAND.test(word))
+}

@@ -1,0 +1,39 @@
+/** Finds the credentials that nobody has told the lab about, by the words before them. */
+import type { Span } from './unescaped-text.ts'
+
+/** In each pattern, the credential is the last group that has matched, and ends the match. */
+const AFTER_SCHEME = [
+  /authorization[\\"']*[:=]\s{0,8}[\\"'[]*(?:basic|bearer|token) +([\w.~+/=-]+)/gi,
+  // A plain word stays, as in "Basic authentication failed".
+  /\b(?:Basic|Bearer|bearer) +(?![A-Z]?[a-z]{1,14}\.?(?![\w.~+/=-]))([\w.~+/=-]{4,})/g,
+]
+
+/** Narrower than the names in a user's own settings, since a log also has words such as `KeyError:` and `session:`. */
+const NAME = '(?:(?<![a-z])pass|password|passwd|passphrase|secret|token|(?:api|access|private|secret|signing)[_-]?key)'
+const VALUE = String.raw`(?:"([^"\\\n]{4,})|'([^'\n]{4,})|([^\s&"'\\,;(){}[\]]{4,}))`
+const IN_LOGS = [
+  ...AFTER_SCHEME,
+  new RegExp(String.raw`${NAME}\\?["']? ?[:=] ?\\?${VALUE}`, 'gi'),
+  /:\/\/[^\s:/]{0,256}:([^\s/]{4,256})(?=@)/g,
+]
+/** A placeholder or a variable only names a secret. */
+const NO_SECRET = /^(?:[{$].*|true|false|null|none|undefined|Basic|Bearer|SECRET|PASSWORD)$/i
+
+/** Returns what follows `Basic` or `Bearer`. */
+export function schemeCredentialsIn(text: string): Span[] {
+  return spansOf(text, AFTER_SCHEME)
+}
+
+/** Also returns the password of a URL, and the value of a field such as `password` or `API_KEY`. */
+export function loggedCredentialsIn(text: string): Span[] {
+  return spansOf(text, IN_LOGS)
+}
+
+function spansOf(text: string, patterns: readonly RegExp[]): Span[] {
+  const matches = patterns.flatMap((pattern) => [...text.matchAll(pattern)])
+  return matches.flatMap((match) => {
+    const value = match.findLast((group) => group !== undefined) ?? ''
+    const end = match.index + match[0].length
+    return NO_SECRET.test(value) ? [] : { start: end - value.length, end }
+  })
+}
