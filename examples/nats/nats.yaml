@@ -22,6 +22,7 @@ files:
       routes: [{peers}]
     }
 start: [nats-server, -c, "{dir}/nats.conf"]
+version: [nats-server, --version]
 
 ready: { http: "http://{real}:{port.http}/healthz", within: 30s }
 settled: { http: "http://{real}:{port.http}/healthz", within: 30s }

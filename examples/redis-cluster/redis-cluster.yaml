@@ -25,6 +25,7 @@ files:
     cluster-announce-ip {front}
     bind-source-addr {front}
 start: [redis-server, "{dir}/cluster.conf"]
+version: [redis-server, --version]
 install: sudo apt install redis-server
 setup: { run: [node, ./form-cluster.mjs, "{members}", "{port.client}", "{port.bus}"], within: 90s }
 

@@ -29,6 +29,7 @@ client: [node, ./service-client.mjs]
 operations: [get, put, del, cas, append]
 check: [nothing-lost, linearizable]                       # others: set, set-full, counter
 
+# version: [my-server, --version]                         # its first line goes into the results
 # env: { LOG_LEVEL: debug }
 # files:                                                  # written into an empty {dir}
 #   server.conf: |

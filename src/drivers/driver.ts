@@ -175,6 +175,8 @@ export interface Driver {
    * action: `rejoined n1`.
    */
   repair?(): Promise<readonly string[]>
+  /** What the servers' program gave as its version, without secrets. Set once the cluster has started, if the program told it. */
+  readonly serverVersion?: string | undefined
   /** The password that the nodes of this run require. The prompt shows it, and recorded events and results do not. */
   readonly password?: string
   /** That password, and the secrets of an application's login. */

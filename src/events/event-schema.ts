@@ -76,6 +76,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     seed: number,
     bug: text,
     source: optional(text),
+    serverVersion: optional(text),
     timing: optional(number),
     ids: optional(list(text)),
     operations: optional(list(text)),

@@ -114,6 +114,8 @@ export type SampleEvent =
       readonly mode: string
       /** Set if the nodes were external programs (`Mode.driver`). */
       readonly driver?: string
+      /** What the program of real servers gave as its version. Absent if it gave none. */
+      readonly serverVersion?: string
       /** Set if the lab ran on a simulated computer: the seed of its delays. */
       readonly timing?: number
       /** The absolute path of the user-written protocol file, if any. Only `--resume` loads the file from this path. */

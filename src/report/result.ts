@@ -241,6 +241,8 @@ export interface SuiteResult {
   readonly configurationIndex?: number
   /** The settings of `configuration` that the lab replaced for some or all requests, each as `NAME=VALUE`. Absent if there are none. */
   readonly configurationChanges?: readonly string[]
+  /** What the program of real servers gave as its version. Absent if it gave none. */
+  readonly serverVersion?: string
   readonly nodes: number
   readonly seed: string
   /** Settings that are not the mode's defaults. */

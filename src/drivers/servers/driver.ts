@@ -40,6 +40,7 @@ import { runClientScript } from './process/client-script.ts'
 import { ProgramRunner } from './process/program-runner.ts'
 import { RunCleaner } from './process/run-cleaner.ts'
 import { ServerProcess } from './server-process.ts'
+import { askVersion } from './server-version.ts'
 import type { CreateSystem, Environment, MemberStatus, ServerSystem } from './types.ts'
 import { pollUntil, unlessAborted } from './waiting.ts'
 
@@ -85,6 +86,7 @@ export class ServerDriver implements Driver {
   readonly otherStores: readonly OtherStore[]
   readonly createOperationSources?: (plan: LoadPlan) => readonly OperationSource[]
   primaryRecord: PrimaryWatch | undefined
+  serverVersion: string | undefined
   readonly #http: HttpClients | undefined
   readonly #traffic: TrafficWatch | undefined
   readonly #options: DriverOptions
@@ -278,7 +280,8 @@ export class ServerDriver implements Driver {
       },
       release: (_node, process) => process.released(),
       onAllStarted: async () => {
-        await this.#bootstrap()
+        const [version] = await Promise.all([askVersion(host, system), this.#bootstrap()])
+        this.serverVersion = version
         await this.application.start(runner)
         this.#watchPrimary()
       },

@@ -53,6 +53,8 @@ export interface CommandResult {
   readonly code: number | null
   /** The end of the standard output. */
   readonly stdout: string
+  /** The end of the standard output and the standard error, as they were interleaved. */
+  readonly output: string
 }
 
 export interface RunOptions {
@@ -227,6 +229,8 @@ export interface ServerSystem {
   onReady?(id: EndpointId, start: StartInfo): Promise<void>
   /** Runs once when all members are ready: creates tables, or waits for a leader or for replication. */
   bootstrap?(): Promise<void>
+  /** Returns a command whose first line of output is the server's version. It runs beside `bootstrap`, for the first node that clients call. */
+  versionCommand?(id: EndpointId): Command
 
   /** Reads a member's status on its real address. Polled, one call at a time for each member. A rejection keeps the previous status. */
   status(id: EndpointId): Promise<MemberStatus>

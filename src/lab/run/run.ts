@@ -378,7 +378,7 @@ export class Run implements RunPort {
     this.#components = components
     const masked = this.credentials.maskedAmong(this.options.settings)
     saveMaskedSettings(this.folder.path, masked)
-    this.events.emit('started', undefined, startedFields(this.options, components.cluster, components.health, Object.keys(masked)))
+    this.events.emit('started', undefined, startedFields(this.options, components, Object.keys(masked)))
     this.#closers.push(this.sceneTracker.startSampling(this, components.watch))
     if (this.options.speed !== undefined) await this.setSpeed(this.options.speed)
     if (!this.mode.operations.includes('get') && this.mode.data?.http === undefined) await this.#announceAddresses()

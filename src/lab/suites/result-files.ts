@@ -21,6 +21,7 @@ import { labComputer } from '../run/host/lab-computer.ts'
 import type { Run } from '../run/run.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { stallOf } from './incident-collector.ts'
+import { serverResultOf } from './server-result.ts'
 import { healthTimelineOf, operationCountsOf } from './suite-result.ts'
 
 /** How long a closing lab waits for its open transactions to end. Those that remain expire in the store. */
@@ -86,6 +87,7 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
     exercised,
     verdicts: [],
     operations: operationCountsOf({ run }),
+    ...serverResultOf(run),
     ribbon: healthTimelineOf({ run }, 0),
     stalls: events.flatMap((event) => (event.type === 'stall' ? [stallOf(event, event.time)] : [])),
     incidents: [],

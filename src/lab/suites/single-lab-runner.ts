@@ -25,6 +25,7 @@ import type { LabSource } from './lab-loader.ts'
 import { requestSummaryOf } from './request-summary.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
 import { credentialsOfLab, writeLabText } from './result-files.ts'
+import { type ServerResult, serverResultOf } from './server-result.ts'
 import {
   type ApplicationResult,
   applicationResultOf,
@@ -92,6 +93,7 @@ class SuiteRunner {
   #readyNs: number | null = null
   /** The run folder to which the lab's text was last written. */
   #folder = ''
+  #servers: ServerResult = {}
   #application: ApplicationResult = {}
   #evidence: Evidence | undefined
   readonly #outOfScope: string[] = []
@@ -203,6 +205,7 @@ class SuiteRunner {
     } catch (error) {
       failBlockWithError(this.#blocks.findLast((block) => block.begun) ?? this.#blocks[0], error)
     }
+    this.#servers = serverResultOf(lab.run)
     lab.run.holdsFolder = true
     await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
     return { checks, healthTimeline }
@@ -312,6 +315,7 @@ class SuiteRunner {
       warnings: lab?.session.warnings ?? [],
       notes: lab?.session.notes,
       exercised: lab?.exercised,
+      servers: this.#servers,
       application: this.#application,
       evidence: this.#evidence,
       verdicts: this.#verdicts,

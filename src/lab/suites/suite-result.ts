@@ -23,6 +23,7 @@ import type { RunOptions } from '../run/run-options.ts'
 import type { BlockState } from './block-state.ts'
 import type { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
+import type { ServerResult } from './server-result.ts'
 
 export type ApplicationResult = Pick<SuiteResult, 'outage' | 'writeCounts' | 'crashes'>
 
@@ -49,6 +50,7 @@ export interface SuiteResultInput {
   readonly operations: SuiteResult['operations']
   readonly comparison?: ComparisonResult
   readonly healthTimeline: readonly HealthSpan[]
+  readonly servers?: ServerResult
   readonly application?: ApplicationResult
   readonly evidence?: Evidence | undefined
   /** Default: that of the computer on which this code runs. */
@@ -94,6 +96,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...(exercised !== undefined && { exercised }),
     verdicts,
     operations,
+    ...input.servers,
     ...input.comparison,
     ribbon: healthTimeline,
     ...application,

@@ -10,7 +10,7 @@ import { readCommand } from './template-reader.ts'
 import { NAME, NAME_RULE, optionalKeys } from './value-reader.ts'
 
 export const SERVICE_KEYS = [
-  ...['name', ...NODE_KEYS, 'roles', 'client-role', 'settings', 'app'],
+  ...['name', ...NODE_KEYS, 'roles', 'client-role', 'settings', 'app', 'version'],
   ...['client', 'operations', 'check', 'final-reads', 'write', 'read'],
 ]
 const MAX_SETTINGS = 8
@@ -36,6 +36,7 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
   const { main, scopes, roles } = readNodes(root, fields, Object.keys(settings))
   const nodes = { ...main, ...(roles !== null && { roles }) }
   const client = optional('client', (field) => readCommand(field, scopes.client))
+  const version = optional('version', (field) => readCommand(field, scopes.node))
   const { operations, checks } = readClientOffer(fields)
   const http = readHttpWorkload(fields)
   return {
@@ -43,6 +44,7 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
     ...nodes,
     settings,
     finalReads: optional('final-reads', (field) => readFinalReads(field, nodes)) ?? 'all',
+    ...(version !== null && { version }),
     client,
     operations: client === null ? [] : operations,
     checks: http === undefined ? checks : [],

@@ -84,6 +84,8 @@ export interface ServiceSpec extends ServiceNodes {
   readonly settings?: Readonly<Record<string, readonly string[]>>
   /** The nodes that the final reads ask. Default: all. */
   readonly finalReads?: FinalReadScope['nodes']
+  /** Prints the server's version in its first line. */
+  readonly version?: CommandTemplate
   readonly client: CommandTemplate | null
   /** Set if the nodes answer HTTP requests, for which the lab needs no client program. */
   readonly http?: HttpWorkload

@@ -68,10 +68,19 @@ export class EventSummariser {
     const { typed, others } = this.#commands
     const told = [this.#logEvents, ...Object.values(this.#priorityEvents)]
     const { mode = '', source, nodes = 0, ids, seed = null, bug = 'none', settings = {}, tolerates = null, led } = this.#started ?? {}
-    const timing = this.#started?.timing
+    const { timing, serverVersion } = this.#started ?? {}
     const changes = [this.#lanes, this.#leaders, this.#observed, this.#predicted]
     return {
-      started: { mode, ...(source !== undefined && { source }), nodes, seed, ...(timing !== undefined && { timing }), bug, settings },
+      started: {
+        mode,
+        ...(source !== undefined && { source }),
+        ...(serverVersion !== undefined && { serverVersion }),
+        nodes,
+        seed,
+        ...(timing !== undefined && { timing }),
+        bug,
+        settings,
+      },
       tolerates,
       lanes: this.#lanes.all(nodes, ids),
       leaders: this.#leaders.all,

@@ -151,6 +151,7 @@ export interface EventSummary {
     readonly mode: string
     /** The path of the protocol's file, if the mode is a user-written protocol. */
     readonly source?: string
+    readonly serverVersion?: string
     readonly nodes: number
     readonly seed: number | null
     /** Present on a simulated computer: the seed of its delays. */

@@ -107,6 +107,7 @@ export const isSavedResult = fields<SavedResult>({
   configuration: optional(text),
   configurationIndex: optional(number),
   configurationChanges: optional(list(text)),
+  serverVersion: optional(text),
   nodes: number,
   seed: text,
   settings: recordOf(text),

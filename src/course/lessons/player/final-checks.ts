@@ -6,6 +6,7 @@ import type { BlockState } from '../../../lab/suites/block-state.ts'
 import { runFinalChecks } from '../../../lab/suites/final-checks.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { credentialsOfLab, writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
+import { serverResultOf } from '../../../lab/suites/server-result.ts'
 import { applicationResultOf, buildSuiteResult, healthTimelineOf, operationCountsOf } from '../../../lab/suites/suite-result.ts'
 import type { SuiteResult } from '../../../report/result.ts'
 import type { LessonCluster } from './cluster-session.ts'
@@ -47,6 +48,7 @@ export async function runLessonChecks(
     verdicts,
     operations,
     healthTimeline,
+    servers: serverResultOf(lab.run),
     application: applicationResultOf(lab),
   })
   const credentials = credentialsOfLab(labRun, run)

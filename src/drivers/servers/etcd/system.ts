@@ -66,6 +66,10 @@ export class EtcdSystem implements ServerSystem {
     }
   }
 
+  versionCommand(): Command {
+    return { argv: [this.#program, '--version'] }
+  }
+
   async prepare(id: EndpointId, { isEmpty }: StartInfo): Promise<void> {
     if (isEmpty) await this.#host.writeFile(id, TOKEN_KEY_FILE, this.#host.password)
   }

@@ -51,6 +51,10 @@ export class DataFolders {
     this.#programFolder = dirname(realpathSync(server))
   }
 
+  versionCommand(): Command {
+    return { argv: [join(this.#programFolder, 'postgres'), '--version'] }
+  }
+
   serverCommand(id: EndpointId): Command {
     return this.#command('postgres', id, [])
   }

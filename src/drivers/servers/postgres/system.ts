@@ -118,6 +118,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
       await folders.configure(id, operator.upstreamOf(id))
     },
     command: (id) => folders.serverCommand(id),
+    versionCommand: () => folders.versionCommand(),
     isListening: (id) => acceptsConnections(host.real(id, PORT_NAME)),
     isReady,
     async onReady(id) {

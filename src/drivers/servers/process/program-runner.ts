@@ -20,8 +20,6 @@ import type { RunCleaner } from './run-cleaner.ts'
 
 export interface ProgramExit extends CommandResult {
   readonly signal: NodeJS.Signals | null
-  /** The end of the standard output and the standard error, as they were interleaved. */
-  readonly output: string
 }
 
 export interface RunningProgram {
@@ -203,7 +201,7 @@ export class ProgramRunner {
     const exit = await program.exited
     clearTimeout(timer)
     endToolRun()
-    if (exit.code === 0 || isQuery) return { code: exit.code, stdout: exit.stdout }
+    if (exit.code === 0 || isQuery) return { code: exit.code, stdout: exit.stdout, output: exit.output }
     const problem = isLate ? `did not finish within ${timeoutMs / 1000} s` : `ended with ${describeExit(exit)}`
     throw new Error(withLogTail(`${basename(command.argv[0] ?? '')} ${problem}`, exit.output))
   }

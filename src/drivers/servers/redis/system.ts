@@ -72,6 +72,10 @@ export class RedisSystem implements ServerSystem {
     }
   }
 
+  versionCommand(): Command {
+    return { argv: [this.#program, '--version'] }
+  }
+
   async prepare(id: EndpointId, { isClusterStart, isEmpty }: StartInfo): Promise<void> {
     const host = this.#host
     const primary = this.#newestPrimary

@@ -28,14 +28,16 @@ export function findServicePrograms(
     spec.client,
   ])
   const names = [...new Set([...servers, ...tools])]
+  // `bin` replaces the program of `version` too, but a lab can run without that program.
+  const replaceable = [...names, ...fixedNamesOf([spec.version ?? null])]
   const bin = programPathOf(host.settings)
-  const given = bin === null ? new Map<string, string>() : programsAt(resolve(bin), servers, names)
+  const given = bin === null ? new Map<string, string>() : programsAt(resolve(bin), servers, replaceable)
   const find = (name: string): string => {
     if (name.includes('/')) return requireExecutable(resolve(folder, name))
     const install = roles.find(({ start }) => start[0] === name)?.install
     return host.findProgram({ names: [name], folders: PROGRAM_FOLDERS, ...(install !== undefined && { install }) })
   }
-  return new Map(names.map((name) => [name, given.get(name) ?? find(name)]))
+  return new Map([...given, ...names.map((name) => [name, given.get(name) ?? find(name)] as const)])
 }
 
 /** A name with a placeholder, such as {dir}/run.sh, is left out, since it may not exist before the node is prepared. */

@@ -29,6 +29,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
   assert(source !== undefined, 'the mode of a service has its file')
   const spec = serviceSpecOf(source)
   const templates = new ServiceTemplates(spec, dirname(source.path), host)
+  const { version } = spec
   const { roles, servers } = templates
   const probes = new ServiceProbes(host, templates)
   /** The nodes whose leader probe holds, in the order in which it began to. */
@@ -138,6 +139,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     },
 
     command: (id) => templates.nodeCommand(templates.roleOf(id).start, id),
+    ...(version !== undefined && { versionCommand: (id) => templates.nodeCommand(version, id) }),
 
     async isReady(id, { isClusterStart }) {
       if ((await probes.ask(templates.roleOf(id).ready, id)).holds) return true

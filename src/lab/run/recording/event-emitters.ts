@@ -1,14 +1,14 @@
 /** Translates samples, cluster events and health events into events of the run's stream. */
 
-import type { Cluster } from '../../../cluster/cluster.ts'
 import type { ClusterEvent } from '../../../cluster/cluster-types.ts'
-import type { HealthEvent, HealthMonitor } from '../../../cluster/health/health-monitor.ts'
+import type { HealthEvent } from '../../../cluster/health/health-monitor.ts'
 import type { SampleEvent } from '../../../events/event-types.ts'
 import type { InvariantRow } from '../../../protocol/display-types.ts'
 import type { DisplayLabels } from '../../../protocol/leader-labels.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { labComputer } from '../host/lab-computer.ts'
+import type { RunComponents } from '../run-components.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { EventStream } from './event-stream.ts'
 
@@ -48,12 +48,12 @@ export function emitClusterEvent(
 /** Returns the fields of the `started` event, from which the UI's view model is initialized. */
 export function startedFields(
   options: RunOptions,
-  { start }: Pick<Cluster, 'start'>,
-  { observed }: Pick<HealthMonitor, 'observed'>,
+  { cluster, health, driver }: Pick<RunComponents, 'cluster' | 'health' | 'driver'>,
   maskedSettings: readonly string[],
 ) {
   const { mode, nodes, seed, settings, bug, bugNodes, sync } = options
-  const { boundMs, readyMs } = start
+  const { boundMs, readyMs } = cluster.start
+  const { serverVersion } = driver
   const { display: { banner } = {}, topology: { leaderLabels } = {} } = mode
   const tolerates = mode.health.faultTolerance?.(nodes) ?? null
   const simulation = labComputer().simulation()
@@ -68,12 +68,13 @@ export function startedFields(
     boundMs,
     readyMs,
     tolerates,
-    observed,
+    observed: health.observed,
     operations: mode.operations,
     ...(mode.display?.messageLabels && { messageLabels: [...mode.display.messageLabels] }),
     ...(mode.display?.probeMessages && { probeMessages: mode.display.probeMessages }),
     ...(mode.faults?.refused && { refusedFaults: Object.keys(mode.faults?.refused) }),
     ...(mode.driver !== undefined && { driver: mode.driver, maskedSettings }),
+    ...(serverVersion !== undefined && { serverVersion }),
     ...(simulation !== null && { timing: simulation.timing }),
     ...(mode.source && { source: mode.source.path }),
   }

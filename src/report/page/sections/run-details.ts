@@ -7,11 +7,12 @@ import { formatRunTime } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
 
 export function runDetailsSection({ story, result, name, unread }: ReportData): Html {
-  const { seed, settings: given } = story.started
+  const { seed, settings: given, serverVersion } = story.started
   // Show the seed that the run really used in place of the given `seed` setting, since reproducing the run needs it.
   const settings = Object.entries(seed === null || !('seed' in given) ? given : { ...given, seed: String(seed) })
   const setByLab = new Set(Object.keys(result?.settings ?? {}))
   return html`<section id="facts" aria-labelledby="facts-title"><h2 id="facts-title">The run in detail</h2>
+${serverVersion === undefined ? null : html`<p>Server version: <code>${truncateText(serverVersion, MAX_LINE_CHARS)}</code></p>`}
 ${story.told.map(({ atNs, text, stderr }) => (stderr === undefined ? EMPTY_HTML : html`<details open=""><summary><span class="when">${formatRunTime(atNs)}</span> ${truncateText(text, MAX_LINE_CHARS)}</summary><pre>${truncateText(stderr.join('\n'), 20 * MAX_LINE_CHARS)}</pre></details>`))}
 <details><summary>Settings</summary><table><tbody>${settings.map(
     ([setting, value]) => html`<tr><th scope="row">${setting}</th><td>${value}${setByLab.has(setting) ? ' (set by the lab)' : ''}</td></tr>
