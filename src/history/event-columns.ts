@@ -15,6 +15,7 @@ const ABOUT_OWN = 64
 const IS_FINAL = 128
 const HAS_TXN = 256
 const IS_SERVED = 512
+const HAS_ERROR_TEXT = 1024
 const BLOCK_BITS = 12
 const BLOCK_ROWS = 1 << BLOCK_BITS
 const ROW_BITS = BLOCK_ROWS - 1
@@ -55,7 +56,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
   }
 
   push(event: HistoryEvent): void {
-    const { type, process, time, about, final, was, lineage, facts, txn } = event
+    const { type, process, time, about, final, was, lineage, facts, txn, errorText } = event
     assert(Number.isInteger(process) && process >= 0 && process <= MAX_UINT32, 'a process has a number of 32 bits')
     const kind =
       TYPES.indexOf(type) |
@@ -63,6 +64,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
       (lineage === undefined ? 0 : HAS_LINEAGE) |
       (facts === undefined ? 0 : HAS_FACTS) |
       (txn === undefined ? 0 : HAS_TXN) |
+      (errorText === undefined ? 0 : HAS_ERROR_TEXT) |
       (event.served === true ? IS_SERVED : 0) |
       (final === true ? IS_FINAL : 0) |
       (about === undefined ? 0 : about === 'own' ? ABOUT_OWN : ABOUT_CLUSTER)
@@ -140,6 +142,10 @@ export class EventColumns implements Iterable<HistoryEvent> {
     return this.#strings.lookup(this.#cell(at, ERROR))
   }
 
+  errorTextAt(at: number): string | undefined {
+    return this.#has(at, HAS_ERROR_TEXT) ? this.eventAt(at).errorText : undefined
+  }
+
   eventAt(at: number): HistoryEvent {
     const text = this.#block(at).text.toString('utf8', this.#textStart(at), this.#cell(at, TEXT_END))
     const client = this.clientAt(at)
@@ -194,16 +200,16 @@ function emptyBlock(): EventBlock {
 }
 
 /** Encodes the event's fields that have no column of their own. The most common case, only a null value, becomes the empty string. */
-function encodePayload({ value, was, lineage, facts, txn }: HistoryEvent): string {
-  const extras = [was, lineage, facts, txn].filter((field) => field !== undefined)
+function encodePayload({ value, was, lineage, facts, txn, errorText }: HistoryEvent): string {
+  const extras = [was, lineage, facts, txn, errorText].filter((field) => field !== undefined)
   if (extras.length === 0) return value === null ? '' : (JSON.stringify(value) ?? '')
   return JSON.stringify([value, ...extras])
 }
 
-function decodePayload(text: string, kind: number): Pick<HistoryEvent, 'value' | 'was' | 'lineage' | 'facts' | 'txn'> {
+function decodePayload(text: string, kind: number): Pick<HistoryEvent, 'value' | 'was' | 'lineage' | 'facts' | 'txn' | 'errorText'> {
   if (text === '') return { value: null }
   const parsed: unknown = JSON.parse(text)
-  if ((kind & (HAS_WAS | HAS_LINEAGE | HAS_FACTS | HAS_TXN)) === 0) return { value: parsed }
+  if ((kind & (HAS_WAS | HAS_LINEAGE | HAS_FACTS | HAS_TXN | HAS_ERROR_TEXT)) === 0) return { value: parsed }
   const [value, ...extras] = parsed as unknown[]
   return {
     value,
@@ -211,5 +217,6 @@ function decodePayload(text: string, kind: number): Pick<HistoryEvent, 'value' |
     ...((kind & HAS_LINEAGE) === 0 ? {} : { lineage: extras.shift() as VersionLineage }),
     ...((kind & HAS_FACTS) === 0 ? {} : { facts: extras.shift() as ResultFacts }),
     ...((kind & HAS_TXN) === 0 ? {} : { txn: extras.shift() as number }),
+    ...((kind & HAS_ERROR_TEXT) === 0 ? {} : { errorText: extras.shift() as string }),
   }
 }

@@ -37,6 +37,7 @@ export function parseEventFields(
   if (typeof client === 'string') event.client = client
   if (typeof node === 'string') event.node = node
   if (typeof error === 'string') event.error = error
+  if (typeof fields.errorText === 'string') event.errorText = fields.errorText
   if (about === 'cluster' || about === 'own') event.about = about
   if (fields.served === true) event.served = true
   if (final === true) event.final = final

@@ -39,6 +39,8 @@ export interface HistoryEvent {
   readonly client?: string
   readonly node?: string
   readonly error?: string
+  /** The error in the words of a real server or its client: one line, without secrets. */
+  readonly errorText?: string
   /** Marks a `fail` whose error the protocol has declared to be an answer. */
   readonly served?: true
   /** Marks a cluster administration event such as `promote n2`, or a protocol's own operation. Data checkers ignore both. */

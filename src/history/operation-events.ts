@@ -28,6 +28,7 @@ export function completionEvent(client: EndpointId, request: OperationRequest, r
     ...factsOf(request, result),
   }
   const value = result.data === undefined ? argumentOf(request) : result.data
+  const said = result.errorText === undefined ? undefined : { errorText: result.errorText }
   switch (result.outcome) {
     case 'ok':
       if (result.data !== undefined) return Object.assign(base, { type: 'ok' as const, value })
@@ -36,9 +37,9 @@ export function completionEvent(client: EndpointId, request: OperationRequest, r
       if (request.f === 'cas' && result.was !== undefined) {
         return { ...base, type: 'fail', value, error: 'differs', was: result.was }
       }
-      return { ...base, type: 'fail', value, error: result.code ?? 'refused' }
+      return { ...base, type: 'fail', value, error: result.code ?? 'refused', ...said }
     case 'info':
-      return { ...base, type: 'info', value, error: result.code ?? 'timeout' }
+      return { ...base, type: 'info', value, error: result.code ?? 'timeout', ...said }
   }
 }
 

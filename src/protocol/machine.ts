@@ -74,6 +74,8 @@ export interface OperationResult {
   readonly code?: string
   /** A one-sentence explanation for the user if the outcome is not `ok`. */
   readonly why?: string
+  /** The error in the words of a real server, its client library or a user's client program. The history records it. */
+  readonly errorText?: string
   /** What a request was waiting for when it timed out, such as a lock. */
   readonly waitsFor?: string
   /** The result: for get, the value or null; for add, mul and append, the new value. Concurrent values are sorted and joined: `a | b`. */

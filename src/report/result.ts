@@ -48,6 +48,8 @@ export type UnservedRequest = {
   readonly node?: string
   /** Such as `timeout` or `http-503`. */
   readonly error?: string
+  /** The error in the words of the server or its client. */
+  readonly errorText?: string
   /** The start of the answer's text. */
   readonly answer?: string
 }
@@ -208,6 +210,12 @@ export interface RequestSummary {
   readonly unservedMs?: number
 }
 
+/** An error in the words of a real server or its client, and the number of operations that ended with it. */
+export interface ClientError {
+  readonly text: string
+  readonly count: number
+}
+
 /** Why a suite ended before its last block, or `none` if it ran to the end. */
 export type EarlyEnd = 'none' | 'time-limit' | 'interrupted'
 
@@ -272,6 +280,8 @@ export interface SuiteResult {
    * reads that checkers make at the end.
    */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number }
+  /** The most frequent error texts since the last `reset`, in that order. Those of the final reads count too. Absent if there are none. */
+  readonly clientErrors?: readonly ClientError[]
   /** Present with `configuration`, if a cluster ran. */
   readonly requests?: RequestSummary
   readonly ribbon: readonly HealthSpan[]

@@ -5,6 +5,7 @@ import { isDataError } from '../../protocol/data-errors.ts'
 import type { EndpointId, Operation } from '../../protocol/machine.ts'
 import { isTooLarge } from '../../protocol/size-limits.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { excerpt } from '../../util/yaml-reader.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection } from '../../workload/client-connection.ts'
 import type { Address, ClientContext, Outcome, ServerSystem, Session } from './types.ts'
 import { unlessAborted, WaitTimeout, withTimeout } from './waiting.ts'
@@ -29,6 +30,7 @@ export interface ConnectionContext {
 
 /** The pause after a failed attempt to connect, which keeps a load from spinning on a dead node. */
 const RECONNECT_PAUSE_MS = 50
+const MAX_ERROR_TEXT_LENGTH = 200
 
 interface Target {
   readonly node: EndpointId
@@ -60,7 +62,7 @@ export class ServerConnection implements ClientConnection {
     const current = new AbortController()
     this.#current = current
     this.#run(operation, current)
-      .then((outcome) => (outcome.why === undefined ? outcome : { ...outcome, why: this.#context.mask?.(outcome.why) ?? outcome.why }))
+      .then((outcome) => this.#masked(outcome))
       .then((outcome) => this.#isClosed || this.#options.onResult({ attempts: 1, ...outcome, id: operation.id }))
       .catch((error: unknown) => this.#options.onFailure(error))
   }
@@ -81,6 +83,16 @@ export class ServerConnection implements ClientConnection {
     this.#isClosed = true
     this.giveUp()
     for (const node of this.#sessions.keys()) this.#dropSession(node)
+  }
+
+  /** The error text is cut after it is masked, since the masker may not recognise a part of a secret. */
+  #masked({ why, errorText = '', ...outcome }: Outcome): Outcome {
+    const mask = (text: string): string => this.#context.mask?.(text) ?? text
+    return {
+      ...outcome,
+      ...(why !== undefined && { why: mask(why) }),
+      ...(errorText.trim() !== '' && { errorText: excerpt(mask(errorText).trim(), MAX_ERROR_TEXT_LENGTH) }),
+    }
   }
 
   async #run(operation: Operation, current: AbortController): Promise<Outcome> {
@@ -128,7 +140,8 @@ export class ServerConnection implements ClientConnection {
         if (node !== null && session !== undefined && !signal.aborted) return { node, session }
       } catch (error) {
         const reason = signal.aborted ? 'no answer in time' : messageOf(error)
-        if (node !== null) failure = { outcome: 'fail', code: 'unreachable', why: `cannot connect to ${node}: ${reason}`, node }
+        const said = signal.aborted ? {} : { errorText: reason }
+        if (node !== null) failure = { outcome: 'fail', code: 'unreachable', why: `cannot connect to ${node}: ${reason}`, node, ...said }
         else if (!signal.aborted) failure = { outcome: 'fail', code: 'no-leader', why: `${client.id} found no server: ${reason}` }
       }
       if (via === undefined) this.#avoid(node)
@@ -161,7 +174,7 @@ export class ServerConnection implements ClientConnection {
     } catch (error) {
       outcome = signal.aborted
         ? (session.abandon?.(operation) ?? { outcome: 'info', code: 'timeout', why: `${node} did not answer in time` })
-        : { outcome: 'info', code: 'connection-lost', why: `${node}: ${messageOf(error)}` }
+        : { outcome: 'info', code: 'connection-lost', why: `${node}: ${messageOf(error)}`, errorText: messageOf(error) }
     }
     if (outcome.outcome !== 'info') return { node, ...outcome }
     // A late reply on this socket would be taken for the reply to the next operation.

@@ -131,13 +131,14 @@ export class RecoveryWatch {
   explainFailure(): Explanation | null {
     if (this.#lastFailure === null) return null
     const { invoke, completion } = this.#lastFailure
-    const { node, error, facts, time } = completion
+    const { node, error, errorText, facts, time } = completion
     const request: UnservedRequest = {
       state: 'failed',
       ...this.#identify(invoke),
       endNs: time,
       ...(node !== undefined && { node }),
       ...(error !== undefined && { error }),
+      ...(errorText !== undefined && { errorText }),
       ...(facts?.answer !== undefined && { answer: String(facts.answer) }),
     }
     const { ended, failed } = this.#counts
@@ -156,9 +157,10 @@ function nameOf({ request, id }: UnservedRequest): string {
   return withId(request, id)
 }
 
-function describeFailure({ node, error = 'no answer', answer }: UnservedRequest): string {
+function describeFailure({ node, error = 'no answer', errorText, answer }: UnservedRequest): string {
   const server = node ?? 'the cluster'
   if (error.startsWith('http-')) return `${server} answers ${error.slice('http-'.length)} (${answer})`
   if (error === 'timeout') return `${server} does not answer in time`
-  return error === 'unreachable' ? `${server} accepts no connection` : `${error} at ${server}`
+  if (error === 'unreachable') return `${server} accepts no connection`
+  return errorText === undefined ? `${error} at ${server}` : `${error} at ${server} (${errorText})`
 }

@@ -4,7 +4,7 @@
  */
 import type { OperationResult } from '../../protocol/machine.ts'
 
-export type TransactionOutcome = Pick<OperationResult, 'outcome' | 'code' | 'why'>
+export type TransactionOutcome = Pick<OperationResult, 'outcome' | 'code' | 'why' | 'errorText'>
 
 /** An error as `pg` reports it. Only an error that the server sent has a `severity`. */
 export interface PostgresError {
@@ -24,7 +24,11 @@ const ROLLBACK_CODES: readonly (readonly [sqlState: RegExp, code: string])[] = [
 const LOCK_NOT_AVAILABLE = '55P03'
 const IDLE_IN_TRANSACTION_TIMEOUT = '25P03'
 
-export function classifyError({ message, code = '', severity }: PostgresError, wasCommitSent: boolean): TransactionOutcome {
+export function classifyError(error: PostgresError, wasCommitSent: boolean): TransactionOutcome {
+  return { ...outcomeOf(error, wasCommitSent), errorText: error.message }
+}
+
+function outcomeOf({ message, code = '', severity }: PostgresError, wasCommitSent: boolean): TransactionOutcome {
   const rollbackCode = severity === 'ERROR' ? ROLLBACK_CODES.find(([sqlState]) => sqlState.test(code))?.[1] : undefined
   if (rollbackCode !== undefined) return { outcome: 'fail', code: rollbackCode, why: message }
   if (code === LOCK_NOT_AVAILABLE && !wasCommitSent)

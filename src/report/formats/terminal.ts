@@ -38,6 +38,7 @@ import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
 
 const SUGGESTED_TIMINGS = 200
+const MAX_CLIENT_ERRORS = 5
 const STATUS_GLYPHS: Readonly<Record<CaseStatus, string>> = { passed: '✓', failed: '✗', unknown: '?', skipped: '-', environment: '!' }
 
 /**
@@ -133,10 +134,17 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   }
   if (suite.canBeSimulated === true && exitOfSuite(suite) === exit.failed)
     lines.push(`    to find a run that repeats exactly: ${reproduce} --simulated --repeat ${SUGGESTED_TIMINGS}`)
+  if (exitOfSuite(suite) !== exit.passed) lines.push(...clientErrorLines(suite))
   lines.push(...adviceLines(suite).map((line) => line && `    ${line}`))
   if (suite.cut === 'interrupted') lines.push('', '  interrupted')
   if (suite.stalls.length > 0 && exitOfSuite(suite) !== exit.passed) lines.push(`  ${worstStall(suite)}`)
   return lines
+}
+
+function clientErrorLines({ clientErrors = [] }: SuiteResult): readonly string[] {
+  if (clientErrors.length === 0) return []
+  const lines = clientErrors.slice(0, MAX_CLIENT_ERRORS).map(({ text, count }) => `    ${String(count).padStart(6)} × ${text}`)
+  return ['', "  the clients' most frequent errors", ...lines]
 }
 
 /** Shows the operations of a violation: as a table under `faults=auto`, and otherwise as the JSON lines that scripts may already read. */

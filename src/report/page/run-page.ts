@@ -11,6 +11,7 @@ import { pageScript, pageScriptHashes } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
 import { applicationOutputSection } from './sections/application-output.ts'
 import { causeSection } from './sections/cause.ts'
+import { clientErrorsSection } from './sections/client-errors.ts'
 import { diagnosesSection } from './sections/diagnoses.ts'
 import { labTranscriptSection } from './sections/lab-transcript.ts'
 import { messagesSection } from './sections/messages.ts'
@@ -40,6 +41,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
   const sections: readonly Section[] = [
     { id: 'verdicts', name: 'Verdicts', content: verdictsSection(recording) },
     { id: 'violations', name: 'Why this result is wrong', content: violationsSection(recording, highlights) },
+    { id: 'client-errors', name: 'Client errors', content: clientErrorsSection(recording) },
     { id: 'watch', name: 'Watch the run', content: pictureSection(recording) },
     { id: 'timeline', name: 'The run over time', content: timelineSection(recording, highlights) },
     { id: 'view', name: "The protocol's view", content: modeViewSection(recording) },

@@ -39,11 +39,16 @@ function shownOperation({ invoke, completion, outcome }: HistoryOperation): Show
     endNs: completion?.time ?? null,
     outcome,
     asked: formatInvocation(invoke),
-    answered: completion === null ? 'no answer' : formatCompletion(completion),
+    answered: completion === null ? 'no answer' : answerOf(completion),
     key: invoke.key,
     ...writtenValueOf(invoke),
     node: completion?.node ?? null,
   }
+}
+
+function answerOf(completion: HistoryEvent): string {
+  const answer = formatCompletion(completion)
+  return completion.errorText === undefined ? answer : `${answer} (${completion.errorText})`
 }
 
 /** Returns an identifier for an operation. It is the same in the history and in a checker's evidence, so the two can be matched. */
@@ -55,9 +60,9 @@ export function operationIdentity({ process, beginNs }: Pick<ShownOperation, 'pr
 export function parseHistoryEvent(fields: JsonObject | null): HistoryEvent | null {
   if (fields === null || asFiniteNumber(fields.process) === null || asFiniteNumber(fields.time) === null || asString(fields.f) === null)
     return null
-  const { type, key, client, node, error, was } = fields
+  const { type, key, client, node, error, errorText, was } = fields
   if (!TYPES.some((one) => one === type) || !(key === null || typeof key === 'string')) return null
-  if ([client, node, error].some((one) => one !== undefined && typeof one !== 'string')) return null
+  if ([client, node, error, errorText].some((one) => one !== undefined && typeof one !== 'string')) return null
   if (!(was === undefined || was === null || typeof was === 'string')) return null
   return fields as unknown as HistoryEvent
 }

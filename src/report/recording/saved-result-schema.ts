@@ -9,6 +9,7 @@ import type {
   Allowance,
   CaseResult,
   CheckResult,
+  ClientError,
   CommandResult,
   Diagnosis,
   HealthSpan,
@@ -117,6 +118,7 @@ export const isSavedResult = fields<SavedResult>({
   verdicts: list(namedVerdict),
   historyVerdicts: optional(list(namedVerdict)),
   operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number }),
+  clientErrors: optional(list(fields<ClientError>({ text, count: number }))),
   requests: optional(
     fields<RequestSummary>({
       total: number,

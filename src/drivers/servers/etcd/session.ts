@@ -66,7 +66,8 @@ export class EtcdSession implements Session {
       return await (storeOf(operation.f) === 'locks' ? this.#performOnLock(operation, client) : this.#performOnKey(operation))
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error
-      return ['get', WATCH].includes(operation.f) ? failedRead(error) : { ...classifyEtcdError(error.message), why: error.message }
+      if (['get', WATCH].includes(operation.f)) return failedRead(error)
+      return { ...classifyEtcdError(error.message), why: error.message, errorText: error.message }
     }
   }
 
@@ -160,7 +161,7 @@ function written({ header }: HeaderReply, fence: Fence | null, deletion?: Delete
 /** A read changes nothing, so it is a `fail` whatever the error is. */
 function failedRead(error: unknown): Outcome {
   const why = messageOf(error)
-  return { outcome: 'fail', code: classifyEtcdError(why).code, why }
+  return { outcome: 'fail', code: classifyEtcdError(why).code, why, errorText: why }
 }
 
 /** A comparison of values is always false for an absent key, so absence is tested by the revision. */

@@ -45,7 +45,8 @@ export class RedisSession implements Session {
       const [status, value] = command[0] === 'EVAL' ? (reply as [string, string | null]) : ['ok', isRead ? (reply as string | null) : null]
       outcome = outcomeOfStore(request, { status, value })
     } catch (error) {
-      outcome = classifyError(this.#node, (error as Error).message, isRead)
+      const { message } = error as Error
+      outcome = { ...classifyError(this.#node, message, isRead), errorText: message }
     }
     if (outcome.outcome === 'ok' && !isRead) outcome = (await this.#awaitReplicas()) ?? outcome
     return { ...outcome, node: this.#node }

@@ -36,7 +36,7 @@ export function parseAnswer(line: string, { id, f, data, needsNewValue }: Expect
       }
     const refusal = type === 'fail' ? REFUSALS.get(error) : undefined
     if (refusal !== undefined) return { outcome: type, code: String(error), why: refusal }
-    return { outcome: type, code: 'client', why: excerpt(why, MAX_ERROR_LENGTH) }
+    return { outcome: type, code: 'client', why: excerpt(why, MAX_ERROR_LENGTH), ...(error !== null && { errorText: why }) }
   }
   const coordination = parseCoordinationAnswer(f, answer, data)
   if (coordination !== null) return coordination

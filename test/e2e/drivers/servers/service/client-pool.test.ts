@@ -89,7 +89,7 @@ describe('an answer', () => {
     ['put', '{"type":"ok","value":"ignored","id":7}', { outcome: 'ok' }],
     ['add', '{"type":"ok","value":12}', { outcome: 'ok', value: '12' }],
     ['cas', '{"type":"fail","error":"conflict","value":"b"}', expect.objectContaining({ outcome: 'fail', code: 'conflict', was: 'b' })],
-    ['put', '{"type":"info","error":"reset"}', { outcome: 'info', code: 'client', why: 'reset' }],
+    ['put', '{"type":"info","error":"reset"}', { outcome: 'info', code: 'client', why: 'reset', errorText: 'reset' }],
     ['get', '{"type":"ok"}', expect.stringMatching(/without a "value"/)],
     ['get', '{"type":"ok","value":9007199254740993}', expect.stringMatching(/may have lost digits/)],
     ['append', '{"type":"ok"}', expect.stringMatching(/without the new "value"/)],
