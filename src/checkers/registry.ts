@@ -17,8 +17,9 @@ function withCommittedWrites(checker: Checker): Checker {
   return {
     ...checker,
     check(history, ...rest) {
-      const { events, unjudgedKeys } = singleKeyHistory(history)
-      const verdict = checker.check(events, ...rest)
+      const { events, unjudgedKeys, asRecorded } = singleKeyHistory(history)
+      const found = checker.check(events, ...rest)
+      const verdict = { ...found, witness: asRecorded(found.witness) }
       const [first, ...others] = unjudgedKeys
       if (first === undefined || checker.of !== 'keys') return verdict
       const keys = `${formatHistoryValue(first)}${others.length > 0 ? ` and ${others.length} more` : ''}`

@@ -246,6 +246,13 @@ describe('the wording of verdicts', () => {
     expect(formatVerdict(check('serializable', history)).at(-1)).toMatch(/c1 +r 9, append 9 27 .* r 9 \[4\]$/)
   })
 
+  it.each(['nothing-lost', 'linearizable'])('proves a lost commit to %s by the operations that were sent', (name) => {
+    const whole = new LabHistory().txn('c1', ['append', 2, 7], ['append', 3, 8]).get('c2', 'list2', null)
+    expect(check(name, whole).witness).toEqual(whole.events)
+    const interactive = new LabHistory().begin('c1').put('c1', 'a', '1').put('c1', 'b', '1').commit('c1').get('c2', 'a', null)
+    expect(check(name, interactive).witness).toEqual(interactive.events.filter(({ key }) => key !== 'b'))
+  })
+
   it('counts no unknown outcome for a list that holds an element twice, and notes the unjudged read', () => {
     const history = new LabHistory().txn('c1', ['append', 2, 7]).txn('c1', ['append', 2, 7]).get('c1', 'list2', '7 7 ')
     expect(check('linearizable', history)).toMatchObject({ verdict: 'unknown', open: 0, leftOut: [expect.stringContaining('list2')] })

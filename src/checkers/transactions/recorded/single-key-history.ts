@@ -30,11 +30,13 @@ export interface SingleKeyHistory {
   readonly events: readonly HistoryEvent[]
   /** The keys with a plain read that cannot be judged, because the history does not tell which value a transaction left there. */
   readonly unjudgedKeys: readonly string[]
+  /** Translates a witness from `events` into the operations that the clients sent. */
+  asRecorded(witness: readonly HistoryEvent[]): readonly HistoryEvent[]
 }
 
 /** Returns the history itself if it has no transaction. Throws BadHistory. */
 export function singleKeyHistory(history: readonly HistoryEvent[]): SingleKeyHistory {
-  if (!history.some(isTransactional)) return { events: history, unjudgedKeys: [] }
+  if (!history.some(isTransactional)) return { events: history, unjudgedKeys: [], asRecorded: (witness) => witness }
   const operations = pairOperations(history).filter(({ invoke }) => invoke.about === undefined)
   const transactions = recordedTransactions(operations)
   const rewriter = new HistoryRewriter(history)
@@ -72,7 +74,7 @@ export function singleKeyHistory(history: readonly HistoryEvent[]): SingleKeyHis
         rewriter.addWrite(transaction, { f, key, value: invoke.value, result: completion?.value, facts: completion?.facts ?? {} })
   }
   const unjudgedKeys = blindSpots.size > 0 ? excuseReads(rewriter, transactions, blindSpots, plainByKey) : []
-  return { events: rewriter.finish(), unjudgedKeys }
+  return { events: rewriter.finish(), unjudgedKeys, asRecorded: (witness) => rewriter.asRecorded(witness) }
 }
 
 /** Returns, by key, the commits that wrote a value which the history does not tell. */
@@ -178,6 +180,8 @@ class HistoryRewriter {
   readonly #history: readonly HistoryEvent[]
   readonly #removed = new Set<HistoryEvent | null>()
   readonly #writes = new Map<RecordedTransaction, PlainWrite[]>()
+  /** By the process number of an added operation: the transaction that it stands for. An assumed write stands for none. */
+  readonly #origins = new Map<number, RecordedTransaction>()
 
   constructor(history: readonly HistoryEvent[]) {
     this.#history = history
@@ -194,11 +198,13 @@ class HistoryRewriter {
   finish(): HistoryEvent[] {
     const added = new Map<number, HistoryEvent[]>()
     let process = FIRST_PROCESS
-    for (const [{ commitBegin, end, outcome, operations }, writes] of this.#writes) {
+    for (const [transaction, writes] of this.#writes) {
+      const { commitBegin, end, outcome, operations } = transaction
       const client = operations[0]?.invoke.client ?? ''
       const [beginNs = 0, endNs = 0] = [this.#history[commitBegin]?.time, this.#history[end]?.time]
       for (const { f, key, value, result, facts } of writes) {
         process += 1
+        if (facts !== ASSUMED_WRITE) this.#origins.set(process, transaction)
         addToGroup(added, commitBegin, {
           process,
           type: 'invoke',
@@ -221,4 +227,26 @@ class HistoryRewriter {
     }
     return events
   }
+
+  asRecorded(witness: readonly HistoryEvent[]): readonly HistoryEvent[] {
+    const lastNs = witness.reduce((latest, { time }) => Math.max(latest, time), Number.NEGATIVE_INFINITY)
+    const recorded = witness.flatMap((event) => {
+      if (event.process <= FIRST_PROCESS) return [event]
+      const transaction = this.#origins.get(event.process)
+      // A witness ends with the result that is impossible, so a later answer stays out of it.
+      return transaction === undefined ? [] : eventsOfWrite(transaction, event.key).filter(({ time }) => time <= lastNs)
+    })
+    return [...new Set(recorded)].sort((a, b) => a.time - b.time)
+  }
+}
+
+/**
+ * Returns the events by which a transaction wrote a key. Of an interactive one, that is its writes to the key and its operations without a
+ * key, such as `begin` and `commit`. As in other witnesses, an operation of unknown outcome has only its invocation.
+ */
+function eventsOfWrite({ kind, operations }: RecordedTransaction, key: string | null): HistoryEvent[] {
+  const isPart = (step: HistoryOperation): boolean => kind !== 'interactive' || step.key === null || (step.key === key && step.f !== 'get')
+  return operations
+    .filter(isPart)
+    .flatMap(({ invoke, completion, outcome }) => (completion === null || outcome === 'info' ? [invoke] : [invoke, completion]))
 }

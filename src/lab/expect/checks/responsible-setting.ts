@@ -79,7 +79,7 @@ function findMissedWrite(verdict: Verdict, check: string, operations: readonly H
   const reader = acknowledged.findLast(({ f }) => f === 'get') ?? acknowledged.at(-1)
   if (!isMissedWrite(verdict) || reader === undefined) return null
   const read = toWitnessOperation(reader, timeline)
-  const writes = acknowledged.filter((one) => one !== reader && one.f !== 'get').map((one) => toWitnessOperation(one, timeline))
+  const writes = acknowledged.filter((one) => one !== reader && takesEffect(one)).map((one) => toWitnessOperation(one, timeline))
   const write = writes.findLast(({ endNs, lineage: { made = '' } }) => endNs <= read.beginNs && !read.lineage.seen?.includes(made))
   if (write === undefined) return null
   const leaders = timeline.leadersBetween(write.endNs, read.endNs + LEADER_LAG_NS)
@@ -97,6 +97,12 @@ function findMissedWrite(verdict: Verdict, check: string, operations: readonly H
     },
     faults: faults.filter(({ time }) => time <= read.endNs),
   }
+}
+
+/** The writes of an interactive transaction take effect with its `commit`, or with `go` if that was held. */
+function takesEffect({ f, invoke, completion }: HistoryOperation): boolean {
+  if (invoke.txn === undefined) return f !== 'get'
+  return f === 'go' || (f === 'commit' && completion?.facts?.held === undefined)
 }
 
 function toWitnessOperation(operation: HistoryOperation, timeline: RunTimeline): WitnessOperation {
