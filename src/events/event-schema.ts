@@ -179,6 +179,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
   health: fields({ which: oneOf('observed', 'predicted'), state: health, why: text, fromNs: optional(number) }),
   fault: fields({ command: optional(text), beganNs: optional(number) }),
   undone: fields({ command: optional(text), beganNs: optional(number), restartsLive: optional(boolean) }),
+  broken: fields({ rule: optional(text), writes: optional(list(fields({ client: text, f: text, key: nullable(text) }))) }),
   command: fields({ author: text }),
   answer: fields({ command: text, author: text, answer: nullable(answer), sinceNs: optional(number) }),
 }

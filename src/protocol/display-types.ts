@@ -99,16 +99,33 @@ export interface SkipReason {
   readonly why: string
 }
 
+/** A client's write, as a node's log has it. One without a key, such as the opening of a session, is not in the history. */
+export interface LoggedWrite {
+  readonly client: EndpointId
+  readonly f: string
+  readonly key: string | null
+  readonly value: unknown
+}
+
+/** What a rule knows about its violation, besides a sentence. */
+export interface ViolationDetails {
+  /** Some or all of the writes that the violation concerns. */
+  readonly writes?: readonly LoggedWrite[]
+  /** The setting that explains the violation by the value with which the run began, and one sentence on what it did. */
+  readonly blamed?: { readonly setting: string; readonly effect: string }
+}
+
 export interface InvariantRow {
   readonly name: string
   /** Whether the invariant has held so far; null if there is nothing to check yet. */
   readonly holds: boolean | null
   /** The evidence of a violation, or a summary of what was checked. */
   readonly why: string
-  /** How often the invariant has been judged. The event stream has neither this member nor the next. */
+  /** How often the invariant has been judged. The event `invariants` lacks this member and those below. */
   readonly observations?: number
   /** Set if the latest attempt to judge the invariant failed. `holds` then covers only the run up to an earlier moment. */
   readonly skipped?: SkipReason
+  readonly details?: ViolationDetails
 }
 
 /** Checks invariants on a running cluster from the nodes' reports, in bounded memory. Once violated, an invariant stays violated. */

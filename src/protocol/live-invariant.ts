@@ -1,11 +1,11 @@
 /** The state of an invariant that is checked while a cluster runs: not yet checked, held so far, or permanently violated. */
-import type { InvariantRow, SkipReason } from './display-types.ts'
+import type { InvariantRow, SkipReason, ViolationDetails } from './display-types.ts'
 
 export class LiveInvariant {
   readonly #name: string
   readonly #pendingText: string
   #checked: string | null = null
-  #violation: string | null = null
+  #violation: Pick<InvariantRow, 'why' | 'details'> | null = null
   #skipped: SkipReason | null = null
   #observations = 0
 
@@ -26,9 +26,9 @@ export class LiveInvariant {
   }
 
   /** Marks the invariant as violated. Only the evidence of the first violation is kept. */
-  markViolated(evidence: string): void {
+  markViolated(evidence: string, details?: ViolationDetails): void {
     this.#observations++
-    this.#violation ??= evidence
+    this.#violation ??= { why: evidence, ...(details !== undefined && { details }) }
   }
 
   /** Notes that an attempt to judge the invariant failed. The next `markHeld` clears the reason. */
@@ -38,7 +38,7 @@ export class LiveInvariant {
 
   get row(): InvariantRow {
     const common = { name: this.#name, observations: this.#observations }
-    if (this.#violation !== null) return { ...common, holds: false, why: this.#violation }
+    if (this.#violation !== null) return { ...common, holds: false, ...this.#violation }
     const holds = this.#checked === null ? null : true
     const skipped = this.#skipped
     if (skipped === null) return { ...common, holds, why: this.#checked ?? this.#pendingText }

@@ -76,7 +76,8 @@ export class InvariantSampler {
 
   /** Returns the invariants violated since the last call. Unexpected outages and crashes are left out, since they have their own events. */
   newlyBroken(): readonly InvariantRow[] {
-    const broken = this.#checkedRows().filter(({ name, holds }) => holds === false && !this.#reportedViolations.has(name))
+    const rows = [...this.modeRows, ...this.#verdicts.map(({ row }) => row)]
+    const broken = rows.filter(({ name, holds }) => holds === false && !this.#reportedViolations.has(name))
     for (const { name } of broken) this.#reportedViolations.add(name)
     return broken
   }

@@ -1,9 +1,10 @@
 /** Invariants of primary mode that are checked on a live cluster, from the servers' statuses and events. */
-import type { InvariantRow, InvariantWatch } from '../../protocol/display-types.ts'
+import type { InvariantRow, InvariantWatch, LoggedWrite, ViolationDetails } from '../../protocol/display-types.ts'
 import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
-import type { NodeView } from '../../protocol/mode.ts'
+import type { NodeView, Settings } from '../../protocol/mode.ts'
 import { BoundedMap } from '../../util/bounded-map.ts'
+import { describeReplicationLoss } from './responsible-setting.ts'
 import type { PrimaryNodeStatus } from './status-queries.ts'
 import { nodesWithFreshStatus } from './view.ts'
 
@@ -18,6 +19,11 @@ export class PrimaryLiveInvariants implements InvariantWatch {
   readonly #primaries = new BoundedMap<number, EndpointId>(MAX_EPOCHS)
   readonly #stores = new BoundedMap<string, { readonly id: EndpointId; readonly sessionDigest: string }>(MAX_CHECKSUMS)
   readonly #digests = new BoundedMap<string, string>(MAX_CHECKSUMS)
+  readonly #settings: Settings
+
+  constructor(settings: Settings = {}) {
+    this.#settings = settings
+  }
 
   checkStatuses(nodes: readonly NodeView[]): void {
     for (const { id, status } of nodesWithFreshStatus(nodes)) {
@@ -51,8 +57,17 @@ export class PrimaryLiveInvariants implements InvariantWatch {
     }
     if (event.type === 'discarded') {
       const answered = Number(event.answered)
-      if (answered > 0) this.#noAcknowledgedLoss.markViolated(`${node} discarded ${answered} of its acknowledged writes`)
+      if (answered > 0)
+        this.#noAcknowledgedLoss.markViolated(`${node} discarded ${answered} of its acknowledged writes`, this.#lossOf(node, event))
       else this.#noAcknowledgedLoss.markHeld(`${node} discarded only unacknowledged entries (${event.entries})`)
+    }
+  }
+
+  #lossOf(node: EndpointId, { writes }: MachineEvent): ViolationDetails {
+    const effect = describeReplicationLoss(this.#settings, `${node} acknowledged a write`)
+    return {
+      ...(writes !== undefined && { writes: writes as readonly LoggedWrite[] }),
+      ...(effect !== null && { blamed: { setting: 'replication', effect } }),
     }
   }
 

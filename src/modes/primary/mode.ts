@@ -66,7 +66,7 @@ export const primary: MachineMode = {
   validateSettings: validatePrimarySettings,
   situations: [...Object.values(situations), ...Object.values(councilSituations)],
   subjects,
-  observers: { createInvariantWatch: () => new PrimaryLiveInvariants(), findResponsible },
+  observers: { createInvariantWatch: (initial) => new PrimaryLiveInvariants(initial), findResponsible },
   checks: ['nothing-lost', 'linearizable'],
   topology: {
     leaderLabels: { lead: 'primary', follow: 'backup', followAll: 'backups', term: 'epoch', event: 'became-primary' },

@@ -1,4 +1,5 @@
 /** Names the setting of primary mode that let a read miss a write. */
+import type { Settings } from '../../protocol/mode.ts'
 import { blame, type MissedWrite, type Responsible } from '../../protocol/responsible-setting.ts'
 
 export function findResponsible(missed: MissedWrite): Responsible | null {
@@ -25,9 +26,13 @@ export function findResponsible(missed: MissedWrite): Responsible | null {
 }
 
 function blameReplication({ write }: MissedWrite): Responsible | null {
-  const acknowledged = `${write.node} acknowledged ${write.text}`
-  if (write.settings.replication === 'async')
-    return blame(write, 'replication', `${acknowledged} without waiting for a backup, and the next primary did not have it.`)
-  if (write.settings.replication !== 'semi') return null
-  return blame(write, 'replication', `${acknowledged} after waiting for at most one backup, and the next primary did not have it.`)
+  const effect = describeReplicationLoss(write.settings, `${write.node} acknowledged ${write.text}`)
+  return effect === null ? null : blame(write, 'replication', effect)
+}
+
+/** Says how the setting `replication` let a failover lose a write; null if its value allows no loss. */
+export function describeReplicationLoss({ replication }: Settings, acknowledged: string): string | null {
+  if (replication === 'async') return `${acknowledged} without waiting for a backup, and the next primary did not have it.`
+  if (replication === 'semi') return `${acknowledged} after waiting for at most one backup, and the next primary did not have it.`
+  return null
 }

@@ -20,7 +20,7 @@ const MAX_BLOCKS = 1_000
 /** Limit on the state changes kept in each timeline: health, leader and every node. */
 const MAX_CHANGES = 4_000
 /** These event types get their own buffers, so that a flood of other events cannot evict them. */
-const PRIORITY_EVENT_TYPES = ['exit', 'finding', 'check'] as const
+const PRIORITY_EVENT_TYPES = ['exit', 'finding', 'check', 'broken'] as const
 
 interface CommandEntry {
   readonly atNs: number
@@ -50,7 +50,12 @@ export class EventSummariser {
     this.#maxLines = lines
     this.#marks = new TailBuffer(lines)
     this.#logEvents = new TailBuffer(lines)
-    this.#priorityEvents = { exit: new TailBuffer(lines), finding: new TailBuffer(lines), check: new TailBuffer(lines) }
+    this.#priorityEvents = {
+      exit: new TailBuffer(lines),
+      finding: new TailBuffer(lines),
+      check: new TailBuffer(lines),
+      broken: new TailBuffer(lines),
+    }
     this.#commands = { typed: new TailBuffer(lines), others: new TailBuffer(lines) }
   }
 
@@ -187,6 +192,7 @@ export function logEventOf(event: LabEvent): LogEvent | null {
   const { time: atNs, type, text } = event
   // Commands are collected separately.
   if (text === undefined || type === 'command') return null
+  if (type === 'broken') return { atNs, type, text, node: null, broken: event as EventOf<'broken'> }
   const stderr = asArray(asJsonObject(event.event)?.stderr).flatMap((line) => asString(line) ?? [])
   return { atNs, type, text, node: asString(event.node), ...(stderr.length > 0 && { stderr }) }
 }

@@ -40,6 +40,8 @@ export interface LogEvent {
   readonly node: EndpointId | null
   /** The lines of a node's standard error that go with the event. */
   readonly stderr?: readonly string[]
+  /** Of the event `broken`. */
+  readonly broken?: Pick<EventOf<'broken'>, 'rule' | 'writes'>
 }
 
 export interface RecordedCommand {

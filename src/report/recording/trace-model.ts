@@ -86,6 +86,12 @@ export interface ValuePath {
 export interface Cause {
   /** The name of the rule or check that broke. */
   readonly rule: string
+  /** Replaces the usual heading, which calls `rule` violated. */
+  readonly heading?: string
+  /** What happened before a rule broke, without a claim that it is the cause. */
+  readonly background?: string
+  /** The writes that a broken rule names, such as `c1: put x 1`. */
+  readonly writes?: readonly string[]
   /** One sentence that says what the rule requires. */
   readonly meaning?: string
   /** One sentence that says what went wrong. */

@@ -14,6 +14,7 @@ import { countFinalReads, hasAcknowledgedOperation } from '../../../history/fina
 import { NO_DUPLICATES, NOTHING_LOST, READ_RECOVERS, WORK_COMPLETES, WRITE } from '../../../models/id-workload.ts'
 import { modeStores } from '../../../models/mode-stores.ts'
 import { storeOf } from '../../../models/operations.ts'
+import type { InvariantRow } from '../../../protocol/display-types.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { HttpWorkload, ModeCheck } from '../../../protocol/mode.ts'
 import { finalChecksOf, INVARIANTS_CHECK, liveChecksOf, WORKLOAD_CHECK } from '../../../protocol/mode-checks.ts'
@@ -181,7 +182,8 @@ async function judgeRecorded(run: Run, name: string): Promise<TimedVerdict> {
   return judgeAfterFinalReads(run, checker, () => judgeHistory(run, checker))
 }
 
-async function judgeInvariants({ sceneTracker, clock }: Run): Promise<TimedVerdict> {
+async function judgeInvariants(run: Run): Promise<TimedVerdict> {
+  const { sceneTracker, clock } = run
   await sceneTracker.pollInvariants()
   const rows = sceneTracker.modeInvariants
   const broken = rows.find(({ holds }) => holds === false)
@@ -195,8 +197,17 @@ async function judgeInvariants({ sceneTracker, clock }: Run): Promise<TimedVerdi
   const verdict: Verdict =
     broken === undefined
       ? { verdict: held > 0 ? 'valid' : 'unknown', why: summary, ...counts }
-      : { verdict: 'invalid', kind: broken.name, why: `${broken.name}: ${broken.why}`, ...counts }
+      : { verdict: 'invalid', kind: broken.name, why: `${broken.name}: ${broken.why}`, ...counts, ...blamedSettingOf(broken, run) }
   return { atNs: clock.nowNs(), verdict: withLeftOut(verdict, skipped) }
+}
+
+/** A setting that `set` has changed is not blamed, since the rule does not know which value was in force. */
+function blamedSettingOf({ details }: InvariantRow, { options, changed }: Run): Pick<Verdict, 'responsible'> {
+  if (details?.blamed === undefined) return {}
+  const { setting, effect } = details.blamed
+  const initial = options.settings[setting]
+  const hasChanged = changed.some(({ name, value }) => name === setting && value !== initial)
+  return hasChanged ? {} : { responsible: { name: `${setting}: ${initial}`, effect } }
 }
 
 async function judgeHistory(run: Run, checker: CheckSpec): Promise<TimedVerdict> {

@@ -31,6 +31,7 @@ export function withResponsible(verdict: Verdict, check: string, run: CheckedRun
     blameRetries(verdict, operations, run) ??
     // A bug that this check catches explains the violation without any help from the settings.
     blameBug(check, run, true) ??
+    verdict.responsible ??
     (missed === null ? null : (mode.observers?.findResponsible?.(missed) ?? (sync === 'always' ? null : blameSync(missed, sync)))) ??
     blameBug(check, run, false)
   return responsible === null ? verdict : { ...verdict, responsible }

@@ -17,8 +17,8 @@ export function emitSample(events: EventStream, { type, ...fields }: SampleEvent
 }
 
 /** Emits an event for a violated invariant. The event alone does not fail a lab, which runs its own checks and may expect the violation. */
-export function emitViolation(events: EventStream, { name, why }: InvariantRow): void {
-  events.emit('broken', `BROKEN ${name}: ${why}`)
+export function emitViolation(events: EventStream, { name, why, details }: InvariantRow): void {
+  events.emit('broken', `BROKEN ${name}: ${why}`, { rule: name, ...(details?.writes !== undefined && { writes: details.writes }) })
 }
 
 export function emitClusterEvent(

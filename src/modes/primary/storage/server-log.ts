@@ -3,6 +3,8 @@
  * arrival, so old ones can be dropped.
  */
 import { assert } from '../../../protocol/assert.ts'
+import type { LoggedWrite } from '../../../protocol/display-types.ts'
+import type { ClientCommand } from '../../shared/replication/client-command.ts'
 import { type Digest, EMPTY_DIGEST, extendDigest, formatDigest, parseDigest } from '../../shared/replication/hash-chain.ts'
 import { EpochHistory, type EpochStart } from './epoch-history.ts'
 import type { PrimaryLogEntry } from './wal-records.ts'
@@ -15,6 +17,8 @@ interface StoredEntry {
 /** Number of entries between recorded checksums, which are used to compare the logs of different servers. */
 const CHECKSUM_INTERVAL = 8
 const MAX_CHECKSUMS = 64
+/** A value may have 64 kB, so an event names only a few writes. */
+const MAX_NAMED_WRITES = 4
 
 export type LogChecksum = readonly [index: number, digest: string]
 
@@ -65,6 +69,13 @@ export class ServerLog {
     return this.#entries[index - this.first]?.entry ?? null
   }
 
+  /** Returns a few of the entries from `first` to `last` that are still in memory. Writes of data come before the opening of a session. */
+  writesBetween(first: number, last: number): LoggedWrite[] {
+    const entries = this.#entries.filter(({ entry }) => entry.index >= first && entry.index <= last)
+    const commands = entries.map(({ entry }) => entry.command).sort((a, b) => Number(a.kind === 'open') - Number(b.kind === 'open'))
+    return commands.slice(0, MAX_NAMED_WRITES).map(loggedWriteOf)
+  }
+
   append(entry: PrimaryLogEntry, position: number): void {
     assert(entry.index === this.#last + 1, `entry ${entry.index} leaves a gap after ${this.#last}`)
     this.#epochs.append(entry.epoch, entry.index)
@@ -108,4 +119,10 @@ export class ServerLog {
     this.#snapshotPosition = position
     this.durable = durable
   }
+}
+
+function loggedWriteOf(command: ClientCommand): LoggedWrite {
+  if (command.kind === 'open') return { client: command.client, f: 'open-session', key: null, value: null }
+  const { client, f, key, value } = command
+  return { client, f, key, value }
 }

@@ -185,6 +185,7 @@ function installSnapshot(
   const about = { ...received, epochs: primaryEpochs.upTo(received.index) }
   const shared = log.epochs.commonPrefixLength(log.last, primaryEpochs, upTo)
   const [discarded, discardedAcknowledged] = [log.last - shared, Math.max(0, state.acknowledgedIndex - shared)]
+  const writes = log.writesBetween(shared + 1, shared + discardedAcknowledged)
   state.snapshotWrite?.source.return(undefined)
   state.snapshotWrite = null
   state.store.restore(joinChunks(chunks))
@@ -199,5 +200,6 @@ function installSnapshot(
   reached(situations.entriesDiscarded)
   state.discarded += discarded
   state.discardedAnswered += discardedAcknowledged
-  state.emit('discarded', { entries: discarded, answered: discardedAcknowledged, from: shared + 1, epoch: state.map.epoch })
+  const counts = { entries: discarded, answered: discardedAcknowledged }
+  state.emit('discarded', { ...counts, from: shared + 1, epoch: state.map.epoch, ...(writes.length > 0 && { writes }) })
 }

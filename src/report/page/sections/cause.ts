@@ -12,16 +12,23 @@ const SHRINK_ADVICE = 'For fewer steps, run "splitbrain sim" again with --minimi
 
 export function causeSection({ cause, trace }: Explanation): Html {
   if (cause === null) return EMPTY_HTML
-  const { rule, meaning, sentence, responsible, valuePath, stall } = cause
-  return html`<section id="cause" aria-labelledby="cause-title"><h2 id="cause-title">Violated: ${truncateText(rule, MAX_LINE_CHARS)}</h2>
+  const { rule, heading = `Violated: ${rule}`, meaning, sentence, responsible, background, writes, valuePath, stall } = cause
+  const evidence = valuePath === undefined ? witnessLinks(trace) : pathOf(valuePath, trace?.steps.length ?? 0)
+  return html`<section id="cause" aria-labelledby="cause-title"><h2 id="cause-title">${truncateText(heading, MAX_LINE_CHARS)}</h2>
 ${trace?.shrinkingStopped ? html`<p class="responsible"><strong>${NOT_FULLY_SHRUNK}</strong> ${SHRINK_ADVICE}</p>` : null}
 <p class="sentence">${truncateText(sentence, MAX_LINE_CHARS)}</p>
 ${meaning === undefined ? null : html`<p class="responsible">${truncateText(meaning, MAX_LINE_CHARS)}</p>`}
 ${responsible === undefined ? null : html`<p class="responsible">Caused by the configuration <code>${responsible.name}</code> – ${truncateText(responsible.effect, MAX_LINE_CHARS)}</p>`}
+${background === undefined ? null : html`<p class="responsible">${truncateText(background, MAX_LINE_CHARS)}</p>`}
 ${stall === undefined ? null : stallOf(stall, trace)}
-${valuePath === undefined ? witnessLinks(trace) : pathOf(valuePath, trace?.steps.length ?? 0)}
+${writes === undefined ? evidence : writeList(writes)}
 ${trace === null ? null : traceView(trace, TRACE_ID)}
 </section>`
+}
+
+function writeList(writes: readonly string[]): Html {
+  const items = writes.map((write) => html`<li><code>${truncateText(write, MAX_LINE_CHARS)}</code></li>`)
+  return html`<div class="path">Among the writes concerned:<ol>${items}</ol></div>`
 }
 
 function stallOf({ waits, repeats, cause, step }: StallExplanation, trace: Trace | null): Html {

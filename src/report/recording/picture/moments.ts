@@ -26,9 +26,9 @@ export function failedSteps({ story, result }: JudgedRun): readonly FailedStep[]
 export function failureMoments(run: JudgedRun): readonly TimedText[] {
   const violations = run.judgements
     .filter(({ verdict }) => verdict === 'invalid')
-    .map((check) => ({
-      atNs: isViolation(check) ? witnessEndNs(check) : failureOfCheck(check, run.story).atNs,
-      text: `Violated: ${check.name}`,
-    }))
+    .map((check) => {
+      const { cause, atNs } = failureOfCheck(check, run.story)
+      return { atNs: isViolation(check) ? witnessEndNs(check) : atNs, text: cause.heading ?? `Violated: ${check.name}` }
+    })
   return [...violations, ...failedSteps(run)].sort((a, b) => a.atNs - b.atNs)
 }

@@ -18,6 +18,8 @@ const MAX_COUNTED_TYPES = 200
 const MAX_INCIDENTS = 6
 /** Of the faults before the first operation, this many of the latest are shown. */
 const MAX_EARLIER_FAULTS = 4
+/** A broken rule is shown with this many of the last events that the nodes reported. */
+const MAX_NODE_REPORTS = 5
 /** A status row is kept once for each process and slice of the span. */
 const STATUS_SLICES = 400
 /** The nodes' status is sampled a few times a second, so a change appears up to this much later. */
@@ -49,6 +51,7 @@ export class FocusEvents {
   readonly #samples = new Map<string, StatusSample>()
   readonly #firstIncidents: TraceStep[] = []
   readonly #incidents = new TailBuffer<TraceStep>(MAX_INCIDENTS)
+  readonly #nodeReports = new TailBuffer<TraceStep>(MAX_NODE_REPORTS)
   readonly #counts = new Map<string, { sent: number; lost: number; routine: number }>()
   #earlierFaults: TraceStep[] = []
   #roomBetween = MAX_MESSAGES_BETWEEN
@@ -60,13 +63,13 @@ export class FocusEvents {
   #leaderWord: string = DEFAULT_LEADER_LABELS.lead
 
   constructor(focus: Focus) {
-    const { operations, failedNs } = focus
+    const { operations, failedNs, brokenRule } = focus
     this.#focus = focus
     this.#key = operations.findLast(({ key }) => key !== null)?.key ?? null
     const spans = operations.map(({ beginNs, endNs }) => ({ fromNs: beginNs - EARLY_REQUEST_NS, toNs: endNs ?? beginNs + AFTERMATH_NS }))
     if (failedNs !== null) spans.push({ fromNs: failedNs - BEFORE_FAILURE_NS, toNs: failedNs })
     if (spans.length === 0) spans.push({ fromNs: 0, toNs: Number.MAX_SAFE_INTEGER })
-    this.fromNs = Math.min(...spans.map(({ fromNs }) => fromNs))
+    this.fromNs = Math.min(brokenRule?.sinceNs ?? Number.POSITIVE_INFINITY, ...spans.map(({ fromNs }) => fromNs))
     this.toNs = failedNs ?? Math.max(...spans.map(({ toNs }) => toNs))
     this.#spans = spans.map(({ fromNs, toNs }) => ({ fromNs, toNs: toNs + AFTERMATH_NS, room: MAX_MESSAGES_PER_OPERATION }))
   }
@@ -74,6 +77,11 @@ export class FocusEvents {
   /** The faults, crashes and changes of leader, after the earlier faults that were still in force. */
   get incidents(): readonly TraceStep[] {
     return [...this.#earlierFaults, ...this.#firstIncidents, ...this.#incidents.all]
+  }
+
+  /** What the nodes last reported before a rule broke, such as a lease that ended. Empty for other failures. */
+  get nodeReports(): readonly TraceStep[] {
+    return this.#nodeReports.all
   }
 
   get incidentsLeft(): number {
@@ -132,9 +140,12 @@ export class FocusEvents {
     const process = asString(node)
     if (process === null || text === undefined) return
     if ((type as string) === 'exit') this.#addIncident({ atNs, kind: 'crash', process, text })
-    if (!/^became-(?:leader|primary)$/.test(asString(asJsonObject(event)?.type) ?? '')) return
-    this.#announced = { leader: process, atNs }
-    if (atNs >= this.fromNs) this.#addIncident({ atNs, kind: 'event', process, text })
+    const step: TraceStep = { atNs, kind: 'event', process, text }
+    if (/^became-(?:leader|primary)$/.test(asString(asJsonObject(event)?.type) ?? '')) {
+      this.#announced = { leader: process, atNs }
+      if (atNs >= this.fromNs) this.#addIncident(step)
+    } else if ((type as string) === 'node' && this.#focus.brokenRule !== undefined && atNs >= this.fromNs && atNs <= this.toNs)
+      this.#nodeReports.push(step)
   }
 
   #onCluster({ time: atNs, leader, faults }: EventOf<'cluster'>): void {

@@ -2,11 +2,13 @@
 import { mentions } from '../../../events/causality/traced-message.ts'
 import { isEarlierWrite } from '../../../history/earlier-run-writes.ts'
 import { isUserClient } from '../../../protocol/endpoint-ids.ts'
+import { INVARIANTS_CHECK } from '../../../protocol/mode-checks.ts'
 import { TailBuffer } from '../../../util/tail-buffer.ts'
 import { failedCheck, failedCommand, failureSummary } from '../../formats/reporter-phrases.ts'
 import type { CaseResult } from '../../result.ts'
 import type { EventSummary, ReportedCheck, SavedResult, ShownOperation } from '../model.ts'
 import type { Cause } from '../trace-model.ts'
+import { type BrokenRule, brokenRuleOf, operationsOfWrites } from './broken-rule.ts'
 
 const MAX_WITNESS_OPERATIONS = 16
 /** A failure without a witness is shown with this many of the operations before it. */
@@ -25,6 +27,8 @@ export interface Focus {
   readonly notes?: readonly string[]
   /** When the failure was noticed. Null if it has a witness, or if nothing failed. */
   readonly failedNs: number | null
+  /** Set if the failure is a broken rule. If that names writes, `operations` are those. */
+  readonly brokenRule?: BrokenRule
 }
 
 export interface JudgedRun {
@@ -37,12 +41,17 @@ interface Failure {
   readonly cause: Cause
   readonly atNs: number
   readonly check?: ReportedCheck
+  readonly brokenRule?: BrokenRule
 }
 
 export async function chooseFocus(run: JudgedRun, batches: OperationBatches): Promise<Focus> {
   const failure = firstFailure(run)
   if (failure === null) return { cause: null, operations: await firstOperations(batches), witnessSize: 0, failedNs: null }
-  const { cause, check, atNs } = failure
+  const { cause, check, atNs, brokenRule } = failure
+  if (brokenRule !== undefined) {
+    const operations = await (brokenRule.writes.length > 0 ? operationsOfWrites(brokenRule, batches) : operationsBefore(failure, batches))
+    return { cause, operations, witnessSize: 0, failedNs: atNs, brokenRule }
+  }
   if (check === undefined || check.witness.length === 0)
     return { cause, operations: await operationsBefore(failure, batches), witnessSize: 0, failedNs: atNs }
   const { witness, witnessLeft, cycle } = check
@@ -72,9 +81,14 @@ function firstFailure({ story, result, judgements }: JudgedRun): Failure | null 
   )
 }
 
-export function failureOfCheck(check: ReportedCheck, { told, lastNs }: EventSummary): Failure {
+export function failureOfCheck(check: ReportedCheck, story: EventSummary): Failure {
   const { name, why, responsible } = check
-  // An invariant breaks long before the check reports it.
+  if (name === INVARIANTS_CHECK && check.witness.length === 0) {
+    const brokenRule = brokenRuleOf(check, story)
+    return { cause: brokenRule.cause, atNs: brokenRule.atNs, brokenRule }
+  }
+  const { told, lastNs } = story
+  // The lab may have seen the violation long before the check reports it.
   const broken = told.find(({ type, text }) => type === 'broken' && text === `BROKEN ${why}`)
   return { cause: { rule: name, sentence: why, ...(responsible && { responsible }) }, atNs: broken?.atNs ?? check.atNs ?? lastNs, check }
 }

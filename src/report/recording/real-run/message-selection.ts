@@ -7,6 +7,8 @@ import { BEFORE_FAILURE_NS, type FocusEvents } from './focus-events.ts'
 
 export const MAX_SHOWN_MESSAGES = 32
 const MAX_HIDDEN_MESSAGES = 200
+/** More messages than this would push the nodes' reports and the faults off the first screen, and are all hidden. */
+const MAX_MESSAGES_BESIDE_REPORTS = 6
 
 export interface SelectedMessages {
   readonly shown: readonly TracedMessage[]
@@ -20,7 +22,8 @@ export function selectMessages(focus: Focus, events: FocusEvents): SelectedMessa
   if (focus.cause === null) return firstMessages(all, events)
   const inSpan = all.filter(({ time }) => time <= events.toNs)
   const related = relatedMessages(focus, inSpan)
-  const shown = events.evidence?.records.map(tracedMessageOf) ?? [...strongestOf(related), ...lastMessages(focus, inSpan, related)]
+  const chosen = events.evidence?.records.map(tracedMessageOf) ?? [...strongestOf(related), ...lastMessages(focus, inSpan, related)]
+  const shown = events.nodeReports.length > 0 && chosen.length > MAX_MESSAGES_BESIDE_REPORTS ? [] : chosen
   const shownIds = new Set(shown.map(identityOf))
   const others = inSpan.filter((message) => !shownIds.has(identityOf(message)))
   // The hidden messages that are kept are those of the operations, and then those nearest in time to an operation.

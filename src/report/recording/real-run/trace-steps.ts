@@ -33,7 +33,7 @@ export function layOutTrace(
   const { shown, hidden, untilNs } = selected
   const byArrival = shown.toSorted((a, b) => a.left - b.left)
   const endSteps = new Map<TracedMessage, TraceStep>()
-  const main = [...events.incidents.filter(({ atNs }) => atNs <= untilNs)]
+  const main = [...events.incidents.filter(({ atNs }) => atNs <= untilNs), ...events.nodeReports]
   for (const operation of focus.operations.filter(({ beginNs }) => beginNs < untilNs)) {
     const [invoke, complete] = stepsOfOperation({ ...operation, beginNs: firstRequestNs(operation, byArrival) }, focus)
     const reply = byArrival.findLast(
@@ -72,9 +72,9 @@ export function layOutTrace(
   return { processes, initialStates, steps, messages, stepOf: (message) => indexOf(endSteps.get(message)) }
 }
 
-function stepsOfOperation(operation: ShownOperation, { operations, witnessSize, notes }: Focus): [TraceStep, TraceStep | null] {
+function stepsOfOperation(operation: ShownOperation, { cause, operations, witnessSize, notes }: Focus): [TraceStep, TraceStep | null] {
   const { client: process, beginNs, endNs, asked, answered, node } = operation
-  const mark = witnessSize > 0 ? ({ mark: 'witness' } as const) : {}
+  const mark = witnessSize > 0 || cause?.writes !== undefined ? ({ mark: 'witness' } as const) : {}
   const invoke: TraceStep = { atNs: beginNs, kind: 'invoke', process, text: `${process} asks: ${asked}`, ...mark }
   if (endNs === null) return [invoke, null]
   // The witness is complete, and so the rule is broken, when its last operation ends.
