@@ -76,6 +76,8 @@ export interface ShownOperation {
   readonly node: string | null
 }
 
+export type OperationBatches = AsyncIterable<readonly ShownOperation[]> | Iterable<readonly ShownOperation[]>
+
 export interface ClientTrack {
   readonly client: string
   readonly counts: Readonly<Record<ShownOutcome, number>>

@@ -16,12 +16,20 @@ import { WindowCollector } from './diagram-window-contents.ts'
 import { chooseWindows, firstMessagesMoment, notableMoments } from './diagram-window-selection.ts'
 import { EventSummariser, logEventOf } from './event-summariser.ts'
 import { MAX_KEPT_OPERATIONS } from './history-follower.ts'
-import type { EventSummary, LabText, ReportData, ReportedCheck, SavedResult, ShownOperation, WindowDetail } from './model.ts'
+import type {
+  EventSummary,
+  LabText,
+  OperationBatches,
+  ReportData,
+  ReportedCheck,
+  SavedResult,
+  ShownOperation,
+  WindowDetail,
+} from './model.ts'
 import { operationIdentity, shownOperationReader } from './operation-pairing.ts'
 import { type DetailBudget, FULL_BUDGET } from './page-size-limits.ts'
 import { PartitionTracker } from './partition-periods.ts'
 import { explainRealRun } from './real-run/explanation.ts'
-import type { OperationBatches } from './real-run/focus.ts'
 import { parseSavedResult } from './saved-result-schema.ts'
 import { explainSavedSteps, parseSavedSteps } from './saved-steps-explanation.ts'
 import { overviewOf } from './timeline-overview.ts'

@@ -1,14 +1,15 @@
 /** Translates samples, cluster events and health events into events of the run's stream. */
 
+import type { Cluster } from '../../../cluster/cluster.ts'
 import type { ClusterEvent } from '../../../cluster/cluster-types.ts'
-import type { HealthEvent } from '../../../cluster/health/health-monitor.ts'
+import type { HealthEvent, HealthMonitor } from '../../../cluster/health/health-monitor.ts'
+import type { Driver } from '../../../drivers/driver.ts'
 import type { SampleEvent } from '../../../events/event-types.ts'
 import type { InvariantRow } from '../../../protocol/display-types.ts'
 import type { DisplayLabels } from '../../../protocol/leader-labels.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { labComputer } from '../host/lab-computer.ts'
-import type { RunComponents } from '../run-components.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { EventStream } from './event-stream.ts'
 
@@ -48,7 +49,7 @@ export function emitClusterEvent(
 /** Returns the fields of the `started` event, from which the UI's view model is initialized. */
 export function startedFields(
   options: RunOptions,
-  { cluster, health, driver }: Pick<RunComponents, 'cluster' | 'health' | 'driver'>,
+  { cluster, health, driver }: { readonly cluster: Cluster; readonly health: HealthMonitor; readonly driver: Driver },
   maskedSettings: readonly string[],
 ) {
   const { mode, nodes, seed, settings, bug, bugNodes, sync } = options

@@ -2,9 +2,8 @@
 import { formatInvocation } from '../../../checkers/explain/verdict-format.ts'
 import { ruleTitle } from '../../../events/rule-titles.ts'
 import type { LoggedWrite } from '../../../protocol/display-types.ts'
-import type { EventSummary, ReportedCheck, ShownOperation } from '../model.ts'
+import type { EventSummary, OperationBatches, ReportedCheck, ShownOperation } from '../model.ts'
 import type { Cause } from '../trace-model.ts'
-import type { OperationBatches } from './focus.ts'
 
 export interface BrokenRule {
   readonly cause: Cause

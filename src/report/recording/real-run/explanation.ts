@@ -1,8 +1,9 @@
 /** Builds the first screen's data from the events of a run that has no saved steps: a lab, a session or a Maelstrom test. */
 import type { KnownEvent } from '../../../events/event-types.ts'
 import { plural } from '../../../util/plural.ts'
+import type { OperationBatches } from '../model.ts'
 import type { Explanation } from '../trace-model.ts'
-import { chooseFocus, type Focus, type JudgedRun, type OperationBatches } from './focus.ts'
+import { chooseFocus, type Focus, type JudgedRun } from './focus.ts'
 import { FocusEvents } from './focus-events.ts'
 import { type SelectedMessages, selectMessages } from './message-selection.ts'
 import { layOutTrace } from './trace-steps.ts'

@@ -6,7 +6,7 @@ import { INVARIANTS_CHECK } from '../../../protocol/mode-checks.ts'
 import { TailBuffer } from '../../../util/tail-buffer.ts'
 import { failedCheck, failedCommand, failureSummary } from '../../formats/reporter-phrases.ts'
 import type { CaseResult } from '../../result.ts'
-import type { EventSummary, ReportedCheck, SavedResult, ShownOperation } from '../model.ts'
+import type { EventSummary, OperationBatches, ReportedCheck, SavedResult, ShownOperation } from '../model.ts'
 import type { Cause } from '../trace-model.ts'
 import { type BrokenRule, brokenRuleOf, operationsOfWrites } from './broken-rule.ts'
 
@@ -14,8 +14,6 @@ const MAX_WITNESS_OPERATIONS = 16
 /** A failure without a witness is shown with this many of the operations before it. */
 const MAX_EARLIER_OPERATIONS = 4
 const MAX_FIRST_OPERATIONS = 40
-
-export type OperationBatches = AsyncIterable<readonly ShownOperation[]> | Iterable<readonly ShownOperation[]>
 
 export interface Focus {
   readonly cause: Cause | null
