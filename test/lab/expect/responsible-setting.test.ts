@@ -43,7 +43,7 @@ function causeOf(mode: Mode, settings: Settings, { check = 'linearizable', early
     ...operation(2, 'put', 'new', 'n1', { made: 'b', over: ['a'] }),
     ...operation(3, 'get', 'old', 'n2', { seen: ['a'] }),
   ]
-  const verdict: Verdict = { verdict: 'invalid', why: 'Stale read of key x: …', witness, operations: 3, open: 0 }
+  const verdict: Verdict = { verdict: 'invalid', kind: 'stale', why: 'Stale read of key x: …', witness, operations: 3, open: 0 }
   const run = { options: { mode, sync: 'always', bug: 'none', ...options }, timeline, faults, atNs: 9 * SECOND } as const
   return withResponsible(verdict, check, run).responsible
 }
