@@ -1,5 +1,6 @@
 /** Executes `expect` by polling. With `within`, a claim must hold once; with `for`, it must hold throughout. */
 
+import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import { type CommandOutcome, fail, ok, unknown } from '../commands/command-outcome.ts'
 import { findSubject } from '../commands/subject-reader.ts'
@@ -7,6 +8,7 @@ import { warnOfScheduledChange } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
 import type { Change } from '../run/change-log.ts'
+import { judgeUnrecorded, judgeWithoutReads } from './checks/check-runner.ts'
 import { findModeCheck, LIVE_POLL_MS } from './checks/mode-checks.ts'
 import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
 import { effectTimeMs } from './effect-time.ts'
@@ -17,6 +19,9 @@ import { heldBefore } from './held-before.ts'
 import { expectRecovered } from './recovery.ts'
 
 const POLL_MS = 20
+/** Each look at a check reads the whole history. The pauses grow with the time so far, which keeps the total cost linear. */
+const FIRST_LOOK_MS = 1_000
+const LOOK_SHARE = 0.25
 /** Within this time after a fault is injected or undone, every node has either answered the health probe or counts as unresponsive. */
 export const FAULT_SETTLE_MS = 5_000
 /** A gap between polls counts as at most this much elapsed time. A longer gap means that the lab was stalled and could observe nothing. */
@@ -48,6 +53,7 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   }
   const time = timeBoundOf(scope, expectation)
   if (time === null) return expectOnce(poll)
+  if (claim.kind === 'statement' && claim.statement.kind === 'verdict') return watchCheck(poll, claim.statement.checker, time.ms)
   if (time.kind === 'for') return expectThroughout(poll, time.ms)
   const withinMs = time.ms * session.patience
   return time.steadyMs === undefined ? expectWithin(poll, withinMs) : expectSteady(poll, withinMs, time.steadyMs)
@@ -63,6 +69,22 @@ async function expectOnce({ scope, expectation, evaluate }: Poll): Promise<Comma
   if (outcome.status !== 'ok') return outcome
   if (scheduled !== null) warnOfScheduledChange(scope, expectation, scheduled)
   return watch?.explain(outcome) ?? outcome
+}
+
+/**
+ * Implements `CHECK for T`. The early looks make no final reads, which would disturb the load and fail during a fault. So they only decide
+ * when the real check runs.
+ */
+async function watchCheck(poll: Poll, check: string, forMs: number): Promise<CommandOutcome> {
+  const { scope, expectation, evaluate, elapsedMs } = poll
+  const { run, signal } = scope
+  while (elapsedMs() < forMs && !signal.aborted) {
+    await abortableDelay(Math.min(forMs - elapsedMs(), Math.max(FIRST_LOOK_MS, LOOK_SHARE * elapsedMs())), signal)
+    const look = check === INVARIANTS_CHECK ? await judgeUnrecorded(run, check) : await judgeWithoutReads(run, check)
+    const evaluation = look?.verdict === 'invalid' ? await evaluate() : null
+    if (evaluation?.violated !== undefined) return outcomeOf(expectation, evaluation, elapsedMs())
+  }
+  return expectOnce(poll)
 }
 
 /** A claim passes as soon as it holds, unless it already held before the last change. */

@@ -102,7 +102,7 @@ export interface Expectation {
   readonly claim: Claim
   /**
    * The time bound. With `within`, the claim must hold once before the deadline; with `for`, at every poll until then. `steadyMs` is the D
-   * of `within T for D`. The bound is null in three cases: a checker's verdict, which is evaluated once; a check that polls the nodes,
+   * of `within T for D`. The bound is null in three cases: a checker's verdict without `for`, which is evaluated once; a check that polls the nodes,
    * which gets the mode's default; and `always` without a grace period.
    */
   readonly time: { readonly kind: 'within' | 'for'; readonly ms: number; readonly steadyMs?: number } | null

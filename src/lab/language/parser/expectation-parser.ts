@@ -102,7 +102,7 @@ export function parseExpectation(
   const not = expression.take('not')
   const claim = parseClaim(source, expression, word, context, commands)
   const isUntimed = !isTimeKeyword(expression.peek())
-  const time = parseTime(expression, word, claim)
+  const time = parseTime(expression, word, claim, not)
   expression.finish(`the ${word}`)
   return { not, claim, time, ...(isUntimed && { isUntimed }), text: source.slice(start, end).trim() }
 }
@@ -406,7 +406,7 @@ function isTimeKeyword(token: ExprToken): boolean {
   return token.kind === 'word' && (token.text === 'within' || token.text === 'for')
 }
 
-function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim: Claim): Expectation['time'] {
+function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim: Claim, not: boolean): Expectation['time'] {
   const kind = claim.kind === 'statement' ? claim.statement.kind : claim.fact.kind
   const verdict = kind === 'verdict' || kind === 'used' || kind === 'anomaly'
   const token = expression.peek()
@@ -416,7 +416,9 @@ function parseTime(expression: ExpressionLexer, word: 'expect' | 'always', claim
     const untimed = word === 'always' || verdict || kind === 'live'
     return untimed ? null : { kind: 'within', ms: kind === 'health' || kind === 'recovered' ? HEALTH_WITHIN_MS : DEFAULT_WITHIN_MS }
   }
-  if (verdict) reject(`this condition is checked only once, not over time. Remove "${token.text}" and its duration`, token.column)
+  const watchesCheck = kind === 'verdict' && word === 'expect' && !not && token.text === 'for'
+  if (verdict && !watchesCheck)
+    reject(`this condition is checked only once, not over time. Remove "${token.text}" and its duration`, token.column)
   if (word === 'always' && token.text === 'for')
     reject(
       '"always" applies until the lab ends, so it cannot be used with "for". For a limited time, use "expect" with "for"',
