@@ -42,8 +42,7 @@ function checkRegister(operations: readonly HistoryOperation[], reading: Reading
     const treatment = reading(operation)
     if (treatment === 'ignored') continue
     const add = (original: HistoryEvent, at: number): void => {
-      // Keys and values are both small integers, so explanations name the key as `key 0`.
-      const { about: _about, ...fields } = { ...original, key: `key ${operation.key}` }
+      const { about: _about, ...fields } = { ...original, key: String(operation.key) }
       const value = (original.value ?? null) as Json
       const event: HistoryEvent =
         treatment === 'empty-read'
