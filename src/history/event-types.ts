@@ -66,6 +66,8 @@ export interface Fault {
   readonly kind: string
   /** The processes (nodes, helpers or clients) that the fault names. */
   readonly nodes: readonly EndpointId[]
+  /** The same processes by side, for a fault of the network. The history's file leaves this out. */
+  readonly sides?: readonly (readonly EndpointId[])[]
   /** A description of the fault, for display only. */
   readonly text: string
 }

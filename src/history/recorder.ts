@@ -158,9 +158,9 @@ export class HistoryRecorder {
     this.#processes.numberByWorker(workers)
   }
 
-  fault({ kind, nodes, text }: Fault, timeNs = this.#options.nowNs()): void {
+  fault({ kind, nodes, sides, text }: Fault, timeNs = this.#options.nowNs()): void {
     const fault: FaultEvent = { type: 'fault', time: Math.max(timeNs, this.#watermarkNs), text, kind, nodes }
-    this.#faults.push(fault)
+    this.#faults.push(sides === undefined ? fault : { ...fault, sides })
     this.#buffer(fault)
   }
 

@@ -20,7 +20,7 @@ import { beginChange, changeKindOf, isSwitchover } from './commands/changes.ts'
 import type { CommandAuthor, CommandOrigin, CommandScope } from './commands/command-context.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
 import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './commands/command-outcome.ts'
-import { classifyFaultChange, NOTHING_BROKEN, repeatableFaultText, resolvedFaultText } from './commands/faults/fault-classification.ts'
+import { classifyFaultChange, NOTHING_BROKEN, resolvedFaultText, resolvedParts } from './commands/faults/fault-classification.ts'
 import { EndlessWaitGuard } from './commands/stopped-time/endless-wait-guard.ts'
 import { clientOfCommand } from './commands/transactions/open-transactions.ts'
 import { ExerciseTally } from './exercised/exercise-tally.ts'
@@ -32,6 +32,7 @@ import type { LabServices } from './injected-services.ts'
 import type { LabPort } from './lab-interface.ts'
 import type { ParsedCommand } from './language/command-ast.ts'
 import { innermostCommand, mayStillHappenSuffix, typedNameOf } from './language/command-classification.ts'
+import { printCommand } from './language/command-parts.ts'
 import { builtInName } from './language/commands/command-table.ts'
 import type { SessionToSave as SavedSession } from './language/lab-file/session-export.ts'
 import { type Offers, offersAll } from './language/offers.ts'
@@ -285,10 +286,13 @@ export class Lab implements LabPort {
         if (change === 'fault' || restartsLive) this.#tally.struck(run, resolved, author)
         else this.#tally.update(run)
       }
-      const whole = repeatableFaultText(command, newFaults)
+      const parts = resolvedParts(command, newFaults)
+      const whole = printCommand(parts)
       run.events.emit(change, text, {
         command: resolved,
         ...(whole !== resolved && { resolved: whole }),
+        ...run.faultPairing.record(change, parts),
+        author,
         beganNs,
         ...(restartsLive && { restartsLive }),
       })

@@ -1,44 +1,48 @@
 /** `splitbrain minimise [RUN]`, and the flag `--minimise`: shrinks a failed run to a short lab, shows it, and saves it in the run folder. */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { realpathSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { FOLDER_SCHEDULE } from '../../events/saved-steps.ts'
-import { type MinimalLab, type Minimised, minimise, type Trials } from '../../lab/minimise/minimise.ts'
-import { type Recording, readRecording } from '../../lab/minimise/recording.ts'
+import { printCommand } from '../../lab/language/command-parts.ts'
+import { type Minimised, minimise } from '../../lab/minimise/minimise.ts'
+import { isInside, labText } from '../../lab/minimise/printing/lab-text.ts'
+import { linesOf } from '../../lab/minimise/printing/script-lines.ts'
+import { type Recording, readRecording } from '../../lab/minimise/recording/recording.ts'
 import type { LabRunner } from '../../lab/minimise/replayer.ts'
-import { isFindingFolder, releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
+import { bugReport } from '../../lab/minimise/report/bug-report.ts'
+import { runFlagsOf, trialRows } from '../../lab/minimise/report/trial-phrases.ts'
+import type { TriedLab } from '../../lab/minimise/trials.ts'
+import { baseOfRun, isFindingFolder, makeReplayBase } from '../../lab/run/recording/run-folder.ts'
+import { noteProjectOfShrunkLab, SHRUNK_LAB_FILE } from '../../lab/suites/lab-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { Credentials } from '../../protocol/application/credentials.ts'
 import { isMachineMode } from '../../protocol/machine-mode.ts'
-import type { Settings } from '../../protocol/mode.ts'
 import { exitOfRun, exitOfSuite } from '../../report/exit-codes.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
-import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
-import { SECRET_MASK } from '../../util/masking/secret-index.ts'
 import { plural } from '../../util/plural.ts'
 import { formatDuration } from '../../util/units.ts'
 import { type CliContext, printLine, printLines, withStopSignal } from '../context.ts'
 import type { RunFlags } from '../flags/run-flags.ts'
-import { writeOutput } from '../output/output-files.ts'
+import { checkWritable, writeOutput } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
 const DEFAULT_LIMIT_MS = { simulated: 60_000, real: 300_000 }
 /** Only the first failing candidate of a batch counts, so further threads would cost memory and save little. */
 const JOBS = Math.min(8, availableParallelism())
 const NO_VIOLATION = 'no check was violated, and no process crashed'
-const LAB_FILE = 'minimal.md'
+const REPORT_FILE = 'bug-report.md'
+const EARLY_ENDS = { 'time-limit': '; stopped at the time limit', interrupt: '; interrupted', 'start-failure': '; stopped', none: '' }
 
 interface MinimiseRequest {
   readonly folder: string
   readonly limitMs?: number | undefined
   readonly patience?: number
-  /** The application's settings from the command line, which the run folder has only with their secrets masked. */
-  readonly secretSettings?: Settings
 }
 
 export async function minimiseCommand(context: CliContext, run: string, limitMs: number | undefined): Promise<number> {
@@ -58,107 +62,110 @@ export async function minimiseAfterRun(
   if (onlySearchFailed)
     return printLine(context.stdout, 'no lab is written, since no round failed. The command "again" shrinks what the search found')
   if (failed?.folder == null) return printLine(context.stdout, `nothing to shrink: ${NO_VIOLATION}`)
-  const request = { folder: failed.folder, limitMs: flags.minimiseTime, patience: flags.patience, secretSettings: failed.settings }
+  const request = { folder: failed.folder, limitMs: flags.minimiseTime, patience: flags.patience }
   await minimiseRun(context, request).catch((error: unknown) => printLine(context.stderr, `splitbrain: ${messageOf(error)}`))
 }
 
 /** Returns 0 if it has written a lab, and the code of `unknown` if the failure did not come back. */
-async function minimiseRun(baseContext: CliContext, request: MinimiseRequest): Promise<number> {
-  if (isFindingFolder(request.folder))
+async function minimiseRun(context: CliContext, request: MinimiseRequest): Promise<number> {
+  const { folder } = request
+  const recording = await shrinkableRecording(folder)
+  checkWritable([join(folder, SHRUNK_LAB_FILE)])
+  const scratch = makeReplayBase(baseOfRun(folder) ?? process.cwd())
+  try {
+    const startedMs = performance.now()
+    const result = await shrinkWithProgress(context, request, recording, scratch)
+    const effort = `${plural(result.tally.started, 'replay')} in ${formatReportDuration(performance.now() - startedMs)}`
+    const { lab, tally } = result
+    if (lab !== null) await saveAndShow(context, folder, recording, lab, `${effort}${EARLY_ENDS[result.stoppedBy ?? 'none']}`)
+    if (tally.startFailure !== null)
+      throw new EnvironmentFailure(`a replay did not start, so the shrinking has stopped: ${tally.startFailure}`)
+    if (lab === null) printLine(context.stdout, new Credentials(context.env, recording).mask(whyNoLab(result, effort)))
+    return lab === null ? exit.unknown : exit.passed
+  } finally {
+    rmSync(scratch, { recursive: true, force: true })
+  }
+}
+
+async function shrinkableRecording(folder: string): Promise<Recording> {
+  if (isFindingFolder(folder))
     throw new UsageError(
-      `${displayPath(request.folder)} is a finding of the simulator, which cannot become a lab. Its ${FOLDER_SCHEDULE} is already a test`,
+      `${displayPath(folder)} is a finding of the simulator, which cannot become a lab. Its ${FOLDER_SCHEDULE} is already a test`,
     )
-  const recording = await shrinkableRecording(request)
+  const recording = await readRecording(folder)
+  if (recording.violations.length === 0)
+    throw new UsageError(`nothing to shrink in ${displayPath(folder)}: ${NO_VIOLATION}. In a session, type "check" before you quit`)
+  return recording
+}
+
+function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, recording: Recording, scratch: string): Promise<Minimised> {
   const limitMs = request.limitMs ?? DEFAULT_LIMIT_MS[isMachineMode(recording.mode) ? 'simulated' : 'real']
   const progress = new ProgressLine(baseContext, false)
   const { context } = progress
-  const checks = recording.violations.map(({ check }) => check)
-  printLine(context.stdout, `shrinking the failure of ${checks[0]} for up to ${formatDuration(limitMs)}; ctrl-c keeps the best lab so far`)
-  const startedMs = performance.now()
-  const scratch = makeScratchFolder(request.folder)
-  const result = await withStopSignal(context, (signal) =>
+  const check = recording.violations[0]?.check
+  printLine(context.stdout, `shrinking the failure of ${check} for up to ${formatDuration(limitMs)}; ctrl-c keeps the best lab so far`)
+  return withStopSignal(context, (signal) =>
     minimise({
       recording,
       run: labRunner(context, scratch, request.patience ?? 1),
       limitMs,
       jobs: JOBS,
       signal,
-      onProgress: ({ phase, replays, commands }) =>
-        void progress.show(`${plural(replays, 'replay')}${commands === null ? '' : `, ${plural(commands, 'command')}`}: ${phase}`),
+      onProgress: ({ label, replays, commands }) =>
+        void progress.show(`${plural(replays, 'replay')}${commands === null ? '' : `, ${plural(commands, 'command')}`}: ${label}`),
     }),
-  ).finally(() => {
-    progress.end()
-    rmSync(scratch, { recursive: true, force: true })
-  })
-  const effort = `${plural(result.replays, 'replay')} in ${formatReportDuration(performance.now() - startedMs)}`
-  if (result.lab === null) {
-    printLines(context.stdout, noLabLines(result, effort))
-    return exit.unknown
-  }
-  const file = join(request.folder, LAB_FILE)
-  writeOutput(file, result.lab.text)
-  printLines(context.stdout, new Credentials(context.env, recording).mask(labLines(result.lab, result, recording, file, effort)))
-  return exit.passed
-}
-
-async function shrinkableRecording({ folder, secretSettings = {} }: MinimiseRequest): Promise<Recording> {
-  const recording = await readRecording(folder)
-  if (recording.violations.length === 0)
-    throw new UsageError(`nothing to shrink in ${displayPath(folder)}: ${NO_VIOLATION}. In a session, type "check" before you quit`)
-  const isMasked = ([name, value]: readonly [string, string]): boolean => name.startsWith('app') && value.includes(SECRET_MASK)
-  const settings = Object.entries(recording.settings).map((entry): [string, string] =>
-    isMasked(entry) ? [entry[0], secretSettings[entry[0]] ?? entry[1]] : entry,
-  )
-  const masked = settings.find(isMasked)
-  if (masked !== undefined)
-    throw new UsageError(`the run folder does not keep the secrets of ${masked[0]}. Run the lab again with --minimise`)
-  return { ...recording, settings: Object.fromEntries(settings) }
-}
-
-/** The replays get their own folder of runs, so that they neither prune the user's runs nor become the latest. */
-function makeScratchFolder(runFolder: string): string {
-  try {
-    return mkdtempSync(join(runFolder, 'replays-'))
-  } catch (cause) {
-    throw new EnvironmentFailure(`cannot write in ${runFolder}: ${systemReasonOf(cause)}. Copy the folder, and name the copy`, cause)
-  }
+  ).finally(() => progress.end())
 }
 
 function labRunner({ modules }: CliContext, baseDir: string, patience: number): LabRunner {
   const once = { paths: ['-'], tags: [], jobs: 1, repeat: 1, untilFail: false, bail: false, seed: null, update: false }
   return async (text, timing, signal) => {
-    const request = { ...once, stdin: text, baseDir, patience, holdFolders: true, ...(timing !== null && { simulated: true, timing }) }
+    const request = { ...once, stdin: text, baseDir, patience, ...(timing !== null && { simulated: true, timing }) }
     const [suite] = (await modules.runLabs(request, () => {}, signal)).suites
-    // The search reads the folders of failed replays again. If they were pruned, its result would depend on the number of jobs.
-    if (suite?.folder != null && exitOfSuite(suite) !== exit.failed) releaseRunFolder(suite.folder)
+    // The search and the bug report read the folders of failed replays again.
+    if (suite?.folder != null && exitOfSuite(suite) !== exit.failed) rmSync(suite.folder, { recursive: true, force: true })
     return suite === undefined || signal.aborted ? null : suite
   }
 }
 
-function noLabLines({ stoppedBy }: Minimised, effort: string): string[] {
+function whyNoLab({ hasComeBack, tally, stoppedBy }: Minimised, effort: string): string {
   const advice = stoppedBy === 'time-limit' ? ' A longer --minimise-time may help.' : ''
-  return [`The failure did not come back for the same reason (${effort}), so no lab was written.${advice}`]
+  if (hasComeBack) return `The failure came back only in labs that fail without the deliberate bug too (${effort}), so no lab was written.`
+  if (tally.whole > 0) return `The failure did not come back for the same reason (${effort}), so no lab was written.${advice}`
+  const problem = tally.firstProblem === null ? '' : `\nThe first one stopped at ${tally.firstProblem}`
+  return `No replay ran to its end (${effort}), so no lab was written.${advice}${problem}`
 }
 
-function labLines(lab: MinimalLab, { stoppedBy }: Minimised, recording: Recording, file: string, effort: string): string[] {
-  const faults = recording.commands.filter(({ kind }) => kind === 'fault').length
-  const early = { 'time-limit': '; stopped at the time limit', interrupt: '; interrupted', none: '' }[stoppedBy ?? 'none']
-  const row = (name: string, text: string): string => `  ${name.padEnd(11)}${text}`
-  const share = (trials: Trials | null, unit: string): string =>
-    trials === null ? 'no time was left for trials' : `fails in ${trials.failed} of ${plural(trials.of, unit)}`
-  const withoutBug =
-    { [exit.passed]: 'passes', [exit.failed]: 'fails too', [exit.unknown]: 'has no verdict' }[lab.exitCodeWithoutBug ?? -1] ??
-    'no time was left for a trial'
-  const run = commandHint(`splitbrain run ${shellQuote(displayPath(file))}`)
-  return [
-    '',
-    ...lab.text.trimEnd().split('\n'),
-    '',
-    `${plural(recording.operationCount, 'request')} and ${plural(faults, 'fault')} became ${plural(lab.commands, 'command')} (${effort}${early})`,
-    row('breaks', `${lab.violation.check}: ${lab.violation.why}`),
-    ...(lab.timing === null ? [] : [row('simulated', share(lab.simulated, 'timing'))]),
-    row('real', share(lab.real, 'run')),
-    ...((recording.settings.bug ?? 'none') === 'none' ? [] : [row('bug=none', withoutBug)]),
-    row('again', lab.timing === null ? run : `${run} --simulated${lab.timing === 1 ? '' : ` --timing ${lab.timing}`}`),
+async function saveAndShow(context: CliContext, folder: string, recording: Recording, lab: TriedLab, effort: string): Promise<void> {
+  const { script, replays } = lab.failing
+  const { violation } = replays[0]
+  const project = projectOf(folder, recording)
+  const text = labText(script, recording, { check: violation.check, project }) ?? ''
+  const labFile = join(folder, SHRUNK_LAB_FILE)
+  const reportFile = join(folder, REPORT_FILE)
+  writeOutput(labFile, text)
+  noteProjectOfShrunkLab(folder, project)
+  writeOutput(reportFile, await bugReport({ recording, lab, labText: text, project, inherited: context.env }))
+
+  const faults = plural(recording.steps.filter(({ role }) => role === 'fault').length, 'fault')
+  const commands = plural(linesOf(script, recording)?.length ?? 0, 'command')
+  const rows = [
+    ['breaks', `${violation.check}: ${violation.why}`],
+    ...trialRows(lab),
+    ['again', commandHint(`splitbrain run ${shellQuote(displayPath(labFile))}`) + runFlagsOf(lab)],
+    ['to share', displayPath(reportFile)],
   ]
+  const summary = `${plural(recording.operationCount, 'request')} and ${faults} became ${commands} (${effort})`
+  const lines = ['', text.trimEnd(), '', summary, ...rows.map(([name = '', value]) => `  ${name.padEnd(11)}${value}`)]
+  const credentials = new Credentials(context.env, recording)
+  for (const { command } of script.steps) credentials.addFromCommand(printCommand(command))
+  printLines(context.stdout, credentials.mask(lines.join('\n')).split('\n'))
+}
+
+/** Returns the folder to which the lab's paths are relative: that of the runs if it holds the user's files, and else the current one. */
+function projectOf(runFolder: string, { mode, settings }: Recording): string {
+  const base = baseOfRun(realpathSync(runFolder))
+  const paths = mode.settings.flatMap(({ name, isPath, defaultValue }) => (isPath && settings[name] !== defaultValue ? settings[name] : []))
+  const files = [mode.source?.path, ...paths].filter((path) => path !== undefined)
+  return base !== null && files.some((path) => isInside(base, path)) ? base : process.cwd()
 }

@@ -281,7 +281,7 @@ export class AlwaysMonitor {
   #recordFailure(rule: ArmedRule, { undecided, actual }: ClaimEvaluation, run: Run): AlwaysResult {
     const { text } = rule.expectation
     rule.judgement = { text, verdict: undecided ? 'unknown' : 'invalid', why: actual, evidence: rule.evidence, brokenIn: run }
-    run.events.emit('always', `${undecided ? 'UNKNOWN' : 'BROKEN'} always ${text}: ${actual}`, { failed: true, undecided })
+    run.events.emit('always', `${undecided ? 'UNKNOWN' : 'BROKEN'} always ${text}: ${actual}`, { failed: true, undecided, rule: text })
     return rule.judgement
   }
 

@@ -1,19 +1,14 @@
-/** Shrinks the failure of a recorded run to a short lab, and tries that lab without its deliberate bug and on real processes. */
+/** Shrinks the failure of a recorded run to a short lab, and tries that lab. `search/strategy.ts` has the method. */
 import { isMachineMode } from '../../protocol/machine-mode.ts'
-import { exit } from '../../util/exit-code-table.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
-import { withFirstWrite, withLongerPauses } from './edits.ts'
-import type { Recording } from './recording.ts'
-import { type Conditions, type LabRunner, type Replay, Replayer } from './replayer.ts'
-import type { Script } from './script.ts'
-import { type Failing, Shrinker } from './shrinker.ts'
-import type { Violation } from './violation.ts'
+import type { Recording } from './recording/recording.ts'
+import { type LabRunner, Replayer, type ReplayTally } from './replayer.ts'
+import { Strategy } from './search/strategy.ts'
+import { MAX_REAL_JOBS, type TriedLab, trialTimeMs, tryBest } from './trials.ts'
 
-/** The share of the time for the search. The rest is for the trials of its result. */
-const SEARCH_SHARE = 0.75
-const REAL_TRIALS = 6
-/** More real clusters at once would disturb each other's timeouts. */
-const MAX_REAL_JOBS = 2
+/** The share of the time that is kept for the trials. Within this range, it follows from the length of the best lab so far. */
+const TRIAL_SHARE = { least: 0.25, most: 0.5 }
+const DEADLINE_POLL_MS = 100
 
 export interface MinimiseOptions {
   readonly recording: Recording
@@ -23,131 +18,60 @@ export interface MinimiseOptions {
   readonly jobs: number
   readonly signal: AbortSignal
   /** `commands` is the length of the best lab so far; null if the failure has not come back yet. */
-  onProgress(progress: { readonly phase: string; readonly replays: number; readonly commands: number | null }): void
-}
-
-export interface Trials {
-  readonly failed: number
-  readonly of: number
-}
-
-export interface MinimalLab {
-  readonly text: string
-  readonly commands: number
-  readonly violation: Violation
-  /** A timing with which the simulated lab fails. Null if the mode has no simulation. */
-  readonly timing: number | null
-  /** Null where no trial has ended. */
-  readonly simulated: Trials | null
-  readonly real: Trials | null
-  /** Null if there is no deliberate bug, or no time was left. */
-  readonly exitCodeWithoutBug: number | null
+  onProgress(progress: { readonly label: string; readonly replays: number; readonly commands: number | null }): void
 }
 
 export interface Minimised {
   /** Null if the failure did not come back, or only in labs that fail without the deliberate bug too. */
-  readonly lab: MinimalLab | null
-  readonly replays: number
-  readonly stoppedBy: 'time-limit' | 'interrupt' | null
+  readonly lab: TriedLab | null
+  readonly hasComeBack: boolean
+  readonly tally: Readonly<ReplayTally>
+  readonly stoppedBy: 'time-limit' | 'interrupt' | 'start-failure' | null
 }
 
 export async function minimise({ recording, run, limitMs, jobs, signal, onProgress }: MinimiseOptions): Promise<Minimised> {
-  const isSimulated = isMachineMode(recording.mode)
-  const searching = new LinkedAbortSignal(signal, AbortSignal.timeout(Math.ceil(limitMs * SEARCH_SHARE)))
-  const ending = new LinkedAbortSignal(signal, AbortSignal.timeout(limitMs))
-  let phase = ''
-  const show = (now = phase): void => {
-    phase = now
-    const lengths = [...shrinker.results.values()].map(({ script }) => replayer.commandsOf(script)?.length ?? 0)
-    onProgress({ phase, replays: replayer.count, commands: lengths.length === 0 ? null : Math.min(...lengths) })
+  let label = ''
+  const show = (newLabel = label): void => {
+    label = newLabel
+    const [best] = strategy.ranked
+    onProgress({ label, replays: replayer.tally.started, commands: best === undefined ? null : strategy.lengthOf(best) })
   }
   const replayer: Replayer = new Replayer(recording, (...args) => run(...args).finally(show))
-  const searchJobs = isSimulated ? jobs : Math.min(jobs, MAX_REAL_JOBS)
-  const shrinker = new Shrinker({ recording, replayer, isSimulated, jobs: searchJobs, signal: searching.signal, onProgress: show })
+  const searchTime = new AbortController()
+  const allTime = new AbortController()
+  const trying = new LinkedAbortSignal(signal, replayer.cannotStart, allTime.signal)
+  const searching = new LinkedAbortSignal(trying.signal, searchTime.signal)
+  const strategy: Strategy = new Strategy({
+    recording,
+    replayer,
+    jobs: isMachineMode(recording.mode) ? jobs : Math.min(jobs, MAX_REAL_JOBS),
+    signal: searching.signal,
+    onProgress: show,
+  })
+  const endMs = performance.now() + limitMs
+  const deadlines = setInterval(() => {
+    const leftMs = endMs - performance.now()
+    if (leftMs <= reservedMs(strategy, limitMs)) searchTime.abort()
+    if (leftMs <= 0) allTime.abort()
+  }, DEADLINE_POLL_MS)
   try {
-    await shrinker.run()
-    const isCutShort = searching.signal.aborted
+    await strategy.run()
+    const isCutShort = searchTime.signal.aborted
     show('trying the result')
-    const lab = await new Finish(replayer, shrinker.conditions, jobs, ending.signal).best(
-      [...shrinker.results.values()],
-      !recording.limitsFaults,
-    )
-    return {
-      lab,
-      replays: replayer.count,
-      stoppedBy: signal.aborted ? 'interrupt' : isCutShort || ending.signal.aborted ? 'time-limit' : null,
-    }
+    const lab = await tryBest(strategy.search, strategy.ranked, trying.signal)
+    let stoppedBy: Minimised['stoppedBy'] = isCutShort || allTime.signal.aborted ? 'time-limit' : null
+    if (replayer.cannotStart.aborted) stoppedBy = 'start-failure'
+    if (signal.aborted) stoppedBy = 'interrupt'
+    return { lab, hasComeBack: strategy.ranked.length > 0, tally: replayer.tally, stoppedBy }
   } finally {
+    clearInterval(deadlines)
     searching.release()
-    ending.release()
+    trying.release()
   }
 }
 
-/** Tries the results of the search, and chooses the lab that fails most often on real processes. */
-class Finish {
-  readonly #replayer: Replayer
-  readonly #conditions: readonly Conditions[]
-  readonly #jobs: number
-  readonly #signal: AbortSignal
-
-  constructor(replayer: Replayer, conditions: readonly Conditions[], jobs: number, signal: AbortSignal) {
-    this.#replayer = replayer
-    this.#conditions = conditions
-    this.#jobs = jobs
-    this.#signal = signal
-  }
-
-  async best(results: readonly Failing[], maySlowDown: boolean): Promise<MinimalLab | null> {
-    const lengthOf = ({ script }: Failing): number => this.#replayer.commandsOf(script)?.length ?? 0
-    const ranked = results.toSorted((a, b) => b.replays.length - a.replays.length || lengthOf(a) - lengthOf(b))
-    const slower = ranked.slice(0, maySlowDown ? 1 : 0).map((failing) => ({ failing, script: withLongerPauses(failing.script, 2) }))
-    let best: MinimalLab | null = null
-    const shareOf = (lab: MinimalLab | null): number => (lab?.real == null ? -1 : lab.real.failed / lab.real.of)
-    for (const { failing, script } of [...ranked.map((failing) => ({ failing, script: failing.script })), ...slower]) {
-      if (shareOf(best) === 1 || (best !== null && (this.#signal.aborted || best.timing === null))) break
-      const confirmed = script === failing.script ? failing : await this.#confirm(script, failing)
-      const lab = confirmed && (await this.#try(confirmed))
-      if (lab !== null && (best === null || shareOf(lab) > shareOf(best))) best = lab
-    }
-    return best
-  }
-
-  async #confirm(script: Script | null, { replays }: Failing): Promise<Failing | null> {
-    const replay = script && (await this.#replayer.replay(script, replays[0].conditions, this.#signal))
-    return script !== null && replay?.violation != null ? { script, replays: [replay] } : null
-  }
-
-  async #try(found: Failing): Promise<MinimalLab | null> {
-    const replayer = this.#replayer
-    const { conditions } = found.replays[0]
-    const control = async ({ script }: Failing): Promise<number | null> =>
-      replayer.hasBug ? (await replayer.replay(script, { ...conditions, withoutBug: true }, this.#signal)).exitCode : null
-    const needsWrite = (await control(found)) !== exit.passed
-    const failing = (needsWrite ? await this.#confirm(withFirstWrite(found.script), found) : null) ?? found
-    const exitCodeWithoutBug = await control(failing)
-    const { cause } = failing.replays[0].violation as Violation
-    // If a setting is the cause, the bug had no part in the original failure either.
-    if (exitCodeWithoutBug === exit.failed && (cause === null || cause.startsWith('--bug '))) return null
-    const { script, replays } = failing
-    const isSimulated = conditions.timing !== null
-    const real = Array.from({ length: isSimulated ? REAL_TRIALS : this.#conditions.length }, () => ({ timing: null }))
-    return {
-      text: replayer.textOf(script) ?? '',
-      commands: replayer.commandsOf(script)?.length ?? 0,
-      violation: replays[0].violation as Violation,
-      timing: conditions.timing,
-      simulated: isSimulated ? await this.#trials(script, [conditions, ...this.#conditions.slice(1)]) : null,
-      real: await this.#trials(script, real),
-      exitCodeWithoutBug,
-    }
-  }
-
-  async #trials(script: Script, conditions: readonly Conditions[]): Promise<Trials | null> {
-    const replays: Replay[] = []
-    const jobs = conditions[0]?.timing === null ? Math.min(this.#jobs, MAX_REAL_JOBS) : this.#jobs
-    for (let at = 0; at < conditions.length; at += jobs)
-      replays.push(...(await Promise.all(conditions.slice(at, at + jobs).map((one) => this.#replayer.replay(script, one, this.#signal)))))
-    const ended = replays.filter(({ exitCode }) => exitCode !== null)
-    return ended.length === 0 ? null : { failed: ended.filter(({ violation }) => violation !== null).length, of: ended.length }
-  }
+/** Returns the time to keep for the trials. Until the failure has come back, there is nothing to try. */
+function reservedMs({ search, ranked: [best] }: Strategy, limitMs: number): number {
+  if (best === undefined) return 0
+  return Math.min(TRIAL_SHARE.most * limitMs, Math.max(TRIAL_SHARE.least * limitMs, trialTimeMs(search, best)))
 }

@@ -1,20 +1,20 @@
-/** Runs candidate labs, on the simulated computer or on real processes, and remembers what each simulated run showed. */
+/** Runs candidate labs, on the simulated computer or on real processes, and remembers what each run showed. */
 import { isFinalRead } from '../../history/final-reads.ts'
-import type { Settings } from '../../protocol/mode.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
-import type { SuiteResult } from '../../report/result.ts'
+import type { CaseResult, SuiteResult } from '../../report/result.ts'
 import { UsageError } from '../usage-error.ts'
-import { frontMatterOf, labText } from './lab-text.ts'
-import type { Recording } from './recording.ts'
+import { labText } from './printing/lab-text.ts'
+import type { Recording } from './recording/recording.ts'
 import type { Script } from './script.ts'
-import { type Command, commandsOf } from './script-commands.ts'
-import { isSameViolation, type Violation, violationsOf } from './violation.ts'
+import { isSameViolation, LINEARIZABLE, type Violation, violationsOf } from './violation.ts'
 
 /** The conditions of one replay. With only a timing, the lab runs exactly as it is written. */
 export interface Conditions {
-  /** Null for real processes. */
-  readonly timing: number | null
-  readonly seed?: number
+  readonly isSimulated: boolean
+  /** The seed of the simulated computer's delays. On real processes, it only tells one run of a lab from another. */
+  readonly timing: number
+  /** Is added to the lab's seed. */
+  readonly seedOffset?: number
   /** Follows each command, as the lab's own work does on a real computer. */
   readonly lagMs?: number
   readonly withoutBug?: boolean
@@ -22,74 +22,124 @@ export interface Conditions {
 
 export interface Replay {
   readonly conditions: Conditions
-  /** The violation that was sought, if the lab ran to its end and showed it. */
+  /** Null if the script makes no lab, or the run was stopped. */
+  readonly result: SuiteResult | null
+  /** The violation that was sought, if all steps ran and the lab showed it. */
   readonly violation: Violation | null
-  /** Null if the lab did not run. */
-  readonly exitCode: number | null
-  readonly folder: string | null
 }
+
+export type FailedReplay = Replay & { readonly result: SuiteResult; readonly violation: Violation }
 
 /** Runs the text of a lab, and returns null if it was stopped. Throws UsageError if the text is no valid lab. */
 export type LabRunner = (text: string, timing: number | null, signal: AbortSignal) => Promise<SuiteResult | null>
 
+/** What became of the replays so far. */
+export interface ReplayTally {
+  started: number
+  /** The replays in which all steps ran. */
+  whole: number
+  /** Why the first other lab was refused, or stopped at one of its steps. */
+  firstProblem: string | null
+  /** Why a cluster did not start, with the end of its log. */
+  startFailure: string | null
+}
+
+const BUG_SETTINGS = ['bug', 'bug-on']
+
 export class Replayer {
-  /** The violations that count. The first that comes back replaces the others. */
-  goals: readonly Violation[]
-  count = 0
+  readonly tally: ReplayTally = { started: 0, whole: 0, firstProblem: null, startFailure: null }
   readonly #recording: Recording
-  readonly #front: Settings
   readonly #run: LabRunner
-  readonly #simulated = new Map<string, Promise<SuiteResult | null>>()
+  readonly #results = new Map<string, Promise<SuiteResult | null>>()
+  readonly #cannotStart = new AbortController()
 
   constructor(recording: Recording, run: LabRunner) {
     this.#recording = recording
-    this.#front = frontMatterOf(recording)
     this.#run = run
-    this.goals = recording.violations
   }
 
-  get hasBug(): boolean {
-    return this.#front.bug !== undefined
+  /** Aborts when a cluster has not started twice in a row. Such a replay says nothing about its script, so the work must end. */
+  get cannotStart(): AbortSignal {
+    return this.#cannotStart.signal
   }
 
-  commandsOf(script: Script): readonly Command[] | null {
-    return commandsOf(script, this.#recording)
+  /** `sought` are the violations that count. */
+  async replay(script: Script, conditions: Conditions, sought: readonly Violation[], signal: AbortSignal): Promise<Replay> {
+    const text = labText(underConditions(script, conditions), this.#recording, { lagMs: conditions.lagMs })
+    const result = text === null ? null : await this.#resultOf(text, conditions, signal)
+    if (result === null || !result.cases.every(hasRunWhole)) return { conditions, result, violation: null }
+    const shown = violationsOf(result).filter((found) => isShownBy(script, found))
+    const [violation = null] = sought.flatMap((one) => shown.filter((found) => isSameViolation(one, found)))
+    return { conditions, result, violation }
   }
 
-  textOf(script: Script, { seed, lagMs, withoutBug }: Omit<Conditions, 'timing'> = {}): string | null {
-    const lag = lagMs === undefined ? [] : [{ text: `wait ${lagMs}ms`, mayFail: false }]
-    const commands = this.commandsOf(script)?.flatMap((command) => [command, ...lag])
-    const front = Object.entries({ ...this.#front, ...(seed !== undefined && { seed: String(seed) }) })
-    const settings = Object.fromEntries(front.filter(([name]) => !(withoutBug && ['bug', 'bug-on'].includes(name))))
-    return commands === undefined || commands.length === 0 ? null : labText(settings, this.#recording, this.goals, script, commands)
-  }
-
-  async replay(script: Script, conditions: Conditions, signal: AbortSignal): Promise<Replay> {
-    const text = this.textOf(script, conditions)
-    const result = text === null || signal.aborted ? null : await this.#resultOf(text, conditions.timing, signal)
-    if (result === null) return { conditions, violation: null, exitCode: null, folder: null }
-    const found = violationsOf(result)
-    // A step that fails, such as `kill leader` without a leader, would fail the lab for another reason. A crash makes later steps fail.
-    const ranWhole = result.cases.every(({ status }) => status === 'passed')
-    const violation = this.goals.flatMap((goal) => found.filter((one) => isSameViolation(goal, one) && showsItself(script, one)))[0]
-    return { conditions, violation: ranWhole ? (violation ?? null) : null, exitCode: exitOfSuite(result), folder: result.folder }
-  }
-
-  #resultOf(text: string, timing: number | null, signal: AbortSignal): Promise<SuiteResult | null> {
-    const key = `${timing}\n${text}`
-    const known = this.#simulated.get(key)
-    if (known !== undefined) return known
-    this.count++
-    const result = this.#run(text, timing, signal).catch((error: unknown) => (error instanceof UsageError ? null : Promise.reject(error)))
-    if (timing !== null) this.#simulated.set(key, result)
+  async #resultOf(text: string, { isSimulated, timing }: Conditions, signal: AbortSignal): Promise<SuiteResult | null> {
+    const key = JSON.stringify([isSimulated, timing, text])
+    if (!this.#results.has(key) && !signal.aborted) this.#results.set(key, this.#runOnce(text, isSimulated ? timing : null, signal))
+    const result = (await this.#results.get(key)) ?? null
     // A replay that the time limit has stopped may be tried again.
-    void result.then((ended) => ended === null && signal.aborted && this.#simulated.delete(key)).catch(() => {})
+    if (result === null && signal.aborted) this.#results.delete(key)
     return result
+  }
+
+  async #runOnce(text: string, timing: number | null, signal: AbortSignal): Promise<SuiteResult | null> {
+    this.tally.started++
+    try {
+      let result = await this.#run(text, timing, signal)
+      // Another program may have taken a port for a moment.
+      if (whyNotStarted(result) !== null) result = await this.#run(text, timing, signal)
+      const startFailure = whyNotStarted(result)
+      if (startFailure !== null) {
+        this.tally.startFailure ??= startFailure
+        this.#cannotStart.abort()
+        return null
+      }
+      if (result !== null) this.#count(result)
+      return result
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error
+      this.tally.firstProblem ??= error.message
+      return null
+    }
+  }
+
+  #count({ cases }: SuiteResult): void {
+    const stopped = cases.find((block) => !hasRunWhole(block))
+    if (stopped === undefined) this.tally.whole++
+    else this.tally.firstProblem ??= `${stopped.commands[stopped.failedIndex ?? -1]?.command ?? stopped.heading}: ${stopped.why}`
   }
 }
 
+export function hasFailed(replay: Replay): replay is FailedReplay {
+  return replay.violation !== null
+}
+
+export function exitCodeOf({ result }: Replay): number | null {
+  return result === null ? null : exitOfSuite(result)
+}
+
+function underConditions(script: Script, { seedOffset = 0, withoutBug = false }: Conditions): Script {
+  const seeded = { ...script.settings, seed: String(Number(script.settings.seed) + seedOffset) }
+  const settings = Object.entries(seeded).filter(([name]) => !(withoutBug && BUG_SETTINGS.includes(name)))
+  return { ...script, settings: Object.fromEntries(settings) }
+}
+
+function whyNotStarted(result: SuiteResult | null): string | null {
+  const [block] = result?.cases ?? []
+  const hasNotStarted = block?.status === 'environment' && block.commands.length === 0
+  return result?.skipped ?? (hasNotStarted ? block.why : null)
+}
+
+/**
+ * A step that fails, such as `kill leader` without a leader, would fail the lab for another reason. The exception is the last step of a
+ * script that waits for its violation.
+ */
+function hasRunWhole({ status, commands, failedIndex = -1 }: CaseResult): boolean {
+  return status === 'passed' || commands[failedIndex]?.verdicts?.some(({ verdict }) => verdict === 'invalid') === true
+}
+
 /** In a script with a pinned read, that read must show a violation of linearizability, and not a later one of the final checks. */
-function showsItself({ lines }: Script, { check, witness }: Violation): boolean {
-  const hasPinnedRead = lines.some(({ isPinned, text }) => isPinned === true && text.startsWith('get '))
-  return check !== 'linearizable' || !hasPinnedRead || !witness.some(isFinalRead)
+function isShownBy({ steps }: Script, { check, witness }: Violation): boolean {
+  const hasPinnedRead = steps.some(({ isPinned, command }) => isPinned === true && command.name === 'get')
+  return check !== LINEARIZABLE || !hasPinnedRead || !witness.some(isFinalRead)
 }

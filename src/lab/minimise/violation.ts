@@ -1,32 +1,46 @@
 /** What a run has violated, in a form that tells whether another run fails for the same reason. */
 import type { Verdict } from '../../checkers/checker.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { isFinalRead } from '../../history/final-reads.ts'
+import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { exitOfSuite, unexplainedIncidents } from '../../report/exit-codes.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { exit } from '../../util/exit-code-table.ts'
 
 export const CRASH = 'crash'
+export const LINEARIZABLE = 'linearizable'
 /** In events, of which an operation has two. */
 const SHORT_WITNESS = 8
+/** Which of these kinds a missed write gets depends on the key's other writes, which the shrinking removes. */
+const MISSED_WRITE: readonly (string | null)[] = ['stale', 'lost']
+/** The kind of a wrong answer for which the checker found no simple explanation. A shorter history often has one. */
+const UNEXPLAINED = 'wrong'
 
 export interface Violation {
   /** The name of a check or an `always` rule, or `CRASH` for a process that ended by itself. */
   readonly check: string
+  /** `Verdict.kind`. Null if the check has no kinds, and in the runs of 0.4.0 and earlier. */
+  readonly kind: string | null
   readonly why: string
   /** The setting or deliberate bug that explains it. */
   readonly cause: string | null
   readonly witness: readonly HistoryEvent[]
+  /** When the lab noticed it while it ran. Only a violation without a witness needs this. */
+  readonly noticedMs?: number | undefined
 }
 
-export function violationOf(check: string, { why, responsible, witness }: Verdict): Violation {
-  return { check, why, witness, cause: responsible?.name ?? null }
+export function violationOf(check: string, { kind, why, responsible, witness }: Verdict): Violation {
+  return { check, kind: kind ?? null, why, witness, cause: responsible?.name ?? null }
 }
 
 /** Returns the violations that fail the lab, ordered by `byEvidence`. */
 export function violationsOf(result: Pick<SuiteResult, 'checks' | 'incidents'>): Violation[] {
-  const ofChecks = result.checks.flatMap((check) => (check.verdict === 'invalid' && !check.passed ? violationOf(check.name, check) : []))
+  const violated = result.checks.filter(({ verdict, passed }) => verdict === 'invalid' && !passed)
   const crashes = unexplainedIncidents(result).filter(({ kind }) => kind === 'death')
-  return byEvidence([...ofChecks, ...crashes.map(({ text }) => ({ check: CRASH, why: text, cause: null, witness: [] }))])
+  return byEvidence([
+    ...violated.map((check) => violationOf(check.name, check)),
+    ...crashes.map(({ text }) => ({ check: CRASH, kind: null, why: text, cause: null, witness: [] })),
+  ])
 }
 
 /** Whether the lab's last cluster has a violation, and its run folder the record of it. */
@@ -35,20 +49,25 @@ export function isShrinkable(result: SuiteResult): boolean {
   return result.folder !== null && result.cut !== 'interrupted' && (violationsOf(result).length > 0 || failsAtCheck)
 }
 
-/** The shortest witness comes first, since it says best which requests matter. Among short ones `linearizable` leads, whose witness ends in a client's own read. */
+/** The shortest witness comes first, since it says best which requests matter. Of those without one, the earliest does. */
 export function byEvidence(violations: readonly Violation[]): Violation[] {
-  const rankOf = ({ check, witness }: Violation): number =>
-    witness.length === 0 ? Number.MAX_SAFE_INTEGER : check === 'linearizable' && witness.length <= SHORT_WITNESS ? 0 : witness.length
-  return violations.toSorted((a, b) => rankOf(a) - rankOf(b))
+  const timeOf = ({ noticedMs = Number.MAX_SAFE_INTEGER }: Violation): number => noticedMs
+  return violations.toSorted((a, b) => rankOf(a) - rankOf(b) || timeOf(a) - timeOf(b))
 }
 
-export function isSameViolation(a: Violation, b: Violation): boolean {
-  return a.check === b.check && a.cause === b.cause && kindOf(a) === kindOf(b)
+function rankOf({ check, witness }: Violation): number {
+  // The final reads alone do not say which requests matter.
+  if (witness.every(isFinalRead)) return Number.MAX_SAFE_INTEGER
+  // Such a witness ends in a client's own read, which a lab can show.
+  if (check === LINEARIZABLE && witness.length <= SHORT_WITNESS) return 0
+  return witness.length
 }
 
-/** Returns the words with which an explanation names its kind, such as `Stale read of key`, without ids, keys and numbers. */
-function kindOf({ check, why }: Violation): string {
-  const [first = '', ...others] = why.split(': ')
-  const clause = check === CRASH ? others.join(' ') : others.length === 0 ? '' : first.replace(/ key .*/, '')
-  return clause.replace(/"[^"]*"|\S*\d\S*/g, '').replace(/s\b|\s+/g, '')
+/** Whether a replay's violation is the one that is sought. */
+export function isSameViolation(sought: Violation, found: Violation): boolean {
+  const isMissedWrite = [sought, found].every(({ kind }) => MISSED_WRITE.includes(kind))
+  const isSameKind = sought.kind === null || sought.kind === UNEXPLAINED || sought.kind === found.kind || isMissedWrite
+  // A rule's cause is known only for the rule that a verdict names, and only since 0.5.0.
+  const isSameCause = sought.cause === found.cause || (sought.check === INVARIANTS_CHECK && sought.cause === null)
+  return sought.check === found.check && isSameKind && isSameCause
 }

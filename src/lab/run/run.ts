@@ -41,6 +41,7 @@ import { ApplicationState } from './application-state.ts'
 import { ChangeLog } from './change-log.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
+import { FaultPairing } from './fault-pairing.ts'
 import { labComputer } from './host/lab-computer.ts'
 import { type ThreadStall, watchStalls } from './host/stall-detector.ts'
 import { ElectionExplainer } from './host/stall-election-explainer.ts'
@@ -50,8 +51,9 @@ import { MembershipClient } from './membership/membership-client.ts'
 import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './recording/event-emitters.ts'
 import { EventStream } from './recording/event-stream.ts'
 import { HistoryLog } from './recording/history-log.ts'
+import { recordLogSizes } from './recording/log-sizes.ts'
 import { saveMaskedSettings } from './recording/masked-settings.ts'
-import { type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
+import { holdsReplays, type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
 import { RunTimeline } from './recording/run-timeline.ts'
 import { SceneTracker } from './recording/view-model-tracker.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
@@ -99,6 +101,7 @@ export class Run implements RunPort {
   readonly applicationState = new ApplicationState()
   readonly faultWatch = new FaultWatch(this)
   readonly undoStack = new UndoStack(this.plan)
+  readonly faultPairing = new FaultPairing()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)
   /** The clock skew or disk delay that chaos injected on each node, and the value that it replaced. */
@@ -376,6 +379,8 @@ export class Run implements RunPort {
     if (this.mode.driver === undefined) this.#closers.push(pauseWhileSuspended(this.clock))
     const components = await openRunComponents(this.#context(), this.#closers, signal)
     this.#components = components
+    if (this.mode.driver !== undefined && holdsReplays(this.options.baseDir))
+      this.#closers.push(recordLogSizes(this.folder, () => this.clock.nowNs()))
     const masked = this.credentials.maskedAmong(this.options.settings)
     saveMaskedSettings(this.folder.path, masked)
     this.events.emit('started', undefined, startedFields(this.options, components, Object.keys(masked)))

@@ -1,10 +1,11 @@
 /** Loads the protocol files and on-demand modes that labs name. The parser is synchronous, so a lab is reparsed once they are loaded. */
 
-import { dirname, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import { isModePath } from '../../modes/mode-path.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
+import { labFolderOf } from './lab-folder.ts'
 
 export class LabProtocols {
   /** Caches each loaded protocol, or its error, by absolute path or mode name, so that a protocol used by many labs is compiled once. */
@@ -20,7 +21,7 @@ export class LabProtocols {
     const wanted = new Set<string>()
     const named = new Map<string, Mode>()
     const protocolAt = (written: string): Mode | string => {
-      const path = isModePath(written) ? resolve(this.#replacement ?? resolve(dirname(file), written)) : written
+      const path = isModePath(written) ? resolve(this.#replacement ?? resolve(labFolderOf(file), written)) : written
       const found = this.#loaded.get(path)
       if (found === undefined) wanted.add(path)
       if (typeof found !== 'object') return found ?? `${written} is not loaded yet`

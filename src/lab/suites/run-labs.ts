@@ -1,6 +1,6 @@
 /** The engine of `splitbrain run`: runs many labs, optionally in parallel and repeatedly. */
 
-import { dirname, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { findMode } from '../../modes/core-modes.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import type { LoadedSchedule } from '../../modes/load-schedule.ts'
@@ -26,6 +26,7 @@ import { UsageError } from '../usage-error.ts'
 import { resolveLabPath } from './bundled-labs.ts'
 import { editTextFile } from './encoding-aware-file.ts'
 import { failuresOf, isSameTest, type SeededTest, writeFailedTests } from './failed-tests.ts'
+import { labFolderOf } from './lab-folder.ts'
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import type { LabInMode, LabTask, LabTaskOptions, LabTaskOutcome, PortableLabTask } from './lab-task.ts'
 import { pathKindOf } from './markdown-files.ts'
@@ -327,7 +328,7 @@ export function runOptionsForLab(
   }: Pick<RunLabsRequest, 'seed' | 'bin' | 'binModes' | 'patience' | 'baseDir' | 'holdFolders' | 'course'>,
 ): RunOptions {
   const mode = modeOf(source, labRun)
-  const labDir = resolve(dirname(source.file))
+  const labDir = labFolderOf(source.file)
   const ofFlags = [
     ...(seed === null ? [] : [{ name: 'seed', value: seed }]),
     ...(bin !== undefined && takesBin(mode) && binModes?.includes(mode.name) !== false

@@ -40,14 +40,15 @@ async function failedRun() {
   return { dir, folder: latestOf(dir) }
 }
 
-test('a round of chaos becomes a few commands that fail with the bug, and pass without it', LONG, async () => {
+test('the example of the chaos guide gives the lab that it shows, which fails with the bug and passes without it', LONG, async () => {
+  const [, line, shown] = /^\$ splitbrain (chaos .* --minimise)\n…\n([\s\S]*?\n```\n)/m.exec(readFileSync('docs/guides/chaos.md', 'utf8'))
   const dir = freshFolder()
-  const line = 'chaos --set bug=local-reads --simulated --seed 3 --rounds 1 --minimise-time 5m --json -'
-  const { code, out } = await runBuilt(line.split(' '), '', dir)
+  // The longer limit keeps a slow machine from ending the work early.
+  const { code, out } = await runBuilt(`${line} --minimise-time 5m --json -`.split(' '), '', dir)
   const [{ folder }] = JSON.parse(out).suites
   const lab = join(folder, 'minimal.md')
-  expect([code, latestOf(dir), readdirSync(folder).filter((name) => name.startsWith('replays'))]).toEqual([1, realpathSync(folder), []])
-  expect(commandsIn(lab).length).toBeLessThanOrEqual(6)
+  expect([code, readdirSync(join(dir, '.splitbrain/runs')).filter((name) => name.includes('replays'))]).toEqual([1, []])
+  expect([latestOf(dir), readFileSync(lab, 'utf8')]).toEqual([realpathSync(folder), shown])
   expect(commandsIn(lab).join('\n')).not.toMatch(/^load|^chaos|\bn\d/m)
   expect(commandsIn(lab).at(-1)).toMatch(/^get /)
   expect(await exitCode(dir, `run ${lab} --simulated --seed 99`)).toBe(1)
@@ -62,6 +63,29 @@ test('a run folder is shrunk afterwards, and the lab and its result stay as they
   expect([readFileSync(join(dir, 'lab.md'), 'utf8'), readFileSync(join(folder, 'result.json'), 'utf8')]).toEqual([STALE_READ, result])
   expect(await exitCode(dir, `run ${folder}/minimal.md --simulated`)).toBe(1)
   expect(await exitCode(dir, `run ${folder}/minimal.md --simulated --set r=2`)).toBe(0)
+})
+
+test('a run folder without the fields of today is shrunk too', { ...LONG, tags: 'deep' }, async () => {
+  const { dir, folder } = await failedRun()
+  const isNew = (name) => ['sides', 'faultId', 'ends', 'rule'].includes(name)
+  const events = readFileSync(join(folder, 'events.jsonl'), 'utf8').trim().split('\n')
+  const earlier = events.map((line) => JSON.stringify(JSON.parse(line, (name, value) => (isNew(name) ? undefined : value))))
+  writeFileSync(join(folder, 'events.jsonl'), `${earlier.join('\n')}\n`)
+  writeFileSync(join(folder, 'result.json'), readFileSync(join(folder, 'result.json'), 'utf8').replaceAll('"kind"', '"other"'))
+  expect(await exitCode(dir, 'minimise --minimise-time 5m')).toBe(0)
+  expect(commandsIn(join(folder, 'minimal.md')).join('\n')).not.toMatch(/other|sleep|clock/)
+})
+
+test('a check with "for" ends at the first violation, and otherwise takes its time', LONG, async () => {
+  const steps = '> load start keys=1 mix=put:50,get:50 rate=30/s\n> expect linearizable for 10s\n'
+  const outcomeWith = async (mode) => {
+    const lab = `---\nmode: ${mode}\nseed: 1\n---\n~~~lab\n${steps}~~~\n`
+    const { code, out } = await runBuilt(['run', '-', '--simulated', '--json', '-'], lab, freshFolder())
+    const { passed, ms } = JSON.parse(out).suites[0].cases[0].commands[1]
+    return { code, passed, hasTakenItsTime: ms >= 10_000 }
+  }
+  expect(await outcomeWith('dynamo')).toEqual({ code: 1, passed: false, hasTakenItsTime: false })
+  expect(await outcomeWith('raft')).toEqual({ code: 0, passed: true, hasTakenItsTime: true })
 })
 
 test('a failure that does not come back gives no lab', LONG, async () => {
@@ -91,9 +115,11 @@ test('the record of a run has the options, the nodes and the end of each fault',
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line))
-  expect(events.filter(({ type }) => ['fault', 'undone'].includes(type)).map(({ resolved, command }) => resolved ?? command)).toEqual([
+  const changes = events.filter(({ type }) => ['fault', 'undone'].includes(type))
+  expect(changes.map(({ resolved, command }) => resolved ?? command)).toEqual([
     ...['sleep n2', 'wake n2', 'clock n3 +5s', 'link n3 | n1 n2 delay=5ms', 'powercut n3 torn'],
   ])
+  expect(changes).toMatchObject([{ faultId: 1 }, { ends: [1] }, { nodes: ['n3'] }, { sides: [['n3'], ['n1', 'n2']] }, { faultId: 4 }])
 })
 
 describeWith('redis', 'real servers', () => {

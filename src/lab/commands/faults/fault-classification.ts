@@ -2,7 +2,7 @@
 import type { Fault, FaultEvent } from '../../../history/event-types.ts'
 import type { CommandBody, ParsedCommand } from '../../language/command-ast.ts'
 import { clearsLinks } from '../../language/command-classification.ts'
-import { withoutTimeLimit } from '../../language/commands/time-limit-syntax.ts'
+import { type CommandParts, partsOf } from '../../language/command-parts.ts'
 
 export type FaultChange = 'fault' | 'undone'
 
@@ -106,23 +106,19 @@ export function resolvedFaultText(command: ParsedCommand, recorded: readonly Fau
   return recorded.findLast(({ kind }) => kind === command.name)?.text ?? command.text
 }
 
-/**
- * Like `resolvedFaultText`, but with both the nodes and the options, so that the text repeats the fault. The end of a
- * fault with `for=` has an event of its own, so that option is left out.
- */
-export function repeatableFaultText(command: ParsedCommand, recorded: readonly FaultEvent[]): string {
-  const resolved = withoutTimeLimit(resolvedFaultText(command, recorded))
+/** Returns the command with its node sets resolved and with its options, so that it repeats what it did. */
+export function resolvedParts(command: ParsedCommand, recorded: readonly FaultEvent[]): CommandParts {
+  const parts = partsOf(command)
   const record = recorded.findLast(({ kind }) => kind === command.name)
-  if (command.name === 'powercut' && command.torn) return `${resolved} torn`
-  if (command.name === 'wipe' && command.amnesiac) return `${resolved} as=amnesiac`
-  if (command.name === 'restart' && command.isDeployment === true) return `${resolved} as=deployment`
-  if (record === undefined) return resolved
-  if (command.name === 'link') return [record.text.replace(/ \S+=.*/, ''), ...(resolved.match(/\S+=\S+/g) ?? [])].join(' ')
-  if (command.name !== 'clock' && command.name !== 'disk') return resolved
-  return resolved.replace(` ${command.nodes.text} `, () => ` ${record.nodes.join(' ')} `)
+  return record === undefined || parts.sides.length === 0 ? parts : { ...parts, sides: record.sides ?? [record.nodes] }
 }
 
 /** Builds the history's record of a fault command. `args` is the text after the command's name. */
 export function faultRecord(kind: CommandBody['name'], nodes: Fault['nodes'] = [], args = nodes.join(' ')): Fault {
   return { kind, nodes, text: args === '' ? kind : `${kind} ${args}` }
+}
+
+/** Builds the record of a command that names the sides of links. `args` is the text after the command's name. */
+export function linkFaultRecord(kind: CommandBody['name'], sides: NonNullable<Fault['sides']>, args: string): Fault {
+  return { ...faultRecord(kind, sides.flat(), args), sides }
 }

@@ -7,7 +7,7 @@ import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
 import type { NetworkChange } from '../../run/network-edits.ts'
 import { type CommandScope, endingHint, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
-import { classifyFaultChange, faultRecord } from './fault-classification.ts'
+import { classifyFaultChange, faultRecord, linkFaultRecord } from './fault-classification.ts'
 import { type NetworkRepair, recordNetworkFault } from './undo-command.ts'
 
 export async function executeNetwork(scope: CommandScope, command: NetworkCommand & { readonly text: string }): Promise<CommandOutcome> {
@@ -29,7 +29,7 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
       await inject(
         scope,
-        faultRecord('cut', [...as, ...bs], text),
+        linkFaultRecord('cut', [as, bs], text),
         (plan) => plan.cut(as, bs, command.link.oneWay, scope.author),
         healOf(text),
       )
@@ -42,17 +42,17 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
       if (command.closes) {
         const count = run.network.closeConnections?.(as, bs) ?? 0
-        const fault = faultRecord('disconnect', [...as, ...bs], `${text} as=close`)
+        const fault = linkFaultRecord('disconnect', [as, bs], `${text} as=close`)
         run.recordFault(fault)
         if (scope.author === 'person') run.faultWatch.record({ text: fault.text, line: scope.line, advice: NETWORK_ADVICE }, count > 0)
         return ok(`closed ${plural(count, 'connection')} between ${text}`)
       }
-      await inject(scope, faultRecord('disconnect', [...as, ...bs], text), (plan) => plan.disconnect(as, bs, scope.author), healOf(text))
+      await inject(scope, linkFaultRecord('disconnect', [as, bs], text), (plan) => plan.disconnect(as, bs, scope.author), healOf(text))
       return ok(`disconnected ${text}; ${endingHint(scope, 'heal')}`)
     }
     case 'hold': {
       const { as, bs, text } = await resolveLinkEnds(scope, command.link)
-      await inject(scope, faultRecord('hold', [...as, ...bs], text), (plan) => plan.hold(as, bs, command.link.oneWay), RELEASE)
+      await inject(scope, linkFaultRecord('hold', [as, bs], text), (plan) => plan.hold(as, bs, command.link.oneWay), RELEASE)
       return ok(`holding ${text}; ${endingHint(scope, 'release')}`)
     }
     case 'release': {
@@ -118,7 +118,7 @@ async function healLink(scope: CommandScope, link: LinkExpr): Promise<CommandOut
   const { as, bs, text } = await resolveLinkEnds(scope, link)
   if (author === 'chaos') run.plan.healBetween(as, bs, link.oneWay, author)
   else repair(scope, (plan) => plan.healBetween(as, bs, link.oneWay))
-  await run.applyNetwork(faultRecord('heal', [...as, ...bs], text))
+  await run.applyNetwork(linkFaultRecord('heal', [as, bs], text))
   const left = author === 'chaos' ? [] : run.plan.describe()
   return ok(`healed ${text}${left.length === 0 ? '' : `; these faults remain: ${left.join('; ')}`}`)
 }
@@ -133,7 +133,7 @@ async function partition(scope: CommandScope, shape: Extract<NetworkCommand, { n
   }
   const groups = await resolveNodeGroups(scope, shape.groups, true)
   for (const id of groups.flat()) await ensureClient(scope, id)
-  const fault = faultRecord('partition', groups.flat(), groups.map((group) => group.join(' ')).join(' | '))
+  const fault = linkFaultRecord('partition', groups, groups.map((group) => group.join(' ')).join(' | '))
   await inject(scope, fault, (plan) => plan.partition(groups, scope.author), HEAL)
   rememberLastTargets(scope, groups[0] ?? [])
   return fault
@@ -151,7 +151,7 @@ async function link(
     return ok('all link faults cleared')
   }
   const { as, bs, text } = await resolveLinkEnds(scope, change.link)
-  const fault = faultRecord('link', [...as, ...bs], text)
+  const fault = linkFaultRecord('link', [as, bs], text)
   const setRules: NetworkChange = (plan) => plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
   if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, setRules, CLEAR_LINKS, typed)
   else {

@@ -1,7 +1,10 @@
 /** Executes the option `for=`, which ends a fault, a load or chaos after a time. */
+
 import { messageOf } from '../../../util/error-message.ts'
 import type { LabPort } from '../../lab-interface.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
+import { partsOf } from '../../language/command-parts.ts'
+import { parseLine } from '../../language/parser/command-parser.ts'
 import type { ReversibleFault } from '../../run/undo-stack.ts'
 import { beginChange, changeKindOf, scheduleChange } from '../changes.ts'
 import type { CommandScope, RunningGenerator, TimeLimit } from '../command-context.ts'
@@ -38,7 +41,11 @@ async function endFault(lab: LabPort, scope: CommandScope, fault: ReversibleFaul
   try {
     const reversal = await lab.always.duringFault(fault.reverse())
     endChange(reversal === null ? null : 'repair')
-    if (reversal !== null) run.events.emit('undone', `${fault.text} ended: ${reversal.text}`, { command: reversal.command, beganNs })
+    if (reversal === null) return
+    const { text, command } = reversal
+    const parsed = parseLine(command, { mode: run.mode })
+    const fields = parsed.ok ? run.faultPairing.record('undone', partsOf(parsed.command)) : {}
+    run.events.emit('undone', `${fault.text} ended: ${text}`, { command, ...fields, beganNs })
   } catch (error) {
     endChange('repair')
     if (!run.ending.aborted) run.events.emit('note', `could not end ${fault.text}: ${messageOf(error)}`)

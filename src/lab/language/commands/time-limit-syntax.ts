@@ -27,11 +27,6 @@ export function optionsBesidesTimeLimit(cursor: ArgumentCursor): readonly string
   return Object.keys(cursor.options()).filter((name) => name !== TIME_LIMIT_OPTION)
 }
 
-/** Returns the text of a command that has a time limit, without the limit. */
-export function withoutTimeLimit(text: string): string {
-  return text.replace(/\s+for=\S+/, '')
-}
-
 function optionColumn({ line, column }: ArgumentCursor): number {
   const token = line.tokens.find((given) => given.kind === 'option' && given.name === TIME_LIMIT_OPTION)
   return token === undefined ? column : token.start + 1

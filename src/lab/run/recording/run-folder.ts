@@ -2,7 +2,7 @@
  * Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Pruning keeps twenty finished runs, and deletes failed runs last.
  * A finding of the simulator gets `<time>-finding-<pid>`, which becomes the latest run only through `markAsLatest`.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { FOLDER_SCHEDULE } from '../../../events/saved-steps.ts'
 import { latestRun } from '../../../report/run-lookup.ts'
@@ -14,6 +14,8 @@ import { ownerMark, ownerStateOf } from '../../../util/io/process-identity.ts'
 
 const MAX_KEPT_RUNS = 20
 const FINDING = 'finding'
+/** Sorts before every run, so that what a killed `minimise` has left is pruned first. */
+const REPLAYS = '0-replays-'
 /**
  * A run from another host or container counts as ended if its event file has not changed for this long. A running lab writes to that file
  * at least twice a second.
@@ -38,15 +40,37 @@ export function makeRunFolder(base: string, seed: number, now: Date): RunFolder 
   const runs = runsUnder(base)
   let path = runs
   try {
-    path = openFolder(base, String(seed), now)
+    path = holdsReplays(base) ? newFolder(base, 'r') : openFolder(base, String(seed), now)
     makeFolder(join(path, 'nodes'))
   } catch (cause) {
     const advice = '--folder PATH stores runs in another folder (in the API, use the option baseDir)'
     throw new EnvironmentFailure(`cannot write the run folder ${path}: ${systemReasonOf(cause)}; ${advice}`, cause)
   }
-  updateLatestLink(runs, path)
-  prune(runs)
+  if (!holdsReplays(base)) {
+    updateLatestLink(runs, path)
+    prune(runs)
+  }
   return runFolderAt(path)
+}
+
+/**
+ * Makes a `base` for the replays of `minimise`, which the caller removes. Its runs neither prune the user's nor become the latest. Their
+ * paths are shorter than those of other runs, since a server may put a Unix socket there, whose path can have only about 100 bytes.
+ */
+export function makeReplayBase(base: string): string {
+  try {
+    makeFolder(runsUnder(base))
+    makeLabDataFolder(base)
+    const path = mkdtempSync(join(runsUnder(base), REPLAYS))
+    writeFileSync(join(path, 'pid'), ownerMark())
+    return path
+  } catch (cause) {
+    throw new EnvironmentFailure(`cannot write a folder for the replays in ${runsUnder(base)}: ${systemReasonOf(cause)}`, cause)
+  }
+}
+
+export function holdsReplays(base: string): boolean {
+  return basename(base).startsWith(REPLAYS) && baseOfRun(base) !== null
 }
 
 export interface FindingFolder {

@@ -1,0 +1,134 @@
+/** Writes the Markdown text about a shrunk lab that a user pastes into an issue tracker. All that others wrote stands in code blocks. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
+import type { LabEvent } from '../../../events/event-types.ts'
+import { packageVersion } from '../../../package.ts'
+import { loginSecretsOf } from '../../../protocol/application/credential-search.ts'
+import { Credentials, type Variables } from '../../../protocol/application/credentials.ts'
+import { attempt } from '../../../util/attempt.ts'
+import { printableOutput } from '../../../util/io/program-output.ts'
+import { plural } from '../../../util/plural.ts'
+import { Secrets } from '../../../util/secrets.ts'
+import { printCommand } from '../../language/command-parts.ts'
+import { type Recording, readLines } from '../recording/recording.ts'
+import type { FailedReplay } from '../replayer.ts'
+import type { TriedLab } from '../trials.ts'
+import { logExcerpts, type Period } from './log-excerpts.ts'
+import { runFlagsOf, trialRows } from './trial-phrases.ts'
+
+/** The time before the first fault or operation that matters, and after the last, from which logs are quoted. */
+const MARGIN_NS = 500_000_000
+/** GitHub takes 65,536 characters for an issue. These bounds keep the logs of a usual cluster well below that. */
+const MAX_LOG_LINES = 150
+const MIN_LINES_OF_LOG = 10
+const MAX_EVENT_LINES = 40
+const MAX_LINE_CHARACTERS = 300
+const TOLD_EVENTS = ['fault', 'undone', 'node', 'exit', 'broken', 'always']
+
+export interface BugReportInput {
+  readonly recording: Recording
+  readonly lab: TriedLab
+  readonly labText: string
+  readonly project: string
+  readonly inherited: Variables
+}
+
+/** Call it while the folder of the lab's example still exists. */
+export async function bugReport(input: BugReportInput): Promise<string> {
+  const { recording, lab, labText } = input
+  const { result, violation } = lab.example
+  const folder = result.folder ?? ''
+  const events = await readLines<LabEvent>(join(folder, 'events.jsonl'), ({ type }) => type === 'started' || TOLD_EVENTS.includes(type))
+  const period = periodOf(lab.example, events)
+  const mask = maskerOf(input, folder)
+  const block = (lines: readonly string[], language = 'text'): string => codeBlock(mask(lines.join('\n')), language)
+  const excerpt = (text: string, maxLines: number): string =>
+    codeBlock(shortened(mask(text).trimEnd().split('\n'), maxLines).join('\n'), 'text')
+  const logs = await logExcerpts(folder, period)
+  const linesOfLog = Math.max(MIN_LINES_OF_LOG, Math.floor(MAX_LOG_LINES / logs.length))
+  const verdict = result.checks.find(({ name }) => name === violation.check)
+  const errors = (result.clientErrors ?? []).map(({ count, text }) => `${count} × ${text}`)
+  const told = toldEvents(events, period)
+  const sections = [
+    '# A failure that Splitbrain found',
+    block([
+      `${violation.check}: ${violation.why}`,
+      ...(verdict?.responsible === undefined ? [] : [`Cause: ${verdict.responsible.effect}`]),
+    ]),
+    '## System',
+    block(systemLines(recording, lab, result.serverVersion)),
+    '## How to repeat it',
+    `Save this lab as \`minimal.md\` in the project's folder, and run \`npx splitbrain run minimal.md${runFlagsOf(lab)}\`. A \`*\` accepts any answer; the checks at the end decide.`,
+    block([labText.trimEnd()], 'markdown'),
+    '## How often it fails',
+    trialRows(lab)
+      .map(([name, text]) => `- ${name}: ${text}`)
+      .join('\n'),
+    `What follows is from one ${result.simulated === undefined ? 'run on real processes' : 'simulated run'} of this lab.`,
+    ...(verdict === undefined || verdict.witness.length === 0
+      ? []
+      : ['## The operations that prove it', block(formatVerdict(verdict).slice(1))]),
+    ...(errors.length === 0 ? [] : ["## The clients' errors", block(errors)]),
+    ...(told === '' ? [] : ['## Events around the violation', excerpt(told, MAX_EVENT_LINES)]),
+    ...logs.flatMap(({ id, text }) => [`## Log of ${id}`, excerpt(text, linesOfLog)]),
+  ]
+  return `${sections.join('\n\n')}\n`
+}
+
+function systemLines({ mode, settings }: Recording, { failing }: TriedLab, serverVersion: string | undefined): string[] {
+  const changed = Object.entries(failing.script.settings).map(([name, value]) => `${name}=${value}`)
+  const version = serverVersion ?? 'unknown'
+  return [
+    `system      ${mode.name}, ${plural(Number(settings.nodes), 'node')}`,
+    ...(mode.driver === undefined ? [] : [`version     ${version}`]),
+    `settings    ${changed.join('\n            ')}`,
+    `tested by   splitbrain ${packageVersion()}, Node ${process.version}, ${process.platform} ${process.arch}`,
+  ]
+}
+
+/** Returns the time from the first fault or operation of the proof until the violation. */
+function periodOf({ violation }: FailedReplay, events: readonly LabEvent[]): Period {
+  const ofWitness = violation.witness.map(({ time }) => time)
+  const noticed = events.find(({ type, reason }) => type === 'broken' || type === 'always' || reason === 'crashed')
+  const toNs = ofWitness.at(-1) ?? noticed?.time ?? events.at(-1)?.time ?? 0
+  const fromNs = Math.min(ofWitness[0] ?? toNs, events.find(({ type }) => type === 'fault')?.time ?? toNs)
+  return { fromNs: fromNs - MARGIN_NS, toNs: toNs + MARGIN_NS }
+}
+
+function toldEvents(events: readonly LabEvent[], { fromNs, toNs }: Period): string {
+  const lines = events.flatMap(({ time, type, text, command }) => {
+    const told = text ?? command
+    return type === 'started' || told === undefined || time < fromNs || time > toNs
+      ? []
+      : `${(time / 1e6).toFixed(1).padStart(8)} ms  ${told}`
+  })
+  return lines.join('\n')
+}
+
+/** The returned function also hides the local paths, which name the user. */
+function maskerOf({ recording, lab, project, inherited }: BugReportInput, folder: string): (text: string) => string {
+  const credentials = new Credentials(inherited, recording)
+  for (const { command } of lab.failing.script.steps) credentials.addFromCommand(printCommand(command))
+  const password = attempt(() => readFileSync(join(folder, 'password'), 'utf8').trim()) || null
+  const secrets = new Secrets(password, loginSecretsOf(recording.settings), credentials.index)
+  return (text) => {
+    const masked = printableOutput(text, secrets).replaceAll(folder, 'RUN')
+    return project === '/' ? masked : masked.replaceAll(project, '.')
+  }
+}
+
+/** Keeps the first and the last lines. Call it after masking, so that no secret is cut. */
+function shortened(lines: readonly string[], maxLines: number): string[] {
+  const half = Math.floor(maxLines / 2)
+  const kept =
+    lines.length <= maxLines ? lines : [...lines.slice(0, half), `… ${lines.length - 2 * half} more lines`, ...lines.slice(-half)]
+  return kept.map((line) => (line.length > MAX_LINE_CHARACTERS ? `${line.slice(0, MAX_LINE_CHARACTERS)}…` : line))
+}
+
+/** The fence is longer than any run of backticks in the text, so the text cannot end its block (CommonMark, section 4.5). */
+function codeBlock(text: string, language: string): string {
+  const longest = (text.match(/`+/g) ?? []).reduce((most, { length }) => Math.max(most, length), 2)
+  const fence = '`'.repeat(longest + 1)
+  return `${fence}${language}\n${text}\n${fence}`
+}

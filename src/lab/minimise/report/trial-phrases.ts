@@ -1,0 +1,29 @@
+/** Says how often a shrunk lab failed, for the terminal and the bug report. */
+import { exit } from '../../../util/exit-code-table.ts'
+import { plural } from '../../../util/plural.ts'
+import type { Trials, TriedLab } from '../trials.ts'
+
+const WITHOUT_BUG: Readonly<Record<number, string>> = { [exit.passed]: 'passes', [exit.failed]: 'fails too' }
+
+export function trialRows({ failing, simulated, real, exitCodeWithoutBug }: TriedLab): (readonly [name: string, text: string])[] {
+  const rows: [string, string][] = []
+  if (failing.replays[0].conditions.isSimulated) rows.push(['simulated', shareOf(simulated, 'timing')])
+  rows.push(['real', shareOf(real, 'run')])
+  if (failing.script.settings.bug !== undefined) rows.push(['bug=none', withoutBug(exitCodeWithoutBug)])
+  return rows
+}
+
+/** Returns the flags with which `splitbrain run` is known to fail the lab. */
+export function runFlagsOf({ failing }: TriedLab): string {
+  const { isSimulated, timing } = failing.replays[0].conditions
+  if (!isSimulated) return ''
+  return timing === 1 ? ' --simulated' : ` --simulated --timing ${timing}`
+}
+
+function shareOf(trials: Trials | null, unit: string): string {
+  return trials === null ? 'no time was left for trials' : `fails in ${trials.failed} of ${plural(trials.of, unit)}`
+}
+
+function withoutBug(exitCode: number | null): string {
+  return exitCode === null ? 'no time was left for a trial' : (WITHOUT_BUG[exitCode] ?? 'has no verdict')
+}

@@ -1,0 +1,30 @@
+/** Records how the programs' logs grow. Logs have times in any format or none, so only this tells which lines belong to a moment. */
+import { appendFileSync, readdirSync, statSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { attempt } from '../../../util/attempt.ts'
+import { maskedLogName } from '../../../util/io/program-output.ts'
+import type { RunFolder } from './run-folder.ts'
+
+export const LOG_SIZES_FILE = 'log-sizes.jsonl'
+const SAMPLE_MS = 200
+
+export interface LogSizes {
+  readonly time: number
+  /** In bytes, by the id of the process. */
+  readonly sizes: Readonly<Record<string, number>>
+}
+
+/** Returns the function that ends the recording. */
+export function recordLogSizes({ path, nodes }: RunFolder, nowNs: () => number): () => void {
+  const sample = (): void => {
+    const logs = readdirSync(nodes).filter((name) => name.endsWith('.log') && !name.endsWith(maskedLogName('')))
+    const sizes = Object.fromEntries(logs.map((name) => [basename(name, '.log'), statSync(join(nodes, name)).size]))
+    appendFileSync(join(path, LOG_SIZES_FILE), `${JSON.stringify({ time: nowNs(), sizes })}\n`)
+  }
+  attempt(sample)
+  const timer = setInterval(() => attempt(sample), SAMPLE_MS).unref()
+  return () => {
+    clearInterval(timer)
+    attempt(sample)
+  }
+}

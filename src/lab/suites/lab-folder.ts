@@ -1,0 +1,18 @@
+/** Finds the folder at which the paths in a lab begin. That is the lab's own, except for a shrunk lab that still lies in its run folder. */
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, relative, resolve } from 'node:path'
+import { attempt } from '../../util/attempt.ts'
+
+export const SHRUNK_LAB_FILE = 'minimal.md'
+/** Lies beside a shrunk lab, and holds the relative path of the project. So the lab also runs in a copy of the project. */
+const PROJECT_FILE = 'minimal.project'
+
+export function labFolderOf(file: string): string {
+  const folder = resolve(dirname(file))
+  if (basename(file) !== SHRUNK_LAB_FILE) return folder
+  return attempt(() => resolve(realpathSync(folder), readFileSync(join(folder, PROJECT_FILE), 'utf8').trimEnd())) ?? folder
+}
+
+export function noteProjectOfShrunkLab(runFolder: string, project: string): void {
+  writeFileSync(join(runFolder, PROJECT_FILE), `${relative(realpathSync(runFolder), project)}\n`)
+}

@@ -1,0 +1,52 @@
+/** Shrinks a failure of a user's own server through the built command, and reads what a maintainer would get. */
+import { cpSync, existsSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import MarkdownIt from 'markdown-it'
+import { describe, expect, test } from 'vitest'
+import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+
+const LONG = { timeout: 400_000 }
+const LAB = '---\nmode: ./service.yaml\n---\n~~~lab\n> put city "<b>Oslo" timeout=30s\n> restart n1\n~~~\n'
+const run = (dir, line) => runBuilt(line.split(' '), '', dir)
+
+async function failedRun() {
+  const dir = freshFolder()
+  cpSync(join(ROOT, 'test/fixtures/forgetful'), dir, { recursive: true })
+  writeFileSync(join(dir, 'lab.md'), LAB)
+  expect((await run(dir, 'run lab.md')).code).toBe(1)
+  return { dir, folder: realpathSync(join(dir, '.splitbrain/latest')) }
+}
+
+describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () => {
+  test('becomes a lab that runs from a copy of the project, and a masked bug report', async () => {
+    const { dir, folder } = await failedRun()
+    const { code, out, err } = await run(dir, 'minimise')
+    expect(code, out + err).toBe(0)
+    expect(readdirSync(join(dir, '.splitbrain/runs'))).toHaveLength(1)
+    const [original, ...replays] = new Set(readFileSync(join(dir, 'folders.txt'), 'utf8').trim().split('\n'))
+    expect(Math.max(...replays.map(({ length }) => length))).toBeLessThanOrEqual(original.length)
+
+    const report = readFileSync(join(folder, 'bug-report.md'), 'utf8')
+    const tokens = new MarkdownIt({ html: true }).parse(report, {})
+    const [quoted, prose] = ['fence', 'inline'].map((type) =>
+      tokens.flatMap((token) => (token.type === type ? token.content : [])).join('\n'),
+    )
+    for (const text of ['forgetful 1.2', readFileSync(join(folder, 'minimal.md'), 'utf8'), '<b>Oslo', 'for SECRET\n```\n# heading'])
+      expect(quoted).toContain(text)
+    expect(prose).not.toMatch(/Oslo|heading/)
+    expect([report.includes('hush'), report.includes(realpathSync(dir))]).toEqual([false, false])
+
+    const copy = freshFolder()
+    cpSync(dir, copy, { recursive: true, verbatimSymlinks: true })
+    rmSync(join(dir, 'service.yaml'))
+    cpSync(join(folder, 'minimal.md'), join(copy, 'kept.md'))
+    for (const lab of ['.splitbrain/latest/minimal.md', 'kept.md']) expect((await run(copy, `run ${lab}`)).code, lab).toBe(1)
+  })
+
+  test('is an error with the log if no replay starts', async () => {
+    const { dir, folder } = await failedRun()
+    writeFileSync(join(dir, 'broken'), '')
+    const { code, err } = await run(dir, 'minimise')
+    expect([code, err.includes('the licence has expired'), existsSync(join(folder, 'minimal.md'))], err).toEqual([3, true, false])
+  })
+})

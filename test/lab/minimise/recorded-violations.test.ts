@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest'
+import { linearizabilityChecker } from '../../../src/checkers/linearizability/checker.ts'
+import { recordedViolations } from '../../../src/lab/minimise/recording/recorded-violations.ts'
+
+const check = (name, verdict) => ({ type: 'check', time: 1e9, name, verdict })
+
+it('puts the first stale read of a history before the one that the verdict names', async () => {
+  const operations = [
+    ['put', 'late', '1'],
+    ['put', 'early', '1'],
+    ['get', 'early', null],
+    ...Array.from({ length: 200 }, () => ['get', 'late', '1']),
+    ['get', 'late', null],
+  ]
+  const history = operations.flatMap(([f, key, value], at) => [
+    { process: 0, type: 'invoke', f, key, value: f === 'get' ? null : value, time: 2 * at },
+    { process: 0, type: 'ok', f, key, value, time: 2 * at + 1 },
+  ])
+  const verdict = linearizabilityChecker.check(history, { timeMs: 10_000, configurations: 10_000 })
+  const violations = await recordedViolations('no-folder', [check('linearizable', verdict)], history)
+  expect(violations.map(({ kind, witness }) => [kind, witness[0].key])).toEqual([
+    ['stale', 'early'],
+    ['stale', 'late'],
+  ])
+})
+
+it('puts the rule that broke first before the one that the verdict names', async () => {
+  const broken = ['early', 'late'].map((rule, at) => ({ type: 'broken', time: (at + 1) * 1e6, rule }))
+  const verdict = { verdict: 'invalid', kind: 'late', why: '', witness: [], operations: 0, open: 0 }
+  const violations = await recordedViolations('no-folder', [...broken, check('invariants', verdict)], [])
+  expect(violations.map(({ kind, noticedMs }) => [kind, noticedMs])).toEqual([
+    ['early', 1],
+    ['late', 2],
+  ])
+})
