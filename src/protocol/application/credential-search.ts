@@ -20,7 +20,7 @@ const CURL_USER = /(?:-u|--user)\s+["']?[^\s:]+:([^\s"']+)/g
 /** A URL without its scheme, up to its last `@`. What follows may have placeholders or several hosts, which `URL` refuses. */
 const URL_WITH_USER = /:\/\/(?:(?!:\/\/)[^\s"])+@/g
 /** The user and password of an address without a scheme, such as MySQL's `user:password@tcp(host)/db`. */
-const BARE_USER = /(?<![^\s"'=,])[\w.@-]+:(?!\/\/)([^\s"]+)@/g
+const BARE_USER = /(?<![^\s"'=,])[\w.@-]+:(?!\/\/)([^\s"]{1,512})@/g
 /** A longer user's name without a password is taken for a token. */
 const MAX_USER_LENGTH = 15
 /** A shorter item of a list or pair, such as the user in `admin:password`, is no secret by itself. */

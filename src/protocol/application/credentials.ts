@@ -6,16 +6,16 @@ import { schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
 import { SecretIndex, withMasks } from '../../util/masking/secret-index.ts'
 import type { Mode, Settings } from '../mode.ts'
 import { CREDENTIAL_NAME, loginSecretsOf, secretsIn } from './credential-search.ts'
-import { isRecord, parseJson } from './json-path.ts'
-import { isTokenLike, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
+import { isRecord, membersOf, parseJson } from './json-path.ts'
+import { isTokenLike, tokensIn, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
 const SECRET_NAME = new RegExp(`${CREDENTIAL_NAME.source}|(?<![a-z])(?:pat|sig|salt)(?![a-z])|signature|webhook`, 'i')
 /** Names that say where a credential is or how it is used. */
 const DESCRIBING_NAME = /(?:^|[_-])(?:files?|path|dir|sock|prefix|suffix|mode|type|class|name|header|store|ttl|timeout|length|size|count)$/i
-/** The variables of the shell, the desktop and npm that only look like credentials. */
-const SYSTEM_VARIABLE = /^(?:OLD)?PWD$|^(?:XDG|DBUS|DESKTOP|npm_package)_|^SPLITBRAIN_SECRETS$/
+/** The variables of the shell, the desktop and npm that only look like credentials. In a search path, `/auth:/bin` is no field. */
+const SYSTEM_VARIABLE = /^(?:OLD)?PWD$|^(?:\w*_|CLASS|MAN|PYTHON)?PATH$|^(?:XDG|DBUS|DESKTOP|npm_package)_|^SPLITBRAIN_SECRETS$/
 /** In a store's tool or request, a short `key` is that of a record. */
 const MIN_BARE_KEY_LENGTH = 16
 /** A secret such as `postgres` or `1234` also occurs in other texts, so it is masked only behind a name. */
@@ -33,6 +33,7 @@ const CODE_FIELDS = new Set([
   'file',
   'folder',
   'earlier',
+  'source',
   'maskedSettings',
 ])
 /** The commands that hand text to a program. */
@@ -62,7 +63,10 @@ export class Credentials {
     const { mode, settings } = run
     this.#add(loginSecretsOf(settings))
     for (const [name, text] of Object.entries(settings)) if (name.startsWith('app')) this.#addFromSetting(name, text)
-    if (mode.driver === 'service') this.#search('service', parseJson(mode.source?.compiled ?? ''))
+    if (mode.driver !== 'service') return
+    const service = parseJson(mode.source?.compiled ?? '')
+    this.#search('service', service)
+    this.#add(textsIn(service).flatMap(tokensIn))
   }
 
   addFrom(text: string): void {
@@ -103,6 +107,7 @@ export class Credentials {
       // A long word, such as a quoted script, is known by its end.
       const escapedName = name.slice(-40).replace(/\W/g, '\\$&')
       this.index.add(value, isTokenLike(value) ? undefined : new RegExp(escapedName + SEPARATOR))
+      this.#add(tokensIn(value))
     }
   }
 
@@ -126,6 +131,10 @@ export function maskedError(message: string, inherited: Variables): string {
   const credentials = new Credentials(inherited)
   credentials.addFrom(message)
   return credentials.mask(message)
+}
+
+function textsIn(data: unknown): string[] {
+  return typeof data === 'string' ? [data] : membersOf(data).flatMap(([, member]) => textsIn(member))
 }
 
 function masked(data: unknown, maskText: (text: string) => string): unknown {

@@ -43,6 +43,12 @@ export function isTokenLike(value: string): boolean {
   return isOneWord && value.length >= MIN_TOKEN_LENGTH && /\d/.test(value) && /[a-z]/i.test(value)
 }
 
+/** Returns the parts of a text that read like generated keys: long runs of letters and digits, with both. */
+export function tokensIn(text: string): string[] {
+  const runs = text.match(/[A-Za-z\d]+/g) ?? []
+  return runs.filter(isTokenLike)
+}
+
 function isHarmless(value: string): boolean {
   const written = value.replace(PLACEHOLDER, '')
   return written === '' || NUMBER.test(written) || PLAIN_WORD.test(written)

@@ -14,6 +14,9 @@ const VALUE = String.raw`(?:"([^"\\\n]{4,})|'([^'\n]{4,})|([^\s&"'\\,;(){}[\]]{4
 const IN_LOGS = [
   ...AFTER_SCHEME,
   new RegExp(String.raw`${NAME}\\?["']? ?[:=] ?\\?${VALUE}`, 'gi'),
+  // Under any other name of a key, only a long value with a digit, so that `cache_key: orders` stays.
+  /[_-]key\\?["']? ?[:=] ?\\?["']?(?=[\w+/.=-]{0,200}\d)([\w+/.=-]{12,})/gi,
+  /cookie\\?["']? ?[:=] ?\[? ?\\?["']?([\w.-]+=[^"'\\\n]+)/gi,
   /:\/\/[^\s:/]{0,256}:([^\s/]{4,256})(?=@)/g,
 ]
 /** A placeholder or a variable only names a secret. */

@@ -39,7 +39,7 @@ it('leaves codes and paths as they are', () => {
 })
 
 it('takes no description of a credential for one', () => {
-  const inherited = { PWD: '/home/me/shop', TOKEN_FILE: '/run/token-1', SSH_AUTH_SOCK: '/tmp/agent.1' }
+  const inherited = { PWD: '/home/me/shop', PATH: '/opt/auth:/usr/bin', TOKEN_FILE: '/run/token-1', SSH_AUTH_SOCK: '/tmp/agent.1' }
   const settings = {
     'app-env': 'KEY_PREFIX=orders DB_PASSWORD={password} USE_AUTH=true',
     'app-write': JSON.stringify({ request: 'PUT /{id}?key=city-1', headers: { 'Idempotency-Key': 'order-{id}' } }),
@@ -107,12 +107,21 @@ it.each([
   ['sent Bearer aHVzaA==, then', 'sent Bearer SECRET, then'],
   ["{ PAYMENT_API_KEY: 'hush 1' }", "{ PAYMENT_API_KEY: 'SECRET' }"],
   ['connect amqp://shop:hush@queue failed', 'connect amqp://shop:SECRET@queue failed'],
+  ['{"ENCRYPTION_KEY":"hush00112233","cache_key":"carts"}', '{"ENCRYPTION_KEY":"SECRET","cache_key":"carts"}'],
+  ['{"set-cookie":["sid=hush; HttpOnly"]}', '{"set-cookie":["SECRET"]}'],
+  ['POST /services/T0/hushHook1234567', 'POST /services/T0/SECRET'],
   ['accepted hush-two', 'accepted SECRET'],
   ['QUEUE_KEY is orders', 'QUEUE_KEY is SECRET'],
   ['serving /orders on localhost; database ready'],
   ['Basic authentication failed: Bearer token expired. KeyError: REDIS_URL'],
 ])('masks the line %s of a log', (line, masked = line) => {
-  const env = { SESSION_DRIVER: 'database', QUEUE_KEY: 'orders', PASSPORT_STRATEGY: 'local', API_KEYS: 'hush-one,hush-two' }
+  const env = {
+    SESSION_DRIVER: 'database',
+    QUEUE_KEY: 'orders',
+    PASSPORT_STRATEGY: 'local',
+    API_KEYS: 'hush-one,hush-two',
+    HOOK: 'https://hooks.invalid/services/T0/hushHook1234567',
+  }
   expect(logOf(env, {}, line)).toBe(masked)
 })
 
@@ -133,4 +142,10 @@ it('masks a very long secret, and what a log has kept of it', () => {
   const key = Array.from({ length: 8_000 }, (_, at) => `k${at}`).join('')
   const masked = of({}, { KEYSTORE_B64: key }).mask([`a ${key} b`, key.slice(5_000, 9_000)])
   expect([masked[0], masked[1].length < 60]).toEqual(['a SECRET b', true])
+})
+
+it('masks what reads like a key anywhere in a service file', () => {
+  const compiled = JSON.stringify({ files: { acl: 'user app on >hushAcl7x9Qm41 ~*' }, start: ['store-1.2.3', '--port', '17001'] })
+  const credentials = of({}, {}, { driver: 'service', source: { compiled } })
+  expect(credentials.mask('store-1.2.3 on 17001 got hushAcl7x9Qm41')).toBe('store-1.2.3 on 17001 got SECRET')
 })
