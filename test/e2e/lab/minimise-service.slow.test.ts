@@ -31,7 +31,13 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     const [quoted, prose] = ['fence', 'inline'].map((type) =>
       tokens.flatMap((token) => (token.type === type ? token.content : [])).join('\n'),
     )
-    for (const text of ['forgetful 1.2', readFileSync(join(folder, 'minimal.md'), 'utf8'), '<b>Oslo', 'for SECRET\n```\n# heading'])
+    for (const text of [
+      'forgetful 1.2',
+      readFileSync(join(folder, 'minimal.md'), 'utf8'),
+      '<b>Oslo',
+      'env: { ADMIN_TOKEN: SECRET }',
+      'for SECRET\n```\n# heading',
+    ])
       expect(quoted).toContain(text)
     expect(prose).not.toMatch(/Oslo|heading/)
     expect([report.includes('hush'), report.includes(realpathSync(dir))]).toEqual([false, false])

@@ -1,8 +1,10 @@
 /** Writes the Markdown text about a shrunk lab that a user pastes into an issue tracker. All that others wrote stands in code blocks. */
 import { readFileSync } from 'node:fs'
+import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
+import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
 import { packageVersion } from '../../../package.ts'
 import { loginSecretsOf } from '../../../protocol/application/credential-search.ts'
 import { Credentials, type Variables } from '../../../protocol/application/credentials.ts'
@@ -49,6 +51,7 @@ export async function bugReport(input: BugReportInput): Promise<string> {
   const linesOfLog = Math.max(MIN_LINES_OF_LOG, Math.floor(MAX_LOG_LINES / logs.length))
   const verdict = result.checks.find(({ name }) => name === violation.check)
   const errors = (result.clientErrors ?? []).map(({ count, text }) => `${count} × ${text}`)
+  const service = serviceFileOf(recording)
   const told = toldEvents(events, period)
   const sections = [
     '# A failure that Splitbrain found',
@@ -56,11 +59,15 @@ export async function bugReport(input: BugReportInput): Promise<string> {
       `${violation.check}: ${violation.why}`,
       ...(verdict?.responsible === undefined ? [] : [`Cause: ${verdict.responsible.effect}`]),
     ]),
+    'Splitbrain, a package on npm, starts a cluster, sends it requests, injects faults, and checks the answers. Its `kill` is a SIGKILL.',
     '## System',
     block(systemLines(recording, lab, result.serverVersion)),
     '## How to repeat it',
     `Save this lab as \`minimal.md\` in the project's folder, and run \`npx splitbrain run minimal.md${runFlagsOf(lab)}\`. A \`*\` accepts any answer; the checks at the end decide.`,
     block([labText.trimEnd()], 'markdown'),
+    ...(service === undefined
+      ? []
+      : ['The lab names this service file, which says how the server is started:', block([service.trimEnd()], 'yaml')]),
     '## How often it fails',
     trialRows(lab)
       .map(([name, text]) => `- ${name}: ${text}`)
@@ -74,6 +81,10 @@ export async function bugReport(input: BugReportInput): Promise<string> {
     ...logs.flatMap(({ id, text }) => [`## Log of ${id}`, excerpt(text, linesOfLog)]),
   ]
   return `${sections.join('\n\n')}\n`
+}
+
+function serviceFileOf({ mode: { driver, source } }: Recording): string | undefined {
+  return driver === 'service' && source !== undefined ? attempt(() => readTextFile(source.path).text) : undefined
 }
 
 function systemLines({ mode, settings }: Recording, { failing }: TriedLab, serverVersion: string | undefined): string[] {
@@ -112,10 +123,19 @@ function maskerOf({ recording, lab, project, inherited }: BugReportInput, folder
   for (const { command } of lab.failing.script.steps) credentials.addFromCommand(printCommand(command))
   const password = attempt(() => readFileSync(join(folder, 'password'), 'utf8').trim()) || null
   const secrets = new Secrets(password, loginSecretsOf(recording.settings), credentials.index)
-  return (text) => {
-    const masked = printableOutput(text, secrets).replaceAll(folder, 'RUN')
-    return project === '/' ? masked : masked.replaceAll(project, '.')
-  }
+  const places = [
+    [folder, 'RUN'],
+    [project, '.'],
+    [homedir(), '~'],
+  ]
+  const named = places.filter(([path = '']) => path.length > 1)
+  return (text) => named.reduce((masked, [path = '', name = '']) => withoutPath(masked, path, name), printableOutput(text, secrets))
+}
+
+/** Replaces the path where it is whole: `/app` is no part of `/application`. */
+function withoutPath(text: string, path: string, name: string): string {
+  const isInName = (at: number): boolean => /\w/.test(text[at] ?? '')
+  return text.replaceAll(path, (found, at: number) => (isInName(at - 1) || isInName(at + found.length) ? found : name))
 }
 
 /** Keeps the first and the last lines. Call it after masking, so that no secret is cut. */

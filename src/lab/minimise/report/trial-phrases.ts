@@ -21,9 +21,9 @@ export function runFlagsOf({ failing }: TriedLab): string {
 }
 
 function shareOf(trials: Trials | null, unit: string): string {
-  return trials === null ? 'no time was left for trials' : `fails in ${trials.failed} of ${plural(trials.of, unit)}`
+  return trials === null ? 'no trial has ended' : `fails in ${trials.failed} of ${plural(trials.of, unit)}`
 }
 
 function withoutBug(exitCode: number | null): string {
-  return exitCode === null ? 'no time was left for a trial' : (WITHOUT_BUG[exitCode] ?? 'has no verdict')
+  return exitCode === null ? 'no trial has ended' : (WITHOUT_BUG[exitCode] ?? 'has no verdict')
 }
