@@ -50,11 +50,8 @@ export class SecretIndex {
     // The text as it is counts too, since a backslash or percent sign before a secret would change its first characters.
     const asWritten = this.#matchesIn(text)
     const quoted = this.#matchesIn(unescaped(text))
-    const unlabelled = quoted.filter(isUnlabelled)
-    const labelled = quoted.filter((match) => !isUnlabelled(match))
-    const placed = spansBeforeUnescaping(text, labelled).map((span, at) => ({ ...(labelled[at] as Match), ...span }))
-    const counted = [...asWritten, ...placed].filter((match) => isUnlabelled(match) || isBehindLabel(text, match))
-    return [...counted, ...spansBeforeUnescaping(text, merged(unlabelled))]
+    const placed = spansBeforeUnescaping(text, quoted).map((span, at) => ({ ...(quoted[at] as Match), ...span }))
+    return [...asWritten, ...placed].filter((match) => match.labels.has(ANYWHERE) || isBehindLabel(text, match))
   }
 
   #matchesIn(text: string): Match[] {
@@ -106,10 +103,6 @@ function matchedLength(text: string, start: number, form: string): number {
   return length === form.length || isCut ? length : 0
 }
 
-function isUnlabelled({ labels }: Match): boolean {
-  return labels.has(ANYWHERE)
-}
-
 function isBehindLabel(text: string, { start, end, labels }: Match): boolean {
   if (/\w\w/.test(text.slice(end - 1, end + 1))) return false
   const before = text.slice(Math.max(0, start - LABEL_REACH), start)
@@ -126,9 +119,10 @@ function searchedPartsOf(secret: string): string[] {
   return [...new Set([secret, ...lines])].flatMap(formsOf).flatMap(piecesOf)
 }
 
+/** The pieces overlap, so that they become one mask even where quotes stand between them. */
 function piecesOf(form: string): string[] {
   if (form.length <= MAX_WHOLE_LENGTH) return [form]
   const pieces = [form.slice(-PIECE_LENGTH)]
-  for (let at = 0; at + PIECE_LENGTH < form.length; at += PIECE_LENGTH) pieces.push(form.slice(at, at + PIECE_LENGTH))
+  for (let at = 0; at + PIECE_LENGTH < form.length; at += PIECE_LENGTH - 1) pieces.push(form.slice(at, at + PIECE_LENGTH))
   return pieces
 }
