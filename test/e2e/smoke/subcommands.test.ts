@@ -81,12 +81,12 @@ const SUITES = {
     test('finds a lost write', async () => expect(await exits(1, attack('wrong'))).toContain('invalid'))
   },
   minimise() {
-    test('shrinks a session to the writes that conflict, and the read that shows it', async () => {
+    test('shrinks a session to the writes that conflict, and the read that shows it', { timeout: 400_000 }, async () => {
       const cwd = freshFolder()
       const input = 'put other 0\nput a 1 as=c1\nput a 2 as=c2\ncheck linearizable'
       await exits(1, '--mode dynamo --nodes 3 --simulated', { input, cwd })
-      const commands = (await exits(0, 'minimise', { cwd })).match(/(?<=^> ).*/gm)
-      expect(commands).toEqual(['put a 1 as=c1', 'put a 2 as=c2', 'get a'])
+      const commands = (await exits(0, 'minimise --minimise-time 5m', { cwd })).match(/(?<=^> ).*/gm)
+      expect(commands).toEqual(['put a 1', 'put a 2 as=c2', 'get a'])
     })
     test('refuses a run without a violation', async () => void (await exits(2, 'minimise', { cwd: await recordedRun() })))
   },

@@ -59,11 +59,11 @@ export async function bugReport(input: BugReportInput): Promise<string> {
       `${violation.check}: ${violation.why}`,
       ...(verdict?.responsible === undefined ? [] : [`Cause: ${verdict.responsible.effect}`]),
     ]),
-    'Splitbrain, a package on npm, starts a cluster, sends it requests, injects faults, and checks the answers. Its `kill` is a SIGKILL.',
+    'Splitbrain is a test tool. It starts a cluster, sends it requests, injects faults, and checks the answers. Its `kill` is a SIGKILL.',
     '## System',
     block(systemLines(recording, lab, result.serverVersion)),
     '## How to repeat it',
-    `Save this lab as \`minimal.md\` in the project's folder, and run \`npx splitbrain run minimal.md${runFlagsOf(lab)}\`. A \`*\` accepts any answer; the checks at the end decide.`,
+    `Save this lab as \`minimal.md\` in the project's folder, and run \`splitbrain run minimal.md${runFlagsOf(lab)}\`. A \`*\` accepts any answer; the checks at the end decide.`,
     block([labText.trimEnd()], 'markdown'),
     ...(service === undefined
       ? []
