@@ -1,7 +1,7 @@
 /** Finds known secrets in a text by literal search. The cost grows with the text, and not with the number or the length of the secrets. */
 import { type Span, spansBeforeUnescaping, unescaped } from './unescaped-text.ts'
 
-export const SECRET_MASK = 'SECRET'
+const SECRET_MASK = 'SECRET'
 /** A shorter text is part of too many words and numbers. Secrets are indexed by this many first characters. */
 const MIN_LENGTH = 4
 /** A shorter part of a secret, such as a brace of a key file, is not secret by itself. */
