@@ -52,7 +52,7 @@ import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './
 import { EventStream } from './recording/event-stream.ts'
 import { HistoryLog } from './recording/history-log.ts'
 import { recordLogSizes } from './recording/log-sizes.ts'
-import { saveMaskedSettings } from './recording/masked-settings.ts'
+import { saveMaskedSettings, showsViolation } from './recording/masked-settings.ts'
 import { holdsReplays, type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
 import { RunTimeline } from './recording/run-timeline.ts'
 import { SceneTracker } from './recording/view-model-tracker.ts'
@@ -374,6 +374,11 @@ export class Run implements RunPort {
     return this.#closing
   }
 
+  /** Call when the run has a violation. */
+  keepSettingsForShrinking(): void {
+    saveMaskedSettings(this.folder.path, this.credentials.maskedAmong(this.options.settings))
+  }
+
   async #open(signal?: AbortSignal): Promise<void> {
     // The servers of a driver read the host's clock, which cannot stop.
     if (this.mode.driver === undefined) this.#closers.push(pauseWhileSuspended(this.clock))
@@ -382,7 +387,7 @@ export class Run implements RunPort {
     if (this.mode.driver !== undefined && holdsReplays(this.options.baseDir))
       this.#closers.push(recordLogSizes(this.folder, () => this.clock.nowNs()))
     const masked = this.credentials.maskedAmong(this.options.settings)
-    saveMaskedSettings(this.folder.path, masked)
+    if (Object.keys(masked).length > 0) this.events.listen((event) => showsViolation(event) && this.keepSettingsForShrinking())
     this.events.emit('started', undefined, startedFields(this.options, components, Object.keys(masked)))
     this.#closers.push(this.sceneTracker.startSampling(this, components.watch))
     if (this.options.speed !== undefined) await this.setSpeed(this.options.speed)

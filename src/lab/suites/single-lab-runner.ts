@@ -195,6 +195,8 @@ class SuiteRunner {
       if (!lab.resetting && !signal.aborted) {
         const finalChecks = await runFinalChecks(lab, source.lab.checks, labRun, signal)
         if (!signal.aborted) checks = finalChecks
+        // Not every final check has an event.
+        if (checks.some(({ verdict }) => verdict === 'invalid')) lab.run.keepSettingsForShrinking()
         if (source.lab.checks) this.#outOfScope.push(...outOfScopeOf(lab.run))
         if (labRun.configuration !== undefined || labRun.hasOtherModes) await this.#judgeHistory(lab, checks)
         await lab.run.pollHost()

@@ -49,6 +49,17 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     for (const lab of ['.splitbrain/latest/minimal.md', 'kept.md']) expect((await run(copy, `run ${lab}`)).code, lab).toBe(1)
   })
 
+  test('of an application is shrunk with the real value of a masked variable', { tags: 'deep' }, async () => {
+    const dir = freshFolder()
+    cpSync(join(ROOT, 'test/fixtures/forgetful'), dir, { recursive: true })
+    const app = `app: { start: 'test "$JWT_SECRET" = hush-jwt-1 && sleep 600', ready: none, env: { JWT_SECRET: hush-jwt-1 } }`
+    writeFileSync(join(dir, 'lab.md'), LAB.replace('\n---', `\n${app}\n---`))
+    expect((await run(dir, 'run lab.md')).code).toBe(1)
+    const { code, out, err } = await run(dir, 'minimise')
+    const [lab, report] = ['minimal.md', 'bug-report.md'].map((name) => readFileSync(join(dir, '.splitbrain/latest', name), 'utf8'))
+    expect([code, ...[lab, report, out].map((text) => text.includes('hush-jwt-1'))], out + err).toEqual([0, true, false, false])
+  })
+
   test('is an error with the log if no replay starts', async () => {
     const { dir, folder } = await failedRun()
     writeFileSync(join(dir, 'broken'), '')

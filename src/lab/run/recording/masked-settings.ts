@@ -1,11 +1,18 @@
 /** Keeps the real values of the settings that events and results mask, so that `minimise` can start the application again. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { LabEvent } from '../../../events/event-types.ts'
 import { membersOf, parseJson } from '../../../protocol/application/json-path.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { attempt } from '../../../util/attempt.ts'
 
 export const MASKED_SETTINGS_FILE = 'masked-settings.json'
+
+/** Whether an event shows a failure that can be shrunk. The folder of any other run needs no secrets. */
+export function showsViolation({ type, verdict, reason }: LabEvent): boolean {
+  if (type === 'check') return Object(verdict).verdict === 'invalid'
+  return type === 'always' || (type === 'exit' && reason === 'crashed')
+}
 
 /** An error is ignored, since only shrinking needs the file. */
 export function saveMaskedSettings(folder: string, settings: Settings): void {
