@@ -17,7 +17,8 @@ it('puts the first stale read of a history before the one that the verdict names
     { process: 0, type: 'ok', f, key, value, time: 2 * at + 1 },
   ])
   const verdict = linearizabilityChecker.check(history, { timeMs: 10_000, configurations: 10_000 })
-  const violations = await recordedViolations('no-folder', [check('linearizable', verdict)], history)
+  const lock = { process: 1, type: 'invoke', f: 'lock', key: 'door', value: '1s', time: 0 }
+  const violations = await recordedViolations('no-folder', [check('linearizable', verdict)], [lock, ...history])
   expect(violations.map(({ kind, witness }) => [kind, witness[0].key])).toEqual([
     ['stale', 'early'],
     ['stale', 'late'],

@@ -61,10 +61,12 @@ function otherStepOf(event: LabEvent, mode: Mode): UnpairedStep | null {
   const { type, time, command, answer, status, author, sinceNs } = event
   if ((type !== 'answer' && type !== 'scheduled') || typeof command !== 'string') return null
   const parsed = parseLine(command, { mode })
-  if (!parsed.ok || (status ?? (answer as Answer).status) === 'refused') return null
+  const outcome = status ?? (answer as Answer).status
+  if (!parsed.ok || outcome === 'refused') return null
   const inner = innermostCommand(parsed.command)
   const role = roleOf(inner)
-  if (role === null) return null
+  // A `leave` that has failed does not undo its `join`.
+  if (role === null || (outcome === 'fail' && changesMembership(partsOf(inner)))) return null
   // The answer of `at` includes its wait.
   const beginNs = inner === parsed.command ? Number(sinceNs) : time
   return { event, role, command: partsOf(inner), beginMs: beginNs / 1e6, endMs: time / 1e6, isByChaos: author === 'chaos' }

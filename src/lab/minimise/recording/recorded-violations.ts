@@ -2,13 +2,12 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { CheckLimits, Verdict } from '../../../checkers/checker.ts'
-import { linearizabilityChecker } from '../../../checkers/linearizability/checker.ts'
+import { checkers } from '../../../checkers/registry.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
 import { liveRuleName } from '../../../events/history-verdicts.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import { INVARIANTS_CHECK } from '../../../protocol/mode-checks.ts'
 import { isVerdict, parseSavedResult } from '../../../report/recording/saved-result-schema.ts'
-import { attempt } from '../../../util/attempt.ts'
 import { byEvidence, CRASH, LINEARIZABLE, type Violation, violationOf, violationsOf } from '../violation.ts'
 
 /** The prefixes of the history that are checked double in length, from this many events up to the most that the live check covers. */
@@ -51,7 +50,7 @@ function earliestInHistory(reported: Violation, history: readonly HistoryEvent[]
   const reportedNs = reported.witness.at(-1)?.time ?? 0
   const before = history.filter(({ time }) => time < reportedNs).slice(0, LAST_PREFIX)
   for (let length = FIRST_PREFIX; length < 2 * before.length; length *= 2) {
-    const verdict = attempt(() => linearizabilityChecker.check(before.slice(0, length), PREFIX_LIMITS))
+    const verdict = checkers.get(LINEARIZABLE)?.check(before.slice(0, length), PREFIX_LIMITS)
     if (verdict?.verdict === 'invalid') return [{ ...violationOf(LINEARIZABLE, verdict), cause: reported.cause }]
   }
   return []

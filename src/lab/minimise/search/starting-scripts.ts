@@ -2,6 +2,7 @@
 import { initialNodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { withNames, withOptions } from '../../language/command-parts.ts'
+import { changesMembership } from '../../run/fault-pairing.ts'
 import { changedSettings } from '../printing/lab-text.ts'
 import { hasRoles } from '../printing/node-names.ts'
 import type { Recording } from '../recording/recording.ts'
@@ -105,15 +106,29 @@ function choicesOfChaos({ steps }: Recording, { endMs, knownMs }: Scene): Record
   const [first = [], ...others] = nearest
   const counts = [2, NEAREST_EPISODES].filter((count) => count <= nearest.length)
   const joined = counts.map((count) => nearest.slice(0, count).flat())
-  return [first, ...others, ...joined, ...(possible.length > nearest.length ? [possible.flat()] : [])]
+  const choices = [first, ...others, ...joined, ...(possible.length > nearest.length ? [possible.flat()] : [])]
+  return choices.map((chosen) => withEarlierMembers(chosen, steps))
 }
 
-/** An episode lasts from a fault of chaos until none is in force. */
+/** Adds the changes of membership that are in force at the chosen steps, since those may name a node that has joined. */
+function withEarlierMembers(chosen: readonly RecordedStep[], steps: readonly RecordedStep[]): RecordedStep[] {
+  const changes = steps.filter(({ isByChaos, command }) => isByChaos === true && changesMembership(command))
+  const activeAt = ({ beginMs }: RecordedStep): number[] =>
+    faultsInForce(changes.filter((change) => change.beginMs < beginMs)).map(({ id }) => id)
+  const needed = new Set(chosen.flatMap(activeAt))
+  const ending = changes.filter(
+    ({ ends = [], beginMs }) => ends.some((id) => needed.has(id)) && chosen.some((step) => step.beginMs > beginMs),
+  )
+  return [...new Set([...chosen, ...changes.filter(({ id }) => needed.has(id)), ...ending])]
+}
+
+/** An episode lasts from a fault of chaos until none is in force. A change of membership does not count, since it may stay for good. */
 function episodesOf(steps: readonly RecordedStep[]): RecordedStep[][] {
   const episodes: RecordedStep[][] = []
   for (const step of steps.filter(({ isByChaos }) => isByChaos)) {
     const last = episodes.at(-1) ?? []
-    const goesOn = faultsInForce(last).length > 0 || last.some(({ endMs }) => step.beginMs - endMs < EPISODE_GAP_MS)
+    const hasFault = faultsInForce(last).some(({ command }) => !changesMembership(command))
+    const goesOn = hasFault || last.some(({ endMs }) => step.beginMs - endMs < EPISODE_GAP_MS)
     if (goesOn) last.push(step)
     else episodes.push([step])
   }

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest'
+import { linesOf } from '../../../src/lab/minimise/printing/script-lines.ts'
+import { recordedSteps } from '../../../src/lab/minimise/recording/recorded-steps.ts'
+import { scriptsAsRecorded } from '../../../src/lab/minimise/search/starting-scripts.ts'
+import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
+import { findMode } from '../../../src/modes/core-modes.ts'
+
+it('begins with the episode of the violation, and the join of a node that it names', () => {
+  const cluster = optionsFromSettings(findMode('raft'), [])
+  const answer = (command, status) => ({ type: 'answer', command, answer: { status } })
+  const change = (type, command, id) => ({ type, command, sides: [[id]] })
+  const events = [
+    ...[answer('join n6', 'ok'), answer('leave n6', 'fail')],
+    ...[change('fault', 'kill n1', 'n1'), change('undone', 'restart n1', 'n1')],
+    ...[change('fault', 'sleep n6', 'n6'), change('undone', 'wake n6', 'n6')],
+  ].map((event, at) => ({ ...event, author: 'chaos', time: at * 1e9, sinceNs: at * 1e9 }))
+  const recording = { ...cluster, steps: recordedSteps(events, cluster.mode, () => 'n2'), requests: [], elections: [] }
+  const [script] = scriptsAsRecorded(recording, { check: 'invariants', witness: [], noticedMs: 5_000 })
+  const commands = linesOf(script, cluster).flatMap(({ text }) => (text.startsWith('wait') ? [] : text))
+  expect(commands).toEqual(['join n6', 'sleep n6', 'wake asleep'])
+})
