@@ -21,16 +21,19 @@ interface ClientState {
 export class LockQueueWorkload {
   readonly #random: Random
   readonly #clients = new Map<EndpointId, ClientState>()
+  /** See `KvClientState.sentValues`. */
+  readonly #sentValues: ReadonlySet<unknown>
   #jobs = 0
 
   /** Creates the seed's lock and queue workload, or returns null if the seed or the mode uses only key-value operations. */
-  static draw(seed: number, operations: readonly string[]): LockQueueWorkload | null {
+  static draw(seed: number, operations: readonly string[], sentValues: ReadonlySet<unknown>): LockQueueWorkload | null {
     const random = seededRandom(`${seed}/beside keys`)
-    return operations.includes('lock') && random.chance(SEED_SHARE) ? new LockQueueWorkload(random) : null
+    return operations.includes('lock') && random.chance(SEED_SHARE) ? new LockQueueWorkload(random, sentValues) : null
   }
 
-  private constructor(random: Random) {
+  private constructor(random: Random, sentValues: ReadonlySet<unknown>) {
     this.#random = random
+    this.#sentValues = sentValues
   }
 
   /** Replaces a key request with a lock or queue request, adds a fencing token to it, or returns it unchanged. */
@@ -82,7 +85,10 @@ export class LockQueueWorkload {
   }
 
   #push(key: string): ClientRequest {
-    return { f: 'push', key, value: `job ${++this.#jobs}` }
+    let value: string
+    do value = `job ${++this.#jobs}`
+    while (this.#sentValues.has(value))
+    return { f: 'push', key, value }
   }
 
   #client(id: EndpointId): ClientState {

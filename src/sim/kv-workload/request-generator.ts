@@ -8,6 +8,8 @@ export interface KvClientState {
   readonly id: EndpointId
   /** The last value that this client read or wrote for each key. Used as the expected value of a `cas`, so that it can succeed. */
   readonly lastSeen: Map<string, string | null>
+  /** The values that any client has sent. A schedule's requests were not drawn here, so `serial` alone does not keep values unique. */
+  readonly sentValues: ReadonlySet<unknown>
   serial: number
 }
 
@@ -55,13 +57,16 @@ function drawRequest(client: KvClientState, { keys, operations }: KvWorkloadConf
 export function uniqueWriteTo(key: string, client: KvClientState, operations: readonly string[]): ClientRequest {
   // Start a new list periodically, to bound its length. All clients switch at about the same time.
   const list = `${key}.${Math.floor(client.serial / APPENDS_PER_LIST)}`
-  if (key.startsWith('s') && operations.includes('append')) return { f: 'append', key: list, value: `${uniqueValue(client)};` }
+  if (key.startsWith('s') && operations.includes('append')) return { f: 'append', key: list, value: uniqueValue(client, ';') }
   if (key.startsWith('n') && operations.includes('add')) return { f: 'add', key, value: '1' }
   return { f: 'put', key, value: uniqueValue(client) }
 }
 
-function uniqueValue(client: KvClientState): string {
-  return `${client.id}.${++client.serial}`
+function uniqueValue(client: KvClientState, suffix = ''): string {
+  let value: string
+  do value = `${client.id}.${++client.serial}${suffix}`
+  while (client.sentValues.has(value))
+  return value
 }
 
 export function recordKvResult(client: KvClientState, invocation: KvInvocation, result: OperationResult): void {

@@ -55,6 +55,7 @@ class KvSimTest implements SimTest, Workload {
   readonly #guarantees: KvGuarantees
   readonly #clients = new Map<EndpointId, KvClientState>()
   readonly #pending = new Map<EndpointId, KvInvocation>()
+  readonly #sentValues = new Set<unknown>()
 
   constructor(mode: MachineMode, scenario: KvScenario, createChecker: InvariantCheckerFactory, guarantees: KvGuarantees) {
     const { keys, nodes, pinned, long, omitted = [] } = scenario
@@ -62,7 +63,7 @@ class KvSimTest implements SimTest, Workload {
     this.scenario = scenario
     this.checker = createChecker(scenario)
     this.#config = { keys, nodes, pinned, long, operations: mode.operations.filter((f) => !omitted.includes(f)) }
-    this.#locksAndQueues = LockQueueWorkload.draw(scenario.seed, mode.operations)
+    this.#locksAndQueues = LockQueueWorkload.draw(scenario.seed, mode.operations, this.#sentValues)
     this.#guarantees = guarantees
     const random = seededRandom(`${scenario.seed}/progress`)
     const write = (): ClientRequest => uniqueWriteTo(random.pick(keys), this.#client(FRESH_CLIENT), mode.operations)
@@ -81,6 +82,7 @@ class KvSimTest implements SimTest, Workload {
   }
 
   onRequest(client: EndpointId, { f, key, value }: ClientRequest): void {
+    this.#sentValues.add(Array.isArray(value) ? value.at(-1) : value)
     // Ignore administrative requests, since they neither read nor write data.
     if (f !== 'get' && storeOf(f) === null) return
     if (storeOfOperation(f) !== 'keys') return
@@ -157,7 +159,7 @@ class KvSimTest implements SimTest, Workload {
   }
 
   #client(id: EndpointId): KvClientState {
-    const state = this.#clients.get(id) ?? { id, lastSeen: new Map(), serial: 0 }
+    const state = this.#clients.get(id) ?? { id, lastSeen: new Map(), sentValues: this.#sentValues, serial: 0 }
     this.#clients.set(id, state)
     return state
   }

@@ -9,6 +9,7 @@ import {
   type IsolationLevel,
   type ListStep,
   listKey,
+  parseList,
   WHOLE_TRANSACTIONS,
 } from '../../../../models/transactions.ts'
 import type { EndpointId, OperationResult } from '../../../../protocol/machine.ts'
@@ -55,6 +56,8 @@ export class TransactionWorkload implements Workload {
   readonly #plans = new Map<EndpointId, { readonly kind: KeyKind; readonly isReadOnly: boolean; stepsLeft: number }>()
   readonly #unopenedAccounts = new Set<string>(ACCOUNTS)
   readonly #commitTimestamps: string[] = []
+  /** A schedule's requests were not drawn here, so `#lastElement` alone does not keep elements unique. */
+  readonly #sentElements = new Set<number>()
   #lastElement = 0
   #lastValue = 0
 
@@ -76,7 +79,7 @@ export class TransactionWorkload implements Workload {
   finalRequests(isolation: IsolationLevel): readonly ClientRequest[] {
     const lists = Array.from({ length: this.#oldestList + ACTIVE_LISTS }, (_, key) => key)
     return [
-      keyless('txn', { data: lists.slice(-2).map((key) => ['append', key, ++this.#lastElement]), options: { isolation } }),
+      keyless('txn', { data: lists.slice(-2).map((key) => ['append', key, this.#nextElement()]), options: { isolation } }),
       ...[...ACCOUNTS, ...REGISTERS].map((key) => ({ f: 'get', key, value: null })),
       ...lists.map((key) => ({ f: 'get', key: listKey(key), value: null })),
     ]
@@ -118,7 +121,7 @@ export class TransactionWorkload implements Workload {
   #drawWhole(kind: 'lists' | 'accounts', isReadOnly: boolean, random: Random): ClientRequest {
     if (kind === 'lists') {
       const drawStep = (): ListStep =>
-        isReadOnly || random.chance(0.5) ? ['r', this.#drawList(random), null] : ['append', this.#drawList(random), ++this.#lastElement]
+        isReadOnly || random.chance(0.5) ? ['r', this.#drawList(random), null] : ['append', this.#drawList(random), this.#nextElement()]
       return keyless('txn', { data: Array.from({ length: random.between(2, 4) }, drawStep) })
     }
     if (isReadOnly) return keyless('total', { data: { keys: ACCOUNTS } })
@@ -130,13 +133,19 @@ export class TransactionWorkload implements Workload {
     if (kind === 'lists') {
       const list = this.#drawList(random)
       const isAppend = !isRead && this.#sharesOddLists && list % 2 === 1
-      return { f: isAppend ? 'append' : 'get', key: listKey(list), value: isAppend ? formatListElement(++this.#lastElement) : null }
+      return { f: isAppend ? 'append' : 'get', key: listKey(list), value: isAppend ? formatListElement(this.#nextElement()) : null }
     }
     const key = random.pick<string>(kind === 'accounts' ? ACCOUNTS : REGISTERS)
     if (isRead) return { f: 'get', key, value: null }
     // Adding nothing keeps the total, but it waits for locks and makes a version like any other write.
     if (kind === 'accounts') return { f: 'add', key, value: '0' }
     return random.chance(0.15) ? { f: 'del', key, value: null } : this.uniquePut(key)
+  }
+
+  #nextElement(): number {
+    do this.#lastElement++
+    while (this.#sentElements.has(this.#lastElement))
+    return this.#lastElement
   }
 
   get #oldestList(): number {
@@ -159,6 +168,7 @@ export class TransactionWorkload implements Workload {
   }
 
   onRequest(client: EndpointId, request: ClientRequest, nowUs: number): void {
+    for (const element of appendedElements(request)) this.#sentElements.add(element)
     const mark = this.#transactions.invoked(client, { ...request, timeoutMs: 0 })
     const isPlain = mark.txn === undefined && request.options?.at === undefined && !WHOLE_TRANSACTIONS.some((f) => f === request.f)
     this.#pending.set(client, { request, mark, isPlain })
@@ -180,6 +190,12 @@ export class TransactionWorkload implements Workload {
     // A total inside an interactive transaction is not checked here, because that transaction may still abort.
     if (request.f === 'total' && mark.txn === undefined && this.#level !== 'read-committed') checkTotal(client, result)
   }
+}
+
+function appendedElements({ f, key, value, data }: ClientRequest): number[] {
+  if (f === 'append' && isTransactionKey(key) && typeof value === 'string') return parseList(value)
+  const steps = f === 'txn' ? (data as readonly ListStep[]) : []
+  return steps.flatMap(([action, , element]) => (action === 'append' ? Number(element) : []))
 }
 
 function checkTotal(client: EndpointId, { value, data }: OperationResult): void {
