@@ -9,6 +9,11 @@ export interface Responsible {
   readonly effect: string
 }
 
+/** Returns the `Responsible.name` of a deliberate bug. */
+export function causeOfBug(bug: string): string {
+  return `--bug ${bug}`
+}
+
 /** An acknowledged operation of a violation's witness. Times are nanoseconds since the run began. */
 export interface WitnessOperation {
   /** Such as `c1's put of 5`. */

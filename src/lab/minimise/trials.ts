@@ -1,4 +1,5 @@
 /** Tries the result of the search: without its deliberate bug, under each simulated timing, and on real processes. */
+import { causeOfBug } from '../../protocol/responsible-setting.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { type Conditions, exitCodeOf, type FailedReplay, hasFailed, type Replay } from './replayer.ts'
 import type { Failing, Search } from './search/search.ts'
@@ -43,10 +44,10 @@ export async function tryBest(search: Search, ranked: readonly Failing[], signal
     const [plain] = failing.replays
     const replay = (conditions: Conditions): Promise<Replay> =>
       search.replayer.replay(failing.script, conditions, search.soughtAfter(plain), signal)
-    const hasBug = failing.script.settings.bug !== undefined
-    const exitCodeWithoutBug = hasBug ? exitCodeOf(await replay({ ...plain.conditions, withoutBug: true })) : null
+    const { bug } = failing.script.settings
+    const exitCodeWithoutBug = bug === undefined ? null : exitCodeOf(await replay({ ...plain.conditions, withoutBug: true }))
     // If a setting is the cause, the bug had no part in the original failure either.
-    const needsBug = plain.violation.cause === null || plain.violation.cause.startsWith('--bug ')
+    const needsBug = plain.violation.cause === null || plain.violation.cause === causeOfBug(bug ?? '')
     if (exitCodeWithoutBug === exit.failed && needsBug) continue
     const simulated = search.isSimulated ? await inPairs(search.conditionsFrom(plain.conditions), replay) : []
     const realConditions = Array.from({ length: realTrialCount(search.isSimulated) }, (_, at) => ({

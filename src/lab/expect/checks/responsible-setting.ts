@@ -6,7 +6,13 @@ import { forbiddenBy } from '../../../checkers/transactions/consistency-models.t
 import type { FaultEvent } from '../../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../../history/operation-pairing.ts'
 import { ISOLATION_LEVELS, MODEL_OF_LEVEL } from '../../../models/transactions.ts'
-import { faultAfterWrite, type MissedWrite, type Responsible, type WitnessOperation } from '../../../protocol/responsible-setting.ts'
+import {
+  causeOfBug,
+  faultAfterWrite,
+  type MissedWrite,
+  type Responsible,
+  type WitnessOperation,
+} from '../../../protocol/responsible-setting.ts'
 import type { RunTimeline } from '../../run/recording/run-timeline.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 
@@ -67,7 +73,7 @@ function blameBug(check: string, { options: { mode, bug } }: CheckedRun, mustBeC
   const isCaught = spec.caughtBy.split(/[\s,;:]+/).includes(check)
   const isPromised = mode.checks.some((one) => (typeof one === 'string' ? one : one.name) === check)
   const effect = spec.effect ?? `With this deliberate bug, ${spec.breaks}.`
-  return isCaught || (isPromised && !mustBeCaught) ? { name: `--bug ${bug}`, effect } : null
+  return isCaught || (isPromised && !mustBeCaught) ? { name: causeOfBug(bug), effect } : null
 }
 
 function isMissedWrite({ missed, kind = '' }: Verdict): boolean {

@@ -1,6 +1,7 @@
 /** Turns the operations of a load, and the final reads, into the commands that send them. */
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import { isFinalRead } from '../../../history/final-reads.ts'
+import { pairOperations } from '../../../history/operation-pairing.ts'
 import { isRecord, parseJson } from '../../../protocol/application/json-path.ts'
 import { isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -23,23 +24,20 @@ export interface RecordedRequest extends Omit<RecordedStep, 'id' | 'leader'> {
   readonly invokedNs: number
 }
 
+const MAX_REFUSALS_OF_SHAPE = 20
+
 /** Returns null unless the command is a request in this mode. */
 type RequestParser = (command: CommandParts) => ParsedCommand | null
 
 /** Leaves out the operations that no command can send. */
 export function recordedRequests(history: readonly HistoryEvent[], mode: Mode): RecordedRequest[] {
   const parse = requestParser(mode)
-  const completions = new Map<HistoryEvent, HistoryEvent>()
-  const pending = new Map<number, HistoryEvent>()
-  for (const event of history) {
-    if (event.type === 'invoke') pending.set(event.process, event)
-    else completions.set(pending.get(event.process) ?? event, event)
-  }
-  const invocations = history.filter((event) => event.type === 'invoke' && (isFinalRead(event) || !isUserClient(event.client ?? '')))
-  return invocations.flatMap((invocation) => {
+  const operations = pairOperations(history, true).filter(({ invoke }) => isFinalRead(invoke) || !isUserClient(invoke.client ?? ''))
+  return operations.flatMap((operation) => {
+    const { invoke: invocation } = operation
     const command = commandOf(invocation, mode, parse)
     if (command === null) return []
-    const completion = completions.get(invocation) ?? invocation
+    const completion = operation.completion ?? invocation
     return {
       role: 'request',
       isOfLoad: true,
@@ -73,16 +71,22 @@ export function commandOf(invocation: HistoryEvent, mode: Mode, parse = requestP
   return forms.find((command) => parse(command) !== null) ?? null
 }
 
-/** Parsing each of a load's thousands of requests takes seconds, so one request stands for all with the same shape. */
+/**
+ * Parsing each of a load's thousands of requests takes seconds, so one request stands for all with the same shape. A request may be refused
+ * for one odd value, so a shape is given up only after several.
+ */
 function requestParser(mode: Mode): RequestParser {
-  const byShape = new Map<string, ParsedCommand | null>()
+  const accepted = new Map<string, ParsedCommand>()
+  const refusals = new Map<string, number>()
   return (command) => {
     const shape = JSON.stringify([command.name, command.words.length, Object.keys(command.options)])
-    if (!byShape.has(shape)) {
+    const refused = refusals.get(shape) ?? 0
+    if (!accepted.has(shape) && refused < MAX_REFUSALS_OF_SHAPE) {
       const parsed = parseLine(printCommand(command), { mode })
-      byShape.set(shape, parsed.ok && isClientCommand(parsed.command) ? parsed.command : null)
+      if (parsed.ok && isClientCommand(parsed.command)) accepted.set(shape, parsed.command)
+      else refusals.set(shape, refused + 1)
     }
-    return byShape.get(shape) ?? null
+    return accepted.get(shape) ?? null
   }
 }
 

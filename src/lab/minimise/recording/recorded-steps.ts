@@ -65,8 +65,9 @@ function otherStepOf(event: LabEvent, mode: Mode): UnpairedStep | null {
   if (!parsed.ok || outcome === 'refused') return null
   const inner = innermostCommand(parsed.command)
   const role = roleOf(inner)
-  // A `leave` that has failed does not undo its `join`.
-  if (role === null || (outcome === 'fail' && changesMembership(partsOf(inner)))) return null
+  // A `leave` of chaos that has failed does not undo its `join`.
+  const isFailedChange = author === 'chaos' && outcome === 'fail' && changesMembership(partsOf(inner))
+  if (role === null || isFailedChange) return null
   // The answer of `at` includes its wait.
   const beginNs = inner === parsed.command ? Number(sinceNs) : time
   return { event, role, command: partsOf(inner), beginMs: beginNs / 1e6, endMs: time / 1e6, isByChaos: author === 'chaos' }

@@ -34,6 +34,8 @@ export const repeatAsRecorded: Start = (search) => {
 
 export const repeatWithLongLoad: Start = (search) => {
   const { recording } = search
+  // A watch may repeat the fault, and so keep it in force for longer than the system must survive.
+  if (recording.limitsFaults) return Promise.resolve(null)
   const watchable = recording.violations.filter(({ check }) => isCheckOf(recording.mode, check))
   const scripts = watchable.flatMap((violation) => {
     const nearest = scriptsAsRecorded(recording, violation).slice(0, 1)
