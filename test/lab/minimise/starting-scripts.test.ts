@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { linesOf } from '../../../src/lab/minimise/printing/script-lines.ts'
 import { recordedSteps } from '../../../src/lab/minimise/recording/recorded-steps.ts'
-import { scriptsAsRecorded } from '../../../src/lab/minimise/search/starting-scripts.ts'
+import { scriptsAsRecorded, scriptsWithoutFaults } from '../../../src/lab/minimise/search/starting-scripts.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { findMode } from '../../../src/modes/core-modes.ts'
 
@@ -18,4 +18,22 @@ it('begins with the episode of the violation, and the join of a node that it nam
   const [script] = scriptsAsRecorded(recording, { check: 'invariants', witness: [], noticedMs: 5_000 })
   const commands = linesOf(script, cluster).flatMap(({ text }) => (text.startsWith('wait') ? [] : text))
   expect(commands).toEqual(['join n6', 'sleep n6', 'wake asleep'])
+})
+
+it.each([
+  [2_500, 2_900, ['load start']],
+  [500, 2_900, undefined],
+  [1_200, 1_400, undefined],
+])('tries the load alone for a proof from %i to %i ms only if no fault was in force', (fromMs, toMs, commands) => {
+  const cluster = optionsFromSettings(findMode('raft'), [])
+  const events = [
+    { type: 'answer', command: 'load start', answer: { status: 'ok' }, author: 'person' },
+    { type: 'fault', command: 'kill n1', sides: [['n1']], author: 'chaos' },
+    { type: 'undone', command: 'restart n1', sides: [['n1']], author: 'chaos' },
+  ].map((event, at) => ({ ...event, time: at * 1e9, sinceNs: at * 1e9 }))
+  const requests = [{ invokedNs: fromMs * 1e6, beginMs: fromMs }]
+  const recording = { ...cluster, steps: recordedSteps(events, cluster.mode, () => 'n2'), requests, elections: [] }
+  const witness = [fromMs, toMs].map((ms, at) => ({ type: at === 0 ? 'invoke' : 'ok', time: ms * 1e6 }))
+  const [script] = scriptsWithoutFaults(recording, { check: 'linearizable', witness })
+  expect(script && linesOf(script, cluster).map(({ text }) => text)).toEqual(commands)
 })

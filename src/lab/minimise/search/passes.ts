@@ -8,7 +8,7 @@ import { hasLoad, type Script } from '../script.ts'
 import * as hardening from './hardening-edits.ts'
 import * as reducing from './reducing-edits.ts'
 import type { Failing, Search } from './search.ts'
-import { scriptsAsRecorded, scriptsWithRequests } from './starting-scripts.ts'
+import { scriptsAsRecorded, scriptsWithoutFaults, scriptsWithRequests } from './starting-scripts.ts'
 
 /** Returns null if the failure did not come back. */
 export type Start = (search: Search) => Promise<Failing | null>
@@ -19,6 +19,16 @@ export type Pass = (search: Search, current: Failing) => Promise<Failing | null>
 const QUICK_TRIES = { simulated: 8, real: 4 }
 const SETTLING_PAUSES_MS = [300, 1500]
 const PAUSE_MARGIN = 1.5
+
+/** On real programs, a race between requests seldom comes back with single requests, but soon under the same load. */
+export const repeatWithoutFaults: Start = (search) => {
+  const { recording } = search
+  const watchable = search.isSimulated ? [] : recording.violations.filter(({ check }) => isCheckOf(recording.mode, check))
+  const scripts = watchable.flatMap((violation) =>
+    scriptsWithoutFaults(recording, violation).flatMap((script) => hardening.withWatch(script, violation.check)),
+  )
+  return search.repeat(scripts.slice(0, 1), [1], recording.violations)
+}
 
 export const repeatWithWitness: Start = (search) => {
   const { recording } = search
@@ -63,6 +73,9 @@ export const replaceLoad: Pass = async (search, { script, replays }) => {
   }
   return null
 }
+
+/** Ends the attempt if its script has failed in only one of its real runs. Chance would decide which edits are kept. */
+export const requireSecondFailure: Pass = async (search, current) => (search.isSimulated || current.replays.length > 1 ? current : null)
 
 export const narrowLoad: Pass = (search, current) => search.sweep(current, reducing.narrowLoad(current.replays[0].violation))
 

@@ -69,6 +69,17 @@ export function scriptsWithRequests(recording: Recording, violation: Violation):
   return withRolesFirst(recording, scripts)
 }
 
+/** Returns the script of the load alone, if no fault was in force from the witness's first event to its last. */
+export function scriptsWithoutFaults(recording: Recording, violation: Violation): Script[] {
+  const { witness, knownMs, typed } = sceneOf(recording, violation)
+  const fromMs = Math.min(...witness.map(({ beginMs }) => beginMs))
+  const earlier = recording.steps.filter(({ beginMs }) => beginMs < fromMs)
+  const meanwhile = recording.steps.filter(({ role, beginMs }) => role === 'fault' && beginMs >= fromMs && beginMs <= knownMs)
+  const load = typed.findLast((step) => startsLoad(step) && step.beginMs <= fromMs)
+  if (witness.length === 0 || load === undefined || faultsInForce(earlier).length + meanwhile.length > 0) return []
+  return [scriptOf(recording, violation, withPauses([load], false), 0)]
+}
+
 function sceneOf({ steps, requests }: Recording, { witness: events, noticedMs }: Violation): Scene {
   const invocations = new Set(events.filter(({ type }) => type === 'invoke').map(({ time }) => time))
   const witness = requests.filter(({ invokedNs }) => invocations.has(invokedNs))

@@ -19,14 +19,19 @@ const FINISH = [pass.showLastRead, pass.addFirstWrite, pass.harden]
 /** The attempts are made in turn, until one gives a lab without a load that always fails. A pass that is run again costs no replay. */
 const ATTEMPTS: readonly Attempt[] = [
   {
+    label: 'trying the load alone',
+    start: pass.repeatWithoutFaults,
+    passes: [pass.harden],
+  },
+  {
     label: 'trying the requests of the proof',
     start: pass.repeatWithWitness,
-    passes: [...REDUCE, ...FINISH],
+    passes: [pass.requireSecondFailure, ...REDUCE, ...FINISH],
   },
   {
     label: 'replacing the load',
     start: pass.repeatAsRecorded,
-    passes: [pass.narrowLoad, pass.removeSteps, pass.replaceLoad, ...REDUCE, ...FINISH],
+    passes: [pass.narrowLoad, pass.removeSteps, pass.replaceLoad, pass.requireSecondFailure, ...REDUCE, ...FINISH],
   },
   {
     label: 'removing commands',
