@@ -3,6 +3,7 @@
 import type { Json } from '../../../util/exact-json.ts'
 import { excerpt } from '../../../util/yaml-reader.ts'
 import type { Outcome } from '../types.ts'
+import { READ_OPERATIONS } from './client-request.ts'
 import { parseCoordinationAnswer, REFUSALS } from './coordination-answer.ts'
 
 export interface ExpectedAnswer {
@@ -15,6 +16,7 @@ export interface ExpectedAnswer {
 }
 
 const MAX_ERROR_LENGTH = 200
+const ROLLBACK_WORDS = /conflict|deadlock|serializ(?:ation|e access)/i
 
 /** Returns the outcome, or a phrase that follows "the client program" and says how the line breaks the protocol. */
 export function parseAnswer(line: string, { id, f, data, needsNewValue }: ExpectedAnswer): Outcome | string {
@@ -34,6 +36,7 @@ export function parseAnswer(line: string, { id, f, data, needsNewValue }: Expect
         why: 'the key does not have the expected value',
         ...(value !== undefined && { was: value }),
       }
+    if (type === 'fail' && isRollback(f, error)) return { outcome: type, code: 'conflict', why: 'it was rolled back because of a conflict' }
     const refusal = type === 'fail' ? REFUSALS.get(error) : undefined
     if (refusal !== undefined) return { outcome: type, code: String(error), why: refusal }
     return { outcome: type, code: 'client', why: excerpt(why, MAX_ERROR_LENGTH), ...(error !== null && { errorText: why }) }
@@ -47,6 +50,12 @@ export function parseAnswer(line: string, { id, f, data, needsNewValue }: Expect
   if (f !== 'add' && f !== 'append') return { outcome: type }
   if (typeof value === 'string') return { outcome: type, value }
   return needsNewValue ? `answered "${f}" without the new "value" of the key, which the checks need` : { outcome: type }
+}
+
+/** A database may roll back any write for a conflict. A client of `txn` may pass on its server's words for that. */
+function isRollback(f: string, error: unknown): boolean {
+  if (f === 'txn') return typeof error === 'string' && ROLLBACK_WORDS.test(error)
+  return error === 'conflict' && !READ_OPERATIONS.includes(f)
 }
 
 function parseObject(line: string): Readonly<Record<string, unknown>> | null {
