@@ -154,7 +154,15 @@ export class Cluster extends ReadOnlyCluster {
     })
   }
 
-  /** Simulates a simultaneous power failure: kills the nodes and drops a random (seeded) amount of their unsynced writes. */
+  /** Resolves to null if `powerCut` works on this computer. */
+  async whyNoPowerCut(): Promise<string | null> {
+    return (await this.#launcher.powerCuts?.whyImpossible()) ?? null
+  }
+
+  /**
+   * Simulates a simultaneous power failure: kills the nodes and drops unsynced writes. Our own log loses a random (seeded) amount of them,
+   * and a real server all that the kernel shows.
+   */
   async powerCut(ids: readonly EndpointId[], { torn = false }: { readonly torn?: boolean } = {}): Promise<PowerLoss[]> {
     const fault = ++this.#diskFaultCount
     // Pause all nodes first, so that none writes or sends after another has died.
@@ -163,6 +171,8 @@ export class Cluster extends ReadOnlyCluster {
       await this.#killMember(member)
       if (member.dataDir === null) return { node: member.id, writtenBytes: 0, lostBytes: 0 }
       member.discardLastStatus()
+      const { powerCuts } = this.#launcher
+      if (powerCuts !== undefined) return { node: member.id, lostBytes: await powerCuts.dropUnsynced(this.#folderOf(member)) }
       return cutPower(member.id, member.dataDir, torn, this.#faultRandom(fault, member.id))
     })
   }
@@ -190,6 +200,7 @@ export class Cluster extends ReadOnlyCluster {
     })
     return this.#withFolders(ids, ['dead'], async (member) => {
       member.fileDamage = fault.kind
+      if (fault.kind === 'restore') this.#launcher.onFilesRestored?.(member.id)
       member.discardLastStatus()
       return (await plans.get(member.id)?.()) ?? ''
     })
@@ -215,12 +226,16 @@ export class Cluster extends ReadOnlyCluster {
     return this.#forEachMember(ids, async (member) => {
       const { id, state } = member
       if (states?.includes(state) === false) throw new FileFaultRefused(`${id} still has its files open; stop it first with: kill ${id}`)
-      const folder = this.#launcher.dataFolderOf?.(id) ?? { id, dir: dataDirOf(member), logFiles: OWN_LOG_FILES }
-      return work(member, folder).catch((error: unknown) => {
+      return work(member, this.#folderOf(member)).catch((error: unknown) => {
         const isSystemError = error instanceof Error && 'errno' in error
         throw isSystemError ? new FileFaultRefused(`cannot use the files of ${id}: ${systemReasonOf(error)}`) : error
       })
     })
+  }
+
+  #folderOf(member: Member): DataFolder {
+    const { id } = member
+    return this.#launcher.dataFolderOf?.(id) ?? { id, dir: dataDirOf(member), logFiles: OWN_LOG_FILES }
   }
 
   /** Sets a clock fault, which applies at once and persists across restarts. */

@@ -56,13 +56,18 @@ export function matcherOf(pattern: string | null): (path: string) => boolean {
   return (path) => glob === '.' || globMatches(glob, path) || globMatches(glob, basename(path)) || globMatches(`${glob}/*`, path)
 }
 
-/** Returns the regular files that `isNamed` accepts, except those with a hard link outside. Throws if that leaves none. */
-export function selectFiles({ id }: DataFolder, entries: readonly Entry[], isNamed: (path: string) => boolean, what: string): Entry[] {
+/** Returns the regular files, except those with a hard link outside the folder. */
+export function filesInside(entries: readonly Entry[]): Entry[] {
   const namesOf = new Map<number, number>()
   for (const { stats } of entries) namesOf.set(stats.ino, (namesOf.get(stats.ino) ?? 0) + 1)
-  const named = entries.filter(({ path, stats }) => stats.isFile() && isNamed(path))
-  const inside = named.filter(({ stats }) => stats.nlink <= (namesOf.get(stats.ino) ?? 0))
+  return entries.filter(({ stats }) => stats.isFile() && stats.nlink <= (namesOf.get(stats.ino) ?? 0))
+}
+
+/** Returns the regular files that `isNamed` accepts, except those with a hard link outside. Throws if that leaves none. */
+export function selectFiles({ id }: DataFolder, entries: readonly Entry[], isNamed: (path: string) => boolean, what: string): Entry[] {
+  const inside = filesInside(entries).filter(({ path }) => isNamed(path))
   if (inside.length > 0) return inside
+  const named = entries.filter(({ path, stats }) => stats.isFile() && isNamed(path))
   if (named[0] !== undefined)
     throw new FileFaultRefused(`${named[0].path} of ${id} has a hard link outside the data folder, so the lab will not change it`)
   const link = entries.find(({ path, stats }) => stats.isSymbolicLink() && (isNamed(path) || what.startsWith(`${path}/`)))

@@ -27,8 +27,8 @@ export interface StreamExtent {
 
 export interface PowerLoss {
   readonly node: EndpointId
-  /** Total bytes in the node's two write-ahead log streams before the power failure. `lostBytes` of them were dropped. */
-  readonly writtenBytes: number
+  /** The bytes in the node's two write-ahead log streams before the power failure; absent for a real server. */
+  readonly writtenBytes?: number
   readonly lostBytes: number
 }
 

@@ -85,6 +85,14 @@ export interface LauncherContext {
   restart(id: EndpointId, whileStopped?: () => Promise<void>): Promise<void>
 }
 
+/** Power cuts of programs that write their files themselves. */
+export interface PowerCuts {
+  /** Resolves to null if they work on this computer. */
+  whyImpossible(): Promise<string | null>
+  /** Removes what a dead member has not synced, and resolves to the number of bytes. */
+  dropUnsynced(folder: DataFolder): Promise<number>
+}
+
 /**
  * Starts nodes. For each start the supervisor calls `spawn`, `NodeHandle.started`, `attach` and `release`, and kills the node if one of
  * them fails. When a cluster opens, no node is released until all are attached.
@@ -108,6 +116,10 @@ export interface NodeLauncher<Handle extends NodeHandle = NodeHandle> {
   wipe?(id: EndpointId): Promise<void>
   /** Returns a member's data folder, if the launcher manages the data folders itself. */
   dataFolderOf?(id: EndpointId): DataFolder
+  /** Called when the fault `restore` has written a member's files. */
+  onFilesRestored?(id: EndpointId): void
+  /** Set, with `dataFolderOf`, if the nodes do not use our own write-ahead log. */
+  readonly powerCuts?: PowerCuts
   /** Ends the nodes in an orderly way when the cluster closes. The supervisor then kills any that are left. */
   shutDown?(): Promise<void>
   /** Called with the pids of all running nodes whenever one starts or exits. */

@@ -205,6 +205,8 @@ export interface Driver {
   settle?(signal: AbortSignal): Promise<string | null>
   /** Called before each verdict. Resolves to null if the faults have reached all traffic, as far as the driver can tell. */
   verdictCaveat?(): Promise<VerdictCaveat | null>
+  /** Called when the system has not served. Resolves to the reason if the lab itself may be the cause. */
+  outageCaveat?(): Promise<string | null>
   /** For slow motion: see `UdpRelay`. Only our own runtime has these three. */
   setTransitTime?(ms: number): Promise<void>
   transitReport?(): Promise<TransitReport>

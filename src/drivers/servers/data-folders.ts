@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { ProvisionedFiles } from './power-cut/provisioned-files.ts'
 
 export interface ServerUser {
   readonly uid: number
@@ -41,6 +42,7 @@ export class DataFolders {
   readonly root: string
   /** `data` in the run folder. It differs from `root` only if `user` cannot reach it; kept data are then moved here at the end. */
   readonly rootInRun: string
+  readonly provisioned = new ProvisionedFiles()
 
   /** Creates an empty folder for each member. Throws EnvironmentFailure. */
   constructor(runDir: string, members: readonly EndpointId[], user: ServerUser | null) {
@@ -95,6 +97,7 @@ export class DataFolders {
     const file = await open(path, 'wx', 0o600)
     try {
       await file.writeFile(text)
+      this.provisioned.addFile(id, await file.stat())
       if (this.user !== null) await file.chown(this.user.uid, this.user.gid)
     } finally {
       await file.close()

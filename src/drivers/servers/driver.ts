@@ -2,6 +2,7 @@
 
 import { rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import type { DataFolder } from '../../cluster/data-files.ts'
 import type { LauncherContext, NodeLauncher } from '../../cluster/node-handle.ts'
 import { keepsData } from '../../modes/servers/settings.ts'
 import type { PacketLoss } from '../../network/tcp/packet-loss.ts'
@@ -36,6 +37,7 @@ import { type ConnectionContext, connectProbe, ServerConnection } from './connec
 import { DataFolders, unprivilegedUser } from './data-folders.ts'
 import { Host, type HostOptions, type HostResources } from './host.ts'
 import { HttpClients } from './http/http-clients.ts'
+import { ServerPowerCuts } from './power-cut/server-power-cuts.ts'
 import { runClientScript } from './process/client-script.ts'
 import { ProgramRunner } from './process/program-runner.ts'
 import { RunCleaner } from './process/run-cleaner.ts'
@@ -245,6 +247,11 @@ export class ServerDriver implements Driver {
       supervisor: context,
       nowNs: () => clock.nowNs(),
     })
+    const dataFolderOf = (id: EndpointId): DataFolder => ({
+      id,
+      dir: folders.dirOf(id),
+      logFiles: isNode(id) ? system.logFiles : undefined,
+    })
     return {
       prepare: async () => {
         await Promise.all(this.otherStores.map((store) => store.start(context, (text) => warn(host, text))))
@@ -260,8 +267,10 @@ export class ServerDriver implements Driver {
           watchdog: context.watchdog,
           address: this.#clientAddressOf(id),
           filterOutput: (text) => host.secrets.maskAdded(text),
+          explainTimeout: () => this.outageCaveat(),
           openFronts: () => relay.openFronts(id),
           checkFronts: () => relay.checkFronts(id),
+          onPrepared: () => folders.provisioned.update(dataFolderOf(id)),
           // A process tree takes a moment to die, in which the relay would accept calls that the server refuses.
           onKill: () => void relay.closeFronts(id),
           onStatus: () => void relay.updateRoles(),
@@ -285,7 +294,9 @@ export class ServerDriver implements Driver {
         await this.application.start(runner)
         this.#watchPrimary()
       },
-      dataFolderOf: (id) => ({ id, dir: folders.dirOf(id), logFiles: isNode(id) ? system.logFiles : undefined }),
+      dataFolderOf,
+      onFilesRestored: (id) => folders.provisioned.markChanged(id),
+      powerCuts: new ServerPowerCuts(folders),
       wipe: (id) => folders.wipe(id),
       set: (name, value) => this.#set(name, value),
       shutDown: async () => {
@@ -328,6 +339,10 @@ export class ServerDriver implements Driver {
     const storeFailures = this.otherStores.flatMap(({ failure }) => failure ?? [])
     const notes = [bypass?.text, ...storeFailures, deposed && text, this.packetLoss.failure].filter(Boolean)
     return notes.length === 0 ? null : { voidsValid: bypass?.voidsValid === true || storeFailures.length > 0, text: notes.join('; ') }
+  }
+
+  async outageCaveat(): Promise<string | null> {
+    return this.#system.mayBypassRelay === true ? this.network.findLostDatagrams() : null
   }
 
   async close(): Promise<void> {

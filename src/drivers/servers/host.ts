@@ -159,6 +159,9 @@ export class Host implements ServerHost {
   }
 
   run(id: EndpointId, command: Command, options?: RunOptions): Promise<CommandResult> {
+    const state = this.#processes.get(id)?.state
+    const isStopped = state !== 'live' && state !== 'asleep'
+    if (isStopped && options?.isQuery !== true) this.#resources.folders.provisioned.markChanged(id)
     return this.#resources.runner.run(id, command, options)
   }
 

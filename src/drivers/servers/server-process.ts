@@ -31,6 +31,8 @@ export interface ServerProcessOptions {
   filterOutput?(output: string): string
   /** Completes "timed out waiting for …". */
   readyText?(): string
+  /** Resolves to a likely reason why the running server has not become ready, or to null. */
+  explainTimeout?(): Promise<string | null>
   /** Replaces the account of an exit that the lab did not cause. */
   explainExit?(exit: ProgramExit, isStarting: boolean): string
   readonly runner: ProgramRunner
@@ -41,6 +43,8 @@ export interface ServerProcessOptions {
   openFronts(): Promise<void>
   /** Called before the spawn in place of `openFronts`, if that has to wait for the server. */
   checkFronts?(): Promise<void>
+  /** Awaited between `prepare` and the spawn. */
+  onPrepared?(): Promise<void>
   /** Called before the lab kills the server. */
   onKill?(): void
   /** Called when the server has become live, and after each status that it reports. */
@@ -162,10 +166,11 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
   }
 
   async #spawn(): Promise<RunningProgram> {
-    const { id, start, system, runner, openFronts, checkFronts } = this.#options
+    const { id, start, system, runner, openFronts, checkFronts, onPrepared } = this.#options
     const { signal: aborted } = this.#starting
     await unlessAborted(this.#frontsCondition === null ? openFronts() : checkFronts?.(), aborted)
     await unlessAborted(system.prepare?.(id, start), aborted)
+    await onPrepared?.()
     aborted.throwIfAborted()
     const isWanted = (): boolean => !aborted.aborted
     const program = await ('launch' in system ? system.launch(isWanted) : runner.start(id, system.command(id, start), { isWanted }))
@@ -193,7 +198,9 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
       aborted.throwIfAborted()
     } catch (error) {
       if (aborted.aborted) throw aborted.reason
-      throw error instanceof EnvironmentFailure ? error : new NodeDidNotStart(id, withLogTail(messageOf(error), this.#output()))
+      if (error instanceof EnvironmentFailure) throw error
+      const why = [messageOf(error), await this.#options.explainTimeout?.()].filter(Boolean).join('; ')
+      throw new NodeDidNotStart(id, withLogTail(why, this.#output()))
     }
     this.state = 'live'
     this.#options.onStatus?.()

@@ -1,6 +1,7 @@
 /** Dispatches a parsed command to the function that executes it. */
 
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { withOutageCaveat } from '../expect/outage-caveat.ts'
 import type { LabPort } from '../lab-interface.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import { isDataCommand } from '../language/command-classification.ts'
@@ -29,7 +30,8 @@ import { clientOfCommand, withTransactionNote } from './transactions/open-transa
 import { executeTransaction } from './transactions/transaction-commands.ts'
 
 export async function dispatchCommand(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
-  return withPacketLossNote(scope, command, await withTimeLimit(lab, scope, command, (limited) => execute(lab, limited, command)))
+  const outcome = await withTimeLimit(lab, scope, command, (limited) => execute(lab, limited, command))
+  return withPacketLossNote(scope, command, await withOutageCaveat(scope, command, outcome))
 }
 
 async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {

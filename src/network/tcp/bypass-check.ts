@@ -8,6 +8,7 @@ import type { RunAddresses } from './run-addresses.ts'
 import type { ShortConnections } from './short-connections.ts'
 import { type ProcessOf, readSocketOwners, type SocketOwners, socketInodes, type UnreadableMember } from './socket-owners.ts'
 import { connectionKey, formatAddress, readSocketTable, readTcpTraces, type SocketRow } from './socket-table.ts'
+import { findUdpReceivers } from './udp-sockets.ts'
 import { findUnixConnections, type NamedUnixSocket, readNamedUnixSockets } from './unix-sockets.ts'
 
 /** `reason` is a sentence for the user, without a final period. */
@@ -131,8 +132,7 @@ export function judgeSockets({ rows, byInode, unreadable, labInodes }: SocketSna
 }
 
 /**
- * Returns a sentence for each socket at which a member can receive another's datagrams. A UDP socket with a fixed peer outside the members
- * cannot: a resolver has one, and PostgreSQL before 15 has one that is connected to itself. A Unix socket with a file is left to
+ * Returns a sentence for each socket at which a member can receive another's datagrams. A Unix socket with a file is left to
  * `ShortConnections`, which can tell whether it is used.
  */
 export function findDatagramReceivers(
@@ -141,13 +141,7 @@ export function findDatagramReceivers(
   byInode: SocketOwners['byInode'],
   addresses: Addresses,
 ): string[] {
-  const ownerOf = ({ inode, local }: SocketRow): EndpointId | undefined => byInode.get(inode) ?? addresses.memberAt(local.host)
-  const owners = new Map(udp.map((row) => [formatAddress(row.local), ownerOf(row)]))
-  const receivers = udp.flatMap((row) => {
-    const [owner, peer] = [ownerOf(row), owners.get(formatAddress(row.remote)) ?? addresses.memberAt(row.remote.host)]
-    const isOpenToMembers = row.remote.port === 0 || (peer !== undefined && peer !== owner)
-    return owner !== undefined && isOpenToMembers ? [`${owner} has a UDP socket at ${formatAddress(row.local)}`] : []
-  })
+  const receivers = findUdpReceivers(udp, byInode, addresses)
   for (const { role, inode, name } of unix) {
     if (role === 'datagram' && CHOSEN_ABSTRACT_NAME.test(name) && byInode.has(inode))
       receivers.push(`${byInode.get(inode)} has the Unix socket ${name}`)

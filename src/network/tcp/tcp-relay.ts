@@ -32,6 +32,7 @@ import type { ProcessOf } from './socket-owners.ts'
 import type { SocketAddress } from './socket-table.ts'
 import { endInOrder, reset } from './stream-direction.ts'
 import { StreamLink } from './stream-link.ts'
+import { findLostDatagrams } from './udp-sockets.ts'
 
 /** Stands for a caller that could not be identified. */
 const UNKNOWN: EndpointId = '?'
@@ -232,6 +233,11 @@ export class TcpRelay implements Network {
       suspectsDatagrams: this.#hasHadFault && this.#members.size > 1,
       ...(findsShortConnections && { shortConnections: this.shortConnections }),
     })
+  }
+
+  /** Resolves to the reason if the members seem to need UDP between them. */
+  async findLostDatagrams(): Promise<string | null> {
+    return this.#members.size > 1 ? findLostDatagrams(this.addresses, this.#pids) : null
   }
 
   async apply(updates: readonly LinkUpdate[]): Promise<number> {

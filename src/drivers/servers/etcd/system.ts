@@ -77,7 +77,7 @@ export class EtcdSystem implements ServerSystem {
   /** The same line serves for a restart: a member that has data ignores the `initial-` flags. */
   command(id: EndpointId): Command {
     const host = this.#host
-    const { electionTimeoutMs, heartbeatMs, preVote } = parseEtcdOptions(host.settings)
+    const { electionTimeoutMs, heartbeatMs, preVote, snapshotCount } = parseEtcdOptions(host.settings)
     const flags = {
       name: id,
       'data-dir': 'data',
@@ -92,6 +92,7 @@ export class EtcdSystem implements ServerSystem {
       'heartbeat-interval': heartbeatMs,
       'election-timeout': electionTimeoutMs,
       'pre-vote': preVote,
+      ...(snapshotCount !== null && { 'snapshot-count': snapshotCount }),
       // etcd's default tokens expire after five minutes and are lost in a restart, and a new one needs a majority. An isolated member
       // could then serve no serializable read. Every member can verify a signed token by itself.
       'auth-token': `jwt,sign-method=HS256,priv-key=${TOKEN_KEY_FILE},ttl=8760h`,

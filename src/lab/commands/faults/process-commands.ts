@@ -1,6 +1,5 @@
 /** Executes `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe` on node processes. */
 
-import type { PowerLoss } from '../../../cluster/disk-faults.ts'
 import { appIds } from '../../../protocol/application/app-spec.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
@@ -8,7 +7,6 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { plural } from '../../../util/plural.ts'
 import type { ProcessCommand } from '../../language/command-ast.ts'
-import type { Run } from '../../run/run.ts'
 import { type CommandScope, endingHint, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { withReportedNote } from '../reported-note.ts'
@@ -16,6 +14,9 @@ import { classifyFaultChange, faultRecord } from './fault-classification.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
 type State = NodeView['state']
+
+const NO_LOSS_ADVICE =
+  'lost no data, so it tested no more than "kill". Cut the power while a load writes. A server that syncs each write may have nothing to lose'
 
 const APPLICABLE_STATES: Readonly<Record<ProcessCommand['name'], readonly State[]>> = {
   kill: ['live', 'asleep'],
@@ -40,10 +41,12 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
   const { run } = scope
   const { targets, skipped } = selectTargets(scope, command, resolved)
   if (command.name === 'restart' && command.isDeployment === true) return deploy(scope, targets)
+  const whyNoPowerCut = command.name === 'powercut' && run.mode.driver !== undefined ? await run.cluster.whyNoPowerCut() : null
+  if (whyNoPowerCut !== null) throw new Refusal(`powercut does not work here: ${whyNoPowerCut}`)
   const names = targets.join(' ')
   const who = targets.map((id) => describeNode(scope, id)).join(' ')
   const before = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
-  const lossText = await apply(run, command, targets)
+  const lossText = await apply(scope, command, targets)
   // Record the fault only after it has taken effect, so that the history never shows a fault before it happened.
   run.recordFault(faultRecord(command.name, targets))
   if (classifyFaultChange(command) === 'fault') {
@@ -110,7 +113,8 @@ function recordReversal(scope: CommandScope, { name }: ProcessCommand, before: R
 }
 
 /** Applies the command to the nodes. Returns a description of the data lost by `powercut`, or else an empty string. */
-async function apply({ cluster, observer, health }: Run, command: ProcessCommand, targets: readonly EndpointId[]): Promise<string> {
+async function apply(scope: CommandScope, command: ProcessCommand, targets: readonly EndpointId[]): Promise<string> {
+  const { cluster, observer, health } = scope.run
   switch (command.name) {
     case 'restart':
       // A restart can be over between two periodic evaluations.
@@ -122,7 +126,7 @@ async function apply({ cluster, observer, health }: Run, command: ProcessCommand
       await cluster[command.name](targets)
       return ''
     case 'powercut':
-      return dataLossText(await cluster.powerCut(targets, { torn: command.torn }))
+      return cutPower(scope, targets, command.torn)
     case 'wipe':
       await cluster.wipe(targets, { amnesiac: command.amnesiac })
       for (const id of targets) observer?.onWipe?.(id)
@@ -130,10 +134,16 @@ async function apply({ cluster, observer, health }: Run, command: ProcessCommand
   }
 }
 
-function dataLossText(losses: readonly PowerLoss[]): string {
-  const bytes = losses.reduce((sum, { lostBytes }) => sum + lostBytes, 0)
-  const written = losses.reduce((sum, { writtenBytes }) => sum + writtenBytes, 0)
-  return bytes === 0 ? ', nothing was lost' : `, lost ${bytes} of ${written} bytes written`
+async function cutPower(scope: CommandScope, targets: readonly EndpointId[], torn: boolean): Promise<string> {
+  const { run, author, line } = scope
+  const losses = await run.cluster.powerCut(targets, { torn })
+  const lost = losses.reduce((sum, { lostBytes }) => sum + lostBytes, 0)
+  const written = losses.reduce((sum, { writtenBytes = 0 }) => sum + writtenBytes, 0)
+  if (run.mode.driver === undefined) return lost === 0 ? ', nothing was lost' : `, lost ${lost} of ${written} bytes written`
+  // The lab cannot drop all that a real server leaves unsynced, so a cut without a loss shows no more than a crash.
+  if (author === 'person') run.faultWatch.record({ text: faultRecord('powercut', targets).text, line, advice: NO_LOSS_ADVICE }, lost > 0)
+  if (author === 'chaos' && lost === 0) run.events.emit('chaos', undefined, { idle: 'powercut' })
+  return lost === 0 ? ', nothing was lost' : `, lost ${plural(lost, 'byte')} that had not reached the disk`
 }
 
 const PAST_TENSE: Readonly<Record<ProcessCommand['name'], string>> = {

@@ -20,7 +20,7 @@ export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promis
     open: 0,
     passed: recovered.ok,
   }
-  const excuse = recovered.ok ? null : excuseOfFailedRecovery(lab, hasExcusedBug)
+  const excuse = recovered.ok ? null : (excuseOfFailedRecovery(lab, hasExcusedBug) ?? (await doubtOfDriver(lab)))
   if (excuse === null) return result
   const why = `${recovered.text}; ${excuse.why}`
   return excuse.isCertain ? { ...result, why, passed: true, excused: true } : { ...result, why, verdict: 'unknown' }
@@ -29,6 +29,11 @@ export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promis
 interface Excuse {
   readonly why: string
   readonly isCertain: boolean
+}
+
+async function doubtOfDriver({ run }: Lab): Promise<Excuse | null> {
+  const why = (await run.driver.outageCaveat?.()) ?? null
+  return why === null ? null : { why, isCertain: false }
 }
 
 /**

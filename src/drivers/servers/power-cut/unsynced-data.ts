@@ -1,0 +1,71 @@
+/** Removes from a stopped server's files what has not reached the disk. In doubt, it keeps the data. */
+import type { FileHandle } from 'node:fs/promises'
+import { join } from 'node:path'
+import { type DataFolder, filesInside, listEntries, withEntry } from '../../../cluster/data-files.ts'
+import { type ByteRange, type Extent, readExtents } from './file-extents.ts'
+
+const BLOCK_BYTES = 4096
+const ZEROS = Buffer.alloc(256 * BLOCK_BYTES)
+const OWNER_MAY_WRITE = 0o200
+
+/** Returns the number of bytes that were lost. `keptBytes` gives, by inode, the length of a prefix that counts as synced. */
+export async function dropUnsyncedData(folder: DataFolder, keptBytes: ReadonlyMap<number, number>): Promise<number> {
+  const writable = filesInside(await listEntries(folder)).filter(({ stats }) => (stats.mode & OWNER_MAY_WRITE) !== 0)
+  // Two hard links name one file.
+  const files = [...new Map(writable.map((entry) => [entry.stats.ino, entry])).values()]
+  const extentsOfFiles = await readExtents(files.map(({ path }) => join(folder.dir, path)))
+  let lostBytes = 0
+  for (const [at, entry] of files.entries()) {
+    const { size, ino } = entry.stats
+    const kept = keptBytes.get(ino) ?? 0
+    const extents = extentsOfFiles[at] ?? []
+    const unsynced = extents.flatMap(({ start, end, isOnDisk }) => (isOnDisk ? [] : clipped({ start, end }, kept, size)))
+    if (unsynced.length === 0) continue
+    const synced = [{ start: 0, end: kept, isOnDisk: true }, ...extents].filter(({ isOnDisk }) => isOnDisk)
+    lostBytes += await withEntry(folder.dir, entry, 'write', (file) => dropRanges(file, size, unsynced, synced))
+  }
+  return lostBytes
+}
+
+async function dropRanges(file: FileHandle, size: number, unsynced: readonly ByteRange[], synced: readonly Extent[]): Promise<number> {
+  const lost = await writtenRanges(file, unsynced)
+  for (const range of lost) await (wasAppended(range, size, synced) ? file.truncate(range.start) : fillWithZeros(file, range))
+  return lost.reduce((sum, { start, end }) => sum + end - start, 0)
+}
+
+/**
+ * An unsynced append is lost with its length, but a length that was set beforehand may be synced, and the kernel does not tell which it
+ * is. A length counts as set if it is a whole number of blocks, or if a gap lies before the range.
+ */
+function wasAppended({ start, end }: ByteRange, size: number, synced: readonly Extent[]): boolean {
+  return end === size && size % BLOCK_BYTES !== 0 && synced.some((extent) => extent.end === start)
+}
+
+/** Leaves out the blocks of zeros, which were only preallocated, and joins adjacent ranges. */
+async function writtenRanges(file: FileHandle, ranges: readonly ByteRange[]): Promise<ByteRange[]> {
+  const written: ByteRange[] = []
+  const buffer = Buffer.alloc(ZEROS.length)
+  for (const chunk of ranges.flatMap((range) => pieces(range, ZEROS.length))) {
+    await file.read(buffer, 0, chunk.end - chunk.start, chunk.start)
+    for (const { start, end } of pieces(chunk, BLOCK_BYTES)) {
+      if (ZEROS.compare(buffer, start - chunk.start, end - chunk.start, 0, end - start) === 0) continue
+      const previous = written.at(-1)?.end === start ? written.pop() : undefined
+      written.push({ start: previous?.start ?? start, end })
+    }
+  }
+  return written
+}
+
+async function fillWithZeros(file: FileHandle, range: ByteRange): Promise<void> {
+  for (const { start, end } of pieces(range, ZEROS.length)) await file.write(ZEROS, 0, end - start, start)
+}
+
+function clipped({ start, end }: ByteRange, from: number, to: number): ByteRange[] {
+  const range = { start: Math.max(start, from), end: Math.min(end, to) }
+  return range.start < range.end ? [range] : []
+}
+
+function pieces({ start, end }: ByteRange, bytes: number): ByteRange[] {
+  const count = Math.ceil((end - start) / bytes)
+  return Array.from({ length: count }, (_, at) => ({ start: start + at * bytes, end: Math.min(end, start + (at + 1) * bytes) }))
+}
