@@ -1,8 +1,8 @@
 /** What a mode tells `chaos start faults=auto` and `splitbrain chaos` about itself. The planner knows a mode only through this. */
 import type { Settings } from './cluster-view.ts'
 
-/** The kinds of fault that `faults=auto` draws from. Results name them, so a kind is never renamed. */
-export const FAULT_KINDS = [
+/** The kinds of fault that `faults=auto` draws from. A seed shuffles this list, so a further kind would change every saved round. */
+export const DRAWN_KINDS = [
   'partition',
   'one-way',
   'disconnect',
@@ -22,10 +22,19 @@ export const FAULT_KINDS = [
   'promote',
   'lie',
 ] as const
+/** With the kinds that strike only where `kinds=` lists them. Results name the kinds, so one is never renamed. */
+export const FAULT_KINDS = [...DRAWN_KINDS, 'damage'] as const
 export type FaultKind = (typeof FAULT_KINDS)[number]
 
 /** The kinds that disturb the cluster without stopping it, and so accompany another fault. */
 export const BACKGROUND_KINDS: readonly FaultKind[] = ['loss', 'delay', 'dup', 'clock', 'disk', 'lie']
+
+/** The kinds that can stop all processes at once. */
+export const CRASH_KINDS: readonly FaultKind[] = ['kill', 'powercut']
+
+/** `all` processes at once, or `each` node in turn. */
+export const VICTIM_CHOICES = ['all', 'each'] as const
+export type VictimChoice = (typeof VICTIM_CHOICES)[number]
 
 /** The options of `chaos start faults=auto`. */
 export interface AutoFaultOptions {
@@ -33,7 +42,24 @@ export interface AutoFaultOptions {
   readonly kinds?: readonly FaultKind[] | undefined
   /** The background kinds that accompany every episode. */
   readonly alongside?: readonly FaultKind[] | undefined
+  /** Default: the planner aims at leaders. */
+  readonly victims?: VictimChoice | undefined
 }
+
+/** What flags or a service file can choose of the rounds of `splitbrain chaos`. Each value holds for all parts of a round. */
+export interface RoundChoices {
+  /** The only kinds of fault to use. */
+  readonly faults?: readonly FaultKind[] | undefined
+  /** Operations per second; 0 is the highest rate. */
+  readonly rate?: number | undefined
+  readonly clients?: number | undefined
+  readonly keys?: number | undefined
+  /** How long the faults of the first part last. */
+  readonly lengthMs?: number | undefined
+}
+
+/** Below the least rate, too few requests meet a fault or show a recovery. A round keeps its history in memory, so its length is bounded. */
+export const ROUND_LIMITS = { minRate: 5, maxClients: 64, maxKeys: 10_000, minLengthMs: 2_000, maxLengthMs: 600_000 } as const
 
 /** A command, and the command that ends its effect. */
 export interface FaultCommand {
@@ -44,6 +70,10 @@ export interface FaultCommand {
 export interface ChaosProfile {
   /** The kinds of fault that the system is not meant to survive, each with the reason. */
   readonly excluded?: Readonly<Partial<Record<FaultKind, string>>>
+  /** The kinds that are used only if the user names them, since the system may not be meant to survive them. Each has the reason. */
+  readonly onRequest?: Readonly<Partial<Record<FaultKind, string>>>
+  /** The `file=` of the kind `damage`. */
+  readonly damagedFiles?: string | undefined
   /** Whether the system is meant to survive the loss of one node's disk. */
   readonly survivesWipe?: boolean
   /** How many nodes may lie. */
@@ -70,4 +100,12 @@ export interface ChaosProfile {
   readonly checks?: readonly string[]
   /** The values of `load start mix=` that rounds take in turn. Default: mixes of the keys, locks, queues and transactions that it has. */
   readonly mixes?: readonly string[]
+  /** Set if a user's client program sends the requests. Every round then uses all of these operations, and no others. */
+  readonly offered?: readonly string[]
+  /** Whether some parts of the rounds run at the highest rate. The checks must be able to judge such a history. */
+  readonly usesHighestRate?: boolean
+  /** The commands that every round runs before it crashes all nodes, so that the restart meets their effect. */
+  readonly beforeCrash?: readonly string[]
+  /** The system's own choices for its rounds, which flags replace. */
+  readonly choices?: RoundChoices | undefined
 }

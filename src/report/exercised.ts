@@ -14,6 +14,21 @@ export interface ChaosCoverage {
   readonly struck: Readonly<Record<string, number>>
   /** The reason for each kind that the system or its driver rules out. */
   readonly excluded: Readonly<Record<string, string>>
+  /** The excluded kinds that the user may ask for. */
+  readonly onRequest?: readonly string[]
+  /** How often a kind had no effect of its own, as when a power cut lost nothing. `struck` does not count those. */
+  readonly idle?: Readonly<Record<string, number>>
+}
+
+/** Returns the coverage of two labs together. */
+export function joinCoverage(a: ChaosCoverage, b: ChaosCoverage): ChaosCoverage {
+  const excluded = Object.fromEntries(Object.entries(a.excluded).filter(([kind]) => kind in b.excluded))
+  const onRequest = [...new Set([...(a.onRequest ?? []), ...(b.onRequest ?? [])])].filter((kind) => kind in excluded)
+  return { struck: sumOf(a.struck, b.struck), excluded, onRequest, idle: sumOf(a.idle, b.idle) }
+}
+
+function sumOf(a: ChaosCoverage['struck'] = {}, b: ChaosCoverage['struck'] = {}): ChaosCoverage['struck'] {
+  return Object.fromEntries(Object.keys({ ...a, ...b }).map((kind) => [kind, (a[kind] ?? 0) + (b[kind] ?? 0)]))
 }
 
 export interface Exercised {

@@ -2,7 +2,8 @@
 import { parseJsonObject } from '../util/io/json-lines.ts'
 import { boolean, fields, list, number, optional, text } from '../util/schema.ts'
 import { hasStrictWarning } from './exit-codes.ts'
-import { isSavedResult, isWarning, upgradeSuite } from './recording/saved-result-schema.ts'
+import { joinOmitted, type OmittedRounds } from './omitted-rounds.ts'
+import { isChaosCoverage, isSavedResult, isWarning, upgradeSuite } from './recording/saved-result-schema.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { distinctWarnings } from './run-warnings.ts'
 
@@ -21,6 +22,7 @@ const isRunResult = fields<StoredRun>({
   unwritten: optional(list(text)),
   shards: optional(list(text)),
   missing: optional(list(text)),
+  omitted: optional(fields<OmittedRounds>({ passed: number, chaos: optional(isChaosCoverage) })),
   ms: number,
 })
 
@@ -44,6 +46,7 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: re
     )
   const unwritten = runs.flatMap((run) => run.unwritten ?? [])
   const warnings = distinctWarnings(runs.flatMap((run) => run.warnings ?? []))
+  const omitted = runs.flatMap((run) => run.omitted ?? [])
   // If only some parts were strict, the whole has no verdict exactly if one of those had none.
   const isStrict = runs.every(({ strict }) => strict) || runs.some(hasStrictWarning)
   return {
@@ -58,6 +61,7 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: re
     ...(unwritten.length === 0 ? {} : { unwritten }),
     // If parts of the split run are missing, record which are present, so that a later merge detects the gap too.
     ...(missing.length === 0 ? {} : { shards: [...new Set(runs.flatMap((run) => run.shards ?? []))], missing }),
+    ...(omitted.length > 0 && { omitted: omitted.reduce(joinOmitted) }),
     ms: Math.max(...runs.map(({ ms }) => ms)),
   }
 }

@@ -7,6 +7,7 @@ import type { LabEvent } from '../events/event-types.ts'
 import type { ResultFacts } from '../protocol/machine.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Exercised } from './exercised.ts'
+import type { OmittedRounds } from './omitted-rounds.ts'
 import type { LabNote, LabWarning } from './warning.ts'
 
 export type CaseStatus = 'passed' | 'failed' | 'unknown' | 'skipped' | 'environment'
@@ -337,6 +338,8 @@ export interface RunResult {
   readonly shards?: readonly string[]
   /** One message for each part of a split CI run that was missing when the `join` command merged the parts. Absent if none was. */
   readonly missing?: readonly string[]
+  /** The earlier rounds of `chaos --for` that passed, and that `suites` leaves out. Absent if there are none. */
+  readonly omitted?: OmittedRounds
   readonly ms: number
 }
 

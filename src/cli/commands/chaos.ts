@@ -2,56 +2,74 @@
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
+import { hunt } from '../../lab/chaos-rounds/hunt.ts'
 import { writeRounds } from '../../lab/chaos-rounds/round-files.ts'
+import type { SettingChange } from '../../lab/language/command-ast.ts'
 import { whyUnknownCheck } from '../../lab/language/lab-file/added-checks.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
 import { labContext } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { isMachineMode, needsMachinesMessage, whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import type { RoundChoices } from '../../protocol/mode-chaos.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { formatCiSlice } from '../../util/ci-slice.ts'
-import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { shellQuote } from '../../util/io/command-hint.ts'
+import { formatDuration, formatOpsRate } from '../../util/units.ts'
 import type { CliContext } from '../context.ts'
-import type { ChaosFlags } from '../flags/chaos-flags.ts'
+import { type ChaosFlags, ROUND_FLAGS } from '../flags/chaos-flags.ts'
 import { readAssignment } from '../flags/configuration-flags.ts'
 import { modeFromFlag } from '../flags/mode-flag.ts'
 import { type RunCommandOptions, runCommand } from './run.ts'
 
+/** With `--for`, each job gets this many simulated rounds at a time, so that it seldom waits for the others. */
+const SIMULATED_ROUNDS_PER_JOB = 4
+
 export async function chaosCommand(context: CliContext, flags: ChaosFlags): Promise<number> {
-  const { mode: modeName = 'raft', nodes, set = [], seed, rounds, jobs, check: checks = [], keepGoing, ...runFlags } = flags
-  if (modeName === 'maelstrom')
-    throw new UsageError(
-      `Maelstrom's nodes have their own faults. Run ${commandHint('splitbrain maelstrom test')} with --nemesis partition`,
-    )
+  const { mode: modeName = 'raft', nodes, set, seed, rounds, jobs, check: checks = [], keepGoing, survives = [], ...runFlags } = flags
+  const endMs = performance.now() + (flags.for ?? 0)
   const mode = await modeFromFlag(modeName)
-  const settings = [...set, ...(nodes === undefined ? [] : [`nodes=${nodes}`])].map(readAssignment)
-  if (settings.some(({ name }) => name === 'seed')) throw new UsageError('each round has its own seed. Give the first with --seed')
+  const settings = settingsOf(mode, flags)
   if (flags.shard !== undefined && seed === undefined)
     throw new UsageError('--shard divides one list of rounds, so give every machine the same --seed')
+  if (flags.shard !== undefined && flags.for !== undefined)
+    throw new UsageError('--for makes no list of rounds that --shard could divide. Leave out --shard: each machine draws its own seed')
   const options = optionsFromSettings(mode, settings)
   refuseUnfit(options.mode, flags)
   const first = seed === undefined ? randomInt(1, 1_000_000) : Number(seed)
   const searches = includesSearch(mode, flags)
-  const length = rounds ?? defaultRounds(flags, searches)
-  const specs = Array.from({ length }, (_, index) => ({ mode, settings, checks, seed: first + index }))
+  const length = rounds ?? (flags.for === undefined ? defaultRounds(flags, searches) : Number.POSITIVE_INFINITY)
+  // Real clusters would delay each other's timers.
+  const roundJobs = Math.max(1, Math.min(length, jobs ?? (flags.simulated === true ? availableParallelism() : 1)))
+  const batchSize = flags.for === undefined ? length : roundJobs * (flags.simulated === true ? SIMULATED_ROUNDS_PER_JOB : 1)
   const baseDir = flags.folder ?? '.'
-  const files = writeRounds(specs, baseDir)
+  let written = 0
+  const writeBatch = (): string[] => {
+    const seeds = Array.from({ length: Math.min(batchSize, length - written) }, () => first + written++)
+    const specs = seeds.map((one) => ({ mode, settings, checks, survives, choices: choicesOf(flags), seed: one }))
+    return writeRounds(specs, baseDir)
+  }
+  const files = writeBatch()
+  const goOn: RunCommandOptions['goOn'] = (run, runMore, signal) =>
+    hunt(run, {
+      isOver: () => signal.aborted || performance.now() >= endMs,
+      playNext: async () => (written < length ? runMore(writeBatch()) : null),
+      stopsAtViolation: keepGoing !== true,
+    })
   const runSearch: RunCommandOptions['firstSuite'] = async (output, signal) => {
     const { runSearchSuite } = await import('../../lab/chaos-search/search-suite.ts')
     const { shard, patience, strict } = flags
     const reproduce = repeatCommand({ ...flags, check: [] }, { seed: String(first) }, 0) + shardFlag(flags)
     return runSearchSuite({ mode, options, checks, seed: first, jobs, shard, patience, strict, baseDir, reproduce, signal, ...output })
   }
-  // Real clusters would delay each other's timers.
-  const roundJobs = jobs ?? (flags.simulated === true ? availableParallelism() : 1)
   return runCommand(
     context,
     files,
-    { ...runFlags, jobs: Math.max(1, Math.min(roundJobs, length)), tag: [], repeat: 1 },
+    { ...runFlags, jobs: roundJobs, tag: [], repeat: 1 },
     {
       firstSuite: searches ? runSearch : undefined,
+      goOn: flags.for === undefined ? undefined : goOn,
       recordsFailures: false,
       inOrder: true,
       stopsAtViolation: keepGoing !== true,
@@ -61,14 +79,29 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   )
 }
 
+function settingsOf(mode: Mode, { set = [], nodes, bin }: ChaosFlags): SettingChange[] {
+  const settings = [...set, ...(nodes === undefined ? [] : [`nodes=${nodes}`])].map(readAssignment)
+  if (settings.some(({ name }) => name === 'seed')) throw new UsageError('each round has its own seed. Give the first with --seed')
+  // Without its program, this mode has no valid settings from which to write a round.
+  return mode.driver === 'maelstrom' && bin !== undefined ? [...settings, { name: 'bin', value: bin }] : settings
+}
+
+/** Leaves out what no flag gives, so that the system's own choice stays. */
+function choicesOf({ faults, rate, clients, keys, length }: ChaosFlags): RoundChoices {
+  return Object.fromEntries(Object.entries({ faults, rate, clients, keys, lengthMs: length }).filter(([, value]) => value !== undefined))
+}
+
 /** Throws UsageError if the flags ask for a search that is impossible, or for nothing at all. */
-function includesSearch(mode: Mode, { search, rounds, check }: ChaosFlags): boolean {
+function includesSearch(mode: Mode, flags: ChaosFlags): boolean {
+  const { search, rounds, check } = flags
+  const ofRounds = ROUND_FLAGS.find((name) => flags[name] !== undefined)
   if (search === false && rounds === 0) throw new UsageError('--rounds 0 and --no-search leave nothing to run. Leave out one of them')
   if (check !== undefined && rounds === 0) throw new UsageError('only rounds run the checks of --check. Leave out --rounds 0')
+  if (ofRounds !== undefined && rounds === 0) throw new UsageError(`--${ofRounds} applies only to rounds. Leave out --rounds 0`)
   const isAskedFor = search === true || rounds === 0
   if (isAskedFor && !isMachineMode(mode))
     throw new UsageError(`${needsMachinesMessage(mode, 'the search')}. Leave out ${search === true ? '--search' : '--rounds 0'}`)
-  return isAskedFor || (search === undefined && rounds === undefined && isMachineMode(mode))
+  return isAskedFor || (search === undefined && rounds === undefined && ofRounds === undefined && isMachineMode(mode))
 }
 
 function defaultRounds({ simulated }: ChaosFlags, searches: boolean): number {
@@ -92,11 +125,31 @@ function refuseUnfit(mode: Mode, { simulated, check = [] }: ChaosFlags): void {
 /** The command names no lab file, so that it also works away from the machine on which the round failed. */
 function repeatCommand(flags: ChaosFlags, { seed, simulated }: Pick<SuiteResult, 'seed' | 'simulated'>, rounds: number): string {
   const { mode, nodes, set, check, patience, strict } = flags
-  const values = { mode, nodes, set, check, seed, rounds, patience: patience === 1 ? undefined : patience }
+  const values = {
+    mode,
+    nodes,
+    set,
+    check,
+    ...(rounds > 0 && choiceFlags(flags)),
+    seed,
+    rounds,
+    patience: patience === 1 ? undefined : patience,
+  }
   const words = Object.entries(values).flatMap(([name, given = []]) =>
     [given].flat().map((value) => `--${name} ${shellQuote(String(value))}`),
   )
   return `splitbrain chaos ${words.join(' ')}${strict ? ' --strict' : ''}${simulationFlags(simulated ?? null)}`
+}
+
+function choiceFlags({ faults, survives, rate, clients, keys, length }: ChaosFlags): Record<string, string | number | undefined> {
+  return {
+    faults: faults?.join(','),
+    survives: survives?.join(','),
+    rate: rate === undefined ? undefined : formatOpsRate(rate),
+    clients,
+    keys,
+    length: length === undefined ? undefined : formatDuration(length),
+  }
 }
 
 function shardFlag({ shard }: ChaosFlags): string {

@@ -10,7 +10,7 @@ import { readFailedTests } from '../../lab/suites/failed-tests.ts'
 import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { emptyRun } from '../../report/empty-run.ts'
-import { combineExitCodes, exitOfRun } from '../../report/exit-codes.ts'
+import { combineExitCodes, exitOfRun, exitOfSuite } from '../../report/exit-codes.ts'
 import { githubAnnotations, githubStepSummary } from '../../report/formats/github-actions.ts'
 import { toJson } from '../../report/formats/json.ts'
 import { toJunit } from '../../report/formats/junit.ts'
@@ -38,6 +38,10 @@ export interface RunCommandOptions
   extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures' | 'testNameOf' | 'inOrder'> {
   /** A suite that runs before the labs, and prints its own lines. With it, there may be no labs. */
   readonly firstSuite?: ((output: SuiteOutput, signal: AbortSignal) => Promise<SuiteResult>) | undefined
+  /** Runs further labs after those of `paths`, whose result it gets. Of all these labs, only one that does not pass gets a page. */
+  readonly goOn?:
+    | ((run: RunResult, runMore: (paths: readonly string[]) => Promise<RunResult>, signal: AbortSignal) => Promise<RunResult>)
+    | undefined
 }
 
 export interface SuiteOutput {
@@ -49,7 +53,7 @@ export async function runCommand(
   baseContext: CliContext,
   paths: readonly string[],
   flags: RunFlags,
-  { firstSuite, ...options }: RunCommandOptions = {},
+  { firstSuite, goOn, ...options }: RunCommandOptions = {},
 ): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')
   const { context } = progress
@@ -72,14 +76,21 @@ export async function runCommand(
     print(progressLines(forTerminal(event, request), request.jobs))
     if (event.type === 'suite-end' && flags.minimise !== true) printLines(humanOutput, minimiseHint(event.result, shrinkable))
     if (event.type === 'suite-start') progress.begin(suiteName(event), event.of)
-    if (event.type === 'suite-end') pages?.add(event.result)
+    if (event.type !== 'suite-end') return
+    if (goOn === undefined || exitOfSuite(event.result) !== exit.passed) pages?.add(event.result)
+    else pages?.skip(event.result)
+  }
+  const runLabs = async (signal: AbortSignal): Promise<RunResult> => {
+    const runPaths = (some: readonly string[]): Promise<RunResult> => context.modules.runLabs({ ...request, paths: some }, onEvent, signal)
+    const run = await runPaths(request.paths)
+    return goOn?.(run, runPaths, signal) ?? run
   }
   const runAll = async (signal: AbortSignal): Promise<RunResult> => {
-    if (firstSuite === undefined) return context.modules.runLabs(request, onEvent, signal)
+    if (firstSuite === undefined) return runLabs(signal)
     const begun = emptyRun(request)
     const first = await firstSuite({ print, showProgress: (text) => progress.show(text) }, signal)
     pages?.add(first)
-    const labs = hasLabs && !signal.aborted ? await context.modules.runLabs(request, onEvent, signal) : begun
+    const labs = hasLabs && !signal.aborted ? await runLabs(signal) : begun
     // `report` and `replay` should open the failure, and not a lab that passed after it.
     if (first.folder !== null && exitOfRun(labs) !== exit.failed) markAsLatest(first.folder)
     return { ...labs, startedAt: begun.startedAt, suites: [first, ...labs.suites], ms: first.ms + labs.ms }

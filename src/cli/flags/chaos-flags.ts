@@ -1,6 +1,8 @@
 /** Flags of `splitbrain chaos`. */
-import { Command } from 'commander'
+import { Command, InvalidArgumentError } from 'commander'
 import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
+import { FAULT_KINDS, type FaultKind, ROUND_LIMITS } from '../../protocol/mode-chaos.ts'
+import { formatDuration, parseDuration, parseOpsRate } from '../../util/units.ts'
 import { integerParser, parseJobCount, parseNodeCount, parseSeedFlag } from './number-parsers.ts'
 import { addRunFlags, collect, type RunFlags } from './run-flags.ts'
 
@@ -21,7 +23,11 @@ const OF_RUN = [
   'folder',
 ] as const
 
+/** The flags that say how rounds are played. The search cannot follow them, so with one of them it runs only on request. */
+export const ROUND_FLAGS = ['for', 'faults', 'survives', 'rate', 'clients', 'keys', 'length'] as const
+
 const MAX_ROUNDS = 1000
+const HUNT_MS = { min: 1_000, max: 24 * 3_600_000 }
 
 export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mode' | 'nodes' | 'set' | 'seed'> {
   readonly rounds?: number
@@ -29,18 +35,37 @@ export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mo
   readonly jobs?: number
   readonly check?: readonly string[]
   readonly keepGoing?: true
+  /** In milliseconds, as `length` is. */
+  readonly for?: number
+  readonly faults?: readonly FaultKind[]
+  readonly survives?: readonly FaultKind[]
+  readonly rate?: number
+  readonly clients?: number
+  readonly keys?: number
+  readonly length?: number
 }
 
 export function addChaosFlags(command: Command): void {
   const { real, realAfterSearch, simulated } = DEFAULT_ROUNDS
   command
-    .option('--mode <name>', 'a built-in mode, or your protocol file or service file; raft by default')
+    .option('--mode <name>', 'a built-in mode, maelstrom, or your protocol file or service file; raft by default')
     .option('--nodes <count>', 'the number of nodes', parseNodeCount)
     .option('--set <name=value>', 'a setting that the search and every round keep (repeatable)', collect)
     .option(
       '--rounds <count>',
       `play this many rounds, and no search; 0 only searches. By default ${realAfterSearch} after a search, ${real} without, or ${simulated} if simulated`,
       integerParser(0, MAX_ROUNDS),
+    )
+    .option('--for <duration>', 'begin new rounds until this time is over, such as 1h', durationParser(HUNT_MS.min, HUNT_MS.max))
+    .option('--faults <kinds>', 'use only these kinds of fault, such as partition,kill', parseKinds)
+    .option('--survives <kinds>', 'also use these kinds, which the system gets only on request, such as powercut', parseKinds)
+    .option('--rate <rate>', 'operations per second, such as 500/s, or max', parseRate)
+    .option('--clients <count>', 'the number of clients', integerParser(1, ROUND_LIMITS.maxClients))
+    .option('--keys <count>', 'the number of keys in each part of a round', integerParser(1, ROUND_LIMITS.maxKeys))
+    .option(
+      '--length <duration>',
+      "how long the faults of a round's first part last; 20s by default",
+      durationParser(ROUND_LIMITS.minLengthMs, ROUND_LIMITS.maxLengthMs),
     )
     .option('--search', 'search in the simulator first, also with --rounds')
     .option('--no-search', 'play only the rounds')
@@ -59,4 +84,28 @@ export function addChaosFlags(command: Command): void {
   const run = new Command()
   addRunFlags(run)
   for (const option of run.options) if (OF_RUN.some((name) => name === option.attributeName())) command.addOption(option)
+}
+
+/** The flag may be repeated, and `earlier` are the kinds so far. */
+function parseKinds(text: string, earlier: readonly FaultKind[] = []): FaultKind[] {
+  const kinds = text.split(',').map((word) => {
+    const kind = FAULT_KINDS.find((known) => known === word.trim())
+    if (kind === undefined) throw new InvalidArgumentError(`"${word}" is no kind of fault. The kinds are ${FAULT_KINDS.join(', ')}.`)
+    return kind
+  })
+  return [...new Set([...earlier, ...kinds])]
+}
+
+function parseRate(text: string): number {
+  const rate = parseOpsRate(/^[\d.]+$/.test(text) ? `${text}/s` : text)
+  if (rate !== null && (rate === 0 || rate >= ROUND_LIMITS.minRate)) return rate
+  throw new InvalidArgumentError(`expected a rate of at least ${ROUND_LIMITS.minRate}/s, or max.`)
+}
+
+function durationParser(minMs: number, maxMs: number): (text: string) => number {
+  return (text) => {
+    const ms = parseDuration(text)
+    if (ms !== null && ms >= minMs && ms <= maxMs) return ms
+    throw new InvalidArgumentError(`expected a duration with its unit, from ${formatDuration(minMs)} to ${formatDuration(maxMs)}.`)
+  }
 }

@@ -60,6 +60,11 @@ export class ReportPageWriter {
     for (const [i, earlierFolder] of earlier.entries()) this.#enqueue(earlierFolder, name.replace(/\.html$/, `-before-reset-${i + 1}.html`))
   }
 
+  /** Writes no page for this suite, and lets its folders be pruned. */
+  skip({ folder, earlier = [] }: SuiteResult): void {
+    for (const path of folder === null ? earlier : [...earlier, folder]) releaseRunFolder(path)
+  }
+
   withPageNames(run: RunResult): RunResult {
     const suites = run.suites.map((suite) => {
       const page = this.#names.get(suite) ?? null

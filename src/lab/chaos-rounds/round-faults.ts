@@ -1,8 +1,9 @@
 /** Chooses the faults of a round of `splitbrain chaos`. */
-import { FAULT_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
+import { DRAWN_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import type { Random } from '../../protocol/random.ts'
 import { drawSwarm, isBackground } from '../commands/chaos/auto/swarm.ts'
 import type { SystemLimits } from '../commands/chaos/auto/system-limits.ts'
+import type { Round } from './round.ts'
 import { loadShapeOf, wipesQuietKeys } from './round-load.ts'
 
 /** The second part has time for about four episodes. */
@@ -14,9 +15,18 @@ const PARTITION_CHANCE = 0.5
 /** The usual length of an episode with a wipe, in failovers. */
 const WIPE_FAILOVERS = 3.5
 
-export function firstFaultCommand(limits: SystemLimits, seed: number): string {
-  const kinds = kindsWithoutPartitions(limits, seed)
+export function firstFaultCommand(round: Round): string {
+  const { limits, seed, hasRequestedKinds } = round
+  const kinds = chosenKinds(round) ?? kindsWithoutPartitions(limits, seed) ?? (hasRequestedKinds ? drawSwarm(limits, Math.abs(seed)) : null)
   return kinds === null ? 'chaos start faults=auto' : `chaos start faults=auto kinds=${kinds.join(',')}`
+}
+
+/** Returns the user's kinds in a random order, since the end of a list may not be reached. Null if the user has not chosen them. */
+function chosenKinds({ choices: { faults }, random }: Round): FaultKind[] | null {
+  if (faults === undefined) return null
+  // Damage has a part of its own.
+  const others = faults.filter((kind) => kind !== 'damage')
+  return random.shuffle(others.every(isBackground) ? [...faults] : others)
 }
 
 /** Returns null unless this round leaves out partitions. That needs a system which has them, and another main kind. */
@@ -27,7 +37,10 @@ function kindsWithoutPartitions(limits: SystemLimits, seed: number): FaultKind[]
 }
 
 /** Returns the commands that run the faults of the second part for this many seconds, and end them. */
-export function secondFaultCommands(limits: SystemLimits, seed: number, seconds: number, random: Random): string[] {
+export function secondFaultCommands(round: Round, seconds: number): string[] {
+  const { limits, seed, random } = round
+  const chosen = chosenKinds(round)
+  if (chosen !== null) return [`chaos start faults=auto kinds=${chosen.join(',')}`, `wait ${seconds}s`, 'chaos stop']
   const shape = loadShapeOf(seed)
   const kinds = secondKinds(limits, seed, random)
   const withDelay = limits.excluded.delay === undefined ? ' with=delay' : ''
@@ -46,7 +59,7 @@ export function secondFaultCommands(limits: SystemLimits, seed: number, seconds:
  * early in the list, since its end may not be reached.
  */
 function secondKinds(limits: SystemLimits, seed: number, random: Random): FaultKind[] {
-  const allowed = random.shuffle(FAULT_KINDS).filter((kind) => limits.excluded[kind] === undefined)
+  const allowed: FaultKind[] = random.shuffle(DRAWN_KINDS).filter((kind) => limits.excluded[kind] === undefined)
   const first = drawSwarm(limits, Math.abs(seed))
   const next = drawSwarm(limits, Math.abs(seed + 1))
   const unused = allowed.filter((kind) => !first.includes(kind))

@@ -7,7 +7,8 @@ import { messageOf } from '../../util/error-message.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { makeLabDataFolder } from '../../util/io/lab-data-folder.ts'
-import { type RoundSpec, roundLab } from './round-lab.ts'
+import type { RoundSpec } from './round.ts'
+import { roundLab } from './round-lab.ts'
 
 const MAX_EARLIER_ROUNDS = 1000
 const ROUND_FILE = /-\d+-[\da-f]{4}\.md$/

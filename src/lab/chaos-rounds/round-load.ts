@@ -1,46 +1,84 @@
 /** Chooses the loads of a round of `splitbrain chaos`. */
-import type { Mode } from '../../protocol/mode.ts'
-import { isOwnOperation } from '../../protocol/mode-commands.ts'
-import type { Random } from '../../protocol/random.ts'
+import { ROUND_LIMITS } from '../../protocol/mode-chaos.ts'
+import { formatOpsRate } from '../../util/units.ts'
 import { drawSwarm } from '../commands/chaos/auto/swarm.ts'
 import type { SystemLimits } from '../commands/chaos/auto/system-limits.ts'
-
-type Mix = Readonly<Record<string, number>>
-
-/** An append shows a lost or repeated write for good, whereas the next put hides one. */
-const KEYS: Mix = { get: 45, put: 20, append: 20, cas: 5, del: 2 }
-const LOCKS: Mix = { lock: 20, renew: 3, unlock: 5 }
-const QUEUES: Mix = { push: 10, take: 10, done: 8 }
-const WATCHES: Mix = { watch: 10 }
-const COORDINATION: Mix = { ...LOCKS, ...QUEUES, ...WATCHES }
+import type { Round } from './round.ts'
+import { firstMix, laterMix, MIXES, secondMix } from './round-mixes.ts'
+import { hasOwnRequests, mustRecover } from './round-recovery.ts'
 
 /** Each side of a partition needs several clients, since a client that waits for a write cannot read. */
 const CLIENTS = 8
-const RATE = '60/s'
+/** Where the lab cannot aim at a leader, each node needs clients of its own that read, and others that write. */
+const CLIENTS_PER_NODE = 4
+/** Operations per second. */
+const RATE = 60
 /** A wiped node is empty only briefly, and must get writes in that time. Elsewhere this rate overwrites too much. */
-const RATE_FOR_WIPE = '120/s'
-const KEY_COUNT = 3
+const RATE_FOR_WIPE = 120
+const HIGHEST_RATE = 0
+/** The second part of one round in this many runs at the highest rate. A default run of real servers has that many rounds. */
+const PERIOD_OF_HIGHEST_RATE = 3
 
 /** On one `contended` key, requests overlap. On many `quiet` keys, a lost write or delete is not overwritten before the final reads. */
 export type LoadShape = 'contended' | 'quiet'
 
-const SHAPES: Readonly<Record<LoadShape, { readonly keys: number; readonly mix: Mix }>> = {
-  contended: { keys: 1, mix: { get: 45, put: 25, append: 10, cas: 15, del: 5 } },
-  quiet: { keys: 60, mix: { get: 30, put: 35, append: 10, cas: 5, del: 25 } },
-}
-/** In failovers. With a shorter timeout, one key would collect more writes of unknown outcome than a checker can order. */
-const SECOND_TIMEOUT = 2.5
+/** The number of keys in each part. At the highest rate, a key is quiet only among hundreds. */
+const KEYS = { first: 3, contended: 1, quiet: 60, inTurn: 3, crash: 300, damage: 60 }
 
-/** Returns the command that starts the load of the first part. Consecutive seeds take the mode's mixes in turn. */
-export function loadCommand(mode: Mode, { profile, failoverMs }: SystemLimits, seed: number, random: Random): string {
-  // A client with a short timeout gives up during a fault and sends more. One with a long timeout retries across the failover.
-  const timeout = `timeout=${Math.round(failoverMs * random.pick([0.4, 1.5, 2.5]))}ms`
-  // A request over HTTP that times out counts as hung, and the driver chooses the requests.
-  if (mode.load?.clients !== undefined) return `load start clients=${CLIENTS} rate=${RATE}`
-  const common = `load start clients=${CLIENTS} rate=${RATE} ${timeout}`
-  if (mode.load?.hasOwnWorkload === true) return common
-  const mix = mixInTurn(profile.mixes ?? mixesOf(mode), seed)
-  return `${common} keys=${KEY_COUNT}${mix === undefined ? '' : ` mix=${mix}`}`
+/** The clients' timeouts, in failovers. */
+const TIMEOUTS = {
+  /** A client with a short timeout gives up during a fault and sends more. One with a long timeout retries across the failover. */
+  first: [0.4, 1.5, 2.5],
+  /** With a shorter one, one key would collect more writes of unknown outcome than a checker can order. */
+  usual: 2.5,
+  /** A client of a node that is cut off must give up its write while the fault lasts, or it never reads there. */
+  impatient: 1 / 3,
+}
+
+interface PartLoad {
+  readonly keys: number
+  /** The part's position in the round, from 0. */
+  readonly position: number
+  readonly mix: string | undefined
+  readonly rate?: number
+  readonly clients?: number
+  /** In failovers. */
+  readonly timeout?: number
+}
+
+export function firstLoad(round: Round): string {
+  const timeout = round.random.pick(TIMEOUTS.first)
+  return loadCommand(round, { keys: KEYS.first, position: 0, mix: firstMix(round), timeout })
+}
+
+export function secondLoad(round: Round): string {
+  const { limits, seed } = round
+  const shape = loadShapeOf(seed)
+  const isFastest = limits.profile.usesHighestRate === true && seed % PERIOD_OF_HIGHEST_RATE === 0
+  const usualRate = wipesQuietKeys(limits, seed) && round.mode.load?.hasOwnWorkload !== true ? RATE_FOR_WIPE : RATE
+  return loadCommand(round, { keys: KEYS[shape], position: 1, mix: secondMix(round, shape), rate: isFastest ? HIGHEST_RATE : usualRate })
+}
+
+export function impatientLoad(round: Round): string {
+  const clients = Math.min(ROUND_LIMITS.maxClients, Math.max(CLIENTS, CLIENTS_PER_NODE * round.nodes))
+  const mix = laterMix(round, MIXES.first)
+  return loadCommand(round, { keys: KEYS.inTurn, position: 2, mix, clients, timeout: TIMEOUTS.impatient })
+}
+
+/** The more is written just before a crash, the more can be lost. A power cut of a real server loses only whole blocks. */
+export function crashLoad(round: Round): string {
+  const mix = laterMix(round, MIXES.writing)
+  if (round.limits.profile.usesHighestRate === true) return loadCommand(round, { keys: KEYS.crash, position: 3, mix, rate: HIGHEST_RATE })
+  return loadCommand(round, { keys: KEYS.quiet, position: 3, mix })
+}
+
+export function damageLoad(round: Round): string {
+  return loadCommand(round, { keys: KEYS.damage, position: 4, mix: laterMix(round, MIXES.writing) })
+}
+
+/** Whether one load runs through the whole round. New clients might wait for ever for what the old ones hold, such as a lock. */
+export function keepsLoad({ mode, limits }: Round): boolean {
+  return mode.driver === undefined && hasOwnRequests(mode) && (limits.profile.answers === 'some' || !mustRecover(mode))
 }
 
 export function loadShapeOf(seed: number): LoadShape {
@@ -53,51 +91,19 @@ export function wipesQuietKeys(limits: SystemLimits, seed: number): boolean {
   return !drawSwarm(limits, Math.abs(seed)).includes('wipe')
 }
 
-/** Returns the command that starts the load of the second part. It takes new keys, so as not to overwrite what the first part has lost. */
-export function secondLoadCommand(mode: Mode, limits: SystemLimits, seed: number): string {
-  const { profile, failoverMs } = limits
-  if (mode.load?.clients !== undefined) return `load start clients=${CLIENTS} rate=${RATE}`
-  const timeout = `timeout=${Math.round(failoverMs * SECOND_TIMEOUT)}ms`
-  if (mode.load?.hasOwnWorkload === true) return `load start clients=${CLIENTS} rate=${RATE} ${timeout}`
-  const shape = loadShapeOf(seed)
-  const { keys } = SHAPES[shape]
-  const rate = wipesQuietKeys(limits, seed) ? RATE_FOR_WIPE : RATE
-  const common = `load start clients=${CLIENTS} rate=${rate} ${timeout} keys=${keys} first-key=${KEY_COUNT + 1}`
-  const mix = hasOwnRequests(mode) ? mixInTurn(profile.mixes ?? [], seed) : secondMixOf(mode, shape)
-  return mix === undefined ? common : `${common} mix=${mix}`
+function loadCommand({ mode, limits, choices }: Round, part: PartLoad): string {
+  const { keys, position, mix, rate = RATE, clients = CLIENTS, timeout = TIMEOUTS.usual } = part
+  const start = `load start clients=${choices.clients ?? clients} rate=${formatOpsRate(choices.rate ?? rate)}`
+  // A request over HTTP that times out counts as hung, and the driver chooses the requests.
+  if (mode.data?.http !== undefined) return start
+  const timed = `${start} timeout=${Math.round(limits.failoverMs * timeout)}ms`
+  if (mode.load?.hasOwnWorkload === true) return timed
+  const firstKey = position === 0 ? '' : ` first-key=${firstKeyOf(position, choices.keys)}`
+  return `${timed} keys=${choices.keys ?? keys}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}`
 }
 
-/** Locks and queues gain from contention too. Transactions stay in the first part, since they choose their own keys. */
-function secondMixOf(mode: Mode, shape: LoadShape): string | undefined {
-  const keys = keyWeights(mode, SHAPES[shape].mix)
-  const others = shape === 'contended' || keys.length === 0 ? offeredWeights(mode, COORDINATION) : []
-  return [...keys, ...others].join(',') || undefined
-}
-
-function mixInTurn(mixes: readonly string[], seed: number): string | undefined {
-  return mixes[Math.abs(seed) % mixes.length]
-}
-
-/** Returns no mix if the mode has operations of its own, which only its default mix knows. */
-function mixesOf(mode: Mode): readonly string[] {
-  if (hasOwnRequests(mode)) return []
-  const keys = keyWeights(mode, KEYS)
-  const others = [...offeredWeights(mode, COORDINATION), ...(mode.data?.transactions === undefined ? [] : ['txn:90'])]
-  return [...new Set([keys.join(','), [...keys, ...others].join(',')])].filter((mix) => mix !== '')
-}
-
-/** A store that has none of the mix's writes may be a counter. */
-function keyWeights(mode: Mode, mix: Mix): string[] {
-  const offered = offeredWeights(mode, mix)
-  return offered.length > 1 ? offered : offeredWeights(mode, { ...mix, add: 40 })
-}
-
-function offeredWeights(mode: Mode, mix: Mix): string[] {
-  return Object.entries(mix).flatMap(([f, weight]) => (mode.operations.includes(f) ? `${f}:${weight}` : []))
-}
-
-/** Whether the load sends operations that the mode defines, whose failures may be answers. */
-export function hasOwnRequests(mode: Mode): boolean {
-  const used = Object.entries(mode.load?.mix ?? {}).filter(([, weight]) => weight > 0)
-  return mode.load?.hasOwnWorkload === true || used.some(([f]) => isOwnOperation(mode, f))
+/** Each part takes new keys, so as not to overwrite what an earlier one has lost. */
+function firstKeyOf(position: number, chosenKeys: number | undefined): number {
+  const earlier = [KEYS.first, KEYS.quiet, KEYS.inTurn, KEYS.crash].slice(0, position)
+  return earlier.reduce((next, keys) => next + (chosenKeys ?? keys), 1)
 }

@@ -4,6 +4,7 @@ import type { ChaosCoverage, Exercised, StruckFault } from '../../report/exercis
 import type { LabEvent } from '../answer-types.ts'
 import type { CommandAuthor } from '../commands/command-context.ts'
 import type { Run } from '../run/run.ts'
+import { coverageAfter } from './chaos-coverage.ts'
 
 type Phase = keyof Exercised['succeeded']
 
@@ -35,7 +36,7 @@ export class ExerciseTally {
 
   /** Notices the changes that no command makes, such as the end of `kill n1 for=2s`. */
   onEvent(run: Run, event: LabEvent): void {
-    if (event.type === 'chaos') this.#noteChaos(event)
+    if (event.type === 'chaos') this.#chaos = coverageAfter(this.#chaos, event)
     if (run.history.recorder.faults().length !== this.#seenRecords) this.update(run)
   }
 
@@ -70,12 +71,6 @@ export class ExerciseTally {
     this.#chaos = earlier?.chaos
     this.#phases = []
     this.#seenRecords = 0
-  }
-
-  #noteChaos({ struck: kind, excluded }: LabEvent): void {
-    const struck = { ...this.#chaos?.struck }
-    if (typeof kind === 'string') struck[kind] = (struck[kind] ?? 0) + 1
-    this.#chaos = { struck, excluded: (excluded as ChaosCoverage['excluded'] | undefined) ?? this.#chaos?.excluded ?? {} }
   }
 
   #enter(phase: Phase, fromNs: number): void {

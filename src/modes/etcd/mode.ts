@@ -27,6 +27,12 @@ export const etcd: Mode = serverMode({
   checks: ['nothing-lost', 'linearizable', 'locks', 'watches'],
   load: { mix: { lock: 0, renew: 0, unlock: 0, holder: 0, watch: 0 } },
   validateSettings: (given, nodes) => findTooManyServers('etcd', nodes) ?? findSettingsConflict(given),
+  chaos: () => ({
+    // A round has a few thousand entries, far fewer than etcd's default distance between snapshots.
+    variations: [[{ 'snapshot-count': '20' }, { 'snapshot-count': '100' }, { 'snapshot-count': '400' }]],
+    maintenance: [{ command: 'compact' }],
+    beforeCrash: ['compact'],
+  }),
   faults: {
     refused: { wipe: 'etcd refuses to start a member that has lost its data. To crash a node but keep its data, use the command "kill"' },
   },

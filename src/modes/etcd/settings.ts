@@ -35,6 +35,14 @@ export const settings: readonly SettingSpec[] = [
     live: false,
     help: 'on: a server starts an election only after a majority says that it would vote for it',
   },
+  {
+    name: 'snapshot-count',
+    kind: 'count',
+    keyword: 'default',
+    defaultValue: 'default',
+    live: false,
+    help: 'a server takes a snapshot after this many log entries',
+  },
 ]
 
 /** The option of `get` that overrides the setting `reads` for one read. */
@@ -44,6 +52,8 @@ export interface EtcdOptions {
   readonly electionTimeoutMs: number
   readonly heartbeatMs: number
   readonly preVote: boolean
+  /** Null for the default of the installed version. */
+  readonly snapshotCount: number | null
 }
 
 /** Reads the settings that become flags of etcd. Durations are rounded up, since etcd takes whole milliseconds. */
@@ -53,6 +63,7 @@ export function parseEtcdOptions(given: Settings): EtcdOptions {
     electionTimeoutMs: Math.ceil(read.duration('election-timeout') / 1_000),
     heartbeatMs: Math.ceil(read.duration('heartbeat') / 1_000),
     preVote: read.onOff('pre-vote'),
+    snapshotCount: read.text('snapshot-count') === 'default' ? null : read.count('snapshot-count'),
   }
 }
 

@@ -29,6 +29,14 @@ export const maelstrom: Mode = {
       corrupt: 'the messages have no checksum, so a node could not notice the damage',
     },
   },
+  chaos: () => ({
+    onRequest: {
+      kill: 'most such nodes keep nothing on disk',
+      dup: "Maelstrom's network delivers no message twice",
+    },
+    // A node may drop a request, and leave the retry to its client.
+    answers: 'some',
+  }),
   health: { refillsAfterDiskLoss: true, predict: predictHealth, summarize },
   display: {
     userText: 'replies',

@@ -53,7 +53,7 @@ export const postgres: Mode = serverMode({
     transactionsCommand,
   ],
   validateSettings: (given, nodes) => findTooManyServers('postgres', nodes) ?? validatePostgresSettings(given, nodes),
-  manualFailover: { promote: 'promote', rejoin: 'rejoin' },
+  chaos: () => ({ manualFailover: { promote: 'promote', rejoin: 'rejoin' } }),
   health: { refillsAfterDiskLoss: true, needsLink: isNotBetweenBackups },
   data: {
     transactions: {

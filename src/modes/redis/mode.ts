@@ -1,7 +1,7 @@
 /** Redis mode: the nodes are real Redis or Valkey servers, and three Sentinels replace a primary that falls silent. */
 
 import type { Mode } from '../../protocol/mode.ts'
-import { SERVER_OPERATIONS, serverMode } from '../servers/server-mode.ts'
+import { SERVER_OPERATIONS, serverMode, UNPROMISED_DAMAGE } from '../servers/server-mode.ts'
 import { findTooManyServers } from '../servers/settings.ts'
 import { switchoverCommand } from '../servers/switchover-command.ts'
 import { isNotBetweenBackups } from '../shared/needed-links.ts'
@@ -26,6 +26,10 @@ export const redis: Mode = serverMode({
   commands: [switchoverCommand('primary')],
   presets,
   validateSettings: (given, nodes) => findTooManyServers('redis', nodes) ?? validateRedisSettings(given, nodes),
+  chaos: (given) =>
+    parseRedisOptions(given).persistence === 'off'
+      ? { onRequest: { ...UNPROMISED_DAMAGE, powercut: 'with persistence=off, a server keeps nothing on disk' } }
+      : {},
   topology: {
     helperKinds: [{ letter: 's', name: 'sentinel', hasDisk: true, redundant: true, besideNode: true }],
     helpers: () => SENTINELS,

@@ -23,6 +23,8 @@ export function withHttpWorkload(mode: Mode, http: HttpWorkload, servers: number
       unsupported: { ...unsupported, ...(http.read === null && { [READ]: 'no HTTP request for reading is configured' }) },
       http,
     },
+    // The rounds send only these requests, so the checks of other operations would have nothing to judge.
+    chaos: (settings, nodes) => ({ ...mode.chaos?.(settings, nodes), checks: [], usesHighestRate: false }),
     load: { hasOwnWorkload: true, clients: Math.max(MIN_CLIENTS, CLIENTS_PER_SERVER * servers) },
     ...(banner !== undefined && {
       display: {

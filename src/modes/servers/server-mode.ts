@@ -36,7 +36,8 @@ export interface ServerModeSpec extends Overrides {
   readonly app?: Settings
   /** The system's own subjects of `expect`, beside those of its roles and columns. */
   readonly subjects?: Mode['subjects']
-  readonly manualFailover?: ChaosProfile['manualFailover']
+  /** Returns what `chaos` must know of this system. Each member replaces the default. */
+  chaos?(settings: Settings): ChaosProfile
   readonly banner?: Partial<ModeBanner>
   readonly glossary?: readonly GlossaryEntry[]
 }
@@ -61,12 +62,14 @@ const REFUSED_FAULTS: Readonly<Record<string, string>> = {
   dup: 'TCP discards duplicates, so a server never sees one',
   reorder: 'TCP delivers the bytes of a connection in order',
   corrupt: 'TCP discards a damaged packet and sends it again, so a server never sees the damage. Use the link fault "loss" instead',
-  powercut: 'the lab cannot tell which data a server has synced to disk. Use the command "kill" or "wipe" instead',
   'disk slow': OWN_FILES,
   'disk full': OWN_FILES,
   'disk fail': OWN_FILES,
   clock: 'the servers read the clock of this computer, which the lab cannot move',
 }
+
+/** A truncated log can hide an acknowledged write or a vote, which none of the built-in servers promises to notice. */
+export const UNPROMISED_DAMAGE = { damage: 'the system does not promise to survive damaged files' }
 
 export function serverMode({ app, ...spec }: ServerModeSpec): Mode {
   return withApplication(modeOfServers(spec), app)
@@ -83,7 +86,7 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
     needsMajority,
     banner,
     glossary = [],
-    manualFailover,
+    chaos,
     ...own
   } = spec
   const labels = words === null ? null : { ...DEFAULT_LEADER_LABELS, aliases: ROLE_ALIASES, ...words }
@@ -106,10 +109,11 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
       ...own.health,
     },
     data: { ...own.data, unsupported: { ...FIXED_MEMBERS, ...own.data?.unsupported } },
-    chaos: (_settings, nodes) => ({
-      manualFailover,
-      maintenance: nodes > 1 && own.operations?.includes('switchover') ? [{ command: 'switchover' }] : [],
-    }),
+    chaos: (given, nodes) => {
+      const { maintenance = [], ...profile } = chaos?.(given) ?? {}
+      const switchover = nodes > 1 && own.operations?.includes('switchover') ? [{ command: 'switchover' }] : []
+      return { usesHighestRate: true, onRequest: UNPROMISED_DAMAGE, ...profile, maintenance: [...switchover, ...maintenance] }
+    },
     display: {
       banner: {
         claim: `run ${name}`,

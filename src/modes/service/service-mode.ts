@@ -2,6 +2,7 @@
 
 import { fenceOptions, lockQueueCommands } from '../../models/lock-queue-syntax.ts'
 import type { Mode, ModeBanner, ModeCommandSpec, ModeSource, SettingSpec, Settings } from '../../protocol/mode.ts'
+import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { withHttpWorkload } from '../servers/http-mode.ts'
 import { SERVER_OPERATIONS, serverMode } from '../servers/server-mode.ts'
 import { switchoverCommand } from '../servers/switchover-command.ts'
@@ -10,6 +11,7 @@ import {
   CHECKS_OF_NEW_VALUES,
   hasOneLeader,
   MAX_SERVICE_NODES,
+  OPTIONAL_FAULTS,
   returnsNewValues,
   rolesOf,
   type ServiceSpec,
@@ -58,7 +60,7 @@ export function serviceMode(source: ModeSource): Mode {
     commands: [...lockQueueCommands.filter(({ name }) => spec.operations.includes(name)), ...commands],
     checks: spec.checks,
     topology: { defaultNodeCount: spec.nodes },
-    manualFailover: canPromote && hasOneLeader(spec) ? { promote: 'promote follower' } : undefined,
+    chaos: () => chaosProfileOf(spec, canPromote),
     health: {
       // The lab cannot know how a service treats a node with an empty data folder, so it counts such a node as repaired once it runs.
       refillsAfterDiskLoss: true,
@@ -75,6 +77,17 @@ export function serviceMode(source: ModeSource): Mode {
   })
   const mode = spec.http === undefined ? plain : withHttpWorkload(plain, spec.http, spec.nodes)
   return withRoleSets(hasLeaders && !hasOneLeader(spec) ? withSeveralLeaders(mode, spec) : mode, spec)
+}
+
+function chaosProfileOf(spec: ServiceSpec, canPromote: boolean): ChaosProfile {
+  const { survives = [], chaos, operations, checks, client } = spec
+  const unpromised = OPTIONAL_FAULTS.filter((kind) => !survives.includes(kind))
+  return {
+    ...chaos,
+    ...(client !== null && { offered: operations, checks }),
+    onRequest: Object.fromEntries(unpromised.map((kind) => [kind, 'the service file does not list it under "survives"'])),
+    manualFailover: canPromote && hasOneLeader(spec) ? { promote: 'promote follower' } : undefined,
+  }
 }
 
 function ownSettings({ settings = {} }: ServiceSpec): SettingSpec[] {

@@ -2,8 +2,18 @@
 
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FinalReadScope, HttpWorkload, ModeSource, Settings } from '../../protocol/mode.ts'
+import type { FaultKind, RoundChoices } from '../../protocol/mode-chaos.ts'
 
 export const MAX_SERVICE_NODES = 9
+
+/** The kinds of fault that a service gets only if its file lists them under `survives`. */
+export const OPTIONAL_FAULTS: readonly FaultKind[] = ['powercut', 'damage']
+
+export interface ServiceChaos {
+  readonly choices: RoundChoices
+  /** The pattern of the files that the kind `damage` hits. Default: the file that was written last. */
+  readonly damagedFiles?: string | undefined
+}
 
 /** A program and its arguments. It runs without a shell, in the folder of the service file. */
 export type CommandTemplate = readonly string[]
@@ -93,6 +103,8 @@ export interface ServiceSpec extends ServiceNodes {
   readonly operations: readonly string[]
   /** The names of the checkers that judge a run. */
   readonly checks: readonly string[]
+  readonly survives?: readonly FaultKind[]
+  readonly chaos?: ServiceChaos
   /** The settings of the user's application. Its folder is relative to the service file. */
   readonly app?: Settings
 }

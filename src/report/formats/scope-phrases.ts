@@ -2,8 +2,8 @@
 
 import { FAULT_KINDS } from '../../protocol/mode-chaos.ts'
 import { plural } from '../../util/plural.ts'
-import type { Exercised } from '../exercised.ts'
-import type { CommandResult, SuiteResult } from '../result.ts'
+import { type ChaosCoverage, type Exercised, joinCoverage } from '../exercised.ts'
+import type { CommandResult, RunResult, SuiteResult } from '../result.ts'
 import type { LabNote, LabWarning } from '../warning.ts'
 
 /** Chaos strikes with dozens of different commands. The JSON result lists them all. */
@@ -39,18 +39,24 @@ export function describeExercised({ faults, chaos, succeeded: { before, during, 
 }
 
 /** Says which kinds of fault `faults=auto` tried in all these labs together, and which it did not. */
-export function chaosCoverageLines(suites: readonly SuiteResult[]): readonly string[] {
-  const all = suites.flatMap(({ exercised }) => exercised?.chaos ?? [])
+export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites' | 'omitted'>): readonly string[] {
+  const all = [...suites.map(({ exercised }) => exercised?.chaos), omitted?.chaos].filter((one) => one !== undefined)
   if (all.length === 0) return []
-  const countOf = (kind: string): number => all.reduce((sum, { struck }) => sum + (struck[kind] ?? 0), 0)
-  const untried = FAULT_KINDS.filter((kind) => countOf(kind) === 0)
-  const excluded = untried.filter((kind) => all.every((one) => kind in one.excluded))
+  const { struck, idle = {}, excluded, onRequest = [] } = all.reduce(joinCoverage)
+  const counted = (counts: ChaosCoverage['struck']): string[] =>
+    FAULT_KINDS.flatMap((kind) => (kind in counts ? `${kind} ${counts[kind]}` : []))
+  const untried = FAULT_KINDS.filter((kind) => !(kind in struck || kind in idle))
+  const unasked = untried.filter((kind) => onRequest.includes(kind))
   const rows = {
-    'faults that struck': FAULT_KINDS.filter((kind) => countOf(kind) > 0).map((kind) => `${kind} ${countOf(kind)}`),
-    'not tried, but possible with other seeds': untried.filter((kind) => !excluded.includes(kind)),
-    'not tried, since the lab or the system rules them out': excluded,
+    'faults that struck': counted(struck),
+    'faults that lost no data, and so were only crashes': counted(idle),
+    'not tried, but possible with other seeds': untried.filter((kind) => !(kind in excluded)),
+    'not tried, since the lab or the system rules them out': untried.filter((kind) => kind in excluded && !unasked.includes(kind)),
+    'not tried, since the system may not be meant to survive them': unasked,
   }
-  return Object.entries(rows).flatMap(([label, kinds]) => (kinds.length === 0 ? [] : `${label}: ${kinds.join(', ')}`))
+  const lines = Object.entries(rows).flatMap(([label, kinds]) => (kinds.length === 0 ? [] : `${label}: ${kinds.join(', ')}`))
+  const howToAsk = `  to try them, give chaos the flag --survives ${unasked.join(',')}, or list them under "survives" in a service file`
+  return unasked.length === 0 ? lines : [...lines, howToAsk]
 }
 
 /** Names the commands whose answers match only in the wording of an earlier version. Null if there are none. */

@@ -193,7 +193,8 @@ function simulatedNote({ suites }: RunResult): string {
 /** Formats the tables that end a run. A repeated lab shows how many rounds passed. All warnings follow the tables. */
 export function formatVerdictTable(run: RunResult): readonly string[] {
   const lines = tableLines(run)
-  const passed = countSuites(run, 'passed')
+  const omitted = run.omitted?.passed ?? 0
+  const passed = countSuites(run, 'passed') + omitted
   const skipped = countSuites(run, 'skipped')
   const skipReasons = new Set(run.suites.flatMap((suite) => suite.skipped ?? []))
   const patience = run.patience === 1 ? '' : `, patience ${run.patience}`
@@ -204,9 +205,10 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
   return [
     '',
     ...lines,
+    ...(omitted === 0 ? [] : [`and ${plural(omitted, 'earlier round')} that passed`]),
     '',
     ...searchCoverageLines(run.suites),
-    ...chaosCoverageLines(run.suites),
+    ...chaosCoverageLines(run),
     ...searchFindingLines(run.suites),
     ...failedTimingLines(run),
     ...notesOfRun(run).map(noteLine),
@@ -215,6 +217,6 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
     ...unwritten,
     ...missing,
     ...Array.from(skipReasons, (why) => `${STATUS_GLYPHS.skipped} skipped: ${why}`),
-    `${passed} of ${run.suites.length} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${warned}${patience}${simulatedNote(run)}`,
+    `${passed} of ${run.suites.length + omitted} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${warned}${patience}${simulatedNote(run)}`,
   ]
 }

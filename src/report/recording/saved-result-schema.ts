@@ -86,8 +86,15 @@ const check = fields<CheckResult>({ ...verdictFields, name: text, passed: boolea
 
 const allowance = fields<Allowance>({ cause: oneOf('warm-up', 'usual', 'slow-link'), fromNs: number, toNs: number, ns: number })
 
+export const isChaosCoverage = fields<ChaosCoverage>({
+  struck: recordOf(number),
+  excluded: recordOf(text),
+  onRequest: optional(list(text)),
+  idle: optional(recordOf(number)),
+})
+
 const exercised = fields<Exercised>({
-  chaos: optional(fields<ChaosCoverage>({ struck: recordOf(number), excluded: recordOf(text) })),
+  chaos: optional(isChaosCoverage),
   faults: list(fields<StruckFault>({ command: text, count: number, byChaos: optional(boolean) })),
   succeeded: fields<Exercised['succeeded']>({ before: number, during: number, after: number }),
 })

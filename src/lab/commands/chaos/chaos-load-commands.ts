@@ -37,7 +37,7 @@ export async function executeChaos(
     await chaos.stop()
     return chaosStopOutcome(chaos)
   }
-  const loop = change.faults === 'auto' ? await autoFaultLoop(run, change) : listedFaultLoop(run, change)
+  const loop = change.faults === 'auto' ? await autoFaultLoop(scope, change) : listedFaultLoop(run, change)
   if (run.chaos !== null) throw new Refusal('chaos is already running. To end it, type "chaos stop"')
   const progress = scope.session.background.begin({ kind: 'chaos', text: command.text, line: scope.line })
   const unschedule = scheduleChange(scope, 'fault', command.text)
@@ -69,13 +69,18 @@ function autoStartOutcome(scope: CommandScope): CommandOutcome {
     : { ...started, note: `${mode.name} is meant to survive these faults only with ${missing.join(' ')}` }
 }
 
-async function autoFaultLoop({ mode, settings, cluster }: Run, options: AutoFaultOptions): Promise<ChaosLoop> {
+async function autoFaultLoop({ run, session }: CommandScope, options: AutoFaultOptions): Promise<ChaosLoop> {
   const { injectAutoFaults } = await import('./auto/planner.ts')
-  const { excluded } = systemLimitsOf(mode, settings, cluster.ids.length)
-  const { kinds = [], alongside = [] } = options
-  const unfit = [...kinds, ...alongside].find((kind) => excluded[kind] !== undefined)
+  const { mode, settings, cluster } = run
+  const named = [...(options.kinds ?? []), ...(options.alongside ?? [])]
+  const { excluded } = systemLimitsOf(mode, settings, cluster.ids.length, named)
+  const unfit = named.find((kind) => excluded[kind] !== undefined)
   if (unfit !== undefined) throw new Refusal(`chaos cannot use the kind "${unfit}" here: ${excluded[unfit]}`)
-  return (runner, seed) => injectAutoFaults(runner, seed, options)
+  const mayCutPower = mode.driver !== undefined && excluded.powercut === undefined
+  const whyNoPowerCut = mayCutPower ? await cluster.whyNoPowerCut() : null
+  if (whyNoPowerCut !== null && options.kinds?.includes('powercut') === true)
+    session.warn({ code: 'fault-never-struck', message: `chaos used "kill" in place of "powercut", because ${whyNoPowerCut}` })
+  return (runner, seed) => injectAutoFaults(runner, seed, { ...options, whyNoPowerCut })
 }
 
 function listedFaultLoop(run: Run, options: ChaosOptions): ChaosLoop {

@@ -84,7 +84,9 @@ export class ChaosRunner implements ActiveChaos {
     if (!answer.ok && stopped.length === 0) this.unconfirmed.push(line)
     // If chaos paused a process and another command has just killed it, there is nothing to report.
     const downStates = line.startsWith('wake ') ? ['asleep'] : ['asleep', 'dead', 'restarting']
-    const isStillDown = this.run.processViews().some(({ id, state }) => stopped.includes(id) && downStates.includes(state))
+    // A server may refuse to start on damaged files.
+    const mustRun = stopped.filter((id) => this.run.mode.driver === undefined || !this.run.damaged.has(id))
+    const isStillDown = this.run.processViews().some(({ id, state }) => mustRun.includes(id) && downStates.includes(state))
     if (!answer.ok && isStillDown) this.#stuck.push(`${line}: ${answer.text}`)
   }
 }

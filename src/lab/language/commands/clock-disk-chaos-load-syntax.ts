@@ -3,7 +3,7 @@
 import { MAX_TRANSACTION_KEYS, WHOLE_TRANSACTIONS } from '../../../models/transactions.ts'
 import { namesMode } from '../../../modes/mode-table.ts'
 import type { Mode } from '../../../protocol/mode.ts'
-import { BACKGROUND_KINDS, FAULT_KINDS, type FaultKind } from '../../../protocol/mode-chaos.ts'
+import { BACKGROUND_KINDS, CRASH_KINDS, FAULT_KINDS, type FaultKind, VICTIM_CHOICES } from '../../../protocol/mode-chaos.ts'
 import { CHAOS_FAULTS, type CommandBody, DEFAULT_CHAOS_FAULTS } from '../command-ast.ts'
 import { modesOf } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
@@ -17,7 +17,7 @@ import { optionsBesidesTimeLimit, withTimeLimitOption } from './time-limit-synta
 import { isolationOption } from './transaction-syntax.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }
-const AUTO_OPTIONS = ['kinds', 'with']
+const AUTO_OPTIONS = ['kinds', 'with', 'victims']
 const LOAD_OPERATIONS = ['put', 'get', 'del', 'cas', 'add', 'mul', 'append']
 /** The default operation weights of `load`, filtered by what the mode supports. */
 const DEFAULT_MIX: readonly (readonly [string, number])[] = [
@@ -122,7 +122,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
       {
         name: 'chaos',
         usage: [
-          'chaos start faults=auto [kinds=kill,sleep] [with=delay]',
+          'chaos start faults=auto [kinds=kill,sleep] [with=delay] [victims=all|each]',
           'chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]',
           'chaos stop',
         ],
@@ -139,6 +139,12 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
           },
           { name: 'kinds', kind: 'choices', choices: FAULT_KINDS, help: 'for faults=auto: the only kinds of fault to use, in this order' },
           { name: 'with', kind: 'choices', choices: BACKGROUND_KINDS, help: 'for faults=auto: the kinds that accompany the other faults' },
+          {
+            name: 'victims',
+            kind: 'choice',
+            choices: VICTIM_CHOICES,
+            help: 'for kinds=: all processes crash at once, or each node gets the fault in turn',
+          },
           { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
           { name: 'hold', kind: 'duration', min: 50, help: 'duration of a fault; 3s by default' },
           {
@@ -249,13 +255,22 @@ function parseChaos(cursor: ArgumentCursor): CommandBody {
 function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): CommandBody {
   const others = optionsBesidesTimeLimit(cursor).filter((name) => name !== 'faults' && !AUTO_OPTIONS.includes(name))
   if (faults.length > 1 || others.length > 0)
-    reject('faults=auto chooses the faults and their times itself, and takes only kinds=, with= and for=', 1, 'chaos start faults=auto')
+    reject(
+      'faults=auto chooses the faults and their times itself, and takes only kinds=, with=, victims= and for=',
+      1,
+      'chaos start faults=auto',
+    )
   // The parser has compared both lists with their choices.
   const kinds = cursor.list('kinds') as readonly FaultKind[] | undefined
   const alongside = cursor.list('with') as readonly FaultKind[] | undefined
   if (kinds?.every((kind) => BACKGROUND_KINDS.includes(kind)))
     reject(`kinds= needs a main kind, such as kill. ${BACKGROUND_KINDS.join(', ')} only accompany one`, 1)
-  return { name: 'chaos', change: { kind: 'start', faults: 'auto', ...(kinds && { kinds }), ...(alongside && { alongside }) } }
+  const victims = VICTIM_CHOICES.find((choice) => choice === cursor.text('victims'))
+  if (victims !== undefined && kinds === undefined) reject('victims= needs kinds=, as in "kinds=kill victims=all"', 1)
+  if (victims === 'all' && !kinds?.every((kind) => CRASH_KINDS.includes(kind)))
+    reject(`victims=all works only with the kinds ${CRASH_KINDS.join(' and ')}`, 1)
+  const chosen = { ...(kinds && { kinds }), ...(alongside && { alongside }), ...(victims && { victims }) }
+  return { name: 'chaos', change: { kind: 'start', faults: 'auto', ...chosen } }
 }
 
 function parseLoad(cursor: ArgumentCursor): CommandBody {

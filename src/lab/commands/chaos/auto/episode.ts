@@ -1,6 +1,6 @@
 /** One episode of `faults=auto`: a main fault, background faults that last as long, and follow-up faults at the moments that it causes. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import type { FaultKind } from '../../../../protocol/mode-chaos.ts'
+import type { FaultKind, VictimChoice } from '../../../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../../../protocol/random.ts'
 import { LinkedAbortSignal } from '../../../../util/io/linked-abort-signal.ts'
 import type { ChaosRunner, Undo } from '../chaos-runner.ts'
@@ -31,6 +31,7 @@ const SCRIPTS: Readonly<Record<FaultKind, FaultScript>> = {
   maintenance: operator.maintain,
   promote: operator.failOver,
   lie: node.lie,
+  damage: node.damage,
 }
 
 /** How many failovers a fault waits for a new leader. A system that states no timeouts may take much longer than the guess. */
@@ -40,6 +41,7 @@ export interface EpisodePlan {
   readonly seed: string
   readonly main: FaultKind
   readonly victim: EndpointId
+  readonly victims: VictimChoice | undefined
   readonly isPlain: boolean
   /** `short` ends before the system reacts, `failover` after it, and `long` outlasts longer timeouts too. */
   readonly length: 'short' | 'failover' | 'long'
@@ -111,19 +113,23 @@ export class Episode {
     const { run } = this.#runner
     if (this.#ending.signal.aborted || !run.plan.endpoints.includes(victim)) return
     const undos: Undo[] = []
+    const struck = new Set<FaultKind>()
     const scope: FaultScope = {
       run,
       random,
       victim,
       hold,
+      victims: this.#plan.victims,
       isPlain: this.#plan.isPlain,
       limits: this.#limits,
       spared: this.#spared,
       wait: (failovers) => this.#wait(random, failovers),
-      inject: async (command, undo) => {
+      inject: async (command, undo, countsAs = kind) => {
         const injected = this.#ending.signal.aborted ? null : await this.#runner.inject({ command, undo })
         if (injected === null) return false
-        if (undos.push(injected) === 1) run.events.emit('chaos', undefined, { struck: kind })
+        undos.push(injected)
+        if (!struck.has(countsAs)) run.events.emit('chaos', undefined, { struck: countsAs })
+        struck.add(countsAs)
         return true
       },
       addFault: (...kinds) => {
@@ -136,6 +142,7 @@ export class Episode {
   }
 
   async #hold(length: EpisodePlan['length'], random: Random): Promise<void> {
+    if (this.#plan.victims === 'each') return this.#wait(random, FAILOVERS.faultInTurn)
     if (length === 'short') return this.#wait(random, FAILOVERS.shortFault)
     if (length === 'long') return this.#wait(random, FAILOVERS.longFault)
     const { run } = this.#runner

@@ -1,6 +1,6 @@
 /** What the script of one fault works with. The planner undoes all that a script has injected when the script ends. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import type { FaultKind } from '../../../../protocol/mode-chaos.ts'
+import type { FaultKind, VictimChoice } from '../../../../protocol/mode-chaos.ts'
 import type { Random } from '../../../../protocol/random.ts'
 import type { Run } from '../../../run/run.ts'
 import type { SystemLimits } from './system-limits.ts'
@@ -14,10 +14,15 @@ export interface FaultScope {
   readonly victim: EndpointId
   /** Whether the fault must take its basic form, which for a partition is a minority against a majority. */
   readonly isPlain: boolean
+  /** Set if the user has chosen the victims. */
+  readonly victims: VictimChoice | undefined
   /** The processes that no fault of this episode may stop. */
   readonly spared: Set<EndpointId>
-  /** Executes a command, and resolves to whether it succeeded. Once chaos is stopping, it does nothing. */
-  inject(command: string, undo?: string): Promise<boolean>
+  /**
+   * Executes a command, and resolves to whether it succeeded. Once chaos is stopping, it does nothing. A command that only prepares the
+   * fault names its own kind in `countsAs`.
+   */
+  inject(command: string, undo?: string, countsAs?: FaultKind): Promise<boolean>
   /** Waits for a random time between these multiples of `limits.failoverMs`. */
   wait(failovers: Range): Promise<void>
   /** Waits for as long as the planner wants this fault to last. */

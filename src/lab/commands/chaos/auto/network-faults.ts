@@ -49,7 +49,10 @@ export function separate(scope: FaultScope, minority: readonly EndpointId[]): Pr
 export async function partition(scope: FaultScope): Promise<void> {
   const { run, random, victim } = scope
   const peers = random.shuffle(peersOf(run, victim))
-  if (peers.length >= 2 && !scope.isPlain && random.chance(CHANCE.sidesOverlap)) {
+  if (scope.victims === 'each') {
+    // The clients reach both sides. Each keeps to its node, so the victim gets requests wherever they are.
+    await block(scope, 'partition', sidesOf([victim], '|', otherServers(scope)))
+  } else if (peers.length >= 2 && !scope.isPlain && random.chance(CHANCE.sidesOverlap)) {
     const { cuts } = (peers.length >= 3 && random.chance(CHANCE.ring) ? ring : bridge)([victim, ...peers])
     const links = cuts.flatMap(([from, to]) => [
       { from, to },

@@ -1,14 +1,16 @@
 /** The scripts of the faults of processes, clocks and disks. */
 import { compareIds, isNode } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
+import { quote } from '../../../../util/quoted-text.ts'
 import { liveProcesses, peersOf } from './cluster-roles.ts'
 import type { FaultScope } from './fault-scope.ts'
 import { separate } from './network-faults.ts'
 import { AMOUNT, CHANCE, FAILOVERS } from './tuning.ts'
 
 /** Returns the victim, alone or with a minority, a majority or all of its group, or with every process. */
-function drawVictims({ run, random, victim }: FaultScope, shareAlone: number): readonly EndpointId[] {
-  if (random.chance(shareAlone)) return [victim]
+function drawVictims({ run, random, victim, victims }: FaultScope, shareAlone: number): readonly EndpointId[] {
+  if (victims === 'all') return liveProcesses(run)
+  if (victims === 'each' || random.chance(shareAlone)) return [victim]
   const group = [victim, ...random.shuffle(peersOf(run, victim))]
   const half = Math.floor(group.length / 2)
   return random.pick([group.slice(0, Math.max(1, half)), group.slice(0, half + 1), group, group, liveProcesses(run)])
@@ -46,6 +48,16 @@ export async function wipe(scope: FaultScope): Promise<void> {
   const isFirst = !run.history.recorder.faults().some(({ kind }) => kind === 'wipe')
   const isWhole = run.views().every(({ state }) => state === 'live')
   if (isFirst && isWhole && isNode(victim)) await stop(scope, 'wipe', [victim])
+}
+
+/** Only one node of a cluster is ever damaged, since the lab cannot tell when its data are repaired. */
+export async function damage({ run, random, victim, limits, inject }: FaultScope): Promise<void> {
+  const node = run.cluster.ids.find((id) => run.damaged.has(id)) ?? victim
+  if (!isNode(node) || !liveProcesses(run).includes(node)) return
+  const { damagedFiles } = limits.profile
+  const file = damagedFiles === undefined ? '' : ` file=${quote(damagedFiles)}`
+  const change = random.chance(CHANCE.damageFlips) ? 'flip' : 'truncate'
+  if (await inject(`kill ${node}`, `restart ${node}`, 'kill')) await inject(`disk ${node} ${change}${file}`)
 }
 
 export async function slowDisks(scope: FaultScope): Promise<void> {

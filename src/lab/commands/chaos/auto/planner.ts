@@ -1,13 +1,13 @@
 /** The planner of `chaos start faults=auto`. It alternates episodes of faults with calm periods. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { type AutoFaultOptions, FAULT_KINDS, type FaultKind } from '../../../../protocol/mode-chaos.ts'
+import type { AutoFaultOptions, FaultKind, VictimChoice } from '../../../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../../../protocol/random.ts'
 import type { Run } from '../../../run/run.ts'
 import type { ChaosRunner } from '../chaos-runner.ts'
 import { COMMON_MOMENTS, leadersOf, waitUntil } from './cluster-roles.ts'
 import { Episode, type EpisodePlan } from './episode.ts'
 import { drawSwarm, isBackground, SWARM } from './swarm.ts'
-import { type SystemLimits, systemLimitsOf } from './system-limits.ts'
+import { limitedTo, type SystemLimits, systemLimitsOf } from './system-limits.ts'
 import { AMOUNT, CHANCE, FAILOVERS } from './tuning.ts'
 
 /** The kinds that take effect at once, and so can hit a moment. */
@@ -24,9 +24,15 @@ interface Turn {
   readonly isPlain: boolean
   /** The background kinds that are not left to chance. */
   readonly alongside: readonly FaultKind[]
+  readonly victims?: VictimChoice | undefined
 }
 
-export async function injectAutoFaults(runner: ChaosRunner, seed: string, options: AutoFaultOptions): Promise<void> {
+export interface PlannerOptions extends AutoFaultOptions {
+  /** Set if power cuts do not work on this computer. Crashes then take their turns. */
+  readonly whyNoPowerCut: string | null
+}
+
+export async function injectAutoFaults(runner: ChaosRunner, seed: string, options: PlannerOptions): Promise<void> {
   const { run, stopping } = runner
   const firstSwarm = Math.abs(run.options.seed) + run.chaosStarts - 1
   for (let count = 0; !stopping.aborted; count++) {
@@ -34,32 +40,39 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string, option
     const random = seededRandom(`${seed}/${count}`)
     await calm(runner, random)
     if (stopping.aborted) return
-    if (count === 0) run.events.emit('chaos', undefined, { excluded: limitsOf(run).excluded })
-    const limits = narrowed(limitsOf(run), options)
+    const ofSystem = limitsOf(run, options)
+    if (count === 0) announce(run, ofSystem, options)
+    const limits = options.kinds === undefined ? ofSystem : limitedTo(ofSystem, namedKinds(options))
     const alongside = allowedOf(options.alongside ?? [], limits)
     const turn: Turn =
       options.kinds === undefined
         ? drawnTurn(drawSwarm(limits, firstSwarm + Math.floor(count / SWARM.episodes)), count, alongside)
-        : listedTurn(allowedOf(options.kinds, limits), count, alongside)
+        : { ...listedTurn(allowedOf(options.kinds, limits), count, alongside), victims: options.victims }
     // A `set` or a change of members may have ruled out every listed main kind.
     if (options.kinds !== undefined && turn.swarm.every(isBackground)) continue
     const beganMs = run.clock.nowMs()
-    await new Episode(runner, limits, { seed: `${seed}/${count}`, ...planEpisode(run, limits, turn, random) }).play()
+    const swarm = turn.swarm.map((kind) => (kind === 'powercut' && options.whyNoPowerCut !== null ? 'kill' : kind))
+    await new Episode(runner, limits, { seed: `${seed}/${count}`, ...planEpisode(run, limits, { ...turn, swarm }, random) }).play()
     // Two episodes in close succession would act as one fault that is too long.
     if (limits.profile.longestFaultMs !== undefined) await run.clock.delay(run.clock.nowMs() - beganMs, stopping)
   }
 }
 
 /** `set` and `join` change what the system survives, so each episode asks again. */
-function limitsOf({ mode, settings, cluster }: Run): SystemLimits {
-  return systemLimitsOf(mode, settings, cluster.ids.length)
+function limitsOf({ mode, settings, cluster }: Run, options: AutoFaultOptions = {}): SystemLimits {
+  return systemLimitsOf(mode, settings, cluster.ids.length, namedKinds(options))
 }
 
-/** Excludes the kinds that `kinds=` leaves out, since the script of one fault may add another. */
-function narrowed(limits: SystemLimits, { kinds, alongside = [] }: AutoFaultOptions): SystemLimits {
-  if (kinds === undefined) return limits
-  const unlisted = FAULT_KINDS.filter((kind) => !kinds.includes(kind) && !alongside.includes(kind))
-  return { ...limits, excluded: { ...Object.fromEntries(unlisted.map((kind) => [kind, 'kinds= leaves it out'])), ...limits.excluded } }
+function namedKinds({ kinds = [], alongside = [] }: AutoFaultOptions): FaultKind[] {
+  return [...kinds, ...alongside]
+}
+
+/** Records which kinds cannot strike, for the summary of the run. */
+function announce({ events }: Run, { excluded, onRequest }: SystemLimits, { whyNoPowerCut }: PlannerOptions): void {
+  events.emit('chaos', undefined, {
+    excluded: whyNoPowerCut === null ? excluded : { ...excluded, powercut: whyNoPowerCut },
+    ...(onRequest.length > 0 && { onRequest }),
+  })
 }
 
 function allowedOf(kinds: readonly FaultKind[], { excluded }: SystemLimits): FaultKind[] {
@@ -80,7 +93,7 @@ function listedTurn(swarm: readonly FaultKind[], index: number, alongside: reado
 
 /** The main kinds take turns. */
 function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random): Omit<EpisodePlan, 'seed'> {
-  const { swarm, index, isPlain, alongside } = turn
+  const { swarm, index, isPlain, alongside, victims } = turn
   const mainKinds = swarm.filter((kind) => !isBackground(kind))
   const main = mainKinds[index % mainKinds.length] ?? 'delay'
   const instantKinds = swarm.filter((kind) => INSTANT_KINDS.includes(kind))
@@ -88,24 +101,31 @@ function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random)
   const isAlone = isPlain || main === 'promote' || (main === 'maintenance' && run.mode.driver !== undefined)
   // A power cut loses only what is not synced yet, which is little unless the disks are slow.
   const needed: FaultKind[] = main === 'powercut' && limits.excluded.disk === undefined ? ['disk'] : []
+  const hasFollowUps = !isAlone && victims === undefined
   const background = new Set([...alongside, ...needed, ...swarm.filter((kind) => isBackground(kind) && random.chance(CHANCE.background))])
   const followUps =
     instantKinds.length === 0 ? [] : Array.from({ length: random.between(...AMOUNT.followUps) }, () => random.pick(instantKinds))
   return {
     main,
+    victims,
     isPlain,
     length: isPlain ? 'failover' : drawLength(limits, random),
     background: isAlone ? [] : [...background],
     tail: main === 'wipe' && alongside.length > 0 ? FAILOVERS.afterAccompaniedWipe : FAILOVERS.afterMainFault,
-    followUps: isAlone ? [] : followUps,
+    followUps: hasFollowUps ? followUps : [],
     moments: [...COMMON_MOMENTS, ...(limits.profile.moments ?? [])].filter(() => random.chance(CHANCE.watchesMoment)),
-    victim: drawVictim(run, isPlain ? 1 : CHANCE.victimLeads, random),
+    victim: victims === 'each' ? nodeInTurn(run, index) : drawVictim(run, isPlain ? 1 : CHANCE.victimLeads, random),
   }
 }
 
 function drawLength({ knowsTimeouts }: SystemLimits, random: Random): EpisodePlan['length'] {
   if (random.chance(knowsTimeouts ? CHANCE.longWithStatedTimeouts : CHANCE.longWithGuessedTimeouts)) return 'long'
   return random.chance(CHANCE.short) ? 'short' : 'failover'
+}
+
+/** The seed chooses the first node, since a series may be too short for all of them. */
+function nodeInTurn({ cluster: { ids }, options }: Run, index: number): EndpointId {
+  return ids[(Math.abs(options.seed) + index) % ids.length] ?? ''
 }
 
 function drawVictim(run: Run, leaderShare: number, random: Random): EndpointId {

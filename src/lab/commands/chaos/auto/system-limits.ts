@@ -6,32 +6,51 @@ import { faultRefusal } from '../../../language/commands/refused-faults.ts'
 /** A shorter fault leaves the clients too few requests to show its effect. */
 const MIN_FAILOVER_MS = 1000
 const ASSUMED_FAILOVER_MS = 1500
+const MIN_NODES_FOR_DAMAGE = 3
 
 export interface SystemLimits {
   readonly profile: ChaosProfile
   /** The kinds of fault that must not be used, each with the reason. */
   readonly excluded: Readonly<Partial<Record<FaultKind, string>>>
+  /** Those of the excluded kinds that the user may ask for. */
+  readonly onRequest: readonly FaultKind[]
   /** About how long the system takes to notice a failure and work around it. */
   readonly failoverMs: number
   /** False if the mode states no timeout, so that `failoverMs` is a guess. */
   readonly knowsTimeouts: boolean
 }
 
-export function systemLimitsOf(mode: Mode, settings: Settings, nodes: number): SystemLimits {
+/** `requested` are the kinds that the user has named. */
+export function systemLimitsOf(mode: Mode, settings: Settings, nodes: number, requested: readonly FaultKind[] = []): SystemLimits {
   const profile = mode.chaos?.(settings, nodes) ?? {}
   const processes = nodes + (mode.topology?.helpers?.(settings).length ?? 0)
-  const reasons = FAULT_KINDS.map((kind) => [kind, whyExcluded(kind, mode, profile, processes)] as const)
+  const whyImpossible = (kind: FaultKind): string | undefined => whyExcluded(kind, mode, profile, { nodes, processes })
+  const isUnasked = (kind: FaultKind): boolean => profile.onRequest?.[kind] !== undefined && !requested.includes(kind)
+  const onRequest = FAULT_KINDS.filter((kind) => whyImpossible(kind) === undefined && isUnasked(kind))
+  const reasons = FAULT_KINDS.map((kind) => [kind, onRequest.includes(kind) ? profile.onRequest?.[kind] : whyImpossible(kind)] as const)
   const timeouts = (mode.health.timeouts?.(settings) ?? []).map(({ ms }) => ms).filter(Number.isFinite)
   const statedMs = (mode.health.failureTimeoutMs?.(settings) ?? 0) + Math.max(0, ...timeouts)
   return {
     profile,
     excluded: Object.fromEntries(reasons.filter(([, why]) => why !== undefined)),
+    onRequest,
     failoverMs: statedMs === 0 ? ASSUMED_FAILOVER_MS : Math.max(MIN_FAILOVER_MS, statedMs),
     knowsTimeouts: statedMs > 0,
   }
 }
 
-function whyExcluded(kind: FaultKind, mode: Mode, profile: ChaosProfile, processes: number): string | undefined {
+/** Also excludes the kinds that are not listed, since the script of one fault may add another. */
+export function limitedTo(limits: SystemLimits, listed: readonly FaultKind[]): SystemLimits {
+  const unlisted = FAULT_KINDS.filter((kind) => !listed.includes(kind))
+  return { ...limits, excluded: { ...Object.fromEntries(unlisted.map((kind) => [kind, 'kinds= leaves it out'])), ...limits.excluded } }
+}
+
+function whyExcluded(
+  kind: FaultKind,
+  mode: Mode,
+  profile: ChaosProfile,
+  { nodes, processes }: { readonly nodes: number; readonly processes: number },
+): string | undefined {
   const unless = (isPossible: boolean, why: string): string | undefined => (isPossible ? undefined : why)
   const words = kind === 'disk' ? ['disk', 'disk slow'] : [kind]
   const stated = words.map((word) => faultRefusal(mode, word)).find((why) => why !== undefined) ?? profile.excluded?.[kind]
@@ -52,6 +71,9 @@ function whyExcluded(kind: FaultKind, mode: Mode, profile: ChaosProfile, process
       return unless(profile.manualFailover !== undefined && processes > 1, 'the system has no manual failover')
     case 'lie':
       return unless(mode.faults?.lies !== undefined && (profile.liars ?? 0) > 0, 'the system does not promise to survive a lying node')
+    case 'damage':
+      if (mode.faults?.transport !== 'tcp') return 'chaos damages only the files of real servers'
+      return unless(nodes >= MIN_NODES_FOR_DAMAGE, 'one node is no minority of this cluster')
     default:
       return undefined
   }

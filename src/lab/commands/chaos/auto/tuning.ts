@@ -43,6 +43,8 @@ export const CHANCE = {
   powerCutOfOne: 0.15,
   /** A power cut leaves a partly written record, which recovery must discard. */
   tornWrite: 0.3,
+  /** Damage flips a bit, which a checksum must find. Otherwise it cuts off the end of a file, which none can. */
+  damageFlips: 0.6,
   /** A paused process wakes up cut off, so that no message tells it what has changed. */
   wakesCutOff: 0.5,
   /** A clock drifts, and does not jump, if the mode tolerates drift. */
@@ -70,6 +72,8 @@ export const FAILOVERS = {
   shortFault: [0.05, 0.5],
   /** Outlasts the stated timeouts, where no successor can be awaited. */
   usualFault: [1, 1.8],
+  /** Lets the others elect a leader and take writes, in case the victim led. Longer faults would leave too little time for the turns. */
+  faultInTurn: [1.5, 2],
   /** Outlasts timeouts that the mode does not state. */
   longFault: [4, 7],
   /** The clients must find the successor, and write there, before the old leader's answers are wrong. */

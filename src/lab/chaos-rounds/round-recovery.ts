@@ -1,0 +1,48 @@
+/** What a round of `splitbrain chaos` demands of the system after its faults. */
+import type { Mode } from '../../protocol/mode.ts'
+import { isOwnOperation } from '../../protocol/mode-commands.ts'
+import { LAB_PREFIX, modeSubjectOf } from '../language/parser/expectation-parser.ts'
+import type { Round } from './round.ts'
+
+export const RECOVERY_SECONDS = 30
+/** So many successes of clients that never give up show that no kind of request is left without an answer. */
+const MIN_ANSWERED = 50
+const MAX_TIMEOUT = '10m'
+
+/** The final check `termination` only probes with reads, so the round also demands that the load is served again. */
+export function recoveryCommands({ mode, limits, seconds: faultSeconds }: Round): string[] {
+  const { answers = 'all' } = limits.profile
+  const seconds = Math.max(RECOVERY_SECONDS, faultSeconds)
+  if (!mustRecover(mode)) return []
+  if (!hasOwnRequests(mode)) return [`expect ${labSubject(mode, 'recovered')} within ${seconds}s`]
+  const acked = labSubject(mode, 'acked')
+  // A failure of a mode's own operation may be an answer, so only successes are counted.
+  const someSucceed = ['mark', `expect ${acked} >= 10 within ${seconds}s`]
+  if (answers === 'some') return someSucceed
+  const unstated =
+    '# no verdict if this fails: some requests get no answer. Say whether they must, with recovers.mustAnswer or recovers.mayWait'
+  return [
+    ...someSucceed,
+    'load stop',
+    '# These clients never give up, so a kind of request that gets no answer soon blocks them all.',
+    `load start clients=3 rate=60/s timeout=${MAX_TIMEOUT}`,
+    'mark',
+    ...(answers === 'unstated' ? [unstated] : []),
+    `expect ${acked} >= ${MIN_ANSWERED} within ${2 * seconds}s`,
+  ]
+}
+
+/** Returns the name by which a lab reads its own subject in this mode. */
+export function labSubject(mode: Mode, name: string): string {
+  return modeSubjectOf(mode, name, false) === undefined ? name : `${LAB_PREFIX}${name}`
+}
+
+export function mustRecover(mode: Mode): boolean {
+  return (mode.health.excuseOutage?.(false) ?? null) === null
+}
+
+/** Whether the load sends operations that the mode defines, whose failures may be answers. */
+export function hasOwnRequests(mode: Mode): boolean {
+  const used = Object.entries(mode.load?.mix ?? {}).filter(([, weight]) => weight > 0)
+  return mode.load?.hasOwnWorkload === true || used.some(([f]) => isOwnOperation(mode, f))
+}

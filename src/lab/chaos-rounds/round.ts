@@ -1,0 +1,82 @@
+/** What the parts of a round of `splitbrain chaos` are written from. */
+import type { Mode, Settings } from '../../protocol/mode.ts'
+import type { FaultKind, RoundChoices } from '../../protocol/mode-chaos.ts'
+import type { Random } from '../../protocol/random.ts'
+import { isBackground } from '../commands/chaos/auto/swarm.ts'
+import { limitedTo, type SystemLimits, systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
+import type { SettingChange } from '../language/command-ast.ts'
+import { UsageError } from '../usage-error.ts'
+
+const FAULT_SECONDS = 20
+/** A system with long timeouts gets a longer round, which has room for this many failovers. */
+const MIN_FAILOVERS = 6
+
+export interface RoundSpec {
+  readonly mode: Mode
+  /** The user's settings, which every round keeps. */
+  readonly settings: readonly SettingChange[]
+  /** The checks beside those that the mode promises. */
+  readonly checks: readonly string[]
+  readonly seed: number
+  /** The user's choices, which replace those of the system. */
+  readonly choices?: RoundChoices
+  /** The kinds of fault that the user asks for, of those that the system gets only on request. */
+  readonly survives?: readonly FaultKind[]
+}
+
+export interface Round {
+  readonly mode: Mode
+  readonly nodes: number
+  readonly seed: number
+  readonly random: Random
+  readonly choices: RoundChoices
+  /** Excludes the kinds that `choices` leaves out. */
+  readonly limits: SystemLimits
+  /** Whether the round has kinds that a plain `faults=auto` would not use. */
+  readonly hasRequestedKinds: boolean
+  /** How long the faults of the first part last. */
+  readonly seconds: number
+}
+
+interface ClusterSetup {
+  readonly mode: Mode
+  readonly settings: Settings
+  readonly nodes: number
+}
+
+/** Throws UsageError if a choice does not fit the system. */
+export function roundOf(
+  { seed, survives = [], choices: given }: RoundSpec,
+  { mode, settings, nodes }: ClusterSetup,
+  random: Random,
+): Round {
+  const choices = { ...mode.chaos?.(settings, nodes).choices, ...given }
+  const { faults, lengthMs } = choices
+  const requested = [...survives, ...(faults ?? [])]
+  const ofSystem = systemLimitsOf(mode, settings, nodes, requested)
+  const unfit = requested.find((kind) => ofSystem.excluded[kind] !== undefined)
+  if (unfit !== undefined) throw new UsageError(`chaos cannot use the kind "${unfit}" here: ${ofSystem.excluded[unfit]}`)
+  if (faults?.every(isBackground)) throw new UsageError(`the faults ${faults.join(', ')} only accompany another. Add one, such as kill`)
+  if (choices.keys !== undefined && mode.load?.hasOwnWorkload === true)
+    throw new UsageError(`the number of keys cannot be chosen: the workload of ${mode.name} chooses the requests`)
+  const usualSeconds = Math.max(FAULT_SECONDS, Math.ceil((MIN_FAILOVERS * ofSystem.failoverMs) / 1000))
+  return {
+    mode,
+    nodes,
+    seed,
+    random,
+    choices: faults === undefined ? choices : { ...choices, faults: [...new Set([...faults, ...survives])] },
+    limits: faults === undefined ? ofSystem : limitedTo(ofSystem, requested),
+    hasRequestedKinds: survives.length > 0,
+    seconds: lengthMs === undefined ? usualSeconds : Math.ceil(lengthMs / 1000),
+  }
+}
+
+export function allows({ limits }: Round, kind: FaultKind): boolean {
+  return limits.excluded[kind] === undefined
+}
+
+/** Whether the nodes are other people's programs, for which rounds are the only test. */
+export function hasExternalNodes({ mode }: Round): boolean {
+  return mode.driver !== undefined
+}

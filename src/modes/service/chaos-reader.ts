@@ -1,0 +1,49 @@
+/** Reads the keys `survives` and `chaos` of a service file: which further faults the system gets, and how its rounds are shaped. */
+import { FAULT_KINDS, type FaultKind, ROUND_LIMITS, type RoundChoices } from '../../protocol/mode-chaos.ts'
+import { formatDuration, parseDuration, parseOpsRate } from '../../util/units.ts'
+import type { Field } from '../../util/yaml-reader.ts'
+import { OPTIONAL_FAULTS, type ServiceChaos } from './service-spec.ts'
+import { optionalKeys, readInteger, readWords } from './value-reader.ts'
+
+const CHAOS_KEYS = ['faults', 'rate', 'clients', 'keys', 'length', 'damaged-files']
+
+export function readSurvives(field: Field): FaultKind[] {
+  return readWords(field, OPTIONAL_FAULTS) as FaultKind[]
+}
+
+export function readChaos(field: Field): ServiceChaos {
+  const optional = optionalKeys(field.map('keys such as { faults: [partition, kill], rate: 500/s }', CHAOS_KEYS))
+  const choices: RoundChoices = {
+    faults: optional('faults', readFaults) ?? undefined,
+    rate: optional('rate', readRate) ?? undefined,
+    clients: optional('clients', (count) => readInteger(count, 1, ROUND_LIMITS.maxClients)) ?? undefined,
+    keys: optional('keys', (count) => readInteger(count, 1, ROUND_LIMITS.maxKeys)) ?? undefined,
+    lengthMs: optional('length', readLength) ?? undefined,
+  }
+  return { choices, damagedFiles: optional('damaged-files', readPattern) ?? undefined }
+}
+
+function readFaults(field: Field): FaultKind[] {
+  const kinds = readWords(field, FAULT_KINDS) as FaultKind[]
+  return kinds.length > 0 ? kinds : field.fail(`${field.label} needs a kind of fault, such as partition`)
+}
+
+function readRate(field: Field): number {
+  const expected = `a rate of at least ${ROUND_LIMITS.minRate}/s, or max`
+  const rate = parseOpsRate(field.text(expected).toLowerCase())
+  return rate !== null && (rate === 0 || rate >= ROUND_LIMITS.minRate) ? rate : field.fail(`${field.label} takes ${expected}`)
+}
+
+function readLength(field: Field): number {
+  const { minLengthMs, maxLengthMs } = ROUND_LIMITS
+  const expected = `a duration from ${formatDuration(minLengthMs)} to ${formatDuration(maxLengthMs)}`
+  const ms = parseDuration(field.text(expected)) ?? 0
+  return ms >= minLengthMs && ms <= maxLengthMs ? ms : field.fail(`${field.label} takes ${expected}`)
+}
+
+function readPattern(field: Field): string {
+  const expected = 'a pattern of files in the data folder, such as "*.wal"'
+  const pattern = field.text(expected)
+  const isInside = pattern !== '' && !pattern.startsWith('/') && !pattern.split('/').includes('..')
+  return isInside ? pattern : field.fail(`${field.label} takes ${expected}`)
+}
