@@ -25,15 +25,18 @@ export class Connection {
   }
 
   /** Publishes a message and resolves to the reply, parsed as JSON. One request at a time. */
-  request(subject, body, timeoutMs) {
+  request(subject, body, timeoutMs, headers) {
+    return this.requestText(subject, body, timeoutMs, headers).then(JSON.parse)
+  }
+
+  /** Like `request`, but resolves to the reply as it is. If that has headers, an empty line separates them from its body. */
+  requestText(subject, body, timeoutMs, headers = {}) {
     const replyTo = `${this.#inbox}.${++this.#requests}`
     const timer = setTimeout(() => this.close(new Error('no answer in time')), timeoutMs)
     return new Promise((resolve, reject) => {
       this.#pending = { replyTo, resolve, reject }
-      this.#socket.write(`PUB ${subject} ${replyTo} ${Buffer.byteLength(body)}\r\n${body}\r\n`)
-    })
-      .then(JSON.parse)
-      .finally(() => clearTimeout(timer))
+      this.#socket.write(publication(subject, replyTo, body, headers))
+    }).finally(() => clearTimeout(timer))
   }
 
   close(error = new Error('closed')) {
@@ -57,4 +60,11 @@ export class Connection {
       else this.#pending?.resolve(body)
     }
   }
+}
+
+function publication(subject, replyTo, body, headers) {
+  const fields = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
+  if (fields.length === 0) return `PUB ${subject} ${replyTo} ${Buffer.byteLength(body)}\r\n${body}\r\n`
+  const head = `NATS/1.0\r\n${fields.join('')}\r\n`
+  return `HPUB ${subject} ${replyTo} ${Buffer.byteLength(head)} ${Buffer.byteLength(head + body)}\r\n${head}${body}\r\n`
 }

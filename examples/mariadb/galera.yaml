@@ -1,0 +1,55 @@
+# MariaDB Galera Cluster on three nodes. Run it with: splitbrain chaos --mode ./galera.yaml
+# With --set flush=0, a commit does not wait for InnoDB's log, so a crash of all nodes loses acknowledged commits.
+# Galera's own ports, and rsync during a state transfer, ask for no password. Other users of this computer can reach them while the lab runs.
+name: galera
+nodes: 3
+ports: { client: 13306, group: 14567, ist: 14568 }
+members: "{front}:{port.group}"
+settings: { flush: [1, 0] }
+
+# The password is in files, because every user of this computer can read a command line.
+files:
+  my.cnf: |
+    [client]
+    host={real}
+    port={port.client}
+    user=lab
+    password={password}
+
+    [mariadbd]
+    datadir={dir}/data
+    socket=s
+    bind-address={real}
+    port={port.client}
+    skip-name-resolve
+    innodb-buffer-pool-size=32M
+    innodb-log-file-size=8M
+    innodb-autoinc-lock-mode=2
+    innodb-flush-log-at-trx-commit={setting.flush}
+    loose-innodb-snapshot-isolation=ON
+    binlog-format=ROW
+    wsrep-on=ON
+    wsrep-provider=/usr/lib/galera/libgalera_smm.so
+    wsrep-cluster-address=gcomm://{members}
+    wsrep-node-name={name}
+    wsrep-node-address={front}:{port.group}
+    wsrep-sync-wait=7
+    # rsync listens on the address that it advertises, so a transfer of the whole state cannot pass the relay.
+    wsrep-sst-receive-address={real}:1444{index}
+    wsrep-provider-options="gmcast.listen_addr=tcp://{real}:{port.group};ist.recv_addr={front}:{port.ist};ist.recv_bind={real}:{port.ist};gcache.size=32M;pc.wait_prim_timeout=PT300S"
+  schema.sql: |
+    FLUSH PRIVILEGES;
+    CREATE DATABASE lab;
+    CREATE TABLE lab.kv (k VARBINARY(255) PRIMARY KEY, v BLOB);
+    CREATE TABLE lab.lists (k INT PRIMARY KEY, v BLOB);
+    CREATE USER lab IDENTIFIED BY '{password}';
+    GRANT ALL ON lab.* TO lab;
+init: [sh, ./node.sh, init, "{dir}", "{index}"]
+start: [sh, ./node.sh, start, "{dir}", "{index}"]
+version: [mariadbd, --version]
+
+ready: { run: [mariadb, "--defaults-file={dir}/my.cnf", -e, "SET wsrep_sync_wait = 0; SELECT 1 FROM lab.kv LIMIT 1"], within: 90s }
+
+client: [node, ./client.mjs]
+operations: [get, put, txn]
+check: [nothing-lost, snapshot-isolation]
