@@ -1,5 +1,5 @@
 /** Shrinks a failure of a user's own server through the built command, and reads what a maintainer would get. */
-import { cpSync, existsSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import MarkdownIt from 'markdown-it'
 import { describe, expect, test } from 'vitest'
@@ -7,11 +7,13 @@ import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 400_000 }
 const LAB = '---\nmode: ./service.yaml\n---\n~~~lab\n> put city "<b>Oslo" timeout=30s\n> restart n1\n~~~\n'
+const COMMENTED = '# was hush-above\ncheck: # hush-key\n  - linearizable # hush-item\n  - nothing-lost\n\n# env: { OLD: hush-below }\n'
 const run = (dir, line) => runBuilt(line.split(' '), '', dir)
 
 async function failedRun() {
   const dir = freshFolder()
   cpSync(join(ROOT, 'test/fixtures/forgetful'), dir, { recursive: true })
+  appendFileSync(join(dir, 'service.yaml'), COMMENTED)
   writeFileSync(join(dir, 'lab.md'), LAB)
   expect((await run(dir, 'run lab.md')).code).toBe(1)
   return { dir, folder: realpathSync(join(dir, '.splitbrain/latest')) }

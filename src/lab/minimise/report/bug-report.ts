@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { parseDocument, visit } from 'yaml'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
 import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
@@ -16,7 +17,7 @@ import { printCommand } from '../../language/command-parts.ts'
 import { type Recording, readLines } from '../recording/recording.ts'
 import type { FailedReplay } from '../replayer.ts'
 import type { TriedLab } from '../trials.ts'
-import { logExcerpts, type Period } from './log-excerpts.ts'
+import { type LogExcerpt, logExcerpts, type Period } from './log-excerpts.ts'
 import { runFlagsOf, trialRows } from './trial-phrases.ts'
 
 /** The time before the first fault or operation that matters, and after the last, from which logs are quoted. */
@@ -36,55 +37,95 @@ export interface BugReportInput {
   readonly inherited: Variables
 }
 
+type Mask = (text: string) => string
+
 /** Call it while the folder of the lab's example still exists. */
 export async function bugReport(input: BugReportInput): Promise<string> {
-  const { recording, lab, labText } = input
-  const { result, violation } = lab.example
+  const { recording, lab } = input
+  const { result } = lab.example
   const folder = result.folder ?? ''
+  const mask = maskerOf(input, folder)
   const events = await readLines<LabEvent>(join(folder, 'events.jsonl'), ({ type }) => type === 'started' || TOLD_EVENTS.includes(type))
   const period = periodOf(lab.example, events)
-  const mask = maskerOf(input, folder)
-  const block = (lines: readonly string[], language = 'text'): string => codeBlock(mask(lines.join('\n')), language)
-  const excerpt = (text: string, maxLines: number): string =>
-    codeBlock(shortened(mask(text).trimEnd().split('\n'), maxLines).join('\n'), 'text')
-  const logs = await logExcerpts(folder, period)
-  const linesOfLog = Math.max(MIN_LINES_OF_LOG, Math.floor(MAX_LOG_LINES / logs.length))
-  const verdict = result.checks.find(({ name }) => name === violation.check)
-  const errors = (result.clientErrors ?? []).map(({ count, text }) => `${count} × ${text}`)
-  const service = serviceFileOf(recording)
-  const told = toldEvents(events, period)
-  const sections = [
-    '# A failure that Splitbrain found',
-    block([
-      `${violation.check}: ${violation.why}`,
-      ...(verdict?.responsible === undefined ? [] : [`Cause: ${verdict.responsible.effect}`]),
-    ]),
-    'Splitbrain is a test tool. It starts a cluster, sends it requests, injects faults, and checks the answers. Its `kill` is a SIGKILL.',
+  const paragraphs = [
+    ...introduction(lab.example, mask),
     '## System',
-    block(systemLines(recording, lab, result.serverVersion)),
+    block(systemLines(recording, lab, result.serverVersion), mask),
+    ...repeatSection(input, mask),
+    ...trialsSection(lab),
+    ...proofSection(lab.example, mask),
+    ...errorsSection(lab.example, mask),
+    ...eventsSection(toldEvents(events, period), mask),
+    ...logSections(await logExcerpts(folder, period), mask),
+  ]
+  return `${paragraphs.join('\n\n')}\n`
+}
+
+function introduction(example: FailedReplay, mask: Mask): string[] {
+  const { check, why } = example.violation
+  const responsible = verdictOf(example)?.responsible
+  const cause = responsible === undefined ? [] : [`Cause: ${responsible.effect}`]
+  return [
+    '# A failure that Splitbrain found',
+    block([`${check}: ${why}`, ...cause], mask),
+    'Splitbrain is a test tool. It starts a cluster, sends it requests, injects faults, and checks the answers. Its `kill` is a SIGKILL.',
+  ]
+}
+
+function repeatSection({ recording, lab, labText }: BugReportInput, mask: Mask): string[] {
+  const ofLab = [
     '## How to repeat it',
     `Save this lab as \`minimal.md\` in the project's folder, and run \`splitbrain run minimal.md${runFlagsOf(lab)}\`. A \`*\` accepts any answer; the checks at the end decide.`,
-    block([labText.trimEnd()], 'markdown'),
-    ...(service === undefined
-      ? []
-      : ['The lab names this service file, which says how the server is started:', block([service.trimEnd()], 'yaml')]),
-    '## How often it fails',
-    trialRows(lab)
-      .map(([name, text]) => `- ${name}: ${text}`)
-      .join('\n'),
-    `What follows is from one ${result.simulated === undefined ? 'run on real processes' : 'simulated run'} of this lab.`,
-    ...(verdict === undefined || verdict.witness.length === 0
-      ? []
-      : ['## The operations that prove it', block(formatVerdict(verdict).slice(1))]),
-    ...(errors.length === 0 ? [] : ["## The clients' errors", block(errors)]),
-    ...(told === '' ? [] : ['## Events around the violation', excerpt(told, MAX_EVENT_LINES)]),
-    ...logs.flatMap(({ id, text }) => [`## Log of ${id}`, excerpt(text, linesOfLog)]),
+    block([labText.trimEnd()], mask, 'markdown'),
   ]
-  return `${sections.join('\n\n')}\n`
+  const service = serviceFileOf(recording)
+  if (service === undefined) return ofLab
+  return [...ofLab, 'The lab names this service file, which says how the server is started:', block([service.trimEnd()], mask, 'yaml')]
+}
+
+function trialsSection(lab: TriedLab): string[] {
+  const rows = trialRows(lab).map(([name, text]) => `- ${name}: ${text}`)
+  const run = lab.example.result.simulated === undefined ? 'run on real processes' : 'simulated run'
+  return ['## How often it fails', rows.join('\n'), `What follows is from one ${run} of this lab.`]
+}
+
+function proofSection(example: FailedReplay, mask: Mask): string[] {
+  const verdict = verdictOf(example)
+  if (verdict === undefined || verdict.witness.length === 0) return []
+  return ['## The operations that prove it', block(formatVerdict(verdict).slice(1), mask)]
+}
+
+function errorsSection({ result }: FailedReplay, mask: Mask): string[] {
+  const errors = (result.clientErrors ?? []).map(({ count, text }) => `${count} × ${text}`)
+  return errors.length === 0 ? [] : ["## The clients' errors", block(errors, mask)]
+}
+
+function eventsSection(told: string, mask: Mask): string[] {
+  return told === '' ? [] : ['## Events around the violation', shortenedBlock(told, mask, MAX_EVENT_LINES)]
+}
+
+function logSections(logs: readonly LogExcerpt[], mask: Mask): string[] {
+  const maxLines = Math.max(MIN_LINES_OF_LOG, Math.floor(MAX_LOG_LINES / logs.length))
+  return logs.flatMap(({ id, text }) => [`## Log of ${id}`, shortenedBlock(text, mask, maxLines)])
+}
+
+function verdictOf({ result, violation }: FailedReplay) {
+  return result.checks.find(({ name }) => name === violation.check)
 }
 
 function serviceFileOf({ mode: { driver, source } }: Recording): string | undefined {
-  return driver === 'service' && source !== undefined ? attempt(() => readTextFile(source.path).text) : undefined
+  if (driver !== 'service' || source === undefined) return undefined
+  return attempt(() => withoutComments(readTextFile(source.path).text))
+}
+
+/** Only the values of a service file are searched for credentials, so a password in a comment would have no mask. */
+function withoutComments(yaml: string): string {
+  // The failsafe schema keeps a value such as `007` as it is written.
+  const document = parseDocument(yaml, { schema: 'failsafe' })
+  const noComments = { comment: null, commentBefore: null }
+  Object.assign(document, noComments)
+  visit(document, { Node: (_key, node) => void Object.assign(node, noComments) })
+  return document.toString({ lineWidth: 0 })
 }
 
 function systemLines({ mode, settings }: Recording, { failing }: TriedLab, serverVersion: string | undefined): string[] {
@@ -118,7 +159,7 @@ function toldEvents(events: readonly LabEvent[], { fromNs, toNs }: Period): stri
 }
 
 /** The returned function also hides the local paths, which name the user. */
-function maskerOf({ recording, lab, project, inherited }: BugReportInput, folder: string): (text: string) => string {
+function maskerOf({ recording, lab, project, inherited }: BugReportInput, folder: string): Mask {
   const credentials = new Credentials(inherited, recording)
   for (const { command } of lab.failing.script.steps) credentials.addFromCommand(printCommand(command))
   const password = attempt(() => readFileSync(join(folder, 'password'), 'utf8').trim()) || null
@@ -136,6 +177,15 @@ function maskerOf({ recording, lab, project, inherited }: BugReportInput, folder
 function withoutPath(text: string, path: string, name: string): string {
   const isInName = (at: number): boolean => /\w/.test(text[at] ?? '')
   return text.replaceAll(path, (found, at: number) => (isInName(at - 1) || isInName(at + found.length) ? found : name))
+}
+
+function block(lines: readonly string[], mask: Mask, language = 'text'): string {
+  return codeBlock(mask(lines.join('\n')), language)
+}
+
+function shortenedBlock(text: string, mask: Mask, maxLines: number): string {
+  const lines = mask(text).trimEnd().split('\n')
+  return codeBlock(shortened(lines, maxLines).join('\n'), 'text')
 }
 
 /** Keeps the first and the last lines. Call it after masking, so that no secret is cut. */
