@@ -18,13 +18,16 @@ export interface ExpectedAnswer {
 const MAX_ERROR_LENGTH = 200
 const ROLLBACK_WORDS = /conflict|deadlock|serializ(?:ation|e access)/i
 
-/** Returns the outcome, or a phrase that follows "the client program" and says how the line breaks the protocol. */
-export function parseAnswer(line: string, { id, f, data, needsNewValue }: ExpectedAnswer): Outcome | string {
+/**
+ * Returns the outcome, or a phrase that follows "the client program" and says how the line breaks the protocol.
+ * `quote` shortens the program's own words.
+ */
+export function parseAnswer(line: string, { id, f, data, needsNewValue }: ExpectedAnswer, quote = excerpt): Outcome | string {
   const answer = parseObject(line)
-  if (answer === null) return `printed "${excerpt(line)}", which is not a JSON object. Print logs to standard error`
+  if (answer === null) return `printed "${quote(line)}", which is not a JSON object. Print logs to standard error`
   const { type, error = null } = answer
   if (answer.id !== undefined && answer.id !== id) return `answered request ${id} with another id. Answer each request once`
-  if (type !== 'ok' && type !== 'fail' && type !== 'info') return `answered ${excerpt(line)}, but "type" must be "ok", "fail" or "info"`
+  if (type !== 'ok' && type !== 'fail' && type !== 'info') return `answered ${quote(line)}, but "type" must be "ok", "fail" or "info"`
   const value = textOf(answer.value)
   if (type !== 'ok') {
     const why = error === null ? `the client program answered ${type}` : typeof error === 'string' ? error : JSON.stringify(error)
@@ -39,7 +42,7 @@ export function parseAnswer(line: string, { id, f, data, needsNewValue }: Expect
     if (type === 'fail' && isRollback(f, error)) return { outcome: type, code: 'conflict', why: 'it was rolled back because of a conflict' }
     const refusal = type === 'fail' ? REFUSALS.get(error) : undefined
     if (refusal !== undefined) return { outcome: type, code: String(error), why: refusal }
-    return { outcome: type, code: 'client', why: excerpt(why, MAX_ERROR_LENGTH), ...(error !== null && { errorText: why }) }
+    return { outcome: type, code: 'client', why: quote(why, MAX_ERROR_LENGTH), ...(error !== null && { errorText: why }) }
   }
   const coordination = parseCoordinationAnswer(f, answer, data)
   if (coordination !== null) return coordination

@@ -24,6 +24,8 @@ export interface ClientProgramOptions extends Pick<ExpectedAnswer, 'needsNewValu
   readonly watchdog: Pick<LauncherContext['watchdog'], 'addGroup' | 'removeGroup'>
   /** Called with the pid once the program runs, and with null once it is stopped. */
   onProcess?(pid: number | null): void
+  /** Masks the secrets in what the program has printed. */
+  mask(text: string): string
   onStderr(text: string): void
   /** Called if the program crashes or breaks the protocol, with a sentence for the user. */
   onProblem(why: string): void
@@ -39,6 +41,8 @@ export class ClientProgram {
   #stderrTail = ''
   #hasExited = false
   #isStopped = false
+  /** Masks before it cuts, since the masker may not recognise a part of a secret. */
+  readonly #quote: typeof excerpt = (text, maxLength) => excerpt(this.#options.mask(text), maxLength)
 
   constructor(options: ClientProgramOptions) {
     this.#options = options
@@ -122,7 +126,9 @@ export class ClientProgram {
   #receive(line: string): void {
     const pending = this.#pending
     const answer =
-      pending === null ? `printed "${excerpt(line)}" without a request. Print logs to standard error` : parseAnswer(line, pending)
+      pending === null
+        ? `printed "${this.#quote(line)}" without a request. Print logs to standard error`
+        : parseAnswer(line, pending, this.#quote)
     if (typeof answer === 'string') this.#fail(answer)
     else {
       this.#pending = null
@@ -144,6 +150,6 @@ export class ClientProgram {
   #errorLine(): string {
     const lines = this.#stderrTail.split('\n').filter((line) => line.trim() !== '')
     const line = lines.findLast((one) => /^\S*(?:error|exception|panic)/i.test(one)) ?? lines.at(-1)
-    return line === undefined ? '' : `: ${excerpt(line.trim(), MAX_ERROR_LINE_LENGTH)}`
+    return line === undefined ? '' : `: ${this.#quote(line.trim(), MAX_ERROR_LINE_LENGTH)}`
   }
 }

@@ -6,6 +6,9 @@ import type { ClientContext, Outcome } from '../../../../../src/drivers/servers/
 
 const SCRIPT = `while read -r line; do case $line in
   *crash*) echo "Error: $(printf %0200d 0) boom" >&2; exit 3;;
+  *cut-error*) printf '{"type":"fail","error":"%0192dhush-0123456789"}\\n' 0;;
+  *cut-line*) printf '%052dhush-0123456789\\n' 0;;
+  *cut-stderr*) printf '%0392dhush-0123456789\\n' 0 >&2; exit 3;;
   *silent*) sleep 600;;
   *chatty*) echo connected;;
   *endless*) tr '\\0' x </dev/zero;;
@@ -18,6 +21,7 @@ const options: ClientPoolOptions = {
   watchdog: { addGroup: (pid) => void groups.add(pid), removeGroup: (pid) => void groups.delete(pid) },
   needsNewValue: true,
   logFile: '/dev/null',
+  mask: (text) => text.replaceAll('hush-0123456789', 'SECRET'),
   onProblem: () => {},
 }
 const pool = new ClientPool(options)
@@ -49,6 +53,10 @@ describe('the client program', () => {
     const before = await programPid()
     expect(await perform(f, key)).toMatchObject({ outcome, why: expect.stringMatching(why) })
     expect(await programPid()).not.toBe(before)
+  })
+
+  it.each(['cut-error', 'cut-line', 'cut-stderr'])('has a secret masked before its text is cut: %s', async (key) => {
+    expect((await perform('put', key)).why).toContain('0SECRET')
   })
 
   it('is replaced when the session closes before it has answered', async () => {
