@@ -83,7 +83,7 @@ function realSettingsOf(folder: string, started: LabEvent): Settings {
   const lost = maskedSettingsOf(started).find((name) => real[name] === undefined)
   if (lost !== undefined)
     throw new UsageError(
-      `${lost} is masked in the record, and the run folder has no ${MASKED_SETTINGS_FILE}. Run the lab again with --minimise`,
+      `${lost} is masked in the record, and its value cannot be read from ${MASKED_SETTINGS_FILE} in the run folder. Run the lab again: a run with a violation writes that file if the folder is writable and the disk has room`,
     )
   return { ...(started.settings as Settings), ...real }
 }
