@@ -1,6 +1,6 @@
 /** Finds the passwords, keys and tokens in what a user has written: settings, service files, commands and environment variables. */
 import { attempt } from '../../util/attempt.ts'
-import { schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
+import { SHELL_VARIABLE, schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
 import { percentDecoded } from '../../util/masking/unescaped-text.ts'
 import type { Settings } from '../mode.ts'
 import { membersOf, parseJson } from './json-path.ts'
@@ -10,7 +10,7 @@ export type IsCredential = (name: string, value: string) => boolean
 
 export const CREDENTIAL_NAME =
   /pass|pwd|(?<![a-z])(?:pw|pin|otp|sid)(?![a-z])|secret|token|key|auth(?!or(?!i))|credential|session|cookie|[cx]srf|jwt|nonce|bearer/i
-const VALUE = String.raw`(?:\\"(.*?)\\"|"((?:[^"\\]|\\.)*)"|'([^']*)'|([^\s&"',;)}]+))`
+const VALUE = String.raw`(?:\\"(.*?)\\"|"((?:[^"\\]|\\.)*)"|'([^']*)'|(\$?\{[\w.]+\}|[^\s&"',;)}]+))`
 /** A name and its value: in JSON, GraphQL, a form, a query or a shell line. The value is looked ahead at, since it may hold more fields. */
 const FIELD = new RegExp(String.raw`(?<![\w%[\]-])([\w%[\]-]+)\\?["']?\s*[:=]\s*(?=${VALUE})`, 'g')
 const OPTION = new RegExp(String.raw`(?<!\S)--?([\w-]+)\s+(?!-)${VALUE}`, 'g')
@@ -26,8 +26,9 @@ const MAX_USER_LENGTH = 15
 /** A shorter item of a list or pair, such as the user in `admin:password`, is no secret by itself. */
 const MIN_ITEM_LENGTH = 6
 const SCHEME = /^(?:Basic|Bearer|Token) +/i
-/** A placeholder or a variable only names a secret. */
-const NO_SECRET = /^(\{[\w.]+\}|\$\{?\w+\}?|\{[\w.]*|\$\{\w*|true|false|null|none|Basic|Bearer|Token)$/i
+/** A placeholder only names a secret. */
+const NO_SECRET = /^(\$?\{[\w.]+\}|true|false|null|none|Basic|Bearer|Token)$/i
+const ONLY_VARIABLE = new RegExp(`^${SHELL_VARIABLE.source}$`)
 /** The keys of a login or a service file whose values test an answer, and are never sent. */
 const CONDITIONS = ['keep', 'success', 'expired']
 
@@ -42,17 +43,23 @@ export function loginSecretsOf({ 'app-login': login = '' }: Settings): string[] 
 /** Searches the value that a description, such as an application's, has under this key. */
 export function secretsIn(key: string, value: unknown, isCredential: IsCredential): string[] {
   if (CONDITIONS.includes(key)) return []
-  if (typeof value === 'string') return secretsOfText(value, isCredential)
+  if (typeof value === 'string') return secretsOfCommand(value, isCredential)
   const members = membersOf(value)
   if (key === 'headers' || key === 'env') return members.flatMap(([name, text]) => secretsOfVariable(name, String(text), isCredential))
   // In a command that is a list, a password follows its option as the next word.
   const isCommand = Array.isArray(value) && value.every((word) => typeof word === 'string')
   const ofCommand = isCommand
-    ? secretsOfText(value.map((word) => (/\s/.test(word) ? JSON.stringify(word) : word)).join(' '), isCredential)
+    ? secretsOfCommand(value.map((word) => (/\s/.test(word) ? JSON.stringify(word) : word)).join(' '), isCredential)
     : []
   return [...ofCommand, ...members.flatMap(([name, member]) => secretsIn(name, member, isCredential))]
 }
 
+/** A shell may expand a variable here, which then only names a secret. */
+function secretsOfCommand(text: string, isCredential: IsCredential): string[] {
+  return secretsOfText(text, isCredential).filter((secret) => !ONLY_VARIABLE.test(secret))
+}
+
+/** No shell expands the value of a variable or a header, so a `$` is part of it. */
 function secretsOfVariable(name: string, text: string, isCredential: IsCredential): string[] {
   const value = text.replace(SCHEME, '')
   const isWhole = isCredential(name, value) && !/\{[\w.]+\}/.test(value) && !NO_SECRET.test(value)

@@ -14,8 +14,11 @@ export type Variables = Readonly<Record<string, string | undefined>>
 const SECRET_NAME = new RegExp(`${CREDENTIAL_NAME.source}|(?<![a-z])(?:pat|sig|salt)(?![a-z])|signature|webhook`, 'i')
 /** Names that say where a credential is or how it is used. */
 const DESCRIBING_NAME = /(?:^|[_-])(?:files?|path|dir|sock|prefix|suffix|mode|type|class|name|header|store|ttl|timeout|length|size|count)$/i
-/** The variables of the shell, the desktop and npm that only look like credentials. In a search path, `/auth:/bin` is no field. */
-const SYSTEM_VARIABLE = /^(?:OLD)?PWD$|^(?:\w*_|CLASS|MAN|PYTHON)?PATH$|^(?:XDG|DBUS|DESKTOP|npm_package)_|^SPLITBRAIN_SECRETS$/
+/** The variables of the shell, the desktop and npm that only look like credentials. */
+const SYSTEM_VARIABLE = /^(?:OLD)?PWD$|^(?:XDG|DBUS|DESKTOP|npm_package)_|^SPLITBRAIN_SECRETS$/
+/** In a search path, `/auth:/bin` is no field. */
+const PATH_VARIABLE = /^(?:\w*_|CLASS|MAN|PYTHON)?PATH$/
+const URL_OR_FIELD = /:\/\/|=/
 /** In a store's tool or request, a short `key` is that of a record. */
 const MIN_BARE_KEY_LENGTH = 16
 /** A secret such as `postgres` or `1234` also occurs in other texts, so it is masked only behind a name. */
@@ -58,7 +61,7 @@ export class Credentials {
     const afterUser = String.raw`(?:://|-u |--user )[^\s:/]{0,80}:$`
     this.#label = new RegExp(String.raw`(?:${names})[\w%\]-]{0,40}(?: is)?[\s\\"':=]{1,8}$|${afterUser}`, 'i')
     if (!this.#isEnabled) return
-    this.#search('env', Object.fromEntries(Object.entries(inherited).filter(([name]) => !SYSTEM_VARIABLE.test(name))))
+    this.#search('env', Object.fromEntries(Object.entries(inherited).filter(([name, value = '']) => this.#isSearched(name, value))))
     if (run === undefined) return
     const { mode, settings } = run
     this.#add(loginSecretsOf(settings))
@@ -115,8 +118,18 @@ export class Credentials {
     this.#add(secretsIn(key, value, (name, text) => this.#isCredential(name, text)))
   }
 
+  #isListed(name: string): boolean {
+    return this.#names.includes(name.toLowerCase())
+  }
+
+  /** Whether an inherited variable may hold a credential. */
+  #isSearched(name: string, value: string): boolean {
+    if (this.#isListed(name)) return true
+    return PATH_VARIABLE.test(name) ? URL_OR_FIELD.test(value) : !SYSTEM_VARIABLE.test(name)
+  }
+
   #isCredential(name: string, value: string): boolean {
-    if (this.#names.includes(name.toLowerCase())) return true
+    if (this.#isListed(name)) return true
     return SECRET_NAME.test(name) && !DESCRIBING_NAME.test(name) && (!/^keys?$/i.test(name) || value.length >= MIN_BARE_KEY_LENGTH)
   }
 

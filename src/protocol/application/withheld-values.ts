@@ -2,6 +2,7 @@
  * Finds the values of an application's variables and commands that results leave out because they are not plainly harmless. So a
  * credential of an unknown form or name stays out too.
  */
+import { SHELL_VARIABLE } from '../../util/masking/credential-shapes.ts'
 import { isCredentialName } from './credential-search.ts'
 import { isRecord, membersOf, parseJson } from './json-path.ts'
 
@@ -15,17 +16,21 @@ export interface WithheldValue {
 const NUMBER = /^-?\d{1,6}(?:\.\d{1,3}){0,3}[a-zA-Z%]{0,3}$/
 /** Such as `production`, `INFO` or `utf-8`. */
 const PLAIN_WORD = /^(?:[A-Z]?[a-z]{1,11}|[A-Z]{1,11})(?:-?\d)?$/
-const PLACEHOLDER = /\$?\{[\w.-]+\}|\$\w+/g
+const PLACEHOLDER = /\$?\{[\w.-]+\}/g
+const VARIABLES = new RegExp(SHELL_VARIABLE, 'g')
 const FILE_NAME = /^[\w./-]+\.[a-z]{1,4}$|^\.{1,2}\/[\w./-]*$/
 /** Such as `redis-cli` or `db:migrate`. */
 const SUBCOMMAND = /^[a-z]+(?:[-:_][a-z]+)*$/
 /** A longer word with one dash may be an option and its value, as in `mysql -psecret`. */
 const OPTION = /^(?:--[a-z-]*|-[a-zA-Z]{1,2})$/
 const SHORT_OPTION = /^-[a-zA-Z]$/
+/** The one short option whose value is a file by convention, as in `psql -f schema.sql`. */
+const FILE_OPTION = '-f'
 const SHELL_OPERATOR = /^(?:&&?|\|\|?|;)$/
 const WORD = /(?:"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']|["'])+/g
 const MIN_TOKEN_LENGTH = 12
 
+/** No shell expands these values, so a `$` is part of them. */
 export function withheldVariables(variables: unknown): WithheldValue[] {
   return membersOf(variables).flatMap(([name, value]) => (isHarmless(String(value)) ? [] : { name, value: String(value) }))
 }
@@ -54,6 +59,10 @@ function isHarmless(value: string): boolean {
   return written === '' || NUMBER.test(written) || PLAIN_WORD.test(written)
 }
 
+function withoutVariables(word: string): string {
+  return word.replace(VARIABLES, '')
+}
+
 function wordsOf(line: string): string[] {
   return (line.match(WORD) ?? []).map(unquoted)
 }
@@ -72,18 +81,19 @@ function withheldWords(words: readonly string[]): WithheldValue[] {
     if (SHELL_OPERATOR.test(word)) {
       hasProgram = false
       hasOptions = false
-    } else if (name !== undefined) withheld.push(...withheldVariables({ [name]: unquoted(value) }))
-    else if (!hasProgram) hasProgram = true
+    } else if (name !== undefined) {
+      if (!isHarmless(withoutVariables(unquoted(value)))) withheld.push({ name, value: unquoted(value) })
+    } else if (!hasProgram) hasProgram = true
     else if (OPTION.test(word)) hasOptions = true
-    else if (!isHarmlessArgument(word, previous, hasOptions)) withheld.push({ name: previous, value: word })
+    else if (!isHarmlessArgument(withoutVariables(word), previous, hasOptions)) withheld.push({ name: previous, value: word })
   }
   return withheld
 }
 
 function isHarmlessArgument(word: string, previous: string, followsOptions: boolean): boolean {
-  if (FILE_NAME.test(word) || word.replace(PLACEHOLDER, '') === '') return true
+  if (word.replace(PLACEHOLDER, '') === '') return true
   if (isCredentialName(previous)) return false
   // One letter does not say what its value is: `-a` gives redis-cli a password.
-  if (SHORT_OPTION.test(previous)) return NUMBER.test(word)
-  return isHarmless(word) || (!followsOptions && SUBCOMMAND.test(word))
+  if (SHORT_OPTION.test(previous)) return NUMBER.test(word) || (previous === FILE_OPTION && FILE_NAME.test(word))
+  return isHarmless(word) || FILE_NAME.test(word) || (!followsOptions && SUBCOMMAND.test(word))
 }

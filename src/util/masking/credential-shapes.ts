@@ -1,6 +1,9 @@
 /** Finds the credentials that nobody has told the lab about, by the words before them. */
 import type { Span } from './unescaped-text.ts'
 
+/** Only capitals count as a variable's name, since a word such as `$ecret123` is more likely a password. */
+export const SHELL_VARIABLE = /\$[A-Z_][A-Z\d_]*\b/
+
 /** In each pattern, the credential is the last group that has matched, and ends the match. */
 const AFTER_SCHEME = [
   /authorization[\\"']*[:=]\s{0,8}[\\"'[]*(?:basic|bearer|token) +([\w.~+/=-]+)/gi,
@@ -10,7 +13,9 @@ const AFTER_SCHEME = [
 
 /** Narrower than the names in a user's own settings, since a log also has words such as `KeyError:` and `session:`. */
 const NAME = '(?:(?<![a-z])pass|password|passwd|passphrase|secret|token|(?:api|access|private|secret|signing)[_-]?key)'
-const VALUE = String.raw`(?:"([^"\\\n]{4,})|'([^'\n]{4,})|([^\s&"'\\,;(){}[\]]{4,}))`
+const UNQUOTED = String.raw`[^\s&"'\\,;()}[\]]`
+/** A closing brace ends an unquoted value, unless the value has opened it, as `{noop}hunter2` does. */
+const VALUE = String.raw`(?:"([^"\\\n]{4,})|'([^'\n]{4,})|(\$?\{${UNQUOTED}{2,}\}${UNQUOTED}*|${UNQUOTED}{4,}))`
 const IN_LOGS = [
   ...AFTER_SCHEME,
   new RegExp(String.raw`${NAME}\\?["']? ?[:=] ?\\?${VALUE}`, 'gi'),
@@ -20,7 +25,8 @@ const IN_LOGS = [
   /:\/\/[^\s:/]{0,256}:([^\s/]{4,256})(?=@)/g,
 ]
 /** A placeholder or a variable only names a secret. */
-const NO_SECRET = /^(?:[{$].*|true|false|null|none|undefined|Basic|Bearer|SECRET|PASSWORD)$/i
+const REFERENCE = new RegExp(String.raw`^(?:\$?\{[\w.]+\}|${SHELL_VARIABLE.source})$`)
+const NO_SECRET = /^(?:true|false|null|none|undefined|Basic|Bearer|SECRET|PASSWORD)$/i
 
 /** Returns what follows `Basic` or `Bearer`. */
 export function schemeCredentialsIn(text: string): Span[] {
@@ -37,6 +43,6 @@ function spansOf(text: string, patterns: readonly RegExp[]): Span[] {
   return matches.flatMap((match) => {
     const value = match.findLast((group) => group !== undefined) ?? ''
     const end = match.index + match[0].length
-    return NO_SECRET.test(value) ? [] : { start: end - value.length, end }
+    return REFERENCE.test(value) || NO_SECRET.test(value) ? [] : { start: end - value.length, end }
   })
 }

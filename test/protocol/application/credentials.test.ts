@@ -14,6 +14,8 @@ it.each([
   { request: 'GET /login?name=lab&api_key=hunter2' },
   { headers: { Authorization: 'Basic hunter2==', Name: 'lab' } },
   { headers: { Authorization: 'Bearer hunter', Name: 'lab' } },
+  { body: '{"name": "lab", "password": "$hunter2"}' },
+  { command: ['login', 'lab', '--password', '{hunter2'] },
   { command: 'create-user --name lab --password hunter2' },
   { command: 'create-user -name lab -password hunter' },
   { command: "PASS='hunter 2' login lab" },
@@ -51,6 +53,18 @@ it('masks the names that the user lists', () => {
   const settings = { 'app-write': JSON.stringify({ request: 'PUT /{id}', headers: { 'X-Tenant': 'acme' } }) }
   const credentials = of(settings, { SPLITBRAIN_SECRETS: 'x-tenant, LICENCE', LICENCE: 'AB-12-34' })
   expect(credentials.mask('X-Tenant: acme, AB-12-34, LICENCE')).toBe('X-Tenant: SECRET, SECRET, LICENCE')
+})
+
+it('searches an inherited path if the user lists it, or if it has a URL or a field', () => {
+  const inherited = {
+    SPLITBRAIN_SECRETS: 'hook_path',
+    HOOK_PATH: '/in/hush-one',
+    REPO_PATH: 'https://ci:hush-two@git.invalid/shop',
+    DB_PATH: 'shop.db?password=hush-three',
+    PLUGIN_PATH: '/opt/auth:/usr/lib',
+  }
+  const masked = of({}, inherited).mask(['/in/hush-one', 'hush-two', 'hush-three', '/usr/lib'])
+  expect(masked).toEqual(['SECRET', 'SECRET', 'SECRET', '/usr/lib'])
 })
 
 it('masks each line of a private key, and a secret that an excerpt has cut', () => {
@@ -102,7 +116,16 @@ it.each([
   expect([logOf({ CONFIG: value }, {}, line), logOf({}, { CONFIG: value }, line)]).toEqual(['got SECRET here', 'got SECRET here'])
 })
 
+it.each(['$ecret123', '$ECRET123', '{ecret123'])('takes %s in a variable for its value, since no shell expands it', (value) => {
+  for (const env of [{ DB_PASSWORD: value }, { CONFIG: `host=db password=${value}` }])
+    expect([logOf(env, {}, `got ${value}`), logOf({}, env, `got ${value}`)]).toEqual(['got SECRET', 'got SECRET'])
+})
+
 it.each([
+  ['password=$2b$10$abcdefgh', 'password=SECRET'],
+  ['{"password":"$ecret123","token":"{hush"}', '{"password":"SECRET","token":"SECRET"}'],
+  ['{password={noop}hush, token={hush-1}, secret={hush}', '{password=SECRET, token=SECRET, secret={hush}'],
+  ['password=$DB_PASSWORD token={password} secret: "{port.admin}" api_key={"id":1}'],
   ['Authorization: Basic hush', 'Authorization: Basic SECRET'],
   ['sent Bearer aHVzaA==, then', 'sent Bearer SECRET, then'],
   ["{ PAYMENT_API_KEY: 'hush 1' }", "{ PAYMENT_API_KEY: 'SECRET' }"],
@@ -128,6 +151,11 @@ it.each([
 it.each([
   ['app-env', 'POOL=5 MODE=test WAIT=2.5s DB={url} LICENCE=AB-12-34', 'POOL=5 MODE=test WAIT=2.5s DB={url} LICENCE=SECRET'],
   ['app-env', '{"JWT_SECRET":"{password}","ODD":"a \\"bb\\" c"}', '{"JWT_SECRET":"{password}","ODD":"SECRET"}'],
+  ['app-env', 'ODD=$ecret123 EVEN=Pa$SWORD1', 'ODD=SECRET EVEN=SECRET'],
+  ['app-setup', "redis-cli -a '$ecret123' -n $DB", "redis-cli -a 'SECRET' -n $DB"],
+  ['app-setup', 'PGPASSWORD=$ADMIN psql -f schema.sql', 'PGPASSWORD=$ADMIN psql -f schema.sql'],
+  ['app-setup', 'redis-cli AUTH our.word -a my.pass', 'redis-cli AUTH SECRET -a SECRET'],
+  ['app-setup', 'seed rows.csv --password my.pass', 'seed rows.csv --password SECRET'],
   ['app-setup', 'npx prisma db:migrate && node seed.js --rows 50', 'npx prisma db:migrate && node seed.js --rows 50'],
   ['app-setup', 'redis-cli -a hush AUTH hushed; mysql -phush -e "grant all"', 'redis-cli -a SECRET AUTH SECRET mysql SECRET -e "SECRET"'],
   ['app-setup', '["redis-cli","-a","hush"]', '["redis-cli","-a","SECRET"]'],
