@@ -10,12 +10,21 @@ export type IsCredential = (name: string, value: string) => boolean
 
 export const CREDENTIAL_NAME =
   /pass|pwd|(?<![a-z])(?:pw|pin|otp|sid)(?![a-z])|secret|token|key|auth(?!or(?!i))|credential|session|cookie|[cx]srf|jwt|nonce|bearer/i
-const VALUE = String.raw`(?:\\"(.*?)\\"|"((?:[^"\\]|\\.)*)"|'([^']*)'|(\$?\{[\w.]+\}|[^\s&"',;)}]+))`
+const QUOTED = String.raw`\\"(.*?)\\"|"((?:[^"\\]|\\.)*)"|'([^']*)'`
+/** A placeholder, or a value that ODBC or JDBC quotes with braces. */
+const BRACED = String.raw`\$?\{[^\s{}"':]+\}`
+const VALUE = String.raw`(?:${QUOTED}|(${BRACED}|[^\s&"',;)}]+))`
+/** In a command, a comma does not end a word. */
+const ARGUMENT = String.raw`(?:${QUOTED}|(${BRACED}|[^\s&"';)]+))`
 /** A name and its value: in JSON, GraphQL, a form, a query or a shell line. The value is looked ahead at, since it may hold more fields. */
 const FIELD = new RegExp(String.raw`(?<![\w%[\]-])([\w%[\]-]+)\\?["']?\s*[:=]\s*(?=${VALUE})`, 'g')
-const OPTION = new RegExp(String.raw`(?<!\S)--?([\w-]+)\s+(?!-)${VALUE}`, 'g')
+const OPTION = new RegExp(String.raw`(?<!\S)--?([\w-]+)\s+(?!-)${ARGUMENT}`, 'g')
 /** A line of a configuration file, such as Redis's `requirepass hunter2`. */
 const DIRECTIVE = new RegExp(String.raw`^[ \t]*([\w.-]+)[ \t]+${VALUE}[ \t;\r]*$`, 'gm')
+/** A setting of a configuration file, or an XML element, also if it is commented out. */
+const FILE_SETTING = /^[ \t#]*["<]?([\w.-]+)[">:= \t]+(.+)/gm
+/** What may follow the value of such a setting. */
+const AFTER_SETTING = /[ \t]#.*|<\/.*|[,;]\s*$/
 const CURL_USER = /(?:-u|--user)\s+["']?[^\s:]+:([^\s"']+)/g
 /** A URL without its scheme, up to its last `@`. What follows may have placeholders or several hosts, which `URL` refuses. */
 const URL_WITH_USER = /:\/\/(?:(?!:\/\/)[^\s"])+@/g
@@ -26,6 +35,7 @@ const MAX_USER_LENGTH = 15
 /** A shorter item of a list or pair, such as the user in `admin:password`, is no secret by itself. */
 const MIN_ITEM_LENGTH = 6
 const SCHEME = /^(?:Basic|Bearer|Token) +/i
+const PLACEHOLDER = /\{[\w.]+\}/
 /** A placeholder only names a secret. */
 const NO_SECRET = /^(\$?\{[\w.]+\}|true|false|null|none|Basic|Bearer|Token)$/i
 const ONLY_VARIABLE = new RegExp(`^${SHELL_VARIABLE.source}$`)
@@ -45,13 +55,31 @@ export function secretsIn(key: string, value: unknown, isCredential: IsCredentia
   if (CONDITIONS.includes(key)) return []
   if (typeof value === 'string') return secretsOfCommand(value, isCredential)
   const members = membersOf(value)
-  if (key === 'headers' || key === 'env') return members.flatMap(([name, text]) => secretsOfVariable(name, String(text), isCredential))
+  if (key === 'env') return members.flatMap(([name, text]) => secretsOfVariable(name, String(text), isCredential))
+  if (key === 'headers') return members.flatMap(([name, text]) => secretsOfTemplate(name, String(text), isCredential))
+  const ofFiles = key === 'files' ? members.flatMap(([, text]) => secretsOfFile(String(text), isCredential)) : []
   // In a command that is a list, a password follows its option as the next word.
   const isCommand = Array.isArray(value) && value.every((word) => typeof word === 'string')
-  const ofCommand = isCommand
-    ? secretsOfCommand(value.map((word) => (/\s/.test(word) ? JSON.stringify(word) : word)).join(' '), isCredential)
-    : []
-  return [...ofCommand, ...members.flatMap(([name, member]) => secretsIn(name, member, isCredential))]
+  const ofCommand = isCommand ? secretsOfCommand(value.map(quotedWord).join(' '), isCredential) : []
+  return [...ofFiles, ...ofCommand, ...members.flatMap(([name, member]) => secretsIn(name, member, isCredential))]
+}
+
+function quotedWord(word: string): string {
+  return /[\s&"';)]/.test(word) ? JSON.stringify(word) : word
+}
+
+/** In a configuration file, a value reaches to the end of its line. */
+function secretsOfFile(text: string, isCredential: IsCredential): string[] {
+  return [...text.matchAll(FILE_SETTING)].flatMap(([, name = '', rest = '']) => {
+    const written = rest.replace(AFTER_SETTING, '').trim()
+    const value = written.replace(/^'|["']$/g, '')
+    return ONLY_VARIABLE.test(value) ? [] : secretsOfTemplate(name, value, isCredential)
+  })
+}
+
+/** A value with a placeholder, such as `order-{id}` or `{dir}/key.pem`, is no secret as a whole. */
+function secretsOfTemplate(name: string, text: string, isCredential: IsCredential): string[] {
+  return PLACEHOLDER.test(text) ? secretsOfText(text, isCredential) : secretsOfVariable(name, text, isCredential)
 }
 
 /** A shell may expand a variable here, which then only names a secret. */
@@ -62,13 +90,15 @@ function secretsOfCommand(text: string, isCredential: IsCredential): string[] {
 /** No shell expands the value of a variable or a header, so a `$` is part of it. */
 function secretsOfVariable(name: string, text: string, isCredential: IsCredential): string[] {
   const value = text.replace(SCHEME, '')
-  const isWhole = isCredential(name, value) && !/\{[\w.]+\}/.test(value) && !NO_SECRET.test(value)
-  return [...(isWhole ? [value, ...itemsOf(value)] : []), ...secretsOfText(text, isCredential)]
+  const named = isCredential(name, value) ? [value, ...itemsOf(value)] : []
+  return [...named.filter((secret) => !NO_SECRET.test(secret)), ...secretsOfText(text, isCredential)]
 }
 
 /** A program may print one key of a list, or the password of a pair. */
 function itemsOf(value: string): string[] {
-  if (value.includes('://') || parseJson(value) !== undefined) return []
+  const parsed = parseJson(value)
+  if (Array.isArray(parsed)) return parsed.filter((item) => typeof item === 'string')
+  if (value.includes('://') || parsed !== undefined) return []
   return value.split(/\s*[,;:]\s*/).filter(({ length }) => length >= MIN_ITEM_LENGTH)
 }
 

@@ -172,6 +172,27 @@ it('masks a very long secret, and what a log has kept of it', () => {
   expect([masked[0], masked[1].length < 60]).toEqual(['a SECRET b', true])
 })
 
+it.each([
+  [{ files: { conf: 'port 1\n# masterauth hush-old' } }, 'hush-old'],
+  [{ files: { conf: 'ssl.keystore.password = hush one;two\r\nport = 1' } }, 'hush one;two'],
+  [{ files: { conf: 'requirepass "hush-new" # rotated' } }, 'hush-new'],
+  [{ files: { conf: '  <password>hush-xml</password>' } }, 'hush-xml'],
+  [{ files: { conf: '"auth_tokens": ["hush-one", "hush-two"],' } }, 'hush-two'],
+  [{ start: ['store', '--admin-pass', 'ab,hush;1'] }, 'ab,hush;1'],
+  [{ start: ['sh', '-c', 'store --admin-pass ab,hush-1; true'] }, 'ab,hush-1'],
+  [{ env: { JDBC: 'jdbc:sqlserver://db;user=sa;password={hush;1}' } }, '{hush;1}'],
+  [{ env: { SIGNING_SECRET: 'hush{inner}1' } }, 'hush{inner}1'],
+])('finds the whole credential of the service file %j', (service, secret) => {
+  const credentials = of({}, {}, { driver: 'service', source: { compiled: JSON.stringify(service) } })
+  expect(credentials.mask(`got ${secret} here`)).toBe('got SECRET here')
+})
+
+it('leaves the placeholders and other settings of a service file as they are', () => {
+  const conf = 'requirepass {password} # new\nkeyFile: {dir}/key\ntls-key {dir}/key.pem\nauth = true\ntoken: $ADMIN_TOKEN\nsave 3600 1'
+  const service = { files: { conf }, start: ['store', '--auth', '{name}:{password}'], env: { ADMIN_PASSWORD: '{password}' } }
+  expect(of({}, {}, { driver: 'service', source: { compiled: JSON.stringify(service) } }).mask(service)).toEqual(service)
+})
+
 it('masks what reads like a key anywhere in a service file', () => {
   const compiled = JSON.stringify({ files: { acl: 'user app on >hushAcl7x9Qm41 ~*' }, start: ['store-1.2.3', '--port', '17001'] })
   const credentials = of({}, {}, { driver: 'service', source: { compiled } })
