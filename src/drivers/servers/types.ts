@@ -8,6 +8,7 @@ import type { ServerStatus } from '../../modes/servers/server-status.ts'
 import type { ConnectionObserver, ServerSide } from '../../network/tcp/relayed-connection.ts'
 import type { EndpointId, MachineEvent, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
+import type { Secrets } from '../../util/secrets.ts'
 
 export interface Address {
   readonly host: string
@@ -76,6 +77,7 @@ export interface ServerHost {
   readonly runId: number
   /** A random password for this run, in hexadecimal digits. The file `password` in the run folder holds it for the user. */
   readonly password: string
+  readonly secrets: Pick<Secrets, 'mask'>
   /** The run folder. */
   readonly runDir: string
   /** Kills registered processes if the lab dies. For processes that a system starts itself, such as a user's client program. */

@@ -10,12 +10,10 @@ import {
   switchoverRoleOf,
 } from '../../../modes/service/service-spec.ts'
 import { JOINED_LEADERS } from '../../../modes/service/service-view.ts'
-import { Credentials } from '../../../protocol/application/credentials.ts'
 import { assert } from '../../../protocol/assert.ts'
 import { isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { placeholdersIn } from '../../../util/placeholders.ts'
-import { Secrets } from '../../../util/secrets.ts'
 import { switchover } from '../switchover.ts'
 import type { ClientContext, Command, MemberStatus, Outcome, ServerHost, ServerSystem, Session } from '../types.ts'
 import { ClientPool } from './client-pool.ts'
@@ -34,7 +32,6 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
   const { version } = spec
   const { roles, servers } = templates
   const probes = new ServiceProbes(host, templates)
-  const secrets = new Secrets(host.password, [], new Credentials(process.env, host).index)
   /** The nodes whose leader probe holds, in the order in which it began to. */
   const claimants = new Set<EndpointId>()
   const roleSetups = new Map<AssignedRole, Promise<void>>()
@@ -61,7 +58,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
       operations: spec.operations,
       needsNewValue: returnsNewValues(spec),
       logFile: join(host.runDir, 'client.log'),
-      mask: (text) => secrets.mask(text),
+      mask: (text) => host.secrets.mask(text),
       onProblem: (id, text) => host.emit(id, { type: 'problem', text }),
     })
     return clients.connect(client.id, node, await addressFor(client, node))

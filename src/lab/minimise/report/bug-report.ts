@@ -9,6 +9,7 @@ import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
 import { packageVersion } from '../../../package.ts'
 import { loginSecretsOf } from '../../../protocol/application/credential-search.ts'
 import { Credentials, type Variables } from '../../../protocol/application/credentials.ts'
+import type { CheckResult } from '../../../report/result.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { printableOutput } from '../../../util/io/program-output.ts'
 import { plural } from '../../../util/plural.ts'
@@ -109,7 +110,7 @@ function logSections(logs: readonly LogExcerpt[], mask: Mask): string[] {
   return logs.flatMap(({ id, text }) => [`## Log of ${id}`, shortenedBlock(text, mask, maxLines)])
 }
 
-function verdictOf({ result, violation }: FailedReplay) {
+function verdictOf({ result, violation }: FailedReplay): CheckResult | undefined {
   return result.checks.find(({ name }) => name === violation.check)
 }
 
