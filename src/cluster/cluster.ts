@@ -10,7 +10,7 @@ import { NodeDidNotStart, systemReasonOf } from '../util/io/environment-errors.t
 import { Semaphore } from '../util/io/semaphore.ts'
 import { settleAll } from '../util/settle-all.ts'
 import type { ClusterEvent, ClusterOptions, StartReport } from './cluster-types.ts'
-import { type DataFolder, FileFaultRefused } from './data-files.ts'
+import { type DataFolder, FileFaultRefused, syncFiles } from './data-files.ts'
 import { cutPower, emptyFolder, flipBit, NothingSynced, type PowerLoss, syncedLogRange } from './disk-faults.ts'
 import { describeFiles, type FileFault, type PlannedFault, planDamage } from './file-faults.ts'
 import { planRestore, takeSnapshot } from './folder-snapshot.ts'
@@ -211,6 +211,10 @@ export class Cluster extends ReadOnlyCluster {
     await this.#withFolders(ids, ['dead', 'asleep'], async (member, folder) => {
       member.snapshot = await takeSnapshot(folder)
     })
+  }
+
+  async syncFiles(ids: readonly EndpointId[]): Promise<void> {
+    await this.#withFolders(ids, null, (_, folder) => syncFiles(folder))
   }
 
   async describeFiles(ids: readonly EndpointId[], pattern: string | null): Promise<string[]> {

@@ -91,6 +91,15 @@ export async function withEntry<T>(dir: string, entry: Entry, access: 'read' | '
   }
 }
 
+/** Writes the data of all files to the disk, as the kernel does some time after a write. */
+export async function syncFiles(folder: DataFolder): Promise<void> {
+  for (const entry of filesInside(await listEntries(folder)))
+    await withEntry(folder.dir, entry, 'read', (file) => file.datasync()).catch((error: unknown) => {
+      // A running server may delete or replace a file in the meantime.
+      if (!(error instanceof FileFaultRefused) && Object(error).code !== 'ENOENT') throw error
+    })
+}
+
 /** Returns the length of a file without the zeros at its end, with which etcd and PostgreSQL preallocate their logs. */
 export function writtenLength(dir: string, entry: Entry): Promise<number> {
   const size = Math.min(CHUNK_BYTES, entry.stats.size)

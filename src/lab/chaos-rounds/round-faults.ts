@@ -22,11 +22,14 @@ export function firstFaultCommand(round: Round): string {
 }
 
 /** Returns the user's kinds in a random order, since the end of a list may not be reached. Null if the user has not chosen them. */
-function chosenKinds({ choices: { faults }, random }: Round): FaultKind[] | null {
-  if (faults === undefined) return null
-  // Damage has a part of its own.
-  const others = faults.filter((kind) => kind !== 'damage')
-  return random.shuffle(others.every(isBackground) ? [...faults] : others)
+function chosenKinds(round: Round): FaultKind[] | null {
+  const kinds = round.choices.faults?.filter((kind) => kind !== 'damage' || hasOnlyDamage(round))
+  return kinds === undefined ? null : round.random.shuffle(kinds)
+}
+
+/** Whether the user has chosen no other main kind. Otherwise damage has a part of its own. */
+export function hasOnlyDamage({ choices: { faults } }: Round): boolean {
+  return faults?.every((kind) => kind === 'damage' || isBackground(kind)) === true
 }
 
 /** Returns null unless this round leaves out partitions. That needs a system which has them, and another main kind. */

@@ -12,7 +12,7 @@ const CLIENTS = 8
 /** Where the lab cannot aim at a leader, each node needs clients of its own that read, and others that write. */
 const CLIENTS_PER_NODE = 4
 /** Operations per second. */
-const RATE = 60
+export const USUAL_RATE = 60
 /** A wiped node is empty only briefly, and must get writes in that time. Elsewhere this rate overwrites too much. */
 const RATE_FOR_WIPE = 120
 const HIGHEST_RATE = 0
@@ -22,8 +22,10 @@ const PERIOD_OF_HIGHEST_RATE = 3
 /** On one `contended` key, requests overlap. On many `quiet` keys, a lost write or delete is not overwritten before the final reads. */
 export type LoadShape = 'contended' | 'quiet'
 
-/** The number of keys in each part. At the highest rate, a key is quiet only among hundreds. */
-const KEYS = { first: 3, contended: 1, quiet: 60, inTurn: 3, crash: 300, damage: 60 }
+const KEYS = { first: 3, contended: 1, quiet: 60, inTurn: 3 }
+/** The positions of the later loads in a round. Three crashes lie between them. */
+const FIRST_CRASH = 3
+const DAMAGE = 6
 
 /** The clients' timeouts, in failovers. */
 const TIMEOUTS = {
@@ -37,7 +39,7 @@ const TIMEOUTS = {
 
 interface PartLoad {
   readonly keys: number
-  /** The part's position in the round, from 0. */
+  /** The load's position in the round, from 0. */
   readonly position: number
   readonly mix: string | undefined
   readonly rate?: number
@@ -55,7 +57,7 @@ export function secondLoad(round: Round): string {
   const { limits, seed } = round
   const shape = loadShapeOf(seed)
   const isFastest = limits.profile.usesHighestRate === true && seed % PERIOD_OF_HIGHEST_RATE === 0
-  const usualRate = wipesQuietKeys(limits, seed) && round.mode.load?.hasOwnWorkload !== true ? RATE_FOR_WIPE : RATE
+  const usualRate = wipesQuietKeys(limits, seed) && round.mode.load?.hasOwnWorkload !== true ? RATE_FOR_WIPE : USUAL_RATE
   return loadCommand(round, { keys: KEYS[shape], position: 1, mix: secondMix(round, shape), rate: isFastest ? HIGHEST_RATE : usualRate })
 }
 
@@ -65,15 +67,18 @@ export function impatientLoad(round: Round): string {
   return loadCommand(round, { keys: KEYS.inTurn, position: 2, mix, clients, timeout: TIMEOUTS.impatient })
 }
 
-/** The more is written just before a crash, the more can be lost. A power cut of a real server loses only whole blocks. */
-export function crashLoad(round: Round): string {
-  const mix = laterMix(round, MIXES.writing)
-  if (round.limits.profile.usesHighestRate === true) return loadCommand(round, { keys: KEYS.crash, position: 3, mix, rate: HIGHEST_RATE })
-  return loadCommand(round, { keys: KEYS.quiet, position: 3, mix })
+/** Returns the load before the crash with this number, from 0. The more is written just before a crash, the more can be lost. */
+export function burstLoad(round: Round, turn: number): string {
+  return loadCommand(round, { keys: KEYS.quiet, position: FIRST_CRASH + turn, mix: laterMix(round, MIXES.burst), rate: HIGHEST_RATE })
+}
+
+/** Returns the load around the crash with this number. It has the keys of that crash's burst. */
+export function quietLoad(round: Round, turn: number): string {
+  return loadCommand(round, { keys: KEYS.quiet, position: FIRST_CRASH + turn, mix: laterMix(round, MIXES.reading) })
 }
 
 export function damageLoad(round: Round): string {
-  return loadCommand(round, { keys: KEYS.damage, position: 4, mix: laterMix(round, MIXES.writing) })
+  return loadCommand(round, { keys: KEYS.quiet, position: DAMAGE, mix: laterMix(round, MIXES.first) })
 }
 
 /** Whether one load runs through the whole round. New clients might wait for ever for what the old ones hold, such as a lock. */
@@ -92,18 +97,19 @@ export function wipesQuietKeys(limits: SystemLimits, seed: number): boolean {
 }
 
 function loadCommand({ mode, limits, choices }: Round, part: PartLoad): string {
-  const { keys, position, mix, rate = RATE, clients = CLIENTS, timeout = TIMEOUTS.usual } = part
+  const { keys, position, mix, rate = USUAL_RATE, clients = CLIENTS, timeout = TIMEOUTS.usual } = part
   const start = `load start clients=${choices.clients ?? clients} rate=${formatOpsRate(choices.rate ?? rate)}`
   // A request over HTTP that times out counts as hung, and the driver chooses the requests.
   if (mode.data?.http !== undefined) return start
   const timed = `${start} timeout=${Math.round(limits.failoverMs * timeout)}ms`
   if (mode.load?.hasOwnWorkload === true) return timed
-  const firstKey = position === 0 ? '' : ` first-key=${firstKeyOf(position, choices.keys)}`
+  // Transactions take new lists in each load by themselves.
+  const hasOnlyTransactions = limits.profile.offered?.every((f) => f === 'txn') === true
+  const firstKey = position === 0 || hasOnlyTransactions ? '' : ` first-key=${firstKeyOf(position, choices.keys)}`
   return `${timed} keys=${choices.keys ?? keys}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}`
 }
 
 /** Each part takes new keys, so as not to overwrite what an earlier one has lost. */
 function firstKeyOf(position: number, chosenKeys: number | undefined): number {
-  const earlier = [KEYS.first, KEYS.quiet, KEYS.inTurn, KEYS.crash].slice(0, position)
-  return earlier.reduce((next, keys) => next + (chosenKeys ?? keys), 1)
+  return 1 + (chosenKeys ?? KEYS.first) + (position - 1) * (chosenKeys ?? KEYS.quiet)
 }

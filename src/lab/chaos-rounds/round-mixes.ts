@@ -9,8 +9,9 @@ export const MIXES = {
   first: { get: 45, put: 20, append: 20, cas: 5, del: 2 },
   contended: { get: 45, put: 25, append: 10, cas: 15, del: 5 },
   quiet: { get: 30, put: 35, append: 10, cas: 5, del: 25 },
+  burst: { put: 60, append: 30 },
   /** Its reads find a lost put before the next one hides it. */
-  writing: { get: 40, put: 40, append: 20 },
+  reading: { get: 60, put: 15, append: 10 },
 } satisfies Record<string, Mix>
 
 const COORDINATION: Mix = { lock: 20, renew: 3, unlock: 5, push: 10, take: 10, done: 8, watch: 10 }
@@ -40,7 +41,9 @@ export function secondMix(round: Round, shape: 'contended' | 'quiet'): string | 
 export function laterMix(round: Round, mix: Mix): string | undefined {
   if (hasOwnRequests(round.mode)) return ownMix(round)
   const others = round.limits.profile.offered === undefined ? [] : offeredWeights(round, COORDINATION)
-  return [...keyWeights(round, mix), ...others, ...transactionWeights(round)].join(',') || undefined
+  const weights = [...keyWeights(round, mix), ...others, ...transactionWeights(round)]
+  // A store may write only with `cas`.
+  return weights.join(',') || firstMix(round)
 }
 
 /** Only the mode knows its own operations. */
@@ -54,14 +57,17 @@ function mixInTurn(mixes: readonly string[], seed: number): string | undefined {
 
 /** A store that has none of the mix's writes may be a counter. */
 function keyWeights(round: Round, mix: Mix): string[] {
-  const offered = offeredWeights(round, mix)
-  const isCounter = offered.length <= 1 || round.limits.profile.checks?.includes('counter') === true
-  return isCounter ? offeredWeights(round, { ...mix, ...COUNTER }) : offered
+  const hasWrites = Object.keys(mix).some((f) => f !== 'get' && isOffered(round, f))
+  const isCounter = !hasWrites || round.limits.profile.checks?.includes('counter') === true
+  return offeredWeights(round, isCounter ? { ...mix, ...COUNTER } : mix)
 }
 
-function offeredWeights({ mode, limits }: Round, mix: Mix): string[] {
-  const { offered = mode.operations } = limits.profile
-  return Object.entries(mix).flatMap(([f, weight]) => (offered.includes(f) ? `${f}:${weight}` : []))
+function offeredWeights(round: Round, mix: Mix): string[] {
+  return Object.entries(mix).flatMap(([f, weight]) => (isOffered(round, f) ? `${f}:${weight}` : []))
+}
+
+function isOffered({ mode, limits }: Round, f: string): boolean {
+  return (limits.profile.offered ?? mode.operations).includes(f)
 }
 
 function transactionWeights({ mode }: Round): string[] {

@@ -1,27 +1,26 @@
 /** The parts of a round of `splitbrain chaos`. Each starts a load and faults, ends the faults, and waits for the system to recover. */
-import { CRASH_KINDS } from '../../protocol/mode-chaos.ts'
+import { CRASH_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import { allows, hasExternalNodes, type Round } from './round.ts'
-import { firstFaultCommand, secondFaultCommands } from './round-faults.ts'
-import { crashLoad, damageLoad, firstLoad, impatientLoad, keepsLoad, secondLoad } from './round-load.ts'
+import { firstFaultCommand, hasOnlyDamage, secondFaultCommands } from './round-faults.ts'
+import { burstLoad, damageLoad, firstLoad, impatientLoad, keepsLoad, quietLoad, secondLoad, USUAL_RATE } from './round-load.ts'
 import { labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
 
 /** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
 const SECOND_PART_SHARE = 0.4
 /** With fewer successful operations during the faults, a pass would show too little. */
 const MIN_SERVED = 50
-/** A load that the user has made slow or short must get this share of its requests served. */
+/** A load that the user has made slow must get this share of its requests served. */
 const MIN_SERVED_SHARE = 1 / 8
-/** What a crash loses depends on its moment, so other people's programs get several. The search crashes our own far more often. */
-const EXTERNAL_CRASHES = 3
+/** A power cut of a real server loses only whole blocks of 4 kB, which about this many requests fill. */
+const SERVED_BEFORE_CRASH = 200
 /** The time of one node's turn, in failovers: its fault, and the calm period after it. */
 const TURN_FAILOVERS = 2.2
 const MAX_TURNS = 9
 
 /** A change to a seed's first part would keep the commands that were printed for earlier failures from finding them. */
 export function firstPart(round: Round): string[] {
-  const { mode, seconds, choices } = round
+  const { mode, seconds } = round
   const acked = labSubject(mode, 'acked')
-  const requests = seconds * (choices.rate || Number.POSITIVE_INFINITY)
   return [
     firstLoad(round),
     '# no verdict if this fails: the system served no request before the first fault',
@@ -29,7 +28,7 @@ export function firstPart(round: Round): string[] {
     firstFaultCommand(round),
     `wait ${seconds}s`,
     '# no verdict if this fails: the system served too few requests during the faults',
-    `expect ${acked} >= ${Math.min(MIN_SERVED, Math.ceil(MIN_SERVED_SHARE * requests))}`,
+    `expect ${acked} >= ${servedWithin(round, seconds, MIN_SERVED)}`,
     'chaos stop',
     '# no verdict if this fails: no fault struck',
     `expect ${labSubject(mode, 'faults')} >= 1`,
@@ -38,6 +37,7 @@ export function firstPart(round: Round): string[] {
 }
 
 export function secondPart(round: Round): string[] {
+  if (hasOnlyDamage(round)) return []
   return [
     '# The second part has other faults.',
     ...changeOfLoad(round, secondLoad),
@@ -61,42 +61,88 @@ export function inTurnPart(round: Round): string[] {
 }
 
 export function crashPart(round: Round): string[] {
-  const kinds = CRASH_KINDS.filter((kind) => allows(round, kind))
-  // With even seeds only, a run of two rounds still has a crash.
-  if (kinds.length === 0 || (!hasExternalNodes(round) && round.seed % 2 !== 0)) return []
-  // A power cut can lose more than a kill, so it gets the first and the last turn.
-  const crashes = hasExternalNodes(round)
-    ? Array.from({ length: EXTERNAL_CRASHES }, (_, at) => kinds.at(at % 2 === 0 ? -1 : 0))
-    : [kinds[0]]
+  const crashes = crashKinds(round)
+  if (crashes.length === 0) return []
+  const { beforeCrash = [], usesHighestRate } = round.limits.profile
   return [
     '# All nodes crash at once.',
-    ...changeOfLoad(round, crashLoad),
-    ...(round.limits.profile.beforeCrash ?? []).flatMap((command) => [`# no verdict if this fails: "${command}" did not succeed`, command]),
-    ...crashes.flatMap((kind) => [...strikeCommands(round, `kinds=${kind} victims=all`, 1), ...recoveryCommands(round)]),
+    ...beforeCrash.flatMap((command) => [`# no verdict if this fails: "${command}" did not succeed`, command]),
+    ...crashes.flatMap((kind, turn) => (usesHighestRate === true ? crashInBurst(round, kind, turn) : crash(round, kind, turn))),
   ]
 }
 
-/** It comes last, since a server may refuse to start on its damaged files. The others must then serve without it. */
-export function damagePart(round: Round): string[] {
-  if (!allows(round, 'damage')) return []
+function crashKinds(round: Round): FaultKind[] {
+  const [mildest, harshest = mildest] = CRASH_KINDS.filter((kind) => allows(round, kind))
+  if (mildest === undefined || harshest === undefined) return []
+  // What a crash loses depends on its moment, so other people's programs get several.
+  if (hasExternalNodes(round)) return [harshest, mildest, harshest]
+  // The search crashes our own nodes far more often. With even seeds only, a run of two rounds still has a crash.
+  return round.seed % 2 === 0 ? [mildest] : []
+}
+
+function crash(round: Round, kind: FaultKind, turn: number): string[] {
   return [
-    "# One node's files are damaged.",
-    ...changeOfLoad(round, damageLoad),
-    // The kill before the damage counts as a fault too.
-    ...strikeCommands(round, 'kinds=damage', 2),
+    ...changeOfLoad(round, () => quietLoad(round, turn)),
+    ...writeBack(round, kind),
+    'mark',
+    ...strikeCommands(round, `kinds=${kind} victims=all`, 1),
+    'chaos stop',
     ...recoveryCommands(round),
   ]
 }
 
-/** Runs chaos with these options until it has injected this many faults. */
+/** The crash ends a burst of writes. A slow load then reads their keys, since the burst would soon overwrite what was lost. */
+function crashInBurst(round: Round, kind: FaultKind, turn: number): string[] {
+  return [
+    'load stop',
+    ...writeBack(round, kind),
+    burstLoad(round, turn),
+    'mark',
+    '# no verdict if this fails: the system served too few requests before the crash',
+    `expect ${labSubject(round.mode, 'acked')} >= ${servedWithin(round, RECOVERY_SECONDS, SERVED_BEFORE_CRASH)} within ${RECOVERY_SECONDS}s`,
+    ...strikeCommands(round, `kinds=${kind} victims=all`, 1),
+    'load stop',
+    'chaos stop',
+    quietLoad(round, turn),
+    ...recoveryCommands(round),
+  ]
+}
+
+/**
+ * The data of a server that has run for a while are on its disk, apart from the latest. If a power cut took all data of a young cluster,
+ * that might never serve again, and no read could show which writes are lost.
+ */
+function writeBack(round: Round, kind: FaultKind): string[] {
+  return kind === 'powercut' && hasExternalNodes(round) ? ['disk all sync'] : []
+}
+
+/** It comes last, since a server may refuse to start on its damaged files. The others must then serve without it. */
+export function damagePart(round: Round): string[] {
+  if (!allows(round, 'damage') || hasOnlyDamage(round)) return []
+  return [
+    "# One node's files are damaged.",
+    ...changeOfLoad(round, damageLoad),
+    'mark',
+    // The kill before the damage counts as a fault too.
+    ...strikeCommands(round, 'kinds=damage', 2),
+    'chaos stop',
+    ...recoveryCommands(round),
+  ]
+}
+
+/** Starts chaos with these options, and waits until it has injected this many faults since the last `mark`. */
 function strikeCommands({ mode }: Round, options: string, faults: number): string[] {
   return [
-    'mark',
     `chaos start faults=auto ${options}`,
     '# no verdict if this fails: the fault did not strike',
     `expect ${labSubject(mode, 'faults')} >= ${faults} within ${RECOVERY_SECONDS}s`,
-    'chaos stop',
   ]
+}
+
+/** Returns how many requests must succeed in this time: `usual`, or fewer if the user has made the load slow or the round short. */
+function servedWithin({ choices }: Round, seconds: number, usual: number): number {
+  const requests = seconds * (choices.rate === 0 ? Number.POSITIVE_INFINITY : (choices.rate ?? USUAL_RATE))
+  return Math.min(usual, Math.ceil(MIN_SERVED_SHARE * requests))
 }
 
 function changeOfLoad(round: Round, loadOf: (round: Round) => string): string[] {

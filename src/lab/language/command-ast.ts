@@ -255,6 +255,7 @@ export type DiskChange =
   | { readonly kind: 'restore'; readonly file: string | null }
   | { readonly kind: 'files'; readonly file: string | null }
   | { readonly kind: 'snapshot' }
+  | { readonly kind: 'sync' }
 
 export type DisturbanceCommand =
   | {

@@ -85,7 +85,7 @@ function chaosProfileOf(spec: ServiceSpec, canPromote: boolean): ChaosProfile {
   return {
     ...chaos,
     ...(client !== null && { offered: operations, checks }),
-    onRequest: Object.fromEntries(unpromised.map((kind) => [kind, 'the service file does not list it under "survives"'])),
+    onRequest: Object.fromEntries(unpromised.map((kind) => [kind, 'the key "survives" of the service file does not list it'])),
     manualFailover: canPromote && hasOneLeader(spec) ? { promote: 'promote follower' } : undefined,
   }
 }

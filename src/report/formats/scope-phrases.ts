@@ -1,6 +1,7 @@
 /** Text about the scope of a result, shared by the reporters: its warnings, and what it exercised. */
 
 import { FAULT_KINDS } from '../../protocol/mode-chaos.ts'
+import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { type ChaosCoverage, type Exercised, joinCoverage } from '../exercised.ts'
 import type { CommandResult, RunResult, SuiteResult } from '../result.ts'
@@ -50,13 +51,12 @@ export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites'
   const rows = {
     'faults that struck': counted(struck),
     'faults that lost no data, and so were only crashes': counted(idle),
-    'not tried, but possible with other seeds': untried.filter((kind) => !(kind in excluded)),
+    'not tried, but possible with other seeds or flags': untried.filter((kind) => !(kind in excluded)),
     'not tried, since the lab or the system rules them out': untried.filter((kind) => kind in excluded && !unasked.includes(kind)),
-    'not tried, since the system may not be meant to survive them': unasked,
+    ...Object.fromEntries(groupBy(unasked, (kind) => `not tried, since ${excluded[kind]}`)),
   }
   const lines = Object.entries(rows).flatMap(([label, kinds]) => (kinds.length === 0 ? [] : `${label}: ${kinds.join(', ')}`))
-  const howToAsk = `  to try them, give chaos the flag --survives ${unasked.join(',')}, or list them under "survives" in a service file`
-  return unasked.length === 0 ? lines : [...lines, howToAsk]
+  return unasked.length === 0 ? lines : [...lines, `  to try that too, give "chaos" the flag --survives ${unasked.join(',')}`]
 }
 
 /** Names the commands whose answers match only in the wording of an earlier version. Null if there are none. */

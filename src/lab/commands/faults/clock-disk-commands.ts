@@ -17,7 +17,7 @@ import { recordForUndo, recordNodeFault } from './undo-command.ts'
 type ClockCommand = Extract<ParsedCommand, { name: 'clock' }>
 type DiskCommand = Extract<ParsedCommand, { name: 'disk' }>
 /** A fault of the device, as opposed to one of the stored files. */
-type DeviceChange = Exclude<DiskCommand['change'], FileFault | { kind: 'files' | 'snapshot' }>
+type DeviceChange = Exclude<DiskCommand['change'], FileFault | { kind: 'files' | 'snapshot' | 'sync' }>
 
 export async function executeClock(scope: CommandScope, command: ClockCommand): Promise<CommandOutcome> {
   const { run } = scope
@@ -110,6 +110,10 @@ export async function executeDisk(scope: CommandScope, { nodes, change, text: ty
   const diskless = ids.find((id) => !hasDisk(run, id))
   if (diskless !== undefined) throw new Refusal(`${diskless} has no disk: it stores nothing`)
   if (change.kind === 'files') return report((await run.cluster.describeFiles(ids, change.file)).map(escapeControls))
+  if (change.kind === 'sync') {
+    await run.cluster.syncFiles(ids)
+    return ok(`the files of ${names} are on the disk`)
+  }
   if (change.kind === 'snapshot') {
     await run.turns.runExclusive(ids, () => run.cluster.snapshot(ids))
     return ok(`copied the files of ${names}; to go back to them: disk ${names} restore`)

@@ -32,7 +32,7 @@ export function classifyFaultChange(command: CommandBody): FaultChange | null {
     case 'undo':
       return 'undone'
     case 'disk':
-      if (command.change.kind === 'files' || command.change.kind === 'snapshot') return null
+      if (['files', 'snapshot', 'sync'].includes(command.change.kind)) return null
       return command.change.kind === 'ok' ? 'undone' : 'fault'
     case 'clock':
       return command.change.kind === 'ok' ? 'undone' : 'fault'

@@ -96,10 +96,11 @@ function parseLoadTransactions(
   const isolation = cursor.text('isolation')
   const used = WHOLE_TRANSACTIONS.filter((f) => (mix[f] ?? 0) > 0)
   if (used.length === 0) return isolation === undefined ? undefined : reject('isolation= needs transactions: add mix=pay or mix=txn', 1)
-  if ('first-key' in cursor.options()) reject('first-key= cannot be used with transactions, which number their own keys', 1)
+  if ('first-key' in cursor.options() && used.some((f) => f !== 'txn'))
+    reject('first-key= cannot be used with transfers, which number their own accounts', 1)
   if (used.some((f) => f !== 'txn') && (keys < 2 || keys > MAX_TRANSACTION_KEYS))
     reject(`keys= must be 2 to ${MAX_TRANSACTION_KEYS} in a load of transfers, because one transaction reads all accounts`, 1)
-  const unused = ['hot', 'spread'].find((name) => name in cursor.options() && Object.keys(mix).every((f) => f === 'txn'))
+  const unused = ['first-key', 'hot', 'spread'].find((name) => name in cursor.options() && Object.keys(mix).every((f) => f === 'txn'))
   if (unused !== undefined) reject(`${unused}= cannot be used with mix=txn, which chooses its own keys. Remove the option`, 1)
   return isolation === undefined ? {} : { isolation }
 }

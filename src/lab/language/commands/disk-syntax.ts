@@ -6,7 +6,7 @@ import type { CommandEntry } from './command-definition.ts'
 import { faultRefusal } from './refused-faults.ts'
 import { optionsBesidesTimeLimit } from './time-limit-syntax.ts'
 
-const DISK_WORDS = ['full', 'fail', 'flip', 'truncate', 'snapshot', 'restore', 'files', 'ok'] as const
+const DISK_WORDS = ['full', 'fail', 'flip', 'truncate', 'snapshot', 'restore', 'files', 'sync', 'ok'] as const
 /** Maps disk faults that users may try, but that `disk` does not have, to the command to suggest instead. */
 const REDIRECTS = new Map<string, (nodes: string) => string>([
   ['slow', (nodes) => `disk ${nodes} slow=200ms`],
@@ -26,6 +26,7 @@ export const diskCommand: CommandEntry = {
     'disk S snapshot',
     'disk S restore [file=F]',
     'disk S files [file=F]',
+    'disk S sync',
     'disk S ok',
   ],
   help: `makes disks slow, full or failing (the argument "ok" ends this), or damages a stopped node's files`,
@@ -35,6 +36,7 @@ export const diskCommand: CommandEntry = {
     snapshot: 'saves a copy of the files',
     restore: 'puts the saved copy back',
     files: 'lists the files',
+    sync: 'writes the files of a real server to the disk, so that a power cut loses only later writes',
   },
   examples: ['disk leader slow=200ms', 'disk n2 full', 'disk n2 ok', 'disk n2 truncate bytes=10'],
   args: [{ kind: 'nodes' }, { kind: 'word', choices: DISK_WORDS, optional: true }],

@@ -25,6 +25,7 @@ const NO_CONNECTIONS = 'its nodes send single messages, and have no connections 
 /** Returns the error for a command or `link` option that the mode refuses, or undefined if it does not refuse it. */
 export function faultRefusal({ faults: { refused: refusedFaults = {}, transport } = {}, name }: Mode, word: string): string | undefined {
   if (word === 'disconnect' && transport !== 'tcp') return `${word} does not work in ${name} mode: ${NO_CONNECTIONS}`
+  if (word === 'disk sync' && transport !== 'tcp') return `${word} does not work in ${name} mode: it is only for real servers`
   return Object.hasOwn(refusedFaults, word) ? `${word} does not work in ${name} mode: ${refusedFaults[word]}` : undefined
 }
 

@@ -76,6 +76,7 @@ function otherStepOf(event: LabEvent, mode: Mode): UnpairedStep | null {
 function roleOf(command: ParsedCommand): RecordedStep['role'] | null {
   if (isClientCommand(command)) return 'request'
   if (command.name === 'load') return 'load'
+  if (command.name === 'disk' && command.change.kind === 'sync') return 'action'
   const isModeAction = command.name === 'mode-command' && command.kind !== 'view'
   return isModeAction || ACTIONS.includes(command.name) ? 'action' : null
 }

@@ -38,8 +38,10 @@ export async function pause(scope: FaultScope): Promise<void> {
   await stop(isCutOff ? { ...scope, hold: () => separate(scope, [victim]).then(scope.hold) } : scope, 'sleep', [victim])
 }
 
+/** Real servers lose their power one at a time, unless `victims=all` is given. A round does that only after it has synced their older data. */
 export function cutPower(scope: FaultScope): Promise<void> {
-  return stop(scope, 'powercut', drawVictims(scope, CHANCE.powerCutOfOne), scope.random.chance(CHANCE.tornWrite) ? ' torn' : '')
+  const shareAlone = scope.run.mode.driver === undefined ? CHANCE.powerCutOfOne : 1
+  return stop(scope, 'powercut', drawVictims(scope, shareAlone), scope.random.chance(CHANCE.tornWrite) ? ' torn' : '')
 }
 
 /** A cluster loses one disk at most, since the lab cannot tell when every system has copied the lost data again. */
