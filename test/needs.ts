@@ -8,7 +8,7 @@ import { describeMissing, type INSTALL, isRequired } from './runner/programs.mjs
 
 export type Program = keyof typeof INSTALL
 
-const SERVERS = ['etcd', 'redis', 'postgres', 'nats'] as const
+const SERVERS = ['etcd', 'redis', 'postgres', 'nats', 'galera'] as const
 export type ServerName = (typeof SERVERS)[number]
 export const isServerName = (name: string): name is ServerName => SERVERS.includes(name as ServerName)
 
@@ -34,6 +34,7 @@ function canLoadPty(): boolean {
 const FINDERS: Partial<Record<Program, () => boolean>> = {
   redis: () => isOnPath('redis-server') || isOnPath('valkey-server'),
   nats: () => isOnPath('nats-server'),
+  galera: () => isOnPath('mariadbd') && isOnPath('rsync') && existsSync('/usr/lib/galera/libgalera_smm.so'),
   mongodb: () => isOnPath('mongod'),
   chromium: () => findChromium() !== undefined,
   'node-pty': canLoadPty,

@@ -1,10 +1,10 @@
 #!/bin/sh
 # Prepares or runs one Galera node. Usage: sh node.sh init|start DIR INDEX
-# It needs: sudo apt install mariadb-server galera-4 rsync
+# It needs: sudo apt install mariadb-server
 set -eu
 action=$1 dir=$2 index=$3
 PATH="$PATH:/usr/sbin"
-command -v mariadbd >/dev/null || { echo "cannot find mariadbd: sudo apt install mariadb-server galera-4 rsync" >&2; exit 1; }
+command -v mariadbd >/dev/null || { echo "cannot find mariadbd: sudo apt install mariadb-server" >&2; exit 1; }
 
 # As root, the rsync of a state transfer would switch to the user nobody, who cannot write to DIR. In this namespace, root has that name.
 [ "$(id -u)" != 0 ] || exec unshare --user --map-user=65534 --map-group=65534 sh "$0" "$@"

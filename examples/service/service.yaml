@@ -30,6 +30,8 @@ operations: [get, put, del, cas, append]
 check: [nothing-lost, linearizable]                       # others: set, set-full, counter
 
 # version: [my-server, --version]                         # its first line goes into the results
+# survives: [powercut, damage]                            # the further faults that `splitbrain chaos` may use
+# chaos: { rate: 500/s, length: 1m }                      # also: faults, clients, keys
 # env: { LOG_LEVEL: debug }
 # files:                                                  # written into an empty {dir}
 #   server.conf: |

@@ -6,6 +6,7 @@ export const INSTALL = {
   redis: 'apt install redis-server',
   postgres: 'apt install postgresql',
   nats: 'apt install nats-server',
+  galera: 'apt install mariadb-server',
   mongodb: 'PATH="$PATH:$(bash .ci/install-mongodb)"',
   chromium: 'apt install chromium',
   bash: 'apt install bash',

@@ -1,4 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { roundLab } from '../../../src/lab/chaos-rounds/round-lab.ts'
 import { drawSwarm } from '../../../src/lab/commands/chaos/auto/swarm.ts'
@@ -12,18 +14,17 @@ import { FAULT_KINDS } from '../../../src/protocol/mode-chaos.ts'
 
 const changes = (settings) => Object.entries(settings).map(([name, value]) => ({ name, value }))
 
-async function rounds(name, settings = {}, length = 3) {
+async function rounds(name, settings = {}, length = 3, more = {}) {
   const mode = await loadMode(name)
-  const texts = Array.from({ length }, (_, seed) => roundLab({ mode, seed, checks: [], settings: changes(settings) }))
+  const texts = Array.from({ length }, (_, seed) => roundLab({ mode, seed, checks: [], settings: changes(settings), ...more }))
   return Promise.all(texts.map(async (stdin) => ({ text: stdin, ...(await loadLabs({ paths: ['-'], stdin, tags: [] }))[0].lab.runs[0] })))
 }
 
-test.each([...MODE_NAMES.filter((name) => name !== 'maelstrom'), './examples/service/service.yaml'])(
-  'the rounds of %s are valid labs',
-  async (name) => {
-    expect((await rounds(name)).map(({ seed }) => seed)).toEqual(['0', '1', '2'])
-  },
-)
+const EXAMPLES = ['service/service', 'nats/nats-kv', 'mariadb/galera'].map((name) => `./examples/${name}.yaml`)
+
+test.each([...MODE_NAMES.filter((name) => name !== 'maelstrom'), ...EXAMPLES])('the rounds of %s are valid labs', async (name) => {
+  expect((await rounds(name)).map(({ seed }) => seed)).toEqual(['0', '1', '2'])
+})
 
 test.each(['raft', 'dynamo', 'primary', 'sharded', 'jobs'])('every variation of %s is valid with its defaults', async (name) => {
   const mode = await loadMode(name)
@@ -50,10 +51,11 @@ test.each([
 })
 
 test.each([
-  ['raft', {}, 'disconnect promote lie'],
-  ['raft', { nodes: '1' }, 'partition one-way disconnect wipe maintenance promote lie'],
-  ['dynamo', { w: '1' }, 'disconnect wipe maintenance promote lie'],
-  ['postgres', {}, 'one-way powercut wipe dup clock disk membership lie'],
+  ['raft', {}, 'disconnect promote lie damage'],
+  ['raft', { nodes: '1' }, 'partition one-way disconnect wipe maintenance promote lie damage'],
+  ['dynamo', { w: '1' }, 'disconnect wipe maintenance promote lie damage'],
+  ['postgres', {}, 'one-way wipe dup clock disk membership lie damage'],
+  ['redis', { persistence: 'off' }, 'one-way powercut wipe dup clock disk membership promote lie damage'],
 ])('%s with %j gets no %s', async (name, given, kinds) => {
   const { mode, settings, nodes } = optionsFromSettings(await loadMode(name), changes(given))
   expect(Object.keys(systemLimitsOf(mode, settings, nodes).excluded)).toEqual(kinds.split(' '))
@@ -73,7 +75,9 @@ test.each(['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres'])(
   async (name) => {
     const { mode, settings, nodes } = optionsFromSettings(await loadMode(name), [])
     const limits = systemLimitsOf(mode, settings, nodes)
-    const listed = (await rounds(name, {}, 10)).map((round) => startsOf(round, 'chaos').flatMap(({ kinds = [] }) => kinds))
+    const listed = (await rounds(name, {}, 10)).map((round) =>
+      startsOf(round, 'chaos').flatMap(({ kinds = [], victims }) => (victims ? [] : kinds)),
+    )
     const drawn = listed.map((kinds, seed) => [...drawSwarm(limits, seed), ...kinds])
     const allowed = new Set(FAULT_KINDS.filter((kind) => !(kind in limits.excluded)))
     for (let seed = 1; seed < drawn.length; seed++) expect(new Set([...drawn[seed - 1], ...drawn[seed]])).toEqual(allowed)
@@ -127,9 +131,73 @@ test.each([
   'chaos start faults=auto kinds=delay',
   'chaos start faults=auto with=kill',
   'chaos start faults=auto kinds=kill every=1s',
+  'chaos start faults=auto victims=all',
+  'chaos start faults=auto kinds=sleep victims=all',
+  'disk all sync',
+  'load start mix=txn first-key=2',
   'load start mix=pay first-key=2',
 ])('"%s" is a mistake', async (line) => {
   expect(parseLine(line, { mode: await loadMode('sharded') }).ok).toBe(false)
+})
+
+function serviceFile(lines) {
+  const path = join(mkdtempSync(join(tmpdir(), 'round-')), 'mine.yaml')
+  writeFileSync(path, `ports: { client: 7001 }\nstart: [server]\nclient: [client]\n${lines}\n`)
+  return path
+}
+
+const crashesOf = (round) => startsOf(round, 'chaos').flatMap(({ kinds, victims }) => (victims === 'all' ? kinds : []))
+
+test.each([
+  ['raft', [['kill'], []]],
+  ['etcd', Array(2).fill(['powercut', 'kill', 'powercut'])],
+  [serviceFile(''), Array(2).fill(['kill', 'kill', 'kill'])],
+  [serviceFile('survives: powercut'), Array(2).fill(['powercut', 'kill', 'powercut'])],
+])('two rounds of %s crash all nodes', async (name, crashes) => {
+  expect((await rounds(name, {}, 2)).map(crashesOf)).toEqual(crashes)
+})
+
+test.each([
+  ['', {}, []],
+  ['survives: [damage]', {}, ['damage']],
+  ['', { survives: ['powercut', 'damage'] }, ['powercut', 'damage']],
+])('a service with %j and %j gets the further kinds %j', async (lines, more, expected) => {
+  const kinds = (await rounds(serviceFile(lines), {}, 6, more)).flatMap((round) => startsOf(round, 'chaos').flatMap(({ kinds }) => kinds))
+  expect(['powercut', 'damage'].filter((kind) => kinds.includes(kind))).toEqual(expected)
+})
+
+test.each([
+  ['operations: [txn]', ['txn'], ['nothing-lost', 'serializable']],
+  ['operations: [get, put, txn]\ncheck: snapshot-isolation', ['get', 'put', 'txn'], ['snapshot-isolation']],
+  ['operations: [get, put, add]\ncheck: counter', ['get', 'put', 'add'], ['counter']],
+])('every round of a service with %j sends just those, and runs its checks', async (lines, operations, checks) => {
+  for (const round of await rounds(serviceFile(lines))) {
+    const sent = startsOf(round, 'load').flatMap(({ mix }) => Object.keys(mix))
+    expect([new Set(sent), round.addedChecks]).toEqual([new Set(operations), checks])
+  }
+})
+
+test("flags replace the service file's choices, in every part", async () => {
+  const file = serviceFile('chaos: { faults: [sleep, kill], rate: 500/s, clients: 3, keys: 7, length: 5s }')
+  const [round] = await rounds(file, {}, 1, { choices: { clients: 5 } })
+  const loads = startsOf(round, 'load')
+  expect(loads).toMatchObject(Array(8).fill({ ratePerSecond: 500, clients: 5, keys: 7 }))
+  expect(loads.map(({ firstKey }) => firstKey)).toEqual([undefined, 8, 22, 22, 29, 29, 36, 36])
+  expect(new Set(startsOf(round, 'chaos').flatMap(({ kinds }) => kinds))).toEqual(new Set(['sleep', 'kill']))
+  expect(commandsOf(round).flatMap(({ name, ms }) => (name === 'wait' ? ms : []))).toEqual([5000, 2000])
+})
+
+test('each node is cut off in turn only where the leader is unknown', async () => {
+  const turns = async (name, settings) => startsOf((await rounds(name, settings, 1))[0], 'chaos').some(({ victims }) => victims === 'each')
+  const modes = [['maelstrom', { bin: 'node' }], [serviceFile('')], [serviceFile('leader: { tcp: client }')], ['etcd'], ['dynamo']]
+  expect(await Promise.all(modes.map((args) => turns(...args)))).toEqual([true, true, false, false, false])
+})
+
+test('rounds of etcd reach snapshots and compact, and one in three has its second part at the highest rate', async () => {
+  const all = await rounds('etcd')
+  for (const round of all)
+    expect([Number(round.settings['snapshot-count']) <= 400, round.text.includes('> compact\n')]).toEqual([true, true])
+  expect(all.map((round) => startsOf(round, 'load')[1].ratePerSecond)).toEqual([0, 60, 60])
 })
 
 test('the planner names no mode', () => {

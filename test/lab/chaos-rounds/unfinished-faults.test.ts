@@ -18,6 +18,7 @@ test.each([
 ])('termination, if a node that %s wiped never catches up', async (_, chaos, passed) => {
   const run = {
     mode: { health: {} },
+    driver: {},
     clock: { nowNs: () => 0 },
     damaged: new Set(),
     health: { observed: { state: 'degraded' }, predicted: { state: 'degraded' } },

@@ -70,6 +70,12 @@ describe('the parser of service files', () => {
     ['ready: { tcp: client, run: [a] }', /^3: ready takes one probe/],
     ['ready: { tcp: client, within: 20 }', /^3: ready\.within takes a duration with its unit/],
     ['health: { tcp: pear }', /^3: .*Did you mean peer\?/],
+    ['survives: [powercuts]', /^3: .*Did you mean powercut\?/],
+    ['chaos: { lenght: 5s }', /^3: .*Did you mean length\?/],
+    ['chaos: { rate: 500 }', /^3: chaos\.rate takes/],
+    ['chaos: { length: 1h }', /^3: chaos\.length takes/],
+    ['chaos: { faults: [] }', /^3: chaos\.faults/],
+    ['chaos: { damaged-files: ../a }', /^3: chaos\.damaged-files takes/],
     ['check: sets', /^3: .*Did you mean set\?/],
     ['operations: [put]', /^3: operations must include get/],
     ['files: { ../a: b }', /^3: .*inside the data folder/],
@@ -121,6 +127,7 @@ describe('the parser of service files', () => {
   it.each([
     ['NATS', NATS],
     ['roles', ROLES],
+    ['chaos', `${MINIMAL}survives: [damage]\nchaos: { faults: [kill], rate: max, clients: 2, keys: 9, length: 5s, damaged-files: a }\n`],
   ])('accepts a damaged file (%s) or names one of its lines, and never crashes', (_name, sample) => {
     const piece = fc.constantFrom(...'[]{}:,-#"\'|>*&!?%\t\n '.split(''), '', '{x}', '\n---\n', ...SERVICE_KEYS)
     const edits = fc.array(fc.tuple(fc.nat(sample.length), fc.nat(20), piece), { minLength: 1, maxLength: 4 })

@@ -37,3 +37,15 @@ test('any JSON in an answer gives an outcome or a message', () => {
     { numRuns: 50 },
   )
 })
+
+test.each([
+  ['txn', 'fail', 'conflict', 'conflict'],
+  ['txn', 'fail', 'Deadlock found when trying to get lock', 'conflict'],
+  ['txn', 'fail', 'could not serialize access due to concurrent update', 'conflict'],
+  ['txn', 'fail', 'the disk quota is used up', 'client'],
+  ['txn', 'info', 'conflict', 'client'],
+  ['put', 'fail', 'conflict', 'conflict'],
+  ['get', 'fail', 'conflict', 'client'],
+])('a %s that is answered %s with "%s" has the code %s', (f, type, error, code) => {
+  expect(parse(f, { type, error })).toMatchObject({ outcome: type, code })
+})

@@ -1,0 +1,100 @@
+/** Tests the rounds of `splitbrain chaos` on other people's programs, and the flags that shape rounds. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { isOnExt4 } from '../drivers/servers/power-cut/ext4.ts'
+
+const LONG = { timeout: 400_000 }
+const JOURNAL = `--mode ${join(ROOT, 'test/fixtures/journal/service.yaml')} --rounds 1 --patience 2`
+
+async function chaos(flags) {
+  const { code, out, err, dir } = await runBuilt(['chaos', ...flags.split(' '), '--json', '-'], '', freshFolder())
+  const result = JSON.parse(out || '{"suites":[]}')
+  const [suite] = result.suites
+  const violated = suite?.checks.flatMap(({ name, verdict }) => (verdict === 'invalid' ? name : []))
+  return { code, err, dir, result, suite, violated, coverage: suite?.exercised?.chaos }
+}
+
+describe.runIf(isOnExt4())('a service that says it survives a power cut', LONG, () => {
+  test('fails if it does not sync', async () => {
+    const { code, err, violated, suite } = await chaos(`${JOURNAL} --faults powercut --seed 1`)
+    expect([code, violated], err).toEqual([1, expect.arrayContaining(['linearizable'])])
+    expect(suite.reproduce).toContain('--faults powercut')
+  })
+
+  test('passes if it does', { tags: 'deep' }, async () => {
+    const { code, err, coverage } = await chaos(`${JOURNAL} --set fsync=always --seed 1`)
+    expect([code, (coverage.struck.powercut ?? 0) + coverage.idle.powercut >= 2], err).toEqual([0, true])
+  })
+})
+
+describe.runIf(process.platform === 'linux')('a service', LONG, () => {
+  test.each([
+    ['passes if the damaged node refuses to start', 1, 0],
+    ['fails if the damaged node serves without its data', 3, 1],
+  ])('%s', async (_, used, expected) => {
+    // This seed damages n3.
+    const { code, err, coverage } = await chaos(`${JOURNAL} --nodes 3 --faults damage --keys 200 --seed 1 --set used=${used}`)
+    expect([code, coverage.struck.damage >= 1], err).toEqual([expected, true])
+  })
+
+  test('that listens for UDP gets no verdict on its outage, but the reason', async () => {
+    const lab = (nodes) =>
+      `---\nmode: ${join(ROOT, 'test/fixtures/journal/service.yaml')}\ngossip: udp\nnodes: ${nodes}\nchecks: none\n---\n~~~lab\n> load start\n> expect recovered within 1s\n~~~\n`
+    const [alone, cluster] = [await runBuilt(['run', '-'], lab(1)), await runBuilt(['run', '-'], lab(2))]
+    expect([alone.code, cluster.code, cluster.out.includes('UDP')], cluster.out).toEqual([1, 4, true])
+  })
+})
+
+describe("Maelstrom's nodes", LONG, () => {
+  const NODES = `--mode maelstrom --bin ${join(ROOT, 'test/fixtures/maelstrom-nodes/lin-kv.mjs')} --nodes 3 --rounds 1 --length 2s --seed 1`
+
+  test('fail if a deposed leader still reads', async () => {
+    const { code, err, violated, coverage } = await chaos(`${NODES} --set args=deposed-leader`)
+    expect([code, violated, coverage.onRequest], err).toEqual([1, ['workload'], ['kill', 'dup']])
+  })
+
+  test('pass without that bug', { tags: 'deep' }, async () => {
+    const { code, err } = await chaos(NODES)
+    expect(code, err).toBe(0)
+  })
+})
+
+describe('--for', LONG, () => {
+  const SHORT = '--simulated --nodes 1 --faults sleep --length 2s --rate 20/s --clients 1 --seed 1 --jobs 2'
+
+  test('keeps only the latest passes, and counts the others', async () => {
+    const { code, err, dir, result } = await chaos(`${SHORT} --for 1h --rounds 26 --report out`)
+    const seeds = result.suites.map(({ seed }) => Number(seed))
+    expect([code, result.omitted.passed, seeds.at(0), seeds.at(-1), result.searches], err).toEqual([0, 6, 7, 26, undefined])
+    expect(result.omitted.chaos.struck.sleep).toBeGreaterThanOrEqual(6)
+    expect(readdirSync(join(dir, '.splitbrain/runs')).length).toBeLessThan(26)
+    expect(readdirSync(join(dir, 'out')).sort()).toEqual(['index.html', 'junit.xml', 'result.json'])
+  })
+
+  test('begins no round after its time', async () => {
+    expect((await chaos(`${SHORT} --for 1s`)).code).toBe(0)
+  })
+
+  test('ends at the first violation, which gets a page', async () => {
+    const { code, dir, result } = await chaos('--simulated --set bug=local-reads --seed 3 --for 1h --jobs 1 --report out')
+    const [{ page }] = JSON.parse(readFileSync(join(dir, 'out/result.json'), 'utf8')).suites
+    expect([code, result.suites.length, readdirSync(join(dir, 'out')).includes(page)]).toEqual([1, 1, true])
+  })
+})
+
+test.each([
+  '--faults earthquake',
+  '--faults delay',
+  '--faults damage',
+  '--survives lie',
+  '--rate 1/s',
+  '--length 11m',
+  '--for 5',
+  '--for 1m --rounds 0',
+  '--for 1m --shard 1/2 --seed 1',
+  '--mode maelstrom --bin a --keys 3',
+])('refuses %s', async (flags) => {
+  expect((await runBuilt(['chaos', ...flags.split(' ')])).code).toBe(2)
+})
