@@ -23,7 +23,8 @@ const PERIOD_OF_HIGHEST_RATE = 3
 export type LoadShape = 'contended' | 'quiet'
 
 const KEYS = { first: 3, contended: 1, quiet: 60, inTurn: 3 }
-/** The positions of the later loads in a round. Three crashes lie between them. */
+/** The positions of the later loads in a round. There are three crashes. */
+const IN_TURN = 2
 const FIRST_CRASH = 3
 const DAMAGE = 6
 
@@ -64,7 +65,13 @@ export function secondLoad(round: Round): string {
 export function impatientLoad(round: Round): string {
   const clients = Math.min(ROUND_LIMITS.maxClients, Math.max(CLIENTS, CLIENTS_PER_NODE * round.nodes))
   const mix = laterMix(round, MIXES.first)
-  return loadCommand(round, { keys: KEYS.inTurn, position: 2, mix, clients, timeout: TIMEOUTS.impatient })
+  return loadCommand(round, { keys: KEYS.inTurn, position: IN_TURN, mix, clients, timeout: TIMEOUTS.impatient })
+}
+
+/** Returns a load on the keys of the first part or of the turns, with the usual timeout. */
+export function patientLoad(round: Round, after: 'first' | 'inTurn'): string {
+  const part = after === 'first' ? { position: 0, mix: firstMix(round) } : { position: IN_TURN, mix: laterMix(round, MIXES.first) }
+  return loadCommand(round, { keys: KEYS[after], ...part })
 }
 
 /** Returns the load before the crash with this number, from 0. The more is written just before a crash, the more can be lost. */

@@ -2,8 +2,8 @@
 import { CRASH_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import { allows, hasExternalNodes, type Round } from './round.ts'
 import { firstFaultCommand, hasOnlyDamage, secondFaultCommands } from './round-faults.ts'
-import { burstLoad, damageLoad, firstLoad, impatientLoad, keepsLoad, quietLoad, secondLoad, USUAL_RATE } from './round-load.ts'
-import { labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
+import { burstLoad, damageLoad, firstLoad, impatientLoad, keepsLoad, patientLoad, quietLoad, secondLoad, USUAL_RATE } from './round-load.ts'
+import { hasOwnRequests, labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
 
 /** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
 const SECOND_PART_SHARE = 0.4
@@ -25,6 +25,7 @@ export function firstPart(round: Round): string[] {
     firstLoad(round),
     '# no verdict if this fails: the system served no request before the first fault',
     `expect ${acked} >= 1 within ${RECOVERY_SECONDS}s`,
+    ...writeBack(round),
     firstFaultCommand(round),
     `wait ${seconds}s`,
     '# no verdict if this fails: the system served too few requests during the faults',
@@ -32,6 +33,7 @@ export function firstPart(round: Round): string[] {
     'chaos stop',
     '# no verdict if this fails: no fault struck',
     `expect ${labSubject(mode, 'faults')} >= 1`,
+    ...changeToPatientLoad(round, 'first'),
     ...recoveryCommands(round),
   ]
 }
@@ -41,6 +43,7 @@ export function secondPart(round: Round): string[] {
   return [
     '# The second part has other faults.',
     ...changeOfLoad(round, secondLoad),
+    ...writeBack(round),
     ...secondFaultCommands(round, Math.ceil(SECOND_PART_SHARE * round.seconds)),
     ...recoveryCommands(round),
   ]
@@ -56,6 +59,7 @@ export function inTurnPart(round: Round): string[] {
     'chaos start faults=auto kinds=partition victims=each',
     `wait ${Math.ceil(Math.min(nodes, MAX_TURNS) * TURN_FAILOVERS * limits.failoverMs)}ms`,
     'chaos stop',
+    ...changeToPatientLoad(round, 'inTurn'),
     ...recoveryCommands(round),
   ]
 }
@@ -83,7 +87,7 @@ function crashKinds(round: Round): FaultKind[] {
 function crash(round: Round, kind: FaultKind, turn: number): string[] {
   return [
     ...changeOfLoad(round, () => quietLoad(round, turn)),
-    ...writeBack(round, kind),
+    ...writeBack(round),
     'mark',
     ...strikeCommands(round, `kinds=${kind} victims=all`, 1),
     'chaos stop',
@@ -95,7 +99,7 @@ function crash(round: Round, kind: FaultKind, turn: number): string[] {
 function crashInBurst(round: Round, kind: FaultKind, turn: number): string[] {
   return [
     'load stop',
-    ...writeBack(round, kind),
+    ...writeBack(round),
     burstLoad(round, turn),
     'mark',
     '# no verdict if this fails: the system served too few requests before the crash',
@@ -112,8 +116,8 @@ function crashInBurst(round: Round, kind: FaultKind, turn: number): string[] {
  * The data of a server that has run for a while are on its disk, apart from the latest. If a power cut took all data of a young cluster,
  * that might never serve again, and no read could show which writes are lost.
  */
-function writeBack(round: Round, kind: FaultKind): string[] {
-  return kind === 'powercut' && hasExternalNodes(round) ? ['disk all sync'] : []
+function writeBack(round: Round): string[] {
+  return allows(round, 'powercut') && hasExternalNodes(round) ? ['disk all sync'] : []
 }
 
 /** It comes last, since a server may refuse to start on its damaged files. The others must then serve without it. */
@@ -143,6 +147,11 @@ function strikeCommands({ mode }: Round, options: string, faults: number): strin
 function servedWithin({ choices }: Round, seconds: number, usual: number): number {
   const requests = seconds * (choices.rate === 0 ? Number.POSITIVE_INFINITY : (choices.rate ?? USUAL_RATE))
   return Math.min(usual, Math.ceil(MIN_SERVED_SHARE * requests))
+}
+
+/** A real server on a busy machine may miss a short timeout although it has recovered. */
+function changeToPatientLoad(round: Round, after: 'first' | 'inTurn'): string[] {
+  return hasExternalNodes(round) && !hasOwnRequests(round.mode) ? ['load stop', patientLoad(round, after)] : []
 }
 
 function changeOfLoad(round: Round, loadOf: (round: Round) => string): string[] {

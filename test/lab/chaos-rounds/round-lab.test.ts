@@ -181,8 +181,8 @@ test("flags replace the service file's choices, in every part", async () => {
   const file = serviceFile('chaos: { faults: [sleep, kill], rate: 500/s, clients: 3, keys: 7, length: 5s }')
   const [round] = await rounds(file, {}, 1, { choices: { clients: 5 } })
   const loads = startsOf(round, 'load')
-  expect(loads).toMatchObject(Array(8).fill({ ratePerSecond: 500, clients: 5, keys: 7 }))
-  expect(loads.map(({ firstKey }) => firstKey)).toEqual([undefined, 8, 22, 22, 29, 29, 36, 36])
+  expect(loads).toMatchObject(Array(9).fill({ ratePerSecond: 500, clients: 5, keys: 7 }))
+  expect(loads.map(({ firstKey }) => firstKey)).toEqual([undefined, undefined, 8, 22, 22, 29, 29, 36, 36])
   expect(new Set(startsOf(round, 'chaos').flatMap(({ kinds }) => kinds))).toEqual(new Set(['sleep', 'kill']))
   expect(commandsOf(round).flatMap(({ name, ms }) => (name === 'wait' ? ms : []))).toEqual([5000, 2000])
 })
@@ -197,7 +197,7 @@ test('rounds of etcd reach snapshots and compact, and one in three has its secon
   const all = await rounds('etcd')
   for (const round of all)
     expect([Number(round.settings['snapshot-count']) <= 400, round.text.includes('> compact\n')]).toEqual([true, true])
-  expect(all.map((round) => startsOf(round, 'load')[1].ratePerSecond)).toEqual([0, 60, 60])
+  expect(all.map((round) => startsOf(round, 'load')[2].ratePerSecond)).toEqual([0, 60, 60])
 })
 
 test('the planner names no mode', () => {
