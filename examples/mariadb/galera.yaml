@@ -3,9 +3,10 @@
 # Galera's own ports, and rsync during a state transfer, ask for no password. Other users of this computer can reach them while the lab runs.
 name: galera
 nodes: 3
-ports: { client: 13306, group: 14567, ist: 14568 }
+ports: { client: 13306, group: 14567, ist: 14568, sst: 14444 }
 members: "{front}:{port.group}"
 settings: { flush: [1, 0] }
+env: { REAL: "{real}", FRONT: "{front}" }
 
 # The password is in files, because every user of this computer can read a command line.
 files:
@@ -22,6 +23,7 @@ files:
     bind-address={real}
     port={port.client}
     skip-name-resolve
+    log-warnings=1
     innodb-buffer-pool-size=32M
     innodb-log-file-size=8M
     innodb-autoinc-lock-mode=2
@@ -34,8 +36,8 @@ files:
     wsrep-node-name={name}
     wsrep-node-address={front}:{port.group}
     wsrep-sync-wait=7
-    # rsync listens on the address that it advertises, so a transfer of the whole state cannot pass the relay.
-    wsrep-sst-receive-address={real}:1444{index}
+    wsrep-sst-method=relayed
+    wsrep-sst-receive-address={real}:{port.sst}
     wsrep-provider-options="gmcast.listen_addr=tcp://{real}:{port.group};ist.recv_addr={front}:{port.ist};ist.recv_bind={real}:{port.ist};gcache.size=32M;pc.wait_prim_timeout=PT300S"
   schema.sql: |
     FLUSH PRIVILEGES;
@@ -49,6 +51,9 @@ start: [sh, ./node.sh, start, "{dir}", "{index}"]
 version: [mariadbd, --version]
 
 ready: { run: [mariadb, "--defaults-file={dir}/my.cnf", -e, "SET wsrep_sync_wait = 0; SELECT 1 FROM lab.kv LIMIT 1"], within: 90s }
+settled: { run: [mariadb, "--defaults-file={dir}/my.cnf", -e, "SELECT 1 FROM lab.kv LIMIT 1"], within: 60s }
+# Those probes are too costly to run all the time.
+health: { tcp: client }
 
 client: [node, ./client.mjs]
 operations: [get, put, txn]

@@ -3,7 +3,7 @@
 # It needs: sudo apt install mariadb-server
 set -eu
 action=$1 dir=$2 index=$3
-PATH="$PATH:/usr/sbin"
+PATH="$PATH:/usr/sbin:$PWD/bin"
 command -v mariadbd >/dev/null || { echo "cannot find mariadbd: sudo apt install mariadb-server" >&2; exit 1; }
 
 # As root, the rsync of a state transfer would switch to the user nobody, who cannot write to DIR. In this namespace, root has that name.
