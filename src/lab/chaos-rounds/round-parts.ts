@@ -11,8 +11,8 @@ const SECOND_PART_SHARE = 0.4
 const MIN_SERVED = 50
 /** A load that the user has made slow must get this share of its requests served. */
 const MIN_SERVED_SHARE = 1 / 8
-/** A power cut of a real server loses only whole blocks of 4 kB, which about this many requests fill. */
-const SERVED_BEFORE_CRASH = 200
+/** A power cut of a real server loses only whole blocks of 4 kB, so a burst goes on for this long after its first requests. */
+const BURST_SECONDS = 1
 /** The time of one node's turn, in failovers: its fault, and the calm period after it. */
 const TURN_FAILOVERS = 2.2
 const MAX_TURNS = 9
@@ -29,7 +29,7 @@ export function firstPart(round: Round): string[] {
     firstFaultCommand(round),
     `wait ${seconds}s`,
     '# no verdict if this fails: the system served too few requests during the faults',
-    `expect ${acked} >= ${servedWithin(round, seconds, MIN_SERVED)}`,
+    `expect ${acked} >= ${servedWithin(round, seconds)}`,
     'chaos stop',
     '# no verdict if this fails: no fault struck',
     `expect ${labSubject(mode, 'faults')} >= 1`,
@@ -103,7 +103,8 @@ function crashInBurst(round: Round, kind: FaultKind, turn: number): string[] {
     burstLoad(round, turn),
     'mark',
     '# no verdict if this fails: the system served too few requests before the crash',
-    `expect ${labSubject(round.mode, 'acked')} >= ${servedWithin(round, RECOVERY_SECONDS, SERVED_BEFORE_CRASH)} within ${RECOVERY_SECONDS}s`,
+    `expect ${labSubject(round.mode, 'acked')} >= ${servedWithin(round, RECOVERY_SECONDS)} within ${RECOVERY_SECONDS}s`,
+    `wait ${BURST_SECONDS}s`,
     ...strikeCommands(round, `kinds=${kind} victims=all`, 1),
     'load stop',
     'chaos stop',
@@ -143,10 +144,10 @@ function strikeCommands({ mode }: Round, options: string, faults: number): strin
   ]
 }
 
-/** Returns how many requests must succeed in this time: `usual`, or fewer if the user has made the load slow or the round short. */
-function servedWithin({ choices }: Round, seconds: number, usual: number): number {
+/** Returns how many requests must succeed in this time. A slow load or a short round needs fewer. */
+function servedWithin({ choices }: Round, seconds: number): number {
   const requests = seconds * (choices.rate === 0 ? Number.POSITIVE_INFINITY : (choices.rate ?? USUAL_RATE))
-  return Math.min(usual, Math.ceil(MIN_SERVED_SHARE * requests))
+  return Math.min(MIN_SERVED, Math.ceil(MIN_SERVED_SHARE * requests))
 }
 
 /** A real server on a busy machine may miss a short timeout although it has recovered. */

@@ -50,7 +50,7 @@ export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites'
   const unasked = untried.filter((kind) => onRequest.includes(kind))
   const rows = {
     'faults that struck': counted(struck),
-    'faults that lost no data, and so were only crashes': counted(idle),
+    'faults that found no unsynced data to drop, as is usual if each write is synced': counted(idle),
     'not tried, but possible with other seeds or flags': untried.filter((kind) => !(kind in excluded)),
     'not tried, since the lab or the system rules them out': untried.filter((kind) => kind in excluded && !unasked.includes(kind)),
     ...Object.fromEntries(groupBy(unasked, (kind) => `not tried, since ${excluded[kind]}`)),

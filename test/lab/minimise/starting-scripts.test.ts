@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest'
 import { linesOf } from '../../../src/lab/minimise/printing/script-lines.ts'
 import { recordedSteps } from '../../../src/lab/minimise/recording/recorded-steps.ts'
+import { removableSteps } from '../../../src/lab/minimise/search/reducing-edits.ts'
 import { scriptsAsRecorded, scriptsWithoutFaults } from '../../../src/lab/minimise/search/starting-scripts.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { findMode } from '../../../src/modes/core-modes.ts'
+import { loadMode } from '../../../src/modes/load-mode.ts'
 
 it('begins with the episode of the violation, and the join of a node that it names', () => {
   const cluster = optionsFromSettings(findMode('raft'), [])
@@ -36,4 +38,12 @@ it.each([
   const witness = [fromMs, toMs].map((ms, at) => ({ type: at === 0 ? 'invoke' : 'ok', time: ms * 1e6 }))
   const [script] = scriptsWithoutFaults(recording, { check: 'linearizable', witness })
   expect(script && linesOf(script, cluster).map(({ text }) => text)).toEqual(commands)
+})
+
+it('keeps the last sync before a power cut', async () => {
+  const sync = { type: 'answer', command: 'disk all sync', answer: { status: 'ok' } }
+  const events = [sync, sync, { type: 'fault', command: 'powercut n1', sides: [['n1']] }, sync]
+  const timed = events.map((event, at) => ({ ...event, author: 'person', time: at * 1e9, sinceNs: at * 1e9 }))
+  const steps = recordedSteps(timed, await loadMode('etcd'), () => null)
+  expect(removableSteps({ steps }).map(({ id }) => id)).toEqual([0, 2, 3])
 })

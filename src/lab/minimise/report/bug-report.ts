@@ -6,6 +6,7 @@ import { parseDocument, visit } from 'yaml'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
 import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
+import { serviceSpecOf } from '../../../modes/service/service-spec.ts'
 import { packageVersion } from '../../../package.ts'
 import { loginSecretsOf } from '../../../protocol/application/credential-search.ts'
 import { Credentials, type Variables } from '../../../protocol/application/credentials.ts'
@@ -29,6 +30,12 @@ const MIN_LINES_OF_LOG = 10
 const MAX_EVENT_LINES = 40
 const MAX_LINE_CHARACTERS = 300
 const TOLD_EVENTS = ['fault', 'undone', 'node', 'exit', 'broken', 'always']
+/** What a reader who does not know the tool must be told about a command of the lab. */
+const COMMAND_MEANINGS = {
+  kill: 'Its `kill` is a SIGKILL.',
+  sleep: 'Its `sleep` is a SIGSTOP, and `wake` a SIGCONT.',
+  powercut: "Its `powercut` is a SIGKILL, after which it removes from the server's files data that were not synced to the disk.",
+}
 
 export interface BugReportInput {
   readonly recording: Recording
@@ -49,7 +56,7 @@ export async function bugReport(input: BugReportInput): Promise<string> {
   const events = await readLines<LabEvent>(join(folder, 'events.jsonl'), ({ type }) => type === 'started' || TOLD_EVENTS.includes(type))
   const period = periodOf(lab.example, events)
   const paragraphs = [
-    ...introduction(lab.example, mask),
+    ...introduction(lab, mask),
     '## System',
     block(systemLines(recording, lab, result.serverVersion), mask),
     ...repeatSection(input, mask),
@@ -62,14 +69,17 @@ export async function bugReport(input: BugReportInput): Promise<string> {
   return `${paragraphs.join('\n\n')}\n`
 }
 
-function introduction(example: FailedReplay, mask: Mask): string[] {
+function introduction({ example, failing }: TriedLab, mask: Mask): string[] {
   const { check, why } = example.violation
   const responsible = verdictOf(example)?.responsible
   const cause = responsible === undefined ? [] : [`Cause: ${responsible.effect}`]
   return [
     '# A failure that Splitbrain found',
     block([`${check}: ${why}`, ...cause], mask),
-    'Splitbrain is a test tool. It starts a cluster, sends it requests, injects faults, and checks the answers. Its `kill` is a SIGKILL.',
+    'Splitbrain is a test tool. It starts a cluster, sends it requests, injects faults, and checks the answers.',
+    ...Object.entries(COMMAND_MEANINGS).flatMap(([name, text]) =>
+      failing.script.steps.some(({ command }) => command.name === name) ? text : [],
+    ),
   ]
 }
 
@@ -81,7 +91,9 @@ function repeatSection({ recording, lab, labText }: BugReportInput, mask: Mask):
   ]
   const service = serviceFileOf(recording)
   if (service === undefined) return ofLab
-  return [...ofLab, 'The lab names this service file, which says how the server is started:', block([service.trimEnd()], mask, 'yaml')]
+  const about =
+    'The lab names this service file, which says how the server is started. The client and any scripts that it names are not included.'
+  return [...ofLab, about, block([service.trimEnd()], mask, 'yaml')]
 }
 
 function trialsSection(lab: TriedLab): string[] {
@@ -130,7 +142,10 @@ function withoutComments(yaml: string): string {
 }
 
 function systemLines({ mode, settings }: Recording, { failing }: TriedLab, serverVersion: string | undefined): string[] {
-  const changed = Object.entries(failing.script.settings).map(([name, value]) => `${name}=${value}`)
+  // The default of a service file's own setting is not the server's, so the reader cannot know it.
+  const own = mode.driver === 'service' && mode.source !== undefined ? Object.keys(serviceSpecOf(mode.source).settings ?? {}) : []
+  const stated = { ...Object.fromEntries(own.map((name) => [name, settings[name]])), ...failing.script.settings }
+  const changed = Object.entries(stated).map(([name, value]) => `${name}=${value}`)
   const version = serverVersion ?? 'unknown'
   return [
     `system      ${mode.name}, ${plural(Number(settings.nodes), 'node')}`,

@@ -16,7 +16,14 @@ const MAX_SEPARATE_REQUESTS = 3
 const MAX_LISTED_PROCESSES = 3
 
 export function removableSteps({ steps }: Script): Step[] {
-  return steps.filter(({ role, isPinned }) => role !== 'repair' && role !== 'load' && isPinned !== true)
+  const sync = syncBeforePowerCut(steps)
+  return steps.filter((step) => step.role !== 'repair' && step.role !== 'load' && step.isPinned !== true && step !== sync)
+}
+
+/** Without this `disk S sync`, a power cut might take what the server wrote at its first start, which is another failure. */
+function syncBeforePowerCut(steps: readonly Step[]): Step | undefined {
+  const cutAt = steps.findIndex(({ command }) => command.name === 'powercut')
+  return steps.findLast(({ role, command }, at) => at < cutAt && role === 'action' && command.name === 'disk')
 }
 
 /** Removes each run of `size` steps, as ddmin does: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002). */
