@@ -13,6 +13,8 @@ const MIN_SERVED = 50
 const MIN_SERVED_SHARE = 1 / 8
 /** A power cut of a real server loses only whole blocks of 4 kB, so a burst goes on for this long after its first requests. */
 const BURST_SECONDS = 1
+/** Real servers that all start at once may replay their logs, and split several votes. */
+const COLD_START_SECONDS = 90
 /** The time of one node's turn, in failovers: its fault, and the calm period after it. */
 const TURN_FAILOVERS = 2.2
 const MAX_TURNS = 9
@@ -109,7 +111,7 @@ function crashInBurst(round: Round, kind: FaultKind, turn: number): string[] {
     'load stop',
     'chaos stop',
     quietLoad(round, turn),
-    ...recoveryCommands(round),
+    ...recoveryCommands(round, COLD_START_SECONDS),
   ]
 }
 

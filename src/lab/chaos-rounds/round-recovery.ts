@@ -10,9 +10,9 @@ const MIN_ANSWERED = 50
 const MAX_TIMEOUT = '10m'
 
 /** The final check `termination` only probes with reads, so the round also demands that the load is served again. */
-export function recoveryCommands({ mode, limits, seconds: faultSeconds }: Round): string[] {
+export function recoveryCommands({ mode, limits, seconds: faultSeconds }: Round, leastSeconds = RECOVERY_SECONDS): string[] {
   const { answers = 'all' } = limits.profile
-  const seconds = Math.max(RECOVERY_SECONDS, faultSeconds)
+  const seconds = Math.max(leastSeconds, faultSeconds)
   if (!mustRecover(mode)) return []
   if (!hasOwnRequests(mode)) return [`expect ${labSubject(mode, 'recovered')} within ${seconds}s`]
   const acked = labSubject(mode, 'acked')
