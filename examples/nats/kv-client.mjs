@@ -8,7 +8,8 @@ import { Connection } from './connection.mjs'
 const reads = process.argv[2]
 /** JetStream's error codes. */
 const NO_MESSAGE = 10037
-const WRONG_LAST_SEQUENCE = 10071
+/** Newer servers answer the second while another write to the key is under way. */
+const WRONG_LAST_SEQUENCE = [10071, 10164]
 const connections = new Map()
 
 /** The requests of one operation, to one key and one server. */
@@ -52,7 +53,7 @@ class Key {
   async write(value, sequence) {
     const headers = sequence === undefined ? {} : { 'Nats-Expected-Last-Subject-Sequence': sequence }
     const { error } = await this.#connection.request(this.#subject, JSON.stringify(value), this.#leftMs, headers)
-    if (error?.err_code === WRONG_LAST_SEQUENCE) return false
+    if (WRONG_LAST_SEQUENCE.includes(error?.err_code)) return false
     if (error) throw new Error(error.description)
     return true
   }
