@@ -35,6 +35,7 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     )
     for (const text of [
       'forgetful 1.2',
+      'memory=volatile',
       readFileSync(join(folder, 'minimal.md'), 'utf8'),
       '<b>Oslo',
       'env: { ADMIN_TOKEN: SECRET }',

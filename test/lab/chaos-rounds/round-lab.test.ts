@@ -149,11 +149,11 @@ function serviceFile(lines) {
 const crashesOf = (round) => startsOf(round, 'chaos').flatMap(({ kinds, victims }) => (victims === 'all' ? kinds : []))
 
 test.each([
-  ['raft', [['kill'], []]],
-  ['etcd', Array(2).fill(['powercut', 'kill', 'powercut'])],
-  [serviceFile(''), Array(2).fill(['kill', 'kill', 'kill'])],
-  [serviceFile('survives: powercut'), Array(2).fill(['powercut', 'kill', 'powercut'])],
-])('two rounds of %s crash all nodes', async (name, crashes) => {
+  ['raft', 'raft', [['kill'], []]],
+  ['etcd', 'etcd', Array(2).fill(['powercut', 'kill', 'powercut'])],
+  ['a service', serviceFile(''), Array(2).fill(['kill', 'kill', 'kill'])],
+  ['a service that survives a power cut', serviceFile('survives: powercut'), Array(2).fill(['powercut', 'kill', 'powercut'])],
+])('two rounds of %s crash all nodes', async (_, name, crashes) => {
   expect((await rounds(name, {}, 2)).map(crashesOf)).toEqual(crashes)
 })
 
@@ -184,7 +184,7 @@ test("flags replace the service file's choices, in every part", async () => {
   expect(loads).toMatchObject(Array(9).fill({ ratePerSecond: 500, clients: 5, keys: 7 }))
   expect(loads.map(({ firstKey }) => firstKey)).toEqual([undefined, undefined, 8, 22, 22, 29, 29, 36, 36])
   expect(new Set(startsOf(round, 'chaos').flatMap(({ kinds }) => kinds))).toEqual(new Set(['sleep', 'kill']))
-  expect(commandsOf(round).flatMap(({ name, ms }) => (name === 'wait' ? ms : []))).toEqual([5000, 2000])
+  expect(commandsOf(round).flatMap(({ name, ms }) => (name === 'wait' ? ms : []))).toEqual([5000, 2000, 1000, 1000, 1000])
 })
 
 test('each node is cut off in turn only where the leader is unknown', async () => {

@@ -6,7 +6,8 @@ import type { CommandEntry } from './command-definition.ts'
 import { faultRefusal } from './refused-faults.ts'
 import { optionsBesidesTimeLimit } from './time-limit-syntax.ts'
 
-const DISK_WORDS = ['full', 'fail', 'flip', 'truncate', 'snapshot', 'restore', 'files', 'sync', 'ok'] as const
+const WORDS_OF_ALL_MODES = ['full', 'fail', 'flip', 'truncate', 'snapshot', 'restore', 'files', 'ok'] as const
+const DISK_WORDS = [...WORDS_OF_ALL_MODES, 'sync'] as const
 /** Maps disk faults that users may try, but that `disk` does not have, to the command to suggest instead. */
 const REDIRECTS = new Map<string, (nodes: string) => string>([
   ['slow', (nodes) => `disk ${nodes} slow=200ms`],
@@ -71,7 +72,7 @@ function readChange(cursor: ArgumentCursor): DiskChange {
   if (slow !== undefined) return { kind: 'slow', ms: slow }
   const file = cursor.text('file') ?? null
   if (file === '' || (file ?? '').length > MAX_PATTERN_LENGTH) reject(`file= takes 1 to ${MAX_PATTERN_LENGTH} characters`, cursor.column)
-  const kind = cursor.oneOf(DISK_WORDS)
+  const kind = cursor.takeWord('sync') ? 'sync' : cursor.oneOf(WORDS_OF_ALL_MODES)
   if (kind === 'flip') return { kind, file, byte: cursor.number('byte') ?? null }
   const [bytes = null, to = null] = [cursor.number('bytes'), cursor.number('to')]
   if (bytes !== null && to !== null) reject('give bytes= or to=, not both', cursor.column)

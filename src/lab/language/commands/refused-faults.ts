@@ -60,15 +60,15 @@ function withoutRefusedOptions<C extends CommandSpec>(link: C, mode: Mode): C {
 
 function withoutRefusedDiskFaults<C extends CommandSpec>(disk: C, mode: Mode): C {
   const isAllowed = (word = ''): boolean => faultRefusal(mode, `disk ${word}`) === undefined
-  if (isAllowed('slow')) return disk
-  const isOffered = (line: string): boolean => isAllowed(line.split(/[ =]/)[2]) && !line.endsWith(' ok')
+  const hasDeviceFaults = isAllowed('slow')
+  const isOffered = (line: string): boolean => isAllowed(line.split(/[ =]/)[2]) && (hasDeviceFaults || !line.endsWith(' ok'))
   return {
     ...disk,
-    help: "damages a stopped server's files: flips a bit, cuts off the end, or restores the snapshot",
+    help: hasDeviceFaults ? disk.help : "damages a stopped server's files: flips a bit, cuts off the end, or restores the snapshot",
     usage: disk.usage.filter(isOffered),
     terms: Object.fromEntries(Object.entries(disk.terms ?? {}).filter(([word]) => isAllowed(word))),
     // Only the faults of the device can end after a time, and they are refused together.
-    options: disk.options.filter(({ name }) => isAllowed(name) && name !== TIME_LIMIT_OPTION),
+    options: disk.options.filter(({ name }) => isAllowed(name) && (hasDeviceFaults || name !== TIME_LIMIT_OPTION)),
     examples: disk.examples.filter(isOffered),
     args: disk.args.map((arg) => (arg.choices === undefined ? arg : { ...arg, choices: arg.choices.filter(isAllowed) })),
   }

@@ -6,8 +6,8 @@ import { parseDocument, visit } from 'yaml'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
 import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
-import { serviceSpecOf } from '../../../modes/service/service-spec.ts'
 import { packageVersion } from '../../../package.ts'
+import { APP_SETTINGS } from '../../../protocol/application/app-spec.ts'
 import { loginSecretsOf } from '../../../protocol/application/credential-search.ts'
 import { Credentials, type Variables } from '../../../protocol/application/credentials.ts'
 import type { CheckResult } from '../../../report/result.ts'
@@ -30,6 +30,8 @@ const MIN_LINES_OF_LOG = 10
 const MAX_EVENT_LINES = 40
 const MAX_LINE_CHARACTERS = 300
 const TOLD_EVENTS = ['fault', 'undone', 'node', 'exit', 'broken', 'always']
+/** The settings of real servers that say nothing about how the servers behave. */
+const LAB_SETTINGS = ['bin', 'keep-data', ...APP_SETTINGS.map(({ name }) => name)]
 /** What a reader who does not know the tool must be told about a command of the lab. */
 const COMMAND_MEANINGS = {
   kill: 'Its `kill` is a SIGKILL.',
@@ -142,8 +144,8 @@ function withoutComments(yaml: string): string {
 }
 
 function systemLines({ mode, settings }: Recording, { failing }: TriedLab, serverVersion: string | undefined): string[] {
-  // The default of a service file's own setting is not the server's, so the reader cannot know it.
-  const own = mode.driver === 'service' && mode.source !== undefined ? Object.keys(serviceSpecOf(mode.source).settings ?? {}) : []
+  // A default of the lab or of a service file need not be the server's, so the reader cannot know it.
+  const own = mode.faults?.transport === 'tcp' ? mode.settings.map(({ name }) => name).filter((name) => !LAB_SETTINGS.includes(name)) : []
   const stated = { ...Object.fromEntries(own.map((name) => [name, settings[name]])), ...failing.script.settings }
   const changed = Object.entries(stated).map(([name, value]) => `${name}=${value}`)
   const version = serverVersion ?? 'unknown'
