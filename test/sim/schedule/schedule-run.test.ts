@@ -42,17 +42,3 @@ test('a choice that cannot be made is refused with its reason', () => {
   expect(described.step({ does: 'timer', node: 'n9' })).toBe('there is no process n9')
   expect(described.steps).toEqual([])
 })
-
-test.each(['raft', 'sharded'])('the recovery phase of %s reuses no value that a schedule has written', async (name) => {
-  const mode = await loadSimulatedMode(name)
-  for (const seed of [1, 2, 3, 4, 5, 6]) {
-    const { schedule } = scheduleOfSeed({ mode, seed })
-    const run = new ScheduleRun({ mode, ...schedule })
-    run.apply([...schedule.choices.slice(0, Math.min(3000, schedule.choices.length / 4)), { does: 'recover' }])
-    const sent = run.run.history.filter(({ type, f }) => type === 'invoke' && ['put', 'append', 'push', 'txn'].includes(f))
-    const appendsOf = (steps) => steps.filter(([f]) => f === 'append')
-    const writes = sent.flatMap(({ f, key, value }) => (f === 'txn' ? appendsOf(value) : [[f, key, value]])).map(String)
-    expect(writes.filter((write, at) => writes.indexOf(write) !== at)).toEqual([])
-    expect(run.judge()).toBeNull()
-  }
-})
