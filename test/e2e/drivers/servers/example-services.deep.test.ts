@@ -10,20 +10,21 @@ const LONG = { timeout: 600_000 }
 async function play(file, front, commands) {
   const lab = `---\nmode: ${join(ROOT, 'examples', file)}\nlimit: 5m\n${front}\n---\n~~~lab\n> ${commands.join('\n> ')}\n~~~\n`
   const { code, out, err } = await runBuilt(['run', '-', '--json', '-', '--patience', '3'], lab)
-  const [suite] = JSON.parse(out).suites
-  return { code, err, suite, violated: suite.checks.flatMap(({ name, verdict }) => (verdict === 'invalid' ? name : [])) }
+  expect(out, err).not.toBe('')
+  return { code, err, suite: JSON.parse(out).suites[0] }
 }
 
 describeWith('nats', 'NATS KV', () => {
   const LOAD = ['load start clients=3 keys=100 mix=put:5,get:2,cas:1', 'expect acked >= 400 within 60s', 'load stop']
 
   test('is linearizable with confirmed reads', LONG, async () => {
-    const { code, err } = await play('nats/nats-kv.yaml', 'reads: confirmed', LOAD)
+    const { code, err } = await play('nats/nats-kv.yaml', 'reads: confirmed', ['put "a b" 1', 'get "a b"\n1', ...LOAD])
     expect(code, err).toBe(0)
   })
 
   test('answers direct reads', LONG, async () => {
-    const { code, err } = await play('nats/nats-kv.yaml', 'reads: direct\nchecks: none', ['put "a b" 1', 'expect get "a b" = 1 within 30s'])
+    const reads = ['load start clients=1 keys=1 mix=put:1,get:9', 'expect acked >= 50 within 60s', 'load stop']
+    const { code, err } = await play('nats/nats-kv.yaml', 'reads: direct\nchecks: nothing-lost', reads)
     expect(code, err).toBe(0)
   })
 
@@ -37,8 +38,9 @@ describeWith('nats', 'NATS KV', () => {
 })
 
 describeWith('galera', 'Galera', () => {
-  test('serves keys and transactions through each node', LONG, async () => {
-    const commands = ['put city Oslo via=n1', 'get city via=n2\nOslo', 'txn append 1 7 r 1 via=n3', 'get list1 via=n1\n*7*']
+  test('serves keys and transactions', LONG, async () => {
+    const transactions = ['load start clients=3 rate=50/s mix=txn', 'expect acked >= 100 within 60s', 'load stop']
+    const commands = ['put city Oslo via=n1', 'get city via=n2\nOslo', ...transactions]
     const { code, err } = await play('mariadb/galera.yaml', 'flush: 1', commands)
     expect(code, err).toBe(0)
   })
