@@ -185,7 +185,8 @@ for (const [server, flags] of [
   ['postgres', ''],
 ])
   describeWith(server, server, () => {
-    test('shows what it does not guarantee', { tags: 'deep' }, async () => {
+    // A round of real servers takes up to two minutes on a busy machine, and the finding may come in the fifth.
+    test('shows what it does not guarantee', { tags: 'deep', timeout: 900_000 }, async () => {
       const { code, err, violated } = await run(`chaos --mode ${server}${flags} --seed 1 --rounds 5 --patience 2`)
       expect([code, violated], err).toEqual([1, expect.arrayContaining(['linearizable'])])
     })
