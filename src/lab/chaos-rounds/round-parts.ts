@@ -123,7 +123,7 @@ function writeBack(round: Round): string[] {
   return allows(round, 'powercut') && hasExternalNodes(round) ? ['disk all sync'] : []
 }
 
-/** It comes last, since a server may refuse to start on its damaged files. The others must then serve without it. */
+/** The damage part comes last, since a server may refuse to start on damaged files. The other servers must then serve without it. */
 export function damagePart(round: Round): string[] {
   if (!allows(round, 'damage') || hasOnlyDamage(round)) return []
   return [

@@ -12,7 +12,7 @@ export interface SystemLimits {
   readonly profile: ChaosProfile
   /** The kinds of fault that must not be used, each with the reason. */
   readonly excluded: Readonly<Partial<Record<FaultKind, string>>>
-  /** Those of the excluded kinds that the user may ask for. */
+  /** The kinds of fault that are excluded only until the user asks for them. */
   readonly onRequest: readonly FaultKind[]
   /** About how long the system takes to notice a failure and work around it. */
   readonly failoverMs: number
