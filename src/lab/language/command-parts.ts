@@ -22,6 +22,11 @@ export function commandParts(name: string, parts: Partial<CommandParts> = {}): C
   return { name, sides: [], isOneWay: false, words: [], options: {}, ...parts }
 }
 
+/** Returns a command that acts on one list of endpoints, such as `restart n1 n2`. */
+export function commandOn(name: string, endpoints: readonly string[], ...words: string[]): CommandParts {
+  return commandParts(name, { sides: [endpoints], words })
+}
+
 /** Leaves out a time limit (`for=`), since its end is a step of its own. */
 export function partsOf(command: ParsedCommand): CommandParts {
   const { text } = command

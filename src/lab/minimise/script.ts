@@ -20,6 +20,8 @@ export interface RecordedStep {
   readonly isOfLoad?: boolean
   /** Set for a request that must not delay the later steps, however long it takes in a replay. */
   readonly isDetached?: boolean
+  /** The weights of the operations of a load that this step starts. */
+  readonly mix?: Readonly<Record<string, number>>
   /** The ids of the faults that a repair ends. */
   readonly ends?: readonly number[]
 }

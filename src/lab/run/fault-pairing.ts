@@ -36,6 +36,10 @@ export function stopsProcesses({ name }: CommandParts): boolean {
   return PROCESS_STOPS.includes(name)
 }
 
+export function resumesProcesses({ name }: CommandParts): boolean {
+  return name === 'restart' || name === 'wake'
+}
+
 export function changesMembership({ name }: CommandParts): boolean {
   return MEMBERSHIP_CHANGES.includes(name)
 }

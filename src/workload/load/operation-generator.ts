@@ -5,6 +5,7 @@ import type { LoadContext } from '../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import type { GeneratedOperation, KeyDistribution, OperationSource } from '../types.ts'
 import { CoordinationLoad } from './coordination-load.ts'
+import { uniqueValue } from './unique-values.ts'
 
 export interface OperationGeneratorOptions {
   readonly client: EndpointId
@@ -108,8 +109,7 @@ export class OperationGenerator implements OperationSource {
   }
 
   #uniqueValue(): string {
-    this.#writes++
-    return `${this.#options.client}.${this.#options.epoch}.${this.#writes}`
+    return uniqueValue(this.#options.client, this.#options.epoch, ++this.#writes)
   }
 
   #pick<T>(weighted: readonly (readonly [T, number])[]): T {

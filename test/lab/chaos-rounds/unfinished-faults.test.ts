@@ -2,12 +2,13 @@
 import { expect, test } from 'vitest'
 import { ChaosRunner } from '../../../src/lab/commands/chaos/chaos-runner.ts'
 import { checkTermination } from '../../../src/lab/expect/checks/recovery-liveness-check.ts'
+import { commandOn } from '../../../src/lab/language/command-parts.ts'
 
 test('a join of unknown outcome is undone and reported', async () => {
   const lines = []
   const execute = async (line) => (lines.push(line) === 1 ? { ok: false, isUnknown: true } : { ok: true })
   const run = { options: { seed: 1 }, chaosStarts: 0, processViews: () => [] }
-  const runner = new ChaosRunner(run, (self) => self.inject({ command: 'join n6', undo: 'leave n6' }), execute)
+  const runner = new ChaosRunner(run, (self) => self.inject('join n6', commandOn('leave', ['n6'])), execute)
   await runner.stop()
   expect([lines, runner.unconfirmed, runner.injected]).toEqual([['join n6', 'leave n6'], ['join n6'], 0])
 })

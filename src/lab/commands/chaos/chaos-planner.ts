@@ -5,6 +5,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
 import type { ChaosFault } from '../../language/command-ast.ts'
+import { type CommandParts, commandOn, commandParts } from '../../language/command-parts.ts'
 
 export interface ChaosOptions {
   readonly faults: readonly ChaosFault[]
@@ -18,7 +19,7 @@ export interface PlannedFault {
   readonly kind: ChaosFault
   readonly victim: EndpointId
   readonly command: string
-  readonly undo: string
+  readonly undo: CommandParts
 }
 
 /** What the chaos planner needs to know about the cluster now, since membership changes and the user injects faults too. */
@@ -90,37 +91,37 @@ export class ChaosPlanner {
 
   #plan(kind: ChaosFault, victim: EndpointId, others: readonly EndpointId[]): Pick<PlannedFault, 'command' | 'undo'> {
     const percent = this.#random.between(5, 30)
-    const impairLink = (setting: string, off: string) => ({
+    const impairLink = (setting: string, off: CommandParts['options']) => ({
       command: `link ${victim} | rest ${setting}`,
-      undo: `link ${victim} | rest ${off}`,
+      undo: commandParts('link', { sides: [[victim], ['rest']], options: off }),
     })
     switch (kind) {
       case 'kill':
-        return { command: `kill ${victim}`, undo: `restart ${victim}` }
+        return { command: `kill ${victim}`, undo: commandOn('restart', [victim]) }
       case 'powercut':
-        return { command: `powercut ${victim}`, undo: `restart ${victim}` }
+        return { command: `powercut ${victim}`, undo: commandOn('restart', [victim]) }
       case 'sleep':
-        return { command: `sleep ${victim}`, undo: `wake ${victim}` }
+        return { command: `sleep ${victim}`, undo: commandOn('wake', [victim]) }
       case 'cut':
-        return { command: `isolate ${victim}`, undo: 'heal' }
+        return { command: `isolate ${victim}`, undo: commandParts('heal') }
       case 'one-way':
-        return { command: `cut ${victim} -> ${this.#random.pick(others)}`, undo: 'heal' }
+        return { command: `cut ${victim} -> ${this.#random.pick(others)}`, undo: commandParts('heal') }
       case 'disconnect':
-        return { command: `disconnect ${victim} | rest`, undo: 'heal' }
+        return { command: `disconnect ${victim} | rest`, undo: commandParts('heal') }
       case 'loss':
-        return impairLink(`loss=${percent}%`, 'loss=0%')
+        return impairLink(`loss=${percent}%`, { loss: '0%' })
       case 'delay':
-        return impairLink(`delay=${percent}ms jitter=${percent}ms`, 'delay=0ms jitter=0ms')
+        return impairLink(`delay=${percent}ms jitter=${percent}ms`, { delay: '0ms', jitter: '0ms' })
       case 'dup':
-        return impairLink(`dup=${percent}%`, 'dup=0%')
+        return impairLink(`dup=${percent}%`, { dup: '0%' })
       case 'reorder':
-        return impairLink(`reorder=${percent}%`, 'reorder=0%')
+        return impairLink(`reorder=${percent}%`, { reorder: '0%' })
       case 'corrupt':
-        return impairLink(`corrupt=${percent}%`, 'corrupt=0%')
+        return impairLink(`corrupt=${percent}%`, { corrupt: '0%' })
       case 'clock':
-        return { command: `clock ${victim} +${percent}s`, undo: `clock ${victim} ok` }
+        return { command: `clock ${victim} +${percent}s`, undo: commandOn('clock', [victim], 'ok') }
       case 'disk':
-        return { command: `disk ${victim} slow=${percent * 5}ms`, undo: `disk ${victim} ok` }
+        return { command: `disk ${victim} slow=${percent * 5}ms`, undo: commandOn('disk', [victim], 'ok') }
     }
   }
 }

@@ -1,7 +1,8 @@
 /** Executes the faults of `chaos start` as commands, and undoes only what is still its own. */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { FaultCommand } from '../../../protocol/mode-chaos.ts'
 import type { LineOutcome } from '../../answer-types.ts'
+import { type CommandParts, endpointsOf, printCommand, withNames } from '../../language/command-parts.ts'
+import { resumesProcesses } from '../../run/fault-pairing.ts'
 import type { Run } from '../../run/run.ts'
 import type { ActiveChaos } from '../../run/run-interface.ts'
 
@@ -56,7 +57,7 @@ export class ChaosRunner implements ActiveChaos {
   }
 
   /** Executes a fault's command. Returns the function that undoes it, or null if the command did not succeed. */
-  async inject({ command, undo }: FaultCommand): Promise<Undo | null> {
+  async inject(command: string, undo?: CommandParts): Promise<Undo | null> {
     const { ok, isUnknown } = await this.#executeLine(command)
     // A change of unknown outcome, such as a `join` that timed out, may still take effect.
     if (isUnknown === true && undo !== undefined && !this.#cancelled) {
@@ -67,35 +68,28 @@ export class ChaosRunner implements ActiveChaos {
     this.#injected += 1
     if (undo === undefined) return async () => {}
     const { cluster, plan } = this.run
-    const named = undo.split(' ').filter((word) => plan.endpoints.includes(word))
+    const named = endpointsOf(undo).filter((name) => plan.endpoints.includes(name))
     const tokens = new Map(named.map((id) => [id, cluster.stateTokenOf(id)]))
     // The lab records the owner of network, clock and disk faults. A stopped process is ours until another command changes its state.
-    const isOfProcess = /^(?:restart|wake) /.test(undo)
+    const isOfProcess = resumesProcesses(undo)
     const isOurs = (id: EndpointId): boolean => plan.endpoints.includes(id) && (!isOfProcess || cluster.stateTokenOf(id) === tokens.get(id))
     return async () => {
       const ours = named.filter(isOurs)
-      const line = restrictedTo(ours, named, undo)
-      if (line !== null && !this.#cancelled) await this.#undo(line, isOfProcess ? ours : [])
+      const restricted = withNames(undo, (name) => (named.includes(name) && !ours.includes(name) ? null : name))
+      const hasAllSides = restricted.sides.every((side) => side.length > 0)
+      if (hasAllSides && !this.#cancelled) await this.#undo(restricted, isOfProcess ? ours : [])
     }
   }
 
-  async #undo(line: string, stopped: readonly EndpointId[]): Promise<void> {
+  async #undo(undo: CommandParts, stopped: readonly EndpointId[]): Promise<void> {
+    const line = printCommand(undo)
     const answer = await this.#executeLine(line)
     if (!answer.ok && stopped.length === 0) this.unconfirmed.push(line)
     // If chaos paused a process and another command has just killed it, there is nothing to report.
-    const downStates = line.startsWith('wake ') ? ['asleep'] : ['asleep', 'dead', 'restarting']
+    const downStates = undo.name === 'wake' ? ['asleep'] : ['asleep', 'dead', 'restarting']
     // A server may refuse to start on damaged files.
     const mustRun = stopped.filter((id) => this.run.mode.driver === undefined || !this.run.damaged.has(id))
     const isStillDown = this.run.processViews().some(({ id, state }) => mustRun.includes(id) && downStates.includes(state))
     if (!answer.ok && isStillDown) this.#stuck.push(`${line}: ${answer.text}`)
   }
-}
-
-/** Removes from a command the `named` endpoints that are not `kept`. Returns null if the command, or a side of its link, has none left. */
-function restrictedTo(kept: readonly EndpointId[], named: readonly EndpointId[], line: string): string | null {
-  const isDropped = (word: string): boolean => named.includes(word) && !kept.includes(word)
-  const sides = line.split(/ (?:\||->) /).map((side) => side.split(' '))
-  if (sides.some((words) => words.some(isDropped) && !words.some((word) => kept.includes(word)))) return null
-  const words = line.split(' ')
-  return words.filter((word) => !isDropped(word)).join(' ')
 }

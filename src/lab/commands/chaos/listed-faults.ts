@@ -14,7 +14,7 @@ export async function injectListedFaults(runner: ChaosRunner, options: ChaosOpti
     if (stopping.aborted) break
     const fault = planner.next({ members: run.cluster.ids, unwell: impairedNodes(run, options) })
     if (fault === null) continue
-    const undo = await runner.inject(fault)
+    const undo = await runner.inject(fault.command, fault.undo)
     if (undo === null) {
       planner.ended(fault)
       continue

@@ -1,13 +1,12 @@
 /** Names the clients and the values of a script as a person would. */
 import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { Mode } from '../../../protocol/mode.ts'
+import { replaceUniqueValues } from '../../../workload/load/unique-values.ts'
 import { withNames } from '../../language/command-parts.ts'
 import { hasLoad, mapSteps, type Script, startsLoad, stepsWithRole } from '../script.ts'
 
 const DEFAULT_CLIENT = 'c0'
 const DEFAULT_LOAD_CLIENTS = 3
-/** The unique value that a load writes: its client and two counters. */
-const LOAD_VALUE = /\bl\d+\.\d+\.\d+/g
 
 /** The load's clients keep their ids while a load runs. Otherwise those with a request become c1, c2 and so on. Idle clients go. */
 export function withClientNames(script: Script, mode: Mode): Script {
@@ -37,6 +36,6 @@ export function withValueNames(script: Script): Script {
     return names.get(value) ?? value
   }
   return mapSteps(script, ({ command, isOfLoad }) =>
-    isOfLoad === true ? { command: { ...command, words: command.words.map((word) => word.replace(LOAD_VALUE, nameOf)) } } : {},
+    isOfLoad === true ? { command: { ...command, words: command.words.map((word) => replaceUniqueValues(word, nameOf)) } } : {},
   )
 }

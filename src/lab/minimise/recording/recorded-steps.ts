@@ -70,7 +70,8 @@ function otherStepOf(event: LabEvent, mode: Mode): UnpairedStep | null {
   if (role === null || isFailedChange) return null
   // The answer of `at` includes its wait.
   const beginNs = inner === parsed.command ? Number(sinceNs) : time
-  return { event, role, command: partsOf(inner), beginMs: beginNs / 1e6, endMs: time / 1e6, isByChaos: author === 'chaos' }
+  const step = { event, role, command: partsOf(inner), beginMs: beginNs / 1e6, endMs: time / 1e6, isByChaos: author === 'chaos' }
+  return inner.name === 'load' && inner.change.kind === 'start' ? { ...step, mix: inner.change.mix } : step
 }
 
 function roleOf(command: ParsedCommand): RecordedStep['role'] | null {

@@ -111,12 +111,16 @@ export function resetDrawnSettings({ mode, settings }: Recording): Edits {
 /** Narrows the load to the witness's kinds of operation, and to one key. The contention makes the failure more likely too. */
 export function narrowLoad({ witness }: Violation): Edits {
   const kinds = ['get', ...witness.map(({ f }) => f)]
-  const narrowed = (mix: string): string => {
-    const weights = mix.split(',').map((weight) => weight.split(':'))
-    const kept = weights.filter(([f = '']) => kinds.includes(f))
-    return kept.some(([f]) => f !== 'get') ? kept.map((weight) => weight.join(':')).join(',') : mix
-  }
-  return (script) => [...changeLoadOption(script, 'mix', narrowed), ...changeLoadOption(script, 'keys', () => '1')]
+  return (script) => [...withMixOf(script, kinds), ...changeLoadOption(script, 'keys', () => '1')]
+}
+
+function withMixOf(script: Script, kinds: readonly string[]): Script[] {
+  const load = script.steps.find(startsLoad)
+  const weights = Object.entries(load?.mix ?? {})
+  const kept = weights.filter(([f]) => kinds.includes(f))
+  if (load === undefined || kept.length === weights.length || kept.every(([f]) => f === 'get')) return []
+  const command = withOptions(load.command, { mix: kept.map(([f, weight]) => `${f}:${weight}`).join(',') })
+  return [changeStep(script, load, { command, mix: Object.fromEntries(kept) })]
 }
 
 /** Halves the load's clients, unless a fault names one of them. */

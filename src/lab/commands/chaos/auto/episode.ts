@@ -125,7 +125,7 @@ export class Episode {
       spared: this.#spared,
       wait: (failovers) => this.#wait(random, failovers),
       inject: async (command, undo, countsAs = kind) => {
-        const injected = this.#ending.signal.aborted ? null : await this.#runner.inject({ command, undo })
+        const injected = this.#ending.signal.aborted ? null : await this.#runner.inject(command, undo)
         if (injected === null) return false
         undos.push(injected)
         if (!struck.has(countsAs)) run.events.emit('chaos', undefined, { struck: countsAs })

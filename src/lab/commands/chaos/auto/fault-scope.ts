@@ -2,6 +2,7 @@
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { FaultKind, VictimChoice } from '../../../../protocol/mode-chaos.ts'
 import type { Random } from '../../../../protocol/random.ts'
+import type { CommandParts } from '../../../language/command-parts.ts'
 import type { Run } from '../../../run/run.ts'
 import type { SystemLimits } from './system-limits.ts'
 import type { Range } from './tuning.ts'
@@ -22,7 +23,7 @@ export interface FaultScope {
    * Executes a command, and resolves to whether it succeeded. Once chaos is stopping, it does nothing. A command that only prepares the
    * fault names its own kind in `countsAs`.
    */
-  inject(command: string, undo?: string, countsAs?: FaultKind): Promise<boolean>
+  inject(command: string, undo?: CommandParts, countsAs?: FaultKind): Promise<boolean>
   /** Waits for a random time between these multiples of `limits.failoverMs`. */
   wait(failovers: Range): Promise<void>
   /** Waits for as long as the planner wants this fault to last. */

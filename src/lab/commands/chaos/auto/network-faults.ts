@@ -1,8 +1,8 @@
 /** The scripts of the faults that cut or impair links. */
-import { formatSides } from '../../../../network/link-blocking-faults.ts'
 import { groupLinks } from '../../../../network/link-grouping.ts'
 import { bridge, ring } from '../../../../network/partition-topologies.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
+import { type CommandParts, commandParts, printCommand } from '../../../language/command-parts.ts'
 import { clientsOf, peersOf, serversOf } from './cluster-roles.ts'
 import type { FaultScope } from './fault-scope.ts'
 import { AMOUNT, CHANCE, FAILOVERS, type Range } from './tuning.ts'
@@ -10,21 +10,27 @@ import { AMOUNT, CHANCE, FAILOVERS, type Range } from './tuning.ts'
 /** The longest delay that `link` accepts. */
 const MAX_DELAY_MS = 60_000
 
-function sidesOf(from: readonly EndpointId[], separator: '|' | '->', to: readonly EndpointId[]): string {
-  return formatSides({ groups: [from, to], separator })
+/** The options of `link` that chaos sets, each with the value that ends its effect. */
+const NEUTRAL_RULES = { loss: '0%', dup: '0%', delay: '0ms', jitter: '0ms', shape: 'uniform' } as const
+
+type LinkRules = Partial<Record<keyof typeof NEUTRAL_RULES, string>>
+type Sides = Pick<CommandParts, 'sides' | 'isOneWay'>
+
+function sidesOf(from: readonly EndpointId[], separator: '|' | '->', to: readonly EndpointId[]): Sides {
+  return { sides: [from, to], isOneWay: separator === '->' }
 }
 
 function otherServers({ run, victim }: FaultScope): EndpointId[] {
   return serversOf(run).filter((id) => id !== victim)
 }
 
-function block({ inject }: FaultScope, command: 'partition' | 'cut' | 'disconnect', sides: string): Promise<boolean> {
-  return inject(`${command} ${sides}`, `heal ${sides}`)
+function block({ inject }: FaultScope, command: 'partition' | 'cut' | 'disconnect', sides: Sides): Promise<boolean> {
+  return inject(printCommand(commandParts(command, sides)), commandParts('heal', sides))
 }
 
-/** `rules` are options of `link`, such as `loss=5% delay=20ms`. */
-function impair({ inject }: FaultScope, sides: string, rules: string): Promise<boolean> {
-  return inject(`link ${sides} ${rules}`, `link ${sides} ${rules.replace(/=\d+/g, '=0').replace('=exp', '=uniform')}`)
+function impair({ inject }: FaultScope, sides: Sides, rules: LinkRules): Promise<boolean> {
+  const neutral = Object.fromEntries(Object.entries(NEUTRAL_RULES).filter(([name]) => name in rules))
+  return inject(printCommand(commandParts('link', { ...sides, options: rules })), commandParts('link', { ...sides, options: neutral }))
 }
 
 /** Returns a delay between these multiples of a failover. */
@@ -58,7 +64,7 @@ export async function partition(scope: FaultScope): Promise<void> {
       { from, to },
       { from: to, to: from },
     ])
-    for (const sides of groupLinks(links)) await block(scope, 'cut', formatSides(sides))
+    for (const { groups, separator } of groupLinks(links)) await block(scope, 'cut', { sides: groups, isOneWay: separator === '->' })
   } else {
     const most = Math.max(0, Math.floor(peers.length / 2) - 1)
     const companions = peers.slice(0, random.pick([0, most, most, random.between(0, most)]))
@@ -90,12 +96,13 @@ export async function loseAnswers(scope: FaultScope): Promise<void> {
   const sides = sidesOf(serversOf(run), '->', clientsOf(run))
   if (run.mode.faults?.transport === 'tcp') {
     // TCP sends a lost packet again, so an answer is lost only if its connection closes while it is on its way.
-    await impair(scope, sides, `delay=${drawDelay(scope, FAILOVERS.delayOfLostAnswers)}`)
+    await impair(scope, sides, { delay: drawDelay(scope, FAILOVERS.delayOfLostAnswers) })
     await scope.wait(FAILOVERS.beforeClosing)
-    await scope.inject(`disconnect ${sidesOf(serversOf(run), '|', clientsOf(run))} as=close`)
+    const close = commandParts('disconnect', { ...sidesOf(serversOf(run), '|', clientsOf(run)), options: { as: 'close' } })
+    await scope.inject(printCommand(close))
     return
   }
-  await impair(scope, sides, `loss=${random.between(...AMOUNT.lostAnswersPercent)}%`)
+  await impair(scope, sides, { loss: `${random.between(...AMOUNT.lostAnswersPercent)}%` })
   await scope.wait(FAILOVERS.whileLosingAnswers)
   await scope.addFault('kill', 'partition')
 }
@@ -107,10 +114,10 @@ export async function delayAnswers(scope: FaultScope): Promise<void> {
   const clients = clientsOf(run)
   if (others.length === 0 || random.chance(CHANCE.clientsAnsweredLate)) {
     if (clients.length > 0)
-      await impair(scope, sidesOf(serversOf(run), '->', clients), `delay=${drawDelay(scope, FAILOVERS.delayToClients)}`)
+      await impair(scope, sidesOf(serversOf(run), '->', clients), { delay: drawDelay(scope, FAILOVERS.delayToClients) })
     return scope.hold()
   }
-  await impair(scope, sidesOf(others, '->', [victim]), `delay=${drawDelay(scope, FAILOVERS.delayToVictim)}`)
+  await impair(scope, sidesOf(others, '->', [victim]), { delay: drawDelay(scope, FAILOVERS.delayToVictim) })
   await scope.wait(FAILOVERS.beforeMuting)
   const deaf = [...others, ...clients.filter((_, index) => index % 2 === 1)]
   if (limits.excluded['one-way'] === undefined) await block(scope, 'cut', sidesOf([victim], '->', deaf))
@@ -118,24 +125,24 @@ export async function delayAnswers(scope: FaultScope): Promise<void> {
 }
 
 /** Impairs the links of all nodes, to each other and to their helpers and clients. */
-async function impairAll(scope: FaultScope, rules: string): Promise<void> {
+async function impairAll(scope: FaultScope, rules: LinkRules): Promise<void> {
   const { run } = scope
   await impair(scope, sidesOf(['all'], '|', ['all', ...run.cluster.helperIds, ...clientsOf(run)]), rules)
   await scope.hold()
 }
 
 export function loseMessages(scope: FaultScope): Promise<void> {
-  return impairAll(scope, `loss=${scope.random.between(...AMOUNT.lossPercent)}%`)
+  return impairAll(scope, { loss: `${scope.random.between(...AMOUNT.lossPercent)}%` })
 }
 
 /** The jitter is as large as the delay, so that datagrams overtake each other. */
 export function delayMessages(scope: FaultScope): Promise<void> {
   const delay = drawDelay(scope, FAILOVERS.delayOfAllLinks)
-  return impairAll(scope, `delay=${delay} jitter=${delay}`)
+  return impairAll(scope, { delay, jitter: delay })
 }
 
 /** Exponential delays make a few copies arrive long after their originals. */
 export function duplicateMessages(scope: FaultScope): Promise<void> {
   const percent = scope.random.between(...AMOUNT.duplicatesPercent)
-  return impairAll(scope, `dup=${percent}% delay=${drawDelay(scope, FAILOVERS.delayOfDuplicates)} shape=exp`)
+  return impairAll(scope, { dup: `${percent}%`, delay: drawDelay(scope, FAILOVERS.delayOfDuplicates), shape: 'exp' })
 }

@@ -2,6 +2,7 @@
 import { compareIds, isNode } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { quote } from '../../../../util/quoted-text.ts'
+import { commandOn } from '../../../language/command-parts.ts'
 import { liveProcesses, peersOf } from './cluster-roles.ts'
 import type { FaultScope } from './fault-scope.ts'
 import { separate } from './network-faults.ts'
@@ -22,7 +23,7 @@ async function stop(scope: FaultScope, command: string, ids: readonly EndpointId
   const victims = liveProcesses(run).filter((id) => ids.includes(id) && !spared.has(id))
   if (victims.length === 0) return
   const names = victims.sort(compareIds).join(' ')
-  if (!(await scope.inject(`${command} ${names}${option}`, `${command === 'sleep' ? 'wake' : 'restart'} ${names}`))) return
+  if (!(await scope.inject(`${command} ${names}${option}`, commandOn(command === 'sleep' ? 'wake' : 'restart', victims)))) return
   const takesMajority = victims.length > 1 && 2 * victims.length > peersOf(run, scope.victim).length
   await (takesMajority ? scope.wait(FAILOVERS.withoutMajority) : scope.hold())
 }
@@ -59,14 +60,14 @@ export async function damage({ run, random, victim, limits, inject }: FaultScope
   const { damagedFiles } = limits.profile
   const file = damagedFiles === undefined ? '' : ` file=${quote(damagedFiles)}`
   const change = random.chance(CHANCE.damageFlips) ? 'flip' : 'truncate'
-  if (await inject(`kill ${node}`, `restart ${node}`, 'kill')) await inject(`disk ${node} ${change}${file}`)
+  if (await inject(`kill ${node}`, commandOn('restart', [node]), 'kill')) await inject(`disk ${node} ${change}${file}`)
 }
 
 export async function slowDisks(scope: FaultScope): Promise<void> {
   const { run, random, limits } = scope
   const names = run.cluster.ids.join(' ')
   const syncMs = Math.ceil((limits.failoverMs * random.between(...AMOUNT.slowDiskPercent)) / 100)
-  await scope.inject(`disk ${names} slow=${syncMs}ms`, `disk ${names} ok`)
+  await scope.inject(`disk ${names} slow=${syncMs}ms`, commandOn('disk', run.cluster.ids, 'ok'))
   await scope.hold()
 }
 
@@ -75,7 +76,7 @@ export async function changeClock({ random, victim, limits, inject, hold }: Faul
   const drift = `drift=${random.chance(CHANCE.driftIsSlow) ? -driftPercent : driftPercent}%`
   const jump = `${random.pick(['+', '-'])}${random.between(...AMOUNT.clockJumpSeconds)}s`
   const drifts = driftPercent > 0 && random.chance(CHANCE.clockDrifts)
-  await inject(`clock ${victim} ${drifts ? drift : jump}`, `clock ${victim} ok`)
+  await inject(`clock ${victim} ${drifts ? drift : jump}`, commandOn('clock', [victim], 'ok'))
   await hold()
 }
 
@@ -86,5 +87,5 @@ export async function lie({ run, random, victim, limits, inject, hold }: FaultSc
   const faulty = run.views().filter(({ id }) => lies.settingOf(id) in run.settings)
   const liar = faulty.length < (limits.profile.liars ?? 0) ? victim : random.pick(faulty).id
   if (faulty.some((view) => view.id === liar && view.lie !== undefined)) return
-  if (await inject(`lie ${liar} ${random.pick(Object.keys(lies.kinds))}`, `honest ${liar}`)) await hold()
+  if (await inject(`lie ${liar} ${random.pick(Object.keys(lies.kinds))}`, commandOn('honest', [liar]))) await hold()
 }

@@ -1,5 +1,6 @@
 /** The scripts of what an operator does to a cluster: changes of membership, planned changes of roles, and a manual failover. */
 import { isNode, nodeIds } from '../../../../protocol/endpoint-ids.ts'
+import { commandOn, commandParts } from '../../../language/command-parts.ts'
 import { leadersOf } from './cluster-roles.ts'
 import type { FaultScope } from './fault-scope.ts'
 import { separate } from './network-faults.ts'
@@ -21,13 +22,14 @@ export async function changeMembers({ run, random, victim, spared, inject, wait,
   const unusual = leaves ? ' process=runs' : ' as=learner'
   const option = isInLog && random.chance(CHANCE.unusualMember) ? unusual : ''
   const [change, undo] = leaves ? ['leave', 'join'] : ['join', 'leave']
-  if (!(await inject(`${change} ${node}${option} ${LONG_TIMEOUT}`, `${undo} ${node} ${LONG_TIMEOUT}`))) return
+  if (!(await inject(`${change} ${node}${option} ${LONG_TIMEOUT}`, commandOn(undo, [node], LONG_TIMEOUT)))) return
   await (leaves ? wait(FAILOVERS.whileMemberIsOut) : addFault('partition', 'kill'))
 }
 
 export async function maintain({ random, limits, inject, wait }: FaultScope): Promise<void> {
   const { command, undo } = random.pick(limits.profile.maintenance ?? [])
-  if (await inject(command, undo)) await wait(FAILOVERS.afterMaintenance)
+  // The mode's own commands name no endpoint, so the line stays whole.
+  if (await inject(command, undo === undefined ? undefined : commandParts(undo))) await wait(FAILOVERS.afterMaintenance)
 }
 
 /** Cuts off or kills the leader, and promotes a follower unless the system has done so itself. */
@@ -37,8 +39,8 @@ export async function failOver(scope: FaultScope): Promise<void> {
   const { promote, rejoin } = limits.profile.manualFailover ?? {}
   if (leader === undefined || promote === undefined) return
   const keepsRunning = scope.isPlain || random.chance(CHANCE.oldLeaderRuns)
-  await (keepsRunning ? separate(scope, [leader]) : inject(`kill ${leader}`, `restart ${leader}`))
+  await (keepsRunning ? separate(scope, [leader]) : inject(`kill ${leader}`, commandOn('restart', [leader])))
   await wait(FAILOVERS.beforePromotion)
-  if (leadersOf(run).every((id) => id === leader)) await inject(promote, rejoin && `${rejoin} ${leader}`)
+  if (leadersOf(run).every((id) => id === leader)) await inject(promote, rejoin === undefined ? undefined : commandOn(rejoin, [leader]))
   await wait(FAILOVERS.afterPromotion)
 }
