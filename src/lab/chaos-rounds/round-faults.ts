@@ -1,9 +1,7 @@
 /** Chooses the faults of a round of `splitbrain chaos`. */
 import { DRAWN_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
-import type { Random } from '../../protocol/random.ts'
 import { drawSwarm, isBackground } from '../commands/chaos/auto/swarm.ts'
-import type { SystemLimits } from '../commands/chaos/auto/system-limits.ts'
-import type { Round } from './round.ts'
+import { allows, type Round } from './round.ts'
 import { loadShapeOf, wipesQuietKeys } from './round-load.ts'
 
 /** The second part has time for about four episodes. */
@@ -16,9 +14,18 @@ const PARTITION_CHANCE = 0.5
 const WIPE_FAILOVERS = 3.5
 
 export function firstFaultCommand(round: Round): string {
-  const { limits, seed, hasRequestedKinds } = round
-  const kinds = chosenKinds(round) ?? kindsWithoutPartitions(limits, seed) ?? (hasRequestedKinds ? drawSwarm(limits, Math.abs(seed)) : null)
+  const kinds = chosenKinds(round) ?? kindsWithoutPartitions(round) ?? (mustListKinds(round) ? firstKinds(round, round.seed) : null)
   return kinds === null ? 'chaos start faults=auto' : `chaos start faults=auto kinds=${kinds.join(',')}`
+}
+
+/** Whether `faults=auto` without a list could draw a kind that the round must not use. */
+function mustListKinds(round: Round): boolean {
+  return DRAWN_KINDS.some((kind) => round.unlistedLimits.excluded[kind] === undefined && !allows(round, kind))
+}
+
+/** Returns the kinds that the first part of this seed draws. */
+function firstKinds(round: Round, seed: number): FaultKind[] {
+  return drawSwarm(mustListKinds(round) ? round.limits : round.unlistedLimits, Math.abs(seed))
 }
 
 /** Returns the user's kinds in a random order, since the end of a list may not be reached. Null if the user has not chosen them. */
@@ -33,19 +40,19 @@ export function hasOnlyDamage({ choices: { faults } }: Round): boolean {
 }
 
 /** Returns null unless this round leaves out partitions. That needs a system which has them, and another main kind. */
-function kindsWithoutPartitions(limits: SystemLimits, seed: number): FaultKind[] | null {
-  if (seed % PERIOD_WITHOUT_PARTITIONS !== 0 || limits.excluded.partition !== undefined) return null
-  const kinds = drawSwarm(limits, Math.abs(seed)).filter((kind) => kind !== 'partition')
+function kindsWithoutPartitions(round: Round): FaultKind[] | null {
+  if (round.seed % PERIOD_WITHOUT_PARTITIONS !== 0 || !allows(round, 'partition')) return null
+  const kinds = firstKinds(round, round.seed).filter((kind) => kind !== 'partition')
   return kinds.every(isBackground) ? null : kinds
 }
 
 /** Returns the commands that run the faults of the second part for this many seconds, and end them. */
 export function secondFaultCommands(round: Round, seconds: number): string[] {
-  const { limits, seed, random } = round
+  const { limits, seed } = round
   const chosen = chosenKinds(round)
   if (chosen !== null) return [`chaos start faults=auto kinds=${chosen.join(',')}`, `wait ${seconds}s`, 'chaos stop']
   const shape = loadShapeOf(seed)
-  const kinds = secondKinds(limits, seed, random)
+  const kinds = secondKinds(round)
   const withDelay = limits.excluded.delay === undefined ? ' with=delay' : ''
   const others = kinds.filter((kind) => kind !== 'wipe')
   // The list needs a main kind, and a protocol may rule out all of them.
@@ -61,10 +68,11 @@ export function secondFaultCommands(round: Round, seconds: number): string[] {
  * Takes the kinds that the first parts of this seed and the next both lack, so that any two consecutive rounds draw every kind. Those come
  * early in the list, since its end may not be reached.
  */
-function secondKinds(limits: SystemLimits, seed: number, random: Random): FaultKind[] {
+function secondKinds(round: Round): FaultKind[] {
+  const { limits, seed, random } = round
   const allowed: FaultKind[] = random.shuffle(DRAWN_KINDS).filter((kind) => limits.excluded[kind] === undefined)
-  const first = drawSwarm(limits, Math.abs(seed))
-  const next = drawSwarm(limits, Math.abs(seed + 1))
+  const first = firstKinds(round, seed)
+  const next = firstKinds(round, seed + 1)
   const unused = allowed.filter((kind) => !first.includes(kind))
   const main: FaultKind[] = []
   const background: FaultKind[] = []
@@ -75,7 +83,7 @@ function secondKinds(limits: SystemLimits, seed: number, random: Random): FaultK
 
   if (wipesQuietKeys(limits, seed)) add('wipe')
   for (const kind of unused) if (!next.includes(kind)) add(kind)
-  if (kindsWithoutPartitions(limits, seed) === null && random.chance(PARTITION_CHANCE)) add('partition')
+  if (kindsWithoutPartitions(round) === null && random.chance(PARTITION_CHANCE)) add('partition')
   const spare = [...unused, ...first].filter((kind) => !isBackground(kind) && kind !== 'partition' && kind !== 'wipe')
   for (const kind of spare) if (main.length < MIN_MAIN_KINDS) add(kind)
   // A power cut loses little unless the disks are slow.

@@ -3,7 +3,7 @@ import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { FaultKind, RoundChoices } from '../../protocol/mode-chaos.ts'
 import type { Random } from '../../protocol/random.ts'
 import { isBackground } from '../commands/chaos/auto/swarm.ts'
-import { limitedTo, type SystemLimits, systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
+import { limitedTo, type SystemLimits, systemLimitsOf, unlistedLimitsOf } from '../commands/chaos/auto/system-limits.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -32,8 +32,8 @@ export interface Round {
   readonly choices: RoundChoices
   /** Excludes the kinds that `choices` leaves out. */
   readonly limits: SystemLimits
-  /** Whether the round has kinds that a plain `faults=auto` would not use. */
-  readonly hasRequestedKinds: boolean
+  /** The limits of `faults=auto` without `kinds=`. */
+  readonly unlistedLimits: SystemLimits
   /** How long the faults of the first part last. */
   readonly seconds: number
 }
@@ -67,7 +67,7 @@ export function roundOf(
     random,
     choices: faults === undefined ? choices : { ...choices, faults: [...new Set([...faults, ...survives])] },
     limits: faults === undefined ? ofSystem : limitedTo(ofSystem, requested),
-    hasRequestedKinds: survives.length > 0,
+    unlistedLimits: unlistedLimitsOf(mode, settings, nodes),
     seconds: lengthMs === undefined ? usualSeconds : Math.ceil(lengthMs / 1000),
   }
 }

@@ -30,7 +30,6 @@ export const etcd: Mode = serverMode({
   chaos: () => ({
     // A round has a few thousand entries, far fewer than etcd's default distance between snapshots.
     variations: [[{ 'snapshot-count': '20' }, { 'snapshot-count': '100' }, { 'snapshot-count': '400' }]],
-    maintenance: [{ command: 'compact' }],
     beforeCrash: ['compact'],
   }),
   faults: {

@@ -110,9 +110,8 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
     },
     data: { ...own.data, unsupported: { ...FIXED_MEMBERS, ...own.data?.unsupported } },
     chaos: (given, nodes) => {
-      const { maintenance = [], ...profile } = chaos?.(given) ?? {}
-      const switchover = nodes > 1 && own.operations?.includes('switchover') ? [{ command: 'switchover' }] : []
-      return { usesHighestRate: true, onRequest: UNPROMISED_DAMAGE, ...profile, maintenance: [...switchover, ...maintenance] }
+      const maintenance = nodes > 1 && own.operations?.includes('switchover') ? [{ command: 'switchover' }] : []
+      return { usesHighestRate: true, onRequest: UNPROMISED_DAMAGE, maintenance, ...chaos?.(given) }
     },
     display: {
       banner: {

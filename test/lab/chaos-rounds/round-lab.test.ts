@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { roundLab } from '../../../src/lab/chaos-rounds/round-lab.ts'
 import { drawSwarm } from '../../../src/lab/commands/chaos/auto/swarm.ts'
-import { systemLimitsOf } from '../../../src/lab/commands/chaos/auto/system-limits.ts'
+import { systemLimitsOf, unlistedLimitsOf } from '../../../src/lab/commands/chaos/auto/system-limits.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
@@ -204,4 +204,21 @@ test('the planner names no mode', () => {
   for (const folder of ['src/lab/commands/chaos/auto', 'src/lab/chaos-rounds'])
     for (const file of readdirSync(folder))
       expect(readFileSync(`${folder}/${file}`, 'utf8'), file).not.toMatch(new RegExp(`\\b(${MODE_NAMES.join('|')})\\b`, 'i'))
+})
+
+test('faults=auto without kinds= draws what saved labs expect: no power cut of a real server, and every kind that Maelstrom accepts', async () => {
+  const excluded = async (name) => Object.keys(unlistedLimitsOf(await loadMode(name), {}, 3).excluded)
+  for (const name of ['etcd', 'postgres']) expect(await excluded(name)).toContain('powercut')
+  expect(await excluded('raft')).not.toContain('powercut')
+  expect((await excluded('maelstrom')).filter((kind) => ['kill', 'dup'].includes(kind))).toEqual([])
+})
+
+test("a round of Maelstrom's nodes lists its kinds, without kill and dup", async () => {
+  const mode = await loadMode('maelstrom')
+  for (const seed of [1, 2, 7]) {
+    const text = roundLab({ mode, seed, checks: [], settings: changes({ bin: process.execPath, workload: 'lin-kv' }) })
+    const starts = text.split('\n').filter((line) => line.startsWith('> chaos start'))
+    const kinds = starts.map((line) => parseLine(line.slice(2), { mode }).command.change.kinds)
+    expect(kinds.map((listed) => listed.filter((kind) => ['kill', 'dup'].includes(kind)))).toEqual([[], [], []])
+  }
 })

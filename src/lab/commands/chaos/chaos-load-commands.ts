@@ -76,7 +76,7 @@ async function autoFaultLoop({ run, session }: CommandScope, options: AutoFaultO
   const { excluded } = systemLimitsOf(mode, settings, cluster.ids.length, named)
   const unfit = named.find((kind) => excluded[kind] !== undefined)
   if (unfit !== undefined) throw new Refusal(`chaos cannot use the kind "${unfit}" here: ${excluded[unfit]}`)
-  const mayCutPower = mode.driver !== undefined && excluded.powercut === undefined
+  const mayCutPower = mode.driver !== undefined && options.kinds !== undefined && excluded.powercut === undefined
   const whyNoPowerCut = mayCutPower ? await cluster.whyNoPowerCut() : null
   if (whyNoPowerCut !== null && options.kinds?.includes('powercut') === true)
     session.warn({ code: 'fault-never-struck', message: `chaos used "kill" in place of "powercut", because ${whyNoPowerCut}` })

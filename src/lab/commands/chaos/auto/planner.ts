@@ -7,7 +7,7 @@ import type { ChaosRunner } from '../chaos-runner.ts'
 import { COMMON_MOMENTS, leadersOf, waitUntil } from './cluster-roles.ts'
 import { Episode, type EpisodePlan } from './episode.ts'
 import { drawSwarm, isBackground, SWARM } from './swarm.ts'
-import { limitedTo, type SystemLimits, systemLimitsOf } from './system-limits.ts'
+import { limitedTo, type SystemLimits, systemLimitsOf, unlistedLimitsOf } from './system-limits.ts'
 import { AMOUNT, CHANCE, FAILOVERS } from './tuning.ts'
 
 /** The kinds that take effect at once, and so can hit a moment. */
@@ -60,7 +60,8 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string, option
 
 /** `set` and `join` change what the system survives, so each episode asks again. */
 function limitsOf({ mode, settings, cluster }: Run, options: AutoFaultOptions = {}): SystemLimits {
-  return systemLimitsOf(mode, settings, cluster.ids.length, namedKinds(options))
+  const nodes = cluster.ids.length
+  return options.kinds === undefined ? unlistedLimitsOf(mode, settings, nodes) : systemLimitsOf(mode, settings, nodes, namedKinds(options))
 }
 
 function namedKinds({ kinds = [], alongside = [] }: AutoFaultOptions): FaultKind[] {

@@ -1,6 +1,6 @@
 /** Derives from a mode which kinds of fault `faults=auto` may use, and how long a failover takes. */
 import type { Mode, Settings } from '../../../../protocol/mode.ts'
-import { type ChaosProfile, FAULT_KINDS, type FaultKind } from '../../../../protocol/mode-chaos.ts'
+import { type ChaosProfile, DRAWN_KINDS, FAULT_KINDS, type FaultKind } from '../../../../protocol/mode-chaos.ts'
 import { faultRefusal } from '../../../language/commands/refused-faults.ts'
 
 /** A shorter fault leaves the clients too few requests to show its effect. */
@@ -37,6 +37,17 @@ export function systemLimitsOf(mode: Mode, settings: Settings, nodes: number, re
     failoverMs: statedMs === 0 ? ASSUMED_FAILOVER_MS : Math.max(MIN_FAILOVER_MS, statedMs),
     knowsTimeouts: statedMs > 0,
   }
+}
+
+/**
+ * Returns the limits of `faults=auto` without `kinds=`. Saved labs depend on its draws, so it uses every kind that the mode accepts,
+ * except power cuts of real servers.
+ */
+export function unlistedLimitsOf(mode: Mode, settings: Settings, nodes: number): SystemLimits {
+  const drawn = DRAWN_KINDS.filter((kind) => kind !== 'powercut' || mode.driver === undefined)
+  const limits = systemLimitsOf(mode, settings, nodes, drawn)
+  if (drawn.includes('powercut')) return limits
+  return { ...limits, excluded: { powercut: 'real servers lose their power only where kinds= lists it', ...limits.excluded } }
 }
 
 /** Also excludes the kinds that are not listed, since the script of one fault may add another. */
