@@ -76,6 +76,11 @@ export function withPauses(recorded: readonly RecordedStep[], keepsCalmTimes: bo
   })
 }
 
+/** Returns a step that the run did not have. */
+export function pinnedStep(role: Step['role'], command: CommandParts): Step {
+  return { role, command, id: -1, beginMs: 0, endMs: 0, leader: null, pauseMs: 0, isBackground: false, isPinned: true }
+}
+
 export function faultsAfter(active: readonly ActiveFault[], { id, role, command, ends = [] }: RecordedStep): readonly ActiveFault[] {
   if (role === 'fault' && isLasting(command)) return [...active, { id, command }]
   return faultsLeft(active, command, ends)

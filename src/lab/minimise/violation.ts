@@ -63,6 +63,10 @@ function rankOf({ check, witness }: Violation): number {
   return witness.length
 }
 
+export function isStaleRead({ check, kind }: Violation): boolean {
+  return check === LINEARIZABLE && kind === 'stale'
+}
+
 /** Whether a replay's violation is the one that is sought. */
 export function isSameViolation(sought: Violation, found: Violation): boolean {
   const isMissedWrite = [sought, found].every(({ kind }) => MISSED_WRITE.includes(kind))

@@ -36,6 +36,10 @@ export function stopsProcesses({ name }: CommandParts): boolean {
   return PROCESS_STOPS.includes(name)
 }
 
+export function cutsLinks({ name }: CommandParts): boolean {
+  return REPAIRS.heal?.ends.includes(name) === true
+}
+
 export function resumesProcesses({ name }: CommandParts): boolean {
   return name === 'restart' || name === 'wake'
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { linesOf } from '../../../src/lab/minimise/printing/script-lines.ts'
 import { recordedSteps } from '../../../src/lab/minimise/recording/recorded-steps.ts'
+import { scriptsWithLaggingReplica } from '../../../src/lab/minimise/search/lagging-replica.ts'
 import { removableSteps } from '../../../src/lab/minimise/search/reducing-edits.ts'
 import { scriptsAsRecorded, scriptsWithoutFaults } from '../../../src/lab/minimise/search/starting-scripts.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
@@ -46,4 +47,15 @@ it('keeps the last sync before a power cut', async () => {
   const timed = events.map((event, at) => ({ ...event, author: 'person', time: at * 1e9, sinceNs: at * 1e9 }))
   const steps = recordedSteps(timed, await loadMode('etcd'), () => null)
   expect(removableSteps({ steps }).map(({ id }) => id)).toEqual([0, 2, 3])
+})
+
+it.each([
+  ['partition n1 | n2 n3', 'stale', ['put k1 v1', 'let other = follower', 'cut $other | rest', 'put k1 v2 via=leader', 'every', 'wait']],
+  ['partition n1 | n2 n3', 'lost', undefined],
+  ['kill n1', 'stale', undefined],
+])('reads from a replica that is cut off after "%s" and a %s write only if that fits', async (command, kind, commands) => {
+  const cluster = optionsFromSettings(await loadMode('etcd'), [])
+  const steps = recordedSteps([{ type: 'fault', command, author: 'chaos', time: 0 }], cluster.mode, () => 'n2')
+  const [script] = scriptsWithLaggingReplica({ ...cluster, steps }, { check: 'linearizable', kind })
+  expect(script && linesOf(script, cluster).map(({ text }) => text.replace(/^(every|wait) .*/, '$1'))).toEqual(commands)
 })

@@ -22,7 +22,7 @@ export interface Cluster {
 /** The commands after which `all` and `rest` mean other nodes. `grow` and `add` add a shard's group. */
 const RESIZING = ['join', 'leave', 'remove', 'grow', 'add']
 /** The actions that the lab does itself, so that the system cannot refuse them. */
-const OF_THE_LAB = ['let', 'always', 'set', 'recover']
+const OF_THE_LAB = ['let', 'always', 'set', 'recover', 'every']
 
 /** Returns null if a fault has lost all clients of one of its sides. */
 export function linesOf(script: Script, cluster: Cluster): LabLine[] | null {

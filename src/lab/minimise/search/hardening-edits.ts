@@ -2,10 +2,10 @@
 import { isFinalRead } from '../../../history/final-reads.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { formatDuration, parseDuration } from '../../../util/units.ts'
-import { type CommandParts, commandParts, withOptions } from '../../language/command-parts.ts'
+import { commandParts, withOptions } from '../../language/command-parts.ts'
 import { changesMembership, isLasting } from '../../run/fault-pairing.ts'
 import { wordFor } from '../recording/recorded-requests.ts'
-import { changeStep, hasLoad, mapSteps, type Script, type Step, startsLoad, stepsWithRole, type Watch } from '../script.ts'
+import { changeStep, hasLoad, mapSteps, pinnedStep, type Script, type Step, startsLoad, stepsWithRole, type Watch } from '../script.ts'
 import { LINEARIZABLE, type Violation } from '../violation.ts'
 
 /** How long a lab with a load waits for its violation. A corrected system needs all of this time to pass. */
@@ -103,8 +103,4 @@ function repetitionOf(faultMs: number): NonNullable<Watch['repetition']> {
   const forMs = roundedUp(Math.max(1, faultMs))
   const everyMs = roundedUp(forMs + RECOVERY_MS)
   return { everyMs, forMs, times: Math.max(1, Math.floor((WATCH_MS - FINAL_RECOVERY_MS - forMs) / everyMs)) }
-}
-
-function pinnedStep(role: Step['role'], command: CommandParts): Step {
-  return { role, command, id: -1, beginMs: 0, endMs: 0, leader: null, pauseMs: 0, isBackground: false, isPinned: true }
 }

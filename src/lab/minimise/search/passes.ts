@@ -6,6 +6,7 @@ import { readRecording } from '../recording/recording.ts'
 import { exitCodeOf } from '../replayer.ts'
 import { hasLoad, type Script } from '../script.ts'
 import * as hardening from './hardening-edits.ts'
+import { scriptsWithLaggingReplica } from './lagging-replica.ts'
 import * as reducing from './reducing-edits.ts'
 import type { Failing, Search } from './search.ts'
 import { scriptsAsRecorded, scriptsWithoutFaults, scriptsWithRequests } from './starting-scripts.ts'
@@ -34,6 +35,12 @@ export const repeatWithWitness: Start = (search) => {
   const { recording } = search
   const scripts = inTurns(recording.violations.map((violation) => scriptsWithRequests(recording, violation)))
   return search.repeat(firstFew(search, scripts), [1], recording.violations)
+}
+
+export const repeatWithLaggingReplica: Start = (search) => {
+  const { recording } = search
+  const scripts = recording.violations.flatMap((violation) => scriptsWithLaggingReplica(recording, violation))
+  return search.repeat(scripts.slice(0, 1), [1], recording.violations)
 }
 
 export const repeatAsRecorded: Start = (search) => {

@@ -29,6 +29,16 @@ const ATTEMPTS: readonly Attempt[] = [
     passes: [pass.requireSecondFailure, ...REDUCE, ...FINISH],
   },
   {
+    label: 'reading from a replica that is cut off',
+    start: pass.repeatWithLaggingReplica,
+    passes: [pass.requireSecondFailure, pass.resetSettings, pass.harden],
+  },
+  {
+    label: 'waiting under the load',
+    start: pass.repeatAsRecorded,
+    passes: [pass.narrowLoad, pass.removeSteps, pass.resetSettings, pass.waitForViolation],
+  },
+  {
     label: 'replacing the load',
     start: pass.repeatAsRecorded,
     passes: [pass.narrowLoad, pass.removeSteps, pass.replaceLoad, pass.requireSecondFailure, ...REDUCE, ...FINISH],
