@@ -376,7 +376,8 @@ export class Run implements RunPort {
 
   /** Call when the run has a violation. */
   keepSettingsForShrinking(): void {
-    saveMaskedSettings(this.folder.path, this.credentials.maskedAmong(this.options.settings))
+    const { credentials, folder, options } = this
+    saveMaskedSettings(folder.path, { ...credentials.maskedAmong(options.settings), ...Object.fromEntries(credentials.maskedCommands) })
   }
 
   async #open(signal?: AbortSignal): Promise<void> {

@@ -7,7 +7,7 @@ import { SecretIndex, withMasks } from '../../util/masking/secret-index.ts'
 import type { Mode, Settings } from '../mode.ts'
 import { CREDENTIAL_NAME, loginSecretsOf, secretsIn } from './credential-search.ts'
 import { isRecord, membersOf, parseJson } from './json-path.ts'
-import { isTokenLike, tokensIn, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
+import { isTokenLike, secretLikePartsOf, tokensIn, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
@@ -47,6 +47,8 @@ const SEPARATOR = String.raw`(?: is)?[\s\\"':=,+>|-]{1,40}$`
 
 export class Credentials {
   readonly index = new SecretIndex()
+  /** Maps each command that has a mask to its real text. */
+  readonly maskedCommands = new Map<string, string>()
   /** The further names that the user has listed, in lower case. */
   readonly #names: readonly string[]
   /** Matches a text that ends in a credential's name, or in a user's name before a password. */
@@ -69,7 +71,7 @@ export class Credentials {
     if (mode.driver !== 'service') return
     const service = parseJson(mode.source?.compiled ?? '')
     this.#search('service', service)
-    this.#add(textsIn(service).flatMap(tokensIn))
+    this.#add(textsIn(service).flatMap(secretLikePartsOf))
   }
 
   addFrom(text: string): void {
@@ -77,7 +79,10 @@ export class Credentials {
   }
 
   addFromCommand(text: string): void {
-    if (PROGRAM_COMMAND.test(text)) this.addFrom(text)
+    if (!PROGRAM_COMMAND.test(text)) return
+    this.addFrom(text)
+    const shown = this.mask(text)
+    if (shown !== text) this.maskedCommands.set(shown, text)
   }
 
   /** Returns a text, or a copy of plain data, without the credentials. */
@@ -130,7 +135,8 @@ export class Credentials {
 
   #isCredential(name: string, value: string): boolean {
     if (this.#isListed(name)) return true
-    return SECRET_NAME.test(name) && !DESCRIBING_NAME.test(name) && (!/^keys?$/i.test(name) || value.length >= MIN_BARE_KEY_LENGTH)
+    const words = name.replace(/(?<=[a-z])(?=[A-Z])|\./g, '_')
+    return SECRET_NAME.test(name) && !DESCRIBING_NAME.test(words) && (!/^keys?$/i.test(name) || value.length >= MIN_BARE_KEY_LENGTH)
   }
 
   #add(found: readonly string[]): void {

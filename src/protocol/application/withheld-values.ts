@@ -29,6 +29,10 @@ const FILE_OPTION = '-f'
 const SHELL_OPERATOR = /^(?:&&?|\|\|?|;)$/
 const WORD = /(?:"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']|["'])+/g
 const MIN_TOKEN_LENGTH = 12
+/** A run of at least ten characters that no usual syntax uses as a separator. It does not begin with the dash of an option. */
+const PASSWORD_WORD = /\w[\w!#%*+?@^~-]{9,}/g
+/** The body of a PEM block (RFC 7468). */
+const PRIVATE_KEY = /PRIVATE KEY-----([^-]+)/g
 
 /** No shell expands these values, so a `$` is part of them. */
 export function withheldVariables(variables: unknown): WithheldValue[] {
@@ -52,6 +56,17 @@ export function isTokenLike(value: string): boolean {
 export function tokensIn(text: string): string[] {
   const runs = text.match(/[A-Za-z\d]+/g) ?? []
   return runs.filter(isTokenLike)
+}
+
+/**
+ * Returns what reads like a key or a password in a text of unknown syntax, such as a configuration file. Most rules for passwords demand
+ * a capital, a small letter and a digit, which few other words have.
+ */
+export function secretLikePartsOf(text: string): string[] {
+  const words = text.match(PASSWORD_WORD) ?? []
+  const passwords = words.filter((word) => [/[A-Z]/, /[a-z]/, /\d/].every((kind) => kind.test(word)))
+  const keyLines = [...text.matchAll(PRIVATE_KEY)].flatMap(([, body = '']) => body.match(/\S+/g) ?? [])
+  return [...tokensIn(text), ...passwords, ...keyLines]
 }
 
 function isHarmless(value: string): boolean {

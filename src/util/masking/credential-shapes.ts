@@ -11,8 +11,10 @@ const AFTER_SCHEME = [
   /\b(?:Basic|Bearer|bearer) +(?![A-Z]?[a-z]{1,14}\.?(?![\w.~+/=-]))([\w.~+/=-]{4,})/g,
 ]
 
+/** The shell's `PWD` holds a path. */
+const PWD = String.raw`pwd(?![\\"':= ]{1,6}/)`
 /** Narrower than the names in a user's own settings, since a log also has words such as `KeyError:` and `session:`. */
-const NAME = '(?:(?<![a-z])pass|password|passwd|passphrase|secret|token|(?:api|access|private|secret|signing)[_-]?key)'
+const NAME = `(?:(?<![a-z])pass|password|passwd|passphrase|${PWD}|secret|token|credentials?|(?:api|access|private|secret|signing)[_-]?key)`
 const UNQUOTED = String.raw`[^\s&"'\\,;()}[\]]`
 /** A closing brace ends an unquoted value, unless the value has opened it, as `{noop}hunter2` does. */
 const VALUE = String.raw`(?:"([^"\\\n]{4,})|'([^'\n]{4,})|(\$?\{${UNQUOTED}{2,}\}${UNQUOTED}*|${UNQUOTED}{4,}))`
@@ -24,8 +26,8 @@ const IN_LOGS = [
   /cookie\\?["']? ?[:=] ?\[? ?\\?["']?([\w.-]+=[^"'\\\n]+)/gi,
   /:\/\/[^\s:/]{0,256}:([^\s/]{4,256})(?=@)/g,
 ]
-/** A placeholder or a variable only names a secret. */
-const REFERENCE = new RegExp(String.raw`^(?:\$?\{[\w.]+\}|${SHELL_VARIABLE.source})$`)
+/** A placeholder, a variable or a JSON path only names a secret. */
+const REFERENCE = new RegExp(String.raw`^(?:\$?\{[\w.]+\}|\$\.[\w.]+|${SHELL_VARIABLE.source})$`)
 const NO_SECRET = /^(?:true|false|null|none|undefined|Basic|Bearer|SECRET|PASSWORD)$/i
 
 /** Returns what follows `Basic` or `Bearer`. */

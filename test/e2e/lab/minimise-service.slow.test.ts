@@ -3,6 +3,7 @@ import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, realpath
 import { join } from 'node:path'
 import MarkdownIt from 'markdown-it'
 import { describe, expect, test } from 'vitest'
+import { readRecording } from '../../../src/lab/minimise/recording/recording.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 400_000 }
@@ -10,11 +11,11 @@ const LAB = '---\nmode: ./service.yaml\n---\n~~~lab\n> put city "<b>Oslo" timeou
 const COMMENTED = '# was hush-above\ncheck: # hush-key\n  - linearizable # hush-item\n  - nothing-lost\n\n# env: { OLD: hush-below }\n'
 const run = (dir, line) => runBuilt(line.split(' '), '', dir)
 
-async function failedRun() {
+async function failedRun(lab = LAB) {
   const dir = freshFolder()
   cpSync(join(ROOT, 'test/fixtures/forgetful'), dir, { recursive: true })
   appendFileSync(join(dir, 'service.yaml'), COMMENTED)
-  writeFileSync(join(dir, 'lab.md'), LAB)
+  writeFileSync(join(dir, 'lab.md'), lab)
   expect((await run(dir, 'run lab.md')).code).toBe(1)
   return { dir, folder: realpathSync(join(dir, '.splitbrain/latest')) }
 }
@@ -61,6 +62,13 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     const { code, out, err } = await run(dir, 'minimise')
     const [lab, report] = ['minimal.md', 'bug-report.md'].map((name) => readFileSync(join(dir, '.splitbrain/latest', name), 'utf8'))
     expect([code, ...[lab, report, out].map((text) => text.includes('hush-jwt-1'))], out + err).toEqual([0, true, false, false])
+  })
+
+  test('is replayed with the real text of a masked command', async () => {
+    const { folder } = await failedRun(LAB.replace('> restart', '> exec true --password hush-exec-1\n*\n> restart'))
+    const { steps } = await readRecording(folder)
+    expect(readFileSync(join(folder, 'events.jsonl'), 'utf8')).not.toContain('hush-exec-1')
+    expect(steps.flatMap(({ command }) => command.words)).toContain('true --password hush-exec-1')
   })
 
   test('is an error with the log if no replay starts', async () => {

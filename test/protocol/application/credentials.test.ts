@@ -198,3 +198,23 @@ it('masks what reads like a key anywhere in a service file', () => {
   const credentials = of({}, {}, { driver: 'service', source: { compiled } })
   expect(credentials.mask('store-1.2.3 on 17001 got hushAcl7x9Qm41')).toBe('store-1.2.3 on 17001 got SECRET')
 })
+
+it.each([
+  ['api_tokens = [\n  "Quince-Harbor6",\n]', 'api_tokens = [\n  "SECRET",\n]'],
+  ['user worker on >Badger-Plum3 ~* +@all', 'user worker on >SECRET ~* +@all'],
+  [
+    '-----BEGIN PRIVATE KEY-----\nMIIEvggSj/AgEAAoIBAQ+CVJTUt\n-----END PRIVATE KEY-----',
+    '-----BEGIN PRIVATE KEY-----\nSECRET\n-----END PRIVATE KEY-----',
+  ],
+  ...['keystoreFile="kv.jks"', 'ssl.key.path=/etc/Kv2/tls', '-XX:+UseG1GC -Xmx1024m utf8mb4_0900_ai_ci'].map((text) => [text, text]),
+])('masks the file %j of a service by the look of its words', (conf, shown) => {
+  expect(of({}, {}, { driver: 'service', source: { compiled: JSON.stringify({ files: { conf } }) } }).mask(conf)).toBe(shown)
+})
+
+it.each([
+  ["DB_PWD: 'Heron-Quartz'", "DB_PWD: 'SECRET'"],
+  ["bindCredentials: 'Velvet-Anchor'", "bindCredentials: 'SECRET'"],
+  ...["PWD: '/home/me'", '{"keep":{"token":"$.token"}}'].map((text) => [text, text]),
+])('masks the log line %j by its name', (line, shown) => {
+  expect(new Secrets().mask(line)).toBe(shown)
+})

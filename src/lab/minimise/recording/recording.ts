@@ -48,12 +48,19 @@ export async function readRecording(folder: string, knownMode?: Mode): Promise<R
   const events = await readLines<LabEvent>(join(folder, 'events.jsonl'), ({ type }) => NEEDED_EVENTS.has(type))
   const started = events.find(({ type }) => type === 'started')
   if (started?.settings === undefined) throw new UsageError(`${folder} holds no run of a lab's cluster, so it cannot be minimised`)
-  const settings = realSettingsOf(folder, started)
+  const history = await readLines<HistoryEvent>(join(folder, 'history.jsonl'), ({ process }) => process !== undefined)
+  const violations = await recordedViolations(folder, events, history)
+  const real = readMaskedSettings(folder)
+  // A run without a violation has not saved its real settings, and is never replayed.
+  const settings = violations.length === 0 ? (started.settings as Settings) : realSettingsOf(started, real)
   const mode = knownMode ?? (await modeOf(started, settings))
   const elections = electionsIn(events, mode)
   const leaderAt = (ms: number): EndpointId | null => (elections.findLast(({ atMs }) => atMs <= ms) ?? elections[0])?.node ?? null
-  const steps = recordedSteps(events, mode, leaderAt)
-  const history = await readLines<HistoryEvent>(join(folder, 'history.jsonl'), ({ process }) => process !== undefined)
+  const steps = recordedSteps(
+    events.map((event) => withRealCommand(event, real)),
+    mode,
+    leaderAt,
+  )
   return {
     mode,
     settings,
@@ -67,7 +74,7 @@ export async function readRecording(folder: string, knownMode?: Mode): Promise<R
       leader: leaderAt(request.endMs),
     })),
     operationCount: history.filter((event) => event.type === 'invoke' && !isFinalRead(event)).length,
-    violations: await recordedViolations(folder, events, history),
+    violations,
     elections,
   }
 }
@@ -78,14 +85,18 @@ export async function readLines<Line>(file: string, isNeeded: (line: Line) => bo
   return lines
 }
 
-function realSettingsOf(folder: string, started: LabEvent): Settings {
-  const real = readMaskedSettings(folder)
+function withRealCommand(event: LabEvent, real: Settings): LabEvent {
+  const { command } = event
+  return typeof command === 'string' && Object.hasOwn(real, command) ? { ...event, command: real[command] } : event
+}
+
+function realSettingsOf(started: LabEvent, real: Settings): Settings {
   const lost = maskedSettingsOf(started).find((name) => real[name] === undefined)
   if (lost !== undefined)
     throw new UsageError(
       `${lost} is masked in the record, and its value cannot be read from ${MASKED_SETTINGS_FILE} in the run folder. Run the lab again: a run with a violation writes that file if the folder is writable and the disk has room`,
     )
-  return { ...(started.settings as Settings), ...real }
+  return Object.fromEntries(Object.entries(started.settings as Settings).map(([name, value]) => [name, real[name] ?? value]))
 }
 
 async function modeOf({ source, mode }: LabEvent, settings: Settings): Promise<Mode> {

@@ -1,4 +1,7 @@
-/** Keeps the real values of the settings that events and results mask, so that `minimise` can start the application again. */
+/**
+ * Keeps the real values of the settings that events and results mask, so that `minimise` can start the application again. The real text
+ * of a masked command is kept under its masked text.
+ */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LabEvent } from '../../../events/event-types.ts'
