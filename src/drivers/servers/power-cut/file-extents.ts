@@ -16,6 +16,8 @@ export interface ByteRange {
 export interface Extent extends ByteRange {
   /** False if what was written here exists only in the page cache. */
   readonly isOnDisk: boolean
+  /** Whether the range has a place on the disk, which may have been synced before anything was written to it. */
+  readonly isAllocated: boolean
 }
 
 /** The data have no place on the disk yet. */
@@ -67,5 +69,6 @@ export async function readExtents(paths: readonly string[]): Promise<Extent[][]>
 }
 
 function toExtent([start, length, flags]: readonly [number, number, number]): Extent {
-  return { start, end: start + length, isOnDisk: (flags & (FIEMAP_EXTENT_DELALLOC | FIEMAP_EXTENT_UNWRITTEN)) === 0 }
+  const isAllocated = (flags & FIEMAP_EXTENT_DELALLOC) === 0
+  return { start, end: start + length, isAllocated, isOnDisk: isAllocated && (flags & FIEMAP_EXTENT_UNWRITTEN) === 0 }
 }

@@ -2,7 +2,7 @@
 import type { FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type DataFolder, filesInside, listEntries, withEntry } from '../../../cluster/data-files.ts'
-import { type ByteRange, type Extent, readExtents } from './file-extents.ts'
+import { type ByteRange, readExtents } from './file-extents.ts'
 
 const BLOCK_BYTES = 4096
 const ZEROS = Buffer.alloc(256 * BLOCK_BYTES)
@@ -21,24 +21,27 @@ export async function dropUnsyncedData(folder: DataFolder, keptBytes: ReadonlyMa
     const extents = extentsOfFiles[at] ?? []
     const unsynced = extents.flatMap(({ start, end, isOnDisk }) => (isOnDisk ? [] : clipped({ start, end }, kept, size)))
     if (unsynced.length === 0) continue
-    const synced = [{ start: 0, end: kept, isOnDisk: true }, ...extents].filter(({ isOnDisk }) => isOnDisk)
-    lostBytes += await withEntry(folder.dir, entry, 'write', (file) => dropRanges(file, size, unsynced, synced))
+    const allocatedEnd = Math.max(kept, extents.findLast(({ isAllocated }) => isAllocated)?.end ?? 0)
+    lostBytes += await withEntry(folder.dir, entry, 'write', (file) => dropRanges(file, size, unsynced, allocatedEnd))
   }
   return lostBytes
 }
 
-async function dropRanges(file: FileHandle, size: number, unsynced: readonly ByteRange[], synced: readonly Extent[]): Promise<number> {
+/** The file keeps at least the length `allocatedEnd`, up to which it has a place on the disk. */
+async function dropRanges(file: FileHandle, size: number, unsynced: readonly ByteRange[], allocatedEnd: number): Promise<number> {
   const lost = await writtenRanges(file, unsynced)
-  for (const range of lost) await (wasAppended(range, size, synced) ? file.truncate(range.start) : fillWithZeros(file, range))
+  const newSize = lost.some((range) => endsInAppend(range, size, allocatedEnd)) ? allocatedEnd : size
+  for (const range of lost.flatMap((one) => clipped(one, 0, newSize))) await fillWithZeros(file, range)
+  if (newSize < size) await file.truncate(newSize)
   return lost.reduce((sum, { start, end }) => sum + end - start, 0)
 }
 
 /**
- * An unsynced append is lost with its length, but a length that was set beforehand may be synced, and the kernel does not tell which it
+ * An unsynced append is lost with its length, but a length that `ftruncate` has set may be synced, and the kernel does not tell which it
  * is. A length counts as set if it is a whole number of blocks, or if a gap lies before the range.
  */
-function wasAppended({ start, end }: ByteRange, size: number, synced: readonly Extent[]): boolean {
-  return end === size && size % BLOCK_BYTES !== 0 && synced.some((extent) => extent.end === start)
+function endsInAppend({ start, end }: ByteRange, size: number, allocatedEnd: number): boolean {
+  return end === size && size % BLOCK_BYTES !== 0 && start <= allocatedEnd && allocatedEnd < size
 }
 
 /** Leaves out the blocks of zeros, which were only preallocated, and joins adjacent ranges. */

@@ -29,11 +29,11 @@ describeWith('nats', 'NATS KV', () => {
   })
 
   test.runIf(isOnExt4())('does not survive a power cut with its default sync', LONG, async () => {
-    const { code, err } = await untilNotFlushed(async () => {
+    const { code, err, suite } = await untilNotFlushed(async () => {
       const result = await play('nats/nats-kv.yaml', 'checks: nothing-lost', ['disk all sync', ...LOAD, 'powercut all', 'restart all'])
       return result.suite.exercised.faults.length === 0 ? null : result
     })
-    expect(code, err).toBe(1)
+    expect([code, suite.checks.find(({ name }) => name === 'nothing-lost').verdict], err).toEqual([1, 'invalid'])
   })
 })
 

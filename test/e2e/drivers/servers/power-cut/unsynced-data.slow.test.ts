@@ -35,6 +35,7 @@ class ModelFile {
   bytes = Buffer.alloc(0)
   synced = Buffer.alloc(0)
   #writes = 0
+  #allocated = 0
 
   constructor(path) {
     this.fd = openSync(path, 'w+')
@@ -47,11 +48,11 @@ class ModelFile {
     data.copy(this.bytes, at)
   }
 
-  /** Preallocation sets whole blocks, as servers do. */
-  preallocate(path, blocks, isSparse) {
-    const length = (Math.ceil(this.bytes.length / BLOCK) + blocks) * BLOCK
+  preallocate(path, blocks, isSparse, extraBytes = 0) {
+    const length = (Math.ceil(this.bytes.length / BLOCK) + blocks) * BLOCK + extraBytes
     if (isSparse) ftruncateSync(this.fd, length)
     else expect(run('fallocate', ['-l', String(length), path]).exitCode).toBe(0)
+    if (!isSparse) this.#allocated = length
     this.#grow(length)
   }
 
@@ -62,10 +63,9 @@ class ModelFile {
 
   /** Returns the offset of the first synced byte that the cut has removed, or -1. */
   firstLostByte(found) {
-    const hasGrown = this.bytes.length > this.synced.length
     return this.synced.findIndex((synced, at) => {
-      // Preallocated zeros look like the append that has overrun them, and go with it. The manual states this limit.
-      if (found[at] === undefined) return synced !== 0 || !hasGrown
+      // A hole holds no data. It may go with the unsynced writes that reach the end of the file, as the manual says.
+      if (found[at] === undefined) return synced !== 0 || at < this.#allocated || this.bytes.at(-1) === 0
       // Any unsynced overwrite may be kept.
       return this.bytes[at] === synced ? found[at] !== synced : synced !== 0 && found[at] === 0
     })
@@ -82,7 +82,13 @@ const step = fc.oneof(
   fc.record({ does: fc.constant('append'), name, length }),
   fc.record({ does: fc.constant('write'), name, length, at: fc.nat(12 * BLOCK) }),
   fc.record({ does: fc.constant('sync'), name }),
-  fc.record({ does: fc.constant('preallocate'), name, blocks: fc.integer({ min: 1, max: 8 }), isSparse: fc.boolean() }),
+  fc.record({
+    does: fc.constant('preallocate'),
+    name,
+    blocks: fc.integer({ min: 1, max: 8 }),
+    isSparse: fc.boolean(),
+    extra: fc.constantFrom(0, 100),
+  }),
   fc.record({ does: fc.constant('rename'), name, to: name }),
 )
 
@@ -93,7 +99,7 @@ function perform(dir, files, { does, name, ...step }) {
   if (does === 'append') file.write(file.bytes.length, step.length)
   if (does === 'write') file.write(step.at, step.length)
   if (does === 'sync') file.sync()
-  if (does === 'preallocate') file.preallocate(path, step.blocks, step.isSparse)
+  if (does === 'preallocate') file.preallocate(path, step.blocks, step.isSparse, step.extra)
   if (does !== 'rename' || step.to === name) return
   renameSync(path, join(dir, step.to))
   if (files.has(step.to)) closeSync(files.get(step.to).fd)
@@ -131,6 +137,16 @@ describe.runIf(isOnExt4())('a power cut on ext4', () => {
       },
       2 * BLOCK,
       101 * BLOCK,
+    ],
+    [
+      'an append beyond a preallocated end loses only its own length',
+      (file, path) => {
+        file.preallocate(path, 2, false)
+        file.sync()
+        file.write(BLOCK, 2 * BLOCK + 100)
+      },
+      2 * BLOCK + 100,
+      3 * BLOCK,
     ],
     [
       'a file with over a thousand extents loses all of them',
