@@ -1,4 +1,5 @@
 /** What a mode tells `chaos start faults=auto` and `splitbrain chaos` about itself. The planner knows a mode only through this. */
+import { parseOpsRate } from '../util/units.ts'
 import type { Settings } from './cluster-view.ts'
 
 /** The kinds of fault that `faults=auto` draws from. A seed shuffles this list, so a further kind would change every saved round. */
@@ -60,6 +61,12 @@ export interface RoundChoices {
 
 /** Below the least rate, too few requests meet a fault or show a recovery. A round keeps its history in memory, so its length is bounded. */
 export const ROUND_LIMITS = { minRate: 5, maxClients: 64, maxKeys: 10_000, minLengthMs: 2_000, maxLengthMs: 600_000 } as const
+
+/** Returns null unless a round can have this rate. A bare number counts per second. */
+export function parseRoundRate(text: string): number | null {
+  const rate = parseOpsRate(/^[\d.]+$/.test(text) ? `${text}/s` : text.toLowerCase())
+  return rate !== null && (rate === 0 || rate >= ROUND_LIMITS.minRate) ? rate : null
+}
 
 /** A command, and the command that ends its effect. */
 export interface FaultCommand {

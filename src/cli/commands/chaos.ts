@@ -51,7 +51,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     return writeRounds(specs, baseDir)
   }
   const files = writeBatch()
-  const goOn: RunCommandOptions['goOn'] = (run, runMore, signal) =>
+  const runFurther: RunCommandOptions['runFurther'] = (run, runMore, signal) =>
     hunt(run, {
       isOver: () => signal.aborted || performance.now() >= endMs,
       playNext: async () => (written < length ? runMore(writeBatch()) : null),
@@ -69,7 +69,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     { ...runFlags, jobs: roundJobs, tag: [], repeat: 1 },
     {
       firstSuite: searches ? runSearch : undefined,
-      goOn: flags.for === undefined ? undefined : goOn,
+      runFurther: flags.for === undefined ? undefined : runFurther,
       recordsFailures: false,
       inOrder: true,
       stopsAtViolation: keepGoing !== true,

@@ -39,7 +39,7 @@ export interface RunCommandOptions
   /** A suite that runs before the labs, and prints its own lines. With it, there may be no labs. */
   readonly firstSuite?: ((output: SuiteOutput, signal: AbortSignal) => Promise<SuiteResult>) | undefined
   /** Runs further labs after those of `paths`, whose result it gets. Of all these labs, only one that does not pass gets a page. */
-  readonly goOn?:
+  readonly runFurther?:
     | ((run: RunResult, runMore: (paths: readonly string[]) => Promise<RunResult>, signal: AbortSignal) => Promise<RunResult>)
     | undefined
 }
@@ -53,7 +53,7 @@ export async function runCommand(
   baseContext: CliContext,
   paths: readonly string[],
   flags: RunFlags,
-  { firstSuite, goOn, ...options }: RunCommandOptions = {},
+  { firstSuite, runFurther, ...options }: RunCommandOptions = {},
 ): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')
   const { context } = progress
@@ -77,13 +77,13 @@ export async function runCommand(
     if (event.type === 'suite-end' && flags.minimise !== true) printLines(humanOutput, minimiseHint(event.result, shrinkable))
     if (event.type === 'suite-start') progress.begin(suiteName(event), event.of)
     if (event.type !== 'suite-end') return
-    if (goOn === undefined || exitOfSuite(event.result) !== exit.passed) pages?.add(event.result)
+    if (runFurther === undefined || exitOfSuite(event.result) !== exit.passed) pages?.add(event.result)
     else pages?.skip(event.result)
   }
   const runLabs = async (signal: AbortSignal): Promise<RunResult> => {
     const runPaths = (some: readonly string[]): Promise<RunResult> => context.modules.runLabs({ ...request, paths: some }, onEvent, signal)
     const run = await runPaths(request.paths)
-    return goOn?.(run, runPaths, signal) ?? run
+    return runFurther?.(run, runPaths, signal) ?? run
   }
   const runAll = async (signal: AbortSignal): Promise<RunResult> => {
     if (firstSuite === undefined) return runLabs(signal)

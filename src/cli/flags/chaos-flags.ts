@@ -1,8 +1,8 @@
 /** Flags of `splitbrain chaos`. */
 import { Command, InvalidArgumentError } from 'commander'
 import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
-import { FAULT_KINDS, type FaultKind, ROUND_LIMITS } from '../../protocol/mode-chaos.ts'
-import { formatDuration, parseDuration, parseOpsRate } from '../../util/units.ts'
+import { FAULT_KINDS, type FaultKind, parseRoundRate, ROUND_LIMITS } from '../../protocol/mode-chaos.ts'
+import { formatDuration, parseDuration } from '../../util/units.ts'
 import { integerParser, parseJobCount, parseNodeCount, parseSeedFlag } from './number-parsers.ts'
 import { addRunFlags, collect, type RunFlags } from './run-flags.ts'
 
@@ -97,8 +97,8 @@ function parseKinds(text: string, earlier: readonly FaultKind[] = []): FaultKind
 }
 
 function parseRate(text: string): number {
-  const rate = parseOpsRate(/^[\d.]+$/.test(text) ? `${text}/s` : text)
-  if (rate !== null && (rate === 0 || rate >= ROUND_LIMITS.minRate)) return rate
+  const rate = parseRoundRate(text)
+  if (rate !== null) return rate
   throw new InvalidArgumentError(`expected a rate of at least ${ROUND_LIMITS.minRate}/s, or max.`)
 }
 

@@ -1,6 +1,6 @@
 /** Reads the keys `survives` and `chaos` of a service file: which further faults the system gets, and how its rounds are shaped. */
-import { FAULT_KINDS, type FaultKind, ROUND_LIMITS, type RoundChoices } from '../../protocol/mode-chaos.ts'
-import { formatDuration, parseDuration, parseOpsRate } from '../../util/units.ts'
+import { FAULT_KINDS, type FaultKind, parseRoundRate, ROUND_LIMITS, type RoundChoices } from '../../protocol/mode-chaos.ts'
+import { formatDuration, parseDuration } from '../../util/units.ts'
 import type { Field } from '../../util/yaml-reader.ts'
 import { OPTIONAL_FAULTS, type ServiceChaos } from './service-spec.ts'
 import { optionalKeys, readInteger, readWords } from './value-reader.ts'
@@ -30,8 +30,7 @@ function readFaults(field: Field): FaultKind[] {
 
 function readRate(field: Field): number {
   const expected = `a rate of at least ${ROUND_LIMITS.minRate}/s, or max`
-  const rate = parseOpsRate(field.text(expected).toLowerCase())
-  return rate !== null && (rate === 0 || rate >= ROUND_LIMITS.minRate) ? rate : field.fail(`${field.label} takes ${expected}`)
+  return parseRoundRate(field.text(expected)) ?? field.fail(`${field.label} takes ${expected}`)
 }
 
 function readLength(field: Field): number {

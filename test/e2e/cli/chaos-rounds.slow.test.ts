@@ -73,8 +73,9 @@ describe('--for', LONG, () => {
     expect(readdirSync(join(dir, 'out')).sort()).toEqual(['index.html', 'junit.xml', 'result.json'])
   })
 
-  test('begins no round after its time', async () => {
-    expect((await chaos(`${SHORT} --for 1s`)).code).toBe(0)
+  test('ends by itself when its time is over, and cuts no round short', async () => {
+    const { code, result } = await chaos(`${SHORT} --for 1s`)
+    expect([code, new Set(result.suites.map(({ cases: [{ status }] }) => status))]).toEqual([0, new Set(['passed'])])
   })
 
   test('ends at the first violation, which gets a page', async () => {

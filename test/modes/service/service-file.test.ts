@@ -72,7 +72,7 @@ describe('the parser of service files', () => {
     ['health: { tcp: pear }', /^3: .*Did you mean peer\?/],
     ['survives: [powercuts]', /^3: .*Did you mean powercut\?/],
     ['chaos: { lenght: 5s }', /^3: .*Did you mean length\?/],
-    ['chaos: { rate: 500 }', /^3: chaos\.rate takes/],
+    ['chaos: { rate: 4/s }', /^3: chaos\.rate takes/],
     ['chaos: { length: 1h }', /^3: chaos\.length takes/],
     ['chaos: { faults: [] }', /^3: chaos\.faults/],
     ['chaos: { damaged-files: ../a }', /^3: chaos\.damaged-files takes/],
