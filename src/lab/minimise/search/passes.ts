@@ -49,6 +49,9 @@ export const repeatAsRecorded: Start = (search) => {
   return search.repeat(scripts, timingsOf(search), recording.violations)
 }
 
+/** Real servers may use up the time before the later attempts end, so they first get a reliable lab that keeps its load. */
+export const repeatOnRealServers: Start = async (search) => (search.isSimulated ? null : repeatAsRecorded(search))
+
 export const repeatWithLongLoad: Start = (search) => {
   const { recording } = search
   // A watch may repeat the fault, and so keep it in force for longer than the system must survive.

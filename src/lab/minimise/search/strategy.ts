@@ -35,7 +35,7 @@ const ATTEMPTS: readonly Attempt[] = [
   },
   {
     label: 'waiting under the load',
-    start: pass.repeatAsRecorded,
+    start: pass.repeatOnRealServers,
     passes: [pass.narrowLoad, pass.removeSteps, pass.resetSettings, pass.waitForViolation],
   },
   {
