@@ -13,6 +13,7 @@ const WATCH_MS = 30_000
 /** The time between two strikes of a repeated fault, and after the last one, in which the system recovers. */
 const RECOVERY_MS = 2_000
 const FINAL_RECOVERY_MS = 5_000
+const CHANCE_OPTIONS = ['loss', 'dup']
 const DELAY_OPTIONS = ['delay', 'slow']
 /** The arguments after the key, with which each kind of write becomes a lab's first. */
 const FIRST_WRITES: Readonly<Record<string, readonly [name: string, value: string]>> = {
@@ -44,11 +45,12 @@ export function withRequestsToAnyNode(script: Script): Script {
   return mapSteps(script, ({ role, command }) => (role === 'request' ? { command: withOptions(command, { via: undefined }) } : {}))
 }
 
-/** A link that loses every message acts the same in each run. */
-export function withCertainLoss(script: Script): Script {
-  return mapSteps(script, ({ role, command }) =>
-    role === 'fault' && 'loss' in command.options ? { command: withOptions(command, { loss: '100%' }) } : {},
-  )
+/** A link that loses or duplicates every message acts the same in each run. */
+export function withCertainFaults(script: Script): Script {
+  return mapSteps(script, ({ role, command }) => {
+    const certain = CHANCE_OPTIONS.filter((name) => name in command.options).map((name) => [name, '100%'])
+    return role === 'fault' ? { command: withOptions(command, Object.fromEntries(certain)) } : {}
+  })
 }
 
 /** Doubles the delays of links and disks, so that they exceed a timeout by a margin. */

@@ -134,7 +134,7 @@ export const harden: Pass = async (search, current) => {
   const before = best
   best = await improve(search, best, [hardening.withLongerPauses(best.script, PAUSE_MARGIN)], 0)
   if (best === before) best = await improve(search, best, [hardening.withLongerPauses(best.script, 1)], 0)
-  best = await improve(search, best, [hardening.withCertainLoss(best.script)], 0)
+  best = await improve(search, best, [hardening.withCertainFaults(best.script)], 0)
   best = await improve(search, best, [hardening.withLongerDelays(best.script)], 1)
   best = await improve(search, best, [hardening.withRequestsToAnyNode(best.script)], 1)
   best = await improve(search, best, [hardening.withLongerPauses(best.script, 2)], 1)
