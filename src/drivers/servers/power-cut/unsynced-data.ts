@@ -1,7 +1,7 @@
 /** Removes from a stopped server's files what has not reached the disk. In doubt, it keeps the data. */
 import type { FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type DataFolder, filesInside, listEntries, withEntry } from '../../../cluster/data-files.ts'
+import { type DataFolder, type Entry, filesInside, listEntries, withEntry } from '../../../cluster/data-files.ts'
 import { type ByteRange, readExtents } from './file-extents.ts'
 
 const BLOCK_BYTES = 4096
@@ -10,9 +10,9 @@ const OWNER_MAY_WRITE = 0o200
 
 /** Returns the number of bytes that were lost. `keptBytes` gives, by inode, the length of a prefix that counts as synced. */
 export async function dropUnsyncedData(folder: DataFolder, keptBytes: ReadonlyMap<number, number>): Promise<number> {
-  const writable = filesInside(await listEntries(folder)).filter(({ stats }) => (stats.mode & OWNER_MAY_WRITE) !== 0)
+  const entries = filesInside(await listEntries(folder))
   // Two hard links name one file.
-  const files = [...new Map(writable.map((entry) => [entry.stats.ino, entry])).values()]
+  const files = [...new Map(entries.map((entry) => [entry.stats.ino, entry])).values()]
   const extentsOfFiles = await readExtents(files.map(({ path }) => join(folder.dir, path)))
   let lostBytes = 0
   for (const [at, entry] of files.entries()) {
@@ -22,9 +22,19 @@ export async function dropUnsyncedData(folder: DataFolder, keptBytes: ReadonlyMa
     const unsynced = extents.flatMap(({ start, end, isOnDisk }) => (isOnDisk ? [] : clipped({ start, end }, kept, size)))
     if (unsynced.length === 0) continue
     const allocatedEnd = Math.max(kept, extents.findLast(({ isAllocated }) => isAllocated)?.end ?? 0)
-    lostBytes += await withEntry(folder.dir, entry, 'write', (file) => dropRanges(file, size, unsynced, allocatedEnd))
+    lostBytes += await withWritable(folder.dir, entry, (file) => dropRanges(file, size, unsynced, allocatedEnd))
   }
   return lostBytes
+}
+
+/** A server may create its log read-only, and write through the descriptor that it already has, as beanstalkd does. */
+function withWritable<T>(dir: string, entry: Entry, use: (file: FileHandle) => Promise<T>): Promise<T> {
+  const { mode } = entry.stats
+  if ((mode & OWNER_MAY_WRITE) !== 0) return withEntry(dir, entry, 'write', use)
+  return withEntry(dir, entry, 'read', async (file) => {
+    await file.chmod(mode | OWNER_MAY_WRITE)
+    return withEntry(dir, entry, 'write', use).finally(() => file.chmod(mode))
+  })
 }
 
 /** The file keeps at least the length `allocatedEnd`, up to which it has a place on the disk. */

@@ -16,7 +16,7 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { probeFileSystem } from '../../../../../src/drivers/servers/power-cut/file-system-probe.ts'
@@ -169,6 +169,16 @@ describe.runIf(isOnExt4())('a power cut on ext4', () => {
       return result.lostBytes < lostBytes ? null : { ...result, rest: readFileSync(path).subarray(BLOCK).some(Boolean) }
     })
     expect(found).toEqual({ lostBytes, size, rest: false })
+  })
+
+  test('cuts a read-only file, which stays read-only', async () => {
+    const found = await untilNotFlushed(async () => {
+      const path = join(freshFolder(), 'binlog')
+      writeFileSync(path, 'unsynced', { mode: 0o400 })
+      const lostBytes = await cut(dirname(path))
+      return lostBytes === 0 ? null : statSync(path)
+    })
+    expect([found.size, found.mode & 0o777]).toEqual([0, 0o400])
   })
 
   test('spares what the lab has written, and files outside the folder', async () => {
