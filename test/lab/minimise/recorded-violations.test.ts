@@ -4,7 +4,7 @@ import { recordedViolations } from '../../../src/lab/minimise/recording/recorded
 
 const check = (name, verdict) => ({ type: 'check', time: 1e9, name, verdict })
 
-it('puts the first stale read of a history before the one that the verdict names', async () => {
+it('puts the first stale read of a history before the one that the verdict names', () => {
   const operations = [
     ['put', 'late', '1'],
     ['put', 'early', '1'],
@@ -18,17 +18,17 @@ it('puts the first stale read of a history before the one that the verdict names
   ])
   const verdict = linearizabilityChecker.check(history, { timeMs: 10_000, configurations: 10_000 })
   const lock = { process: 1, type: 'invoke', f: 'lock', key: 'door', value: '1s', time: 0 }
-  const violations = await recordedViolations('no-folder', [check('linearizable', verdict)], [lock, ...history])
+  const violations = recordedViolations(null, [check('linearizable', verdict)], [lock, ...history])
   expect(violations.map(({ kind, witness }) => [kind, witness[0].key])).toEqual([
     ['stale', 'early'],
     ['stale', 'late'],
   ])
 })
 
-it('puts the rule that broke first before the one that the verdict names', async () => {
+it('puts the rule that broke first before the one that the verdict names', () => {
   const broken = ['early', 'late'].map((rule, at) => ({ type: 'broken', time: (at + 1) * 1e6, rule }))
   const verdict = { verdict: 'invalid', kind: 'late', why: '', witness: [], operations: 0, open: 0 }
-  const violations = await recordedViolations('no-folder', [...broken, check('invariants', verdict)], [])
+  const violations = recordedViolations(null, [...broken, check('invariants', verdict)], [])
   expect(violations.map(({ kind, noticedMs }) => [kind, noticedMs])).toEqual([
     ['early', 1],
     ['late', 2],

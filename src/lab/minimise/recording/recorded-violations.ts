@@ -1,13 +1,12 @@
 /** Finds the violations of a recorded run: those of its result, and earlier ones, after which the run can be cut. */
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import type { CheckLimits, Verdict } from '../../../checkers/checker.ts'
 import { checkers } from '../../../checkers/registry.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
 import { liveRuleName } from '../../../events/history-verdicts.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import { INVARIANTS_CHECK } from '../../../protocol/mode-checks.ts'
-import { isVerdict, parseSavedResult } from '../../../report/recording/saved-result-schema.ts'
+import { isVerdict } from '../../../report/recording/saved-result-schema.ts'
+import type { SuiteResult } from '../../../report/result.ts'
 import { byEvidence, CRASH, LINEARIZABLE, type Violation, violationOf, violationsOf } from '../violation.ts'
 
 /** The prefixes of the history that are checked double in length, from this many events up to the most that the live check covers. */
@@ -15,20 +14,17 @@ const FIRST_PREFIX = 64
 const LAST_PREFIX = 20_000
 const PREFIX_LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
 
+type SavedChecks = Pick<SuiteResult, 'checks' | 'incidents'>
+
 /** Returns the violations in the order in which to try them. */
-export async function recordedViolations(
-  folder: string,
-  events: readonly LabEvent[],
-  history: readonly HistoryEvent[],
-): Promise<Violation[]> {
-  const reported = await reportedViolations(folder, events)
+export function recordedViolations(result: SavedChecks | null, events: readonly LabEvent[], history: readonly HistoryEvent[]): Violation[] {
+  const reported = reportedViolations(result, events)
   const withEarlier = reported.flatMap((violation) => [...earlierOf(violation, events, history), violation])
   return byEvidence(withEarlier.map((violation) => ({ noticedMs: noticedMsOf(violation, events), ...violation })))
 }
 
 /** A lab's command `check` leaves its verdict only in the events. So does a session that still runs, or that was killed. */
-async function reportedViolations(folder: string, events: readonly LabEvent[]): Promise<Violation[]> {
-  const result = parseSavedResult(await readFile(join(folder, 'result.json'), 'utf8').catch(() => null))
+function reportedViolations(result: SavedChecks | null, events: readonly LabEvent[]): Violation[] {
   const final = result === null ? [] : violationsOf(result)
   if (final.length > 0) return final
   const latest = new Map<string, Verdict>()

@@ -1,4 +1,5 @@
 /** Reads from a run folder what a replay needs: the settings, the commands, the load's requests, and the violations. */
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LabEvent } from '../../../events/event-types.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
@@ -7,6 +8,7 @@ import { loadMode } from '../../../modes/load-mode.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
+import { parseSavedResult } from '../../../report/recording/saved-result-schema.ts'
 import { readJsonLines } from '../../../util/io/json-lines.ts'
 import { optionsFromSettings } from '../../run/options-from-settings.ts'
 import { MASKED_SETTINGS_FILE, readMaskedSettings } from '../../run/recording/masked-settings.ts'
@@ -36,6 +38,8 @@ export interface Recording {
   /** The operations of the load, and the final reads. */
   readonly requests: readonly (RecordedRequest & RecordedStep)[]
   readonly operationCount: number
+  /** The command that repeats the run. Null for a session. */
+  readonly reproduce: string | null
   readonly violations: readonly Violation[]
   /** Each election, oldest first. In a mode with replica groups, a leader leads only its group. */
   readonly elections: readonly Election[]
@@ -49,7 +53,8 @@ export async function readRecording(folder: string, knownMode?: Mode): Promise<R
   const started = events.find(({ type }) => type === 'started')
   if (started?.settings === undefined) throw new UsageError(`${folder} holds no run of a lab's cluster, so it cannot be minimised`)
   const history = await readLines<HistoryEvent>(join(folder, 'history.jsonl'), ({ process }) => process !== undefined)
-  const violations = await recordedViolations(folder, events, history)
+  const result = parseSavedResult(await readFile(join(folder, 'result.json'), 'utf8').catch(() => null))
+  const violations = recordedViolations(result, events, history)
   const real = readMaskedSettings(folder)
   // A run without a violation has not saved its real settings, and is never replayed.
   const settings = violations.length === 0 ? (started.settings as Settings) : realSettingsOf(started, real)
@@ -74,6 +79,7 @@ export async function readRecording(folder: string, knownMode?: Mode): Promise<R
       leader: leaderAt(request.endMs),
     })),
     operationCount: history.filter((event) => event.type === 'invoke' && !isFinalRead(event)).length,
+    reproduce: result?.reproduce ?? null,
     violations,
     elections,
   }

@@ -90,6 +90,9 @@ function repeatSection({ recording, lab, labText }: BugReportInput, mask: Mask):
     '## How to repeat it',
     `Save this lab as \`minimal.md\` in the project's folder, and run \`splitbrain run minimal.md${runFlagsOf(lab)}\`. A \`*\` accepts any answer; the checks at the end decide.`,
     block([labText.trimEnd()], mask, 'markdown'),
+    ...(recording.reproduce === null
+      ? []
+      : ['The lab was shrunk from a longer run of this command.', block([recording.reproduce], mask, 'sh')]),
   ]
   const service = serviceFileOf(recording)
   if (service === undefined) return ofLab

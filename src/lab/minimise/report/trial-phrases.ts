@@ -21,9 +21,11 @@ export function runFlagsOf({ failing }: TriedLab): string {
 }
 
 function shareOf(trials: Trials | null, unit: string): string {
-  return trials === null ? 'no trial has ended' : `fails in ${trials.failed} of ${plural(trials.of, unit)}`
+  return trials === null
+    ? 'not known: the time was over before the lab was run again'
+    : `fails in ${trials.failed} of ${plural(trials.of, unit)}`
 }
 
 function withoutBug(exitCode: number | null): string {
-  return exitCode === null ? 'no trial has ended' : (WITHOUT_BUG[exitCode] ?? 'has no verdict')
+  return exitCode === null ? 'not tried' : (WITHOUT_BUG[exitCode] ?? 'has no verdict')
 }
