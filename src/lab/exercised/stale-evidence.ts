@@ -57,7 +57,8 @@ export function warnIfNoOperation(scope: CommandScope, expectation: Expectation)
 
 /** Call after a claim has passed. Examines counters and latencies, which include what happened before the last fault. */
 export function warnIfCountedEarlier(scope: CommandScope, expectation: Expectation): void {
-  const change = scope.run.changes.lastDisturbance
+  // While chaos runs, its latest fault is an arbitrary one, after which no lab could put a `mark`.
+  const change = scope.run.chaos === null ? scope.run.changes.lastDisturbance : null
   if (change === null || change.atNs < scope.session.mark.ns || !holdsOnlyThroughEarlier(scope, expectation, change)) return
   const advice = 'Put "mark" after that command, or move the claim above it'
   warnOfStaleEvidence(scope, `"${expectation.text}" holds only through what was counted before "${change.text}". ${advice}`)

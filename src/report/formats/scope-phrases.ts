@@ -36,7 +36,7 @@ export function describeExercised({ faults, chaos, succeeded: { before, during, 
   const kinds = chaos === undefined ? '' : Object.keys(chaos.struck).join(', ')
   const listed = `${named.join(', ')}${others === 0 ? '' : ` and ${plural(others, 'more fault')}`}`
   const struck = [listed, kinds && `chaos with ${kinds}`].filter((part) => part !== '').join(', and ')
-  return `${struck}; ${plural(during, 'operation')} succeeded during faults, ${after} after`
+  return `${struck || 'chaos, whose faults had no effect of their own'}; ${plural(during, 'operation')} succeeded during faults, ${after} after`
 }
 
 /** Says which kinds of fault `faults=auto` tried in all these labs together, and which it did not. */
