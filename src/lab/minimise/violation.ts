@@ -9,6 +9,7 @@ import { exit } from '../../util/exit-code-table.ts'
 
 export const CRASH = 'crash'
 export const LINEARIZABLE = 'linearizable'
+const NOTHING_LOST = 'nothing-lost'
 /** In events, of which an operation has two. */
 const SHORT_WITNESS = 8
 /** Which of these kinds a missed write gets depends on the key's other writes, which the shrinking removes. */
@@ -63,8 +64,9 @@ function rankOf({ check, witness }: Violation): number {
   return witness.length
 }
 
-export function isStaleRead({ check, kind }: Violation): boolean {
-  return check === LINEARIZABLE && kind === 'stale'
+/** Whether a read may have missed a write only because its replica lagged. A write that is lost for good has another cause. */
+export function mayBeLag({ check, kind }: Violation, ofRun: readonly Violation[]): boolean {
+  return check === LINEARIZABLE && (kind === 'stale' || kind === UNEXPLAINED) && !ofRun.some((other) => other.check === NOTHING_LOST)
 }
 
 /** Whether a replay's violation is the one that is sought. */

@@ -50,12 +50,18 @@ it('keeps the last sync before a power cut', async () => {
 })
 
 it.each([
-  ['partition n1 | n2 n3', 'stale', ['put k1 v1', 'let other = follower', 'cut $other | rest', 'put k1 v2 via=leader', 'every', 'wait']],
-  ['partition n1 | n2 n3', 'lost', undefined],
-  ['kill n1', 'stale', undefined],
-])('reads from a replica that is cut off after "%s" and a %s write only if that fits', async (command, kind, commands) => {
+  [
+    'partition n1 | n2 n3',
+    'stale',
+    [],
+    ['put k1 v1', 'let other = follower', 'cut $other | rest', 'put k1 v2 via=leader', 'every', 'wait'],
+  ],
+  ['partition n1 | n2 n3', 'stale', [{ check: 'nothing-lost' }], undefined],
+  ['partition n1 | n2 n3', 'lost', [], undefined],
+  ['kill n1', 'stale', [], undefined],
+])('reads from a replica that is cut off only if that fits "%s", the kind %s and %j', async (command, kind, violations, commands) => {
   const cluster = optionsFromSettings(await loadMode('etcd'), [])
   const steps = recordedSteps([{ type: 'fault', command, author: 'chaos', time: 0 }], cluster.mode, () => 'n2')
-  const [script] = scriptsWithLaggingReplica({ ...cluster, steps }, { check: 'linearizable', kind })
+  const [script] = scriptsWithLaggingReplica({ ...cluster, steps, violations }, { check: 'linearizable', kind })
   expect(script && linesOf(script, cluster).map(({ text }) => text.replace(/^(every|wait) .*/, '$1'))).toEqual(commands)
 })

@@ -10,7 +10,7 @@ import { changedSettings } from '../printing/lab-text.ts'
 import { hasRoles } from '../printing/node-names.ts'
 import type { Recording } from '../recording/recording.ts'
 import { pinnedStep, type Script } from '../script.ts'
-import { isStaleRead, type Violation } from '../violation.ts'
+import { mayBeLag, type Violation } from '../violation.ts'
 
 /** A server may pass a read on to any replica, as NATS does. With one in three staying, all of these miss in one run of 3,000. */
 const READS = { times: 20, everyMs: 100, timeoutMs: 300 }
@@ -19,11 +19,11 @@ const MIN_NODES = 3
 
 /** There is none unless the run has cut links too, since the system may not promise to survive that. */
 export function scriptsWithLaggingReplica(recording: Recording, violation: Violation): Script[] {
-  const { mode, settings, steps, limitsFaults } = recording
+  const { mode, settings, steps, violations, limitsFaults } = recording
   const nodes = initialNodeIds(mode, Number(settings.nodes), settings)
   const hasCutLinks = steps.some(({ role, command }) => role === 'fault' && cutsLinks(command))
   const isPossible = mode.faults?.transport === 'tcp' && mode.operations.includes('put') && nodes.length >= MIN_NODES && !limitsFaults
-  if (!isStaleRead(violation) || !hasCutLinks || !isPossible) return []
+  if (!mayBeLag(violation, violations) || !hasCutLinks || !isPossible) return []
   const [leader = '', lagging = '', ...others] = nodes
   const script = {
     settings: changedSettings(recording),
