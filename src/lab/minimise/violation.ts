@@ -73,7 +73,8 @@ export function mayBeLag({ check, kind }: Violation, ofRun: readonly Violation[]
 export function isSameViolation(sought: Violation, found: Violation): boolean {
   const isMissedWrite = [sought, found].every(({ kind }) => MISSED_WRITE.includes(kind))
   const isSameKind = sought.kind === null || sought.kind === UNEXPLAINED || sought.kind === found.kind || isMissedWrite
-  // A rule's cause is known only for the rule that a verdict names, and only since 0.5.0.
-  const isSameCause = sought.cause === found.cause || (sought.check === INVARIANTS_CHECK && sought.cause === null)
+  // An unexplained answer has no known cause. A rule has one only if a verdict names that rule, and only since 0.5.0.
+  const mayHaveAnyCause = sought.cause === null && (sought.kind === UNEXPLAINED || sought.check === INVARIANTS_CHECK)
+  const isSameCause = sought.cause === found.cause || mayHaveAnyCause
   return sought.check === found.check && isSameKind && isSameCause
 }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { linearizabilityChecker } from '../../../src/checkers/linearizability/checker.ts'
 import { recordedViolations } from '../../../src/lab/minimise/recording/recorded-violations.ts'
+import { isSameViolation } from '../../../src/lab/minimise/violation.ts'
 
 const check = (name, verdict) => ({ type: 'check', time: 1e9, name, verdict })
 
@@ -33,4 +34,14 @@ it('puts the rule that broke first before the one that the verdict names', () =>
     ['early', 1],
     ['late', 2],
   ])
+})
+
+it('takes a stale read with a cause for an unexplained wrong answer, but not for one with another cause', () => {
+  const found = { check: 'linearizable', kind: 'stale', cause: 'reads=serializable' }
+  const sought = [
+    { kind: 'wrong', cause: null },
+    { kind: 'stale', cause: null },
+    { kind: 'wrong', cause: 'bug=no-sessions' },
+  ]
+  expect(sought.map((one) => isSameViolation({ check: 'linearizable', ...one }, found))).toEqual([true, false, false])
 })
