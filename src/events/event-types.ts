@@ -11,6 +11,7 @@ import type {
   NodeStatusRow,
   RingLayout,
   ShardLayout,
+  StoredVersion,
 } from '../protocol/display-types.ts'
 import type { DisplayLabels } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
@@ -53,6 +54,8 @@ export interface ReplicaValues {
   readonly key: string
   readonly readsFrom: ReadSource
   readonly held: readonly (readonly [node: EndpointId, value: string | null])[]
+  /** The newest versions behind those values, in a mode that keeps several. Absent in older recordings. */
+  readonly versions?: Readonly<Record<EndpointId, readonly StoredVersion[]>>
 }
 
 /** One datagram in the message trace. Times are microseconds since the run began. */

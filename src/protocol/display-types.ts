@@ -53,6 +53,18 @@ export interface KeyReplicas {
   readonly partition?: number
 }
 
+/** One version of a key on one node. */
+export interface StoredVersion {
+  /** Null for a tombstone. */
+  readonly value: string | null
+  /** The write that made it, such as `(n1,2)`. */
+  readonly dot: string
+  /** Its vector clock, or that of the node's whole copy if versions have none of their own. */
+  readonly clock: string
+  /** `hint` if the node keeps it for a replica. */
+  readonly from: 'own' | 'hint'
+}
+
 /** The assignment of shards to replica groups. */
 export interface ShardLayout {
   readonly groups: readonly { readonly name: string; readonly nodes: readonly EndpointId[] }[]

@@ -4,6 +4,7 @@ import type { Condition } from '../../lab/challenge/result-types.ts'
 import type { MovePattern } from '../../lab/language/challenge/move-pattern.ts'
 import type { NextInput } from '../run/next-input.ts'
 import type { Card } from './cards.ts'
+import type { Direction } from './direction.ts'
 import type { RichText } from './rich-text.ts'
 
 /** `skip` goes to the end of what is being played. `again` plays the card's step again, slowly. `flow` lets time pass without a command. */
@@ -107,6 +108,5 @@ export interface LessonView extends CardContent {
   readonly buttons: readonly LessonButton[]
   readonly ownCommand: OwnCommand | null
   readonly motion: LessonMotion
-  /** Whether the step has ended, and was about the mode's data, such as its logs. A small picture then shows that. */
-  readonly wantsData: boolean
+  readonly direction: Direction
 }

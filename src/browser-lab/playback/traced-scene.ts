@@ -38,5 +38,9 @@ function tracedCopies(copies: ReplicaValues, traced: TracedNodes): ReplicaValues
     const copy = traced.get(id)?.copy
     return [id, copy?.key === copies.key ? (copy.value ?? copy.hinted) : sampled] as const
   })
-  return { ...copies, held }
+  const versions = Object.entries(copies.versions ?? {}).map(([id, sampled]) => {
+    const copy = traced.get(id)?.copy
+    return [id, (copy?.key === copies.key ? copy.versions : undefined) ?? sampled] as const
+  })
+  return { ...copies, held, ...(versions.length > 0 && { versions: Object.fromEntries(versions) }) }
 }

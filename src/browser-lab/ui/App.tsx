@@ -1,5 +1,6 @@
 /** The page's layout, and the state that several of its parts share. */
 
+import './hidden-parts.css'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { GuideBar } from './guide/GuideBar.tsx'
@@ -10,7 +11,7 @@ import { LessonPanel } from './lesson/LessonPanel.tsx'
 import { Notices } from './Notices.tsx'
 import { PictureBox } from './PictureBox.tsx'
 import { RunCover } from './RunCover.tsx'
-import { isInPast, lessonOf } from './shown-lab.ts'
+import { hiddenPartsOf, isInPast, lessonOf } from './shown-lab.ts'
 import { ProofPanel } from './status/ProofPanel.tsx'
 import { StatusBar } from './status/StatusBar.tsx'
 import { useProof } from './status/use-proof.ts'
@@ -26,6 +27,7 @@ export function App(): JSX.Element {
     'data-verdict': state.scene === null ? undefined : verdictOf(state.scene),
     'data-time': isInPast(state) ? 'past' : 'present',
     'data-lesson': lessonOf(state) ?? undefined,
+    'data-hidden': hiddenPartsOf(state).join(' '),
   }))
   const client = useClient()
   const isPictureAlone = useLab((state) => state.isPictureAlone)

@@ -18,6 +18,7 @@ const PATHS = {
   flag: 'M5 17V3.5h10l-2.5 3.5 2.5 3.5H5',
   previous: 'M12 4l-6 6 6 6',
   terminal: 'M4 6l4 4-4 4M10 15h6',
+  controls: 'M3 6h14M3 14h14M7 3.5v5M13 11.5v5',
   menu: 'M3 5h14M3 10h14M3 15h14',
   close: 'M5 5l10 10M15 5L5 15',
 } as const

@@ -3,21 +3,23 @@ import type { JSX } from 'preact'
 import { useCallback, useRef } from 'preact/hooks'
 import type { Moment, PictureScene } from '../messages.ts'
 import { Picture } from './picture/Picture.tsx'
-import { hasRun } from './shown-lab.ts'
+import { hasRun, hiddenPartsOf } from './shown-lab.ts'
 import { useClient, useLab } from './use-lab.ts'
 
 /** While a new session starts, the last picture of the old one stays, and takes no clicks. */
 export function PictureBox(): JSX.Element {
   const client = useClient()
   const { scene, moment, isLive } = useLab((state) => ({ scene: state.scene, moment: state.moment, isLive: hasRun(state) }))
-  const lessonPart = useLab(({ lesson }) => (lesson === null ? undefined : lesson.wantsData ? 'data' : 'cluster'))
+  const ofLesson = useLab(({ lesson }) => lesson?.direction)
+  const hidden = useLab(hiddenPartsOf)
+  const direction = ofLesson && { ...ofLesson, hidden }
   const shown = useRef<{ readonly scene: PictureScene; readonly moment: Moment } | null>(null)
   const submit = useCallback((...lines: readonly string[]) => client.submit(...lines), [client])
   const hold = useCallback((isHeld: boolean) => client.send({ type: 'hold', isHeld }), [client])
   if (scene !== null && moment !== null) shown.current = { scene, moment }
   return (
     <div class="picture-box" inert={!isLive}>
-      {shown.current !== null && <Picture {...shown.current} lessonPart={lessonPart} submit={submit} hold={hold} />}
+      {shown.current !== null && <Picture {...shown.current} direction={direction} submit={submit} hold={hold} />}
     </div>
   )
 }

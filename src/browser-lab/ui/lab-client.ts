@@ -46,6 +46,7 @@ export class LabClient {
     lessons: [],
     historyEntry: 0,
     isPictureAlone: false,
+    showsAll: false,
   }
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
@@ -116,6 +117,10 @@ export class LabClient {
 
   setPictureAlone(isPictureAlone: boolean): void {
     this.#update({ isPictureAlone })
+  }
+
+  showAll(): void {
+    this.#update({ showsAll: true })
   }
 
   setScheme(scheme: ColourScheme): void {

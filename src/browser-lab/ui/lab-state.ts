@@ -28,6 +28,8 @@ export interface LabState {
   readonly isShared: boolean
   /** Whether the page shows the picture without the terminal. */
   readonly isPictureAlone: boolean
+  /** Whether the user has asked for the parts that a lesson has not introduced. */
+  readonly showsAll: boolean
   /** What a reload continues. Null if the lab has failed. */
   readonly saved: SavedRun | null
   /** Whether this session stands in for a saved run that could not be continued. */

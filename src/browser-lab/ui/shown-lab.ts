@@ -1,4 +1,5 @@
 /** Facts about the shown lab that several parts of the page derive from the state. */
+import type { PagePart } from '../lesson/direction.ts'
 import { linkOf, withView } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
 import type { LabState } from './lab-state.ts'
@@ -14,6 +15,12 @@ export function lessonOf({ setup }: LabState): string | null {
 
 export function isChallenge({ scene }: LabState): boolean {
   return scene?.allowedMoves !== undefined
+}
+
+/** A lecturer's picture, and a run that someone has shared, keep their controls. */
+export function hiddenPartsOf({ lesson, showsAll, isPictureAlone, isShared }: LabState): readonly PagePart[] {
+  const hidden = showsAll ? [] : (lesson?.direction.hidden ?? [])
+  return isPictureAlone || isShared ? hidden.filter((part) => part !== 'controls') : hidden
 }
 
 export function isInPast({ moment }: LabState): boolean {

@@ -9,6 +9,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { contentOf } from '../lesson/card-content.ts'
 import { type Card, cardsOf, frontierOf, latestActionOf } from '../lesson/cards.ts'
 import { challengeButtons, showsEffect } from '../lesson/challenge-card.ts'
+import { hiddenParts, namesIn } from '../lesson/direction.ts'
 import type { LessonButton, LessonMotion, LessonView, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
 import { playerButtons } from '../lesson/player-buttons.ts'
 import type { Playhead } from './playhead.ts'
@@ -111,15 +112,22 @@ export class LessonReader {
     this.#sent = sources
     const view = requestedView(state)
     const card = this.#cards[this.#index] as Card
+    const content = contentOf(card, state, this.#name, playhead.frame.session.mode)
+    const wantsModeView = view !== null && viewKeyOf(view) === MODE_VIEW_KEY
     return {
-      ...contentOf(card, state, this.#name, playhead.frame.session.mode),
+      ...content,
       kind: card.kind,
       index: this.#index,
       count: this.#cards.length,
       buttons: this.#buttons(isPlaying),
       ownCommand: own && { line: own.line, answer },
       motion: isInPast && !isPlaying ? 'still' : motion,
-      wantsData: !isPlaying && view !== null && viewKeyOf(view) === MODE_VIEW_KEY,
+      direction: {
+        hidden: hiddenParts(this.#cards, this.#index),
+        named: state.game === undefined ? namesIn(content.text) : [],
+        wantsModeView,
+        wantsData: wantsModeView && !isPlaying,
+      },
     }
   }
 

@@ -1,5 +1,6 @@
 /** Messages between the lab and a node process over the child's IPC channel. Protocol traffic never uses this channel. */
 
+import type { StoredVersion } from '../../protocol/display-types.ts'
 import type { Control, EndpointId, MachineEvent, ProcessQuery } from '../../protocol/machine.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
@@ -97,6 +98,8 @@ export interface WatchedKey {
   /** The key's value that this node keeps on behalf of another node (hinted handoff), or null. */
   readonly hinted: string | null
   readonly elsewhere: boolean
+  /** Set in a mode that keeps several versions of a key. */
+  readonly versions?: readonly StoredVersion[]
 }
 
 export type FromChild =

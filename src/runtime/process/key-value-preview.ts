@@ -1,14 +1,24 @@
 /** Shortens a node's local value of a key (the response to `peek`), so that it can be sent with every status report. */
+import type { StoredVersion } from '../../protocol/display-types.ts'
 import type { WatchedKey } from './ipc-messages.ts'
 
 /** No view shows more characters of a value than this. */
 const MAX_VALUE_CHARS = 80
+/** The picture has room for no more versions of one node. */
+const MAX_VERSIONS = 6
 
 /** Converts a `peek` response for the status report. Returns null if the machine stores no keys. */
 export function toWatchedKey(key: string, answer: unknown): WatchedKey | null {
   if (typeof answer !== 'object' || answer === null || !('value' in answer)) return null
-  const { value, hinted = null, elsewhere = false } = answer as Readonly<Record<string, unknown>>
-  return { key, value: truncate(value), hinted: truncate(hinted), elsewhere: elsewhere === true }
+  const { value, hinted = null, elsewhere = false, versions } = answer as Readonly<Record<string, unknown>>
+  const preview = { key, value: truncate(value), hinted: truncate(hinted), elsewhere: elsewhere === true }
+  return Array.isArray(versions) ? { ...preview, versions: versions.slice(-MAX_VERSIONS).flatMap(versionPreview) } : preview
+}
+
+function versionPreview(version: unknown): StoredVersion[] {
+  const { value, dot, clock, from }: Record<string, unknown> = Object(version)
+  if (typeof dot !== 'string') return []
+  return [{ value: truncate(value), dot, clock: truncate(clock) ?? '', from: from === 'hint' ? 'hint' : 'own' }]
 }
 
 function truncate(value: unknown): string | null {

@@ -86,7 +86,7 @@ describeInChromium('the page', (visit) => {
         await button(page, 'Partition…').click()
         await page.locator('[data-node=n4]').click()
         await command(page, '[data-node=n5]', 'partition n4 n5 | n1 n2 n3')
-        await shows(page, '[data-link=n1-n5][data-state=cut]')
+        await shows(page, '[data-gap]')
         const { lines } = await copyAndReplay(page)
         expect(lines.slice(1)).toEqual(['speed 0', 'step', 'put a 1', 'drop 1', 'cut n2 | n3', 'heal', 'partition n4 n5 | n1 n2 n3'])
       },

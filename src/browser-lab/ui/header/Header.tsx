@@ -1,5 +1,5 @@
 /** The bar at the top: what to open, how to share it, and how the page looks. */
-import { lessonOf } from '../shown-lab.ts'
+import { hiddenPartsOf, lessonOf } from '../shown-lab.ts'
 import './header.css'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -24,6 +24,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
   const [isMenuOpen, setMenuOpen] = useState(false)
   const [scheme, setScheme] = useScheme()
   const hasChallenges = useLab(({ lessons }) => lessons.some(({ score }) => score !== undefined))
+  const hidesParts = useLab((state) => hiddenPartsOf(state).length > 0)
   const link = useLinkCopy()
   const download = useDownload()
   const otherScheme = scheme === 'dark' ? 'light' : 'dark'
@@ -40,7 +41,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
       </button>
       <nav aria-label="Labs">
         <ModeMenu />
-        <IconButton icon="lessons" label="Lessons" onClick={openLessons} />
+        <IconButton icon="lessons" label="Lessons" class="lessons-button" onClick={openLessons} />
         {client.content.modes.some(({ name }) => name === 'dynamo') && (
           <IconButton icon="play" label="Watch a story" class="story-button" onClick={startStory} />
         )}
@@ -55,6 +56,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
       />
       {/* biome-ignore lint/a11y: the clicks come from the buttons inside, also by keyboard */}
       <div class={isMenuOpen ? 'page-tools open' : 'page-tools'} onClick={() => setMenuOpen(false)}>
+        {hidesParts && <IconButton icon="controls" label="Show all controls" class="quiet show-all" onClick={() => client.showAll()} />}
         <IconButton icon="again" label="Start again" class="quiet" onClick={() => client.startAgain()} />
         {link.button}
         {download.button}

@@ -1,29 +1,51 @@
-/** What lies behind the links: the ring with its marks, the tiers, and the areas of groups or of the sides of a partition. */
+/** What lies behind the links: the ring with its marks, the tiers, the areas of groups, and the sides of a partition. */
 import type { JSX } from 'preact'
 import type { PictureGroup } from '../../../protocol/public/types.ts'
 import type { PictureScene } from '../../messages.ts'
-import { coordinates, onCircle, shorten } from './geometry.ts'
+import { type Box, coordinates, onCircle, shorten } from './geometry.ts'
 import { groupsOf } from './layout/seating.ts'
-import { sidesOf } from './network.ts'
 import { hueClass } from './node-look.ts'
-import { charsIn, type Seating } from './seats.ts'
+import type { Seating } from './seats.ts'
+import { fittingText } from './text-width.ts'
+
+const TIER_NAME_EM = 0.76
 
 export function Backdrop({ scene, seating }: { readonly scene: PictureScene; readonly seating: Seating }): JSX.Element {
-  const { em, centre, ring, bands = [] } = seating
-  const sides = sidesOf(scene).map((members) => ({ name: '', members }))
+  const { em, centre, ring, split, bands = [] } = seating
+  const groups = split === undefined ? groupsOf(scene) : []
   return (
     <g class="backdrop">
       {bands.map(({ name, y, width, height }) => (
         <g key={y} class="tier" data-tier={name}>
           {name !== '' && <rect x={2} y={y + 1} width={width - 4} height={Math.max(0, height - 2)} rx={0.4 * em} />}
-          <text transform={`translate(${0.75 * em} ${y + height / 2}) rotate(-90)`}>{shorten(name, charsIn(height, em) + 2)}</text>
+          <text transform={`translate(${0.75 * em} ${y + height / 2}) rotate(-90)`}>{fittingText([name], height, TIER_NAME_EM * em)}</text>
         </g>
       ))}
       {ring !== undefined && <circle class="ring-line" cx={centre.x} cy={centre.y} r={ring.radius} />}
-      {(sides.length > 0 ? sides : groupsOf(scene)).map((group, at) => (
-        <Area key={group.members.join()} group={group} hue={sides.length > 0 ? `side-${at % 4}` : hueClass(at + 4)} seating={seating} />
+      {groups.map((group, at) => (
+        <Area key={group.members.join()} group={group} hue={hueClass(at + 4)} seating={seating} />
+      ))}
+      {split?.sides.map(({ x, y, width, height }, at) => (
+        <rect key={x} class={`side-area side-${at % 4}`} {...{ x, y, width, height }} rx={em} />
+      ))}
+      {split?.gaps.map((gap) => (
+        <Gap key={gap.x} box={gap} em={em} />
       ))}
     </g>
+  )
+}
+
+/** One zigzag line stands for all links that the partition has cut. */
+function Gap({ box: { x, y, width, height }, em }: { readonly box: Box; readonly em: number }): JSX.Element {
+  const steps = Math.max(2, Math.round(height / (1.3 * em)))
+  const corners = Array.from({ length: steps + 1 }, (_, at) => ({
+    x: x + width / 2 + (at % 2 === 0 ? -0.4 : 0.4) * em,
+    y: y + 0.3 * em + (at / steps) * (height - 0.6 * em),
+  }))
+  return (
+    <path class="partition-gap" data-gap="" d={`M${corners.map(coordinates).join('L')}`}>
+      <title>The network is split: no message crosses this line.</title>
+    </path>
   )
 }
 

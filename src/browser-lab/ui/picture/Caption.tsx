@@ -2,10 +2,11 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
 import type { JSX } from 'preact'
 import type { PictureItem } from '../../../protocol/public/types.ts'
-import { CHAR_WIDTH, shorten } from './geometry.ts'
+import { CHAR_WIDTH } from './geometry.ts'
 import { charsOf, itemRows } from './items.ts'
 import type { CaptionLine } from './node-look.ts'
-import { CAPTION_EM, CAPTION_LINE_EM, type CaptionPlace, SHARE_ABOVE, SHARE_LEFT } from './seats.ts'
+import { type CaptionPlace, captionLinePx, captionPx, SHARE_ABOVE, SHARE_LEFT } from './seats.ts'
+import { fittingText } from './text-width.ts'
 
 /** The height of a row of items, in lines of text. */
 const ITEM_LINES = 1.25
@@ -19,21 +20,22 @@ interface CaptionProps {
 }
 
 export function Caption({ id, text: all, holds = [], place, em }: CaptionProps): JSX.Element {
+  const [fontPx, height] = [captionPx(em), captionLinePx(em)]
+  const charWidth = CHAR_WIDTH * fontPx
   const room = Math.max(0, Math.floor(place.lines - Math.min(1, holds.length)))
   // An ordinary role gives way to other lines.
   const lines = (all.length > room && all[0]?.tone === 'dim' ? all.slice(1) : all).slice(0, room)
   const rows = itemRows(
     holds,
-    place.chars,
+    Math.floor(place.width / charWidth),
     Math.max(Math.min(1, Math.floor(place.lines)), Math.floor((place.lines - lines.length) / ITEM_LINES)),
   )
-  const [height, charWidth] = [CAPTION_LINE_EM * em, CAPTION_EM * CHAR_WIDTH * em]
   const top = place.y - (lines.length + rows.length * ITEM_LINES) * height * SHARE_ABOVE[place.grows]
   return (
-    <g class="caption" data-caption={id} text-anchor={place.anchor}>
+    <g class="caption" data-caption={id} text-anchor={place.anchor} font-size={fontPx}>
       {lines.map(({ text, tone, short = text }, at) => (
         <text key={at} class={`halo ${tone}`} x={place.x} y={top + (at + 0.5) * height}>
-          {shorten(text.length > place.chars ? short : text, place.chars)}
+          {fittingText([text, short], place.width, fontPx)}
         </text>
       ))}
       {rows.map((row, line) =>

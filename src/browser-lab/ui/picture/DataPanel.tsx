@@ -5,11 +5,13 @@ import type { JSX } from 'preact'
 import { applyStyles, separateStyles } from '../../../events/view-styles.ts'
 import { shardPanel, taskPanel } from '../../../protocol/display-panels.ts'
 import type { PictureScene } from '../../messages.ts'
-import { type Frame, panelKindOf } from './frame.ts'
+import type { Frame, PanelKind } from './frame.ts'
 import { clamp } from './geometry.ts'
 import { LogGrid } from './LogGrid.tsx'
 import { Panel } from './Panel.tsx'
 import { Ring } from './Ring.tsx'
+import { useFittingFont } from './use-fitting-font.ts'
+import { Versions } from './Versions.tsx'
 
 const MONOSPACE_WIDTH = 0.61
 const MIN_FONT_PX = 10.5
@@ -17,21 +19,23 @@ const MIN_FONT_PX = 10.5
 interface PanelProps {
   readonly scene: PictureScene
   readonly frame: Frame
+  readonly kind: PanelKind
 }
 
-export function DataPanel({ scene, frame }: PanelProps): JSX.Element | null {
-  const kind = panelKindOf(scene)
+export function DataPanel({ scene, frame, kind }: PanelProps): JSX.Element | null {
+  const box = useFittingFont(kind === 'main', frame.panel)
   const { parts, tasks, drawn = [], drawnStyles } = scene
   if (kind === 'none') return null
   const grid = separateStyles(tasks?.grid ?? [])
   return (
-    <div class="data" data-panel={kind}>
+    <div class="data" data-panel={kind} ref={box}>
       {scene.picture?.panels?.map((panel, at) => (
         <Panel key={at} panel={panel} scene={scene} />
       ))}
       {kind === 'logs' && parts !== null && <Panel panel={shardPanel(parts)} scene={scene} />}
       {kind === 'logs' && <LogGrid scene={scene} frame={frame} />}
-      {kind === 'ring' && <Ring scene={scene} frame={frame} />}
+      {kind === 'versions' && <Versions scene={scene} />}
+      {(kind === 'ring' || kind === 'versions') && <Ring scene={scene} frame={frame} isSubject={kind === 'ring'} />}
       {kind === 'tasks' && tasks !== null && scene.picture?.caption === undefined && <Panel panel={taskPanel(tasks)} scene={scene} />}
       {kind === 'tasks' && grid.lines.length > 0 && <Lines lines={applyStyles(grid.lines, grid.styles)} frame={frame} />}
       {kind === 'drawn' && <Lines lines={applyStyles(drawn, drawnStyles)} frame={frame} />}

@@ -5,13 +5,14 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { coordinates, type Point, shorten } from './geometry.ts'
 import { pathOf, placeOn, routeOf } from './layout/routes.ts'
+import { linkCaptions } from './link-captions.ts'
 import type { Subject } from './menus.ts'
 import { describeLink, type Link, linkOf, sidesOf, stateOfLink } from './network.ts'
-import type { Seating } from './seats.ts'
+import { discOf, type Seating } from './seats.ts'
 
 /** With more faulty links than this, their marks would hide the picture. */
 const MAX_MARKED = 16
-const MAX_CAPTIONED = 4
+const MAX_CAPTION_CHARS = 40
 
 interface LinksProps {
   readonly scene: PictureScene
@@ -27,30 +28,38 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
     ...ids.flatMap((a, at) => ids.slice(at + 1).map((b) => linkOf(scene, a, b))),
     ...[...seating.clients.keys()].flatMap((a) => ids.map((b) => linkOf(scene, a, b))),
   ]
-  const inState = (...states: string[]): Link[] => links.filter((link) => states.includes(stateOfLink(link)))
-  const impaired = inState('impaired')
   const isBetweenSides = ({ a, b }: Link): boolean => sideOf(a) !== sideOf(b)
+  // The gap of a partition stands for the cut links that would cross it.
+  const crossesGap = (link: Link): boolean => {
+    const [from = 0, to = 0] = [discOf(seating, link.a)?.x, discOf(seating, link.b)?.x]
+    const columnAt = (x: number): number => seating.split?.sides.findIndex((box) => box.x <= x && x <= box.x + box.width) ?? -1
+    return stateOfLink(link) === 'cut' && columnAt(from) !== columnAt(to) && Math.min(columnAt(from), columnAt(to)) >= 0
+  }
+  const inState = (...states: string[]): Link[] => links.filter((link) => states.includes(stateOfLink(link)) && !crossesGap(link))
+  const faulty = [...inState('impaired'), ...inState('cut', 'one-way')]
   const hasRoom = inState('cut', 'one-way').length <= MAX_MARKED
-  // Equal faults on many links are named once.
-  const hasCaption = (link: Link): boolean =>
-    impaired.length <= MAX_CAPTIONED || impaired.find((other) => wordsOf(other) === wordsOf(link)) === link
   const { links: listed, arrows = [] } = scene.picture ?? {}
   const joins = ({ a, b }: Link, ends: readonly EndpointId[]): boolean => ends.includes(a) && ends.includes(b)
   const isListed = (link: Link): boolean => listed?.some((ends) => joins(link, ends)) ?? (ids.length < 3 || !seating.clients.has(link.a))
-  // A link under an arrow takes its clicks. The sides' areas already show a partition, so its other links would only clutter the picture.
+  // A link under an arrow takes its clicks. On a ring, the nodes' badges show a partition, so its other links would only clutter it.
   const isDrawn = (link: Link): boolean =>
     isListed(link) ||
     arrows.some(({ from, to }) => joins(link, [from, to])) ||
-    (stateOfLink(link) !== 'open' && (listed === undefined || seating.clients.has(link.a) || !isBetweenSides(link)))
+    (stateOfLink(link) !== 'open' && (seating.ring === undefined || seating.clients.has(link.a) || !isBetweenSides(link)))
+  const drawn = [...inState('open'), ...faulty].filter(isDrawn)
+  const captions = linkCaptions(drawn)
+  // A full mesh says nothing until one of its links has a fault.
+  const isFaint = listed === undefined && (ids.length > 7 || (ids.length > 2 && faulty.length === 0))
   return (
-    <g class={ids.length > 7 && listed === undefined ? 'links many' : 'links'}>
-      {[...inState('open'), ...impaired, ...inState('cut', 'one-way')].filter(isDrawn).map((link) => (
+    <g class={`links${isFaint ? ' faint' : ''}${ids.length > 7 ? ' many' : ''}`}>
+      {drawn.map((link) => (
         <LinkLine
           key={`${link.a} ${link.b}`}
           {...{ link, seating, open }}
           isListed={isListed(link)}
           hasArrowLabel={arrows.some(({ from, to, label }) => Boolean(label) && joins(link, [from, to]))}
-          isMarked={stateOfLink(link) === 'impaired' ? hasCaption(link) : hasRoom || !isBetweenSides(link)}
+          isMarked={hasRoom || !isBetweenSides(link)}
+          caption={captions.get(link)}
         />
       ))}
     </g>
@@ -63,9 +72,10 @@ interface LinkLineProps extends Omit<LinksProps, 'scene'> {
   /** Whether an arrow's label takes the middle of the link. */
   readonly hasArrowLabel: boolean
   readonly isMarked: boolean
+  readonly caption: string | undefined
 }
 
-function LinkLine({ link, seating, open, isListed, hasArrowLabel, isMarked }: LinkLineProps): JSX.Element | null {
+function LinkLine({ link, seating, open, isListed, hasArrowLabel, isMarked, caption }: LinkLineProps): JSX.Element | null {
   const { a, b } = link
   const route = routeOf(seating, a, b)
   if (route === null) return null
@@ -93,21 +103,11 @@ function LinkLine({ link, seating, open, isListed, hasArrowLabel, isMarked }: Li
           <path class="cut-mark" d="M-.42 0H.4M.08-.32L.42 0L.08 .32" />
         </g>
       )}
-      {isMarked && state !== 'open' && state !== 'cut' && (
+      {caption !== undefined && (
         <text class="halo" x={at.x} y={at.y + (state === 'one-way' ? 1.3 * seating.em : 0)}>
-          {state === 'one-way' ? `only ${link.forth?.cut ? `${b} → ${a}` : `${a} → ${b}`}` : shorten(captionOf(link), 28)}
+          {shorten(caption, MAX_CAPTION_CHARS)}
         </text>
       )}
     </g>
   )
-}
-
-function wordsOf({ forth, back }: Link): string {
-  return (forth ?? back)?.words ?? ''
-}
-
-function captionOf(link: Link): string {
-  const { a, b, forth, back } = link
-  if (forth?.words === back?.words) return wordsOf(link)
-  return `${forth === undefined ? `${b} → ${a}` : `${a} → ${b}`} ${wordsOf(link)}`
 }

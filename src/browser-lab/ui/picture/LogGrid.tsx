@@ -5,21 +5,24 @@ import { groupBy } from '../../../util/group-by.ts'
 import type { PictureScene } from '../../messages.ts'
 import type { Frame } from './frame.ts'
 import { panelRowsOf } from './frame.ts'
-import { CHAR_WIDTH, clamp } from './geometry.ts'
+import { clamp } from './geometry.ts'
 import { cellOf, fittingWindow, labelAt } from './log-window.ts'
+import { separatedSides } from './network.ts'
 import { isStaleLeader, termHue } from './node-look.ts'
+import { textWidth } from './text-width.ts'
 
 const NAME_EM = 2.9
 const PADDING_EM = 1.6
-const MIN_LABEL_PX = 10
+const MIN_LABEL_PX = 11
 /** A longer label is cut off, so that a phone still shows several entries. */
-const MAX_LABEL_CHARS = 12
+const MAX_LABEL_CHARS = 14
 
 interface LogProps {
   readonly name: string
   readonly nodes: readonly NodeScene[]
   readonly matches: ReadonlyMap<string, number>
   readonly width: number
+  sideOf(id: string): number
   wrap(label: string): string
   cellWidth(label: string): number
 }
@@ -33,23 +36,19 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
   const isLow = rowHeight < 2.7 * labelSize
   // A tall row breaks the command into two lines, so that more entries fit.
   const wrap = (label: string): string => (rowHeight < 4.4 * labelSize ? label : label.replace(/(=)| /, '$1\n'))
-  const charsOf = (label: string): number =>
-    Math.max(
-      ...wrap(label)
-        .split('\n')
-        .map(({ length }) => length),
-    )
-  const cellWidth = (label: string): number =>
-    Math.max(1.9 * em, Math.min(charsOf(label), MAX_LABEL_CHARS) * CHAR_WIDTH * labelSize + (isLow ? 1.5 : 0.5) * em)
+  const lineWidth = (line: string): number => textWidth(line.slice(0, MAX_LABEL_CHARS), labelSize) + (isLow ? 1.5 : 0.5) * em
+  const cellWidth = (label: string): number => Math.max(1.9 * em, ...wrap(label).split('\n').map(lineWidth))
   const leaders = scene.nodes.filter((node) => node.weight === 'lead' && !isStaleLeader(node, scene))
   const matches = new Map(leaders.flatMap(({ strip }) => strip?.matches ?? []))
-  const logged = scene.nodes.filter(({ strip }) => strip !== null)
+  const sides = separatedSides(scene)
+  const sideOf = (id: string): number => sides.findIndex((side) => side.includes(id))
+  const logged = scene.nodes.filter(({ strip }) => strip !== null).sort((a, b) => sideOf(a.id) - sideOf(b.id))
   const style = { '--row': `${rowHeight}px`, '--label': `${labelSize}px`, '--name': `${NAME_EM * em}px` }
   return (
     <div class={isLow ? 'logs low' : 'logs'} style={style}>
       {isPanelBeside && <h3>{`Logs, with each entry's ${scene.leaderLabels.term}`}</h3>}
       {[...groupBy(logged, ({ strip }) => strip?.name ?? '')].map(([name, nodes]) => (
-        <Log key={name} name={name} nodes={nodes} matches={matches} width={width} wrap={wrap} cellWidth={cellWidth} />
+        <Log key={name} {...{ name, nodes, matches, width, wrap, cellWidth, sideOf }} />
       ))}
       <p class="key">
         {!isPanelBeside && <span>{`number: ${scene.leaderLabels.term}`}</span>}
@@ -60,7 +59,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
           <i class="entry uncommitted hue-0" /> not known as committed
         </span>
         {matches.size > 0 && (
-          <span>
+          <span class="matches">
             <i class="entry matched" /> the leader knows it matches
           </span>
         )}
@@ -74,7 +73,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
   )
 }
 
-function Log({ name, nodes, matches, width, wrap, cellWidth }: LogProps): JSX.Element {
+function Log({ name, nodes, matches, width, wrap, cellWidth, sideOf }: LogProps): JSX.Element {
   const strips = nodes.flatMap(({ strip }) => strip ?? [])
   const widthOf = (index: number): number => Math.max(...strips.map((strip) => cellWidth(labelAt(strip, index))))
   const indices = fittingWindow(strips, width, widthOf)
@@ -90,11 +89,12 @@ function Log({ name, nodes, matches, width, wrap, cellWidth }: LogProps): JSX.El
           <span key={index}>{index % every === 0 ? index : ''}</span>
         ))}
       </div>
-      {nodes.map(({ id, strip, overwritten, state, weight }) => {
+      {nodes.map(({ id, strip, overwritten, state, weight }, row) => {
         if (strip === null) return null
+        const beginsSide = sideOf(id) !== sideOf(nodes[row - 1]?.id ?? id)
         const label = `The log of ${id} ends at index ${strip.last}, and is committed up to index ${strip.commit}`
         return (
-          <div key={id} class={`log-row ${state} ${weight}`} data-log={id} role="img" aria-label={label}>
+          <div key={id} class={`log-row ${state} ${weight}${beginsSide ? ' next-side' : ''}`} data-log={id} role="img" aria-label={label}>
             <b>{id}</b>
             {strip.last < first && first > 1 ? (
               <span class="behind">{`← ends at ${strip.last}`}</span>

@@ -42,7 +42,7 @@ export function Tools({ scene, isChoosing, togglePartition, listMessages, run }:
   )
 }
 
-const PANEL_NAMES: Partial<Record<PanelKind, string>> = { logs: 'Logs', ring: 'Ring', tasks: 'Tasks' }
+const PANEL_NAMES: Partial<Record<PanelKind, string>> = { logs: 'Logs', ring: 'Ring', versions: 'Versions', tasks: 'Tasks' }
 
 interface TabsProps {
   readonly kind: PanelKind
@@ -119,17 +119,17 @@ export function Legend({ scene }: { readonly scene: PictureScene }): JSX.Element
   return (
     <div class="legend">
       {kinds.map(([name, classes]) => (
-        <span key={name}>
+        <span key={name} class="of-messages">
           <svg class={`message ${classes}`} viewBox="-.8 -.8 1.6 1.6" aria-hidden="true">
             <MessageShape degrees={0} isLost={name === 'lost'} scale={name === 'routine' ? 0.62 : 1} />
           </svg>
           {name}
         </span>
       ))}
-      {sidesOf(scene).length > 0 && <span>❶❷ sides of the partition</span>}
+      {scene.picture?.ring !== undefined && sidesOf(scene).length > 0 && <span>A, B: sides of the partition</span>}
       {scene.slowMotion === undefined && <span class="note">messages are a sample</span>}
       {scene.slowMotion !== undefined && scene.nodes.some(({ electionTimer }) => electionTimer !== undefined) && (
-        <span>
+        <span class="of-timers">
           <svg class="timer" viewBox="-.8 -.8 1.6 1.6" aria-hidden="true">
             <path d="M0-.55A.55 .55 0 1 1-.55 0" stroke-width="0.22" />
           </svg>

@@ -8,8 +8,18 @@ import type { PictureScene } from '../../messages.ts'
 import { Caption } from './Caption.tsx'
 import { coordinates, type Disc, type Point } from './geometry.ts'
 import type { Subject } from './menus.ts'
-import { sideName, sidesOf } from './network.ts'
-import { accessibleClientName, accessibleName, captionOf, hueOf, isStaleLeader, labelLine, STATE_WORDS, termOf } from './node-look.ts'
+import { sideLetter, sideName, sidesOf } from './network.ts'
+import {
+  accessibleClientName,
+  accessibleName,
+  captionOf,
+  holdsOf,
+  hueOf,
+  isStaleLeader,
+  labelLine,
+  STATE_WORDS,
+  termOf,
+} from './node-look.ts'
 import { LOAD, type Seat, type Seating } from './seats.ts'
 
 /** The radius of a node's drawing in its own coordinates. */
@@ -23,11 +33,14 @@ interface NodesProps {
   readonly seating: Seating
   /** The first side of the partition that the user is choosing; null at other times. */
   readonly chosen: readonly EndpointId[] | null
+  /** The ids and roles that the lesson's text names. */
+  readonly named: readonly string[]
   open(subject: Subject, at: Point): void
 }
 
-export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element {
-  const sides = sidesOf(scene)
+export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.Element {
+  // The places on a ring are fixed, so badges tell the sides of a partition.
+  const sides = seating.ring !== undefined ? sidesOf(scene) : []
   const sideOf = (id: EndpointId): number => (chosen === null ? sides.findIndex((side) => side.includes(id)) : -1)
   return (
     <g>
@@ -39,11 +52,12 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
         const attributes = {
           class: `node ${hueOf(node, scene)} ${weight}${isStaleLeader(node, scene) ? ' stale' : ''}`,
           'data-node': id,
+          'data-named': named.includes(id) || (state === 'live' && named.includes(role ?? '')),
           'data-role': role ?? '',
           'data-state': STATE_WORDS[state],
         }
         const aria = {
-          'aria-label': accessibleName(node, scene, side < 0 ? null : sideName(side)),
+          'aria-label': accessibleName(node, scene, sideName(scene, id)),
           ...(chosen === null ? { 'aria-haspopup': 'menu' as const } : { 'aria-pressed': chosen.includes(id) }),
         }
         return (
@@ -51,7 +65,7 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
             <DiscButton disc={seat} attributes={attributes} aria={aria} press={() => open({ kind: 'node', id }, seat)}>
               <Face node={node} scene={scene} seat={seat} side={side} isChosen={chosen?.includes(id) === true} />
             </DiscButton>
-            <Caption id={id} text={captionOf(node, scene)} holds={scene.picture?.nodes?.[id]?.holds} place={seat.caption} em={seating.em} />
+            <Caption id={id} text={captionOf(node, scene)} holds={holdsOf(id, scene)} place={seat.caption} em={seating.em} />
           </g>
         )
       })}
@@ -72,7 +86,7 @@ export function Nodes({ scene, seating, chosen, open }: NodesProps): JSX.Element
         <DiscButton
           key={id}
           disc={disc}
-          attributes={{ class: 'client', 'data-client': id }}
+          attributes={{ class: 'client', 'data-client': id, 'data-named': named.includes(id) }}
           aria={{ 'aria-label': accessibleClientName(id, scene), 'aria-haspopup': 'menu' }}
           press={() => open({ kind: 'client', id }, disc)}
         >
@@ -127,7 +141,7 @@ interface FaceProps {
   readonly scene: PictureScene
   readonly seat: Seat
   readonly side: number
-  /** Whether the user has chosen the node for a partition. Its side has no number yet. */
+  /** Whether the user has chosen the node for a partition. */
   readonly isChosen: boolean
 }
 
@@ -174,7 +188,7 @@ function Face({ node, scene, seat, side, isChosen }: FaceProps): JSX.Element {
       )}
       {(side >= 0 || isChosen) && (
         <Badge x={-30} y={27} kind={`side side-${Math.max(0, side) % 4}`}>
-          <text font-size="14">{isChosen ? '✓' : sideName(side)}</text>
+          <text font-size="14">{isChosen ? '✓' : sideLetter(side)}</text>
         </Badge>
       )}
     </>

@@ -5,16 +5,15 @@ import type { PictureItem, PicturePanel, PictureVertex } from '../../../protocol
 import type { PictureScene } from '../../messages.ts'
 import { lookOf } from './items.ts'
 import { treeCells } from './layout/tree-cells.ts'
-import { sideName, sidesOf } from './network.ts'
+import { sideName } from './network.ts'
 import { STATE_WORDS } from './node-look.ts'
 
 export function Panel({ panel, scene }: { readonly panel: PicturePanel; readonly scene: PictureScene }): JSX.Element {
   const { title, columns, rows = [], tree } = panel
-  const sides = sidesOf(scene)
   const conditionOf = (label: string): string => {
     const state = scene.nodes.find(({ id }) => id === label)?.state ?? 'live'
-    const side = sides.findIndex((members) => members.includes(label))
-    return state !== 'live' ? STATE_WORDS[state] : side < 0 ? '' : `side ${sideName(side)}`
+    const side = sideName(scene, label)
+    return state !== 'live' ? STATE_WORDS[state] : side === null ? '' : `${side} side`
   }
   return (
     <div class="panel" data-title={title}>

@@ -6,6 +6,7 @@ import './mode-picture.css'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import type { Direction } from '../../lesson/direction.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
 import { Arrows } from './Arrows.tsx'
 import { Animation } from './animation.ts'
@@ -14,7 +15,7 @@ import { Backdrop, RingMarks } from './Backdrop.tsx'
 import { useReducedMotion, useSize } from './browser-state.ts'
 import { DataPanel } from './DataPanel.tsx'
 import type { Flight } from './flights.ts'
-import { crampedFrameOf, frameOf, isCramped, panelKindOf, panelRowsOf } from './frame.ts'
+import { crampedFrameOf, frameOf, hasMainContent, isCramped, panelKindOf, panelRowsOf } from './frame.ts'
 import type { Box, Size } from './geometry.ts'
 import { useInteraction } from './interaction.ts'
 import { Links } from './Links.tsx'
@@ -24,14 +25,18 @@ import { MenuList } from './MenuList.tsx'
 import { Motion } from './Motion.tsx'
 import { factsOf, menuOf } from './menus.ts'
 import { Nodes } from './Nodes.tsx'
+import { separatedSides } from './network.ts'
 import { Popover } from './Popover.tsx'
 import { RequestForm } from './RequestForm.tsx'
+import { useGlide } from './use-glide.ts'
+
+const NOBODY: readonly string[] = []
 
 export interface PictureProps {
   readonly scene: PictureScene
   readonly moment: Moment
-  /** Set in a lesson, whose card has the answers. A cramped picture shows this part, until the user chooses the other. */
-  readonly lessonPart?: 'cluster' | 'data' | undefined
+  /** Set in a lesson, whose card has the answers. */
+  readonly direction?: Direction | undefined
   /** Set for a recorded run: the messages of this moment. The picture is then read-only, and a click shows facts. */
   readonly recordedFlights?: readonly Flight[]
   /** Runs commands as if they were pasted at the prompt. */
@@ -58,7 +63,7 @@ export function Picture(props: PictureProps): JSX.Element {
 function SizedPicture({
   scene,
   moment,
-  lessonPart,
+  direction,
   recordedFlights,
   submit,
   hold,
@@ -72,20 +77,24 @@ function SizedPicture({
   else animation.show(scene, moment)
 
   const [prefersData, setPrefersData] = useState(false)
-  const isAboutData = lessonPart === 'data' || panelKindOf(scene) === 'main'
+  const kind = direction?.hidden.includes('data') ? 'none' : panelKindOf(scene, direction?.wantsModeView)
+  const isAboutData = direction?.wantsData === true || hasMainContent(scene, kind)
   useLayoutEffect(() => setPrefersData(isAboutData), [isAboutData])
-  const hasTabs = isCramped(size) && panelKindOf(scene) !== 'none'
+  const hasTabs = isCramped(size) && kind !== 'none'
   const showsCluster = !hasTabs || !prefersData || chosen !== null
-  const hasAnswers = lessonPart === undefined || chosen !== null
+  const hasAnswers = direction === undefined || chosen !== null
 
   const clients = useRef<{ readonly ids: readonly EndpointId[]; readonly atNs: number }>({ ids: [], atNs: 0 })
-  const { frame, seating } = useMemo(() => {
+  const { frame, seats, arrangement } = useMemo(() => {
     // An earlier time means a new cluster, or a moment before some of the clients appeared.
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
-    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, panelKindOf(scene), panelRowsOf(scene), hasAnswers)
-    return { frame, seating: seatingOf(scene, ids, frame.stage, frame.em) }
-  }, [scene, size, hasAnswers])
+    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), hasAnswers)
+    const seats = seatingOf(scene, ids, frame.stage, frame.em)
+    return { frame, seats, arrangement: [kind === 'none', ...separatedSides(scene)].join('|') }
+  }, [scene, size, kind, hasAnswers])
+  const seating = useGlide(seats, arrangement, isStill)
+  const named = direction?.named ?? NOBODY
 
   // Moments come much more often than scenes, and change only the motion layer.
   const still = useMemo(
@@ -97,7 +106,7 @@ function SizedPicture({
             <Links scene={scene} seating={seating} open={open} />
             <Arrows arrows={scene.picture?.arrows ?? []} seating={seating} />
             <RingMarks seating={seating} />
-            <Nodes scene={scene} seating={seating} chosen={chosen} open={open} />
+            <Nodes scene={scene} seating={seating} chosen={chosen} named={named} open={open} />
           </svg>
         )}
         {showsCluster && hasAnswers && !isReadOnly && (
@@ -105,7 +114,7 @@ function SizedPicture({
             {chosen === null ? <Answers scene={scene} /> : <PartitionBar scene={scene} chosen={chosen} run={run} />}
           </div>
         )}
-        {panelKindOf(scene) !== 'none' && !(hasTabs && showsCluster) && (
+        {kind !== 'none' && !(hasTabs && showsCluster) && (
           <section
             // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the panel
             tabIndex={0}
@@ -113,11 +122,11 @@ function SizedPicture({
             class={frame.isPanelBeside ? 'data-box beside' : 'data-box'}
             style={placeAt(frame.panel)}
           >
-            <DataPanel scene={scene} frame={frame} />
+            <DataPanel scene={scene} frame={frame} kind={kind} />
           </section>
         )}
         <div class="footer" style={placeAt(frame.footer)}>
-          {hasTabs ? <Tabs kind={panelKindOf(scene)} showsData={!showsCluster} choose={setPrefersData} /> : <Legend scene={scene} />}
+          {hasTabs ? <Tabs kind={kind} showsData={!showsCluster} choose={setPrefersData} /> : <Legend scene={scene} />}
           {!isReadOnly && (
             <Tools
               {...{ scene, run, togglePartition }}
@@ -128,7 +137,7 @@ function SizedPicture({
         </div>
       </>
     ),
-    [scene, frame, seating, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, open, run, togglePartition],
+    [scene, frame, seating, kind, named, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, open, run, togglePartition],
   )
 
   const subject = popover?.subject

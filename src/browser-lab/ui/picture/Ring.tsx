@@ -7,22 +7,34 @@ import type { PictureScene } from '../../messages.ts'
 import type { Frame } from './frame.ts'
 import { arcPath, CHAR_WIDTH, clamp, coordinates, onCircle, shorten } from './geometry.ts'
 import { nodeHue, quorumLine } from './node-look.ts'
-import { keyTags, walkOf } from './ring-walk.ts'
+import { keyTags, stretchOf, walkOf } from './ring-walk.ts'
 
-export function Ring({ scene, frame }: { readonly scene: PictureScene; readonly frame: Frame }): JSX.Element {
-  const { em, panel, isPanelBeside } = frame
+/** The size of a ring that is not the subject. */
+const SMALL_EM = 6.5
+
+interface RingProps {
+  readonly scene: PictureScene
+  readonly frame: Frame
+  readonly isSubject: boolean
+}
+
+export function Ring({ scene, frame, isSubject }: RingProps): JSX.Element {
+  const { em, panel } = frame
   const { ring, keys, nodes } = scene
-  const size = isPanelBeside ? Math.min(panel.width - 1.2 * em, panel.height * 0.6) : Math.min(panel.height - 0.6 * em, panel.width * 0.4)
+  const isPanelBeside = frame.isPanelBeside && isSubject
+  const room = isPanelBeside ? Math.min(panel.width - 3 * em, panel.height * 0.55) : Math.min(panel.height - 0.6 * em, panel.width * 0.4)
+  const size = isSubject ? room : SMALL_EM * em
   const isDown = (id: string): boolean => nodes.find((node) => node.id === id)?.state !== 'live'
   const quorums = nodes.flatMap(({ id, quorums = [] }) => quorums.map((progress) => ({ id, progress }))).slice(-2)
   return (
-    <div class={isPanelBeside ? 'ring' : 'ring wide'}>
+    <div class={`ring${isPanelBeside ? '' : ' wide'}${isSubject ? '' : ' small'}`}>
       {isPanelBeside && <h3>The ring and its owners</h3>}
       {ring !== null && (
         <Circle ring={ring} keys={keys} isDown={isDown} size={size} margin={isPanelBeside ? (panel.width - size) / 2 : 0} em={em} />
       )}
       <div class="keys">
         {keys.length === 0 && <p class="dim">Put a key to see its place on the ring, and its replicas.</p>}
+        {isSubject && ring !== null && keys[0] !== undefined && <Walk ring={ring} placement={keys[0]} isDown={isDown} />}
         {keys.map((placement, at) => (
           <KeyRow key={placement.key} placement={placement} isDown={isDown} isNewest={at === 0} />
         ))}
@@ -37,6 +49,21 @@ export function Ring({ scene, frame }: { readonly scene: PictureScene; readonly 
         })}
       </div>
     </div>
+  )
+}
+
+/** The stretch of the ring behind a key, enlarged: each range with its owner, up to the key's last replica or fallback node. */
+function Walk({ ring, placement, isDown }: Omit<KeyRowProps, 'isNewest'> & { readonly ring: RingLayout }): JSX.Element {
+  return (
+    <ol class="walk" aria-label={`The walk from ${placement.key} along the ring`}>
+      {stretchOf(ring, placement).map(({ id, partition, role }, at) => (
+        <li key={partition} class={`${nodeHue(id)} ${role}${isDown(id) ? ' down' : ''}`}>
+          <small class="start">{at === 0 ? `${shorten(placement.key, 6)} ▼` : '→'}</small>
+          <b>{id}</b>
+          <small>{isDown(id) ? 'down' : role}</small>
+        </li>
+      ))}
+    </ol>
   )
 }
 
@@ -81,7 +108,7 @@ function Circle({ ring, keys, size, margin, em, isDown }: CircleProps): JSX.Elem
           </g>
         )
       })}
-      {walk.map(({ id, partition, isFallback }, at) => {
+      {(size > SMALL_EM * em ? walk : []).map(({ id, partition, isFallback }, at) => {
         // The partitions are too close for a name each, so the names fan out inside the ring.
         const [chip, first] = [(isLarge ? 0.95 : 0.75) * em, middleOf(walk[0]?.partition ?? 0)]
         const orbit = inner - chip - (isLarge ? 0.9 : 0.3) * em
@@ -117,11 +144,6 @@ function Circle({ ring, keys, size, margin, em, isDown }: CircleProps): JSX.Elem
         )
       })}
       {newest === undefined && <text class="middle" x={centre.x} y={centre.y}>{`${count} partitions`}</text>}
-      {newest !== undefined && isLarge && (
-        <text class="newest-key" {...onCircle(centre, 0.2 * inner, middleOf(newest.partition ?? 0) + 0.5)}>
-          {shorten(newest.key, 9)}
-        </text>
-      )}
     </svg>
   )
 }

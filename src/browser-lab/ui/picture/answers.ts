@@ -11,9 +11,7 @@ import { LOAD, seatName } from './seats.ts'
 
 /** Commands that control the lab or the lesson, and say nothing about the cluster. */
 const UNSHOWN = ['expect', 'always', 'let', 'mark', 'speed', 'wait', 'await', 'help', 'learn']
-const MAX_CLIENTS = 4
-/** In tiers, the clients have a whole row. */
-const MAX_CLIENTS_IN_TIERS = 6
+const MAX_CLIENTS = 6
 
 export interface ShownCommand {
   readonly text: string
@@ -46,8 +44,7 @@ export function clientsOf(seated: readonly EndpointId[], { traced, slowMotion, c
   ]
   // The clients of a check's final reads get no seat. If there are too many others, the latest ones get one.
   const active = named.filter((id) => isClient(id) && !finalReadClients.includes(id)).map(seatName)
-  const seats = picture?.tiers === undefined ? MAX_CLIENTS : MAX_CLIENTS_IN_TIERS
-  const all = [...new Set([...active.reverse(), ...seated, 'c0'])].slice(0, seats)
+  const all = [...new Set([...active.reverse(), ...seated, 'c0'])].slice(0, MAX_CLIENTS)
   return all.sort((a, b) => Number(a === LOAD) - Number(b === LOAD) || compareIds(a, b))
 }
 

@@ -1,9 +1,10 @@
 /** Divides the picture's box into the stage with the cluster, the answers below it, the panel with the data, and the footer. */
+import type { PicturePanel } from '../../../protocol/public/types.ts'
 import type { PictureScene } from '../../messages.ts'
 import { type Box, clamp, type Size } from './geometry.ts'
 
 /** `own` stands for the panels of a mode's picture, and `main` for those that are its focus. */
-export type PanelKind = 'own' | 'main' | 'logs' | 'ring' | 'tasks' | 'drawn' | 'none'
+export type PanelKind = 'own' | 'main' | 'logs' | 'ring' | 'versions' | 'tasks' | 'drawn' | 'none'
 
 export interface Frame {
   /** The font size, from which all other sizes follow. */
@@ -20,13 +21,24 @@ const MIN_STAGE_EM = 17
 const ANSWERS_EM = 3.4
 const FOOTER_EM = 2.5
 const MIN_FOOTER_PX = 38
+/** The share of the width that a panel beside the cluster gets. */
+const PANEL_SHARES: Partial<Record<PanelKind, number>> = { main: 0.6, drawn: 0.5, tasks: 0.5, logs: 0.42, ring: 0.42 }
 
-export function panelKindOf({ nodes, ring, keys, tasks, picture, drawn = [] }: PictureScene): PanelKind {
+/** Once a key has versions, they take the ring's room, unless a lesson is about the ring. */
+export function panelKindOf({ nodes, ring, keys, copies, tasks, picture, drawn = [] }: PictureScene, wantsRing = false): PanelKind {
   if (picture?.panels?.length) return picture.focus === 'panels' ? 'main' : 'own'
   if (nodes.some(({ strip }) => strip !== null)) return 'logs'
-  if (ring !== null || keys.length > 0) return 'ring'
+  const hasVersions = Object.values(copies?.versions ?? {}).some(({ length }) => length > 0)
+  if (ring !== null || keys.length > 0) return hasVersions && !wantsRing ? 'versions' : 'ring'
   if (tasks !== null) return 'tasks'
   return drawn.length > 0 && (picture === undefined || picture.mistake !== undefined) ? 'drawn' : 'none'
+}
+
+/** Whether the panel has more to say than the cluster, so that a cramped picture shows it first. */
+export function hasMainContent({ picture, copies }: PictureScene, kind: PanelKind): boolean {
+  if (kind === 'versions') return Object.values(copies?.versions ?? {}).some(({ length }) => length > 1)
+  const isFilled = ({ rows = [], tree = [] }: PicturePanel): boolean => tree.length > 1 || rows.some(({ items }) => items.some(Boolean))
+  return kind === 'main' && picture?.panels?.some(isFilled) === true
 }
 
 /** Whether the box is too small to show the cluster and the panel together. */
@@ -57,10 +69,8 @@ export function frameOf({ width, height }: Size, kind: PanelKind, rows: number, 
   // A mode's own view and a job's grid are made for a terminal, so they need a wide panel.
   const isText = kind === 'drawn' || kind === 'tasks'
   const isPanelBeside = kind !== 'none' && width > (isText ? 1.75 : 1.1) * height
-  const panelWidth = isPanelBeside
-    ? Math.round(width * (isText || kind === 'main' ? 0.5 : kind === 'logs' || width > 1.6 * height ? 0.42 : 0.38))
-    : width
-  const wanted = kind === 'none' ? 0 : kind === 'ring' ? 15 * em : (rows * 1.45 + 1.4) * em
+  const panelWidth = isPanelBeside ? Math.round(width * (PANEL_SHARES[kind] ?? (width > 1.6 * height ? 0.42 : 0.38))) : width
+  const wanted = kind === 'none' ? 0 : kind === 'ring' || kind === 'versions' ? 15 * em : (rows * 1.45 + 1.4) * em
   const panelHeight = isPanelBeside ? body : Math.round(Math.min(wanted, (kind === 'main' ? 0.42 : height < 480 ? 0.29 : 0.33) * height))
   const stage = {
     x: 0,

@@ -5,6 +5,11 @@ import { formatSides } from '../../../network/link-blocking-faults.ts'
 import { groupLinks } from '../../../network/link-grouping.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
+import type { Sides } from './layout/split-columns.ts'
+
+const MAX_SEPARATED_SIDES = 5
+/** The names of the sides, by their number. */
+const PLACES: Readonly<Record<number, readonly string[]>> = { 2: ['left', 'right'], 3: ['left', 'middle', 'right'] }
 
 export type Network = Pick<PictureScene, 'impairedLinks'> & { readonly nodes: readonly { readonly id: EndpointId }[] }
 
@@ -41,9 +46,30 @@ export function sidesOf({ nodes, impairedLinks }: Network): readonly (readonly E
   return sides.length < 2 ? [] : sides.map(({ groups, helpers }) => [...groups.flat(), ...helpers])
 }
 
-/** The terminal numbers the sides in the same way. */
-export function sideName(side: number): string {
-  return String(side + 1)
+/**
+ * Returns the sides that the picture pulls apart, each with those of the clients that reach only it. There are none if a message can cross
+ * between two sides, as with a one-way cut, since the links must then show which.
+ */
+export function separatedSides(scene: Network & Pick<PictureScene, 'picture'>, clients: readonly EndpointId[] = []): Sides {
+  const ids = scene.nodes.map(({ id }) => id)
+  const sides = sidesOf(scene).map((side) => side.filter((id) => ids.includes(id)))
+  if (scene.picture?.ring !== undefined || sides.length > MAX_SEPARATED_SIDES || sides.some(({ length }) => length === 0)) return []
+  const cut = new Set(scene.impairedLinks.flatMap((link) => (link.cut ? `${link.from} ${link.to}` : [])))
+  const reaches = (a: EndpointId, side: readonly EndpointId[]): boolean => side.some((b) => !cut.has(`${a} ${b}`) || !cut.has(`${b} ${a}`))
+  const reachesOnly = (id: EndpointId, own: readonly EndpointId[]): boolean => sides.every((side) => side === own || !reaches(id, side))
+  if (!sides.every((side) => side.every((id) => reachesOnly(id, side)))) return []
+  return sides.map((side) => [...side, ...clients.filter((id) => reaches(id, side) && reachesOnly(id, side))])
+}
+
+/** Names the side of a process by its place in the picture, or else by a letter. Null if it is on none. */
+export function sideName(scene: PictureScene, id: EndpointId): string | null {
+  const side = sidesOf(scene).findIndex((members) => members.includes(id))
+  if (side < 0) return null
+  return PLACES[separatedSides(scene).length]?.[side] ?? sideLetter(side)
+}
+
+export function sideLetter(side: number): string {
+  return String.fromCharCode(65 + side)
 }
 
 export function isIsolated(network: Network, id: EndpointId): boolean {

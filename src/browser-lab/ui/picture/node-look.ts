@@ -3,6 +3,7 @@
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { QuorumProgress } from '../../../protocol/node-progress.ts'
+import type { PictureItem } from '../../../protocol/public/types.ts'
 import type { PictureScene } from '../../messages.ts'
 import { groupsOf } from './layout/seating.ts'
 
@@ -52,7 +53,7 @@ export function isStaleLeader(node: NodeScene, scene: PictureScene): boolean {
 
 /** Returns the lines of a node's caption, the most important first. */
 export function captionOf(node: NodeScene, scene: PictureScene): readonly CaptionLine[] {
-  const { disk, clock, hints = [], quorums = [] } = node
+  const { disk, clock, quorums = [] } = node
   const { label, holds } = scene.picture?.nodes?.[node.id] ?? {}
   const isDescribed = label !== undefined || holds !== undefined
   return [
@@ -61,7 +62,6 @@ export function captionOf(node: NodeScene, scene: PictureScene): readonly Captio
     ...(clock === null ? [] : [line(`clock ${clock}`, 'warn')]),
     ...quorums.slice(-1).map(quorumLine),
     ...(holds === undefined ? copyLine(node, scene) : []),
-    ...hints.map(([replica, count]) => line(`${count === 1 ? 'hint' : `${count} hints`} for ${replica}`, 'warn')),
     ...(isDescribed ? [] : factLines(node, scene)),
   ]
 }
@@ -71,9 +71,15 @@ export function labelLine(id: string, { picture }: PictureScene): readonly Capti
   return label === '' ? [] : [line(label, style)]
 }
 
-/** The texts of the items that a process holds in the mode's picture. */
-export function heldTexts(id: string, { picture }: PictureScene): readonly string[] {
-  return (picture?.nodes?.[id]?.holds ?? []).map((item) => (typeof item === 'string' ? item : item.text))
+/** Returns the items that a process holds in the mode's picture, or else the hints that it keeps for replicas. */
+export function holdsOf(id: string, { picture, nodes }: PictureScene): readonly PictureItem[] | undefined {
+  const { hints } = nodes.find((node) => node.id === id) ?? {}
+  const textOf = (replica: string, count: number): string => `${count === 1 ? 'hint' : `${count} hints`} for ${replica}`
+  return picture?.nodes?.[id]?.holds ?? hints?.map(([replica, count]) => ({ text: textOf(replica, count), tentative: true }))
+}
+
+export function heldTexts(id: string, scene: PictureScene): readonly string[] {
+  return (holdsOf(id, scene) ?? []).map((item) => (typeof item === 'string' ? item : item.text))
 }
 
 export function accessibleName(node: NodeScene, scene: PictureScene, side: string | null): string {
@@ -84,7 +90,7 @@ export function accessibleName(node: NodeScene, scene: PictureScene, side: strin
     ...captionOf(node, scene).map(({ text }) => text),
     ...heldTexts(node.id, scene),
     ...(term === null ? [] : [`${scene.leaderLabels.term} ${term}`]),
-    ...(side === null ? [] : [`on side ${side} of the partition`]),
+    ...(side === null ? [] : [`side of the partition: ${side}`]),
   ]
   return parts.join(', ')
 }
@@ -111,14 +117,24 @@ function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
   }
   const group = groupsOf(scene).find(({ members }) => members.includes(node.id))
   if (role === null) return group === undefined ? [] : [line(group.name, 'dim')]
+  if (scene.ring !== null && weight === 'plain' && isNode(node.id)) return placementLine(node, scene)
   if (isStaleLeader(node, scene)) return [{ ...line(`stale ${role}`, 'warn'), short: 'stale' }]
   const isAlone = !isNode(node.id) || (termOf(node, scene) === null && scene.nodes.filter((other) => other.role === role).length === 1)
   return [line(group === undefined ? role : `${group.name} ${role}`, weight === 'lead' || weight === 'seek' || isAlone ? 'strong' : 'dim')]
 }
 
+/** The members of a ring are all alike, so each shows what it is for the newest key. */
+function placementLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLine[] {
+  const { homes = [], fallbacks = [] } = keys.find(({ key }) => key === copies?.key) ?? keys[0] ?? {}
+  if (homes.includes(id)) return [line('replica', 'dim')]
+  return fallbacks.includes(id) ? [line('fallback', 'dim')] : []
+}
+
 function copyLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLine[] {
   const value = copies?.held.find(([holder]) => holder === id)?.[1]
   if (copies === null || value === undefined) return []
+  const siblings = copies.versions?.[id]?.length ?? 0
+  if (siblings > 1) return [{ ...line(`${copies.key}: ${siblings} versions`, 'warn'), short: `${siblings} versions` }]
   if (value !== null) return [{ ...line(`${copies.key} = ${value}`, 'plain'), short: value }]
   const isReplica = keys.find(({ key }) => key === copies.key)?.homes.includes(id) ?? true
   return isReplica ? [line(`${copies.key} = none`, 'dim')] : []

@@ -5,6 +5,7 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 
 /** The names of two keys that are closer than this fraction of the ring would overlap. */
 const MIN_TURN_APART = 0.07
+const MAX_STRETCH = 5
 
 export interface WalkStep {
   readonly id: EndpointId
@@ -23,6 +24,26 @@ export function walkOf({ nodes, owners }: RingLayout, { partition: start, homes,
     if ((isFallback || homes.includes(id)) && !steps.some((step) => step.id === id)) steps.push({ id, partition, isFallback })
   }
   return steps
+}
+
+export interface StretchPart extends Omit<WalkStep, 'isFallback'> {
+  /** `skipped` if the walk has met its owner before, or does not use it. */
+  readonly role: 'replica' | 'fallback' | 'skipped'
+}
+
+/** Returns each partition of a key's walk. In a long walk, the skipped ones are left out. */
+export function stretchOf(ring: RingLayout, placement: KeyPlacement): readonly StretchPart[] {
+  const { nodes, owners } = ring
+  const walk = walkOf(ring, placement)
+  const [start, end] = [placement.partition ?? 0, walk.at(-1)?.partition]
+  const length = end === undefined ? 0 : ((end - start + owners.length) % owners.length) + 1
+  const parts = Array.from({ length }, (_, offset): StretchPart => {
+    const partition = (start + offset) % owners.length
+    const step = walk.find((one) => one.partition === partition)
+    const role = step?.isFallback === true ? 'fallback' : 'replica'
+    return { id: nodes[owners[partition] ?? -1] ?? '', partition, role: step === undefined ? 'skipped' : role }
+  })
+  return parts.length <= MAX_STRETCH ? parts : parts.filter(({ role }) => role !== 'skipped')
 }
 
 /** `keys` are newest first. Of two keys that are close, only the newer one is named. */

@@ -5,9 +5,10 @@ import { type Box, CHAR_WIDTH, type Disc, type Point, type Size } from './geomet
 
 /** The load generator's clients share one seat. */
 export const LOAD = 'load'
-/** The font size of a node's caption, and the height of its lines, in em. */
-export const CAPTION_EM = 0.86
-export const CAPTION_LINE_EM = 1.08
+const CAPTION_EM = 0.86
+/** A value must be legible on a phone. */
+const MIN_CAPTION_PX = 11
+const LINE_HEIGHT = 1.25
 
 /** The share of a caption's height that lies above its point. */
 export const SHARE_ABOVE = { up: 1, both: 0.5, down: 0 } as const
@@ -17,7 +18,7 @@ export interface CaptionPlace extends Point {
   readonly anchor: 'start' | 'middle' | 'end'
   /** Where the lines are, relative to the point. */
   readonly grows: 'up' | 'down' | 'both'
-  readonly chars: number
+  readonly width: number
   readonly lines: number
 }
 
@@ -36,6 +37,8 @@ export interface Seating {
   readonly ring?: { readonly radius: number; readonly marks: readonly { readonly text: string; readonly turn: number }[] }
   /** The rows of a layout in tiers. */
   readonly bands?: readonly (Box & { readonly name: string })[]
+  /** Set if a partition has pulled the sides apart: their areas from left to right, and the gaps between them. */
+  readonly split?: { readonly sides: readonly Box[]; readonly gaps: readonly Box[] }
 }
 
 export interface Cast {
@@ -45,8 +48,8 @@ export interface Cast {
 }
 
 /** Returns the box that a caption of usual length fills. */
-export function captionBox({ x, y, anchor, grows, chars, lines }: CaptionPlace, em: number): Box {
-  const [width, height] = [Math.min(chars, 10) * CAPTION_EM * CHAR_WIDTH * em, Math.min(lines, 2) * CAPTION_LINE_EM * em]
+export function captionBox({ x, y, anchor, grows, width: room, lines }: CaptionPlace, em: number): Box {
+  const [width, height] = [Math.min(room, 10 * CHAR_WIDTH * captionPx(em)), Math.min(lines, 2) * captionLinePx(em)]
   return { x: x - width * SHARE_LEFT[anchor], y: y - height * SHARE_ABOVE[grows], width, height }
 }
 
@@ -58,7 +61,11 @@ export function discOf({ processes, clients }: Seating, id: EndpointId): Disc | 
   return processes.get(id) ?? clients.get(seatName(id))
 }
 
-/** Returns how many characters of a caption fit a width. */
-export function charsIn(width: number, em: number): number {
-  return Math.floor(width / (CAPTION_EM * CHAR_WIDTH * em))
+/** The font size of a caption. */
+export function captionPx(em: number): number {
+  return Math.max(MIN_CAPTION_PX, CAPTION_EM * em)
+}
+
+export function captionLinePx(em: number): number {
+  return LINE_HEIGHT * captionPx(em)
 }

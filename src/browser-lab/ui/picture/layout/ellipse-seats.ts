@@ -2,7 +2,10 @@
 import { isNode } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { clamp, type Disc, distance, type Size } from '../geometry.ts'
-import { CAPTION_LINE_EM, type Cast, charsIn, type Seat, type Seating } from '../seats.ts'
+import { type Cast, captionLinePx, type Seat, type Seating } from '../seats.ts'
+
+/** The share of the width that the clients may take. */
+const CLIENTS_SHARE = 0.42
 
 export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
   const order = clockwise(cast)
@@ -12,9 +15,9 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
   const lines = count <= 6 ? (isSmall ? 2 : 3) : count <= 10 ? (isSmall ? 1 : 2) : isWide && !isSmall ? 1 : 0
   const radius = clamp(Math.min(size.width, size.height * 1.15) / (8 + count * 1.15), 0.95 * em, 2.5 * em)
   const captionGap = radius * 1.3 + 0.2 * em
-  const captionHeight = captionGap + (lines * CAPTION_LINE_EM + 0.3) * em
+  const captionHeight = captionGap + lines * captionLinePx(em) + 0.3 * em
   const sideWidth = isWide ? 8.5 * em : count > 8 && lines > 0 ? 4.6 * em : 0
-  const clientRadius = Math.min(1.15 * em, radius)
+  const clientRadius = Math.min(1.15 * em, radius, (CLIENTS_SHARE * size.width) / (2.6 * cast.clients.length))
 
   // The gap at the bottom is wider than the others if the clients need that.
   const roughRadius = Math.min(size.width, size.height) / 2 - radius
@@ -39,7 +42,7 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
       const nearest = Math.min(...points.filter((other) => other !== point).map((other) => distance(point, other)))
       if (sideWidth > 0 && Math.abs(unit.x) > 0.62) {
         const x = point.x + Math.sign(unit.x) * captionGap
-        const chars = charsIn(Math.min(13 * em, unit.x > 0 ? size.width - x : x), em)
+        const width = Math.min(13 * em, unit.x > 0 ? size.width - x : x)
         return [
           id,
           {
@@ -50,7 +53,7 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
               y: point.y,
               anchor: unit.x > 0 ? 'start' : 'end',
               grows: 'both',
-              chars,
+              width,
               lines: clamp(Math.floor(nearest / (1.7 * em)), 1, 4),
             },
           },
@@ -66,7 +69,7 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
       const x = point.x + Math.sign(unit.x) * Math.max(0, Math.min(width, 7.5 * em) / 2 - inwards)
       const grows = unit.y < 0.01 ? 'up' : 'down'
       const y = point.y + (grows === 'up' ? -captionGap : captionGap)
-      return [id, { ...point, radius, caption: { x, y, anchor: 'middle', grows, chars: charsIn(width, em), lines } }]
+      return [id, { ...point, radius, caption: { x, y, anchor: 'middle', grows, width, lines } }]
     }),
   )
   const clients = new Map(

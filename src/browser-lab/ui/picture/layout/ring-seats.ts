@@ -3,7 +3,10 @@
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { Picture } from '../../../../protocol/public/types.ts'
 import { clamp, type Disc, onCircle, type Size } from '../geometry.ts'
-import { CAPTION_LINE_EM, type CaptionPlace, type Cast, charsIn, type Seat, type Seating } from '../seats.ts'
+import { type CaptionPlace, type Cast, captionLinePx, type Seat, type Seating } from '../seats.ts'
+
+/** A caption is at least this wide, which is about ten characters. */
+const MIN_CAPTION_EM = 5.2
 
 const SPREAD_ROUNDS = 300
 
@@ -17,7 +20,7 @@ export function ringSeating(cast: Cast, { ring: positions = {}, nodes = {} }: Pi
   const centre = { x: size.width / 2, y: size.height / 2 }
   const ringRadius = Math.max(
     em,
-    Math.min(size.width / 2 - radius - (hasItems ? 8 : 5) * em, size.height / 2 - 1.3 * radius - lines * CAPTION_LINE_EM * em),
+    Math.min(size.width / 2 - radius - (hasItems ? 8 : 5) * em, size.height / 2 - 1.3 * radius - lines * captionLinePx(em)),
   )
   const turns = spread(
     members.map(([, turn]) => turn),
@@ -27,19 +30,19 @@ export function ringSeating(cast: Cast, { ring: positions = {}, nodes = {} }: Pi
   const isCrowded = 2 * Math.PI * ringRadius < 2.4 * em * members.length
   const captionAt = (turn: number): CaptionPlace => {
     const { x, y } = onCircle(centre, ringRadius + 1.25 * radius, turn)
-    if (isCrowded) return { x, y, anchor: 'middle', grows: 'both', chars: 0, lines: 0 }
+    if (isCrowded) return { x, y, anchor: 'middle', grows: 'both', width: 0, lines: 0 }
     const across = Math.sin(turn * 2 * Math.PI)
     const nearest = Math.min(1, ...turns.filter((other) => other !== turn).map((other) => Math.abs(Math.sin((other - turn) * Math.PI))))
     const room = 2 * ringRadius * nearest
     if (Math.abs(across) < 0.3)
-      return { x, y, anchor: 'middle', grows: y < centre.y ? 'up' : 'down', chars: Math.max(10, charsIn(room, em)), lines }
-    const chars = charsIn(Math.min(18 * em, across > 0 ? size.width - x : x) - 0.6 * em, em)
+      return { x, y, anchor: 'middle', grows: y < centre.y ? 'up' : 'down', width: Math.max(MIN_CAPTION_EM * em, room), lines }
+    const width = Math.min(18 * em, across > 0 ? size.width - x : x) - 0.6 * em
     return {
       x: x + Math.sign(across) * 0.3 * em,
       y,
       anchor: across > 0 ? 'start' : 'end',
       grows: 'both',
-      chars,
+      width,
       lines: clamp(room / (1.7 * em), 2, 5),
     }
   }
@@ -52,7 +55,13 @@ export function ringSeating(cast: Cast, { ring: positions = {}, nodes = {} }: Pi
     .filter((id) => !Object.hasOwn(positions, id))
     .map((id, at): [EndpointId, Seat] => {
       const disc = inCorner(size.width - 1.6 * em, at)
-      return [id, { ...disc, caption: { x: size.width - 0.3 * em, y: disc.y - 1.1 * em, anchor: 'end', grows: 'up', chars: 10, lines: 1 } }]
+      return [
+        id,
+        {
+          ...disc,
+          caption: { x: size.width - 0.3 * em, y: disc.y - 1.1 * em, anchor: 'end', grows: 'up', width: MIN_CAPTION_EM * em, lines: 1 },
+        },
+      ]
     })
   const marks = sorted
     .filter(([name]) => !cast.processes.includes(name))

@@ -7,7 +7,7 @@ export interface Route {
   readonly start: Point
   readonly control: Point
   readonly end: Point
-  /** The fraction of the way at which a cut is drawn. It is the same place in both directions. */
+  /** The fraction of the way at which a cut is drawn. Except at the gap of a partition, it is the same place in both directions. */
   readonly cutAt: number
 }
 
@@ -15,13 +15,13 @@ export interface Route {
 export function routeOf(seating: Seating, from: EndpointId, to: EndpointId, gapEm = 0.55): Route | null {
   const [a, b] = [discOf(seating, from), discOf(seating, to)]
   if (a === undefined || b === undefined || a === b) return null
-  const { em, processes, centre, ring, bands } = seating
+  const { em, processes, centre, ring, bands, split } = seating
   const middle = between(a, b, 0.5)
   const length = distance(a, b)
   // A route between two tiers does not avoid the neighbours of its ends, since the curve would run into the other tier.
   const isBesideEnd = ({ y }: Point): boolean => bands !== undefined && Math.abs(a.y - b.y) > 2 * em && (y === a.y || y === b.y)
   const isBlocked =
-    (ring !== undefined || bands !== undefined) &&
+    (ring !== undefined || bands !== undefined || split !== undefined) &&
     [...processes.values()].some(
       (seat) =>
         seat !== a &&
@@ -41,7 +41,14 @@ export function routeOf(seating: Seating, from: EndpointId, to: EndpointId, gapE
   const [start, end] = [edgeOf(a), edgeOf(b)]
   // The links between opposite nodes meet in the centre, where a mark would not say which of them is cut.
   const isThroughCentre = processes.size > 3 && distance(middle, centre) < 1.5 * em
-  return { start, control: isBlocked ? control : between(start, end, 0.5), end, cutAt: !isThroughCentre ? 0.5 : from < to ? 0.33 : 0.67 }
+  const usualCut = !isThroughCentre ? 0.5 : from < to ? 0.33 : 0.67
+  return { start, control: isBlocked ? control : between(start, end, 0.5), end, cutAt: firstGapAt(seating, start, end) ?? usualCut }
+}
+
+/** Returns the fraction of the way at which it meets the gap of a partition, if it does. */
+function firstGapAt({ split }: Seating, start: Point, end: Point): number | undefined {
+  const fractions = split?.gaps.map(({ x, width }) => (x + width / 2 - start.x) / (end.x - start.x)) ?? []
+  return fractions.filter((fraction) => fraction > 0 && fraction < 1).sort((a, b) => a - b)[0]
 }
 
 /** Returns the point at a fraction of the way, moved to the right of it by `right`, and the direction there. */

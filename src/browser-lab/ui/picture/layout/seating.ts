@@ -1,11 +1,13 @@
-/** Chooses the layout that the mode's picture asks for. */
+/** Chooses the layout that the mode's picture asks for, and pulls the sides of a partition apart where that layout allows it. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { PictureGroup } from '../../../../protocol/public/types.ts'
 import type { PictureScene } from '../../../messages.ts'
 import type { Size } from '../geometry.ts'
+import { separatedSides } from '../network.ts'
 import type { Seating } from '../seats.ts'
 import { ellipseSeating } from './ellipse-seats.ts'
 import { ringSeating } from './ring-seats.ts'
+import { splitSeating } from './split-seats.ts'
 import { tierSeating } from './tier-seats.ts'
 
 export function groupsOf({ picture, parts }: PictureScene): readonly PictureGroup[] {
@@ -16,5 +18,7 @@ export function seatingOf(scene: PictureScene, clients: readonly EndpointId[], s
   const { picture = {}, nodes } = scene
   const cast = { processes: nodes.map(({ id }) => id), groups: groupsOf(scene).map(({ members }) => members), clients }
   if (picture.ring !== undefined) return ringSeating(cast, picture, size, em)
-  return picture.tiers === undefined ? ellipseSeating(cast, size, em) : tierSeating(cast, picture, size, em)
+  const sides = separatedSides(scene, clients)
+  if (picture.tiers !== undefined) return tierSeating(cast, picture, sides, size, em)
+  return sides.length > 0 ? splitSeating(cast, sides, size, em) : ellipseSeating(cast, size, em)
 }

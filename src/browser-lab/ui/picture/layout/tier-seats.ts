@@ -2,16 +2,18 @@
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { Picture, PictureGroup } from '../../../../protocol/public/types.ts'
 import { type Box, clamp, type Size } from '../geometry.ts'
-import { CAPTION_LINE_EM, type Cast, charsIn, type Seat, type Seating } from '../seats.ts'
+import { type Cast, captionLinePx, type Seat, type Seating } from '../seats.ts'
+import { type Columns, type Sides, splitColumns } from './split-columns.ts'
 
 /** The room at the left for the names of the tiers, which are written upwards. */
 const NAME_EM = 1.3
 const MIN_CELL_EM = 3.6
+const MIN_SPLIT_CELL_EM = 2.6
 /** A cell of at least this width has its caption beside its process, unless `TALL_CELL_LINES` lines fit below the process. */
 const WIDE_CELL_EM = 13
 const TALL_CELL_LINES = 4
 
-export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, size: Size, em: number): Seating {
+export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sides: Sides, size: Size, em: number): Seating {
   const width = size.width - NAME_EM * em
   const rows = rowsOf(cast, tiers, Math.max(1, Math.floor(width / (MIN_CELL_EM * em))))
   // The heights depend on whether a row can hold items, not on their number, so that nothing moves when they come and go.
@@ -22,16 +24,22 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, siz
     return isWide || members.every((id) => cast.clients.includes(id)) ? 1 : 1.6
   })
   const unit = size.height / weights.reduce((sum, weight) => sum + weight, 0)
-  const radius = clamp(Math.min(unit * 0.34, width / Math.max(...rows.map(({ members }) => members.length)) / 3.4), 0.8 * em, 1.9 * em)
+  const whole = { x: NAME_EM * em, y: 0, width, height: size.height }
+  const split = splitOf(rows, sides, whole, em)
+  const narrowest = split?.cellWidth ?? width / Math.max(...rows.map(({ members }) => members.length))
+  const radius = clamp(Math.min(unit * 0.34, narrowest / 3.4), 0.8 * em, 1.9 * em)
+  const columnOf = (id: EndpointId): Box => split?.sides[sides.findIndex((side) => side.includes(id))] ?? split?.gaps[0] ?? whole
   const bands: (Box & { readonly name: string })[] = []
   const seats: [EndpointId, Seat][] = []
   for (const [row, { name, members }] of rows.entries()) {
     const above = bands.at(-1)
     const band = { name, x: 0, y: above === undefined ? 0 : above.y + above.height, width: size.width, height: unit * (weights[row] ?? 1) }
     bands.push(band)
-    const cellWidth = width / members.length
-    for (const [at, id] of members.entries()) {
-      const cell = { ...band, x: NAME_EM * em + at * cellWidth, width: cellWidth }
+    for (const id of members) {
+      const column = columnOf(id)
+      const neighbours = members.filter((other) => columnOf(other) === column)
+      const cellWidth = column.width / neighbours.length
+      const cell = { ...band, x: column.x + neighbours.indexOf(id) * cellWidth, width: cellWidth }
       const isClient = cast.clients.includes(id)
       const seat = seatIn(cell, isClient ? Math.min(radius, 1.3 * em) : radius, em)
       // A client without a caption needs no room beside it.
@@ -45,7 +53,18 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, siz
     processes: new Map(seats.filter(([id]) => !cast.clients.includes(id))),
     clients: new Map(seats.filter(([id]) => cast.clients.includes(id))),
     bands,
+    ...(split !== null && { split }),
   }
+}
+
+/** Returns null if there is no partition, or no room to pull its sides apart. */
+function splitOf(rows: readonly PictureGroup[], sides: Sides, box: Box, em: number): Columns | null {
+  if (sides.length === 0) return null
+  const mostInRow = (isIn: (id: EndpointId) => boolean): number => Math.max(...rows.map(({ members }) => members.filter(isIn).length))
+  const cells = sides.map((side) => mostInRow((id) => side.includes(id)))
+  const gapCells = mostInRow((id) => !sides.flat().includes(id))
+  const columns = splitColumns(box, cells, gapCells, em)
+  return columns.cellWidth < MIN_SPLIT_CELL_EM * em ? null : columns
 }
 
 /** Gives each process and client one row. Clients that are not listed join the tier of those that are. A long tier takes several rows. */
@@ -64,18 +83,18 @@ function rowsOf({ processes, clients }: Cast, tiers: readonly PictureGroup[], pe
 }
 
 function seatIn({ x: left, y: top, width, height }: Box, radius: number, em: number): Seat {
-  const linesIn = (room: number): number => Math.max(0, room / (CAPTION_LINE_EM * em))
+  const linesIn = (room: number): number => Math.max(0, room / captionLinePx(em))
   if (width >= WIDE_CELL_EM * em && linesIn(height - 2.45 * radius) < TALL_CELL_LINES) {
     const x = left + clamp(width - 12 * em - radius, 1.5 * radius, width / 2)
     const caption = {
       x: x + 1.4 * radius,
       y: top + height / 2,
-      chars: charsIn(left + width - x - 1.6 * radius, em),
+      width: left + width - x - 1.6 * radius,
       lines: linesIn(height - 0.2 * em),
     }
     return { x, y: caption.y, radius, caption: { ...caption, anchor: 'start', grows: 'both' } }
   }
   const [x, y] = [left + width / 2, top + Math.min(height / 2, Math.max(1.35 * radius, 0.2 * height))]
-  const caption = { x, y: y + 1.1 * radius, chars: charsIn(width - 0.3 * em, em), lines: linesIn(top + height - y - 1.1 * radius) }
+  const caption = { x, y: y + 1.1 * radius, width: width - 0.3 * em, lines: linesIn(top + height - y - 1.1 * radius) }
   return { x, y, radius, caption: { ...caption, anchor: 'middle', grows: 'down' } }
 }

@@ -1,0 +1,43 @@
+/** Directs the page for a lesson's card: which of its parts are in sight, and what the picture highlights. */
+import type { Card } from './cards.ts'
+import type { RichText } from './rich-text.ts'
+
+/** The parts that a lesson can introduce with `<!-- show: PART … -->`. docs/reference/browser-page.md says what each is. */
+export const PAGE_PARTS = ['health', 'verdict', 'data', 'terms', 'timers', 'messages', 'clocks', 'controls', 'details'] as const
+export type PagePart = (typeof PAGE_PARTS)[number]
+
+const SHOW_COMMENT = /<!--\s*show:([\w\s,]*)-->/gi
+const ENDPOINT = /\b[a-z]\d{1,2}\b/g
+
+export interface Direction {
+  /** The parts that the lesson has not introduced yet. */
+  readonly hidden: readonly PagePart[]
+  /** The ids in the card's text, and its bold words in the singular, some of which are roles. */
+  readonly named: readonly string[]
+  /** Whether the lesson has asked for the mode's own view, such as the ring. */
+  readonly wantsModeView: boolean
+  /** Whether it has, and the step has ended. A small picture then shows that view. */
+  readonly wantsData: boolean
+}
+
+/** A lesson without a `show:` comment hides nothing. */
+export function hiddenParts(cards: readonly Card[], index: number): readonly PagePart[] {
+  const commentsOf = (some: readonly Card[]): string[] =>
+    some.flatMap(({ passage }) => [...passage.matchAll(SHOW_COMMENT)].map(([, parts = '']) => parts))
+  if (commentsOf(cards).length === 0) return []
+  const shown = commentsOf(cards.slice(0, index + 1)).flatMap((parts) => parts.toLowerCase().split(/[\s,]+/))
+  return PAGE_PARTS.filter((part) => !shown.includes(part))
+}
+
+export function namesIn(text: RichText): readonly string[] {
+  return text.flatMap((node): readonly string[] => {
+    if (typeof node === 'string') return node.match(ENDPOINT) ?? []
+    if (!('children' in node)) return []
+    const inside = namesIn(node.children)
+    return node.kind === 'strong' ? [...inside, plainText(node.children).toLowerCase().replace(/s$/, '')] : inside
+  })
+}
+
+function plainText(text: RichText): string {
+  return text.map((node) => (typeof node === 'string' ? node : node.kind === 'term' ? node.text : '')).join('')
+}

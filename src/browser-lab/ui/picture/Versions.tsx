@@ -1,0 +1,52 @@
+/** The versions of the newest key on each node that has one or should have one, with their clocks. */
+import type { JSX } from 'preact'
+import type { StoredVersion } from '../../../protocol/display-types.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { PictureScene } from '../../messages.ts'
+import { hueClass, nodeHue, STATE_WORDS } from './node-look.ts'
+
+export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Element {
+  const { key = '', versions = {} } = scene.copies ?? {}
+  const { homes = [] } = scene.keys.find((placement) => placement.key === key) ?? {}
+  const holders = Object.keys(versions).filter((id) => !homes.includes(id) && (versions[id]?.length ?? 0) > 0)
+  const dots = [...new Set(Object.values(versions).flatMap((own) => own.map(({ dot }) => dot)))].sort()
+  return (
+    <div class="versions">
+      <h3>{`Versions of ${key}`}</h3>
+      <div class="copies">
+        {[...homes.toSorted(), ...holders].map((id) => (
+          <Copy key={id} id={id} versions={versions[id] ?? []} dots={dots} scene={scene} />
+        ))}
+      </div>
+    </div>
+  )
+}
+
+interface CopyProps {
+  readonly id: EndpointId
+  readonly versions: readonly StoredVersion[]
+  /** The dots of all nodes' versions. A version has the same colour on each node. */
+  readonly dots: readonly string[]
+  readonly scene: PictureScene
+}
+
+/** A clock that all versions share is shown once, and each version then shows only the write that made it. */
+function Copy({ id, versions, dots, scene }: CopyProps): JSX.Element {
+  const state = scene.nodes.find((node) => node.id === id)?.state ?? 'live'
+  const clocks = new Set(versions.map(({ clock }) => clock))
+  return (
+    <div class="copy" data-copy={id}>
+      <p>
+        <span class={`chip ${nodeHue(id)} ${state === 'live' ? 'home' : 'down'}`}>{id}</span>
+        {clocks.size === 1 && <small class="clock">{`clock ${[...clocks].join()}`}</small>}
+      </p>
+      {versions.length === 0 && <p class="dim">{state === 'live' ? 'no value' : STATE_WORDS[state]}</p>}
+      {versions.map(({ value, dot, clock, from }) => (
+        <p key={`${from} ${dot}`} class={`version ${from} ${hueClass(dots.indexOf(dot))}`}>
+          <b>{value ?? '(deleted)'}</b> {from === 'hint' && <small>hint</small>}{' '}
+          <small class="clock">{clocks.size === 1 ? dot : clock}</small>
+        </p>
+      ))}
+    </div>
+  )
+}
