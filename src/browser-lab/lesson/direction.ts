@@ -14,6 +14,8 @@ export interface Direction {
   readonly hidden: readonly PagePart[]
   /** The ids in the card's text, and its bold words in the singular, some of which are roles. */
   readonly named: readonly string[]
+  /** Whether the text is about the panel with the nodes' data. */
+  readonly namesData: boolean
   /** Whether the lesson has asked for the mode's own view, such as the ring. */
   readonly wantsModeView: boolean
   /** Whether it has, and the step has ended. A small picture then shows that view. */
@@ -22,11 +24,19 @@ export interface Direction {
 
 /** A lesson without a `show:` comment hides nothing. */
 export function hiddenParts(cards: readonly Card[], index: number): readonly PagePart[] {
-  const commentsOf = (some: readonly Card[]): string[] =>
-    some.flatMap(({ passage }) => [...passage.matchAll(SHOW_COMMENT)].map(([, parts = '']) => parts))
-  if (commentsOf(cards).length === 0) return []
-  const shown = commentsOf(cards.slice(0, index + 1)).flatMap((parts) => parts.toLowerCase().split(/[\s,]+/))
+  if (cards.every((card) => shownBy(card).length === 0)) return []
+  const shown = cards.slice(0, index + 1).flatMap(shownBy)
   return PAGE_PARTS.filter((part) => !shown.includes(part))
+}
+
+/** Whether the card's own comment names the nodes' data, or a part of them. */
+export function namesData(card: Card): boolean {
+  return shownBy(card).some((part) => part === 'data' || part === 'clocks')
+}
+
+/** An empty comment gives one empty word. */
+function shownBy({ passage }: Card): string[] {
+  return [...passage.matchAll(SHOW_COMMENT)].flatMap(([, parts = '']) => parts.toLowerCase().split(/[\s,]+/))
 }
 
 export function namesIn(text: RichText): readonly string[] {

@@ -19,6 +19,7 @@ const PATHS = {
   previous: 'M12 4l-6 6 6 6',
   terminal: 'M4 6l4 4-4 4M10 15h6',
   controls: 'M3 6h14M3 14h14M7 3.5v5M13 11.5v5',
+  picture: 'M3 4h14v12H3zM3 13.5l4-4 4 4 2-2 4 4M13 7.5v.1',
   menu: 'M3 5h14M3 10h14M3 15h14',
   close: 'M5 5l10 10M15 5L5 15',
 } as const

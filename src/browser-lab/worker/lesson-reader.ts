@@ -9,7 +9,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { contentOf } from '../lesson/card-content.ts'
 import { type Card, cardsOf, frontierOf, latestActionOf } from '../lesson/cards.ts'
 import { challengeButtons, showsEffect } from '../lesson/challenge-card.ts'
-import { hiddenParts, namesIn } from '../lesson/direction.ts'
+import { hiddenParts, namesData, namesIn } from '../lesson/direction.ts'
 import type { LessonButton, LessonMotion, LessonView, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
 import { playerButtons } from '../lesson/player-buttons.ts'
 import type { Playhead } from './playhead.ts'
@@ -125,6 +125,7 @@ export class LessonReader {
       direction: {
         hidden: hiddenParts(this.#cards, this.#index),
         named: state.game === undefined ? namesIn(content.text) : [],
+        namesData: namesData(card),
         wantsModeView,
         wantsData: wantsModeView && !isPlaying,
       },

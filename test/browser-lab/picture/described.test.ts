@@ -1,6 +1,7 @@
 /** The layouts and menus of a picture that a mode describes. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { hasMainContent } from '../../../src/browser-lab/ui/picture/frame.ts'
 import { seatingOf } from '../../../src/browser-lab/ui/picture/layout/seating.ts'
 import { treeCells } from '../../../src/browser-lab/ui/picture/layout/tree-cells.ts'
 import { menuOf } from '../../../src/browser-lab/ui/picture/menus.ts'
@@ -47,4 +48,9 @@ it("offers the mode's commands, and the cut of a link that is not drawn", () => 
   const commandsOf = (subject) => menuOf(subject, context).items.flatMap((item) => item.commands ?? [])
   expect(commandsOf({ kind: 'node', id: 'n1' })).toContain('mine n1')
   expect(menuOf({ kind: 'links', id: 'n1' }, context).items.flatMap(({ opens }) => commandsOf(opens))).toContain('cut n1 | n5')
+})
+
+it('prefers a panel to the nodes only once it holds something', () => {
+  const withRow = (items) => scene({ picture: { focus: 'panels', panels: [{ title: 'Votes', rows: [{ label: 'n1', items }] }] } })
+  expect([[], [null], ['vote']].map((items) => hasMainContent(withRow(items), 'main'))).toEqual([false, false, true])
 })

@@ -8,7 +8,7 @@ import { routeOf } from '../../../src/browser-lab/ui/picture/layout/routes.ts'
 import { cellOf, windowOf } from '../../../src/browser-lab/ui/picture/log-window.ts'
 import { marksOf } from '../../../src/browser-lab/ui/picture/message-marks.ts'
 import { isStaleLeader } from '../../../src/browser-lab/ui/picture/node-look.ts'
-import { walkOf } from '../../../src/browser-lab/ui/picture/ring-walk.ts'
+import { stretchOf, walkOf } from '../../../src/browser-lab/ui/picture/ring-walk.ts'
 import type { Seating } from '../../../src/browser-lab/ui/picture/seats.ts'
 import type { LogStrip } from '../../../src/protocol/display-types.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
@@ -113,5 +113,6 @@ describe('data', () => {
       ['n3', 1, true],
     ])
     expect(walkOf(ring, placement)).toEqual([])
+    expect(stretchOf(ring, { ...placement, partition: 2 }).map(({ role }) => role)).toEqual(['replica', 'skipped', 'replica', 'fallback'])
   })
 })

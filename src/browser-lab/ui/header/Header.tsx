@@ -4,6 +4,7 @@ import './header.css'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { IconButton } from '../IconButton.tsx'
+import { savePicture } from '../picture/svg-export.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { AboutDialog } from './AboutDialog.tsx'
 import { LessonsDialog } from './LessonsDialog.tsx'
@@ -60,6 +61,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
         <IconButton icon="again" label="Start again" class="quiet" onClick={() => client.startAgain()} />
         {link.button}
         {download.button}
+        <IconButton icon="picture" label="Save the picture" class="quiet minor" onClick={savePicture} />
         <IconButton
           icon={isPictureAlone ? 'beside' : 'alone'}
           label={isPictureAlone ? `Show the ${lessonOf(client.state) === null ? 'terminal' : 'text'}` : 'Picture only'}

@@ -2,14 +2,13 @@
 import { useState } from 'preact/hooks'
 import { Dialog } from '../Dialog.tsx'
 import { IconButton } from '../IconButton.tsx'
+import { saveFile } from '../save-file.ts'
 import { sentence } from '../sentence.ts'
 import { hasRun } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { type ExportControls, requestExport } from './exports.ts'
 
 const FILE_NAME = 'session.md'
-/** The browser may read the blob only after it has asked the user where to save it. */
-const KEEP_BLOB_MS = 300_000
 
 export function useDownload(): ExportControls {
   const client = useClient()
@@ -17,7 +16,7 @@ export function useDownload(): ExportControls {
   const [saved, setSaved] = useState<{ readonly caveat?: string } | null>(null)
   const download = async (): Promise<void> => {
     const lab = await requestExport(client, 'lab')
-    if (lab !== null) saveFile(lab.text)
+    if (lab !== null) saveFile(FILE_NAME, 'text/markdown', lab.text)
     setSaved(lab)
   }
   return {
@@ -33,10 +32,4 @@ export function useDownload(): ExportControls {
       </Dialog>
     ),
   }
-}
-
-function saveFile(text: string): void {
-  const href = URL.createObjectURL(new Blob([text], { type: 'text/markdown' }))
-  Object.assign(document.createElement('a'), { href, download: FILE_NAME }).click()
-  setTimeout(() => URL.revokeObjectURL(href), KEEP_BLOB_MS)
 }

@@ -2,11 +2,11 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
 import type { JSX } from 'preact'
 import type { PictureItem } from '../../../protocol/public/types.ts'
-import { CHAR_WIDTH } from './geometry.ts'
+import { CHAR_WIDTH, clamp } from './geometry.ts'
 import { charsOf, itemRows } from './items.ts'
 import type { CaptionLine } from './node-look.ts'
-import { type CaptionPlace, captionLinePx, captionPx, SHARE_ABOVE, SHARE_LEFT } from './seats.ts'
-import { fittingText } from './text-width.ts'
+import { type CaptionPlace, captionLinePx, captionPx, type Seating, SHARE_ABOVE, SHARE_LEFT } from './seats.ts'
+import { fittingText, textWidth } from './text-width.ts'
 
 /** The height of a row of items, in lines of text. */
 const ITEM_LINES = 1.25
@@ -16,10 +16,10 @@ interface CaptionProps {
   readonly text: readonly CaptionLine[]
   readonly holds: readonly PictureItem[] | undefined
   readonly place: CaptionPlace
-  readonly em: number
+  readonly seating: Pick<Seating, 'em' | 'size'>
 }
 
-export function Caption({ id, text: all, holds = [], place, em }: CaptionProps): JSX.Element {
+export function Caption({ id, text: all, holds = [], place, seating: { em, size } }: CaptionProps): JSX.Element {
   const [fontPx, height] = [captionPx(em), captionLinePx(em)]
   const charWidth = CHAR_WIDTH * fontPx
   const room = Math.max(0, Math.floor(place.lines - Math.min(1, holds.length)))
@@ -31,16 +31,21 @@ export function Caption({ id, text: all, holds = [], place, em }: CaptionProps):
     Math.max(Math.min(1, Math.floor(place.lines)), Math.floor((place.lines - lines.length) / ITEM_LINES)),
   )
   const top = place.y - (lines.length + rows.length * ITEM_LINES) * height * SHARE_ABOVE[place.grows]
+  // A centred line that would leave the stage moves inwards.
+  const xOf = (width: number): number => (place.anchor === 'middle' ? clamp(place.x, width / 2, size.width - width / 2) : place.x)
   return (
     <g class="caption" data-caption={id} text-anchor={place.anchor} font-size={fontPx}>
-      {lines.map(({ text, tone, short = text }, at) => (
-        <text key={at} class={`halo ${tone}`} x={place.x} y={top + (at + 0.5) * height}>
-          {fittingText([text, short], place.width, fontPx)}
-        </text>
-      ))}
+      {lines.map(({ text, tone, short = text }, at) => {
+        const fitting = fittingText([text, short], place.width, fontPx)
+        return (
+          <text key={at} class={`halo ${tone}`} x={xOf(textWidth(fitting, fontPx))} y={top + (at + 0.5) * height}>
+            {fitting}
+          </text>
+        )
+      })}
       {rows.map((row, line) =>
         row.map((item, at) => {
-          const x = place.x + (charsOf(row.slice(0, at)) - charsOf(row) * SHARE_LEFT[place.anchor]) * charWidth
+          const x = xOf(charsOf(row) * charWidth) + (charsOf(row.slice(0, at)) - charsOf(row) * SHARE_LEFT[place.anchor]) * charWidth
           const width = charsOf([item]) * charWidth
           return (
             <g

@@ -65,7 +65,7 @@ export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.
             <DiscButton disc={seat} attributes={attributes} aria={aria} press={() => open({ kind: 'node', id }, seat)}>
               <Face node={node} scene={scene} seat={seat} side={side} isChosen={chosen?.includes(id) === true} />
             </DiscButton>
-            <Caption id={id} text={captionOf(node, scene)} holds={holdsOf(id, scene)} place={seat.caption} em={seating.em} />
+            <Caption id={id} text={captionOf(node, scene)} holds={holdsOf(id, scene)} place={seat.caption} seating={seating} />
           </g>
         )
       })}
@@ -78,7 +78,7 @@ export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.
               text={labelLine(id, scene)}
               holds={scene.picture?.nodes?.[id]?.holds}
               place={caption}
-              em={seating.em}
+              seating={seating}
             />
           ),
       )}

@@ -5,6 +5,7 @@ import './panel.css'
 import './mode-picture.css'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Direction } from '../../lesson/direction.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
@@ -39,6 +40,8 @@ export interface PictureProps {
   readonly direction?: Direction | undefined
   /** Set for a recorded run: the messages of this moment. The picture is then read-only, and a click shows facts. */
   readonly recordedFlights?: readonly Flight[]
+  /** The processes and clients of a violation's proof. Only those clients get seats, and all else is dimmed. */
+  readonly ofProof?: readonly EndpointId[] | undefined
   /** Runs commands as if they were pasted at the prompt. */
   submit(...lines: readonly string[]): void
   /** Holds the shown moment or lets it move on, so that a message stays while its menu is open. */
@@ -65,6 +68,7 @@ function SizedPicture({
   moment,
   direction,
   recordedFlights,
+  ofProof,
   submit,
   hold,
   size,
@@ -78,7 +82,8 @@ function SizedPicture({
 
   const [prefersData, setPrefersData] = useState(false)
   const kind = direction?.hidden.includes('data') ? 'none' : panelKindOf(scene, direction?.wantsModeView)
-  const isAboutData = direction?.wantsData === true || hasMainContent(scene, kind)
+  const namesData = direction?.namesData === true
+  const isAboutData = direction?.wantsData === true || namesData || hasMainContent(scene, kind)
   useLayoutEffect(() => setPrefersData(isAboutData), [isAboutData])
   const hasTabs = isCramped(size) && kind !== 'none'
   const showsCluster = !hasTabs || !prefersData || chosen !== null
@@ -90,11 +95,11 @@ function SizedPicture({
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
     const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), hasAnswers)
-    const seats = seatingOf(scene, ids, frame.stage, frame.em)
+    const seats = seatingOf(scene, ofProof?.filter(isClient) ?? ids, frame.stage, frame.em)
     return { frame, seats, arrangement: [kind === 'none', ...separatedSides(scene)].join('|') }
-  }, [scene, size, kind, hasAnswers])
+  }, [scene, size, kind, hasAnswers, ofProof])
   const seating = useGlide(seats, arrangement, isStill)
-  const named = direction?.named ?? NOBODY
+  const named = ofProof ?? direction?.named ?? NOBODY
 
   // Moments come much more often than scenes, and change only the motion layer.
   const still = useMemo(
@@ -119,7 +124,7 @@ function SizedPicture({
             // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the panel
             tabIndex={0}
             aria-label="The nodes' data"
-            class={frame.isPanelBeside ? 'data-box beside' : 'data-box'}
+            class={`data-box${frame.isPanelBeside ? ' beside' : ''}${namesData ? ' named' : ''}`}
             style={placeAt(frame.panel)}
           >
             <DataPanel scene={scene} frame={frame} kind={kind} />
@@ -137,7 +142,7 @@ function SizedPicture({
         </div>
       </>
     ),
-    [scene, frame, seating, kind, named, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, open, run, togglePartition],
+    [scene, frame, seating, kind, named, namesData, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, open, run, togglePartition],
   )
 
   const subject = popover?.subject
@@ -146,6 +151,7 @@ function SizedPicture({
     // biome-ignore lint/a11y/noStaticElementInteractions: Escape cancels the choice of a partition from any of the buttons inside.
     <div
       class={isCramped(size) ? 'sized cramped' : 'sized'}
+      data-proof={ofProof !== undefined}
       style={{ fontSize: `${frame.em}px` }}
       onKeyDown={({ key }) => key === 'Escape' && close()}
     >

@@ -11,6 +11,8 @@ import { keyTags, stretchOf, walkOf } from './ring-walk.ts'
 
 /** The size of a ring that is not the subject. */
 const SMALL_EM = 6.5
+/** The height that a key's walk needs below the ring. */
+const WALK_EM = 7
 
 interface RingProps {
   readonly scene: PictureScene
@@ -21,22 +23,24 @@ interface RingProps {
 export function Ring({ scene, frame, isSubject }: RingProps): JSX.Element {
   const { em, panel } = frame
   const { ring, keys, nodes } = scene
-  const isPanelBeside = frame.isPanelBeside && isSubject
-  const room = isPanelBeside ? Math.min(panel.width - 3 * em, panel.height * 0.55) : Math.min(panel.height - 0.6 * em, panel.width * 0.4)
+  const isStacked = isSubject && (frame.isPanelBeside || panel.height > 0.65 * panel.width)
+  const stackedHeight = frame.isPanelBeside ? 0.55 * panel.height : panel.height - WALK_EM * em
+  const room = isStacked ? Math.min(panel.width - 3 * em, stackedHeight) : Math.min(panel.height - 0.6 * em, panel.width * 0.4)
   const size = isSubject ? room : SMALL_EM * em
   const isDown = (id: string): boolean => nodes.find((node) => node.id === id)?.state !== 'live'
+  const hasWalk = isSubject && keys[0]?.partition !== undefined
   const quorums = nodes.flatMap(({ id, quorums = [] }) => quorums.map((progress) => ({ id, progress }))).slice(-2)
   return (
-    <div class={`ring${isPanelBeside ? '' : ' wide'}${isSubject ? '' : ' small'}`}>
-      {isPanelBeside && <h3>The ring and its owners</h3>}
+    <div class={`ring${isStacked ? '' : ' wide'}${isSubject ? '' : ' small'}`}>
+      {isSubject && frame.isPanelBeside && <h3>The ring and its owners</h3>}
       {ring !== null && (
-        <Circle ring={ring} keys={keys} isDown={isDown} size={size} margin={isPanelBeside ? (panel.width - size) / 2 : 0} em={em} />
+        <Circle ring={ring} keys={keys} isDown={isDown} size={size} margin={isStacked ? (panel.width - size) / 2 : 0} em={em} />
       )}
       <div class="keys">
-        {keys.length === 0 && <p class="dim">Put a key to see its place on the ring, and its replicas.</p>}
-        {isSubject && ring !== null && keys[0] !== undefined && <Walk ring={ring} placement={keys[0]} isDown={isDown} />}
-        {keys.map((placement, at) => (
-          <KeyRow key={placement.key} placement={placement} isDown={isDown} isNewest={at === 0} />
+        {keys.length === 0 && <p class="dim invitation">Put a key to see its place on the ring, and its replicas.</p>}
+        {hasWalk && ring !== null && keys[0] !== undefined && <Walk ring={ring} placement={keys[0]} isDown={isDown} />}
+        {keys.slice(hasWalk ? 1 : 0).map((placement) => (
+          <KeyRow key={placement.key} placement={placement} isDown={isDown} isNewest={placement === keys[0]} />
         ))}
         {quorums.map(({ id, progress }, at) => {
           const { text, tone } = quorumLine(progress)

@@ -10,10 +10,11 @@ export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Eleme
   const { homes = [] } = scene.keys.find((placement) => placement.key === key) ?? {}
   const holders = Object.keys(versions).filter((id) => !homes.includes(id) && (versions[id]?.length ?? 0) > 0)
   const dots = [...new Set(Object.values(versions).flatMap((own) => own.map(({ dot }) => dot)))].sort()
+  const longest = Math.max(...Object.values(versions).flatMap((own) => own.map(({ value }) => value?.length ?? 0)))
   return (
     <div class="versions">
       <h3>{`Versions of ${key}`}</h3>
-      <div class="copies">
+      <div class="copies" style={{ '--longest': `${longest}ch` }}>
         {[...homes.toSorted(), ...holders].map((id) => (
           <Copy key={id} id={id} versions={versions[id] ?? []} dots={dots} scene={scene} />
         ))}

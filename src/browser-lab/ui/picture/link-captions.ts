@@ -22,7 +22,7 @@ function captionOf(first: Link, group: readonly Link[]): string {
   }
   const isSymmetric = group.some(({ forth, back }) => forth?.words === back?.words)
   const impaired = isSymmetric ? null : named(group.map(({ a, b, forth }) => (forth === undefined ? [b, a] : [a, b])))
-  return impaired === null ? wordsOf(first) : `${impaired} ${wordsOf(first)}`
+  return impaired === null ? wordsOf(first) : `${impaired}: ${wordsOf(first)}`
 }
 
 /** Returns null unless these are all directions from some endpoints to others, and those are few. */

@@ -58,7 +58,7 @@ export function seatName(id: EndpointId): EndpointId {
 }
 
 export function discOf({ processes, clients }: Seating, id: EndpointId): Disc | undefined {
-  return processes.get(id) ?? clients.get(seatName(id))
+  return processes.get(id) ?? clients.get(id) ?? clients.get(seatName(id))
 }
 
 /** The font size of a caption. */

@@ -4,6 +4,8 @@ import { useMemo, useState } from 'preact/hooks'
 import type { PlayedRun, RunCursor } from '../../../report/recording/picture/played-run.ts'
 import { IconButton } from '../IconButton.tsx'
 import { Picture } from '../picture/Picture.tsx'
+import { savePicture } from '../picture/svg-export.ts'
+import { proofPicture } from './proof-picture.ts'
 import { flightsAt, recordedFlights } from './recorded-flights.ts'
 import { RunIndex } from './run-index.ts'
 import { usePlayback } from './use-playback.ts'
@@ -23,13 +25,16 @@ export function Viewer({ run, cursor }: { readonly run: PlayedRun; readonly curs
   const flights = useMemo(() => recordedFlights(index.messages, index.sceneAt(0), speed, isFromSearch), [index, speed, isFromSearch])
   const { atNs, isPlaying, toggle } = usePlayback(run, cursor, speed)
   const scene = index.sceneAt(atNs)
+  const proof = failures.find((failure) => failure.atNs === atNs && failure.proof !== undefined)?.proof
+  const ofProof = useMemo(() => proof && proofPicture(scene, proof), [scene, proof])
   const { previous, current, next } = index.stepsAround(atNs)
   const formatTime = (ns: number): string => `${(ns / 1e9).toFixed(isFromSearch ? 6 : 3)} s`
   return (
     <div class="viewer" data-at-ns={atNs}>
       <div class="viewer-picture">
         <Picture
-          scene={scene}
+          scene={ofProof?.scene ?? scene}
+          ofProof={ofProof?.endpoints}
           moment={{ atMs: atNs / 1e6, endMs: endNs / 1e6, labNs: atNs, isHeld: !isPlaying, playbackSpeed: speed }}
           recordedFlights={flightsAt(flights, scene, atNs)}
           submit={ignore}
@@ -59,6 +64,7 @@ export function Viewer({ run, cursor }: { readonly run: PlayedRun; readonly curs
           onInput={({ currentTarget }) => cursor.moveTo((currentTarget.valueAsNumber * endNs) / SLIDER_STEPS)}
         />
         <span>{formatTime(atNs)}</span>
+        <IconButton class="icon-only" icon="picture" label="Save the picture" onClick={savePicture} />
       </div>
       <div class="viewer-failures">
         {failures.map((failure) => (

@@ -10,7 +10,7 @@ type LoggedCommand = ClientCommand | { readonly kind: 'noop' | 'members' }
 
 const KIND_LABELS = { noop: 'no-op', members: 'config', open: 'session' } as const
 /** What stands between the key and the value of each write that has one. */
-const SIGNS: Readonly<Record<string, string>> = { put: '=', append: '+=', add: '+=', mul: '*=', cas: '?=' }
+const SIGNS: Readonly<Record<string, string>> = { put: '=', append: ' …', add: '+=', mul: '*=', cas: '?=' }
 
 /** Returns the labels of the newest entries, oldest first. They end at index `last`. */
 export function entryLabels(first: number, last: number, commandAt: (index: number) => LoggedCommand | undefined): readonly string[] {

@@ -2,7 +2,10 @@
 import { isViolation } from '../check-verdicts.ts'
 import type { ReportedCheck } from '../model.ts'
 import { failureOfBlock, failureOfCheck, type JudgedRun } from '../real-run/focus.ts'
-import type { TimedText } from './played-run.ts'
+import type { FailureMoment, ProvingOperation, TimedText } from './played-run.ts'
+
+/** The picture seats no more clients than this. */
+const MAX_PROVING = 6
 
 export interface FailedStep extends TimedText {
   readonly line: number
@@ -10,7 +13,16 @@ export interface FailedStep extends TimedText {
 
 /** Returns when the last of the shown operations that prove a violation ended. One of unknown outcome counts from its start. */
 export function witnessEndNs({ witness }: ReportedCheck): number {
-  return Math.max(...witness.map(({ beginNs, endNs, outcome }) => (outcome === 'info' ? beginNs : (endNs ?? beginNs))))
+  return Math.max(...witness.map(provingNs))
+}
+
+function provingNs({ beginNs, endNs, outcome }: ReportedCheck['witness'][number]): number {
+  return outcome === 'info' ? beginNs : (endNs ?? beginNs)
+}
+
+function proofOf({ witness }: ReportedCheck): ProvingOperation[] {
+  const last = witness.toSorted((a, b) => provingNs(a) - provingNs(b)).slice(-MAX_PROVING)
+  return last.map(({ client, node, asked, answered }) => ({ client, node, asked, answered }))
 }
 
 /** A step fails when its command is answered. Without a result, only the end of the step is known. */
@@ -23,12 +35,13 @@ export function failedSteps({ story, result }: JudgedRun): readonly FailedStep[]
     })
 }
 
-export function failureMoments(run: JudgedRun): readonly TimedText[] {
+export function failureMoments(run: JudgedRun): readonly FailureMoment[] {
   const violations = run.judgements
     .filter(({ verdict }) => verdict === 'invalid')
     .map((check) => {
       const { cause, atNs } = failureOfCheck(check, run.story)
-      return { atNs: isViolation(check) ? witnessEndNs(check) : atNs, text: cause.heading ?? `Violated: ${check.name}` }
+      const text = cause.heading ?? `Violated: ${check.name}`
+      return isViolation(check) ? { atNs: witnessEndNs(check), text, proof: proofOf(check) } : { atNs, text }
     })
   return [...violations, ...failedSteps(run)].sort((a, b) => a.atNs - b.atNs)
 }

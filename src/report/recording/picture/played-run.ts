@@ -6,11 +6,24 @@ export interface TimedText {
   readonly text: string
 }
 
+export interface ProvingOperation {
+  readonly client: string
+  /** The node that answered, if that is known. */
+  readonly node: string | null
+  readonly asked: string
+  readonly answered: string
+}
+
+export interface FailureMoment extends TimedText {
+  /** The last operations of a violation's witness, in the order in which they ended. */
+  readonly proof?: readonly ProvingOperation[]
+}
+
 export interface PlayedRun {
   readonly endNs: number
   /** Set for a run of `sim` or `explore`, which records neither the messages' contents nor which of them are routine. */
   readonly isFromSearch: boolean
-  readonly failures: readonly TimedText[]
+  readonly failures: readonly FailureMoment[]
   /** In order of time. Only a `note` has a text, and a `faces` event has `ids` only if they have changed. */
   readonly events: readonly LabEvent[]
 }

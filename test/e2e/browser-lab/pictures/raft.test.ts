@@ -6,8 +6,8 @@ test("the cells hold their commands, and a follower's match waits for its answer
   withPicturedLab({ mode: 'raft', settings: { nodes: '3' } }, async (after) => {
     const start = await after('put city Turku')
     const [follower = '', other = ''] = start.nodes.filter(({ role }) => role === 'follower').map(({ id }) => id)
-    const { nodes } = await after('set election=10m-11m', `hold ${follower} -> leader`, 'put city Oslo', 'expect last(all) = 4')
-    for (const { strip } of nodes) expect(strip?.labels).toEqual(['no-op', 'session', 'city=Turku', 'city=Oslo'])
+    const { nodes } = await after('set election=10m-11m', `hold ${follower} -> leader`, 'append city Oslo', 'expect last(all) = 4')
+    for (const { strip } of nodes) expect(strip?.labels).toEqual(['no-op', 'session', 'city=Turku', 'city …Oslo'])
     expect(Object.fromEntries(nodes.flatMap(({ strip }) => strip?.matches ?? []))).toEqual({ [follower]: 3, [other]: 4 })
     await after('release', ...menuOf(start, follower), `expect leader = ${follower}`)
   }))

@@ -1,0 +1,93 @@
+/**
+ * Saves the shown picture as an SVG file of plain shapes and text. Programs for slides know neither style sheets nor embedded HTML, so each
+ * element gets its computed style and its place, and the panel's boxes become rectangles.
+ */
+import { saveFile } from '../save-file.ts'
+import { createSvg, plainColour, styledLike } from './svg-styles.ts'
+
+/** The controls, and the shapes that only take clicks. */
+const LEFT_OUT = '.tools, .answers, .popover, .hit, title'
+const SHAPE_ATTRIBUTES = ['d', 'x', 'y', 'cx', 'cy', 'r', 'rx', 'width', 'height']
+const SIDES = ['top', 'right', 'bottom', 'left'] as const
+
+export function savePicture(): void {
+  // A report's diagrams have that class too.
+  const picture = document.querySelector('.picture:has(> .drawing)')
+  if (picture !== null) saveFile('splitbrain.svg', 'image/svg+xml', svgOf(picture))
+}
+
+function svgOf(picture: Element): string {
+  const { x, y, width, height } = picture.getBoundingClientRect()
+  const svg = createSvg('svg', { width, height, viewBox: `${x} ${y} ${width} ${height}` })
+  svg.append(...shapesOf(picture, 1))
+  return new XMLSerializer().serializeToString(svg)
+}
+
+function shapesOf(element: Element, outerOpacity: number): SVGElement[] {
+  const style = getComputedStyle(element)
+  if (element.matches(LEFT_OUT) || style.display === 'none' || style.visibility === 'hidden') return []
+  const opacity = outerOpacity * Number(style.opacity)
+  if (element instanceof SVGGeometryElement || element instanceof SVGTextElement) return [copyOfShape(element, style, opacity)]
+  const inner = [...element.childNodes].flatMap((child) => {
+    if (child instanceof Element) return shapesOf(child, opacity)
+    return child instanceof Text ? linesOf(child, style) : []
+  })
+  return element instanceof SVGElement ? inner : [...boxOf(element.getBoundingClientRect(), style), ...connectorOf(element), ...inner]
+}
+
+function copyOfShape(shape: SVGGraphicsElement, style: CSSStyleDeclaration, opacity: number): SVGElement {
+  const { a, b, c, d, e, f } = shape.getScreenCTM() ?? new DOMMatrix()
+  const own = SHAPE_ATTRIBUTES.flatMap((name) => (shape.hasAttribute(name) ? [[name, shape.getAttribute(name)]] : []))
+  const copy = createSvg(shape.tagName, { ...Object.fromEntries(own), transform: `matrix(${[a, b, c, d, e, f].join(' ')})`, opacity })
+  if (shape instanceof SVGTextElement) copy.textContent = shape.textContent
+  return styledLike(copy, style)
+}
+
+/** Returns an HTML box's background and borders. */
+function boxOf({ x, y, width, height }: DOMRect, style: CSSStyleDeclaration): SVGElement[] {
+  const strokeOf = (side: (typeof SIDES)[number]): Record<string, string | number> => ({
+    stroke: plainColour(style.getPropertyValue(`border-${side}-color`)),
+    'stroke-width': Number.parseFloat(style.getPropertyValue(`border-${side}-width`)),
+    ...(style.getPropertyValue(`border-${side}-style`) === 'dashed' && { 'stroke-dasharray': '4 3' }),
+  })
+  const bordered = SIDES.filter((side) => strokeOf(side)['stroke-width'] !== 0)
+  const fill = plainColour(style.backgroundColor)
+  const rect = { x, y, width, height, fill, rx: Math.min(height / 2, Number.parseFloat(style.borderTopLeftRadius)) }
+  if (bordered.length === SIDES.length) return [createSvg('rect', { ...rect, ...strokeOf('top') })]
+  const edges = {
+    top: `${x} ${y}h${width}`,
+    right: `${x + width} ${y}v${height}`,
+    bottom: `${x} ${y + height}h${width}`,
+    left: `${x} ${y}v${height}`,
+  }
+  const borders = bordered.map((side) => createSvg('path', { d: `M${edges[side]}`, ...strokeOf(side) }))
+  return fill === 'none' ? borders : [createSvg('rect', rect), ...borders]
+}
+
+/** The edges of a tree are the borders of positioned pseudo-elements. */
+function connectorOf(element: Element): SVGElement[] {
+  const style = getComputedStyle(element, '::before')
+  if (style.content === 'none' || style.position !== 'absolute' || style.display === 'none') return []
+  const { x, y } = element.getBoundingClientRect()
+  const [left = 0, top = 0, width, height] = [style.left, style.top, style.width, style.height].map(Number.parseFloat)
+  return boxOf(new DOMRect(x + left, y + top, width, height), style)
+}
+
+/** Returns a `text` for each line into which the browser has broken an HTML text. */
+function linesOf(node: Text, style: CSSStyleDeclaration): SVGElement[] {
+  const lines: { readonly x: number; readonly y: number; text: string }[] = []
+  const range = document.createRange()
+  for (const { 0: character, index } of node.data.matchAll(/./gu)) {
+    range.setStart(node, index)
+    range.setEnd(node, index + character.length)
+    const { x, y, height } = range.getBoundingClientRect()
+    const line = lines.at(-1)
+    if (line?.y === y + height / 2) line.text += character
+    else if (character.trim() !== '') lines.push({ x, y: y + height / 2, text: character })
+  }
+  return lines.map(({ x, y, text }) => {
+    const line = styledLike(createSvg('text', { x, y }), style)
+    line.setAttribute('fill', plainColour(style.color))
+    return Object.assign(line, { textContent: text })
+  })
+}

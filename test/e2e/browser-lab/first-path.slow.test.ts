@@ -1,0 +1,88 @@
+/** Looks at each card of the lessons for beginners, on a laptop and on a phone. */
+import { readFileSync } from 'node:fs'
+import { beforeAll, expect, it } from 'vitest'
+import { FIRST_PATH } from '../../../src/browser-lab/first-path.ts'
+import { describeInChromium } from '../chromium.ts'
+import { opened, writePage } from './built-page.ts'
+import { labelFaults } from './label-faults.ts'
+import { takeLesson } from './lesson-student.ts'
+import { button, CALM, TEST_MS } from './page-actions.ts'
+
+const LAPTOP = { width: 1366, height: 768 }
+const PHONE = { width: 390, height: 664 }
+
+async function faultsAt(page, viewport) {
+  await page.setViewportSize(viewport)
+  await page.waitForFunction(() => document.querySelector('.picture .footer').getBoundingClientRect().bottom <= innerHeight)
+  await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))))
+  const { faults, count } = await page.evaluate(labelFaults)
+  const card = await page.locator('.lesson-panel').getAttribute('data-card')
+  return [...faults, ...(count === 0 ? ['no labels'] : [])].map((fault) => `card ${Number(card) + 1} at ${viewport.width} px, ${fault}`)
+}
+
+const untilCard = (page, index) =>
+  takeLesson(page, { onCard: (main) => main === 'next' && page.evaluate((at) => splitbrain.state.lesson.index >= at, index) })
+const leftOf = async (page, selector) => (await page.locator(selector).boundingBox()).x
+
+describeInChromium('the first path', (visit) => {
+  let url: string
+  beforeAll(async () => {
+    url = await writePage(FIRST_PATH)
+  })
+  const inLesson = (name, look) => visit(`${url}#lesson=${name}`, look, { ...CALM, viewport: LAPTOP })
+
+  it.each(FIRST_PATH)('%s has no label that is cut, too small or overlapping', { timeout: TEST_MS }, (name) =>
+    inLesson(name, async (page) => {
+      const faults = []
+      const onCard = async (main) => {
+        if (main === 'next') for (const viewport of [PHONE, LAPTOP]) faults.push(...(await faultsAt(page, viewport)))
+      }
+      expect(await takeLesson(page, { onCard })).toMatchObject({ passed: true })
+      expect(faults).toEqual([])
+    }),
+  )
+
+  it('is measured by a check that finds each kind of fault', { timeout: TEST_MS }, () =>
+    inLesson(FIRST_PATH[0], async (page) => {
+      await untilCard(page, 0)
+      await page.evaluate(() => {
+        const [first, second, third, fourth] = document.querySelectorAll('.caption text')
+        first.textContent = 'a very lo…'
+        second.setAttribute('font-size', '8')
+        for (const name of ['x', 'y']) third.setAttribute(name, fourth.getAttribute(name))
+      })
+      const { faults } = await page.evaluate(labelFaults)
+      expect(faults.map((fault) => fault.split(':')[0])).toEqual(['cut', '8.0 px', 'overlap'])
+    }),
+  )
+
+  it('begins with few controls, highlights what a card names, and shows all on request', { timeout: TEST_MS }, () =>
+    inLesson('election/first-leader', async (page) => {
+      await opened(page)
+      await untilCard(page, 1)
+      expect(await page.locator('[data-named=true]').evaluateAll((all) => all.map(({ dataset }) => dataset.role))).toEqual(['leader'])
+      expect(await page.locator(':is(.time-bar, .data-box, .status-badge, .command-line):visible').count()).toBe(0)
+      await button(page, 'Show all controls').click()
+      await page.locator('.time-bar').waitFor()
+      await page.locator('[data-log=n1]').waitFor()
+    }),
+  )
+
+  it('pulls the sides of a partition apart with their clients, and saves that as plain SVG', { timeout: TEST_MS }, () =>
+    inLesson('election/two-leaders', async (page) => {
+      await untilCard(page, 4)
+      const gap = await leftOf(page, '[data-gap]')
+      const isLeft = async (selector) => (await leftOf(page, selector)) < gap
+      const sides = await Promise.all(['.node.stale', '[data-client=c1]', '.node.lead:not(.stale)', '[data-client=c2]'].map(isLeft))
+      expect(sides).toEqual([sides[0], sides[0], !sides[0], !sides[0]])
+      expect(await page.locator('[data-link][data-state=cut]').count()).toBe(0)
+
+      await button(page, 'Show all controls').click()
+      const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save the picture').click()])
+      const svg = readFileSync(await download.path(), 'utf8')
+      expect(new Set(svg.match(/(?<=<)\w+/g))).toEqual(new Set(['svg', 'rect', 'circle', 'path', 'text']))
+      for (const text of ['>n1<', '+Dan<', '+Eve<']) expect(svg).toContain(text)
+      expect(svg).not.toMatch(/var\(|color\(|NaN/)
+    }),
+  )
+})
