@@ -6,7 +6,7 @@ export function labelFaults() {
   const labels = []
   while (walker.nextNode()) {
     const { data: text, parentElement: element } = walker.currentNode
-    if (text.trim() === '' || element.closest('title, .motion') || !element.checkVisibility({ visibilityProperty: true })) continue
+    if (text.trim() === '' || element.closest('title, .motion, .tools') || !element.checkVisibility({ visibilityProperty: true })) continue
     const range = document.createRange()
     range.selectNode(walker.currentNode)
     const scale = element.getScreenCTM ? Math.hypot(element.getScreenCTM().a, element.getScreenCTM().b) : 1

@@ -7,8 +7,8 @@ import { coordinates, type Point, shorten } from './geometry.ts'
 import { pathOf, placeOn, routeOf } from './layout/routes.ts'
 import { linkCaptions } from './link-captions.ts'
 import type { Subject } from './menus.ts'
-import { describeLink, type Link, linkOf, sidesOf, stateOfLink } from './network.ts'
-import { discOf, type Seating } from './seats.ts'
+import { describeLink, type Link, linkOf, separatedSides, sidesOf, stateOfLink } from './network.ts'
+import type { Seating } from './seats.ts'
 
 /** With more faulty links than this, their marks would hide the picture. */
 const MAX_MARKED = 16
@@ -29,11 +29,11 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
     ...[...seating.clients.keys()].flatMap((a) => ids.map((b) => linkOf(scene, a, b))),
   ]
   const isBetweenSides = ({ a, b }: Link): boolean => sideOf(a) !== sideOf(b)
+  const separated = seating.split === undefined ? [] : separatedSides(scene, [...seating.clients.keys()])
   // The gap of a partition stands for the cut links that would cross it.
   const crossesGap = (link: Link): boolean => {
-    const [from = 0, to = 0] = [discOf(seating, link.a)?.x, discOf(seating, link.b)?.x]
-    const columnAt = (x: number): number => seating.split?.sides.findIndex((box) => box.x <= x && x <= box.x + box.width) ?? -1
-    return stateOfLink(link) === 'cut' && columnAt(from) !== columnAt(to) && Math.min(columnAt(from), columnAt(to)) >= 0
+    const [from = -1, to = -1] = [link.a, link.b].map((id) => separated.findIndex((side) => side.includes(id)))
+    return stateOfLink(link) === 'cut' && from !== to && Math.min(from, to) >= 0
   }
   const inState = (...states: string[]): Link[] => links.filter((link) => states.includes(stateOfLink(link)) && !crossesGap(link))
   const faulty = [...inState('impaired'), ...inState('cut', 'one-way')]

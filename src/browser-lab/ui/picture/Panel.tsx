@@ -12,8 +12,7 @@ export function Panel({ panel, scene }: { readonly panel: PicturePanel; readonly
   const { title, columns, rows = [], tree } = panel
   const conditionOf = (label: string): string => {
     const state = scene.nodes.find(({ id }) => id === label)?.state ?? 'live'
-    const side = sideName(scene, label)
-    return state !== 'live' ? STATE_WORDS[state] : side === null ? '' : `${side} side`
+    return state === 'live' ? (sideName(scene, label) ?? '') : STATE_WORDS[state]
   }
   return (
     <div class="panel" data-title={title}>

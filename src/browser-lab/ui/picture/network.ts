@@ -65,7 +65,7 @@ export function separatedSides(scene: Network & Pick<PictureScene, 'picture'>, c
 export function sideName(scene: PictureScene, id: EndpointId): string | null {
   const side = sidesOf(scene).findIndex((members) => members.includes(id))
   if (side < 0) return null
-  return PLACES[separatedSides(scene).length]?.[side] ?? sideLetter(side)
+  return PLACES[separatedSides(scene).length]?.[side] ?? `side ${sideLetter(side)}`
 }
 
 export function sideLetter(side: number): string {

@@ -90,7 +90,7 @@ export function accessibleName(node: NodeScene, scene: PictureScene, side: strin
     ...captionOf(node, scene).map(({ text }) => text),
     ...heldTexts(node.id, scene),
     ...(term === null ? [] : [`${scene.leaderLabels.term} ${term}`]),
-    ...(side === null ? [] : [`side of the partition: ${side}`]),
+    ...(side === null ? [] : [`in the partition: ${side}`]),
   ]
   return parts.join(', ')
 }

@@ -25,8 +25,14 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sid
   })
   const unit = size.height / weights.reduce((sum, weight) => sum + weight, 0)
   const whole = { x: NAME_EM * em, y: 0, width, height: size.height }
-  const split = splitOf(rows, sides, whole, em)
-  const narrowest = split?.cellWidth ?? width / Math.max(...rows.map(({ members }) => members.length))
+  // The rows at the top that reach all sides, as clients often do, keep the whole width.
+  const firstSplit = Math.max(
+    0,
+    rows.findIndex(({ members }) => members.some((id) => sides.flat().includes(id))),
+  )
+  const splitY = unit * weights.slice(0, firstSplit).reduce((sum, weight) => sum + weight, 0)
+  const split = splitOf(rows.slice(firstSplit), sides, { ...whole, y: splitY, height: size.height - splitY }, em)
+  const narrowest = Math.min(split?.cellWidth ?? width, width / Math.max(...rows.map(({ members }) => members.length)))
   const radius = clamp(Math.min(unit * 0.34, narrowest / 3.4), 0.8 * em, 1.9 * em)
   const columnOf = (id: EndpointId): Box => split?.sides[sides.findIndex((side) => side.includes(id))] ?? split?.gaps[0] ?? whole
   const bands: (Box & { readonly name: string })[] = []
@@ -36,8 +42,8 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sid
     const band = { name, x: 0, y: above === undefined ? 0 : above.y + above.height, width: size.width, height: unit * (weights[row] ?? 1) }
     bands.push(band)
     for (const id of members) {
-      const column = columnOf(id)
-      const neighbours = members.filter((other) => columnOf(other) === column)
+      const column = row < firstSplit ? whole : columnOf(id)
+      const neighbours = row < firstSplit ? members : members.filter((other) => columnOf(other) === column)
       const cellWidth = column.width / neighbours.length
       const cell = { ...band, x: column.x + neighbours.indexOf(id) * cellWidth, width: cellWidth }
       const isClient = cast.clients.includes(id)
