@@ -1,7 +1,7 @@
 /** `splitbrain mark`: marks student submissions against the teacher's answer key. */
 
 import { findChallengeKey, findExercise } from '../../course/exercise-lookup.ts'
-import { readAnswerKey } from '../../course/marking/answer-key.ts'
+import { loadAnswerKey } from '../../course/marking/answer-key.ts'
 import { type CsvDialect, SEPARATORS } from '../../course/marking/csv/writer.ts'
 import { makeHandout } from '../../course/marking/handout.ts'
 import type { MarkRequest, StudentMarked } from '../../course/marking/marking-types.ts'
@@ -27,7 +27,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   if (key === undefined) throw new UsageError('--key is required: the lab, exercise or list of challenges that checks the solutions')
   if (flags.simulated === true && findChallengeKey(key) !== null)
     throw new UsageError(`${key} marks real programs, which cannot be simulated. Leave out --simulated`)
-  if (flags.lesson !== undefined && !(isLabKey(key) && readAnswerKey(key).source.lab.runs[0]?.challenge !== undefined))
+  if (flags.lesson !== undefined && !(await isChallengeLab(key)))
     throw new UsageError(`${key} is no challenge lab, so it marks no links. Leave out --lesson`)
   if (flags.gradescope !== undefined || flags.classroom50 !== undefined)
     return (await import('./mark-for-platform.ts')).markForPlatform(baseContext, solutions, key, flags)
@@ -89,17 +89,24 @@ function isLabKey(key: string): boolean {
   return findChallengeKey(key) === null && findExercise(key) === null
 }
 
+async function isChallengeLab(key: string): Promise<boolean> {
+  if (!isLabKey(key)) return false
+  const { source } = await loadAnswerKey(key)
+  return source.lab.runs[0]?.challenge !== undefined
+}
+
 function csvDialectOf({ env }: CliContext, { excel = false, separator }: MarkFlags): CsvDialect {
   return { excel, separator: separator !== undefined ? SEPARATORS[separator] : excel ? localeCsvSeparator(env) : ',' }
 }
 
-function printHandout(context: CliContext, key: string, solutions: readonly string[]): number {
+async function printHandout(context: CliContext, key: string, solutions: readonly string[]): Promise<number> {
   if (solutions.length > 0)
     throw new UsageError('--blank only prints a handout and does not mark anything. Remove the solution files from the command')
   if (!isLabKey(key))
     throw new UsageError(
       `--blank works only if the answer key is a lab. To create the handout for this key, run: ${commandHint(`splitbrain new --exercise ${shellQuote(key)} handout`)}`,
     )
-  context.stdout.write(makeHandout(readAnswerKey(key).source.text))
+  const { source } = await loadAnswerKey(key)
+  context.stdout.write(makeHandout(source.text))
   return exit.passed
 }

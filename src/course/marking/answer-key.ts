@@ -1,15 +1,20 @@
 /** Reads the answer key: the teacher's lab file, with a reference solution in each todo block. */
 
+import type { LabContext } from '../../lab/language/lab-file/lab-file-parser.ts'
 import { readMarkdown } from '../../lab/language/lab-file/lab-file-splitter.ts'
 import type { LabBlock, Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
 import { hasConfigurations } from '../../lab/language/lab-file/lab-file-types.ts'
 import { readPrediction } from '../../lab/language/lab-file/prediction-parser.ts'
-import { type LabSource, readLabs } from '../../lab/suites/lab-loader.ts'
+import { withModes } from '../../lab/suites/bundled-modes.ts'
+import { bundledModesOf, type LabSelection, type LabSource, labContext, readLabs } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import type { Mode } from '../../protocol/mode.ts'
 import { type ExerciseFence, exerciseFences, parseExerciseFence } from './exercise-block-finder.ts'
 
 export interface AnswerKey {
   readonly source: LabSource
+  /** Parses a student's text. It has the key's modes, and cannot load any other. */
+  readonly context: LabContext
   readonly todos: readonly ExerciseFence[]
   readonly checks: readonly ExerciseFence[]
   /** The lines of the checks that count in a hidden row. */
@@ -27,12 +32,21 @@ export function todoOfRow(block: string): { readonly todo: string; readonly hidd
   return { todo: hidden ? block.slice(0, -HIDDEN_SUFFIX.length) : block, hidden }
 }
 
+/** Like `readAnswerKey`, but first loads the bundled modes that the key names. */
+export async function loadAnswerKey(path: string, separatesHidden = false): Promise<AnswerKey> {
+  return readAnswerKey(path, separatesHidden, await bundledModesOf(selectionOf(path)))
+}
+
+function selectionOf(path: string): LabSelection {
+  return { paths: [path], stdin: null, tags: [] }
+}
+
 /**
  * Reads the answer key. With `separatesHidden`, a todo's hidden checks get a row of their own. Throws UsageError if the file is not a lab,
  * has no `todo` block, or has one without a `check` block.
  */
-export function readAnswerKey(path: string, separatesHidden = false): AnswerKey {
-  const sources = readLabs({ paths: [path], stdin: null, tags: [] })
+export function readAnswerKey(path: string, separatesHidden = false, modes: readonly Mode[] = []): AnswerKey {
+  const sources = readLabs(selectionOf(path), modes)
   const [source] = sources
   if (source === undefined || sources.length > 1) throw new UsageError(`--key takes one lab, but ${path} contains ${sources.length}`)
   const fences = exerciseFences(source.text)
@@ -53,6 +67,7 @@ export function readAnswerKey(path: string, separatesHidden = false): AnswerKey 
     throw new UsageError(`${source.file}: an answer key cannot have a matrix. Give each mode one set of settings`)
   return {
     source,
+    context: withModes(labContext, modes),
     todos,
     checks: fences.filter(({ kind }) => kind === 'check'),
     hiddenLines,

@@ -1,7 +1,7 @@
 /** The engine behind `splitbrain mark`: runs each student's blocks inside the answer key, several students at a time. */
 import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
-import { readAnswerKey } from './answer-key.ts'
+import { loadAnswerKey } from './answer-key.ts'
 import { type AttackServices, attackMarker } from './attacks/mark-attacks.ts'
 import { type Marker, markClass } from './mark-class.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from './marking-types.ts'
@@ -30,7 +30,7 @@ export async function markLabs(
   signal: AbortSignal,
   onStart?: (student: string, of: number) => void,
 ): Promise<MarkResult> {
-  const key = readAnswerKey(given.key, given.single !== undefined)
+  const key = await loadAnswerKey(given.key, given.single !== undefined)
   const challenge = key.source.lab.runs[0]?.challenge
   if (challenge !== undefined) {
     if (loadAttackServices === undefined) throw new Error('marking a challenge lab needs loadAttackServices')

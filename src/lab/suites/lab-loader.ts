@@ -20,6 +20,7 @@ import { parseLine } from '../language/parser/command-parser.ts'
 import { nearestWord } from '../language/spelling-suggestions.ts'
 import { UsageError } from '../usage-error.ts'
 import { replacesMissingFile, resolveLabPath, suiteHint } from './bundled-labs.ts'
+import { bundledModesIn, withModes } from './bundled-modes.ts'
 import { readTextFile, type TextFile } from './encoding-aware-file.ts'
 import { findMarkdownFiles, isMarkdown, pathKindOf } from './markdown-files.ts'
 import { LabProtocols } from './protocol-file-loader.ts'
@@ -130,12 +131,20 @@ function overridesFor({ overrides, failed = [] }: LabSelection, file: string): L
   return parsed.ok ? { matrix: parsed.value } : undefined
 }
 
-/** Reads labs of built-in modes. Throws a UsageError with one `file:line:` message per problem. */
-export function readLabs(selection: LabSelection): readonly LabSource[] {
+/** Loads the bundled modes that the labs name, for `readLabs`. */
+export async function bundledModesOf(selection: LabSelection): Promise<readonly Mode[]> {
+  const loaded: Mode[] = []
+  for (const { text, file } of selection.paths.flatMap((path) => readLabFilesAt(path, selection, () => {})))
+    loaded.push(...(await bundledModesIn(text, file, withModes(labContext, loaded))))
+  return loaded
+}
+
+/** Reads labs of the core modes and of `protocols`, and loads nothing. Throws a UsageError with one `file:line:` message per problem. */
+export function readLabs(selection: LabSelection, protocols: readonly Mode[] = []): readonly LabSource[] {
   const warnings: LabWarning[] = []
   const files = selection.paths.flatMap((path) => readLabFilesAt(path, selection, (warning) => warnings.push(warning)))
   return selectLabs(
-    files.map((read) => ({ ...read, parsed: parseLab(read.text, read.file, labContext) })),
+    files.map((read) => ({ ...read, protocols, parsed: parseLab(read.text, read.file, withModes(labContext, protocols)) })),
     selection,
     warnings,
   )

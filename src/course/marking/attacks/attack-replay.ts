@@ -6,7 +6,6 @@ import type { RepairResult } from '../../../lab/challenge/result-types.ts'
 import { Lab } from '../../../lab/lab.ts'
 import { isFree } from '../../../lab/language/challenge/challenge-rules.ts'
 import { parseLine } from '../../../lab/language/parser/command-parser.ts'
-import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { plural } from '../../../util/plural.ts'
@@ -14,6 +13,7 @@ import { bundledCourse } from '../../bundled-course.ts'
 import { Game } from '../../challenges/game.ts'
 import { parseGameLine } from '../../challenges/game-lines.ts'
 import type { GameState } from '../../challenges/game-state.ts'
+import { loadSource, type PortableSource } from '../portable-source.ts'
 
 /** The limit on the work for one submission. A move is one step. A new cluster is one, plus one for each move that is made again. */
 const MAX_STEPS = 1_000
@@ -21,7 +21,7 @@ const MAX_STEPS = 1_000
 const CLUSTERS_PER_REPAIR = 4
 
 export interface ReplayRequest {
-  readonly source: LabSource
+  readonly source: PortableSource
   /** The lines of each link or saved lab of one submission. */
   readonly games: readonly (readonly string[])[]
   readonly baseDir: string
@@ -45,7 +45,8 @@ function bestOf(earlier: RoundResult, later: RoundResult): RoundResult {
 }
 
 export const replayAttacks: AttackReplayer = async (request, signal) => {
-  const { source, baseDir } = request
+  const { baseDir } = request
+  const source = await loadSource(request.source)
   const [labRun] = source.lab.runs
   if (labRun?.challenge === undefined) throw new Error(`${source.file} is no challenge`)
   const options = runOptionsForLab({ source, labRun }, { seed: null, patience: 1, baseDir, course: bundledCourse })

@@ -15,6 +15,7 @@ import type { AnswerKey } from '../answer-key.ts'
 import type { Marker, MarkingProgress } from '../mark-class.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { MarkRequest } from '../marking-types.ts'
+import { portableSourceOf } from '../portable-source.ts'
 import { forEachAdaptively } from '../runs/adaptive-concurrency.ts'
 import { concurrencyLimitsFor } from '../runs/host-capacity.ts'
 import { ATTACKS, findSubmissions, type SubmissionFile } from '../submissions/file-discovery.ts'
@@ -52,7 +53,7 @@ export function attackMarker(
   const play = async (games: ReplayRequest['games'], folder: string): Promise<ReplayResult> => {
     if (games.length === 0) return bothRounds({ passed: false, text: 'no move was made' })
     const id = JSON.stringify(games)
-    const result = replays.get(id) ?? replay({ source, games, baseDir: folder }, signal)
+    const result = replays.get(id) ?? replay({ source: portableSourceOf(source), games, baseDir: folder }, signal)
     replays.set(id, result)
     return result.catch((error: unknown) => bothRounds({ passed: null, text: `the replay stopped: ${messageOf(error)}` }))
   }
@@ -70,7 +71,7 @@ export function attackMarker(
       const { student, file } = submission
       const startedMs = performance.now()
       progress.begin(student)
-      const submitted = readGames(submission, source, names, page)
+      const submitted = readGames(submission, key, names, page)
       const result = await play(submitted.games, join(folder, submission.work))
       const rows = rounds.map((round) => rowOf(key, submission, round, judge(round, result[round], submitted)))
       const notes = rounds.flatMap((round) => (result[round].passed === true ? result[round].text : []))

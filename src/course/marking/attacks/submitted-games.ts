@@ -1,10 +1,10 @@
 /** Reads the lines that a student played from the links and todo blocks of a submission. Nothing else in it can earn points. */
 import { parseLab } from '../../../lab/language/lab-file/lab-file-parser.ts'
 import { readSteps } from '../../../lab/language/lab-file/lab-file-splitter.ts'
-import { type LabSource, labContext } from '../../../lab/suites/lab-loader.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
 import { PAUSE_COMMENT, REPAIR_COMMENT } from '../../challenges/saved-attack.ts'
+import type { AnswerKey } from '../answer-key.ts'
 import { todoFences } from '../exercise-block-finder.ts'
 import { findStudentBlock } from '../submissions/block-extraction.ts'
 import type { SubmissionFile } from '../submissions/file-discovery.ts'
@@ -29,10 +29,10 @@ export interface SubmittedGames {
 }
 
 /** `names` are those that the key may have in a link. */
-export function readGames({ file, content }: SubmissionFile, key: LabSource, names: readonly string[], page: PageLinks): SubmittedGames {
+export function readGames({ file, content }: SubmissionFile, key: AnswerKey, names: readonly string[], page: PageLinks): SubmittedGames {
   if (!content.ok) return { games: [], rejected: new Map(), doubt: content.why }
   const found = readBlocks(file, content.text, key)
-  const inHandout = findLinks(key.text)
+  const inHandout = findLinks(key.source.text)
   let whyNoGame = found.rejected.size === 0 ? 'it has no link to a run, and no block "lab todo attack"' : undefined
   for (const fragment of findLinks(content.text).filter((link) => !inHandout.includes(link))) {
     const name = new URLSearchParams(fragment).get('lesson')
@@ -60,7 +60,7 @@ function addLink(found: SubmittedGames, fragment: string, page: PageLinks): bool
   return true
 }
 
-function readBlocks(file: string, text: string, key: LabSource): SubmittedGames {
+function readBlocks(file: string, text: string, { source: key, context }: AnswerKey): SubmittedGames {
   const todos = todoFences(text.replaceAll('\u00a0', ' ').replaceAll(REPAIR_COMMENT, 'reset '))
   const rejected = new Map<string, string>()
   if (todos.length === 0) return { games: [], rejected }
@@ -74,7 +74,7 @@ function readBlocks(file: string, text: string, key: LabSource): SubmittedGames 
   if (!todos.some(({ name }) => name === 'repair')) rejected.delete('repair')
   const isPause = (line: string): boolean => /^wait\s/.test(line) && line.endsWith(PAUSE_COMMENT)
   // The key's name is passed because a lab without a title is named after its file.
-  const parsed = parseLab(text, key.file, labContext)
+  const parsed = parseLab(text, key.file, context)
   const doubt = parsed.ok && parsed.lab.title !== key.lab.title ? `"${parsed.lab.title}" seems to be another lab` : undefined
   return { games: rejected.has('attack') ? [] : [lines.filter((line) => !isPause(line))], rejected, doubt }
 }

@@ -8,7 +8,7 @@ import { UsageError } from '../../../lab/usage-error.ts'
 import { findModeEntry } from '../../../modes/mode-table.ts'
 import { splitLines } from '../../../util/markdown/front-matter.ts'
 import { CHALLENGES, findChallengeKey, findExercise, HIDDEN_STAGES, noExerciseMessage, SKELETON } from '../../exercise-lookup.ts'
-import { readAnswerKey } from '../answer-key.ts'
+import { loadAnswerKey } from '../answer-key.ts'
 import { parseExerciseFence } from '../exercise-block-finder.ts'
 import { removeHiddenChecks } from '../handout.ts'
 import { replaceFenceBodies } from '../handout-filling.ts'
@@ -86,8 +86,8 @@ function warningsAbout(challenges: readonly KeyChallenge[]): string[] {
   ]
 }
 
-function packLab(file: string): PackedKey {
-  const { source, todos, checks } = readAnswerKey(file)
+async function packLab(file: string): Promise<PackedKey> {
+  const { source, todos, checks } = await loadAnswerKey(file)
   if (source.lab.runs[0]?.challenge !== undefined)
     throw new UsageError(`${file} is a challenge lab. Marking it needs its solution, which an autograder must not hold. Use "mark --csv"`)
   const own = source.lab.runs.find(({ mode }) => findModeEntry(mode) == null)

@@ -2,11 +2,11 @@
 
 import { releaseRunFolder } from '../../../lab/run/recording/run-folder.ts'
 import type { RunOptions } from '../../../lab/run/run-options.ts'
-import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
 import { runSuite, type SuiteOutcome } from '../../../lab/suites/single-lab-runner.ts'
 import { runQueueWaitMs } from '../../../util/io/cpu-wait.ts'
 import { bundledCourse } from '../../bundled-course.ts'
+import { loadSource, type PortableSource } from '../portable-source.ts'
 import { predictFirstLeader } from './distinct-leader-seeds.ts'
 import { MAX_WAIT_FRACTION } from './host-capacity.ts'
 
@@ -21,7 +21,7 @@ function watchCpuStarvation(): () => boolean {
 
 export interface SubmissionRunRequest {
   /** The answer key with the student's blocks merged in. */
-  readonly source: LabSource
+  readonly source: PortableSource
   readonly mode: string
   readonly seed: string
   readonly patience: number
@@ -39,7 +39,8 @@ export type SubmissionRunner = (order: SubmissionRunRequest, signal: AbortSignal
 
 const MAX_CLUSTER_STARTS = 5
 
-export const runSubmission: SubmissionRunner = async ({ source, mode, namesServers, ...rest }, signal) => {
+export const runSubmission: SubmissionRunner = async ({ source: sent, mode, namesServers, ...rest }, signal) => {
+  const source = await loadSource(sent)
   const labRun = source.lab.runs.find((one) => one.mode === mode)
   if (labRun === undefined) throw new Error(`${source.file} does not run in ${mode} mode`)
   let wasStarved = (): boolean => false

@@ -14,6 +14,7 @@ import type { Stall, SuiteResult } from '../../../report/result.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { exit } from '../../../util/exit-code-table.ts'
 import type { AnswerKey } from '../answer-key.ts'
+import { portableSourceOf } from '../portable-source.ts'
 import { withSourceLocations } from '../scoring/block-scores.ts'
 import type { ExtractedLab } from '../submissions/block-extraction.ts'
 import type { SubmissionRunner } from './run-in-one-mode.ts'
@@ -46,7 +47,7 @@ export async function runAttempt(
   options: AttemptOptions,
 ): Promise<MarkingAttempt> {
   const { patience, baseDir, signal, runOnce } = options
-  const source = { file: key.source.file, text: extracted.text, lab }
+  const source = { ...key.source, text: extracted.text, lab }
   const runSettings = { seed, patience, ...(baseDir !== undefined && { baseDir }) }
   const suites: SuiteResult[] = []
   const unkept: string[] = []
@@ -54,7 +55,10 @@ export async function runAttempt(
   let busy = false
   let starved = false
   for (const labRun of lab.runs) {
-    const ran = await runOnce({ source, mode: labRun.mode, namesServers: extracted.namesServers, ...runSettings }, signal)
+    const ran = await runOnce(
+      { source: portableSourceOf(source), mode: labRun.mode, namesServers: extracted.namesServers, ...runSettings },
+      signal,
+    )
     const stalls = stallsAfterReady(ran.outcome)
     const { result, why } = saveRun(ran.outcome.result, extracted.text, patience, (suite) => withSourceLocations(suite, extracted.origins))
     const reason =

@@ -128,8 +128,8 @@ function isEmpty(fence: Fence): boolean {
 function firstPolicyViolation(key: AnswerKey, { name, fence }: ExerciseFence, file: string): string | null {
   const policy = policyFor(key, name)
   const language = key.source.lab.runs.flatMap(({ mode, nodes }) => {
-    const modeSyntax = labContext.modes.find((one) => one.name === mode)
-    return modeSyntax === undefined ? [] : [{ ...labContext, mode: modeSyntax, nodes: nodeIds(nodes), variables: [] }]
+    const modeSyntax = key.context.modes.find((one) => one.name === mode)
+    return modeSyntax === undefined ? [] : [{ ...key.context, mode: modeSyntax, nodes: nodeIds(nodes), variables: [] }]
   })[0]
   if (language === undefined) return null
   for (const { line, source } of readSteps(fence).steps) {
@@ -149,7 +149,7 @@ function parseMerged(
     const { block, ...place } = origins[line - 1] ?? { file: source.file, line, block: null }
     return { block, text: describeLabProblem({ ...place, message, ...(near === undefined ? {} : { nearest: near }) }) }
   }
-  const parsed = parseLab(text, source.file, labContext)
+  const parsed = parseLab(text, source.file, key.context)
   if (!parsed.ok) return { lab: null, objections: parsed.problems.map((one) => problemAt(one.line, one.message, one.nearest)) }
   const objections = blocksOf(parsed.lab).flatMap((block) => {
     if (block.role.kind !== 'todo') return []
