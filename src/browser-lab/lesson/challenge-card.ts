@@ -47,7 +47,10 @@ export function challengeContent({ lesson, phase }: PlayState, game: GameState, 
 
 function proofOf({ goal: { conditions } }: GameState): { readonly sentences: readonly Sentence[]; readonly witness: readonly string[] } {
   return {
-    sentences: conditions.map(({ text, actual }) => ({ tone: 'plain', text: `${capitalise(text)}: ${actual}` })),
+    sentences: conditions.map(({ text, actual, isSelfEvident }) => ({
+      tone: 'plain',
+      text: isSelfEvident ? capitalise(text) : `${capitalise(text)}: ${actual}`,
+    })),
     witness: conditions.flatMap(({ witness }) => witness),
   }
 }

@@ -28,6 +28,7 @@ export async function judgeGoal(scope: CommandScope, { steps }: LabBlock): Promi
       text: says ?? text,
       holds: undecided && !isVacant && counterexample === undefined ? null : holds,
       actual: holdsOnSet ? text : (wanted ?? counterexample ?? actual),
+      isSelfEvident: holds && says !== undefined && claim.kind === 'comparison',
       witness: verdict === undefined ? [] : verdict.cycle === undefined ? witnessTable(verdict.witness) : formatCycle(verdict),
     })
   }

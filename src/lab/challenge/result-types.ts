@@ -16,6 +16,8 @@ export interface Condition {
   readonly holds: boolean | null
   /** What the lab has observed, or the checker's explanation. */
   readonly actual: string
+  /** Set if `actual` only says, in the notation of `expect`, what the author's sentence says. */
+  readonly isSelfEvident: boolean
   /** The operations that prove a violation, as lines of a table. */
   readonly witness: readonly string[]
 }

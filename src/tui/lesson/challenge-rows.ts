@@ -57,7 +57,7 @@ export function challengeRows({ lesson, phase, next }: PlayState, game: GameStat
   }
   const proof = goal.conditions.flatMap((condition) => [
     ...conditionRows(condition, columns, style),
-    ...hangingIndent('  ', wrapSpans([span(printable(condition.actual))], columns - 2)),
+    ...(condition.isSelfEvident ? [] : hangingIndent('  ', wrapSpans([span(printable(condition.actual))], columns - 2))),
     ...condition.witness.map((line) => fitRow([span(printable(line), 'dim')], columns)),
   ])
   const result =

@@ -2,6 +2,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { challengeContent } from '../../../src/browser-lab/lesson/challenge-card.ts'
 import { roundOf } from '../../../src/course/challenges/game-state.ts'
 import { passageOf } from '../../../src/course/challenges/game-text.ts'
 import { levelText, SOLUTION } from '../../lab/language/challenge/level-fixture.ts'
@@ -74,6 +75,16 @@ test('the proof names the write that was retried, and the health says which way 
     expect(game().goal.conditions[0].actual).toMatch(/add of the value 10 was sent \d+ times/)
     expect(lab.scene.predicted.why).toContain('n1 cannot reach c1')
   }))
+
+test("the proof of a comparison is the author's sentence alone", () => {
+  const goal = '> # Ada is booked\n> expect acked(c0) >= 1\n> expect faults = 1\n> # A stale read\n> expect not linearizable'
+  return withChallenge(levelFile({ '> expect not linearizable': goal }), async ({ type, game, player }) => {
+    await type(...SOLUTION)
+    const [, ...proof] = challengeContent(player.state, game(), {}).challenge.outcome.remarks
+    const hasObservation = game().goal.conditions.map(({ actual }, at) => proof[at].text[0].endsWith(`: ${actual}`))
+    expect(hasObservation).toEqual([false, true, true])
+  })
+})
 
 test('a request in the background gets its answer during later moves', () =>
   withChallenge(levelFile({ 'move: wake NODE': 'move: get seat via=n1 &\nmove: wait 3s' }), async ({ type, game }) => {
