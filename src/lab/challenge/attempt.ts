@@ -38,6 +38,8 @@ export class Attempt {
   setupFailure: string | null = null
   /** Set once the next move could no longer start as it does in a replay. */
   isStale = false
+  /** Set if `decide` has undone the faults, so that the cluster is no longer as the moves left it. */
+  isRecovered = false
   readonly #on: ChallengeLab
   #nextStart: Promise<void> = Promise.resolve()
 
@@ -99,6 +101,7 @@ export class Attempt {
   async decide(): Promise<void> {
     const { lab, signal } = this.#on
     if (!this.isOpen || this.goal.status !== 'unknown') return
+    this.isRecovered = true
     await lab.execute(lab.parse('recover'), { author: 'lab', signal })
     lab.run.makesFinalReads = true
     await this.#pause()

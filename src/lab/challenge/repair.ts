@@ -37,6 +37,7 @@ export async function testRepair(
   await known?.decide()
   const own = (steps.length === 0 ? await winWithoutFailures(on, attack, settings) : null) ?? (await Attempt.replay(on, attack, settings))
   await own.decide()
+  const shown = own.isRecovered ? await Attempt.replay(on, own.moves, settings) : own
   const tests: readonly RepairTest[] = [
     attackTest('own-attack', own),
     ...(steps.length === 0 ? [] : [knownAttackTest(known ?? own)]),
@@ -44,7 +45,7 @@ export async function testRepair(
   ]
   const holds = tests.every(({ passed }) => passed === true) && !on.signal.aborted
   const failed: RepairCost = { what: 'failed requests during your attack', before: failures(attack), after: failures(own.moves), unit: '' }
-  return { name, holds, tests, moves: own.moves, costs: holds ? [failed, ...compare(before, after)].filter(hasRisen) : [] }
+  return { name, holds, tests, moves: shown.moves, costs: holds ? [failed, ...compare(before, after)].filter(hasRisen) : [] }
 }
 
 /**

@@ -14,7 +14,7 @@ const NO_SOLUTION = 'this challenge has no solution to check. Play it with "spli
 
 /** Returns on how many clusters `verifyChallenge` runs commands. The lab's time limit is meant for one. */
 export function verifiedClusters({ best }: Challenge): number {
-  return best + 4
+  return best + 5
 }
 
 /** Records the results in `states`. The winning attack comes last, so that the run folder holds it. */

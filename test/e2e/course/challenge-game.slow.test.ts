@@ -63,6 +63,12 @@ test('another attack wins with a proof, is repaired, and wins on real processes'
     expect((await runBuilt(['run', 'idle.md'], '', baseDir)).code).toBe(1)
   }))
 
+test("a repair leaves the attack's faults in place, although judging it has undone them", () =>
+  withChallenge('challenges/stale-seat', async ({ type, game, lab }) => {
+    await type(...SOLUTION, 'set r=2')
+    expect([roundOf(game()), lab.scene.faultCount]).toEqual(['done', 1])
+  }))
+
 test('a handout accepts no setting that only lets a needless request succeed', () =>
   withChallenge(levelFile(NO_SOLUTION), async ({ type }) => {
     await type('partition n1 | rest', 'put seat Ada via=n1', 'put seat Ada via=n2', 'get seat via=n1')
@@ -80,7 +86,7 @@ test("the proof of a comparison is the author's sentence alone", () => {
   const goal = '> # Ada is booked\n> expect acked(c0) >= 1\n> expect faults = 1\n> # A stale read\n> expect not linearizable'
   return withChallenge(levelFile({ '> expect not linearizable': goal }), async ({ type, game, player }) => {
     await type(...SOLUTION)
-    const [, ...proof] = challengeContent(player.state, game(), {}).challenge.outcome.remarks
+    const [, ...proof] = challengeContent(player.state, game(), { substitute: String }).challenge.outcome.remarks
     const hasObservation = game().goal.conditions.map(({ actual }, at) => proof[at].text[0].endsWith(`: ${actual}`))
     expect(hasObservation).toEqual([false, true, true])
   })
