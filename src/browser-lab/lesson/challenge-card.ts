@@ -1,6 +1,16 @@
 /** Describes the single card of a challenge. */
 import { type GameState, roundOf } from '../../course/challenges/game-state.ts'
-import { answerOf, passageOf, REPAIR_GOAL, repairSentences, type Sentence, scoreOf, winOf } from '../../course/challenges/game-text.ts'
+import {
+  answerOf,
+  choiceSentences,
+  passageOf,
+  REPAIR_GOAL,
+  repairSentences,
+  type Sentence,
+  scoreOf,
+  winOf,
+} from '../../course/challenges/game-text.ts'
+import { choiceOf } from '../../course/challenges/repair-choice.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import { capitalise } from '../../course/lessons/player/step-display.ts'
 import type { Move } from '../../lab/challenge/result-types.ts'
@@ -40,6 +50,7 @@ export function challengeContent({ lesson, phase }: PlayState, game: GameState, 
       conditions: round === 'attack' && goal.conditions.length > 1 ? goal.conditions : [],
       patterns: challenge.moves,
       repairs: challenge.repairs.map(repairNameOf),
+      choice: choiceOf(game.tries)?.name ?? null,
       outcome: round === 'attack' ? null : outcomeOf(game),
     },
   }
@@ -58,9 +69,9 @@ function proofOf({ goal: { conditions } }: GameState): { readonly sentences: rea
 function outcomeOf(game: GameState): ChallengeOutcome {
   const { repair } = game
   const remarkOf = ({ tone, text }: Sentence): Remark => ({ tone, text: [text] })
-  if (repair !== null) return { remarks: repairSentences(repair).map(remarkOf), witness: [], steps: repair.moves.map(stepOf) }
+  if (repair !== null) return { remarks: repairSentences(game, repair).map(remarkOf), witness: [], steps: repair.moves.map(stepOf) }
   const { sentences, witness } = proofOf(game)
-  return { remarks: [{ tone: 'good', text: [winOf(game)] }, ...sentences.map(remarkOf)], witness, steps: [] }
+  return { remarks: [{ tone: 'good', text: [winOf(game)] }, ...[...choiceSentences(game), ...sentences].map(remarkOf)], witness, steps: [] }
 }
 
 /** A request that fails is often what the attack wants, so no move is marked as failed. */

@@ -78,6 +78,8 @@ export interface ChallengeView {
   readonly conditions: readonly Condition[]
   readonly patterns: readonly MovePattern[]
   readonly repairs: readonly string[]
+  /** The repair that the link and the download hand in. */
+  readonly choice: string | null
   readonly outcome: ChallengeOutcome | null
 }
 

@@ -14,10 +14,25 @@ export interface GameState {
   readonly movesAtHint?: number
   /** The latest repair that was tried against this attack. */
   readonly repair: RepairResult | null
+  /** Every repair that was tried, oldest first, also against attacks that were taken back. */
+  readonly tries: readonly RepairResult[]
 }
 
 export function newGame(challenge: Challenge): GameState {
-  return { challenge, activity: 'replaying', moves: [], goal: { status: 'unknown', conditions: [] }, hintsShown: 0, repair: null }
+  return {
+    challenge,
+    activity: 'replaying',
+    moves: [],
+    goal: { status: 'unknown', conditions: [] },
+    hintsShown: 0,
+    repair: null,
+    tries: [],
+  }
+}
+
+/** Whether the level is a handout, which has no solution. */
+export function isAssignment({ challenge }: GameState): boolean {
+  return challenge.attack.steps.length === 0
 }
 
 export function roundOf({ challenge, goal, repair }: GameState): 'attack' | 'repair' | 'done' {

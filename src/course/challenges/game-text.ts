@@ -9,7 +9,8 @@ import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
 import { plural } from '../../util/plural.ts'
 import { formatDuration } from '../../util/units.ts'
 import { capitalise, shortAnswerOf } from '../lessons/player/step-display.ts'
-import { type GameState, roundOf } from './game-state.ts'
+import { type GameState, isAssignment, roundOf } from './game-state.ts'
+import { choiceOf, triedNames } from './repair-choice.ts'
 
 export interface Sentence {
   readonly tone: 'plain' | 'dim' | 'good' | 'warn' | 'bad'
@@ -49,8 +50,19 @@ export function repairHeadline({ name, holds, tests }: RepairResult): Sentence {
   return { tone: 'warn', text: `${name} stops your attack, but may still be wrong: only your teacher can try the known attack.` }
 }
 
+/** Says which repair the student hands in. An assignment warns before the first try that tries are counted. */
+export function choiceSentences(game: GameState): readonly Sentence[] {
+  const choice = choiceOf(game.tries)
+  if (choice !== undefined) {
+    const tried = plural(triedNames(game.tries).length, 'repair')
+    return [{ tone: 'plain', text: `You have tried ${tried}. The one that you hand in is ${choice.name}.` }]
+  }
+  const isCounted = isAssignment(game) && game.challenge.repair !== null
+  return isCounted ? [{ tone: 'warn', text: 'Think first: your teacher sees how many repairs you try.' }] : []
+}
+
 /** The last sentence introduces the moves of the attack under the repair. */
-export function repairSentences(repair: RepairResult): readonly Sentence[] {
+export function repairSentences(game: GameState, repair: RepairResult): readonly Sentence[] {
   const { name, holds, tests, costs } = repair
   const results = tests.map(
     (test): Sentence => ({
@@ -61,7 +73,8 @@ export function repairSentences(repair: RepairResult): readonly Sentence[] {
   const price = costs.length === 0 ? ['These runs measured no cost.'] : costs.map(describeCost)
   const remarks = holds ? [...price, 'This is no proof: another attack may still win.'] : []
   const caption = `You now see the cluster with ${name}, after this attack:`
-  return [repairHeadline(repair), ...results, ...[...remarks, caption].map((text): Sentence => ({ tone: 'plain', text }))]
+  const plain = (text: string): Sentence => ({ tone: 'plain', text })
+  return [repairHeadline(repair), ...results, ...remarks.map(plain), ...choiceSentences(game), plain(caption)]
 }
 
 function describeCost({ what, before, after, unit }: RepairCost): string {

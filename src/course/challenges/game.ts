@@ -69,7 +69,7 @@ export class Game {
 
   #hint(): CommandOutcome {
     const { challenge, hintsShown } = this.state
-    if (roundOf(this.state) !== 'attack') return refused('the hints are for the attack. Try any repair: a wrong one costs nothing')
+    if (roundOf(this.state) !== 'attack') return refused('the hints are for the attack')
     if (hintsShown === challenge.hints.length) return refused(hintsShown === 0 ? 'this challenge has no hints' : 'there are no more hints')
     this.#update({ hintsShown: hintsShown + 1, movesAtHint: this.state.moves.length })
     return ok(`hint ${hintsShown + 1} of ${challenge.hints.length}`)
@@ -125,7 +125,7 @@ export class Game {
     this.#attempt = null
     this.#update({ activity: 'replaying' })
     const repair = await testRepair(this.#on, challenge.repair.service, choice, moves)
-    this.#update({ activity: 'answering', repair })
+    this.#update({ activity: 'answering', repair, tries: [...this.state.tries, repair] })
     const failed = repair.tests.find(({ passed }) => passed === false) ?? repair.tests.find(({ passed }) => passed === null)
     return failed === undefined ? ok(repairHeadline(repair).text) : fail('repair', describeTest(failed))
   }

@@ -27,6 +27,10 @@ export interface MarkRow {
   readonly handin?: number
   /** Set if submissions run on a simulated computer. */
   readonly simulated?: true
+  /** In the row of a challenge's repair: the number of different repairs that the student tried. */
+  readonly tries?: number
+  /** In a challenge with a repair: the points if only the first repair that was tried counts. Null if they could not be determined. */
+  readonly firstTryPoints?: number | null
   /** The lines of a short run that shows the failure. They may hold raw student text. Not a column of the table. */
   readonly counterexample?: readonly string[]
   /** The command that repeats the failure in the student's own folder, without any path of the marker. Not a column of the table. */

@@ -35,7 +35,7 @@ export async function testRepair(
   const isKnown = steps.map(({ command }) => lineOf(command)).join() === attack.map(({ command }) => lineOf(command)).join()
   const known = isKnown || steps.length === 0 ? null : await Attempt.replay(on, steps, settings)
   await known?.decide()
-  const own = (steps.length === 0 ? await winWithoutFailures(on, attack, settings) : null) ?? (await Attempt.replay(on, attack, settings))
+  const own = (await winWithoutFailures(on, attack, settings)) ?? (await Attempt.replay(on, attack, settings))
   await own.decide()
   const shown = own.isRecovered ? await Attempt.replay(on, own.moves, settings) : own
   const tests: readonly RepairTest[] = [
@@ -49,8 +49,8 @@ export async function testRepair(
 }
 
 /**
- * A weaker setting may let a needless request succeed, and so spoil the attack by accident. The known attack reveals that. A handout has
- * none, so it tries the student's attack without the requests that had failed.
+ * A weaker setting may let a needless request succeed, and so spoil the attack by accident. A handout has no known attack
+ * to reveal that, so the student's attack is also tried without the requests that had failed. The key does the same, so that both agree.
  */
 async function winWithoutFailures(on: ChallengeLab, attack: readonly Move[], settings: readonly SettingChange[]): Promise<Attempt | null> {
   const others = attack.filter((move) => !isFailedRequest(move))

@@ -1,6 +1,15 @@
 /** Renders a challenge for the lesson pane. */
 import { type GameState, roundOf } from '../../course/challenges/game-state.ts'
-import { answerOf, notationOf, passageOf, REPAIR_GOAL, repairSentences, scoreOf, winOf } from '../../course/challenges/game-text.ts'
+import {
+  answerOf,
+  choiceSentences,
+  notationOf,
+  passageOf,
+  REPAIR_GOAL,
+  repairSentences,
+  scoreOf,
+  winOf,
+} from '../../course/challenges/game-text.ts'
 import { playLine } from '../../course/lessons/catalogue.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { Condition, Move } from '../../lab/challenge/result-types.ts'
@@ -62,14 +71,19 @@ export function challengeRows({ lesson, phase, next }: PlayState, game: GameStat
   ])
   const result =
     repair === null
-      ? []
-      : [...repairSentences(repair).flatMap((sentence) => text(sentence.text, sentence.tone)), ...moveRows(repair.moves, columns, style)]
+      ? choiceSentences(game).flatMap((sentence) => text(sentence.text, sentence.tone))
+      : [
+          ...repairSentences(game, repair).flatMap((sentence) => text(sentence.text, sentence.tone)),
+          ...moveRows(repair.moves, columns, style),
+        ]
   const attack = moveRows(moves, columns, style)
   if (round === 'repair') {
     const repairs = challenge.repairs.map((settings) => `set ${repairNameOf(settings)}`)
     const offers = commandRows('Type one: ', repairs, columns, style)
     const won = [...proof, [], ...passage]
-    return repair === null ? scrolledTo(attack, [...won, ...offers]) : scrolledTo([...attack, ...won, []], [...offers, ...result])
+    return repair === null
+      ? scrolledTo(attack, [...won, ...result, ...offers])
+      : scrolledTo([...attack, ...won, []], [...offers, ...result])
   }
   const closing = [[], ...passage, ...(next ? text(`Next: ${next.title}: ${playLine(next, 'prompt')}`, 'accent') : [])]
   if (repair === null) return scrolledTo(attack, [...proof, ...closing])

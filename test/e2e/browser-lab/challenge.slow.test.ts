@@ -51,6 +51,7 @@ describeInChromium('a challenge in the page', (visit) => {
         expect(await roundIn(page)).toBe('repair')
         await repair(page, 'r=2')
         expect(await roundIn(page)).toBe('done')
+        expect(await page.getByRole('group', { name: 'Hand in' }).innerText()).toContain('r=2')
         // The lab passes only with the settings before the repair.
         expect(await runBuilt(['run', '--simulated', await download(page)], '', freshFolder())).toMatchObject({ code: 0 })
         const { link, lesson } = await copyAndReplay(page)

@@ -34,7 +34,7 @@ export function Outcome({ remarks, witness, steps }: ChallengeOutcome): JSX.Elem
   )
 }
 
-export function Controls({ round, patterns, repairs }: ChallengeView): JSX.Element {
+export function Controls({ round, patterns, repairs, choice }: ChallengeView): JSX.Element {
   const client = useClient()
   const [link, download] = [useLinkCopy(), useDownload()]
   if (round === 'attack') return <MoveComposer patterns={patterns} />
@@ -57,7 +57,7 @@ export function Controls({ round, patterns, repairs }: ChallengeView): JSX.Eleme
         </fieldset>
       )}
       <fieldset aria-label="Hand in">
-        Hand in: {link.button} {download.button}
+        {choice === null ? 'Hand in:' : `Hand in with ${choice}:`} {link.button} {download.button}
       </fieldset>
       {link.result}
       {download.result}

@@ -1,4 +1,4 @@
-/** Plays a student's lines in the teacher's challenge, and keeps the best result. It must run on a simulated computer. */
+/** Plays a student's lines in the teacher's challenge, and judges the best attack and one repair. It must run on a simulated computer. */
 
 import { whyUnmet } from '../../../lab/challenge/goal.ts'
 import { describeTest } from '../../../lab/challenge/repair.ts'
@@ -13,17 +13,24 @@ import { bundledCourse } from '../../bundled-course.ts'
 import { Game } from '../../challenges/game.ts'
 import { parseGameLine } from '../../challenges/game-lines.ts'
 import type { GameState } from '../../challenges/game-state.ts'
+import { choiceOf, triedNames } from '../../challenges/repair-choice.ts'
 import { loadSource, type PortableSource } from '../portable-source.ts'
 
 /** The limit on the work for one submission. A move is one step. A new cluster is one, plus one for each move that is made again. */
 const MAX_STEPS = 1_000
-/** A repair runs the service test twice, the known attack, and the student's. */
+/** A repair runs the service test twice, the known attack, and the student's. Repeats of the last are not counted. */
 const CLUSTERS_PER_REPAIR = 4
+
+/** The lines of one link or lab. */
+export interface SubmittedGame {
+  readonly lines: readonly string[]
+  /** A lab names its choice of repair last. A link hands in the one that the page has named. */
+  readonly from: 'lab' | 'link'
+}
 
 export interface ReplayRequest {
   readonly source: PortableSource
-  /** The lines of each link or saved lab of one submission. */
-  readonly games: readonly (readonly string[])[]
+  readonly games: readonly SubmittedGame[]
   readonly baseDir: string
   readonly maxSteps?: number
 }
@@ -34,7 +41,14 @@ export interface RoundResult {
   readonly text: string
 }
 
-export type ReplayResult = Readonly<Record<'attack' | 'repair', RoundResult>>
+export interface ReplayResult {
+  readonly attack: RoundResult
+  /** The repair that is handed in. */
+  readonly repair: RoundResult
+  readonly firstRepair: RoundResult
+  /** The number of different repairs that were tried. */
+  readonly tries: number
+}
 
 export type AttackReplayer = (request: ReplayRequest, signal: AbortSignal) => Promise<ReplayResult>
 
@@ -63,21 +77,18 @@ export const replayAttacks: AttackReplayer = async (request, signal) => {
 
 async function playAll(game: Game, lab: Lab, { games, maxSteps = MAX_STEPS }: ReplayRequest, signal: AbortSignal): Promise<ReplayResult> {
   let attack: RoundResult = { passed: false, text: 'no move was made' }
-  let repair: RoundResult = { passed: false, text: 'no repair was tried' }
-  let hasTestedRepair = false
+  let whyNoRepair = 'no repair was tried'
+  let choice: RepairResult | undefined
   let fewestMoves = Number.POSITIVE_INFINITY
   let steps = 0
-  for (const lines of games) {
+  let isCutShort = false
+  for (const { lines, from } of games) {
+    const earlierTries = game.state.tries.length
     let firstRefusal: string | null = null
     for (const line of game.state.moves.length === 0 ? lines : ['reset', ...lines]) {
       signal.throwIfAborted()
-      if (steps > maxSteps) {
-        const stopped = {
-          passed: null,
-          text: `the replay passes the limit of ${maxSteps} steps. Ask for a saved lab, or a link without the earlier tries`,
-        }
-        return { attack: bestOf(attack, stopped), repair: bestOf(repair, stopped) }
-      }
+      isCutShort = steps > maxSteps
+      if (isCutShort) break
       const [before, cluster] = [game.state, lab.run]
       const refusal = await playLine(game, lab, line)
       const { moves, goal, repair: tested } = game.state
@@ -91,18 +102,33 @@ async function playAll(game: Game, lab: Lab, { games, maxSteps = MAX_STEPS }: Re
           text: `won in ${plural(fewestMoves, 'move')}${fewestMoves < before.challenge.best ? ', fewer than the key' : ''}`,
         }
       }
-      if (isNewRepair) repair = bestOf(repair, repairResultOf(tested))
-      hasTestedRepair ||= isNewRepair
       if (moves.length < before.moves.length) firstRefusal = null
       if (goal.status !== 'met') firstRefusal ??= refusal
-      else if (refusal !== null && !hasTestedRepair) repair = { passed: false, text: refusal }
+      else whyNoRepair = refusal ?? whyNoRepair
     }
+    const tries = game.state.tries.slice(earlierTries)
+    choice = (from === 'lab' ? tries.at(-1) : choiceOf(tries)) ?? choice
+    if (isCutShort) break
     if (attack.passed !== true) attack = bestOf(attack, lossOf(game.state, firstRefusal))
   }
-  return {
+  if (attack.passed !== true) whyNoRepair = 'a repair counts only after a winning attack'
+  const { tries } = game.state
+  const result: ReplayResult = {
     attack,
-    repair: attack.passed === true ? repair : { passed: attack.passed, text: 'a repair counts only after a winning attack' },
+    repair: repairResultOf(choice, whyNoRepair),
+    firstRepair: repairResultOf(tries[0], whyNoRepair),
+    tries: triedNames(tries).length,
   }
+  return isCutShort ? cutShort(result, maxSteps) : result
+}
+
+/** What has passed stays. Anything else might have passed in the lines that were not played. */
+function cutShort({ attack, repair, firstRepair, tries }: ReplayResult, maxSteps: number): ReplayResult {
+  const stopped: RoundResult = {
+    passed: null,
+    text: `the replay passes the limit of ${maxSteps} steps. Ask for a saved lab, or a link without the earlier tries`,
+  }
+  return { attack: bestOf(attack, stopped), repair: bestOf(repair, stopped), firstRepair: tries === 0 ? stopped : firstRepair, tries }
 }
 
 /** Returns why the line was refused, or null. Free commands are skipped: they cannot change the run, and some write files. */
@@ -125,7 +151,9 @@ function lossOf({ moves, goal }: GameState, refusal: string | null): RoundResult
   return { passed: false, text: `no win ${after}: ${whyUnmet(goal)}${refusal === null ? '' : `; ${refusal}`}` }
 }
 
-function repairResultOf({ name, tests }: RepairResult): RoundResult {
+function repairResultOf(repair: RepairResult | undefined, whyNone: string): RoundResult {
+  if (repair === undefined) return { passed: false, text: whyNone }
+  const { name, tests } = repair
   const open = tests.find(({ passed }) => passed === false) ?? tests.find(({ passed }) => passed === null)
   return open === undefined ? { passed: true, text: `${name} holds` } : { passed: open.passed, text: `with ${name}, ${describeTest(open)}` }
 }

@@ -11,6 +11,7 @@ import { ciSliceOf } from '../../../util/ci-slice.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { commandHint, shellQuote } from '../../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
+import { plural } from '../../../util/plural.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import type { Marker, MarkingProgress } from '../mark-class.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
@@ -29,7 +30,7 @@ export interface AttackServices {
 }
 
 type Submission = SubmissionFile & { readonly work: string }
-type Round = keyof ReplayResult
+type Round = 'attack' | 'repair'
 
 const URL_START = /^(?:https?:\/\/|file:\/\/|#(?:lesson|mode)=)/i
 
@@ -59,7 +60,7 @@ export function attackMarker(
   }
   const markAll = async (submissions: readonly Submission[], progress: MarkingProgress<Submission>, folder: string): Promise<void> => {
     const solution = [...challenge.attack.steps, ...(challenge.repair?.block.steps ?? [])].map(({ command }) => lineOf(command))
-    const known = await play([solution], folder)
+    const known = await play([{ lines: solution, from: 'lab' }], folder)
     const wrong = rounds.find((round) => known[round].passed !== true)
     if (wrong !== undefined && !signal.aborted)
       throw new UsageError(
@@ -73,8 +74,12 @@ export function attackMarker(
       progress.begin(student)
       const submitted = readGames(submission, key, names, page)
       const result = await play(submitted.games, join(folder, submission.work))
-      const rows = rounds.map((round) => rowOf(key, submission, round, judge(round, result[round], submitted)))
+      const rows = rounds.map((round): MarkRow => {
+        const row = rowOf(key, submission, round, judge(round, result[round], submitted))
+        return challenge.repair === null ? row : withTries(row, result)
+      })
       const notes = rounds.flatMap((round) => (result[round].passed === true ? result[round].text : []))
+      if (result.tries > 1) notes.push(`tried ${plural(result.tries, 'repair')}`)
       if (!signal.aborted)
         progress.finish(submission, { student, file, rows, notes, incidents: [], reproduceCommands: [], ms: performance.now() - startedMs })
       return true
@@ -109,7 +114,7 @@ function submissionOfUrl(url: string): SubmissionFile {
 }
 
 function bothRounds(result: RoundResult): ReplayResult {
-  return { attack: result, repair: result }
+  return { attack: result, repair: result, firstRepair: result, tries: 0 }
 }
 
 function judge(round: Round, replayed: RoundResult, { games, doubt, rejected }: SubmittedGames): RoundResult {
@@ -136,6 +141,13 @@ function rowOf({ source, maxPoints }: AnswerKey, { student, work }: Submission, 
     work,
     simulated: true,
   }
+}
+
+/** The attack's row repeats its points, so that a teacher can add up either column. */
+function withTries(row: MarkRow, { firstRepair, tries }: ReplayResult): MarkRow {
+  if (row.block === 'attack' || row.points === null) return { ...row, firstTryPoints: row.points }
+  if (firstRepair.passed === null) return { ...row, tries, firstTryPoints: null }
+  return { ...row, tries, firstTryPoints: firstRepair.passed ? row.of : 0 }
 }
 
 /** Replays would displace the teacher's own run folders. A second ctrl-C skips `finally`, so the folder is also removed on exit. */

@@ -3,12 +3,13 @@ import { parseLab } from '../../../lab/language/lab-file/lab-file-parser.ts'
 import { readSteps } from '../../../lab/language/lab-file/lab-file-splitter.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
-import { PAUSE_COMMENT, REPAIR_COMMENT } from '../../challenges/saved-attack.ts'
+import { PAUSE_COMMENT, REPAIR_COMMENT, TRY_COMMENT } from '../../challenges/saved-attack.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import { todoFences } from '../exercise-block-finder.ts'
 import { findStudentBlock } from '../submissions/block-extraction.ts'
 import type { SubmissionFile } from '../submissions/file-discovery.ts'
 import { findLinks } from '../submissions/link-finder.ts'
+import type { SubmittedGame } from './attack-replay.ts'
 
 /** What marking needs of the page, which is in a higher layer. */
 export interface PageLinks {
@@ -21,7 +22,7 @@ export interface PageLinks {
 }
 
 export interface SubmittedGames {
-  readonly games: (readonly string[])[]
+  readonly games: SubmittedGame[]
   /** Why a round that fails here gets no mark instead of 0. */
   doubt?: string | undefined
   /** Why a todo block cannot be played, by its name. */
@@ -50,7 +51,7 @@ function addLink(found: SubmittedGames, fragment: string, page: PageLinks): bool
   try {
     const run = page.read(fragment)
     if (run === null) return false
-    found.games.push(run.lines)
+    found.games.push({ lines: run.lines, from: 'link' })
     // A link in a handout stands for its empty blocks.
     found.rejected.clear()
     if (run.build !== page.build) found.doubt ??= `the link was made by version ${run.build}, and this is ${page.build}`
@@ -61,7 +62,8 @@ function addLink(found: SubmittedGames, fragment: string, page: PageLinks): bool
 }
 
 function readBlocks(file: string, text: string, { source: key, context }: AnswerKey): SubmittedGames {
-  const todos = todoFences(text.replaceAll('\u00a0', ' ').replaceAll(REPAIR_COMMENT, 'reset '))
+  const playable = text.replaceAll('\u00a0', ' ').replaceAll(TRY_COMMENT, 'reset ').replaceAll(REPAIR_COMMENT, 'reset ')
+  const todos = todoFences(playable)
   const rejected = new Map<string, string>()
   if (todos.length === 0) return { games: [], rejected }
   const lines = ['attack', 'repair'].flatMap((name) => {
@@ -76,5 +78,6 @@ function readBlocks(file: string, text: string, { source: key, context }: Answer
   // The key's name is passed because a lab without a title is named after its file.
   const parsed = parseLab(text, key.file, context)
   const doubt = parsed.ok && parsed.lab.title !== key.lab.title ? `"${parsed.lab.title}" seems to be another lab` : undefined
-  return { games: rejected.has('attack') ? [] : [lines.filter((line) => !isPause(line))], rejected, doubt }
+  const game: SubmittedGame = { lines: lines.filter((line) => !isPause(line)), from: 'lab' }
+  return { games: rejected.has('attack') ? [] : [game], rejected, doubt }
 }

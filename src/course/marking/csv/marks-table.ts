@@ -4,6 +4,7 @@ import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
 import { CI_SLICE_COLUMN, parseMarksCsv, REQUIRED_COLUMNS } from './reader.ts'
 import {
   type CsvDialect,
+  extraColumnsOf,
   formatCsvHeader,
   formatCsvLine,
   MARK_COLUMNS,
@@ -146,11 +147,11 @@ export class MarksTable {
     return [...differing]
   }
 
-  /** Appends the column that these rows need, if the table lacks it. Returns whether it did, in which case the header has changed. */
+  /** Appends the columns that these rows need and the table lacks. Returns whether it did, in which case the header has changed. */
   addColumnsFor(rows: readonly MarkRow[]): boolean {
-    const isMissing = rows.some(({ simulated }) => simulated) && !this.#columns.includes(SIMULATED_COLUMN)
-    if (isMissing) this.#columns = [...this.#columns, SIMULATED_COLUMN]
-    return isMissing
+    const missing = [...new Set(rows.flatMap(extraColumnsOf))].filter((name) => !this.#columns.includes(name))
+    this.#columns = [...this.#columns, ...missing]
+    return missing.length > 0
   }
 
   /**

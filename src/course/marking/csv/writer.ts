@@ -23,8 +23,16 @@ export const MARK_COLUMNS = [
 /** A table gets this column with its first simulated mark, so the tables of real processes stay as they are. */
 export const SIMULATED_COLUMN = 'splitbrain_simulated'
 
+/** A table gets these columns with its first mark of a challenge that has a repair. */
+const TRY_COLUMNS = ['splitbrain_tries', 'splitbrain_first_try_points'] as const
+
 /** The columns that marking fills, as opposed to those of the teacher. */
-export const OWN_COLUMNS = [...MARK_COLUMNS, SIMULATED_COLUMN] as const
+export const OWN_COLUMNS = [...MARK_COLUMNS, SIMULATED_COLUMN, ...TRY_COLUMNS] as const
+
+/** Returns the columns that this row needs besides `MARK_COLUMNS`. */
+export function extraColumnsOf({ simulated, firstTryPoints }: MarkRow): readonly string[] {
+  return [...(simulated ? [SIMULATED_COLUMN] : []), ...(firstTryPoints === undefined ? [] : TRY_COLUMNS)]
+}
 
 export const SEPARATORS = { comma: ',', semicolon: ';', tab: '\t' } as const
 
@@ -44,7 +52,13 @@ export function formatCsvHeader({ separator, excel }: CsvDialect, columns: reado
 }
 
 export function markRowCells(row: MarkRow, columns: readonly string[], excel: boolean): readonly string[] {
-  const cells = { ...row, splitbrain_version: packageVersion(), [SIMULATED_COLUMN]: row.simulated ? 'yes' : null }
+  const cells = {
+    ...row,
+    splitbrain_version: packageVersion(),
+    [SIMULATED_COLUMN]: row.simulated ? 'yes' : null,
+    splitbrain_tries: row.tries,
+    splitbrain_first_try_points: row.firstTryPoints,
+  }
   return columns.map((name) => {
     const column = OWN_COLUMNS.find((one) => one === name)
     const value = column === undefined ? null : cells[column]

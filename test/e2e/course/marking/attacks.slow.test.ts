@@ -114,9 +114,35 @@ it("believes only the moves and the repair, under the key's rules", async () => 
 it("gives nothing for a repair that stops only the student's attack", async () => {
   const level = key.replace('w: 2', 'w: 1').replace('repair: w=1,3', 'repair: w=2 r=1,2').replace('reset r=2', 'reset r=2 w=2')
   const lines = ['partition n1 | n2 n3', 'put door locked via=n1', 'get door via=n2', 'set r=1 w=2']
-  const { points, of } = await mark(classOf({ 'ada.txt': url(lines) }, level))
-  expect(points).toEqual({ ada: '20' })
+  // A blank page accepts both of Bob's repairs, and names the later one as his choice.
+  const { points, of } = await mark(classOf({ 'ada.txt': url(lines), 'bob.txt': url(lines.toSpliced(3, 0, 'set r=2 w=2')) }, level))
+  expect(points).toEqual({ ada: '20', bob: '20' })
   expect(of('ada')[1].failed).toContain('known attack')
+})
+
+it('judges one repair, alike in a link and a saved lab, and counts the tries', async () => {
+  const [curious, guesses] = [
+    [...SOLVED, 'set r=3'],
+    [...WIN, 'set r=3', 'set w=1', 'set r=3', 'set r=2'],
+  ]
+  const dir = classOf({
+    'curious-link.txt': url(curious),
+    'guesses-link.txt': url(guesses),
+    'lists.md': key.replace('> reset r=2', '> reset r=2\n> reset r=3'),
+    'none.txt': url(WIN),
+  })
+  for (const [name, lines] of Object.entries({ curious, guesses }))
+    await withChallenge(join(dir, 'level.md'), ({ type }) => type(...lines, `save ${join(dir, 'class', `${name}-lab.md`)}`))
+  const { points, of } = await mark(dir)
+  const cellsOf = (student) => of(student).map((row) => [row.points, row.splitbrain_tries, row.splitbrain_first_try_points].join())
+  expect(Object.fromEntries(Object.keys(points).map((student) => [student, cellsOf(student)]))).toEqual({
+    'curious-lab': ['2,,2', '1,2,1'],
+    'curious-link': ['2,,2', '1,2,1'],
+    'guesses-lab': ['2,,2', '1,3,0'],
+    'guesses-link': ['2,,2', '1,3,0'],
+    lists: ['2,,2', '0,2,1'],
+    none: ['2,,2', '0,0,0'],
+  })
 })
 
 it('gives no mark for what it cannot replay, and continues the table with --lesson', async () => {
@@ -145,7 +171,7 @@ it('stops at the limit on the work, and keeps what was won before', async () => 
   const baseDir = classOf({})
   const { source } = readAnswerKey(join(baseDir, 'level.md'))
   // The five moves alone are within the limit, so the undos must count too.
-  const games = [[...WIN, 'undo', WIN[2], 'undo', WIN[2], 'set r=2']]
+  const games = [{ from: 'link', lines: [...WIN, 'undo', WIN[2], 'undo', WIN[2], 'set r=2'] }]
   const result = await replaySimulatedAttacks({ source, games, baseDir, maxSteps: 8 }, new AbortController().signal)
   expect(result).toMatchObject({ attack: { passed: true }, repair: { passed: null } })
 })
