@@ -1,5 +1,5 @@
 /** Describes the single card of a challenge. */
-import { type GameState, roundOf } from '../../course/challenges/game-state.ts'
+import { type GameState, hasSeenSolution, isAssignment, roundOf } from '../../course/challenges/game-state.ts'
 import {
   answerOf,
   choiceSentences,
@@ -7,6 +7,7 @@ import {
   REPAIR_GOAL,
   repairSentences,
   type Sentence,
+  SOLUTION_NOTE,
   scoreOf,
   winOf,
 } from '../../course/challenges/game-text.ts'
@@ -30,16 +31,12 @@ export function challengeContent({ lesson, phase }: PlayState, game: GameState, 
   if (phase.kind === 'broken') return { heading, text: [], remarks: [{ tone: 'bad', text: [`The lab cannot continue: ${phase.why}`] }] }
   const { challenge, goal, repair } = game
   const round = roundOf(game)
-  const hints = round === 'attack' ? challenge.hints.slice(0, game.hintsShown) : []
   const proof = proofOf(game)
   return {
     heading,
     text: richBlocks(passageOf(game, lesson.parts), context),
     steps: repair === null ? game.moves.map(stepOf) : [],
-    remarks: hints.map((hint, at) => ({
-      tone: 'plain',
-      text: [{ kind: 'strong', children: [`Hint ${at + 1}: `] }, ...richInline(hint, context)],
-    })),
+    remarks: round === 'attack' ? helpOf(game, context) : [],
     ...(repair !== null && {
       details: { summary: 'The proof of your win', lines: [...proof.sentences.map(({ text }) => text), ...proof.witness] },
     }),
@@ -54,6 +51,19 @@ export function challengeContent({ lesson, phase }: PlayState, game: GameState, 
       outcome: round === 'attack' ? null : outcomeOf(game),
     },
   }
+}
+
+/** The hints and the solution that the student has asked for. */
+function helpOf(game: GameState, context: TextContext): readonly Remark[] {
+  const hints = game.challenge.hints
+    .slice(0, game.hintsShown)
+    .map(
+      (hint, at): Remark => ({ tone: 'plain', text: [{ kind: 'strong', children: [`Hint ${at + 1}: `] }, ...richInline(hint, context)] }),
+    )
+  if (!hasSeenSolution(game)) return hints
+  const moves = game.solutionShown.map((line, at): Remark => ({ tone: 'plain', text: [`${at + 1}. `, { kind: 'code', children: [line] }] }))
+  const heading: Remark = { tone: 'plain', text: [{ kind: 'strong', children: ['The known solution, from the start:'] }] }
+  return [...hints, { tone: 'dim', text: [SOLUTION_NOTE] }, heading, ...moves]
 }
 
 function proofOf({ goal: { conditions } }: GameState): { readonly sentences: readonly Sentence[]; readonly witness: readonly string[] } {
@@ -88,11 +98,15 @@ export function challengeButtons({ phase, next }: PlayState, game: GameState): r
   ]
   if (roundOf(game) === 'attack' && challenge.hints.length > 0)
     buttons.push({ id: 'hint', label: 'Hint', action: { lines: ['hint'] }, isDisabled: hintsShown === challenge.hints.length })
+  if (roundOf(game) === 'attack' && hintsShown === challenge.hints.length && !isAssignment(game))
+    buttons.push({ id: 'solution', label: 'Solution', action: { lines: ['solution'] }, isDisabled: hasSeenSolution(game) })
   if (roundOf(game) === 'done' && next) buttons.push({ id: 'next-lesson', label: 'Next', action: { open: next.name } })
   return buttons
 }
 
 /** Whether the card itself shows what a line has done. Otherwise the line was a look or was refused, and its answer must be shown. */
 export function showsEffect(before: GameState, after: GameState): boolean {
+  // After a win, the card has no solution, so the answer shows it.
+  if (before.solutionShown !== after.solutionShown && roundOf(after) === 'attack') return true
   return before.moves.length !== after.moves.length || before.hintsShown !== after.hintsShown || before.repair !== after.repair
 }

@@ -31,6 +31,7 @@ export interface LessonButton {
     | 'next-lesson'
     | 'reset'
     | 'hint'
+    | 'solution'
   readonly label: string
   /** The command that the button gives. */
   readonly command?: string

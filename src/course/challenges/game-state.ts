@@ -12,6 +12,8 @@ export interface GameState {
   readonly hintsShown: number
   /** The number of moves when the latest hint was given. */
   readonly movesAtHint?: number
+  /** The lines of the known solution that the student has seen. */
+  readonly solutionShown: readonly string[]
   /** The latest repair that was tried against this attack. */
   readonly repair: RepairResult | null
   /** Every repair that was tried, oldest first, also against attacks that were taken back. */
@@ -25,6 +27,7 @@ export function newGame(challenge: Challenge): GameState {
     moves: [],
     goal: { status: 'unknown', conditions: [] },
     hintsShown: 0,
+    solutionShown: [],
     repair: null,
     tries: [],
   }
@@ -33,6 +36,10 @@ export function newGame(challenge: Challenge): GameState {
 /** Whether the level is a handout, which has no solution. */
 export function isAssignment({ challenge }: GameState): boolean {
   return challenge.attack.steps.length === 0
+}
+
+export function hasSeenSolution({ solutionShown }: GameState): boolean {
+  return solutionShown.length > 0
 }
 
 export function roundOf({ challenge, goal, repair }: GameState): 'attack' | 'repair' | 'done' {

@@ -9,7 +9,7 @@ import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
 import { plural } from '../../util/plural.ts'
 import { formatDuration } from '../../util/units.ts'
 import { capitalise, shortAnswerOf } from '../lessons/player/step-display.ts'
-import { type GameState, isAssignment, roundOf } from './game-state.ts'
+import { type GameState, hasSeenSolution, isAssignment, roundOf } from './game-state.ts'
 import { choiceOf, triedNames } from './repair-choice.ts'
 
 export interface Sentence {
@@ -18,6 +18,7 @@ export interface Sentence {
 }
 
 export const REPAIR_GOAL = 'Change a setting, so that the attack fails and the system still serves.'
+export const SOLUTION_NOTE = 'From now on, a win here does not count as your best score.'
 
 /** Returns the author's text for this round. That of a later round would give the solution away. */
 export function passageOf(game: GameState, parts: readonly LabPart[]): string {
@@ -31,7 +32,12 @@ export function scoreOf({ moves, challenge }: GameState): string {
   return `${plural(moves.length, 'move')}, best known ${challenge.best}`
 }
 
-export function winOf({ moves, challenge: { best } }: GameState): string {
+export function winOf(game: GameState): string {
+  const {
+    moves,
+    challenge: { best },
+  } = game
+  if (hasSeenSolution(game)) return `You won in ${plural(moves.length, 'move')}, and have seen the solution.`
   const comparison = moves.length > best ? `It can be done in ${best}` : `That ${moves.length < best ? 'beats' : 'equals'} the best known`
   return `You won in ${plural(moves.length, 'move')}. ${comparison}.`
 }
@@ -106,6 +112,7 @@ export function rulesLines(game: GameState): readonly string[] {
     ...(made.length === 0 ? [] : ['Your moves:', ...made]),
     ...challenge.hints.slice(0, game.hintsShown).map((hint, at) => `Hint ${at + 1}: ${hint}`),
     'Free: undo (one move), reset (all moves), hint, help COMMAND, save FILE.',
+    isAssignment(game) ? '' : 'If you are stuck: solution. After that, a win does not count as your best score.',
     'Looking is free too: status, links, ops, events, peek KEY, log NODE.',
   ].filter((line) => line !== '')
 }

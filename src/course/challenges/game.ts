@@ -1,4 +1,4 @@
-/** Answers a student's lines in a challenge: moves, looks, `hint`, `moves`, `undo`, `reset`, and `set NAME=VALUE` for a repair. */
+/** Answers a student's lines in a challenge: moves, looks, `hint`, `solution`, `moves`, `undo`, `reset`, and `set NAME=VALUE` for a repair. */
 
 import type { Answer } from '../../lab/answer-types.ts'
 import { Attempt, type ChallengeLab } from '../../lab/challenge/attempt.ts'
@@ -11,8 +11,8 @@ import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { Semaphore } from '../../util/io/semaphore.ts'
 import { withoutUndoHint } from '../lessons/player/step-display.ts'
 import { parseGameLine } from './game-lines.ts'
-import { type GameState, newGame, roundOf } from './game-state.ts'
-import { repairHeadline, rulesLines } from './game-text.ts'
+import { type GameState, isAssignment, newGame, roundOf } from './game-state.ts'
+import { repairHeadline, rulesLines, SOLUTION_NOTE } from './game-text.ts'
 
 export class Game {
   state: GameState
@@ -57,6 +57,7 @@ export class Game {
     const { lab } = this.#on
     const own = parseGameLine(line)
     if (own?.kind === 'hint') return this.#hint()
+    if (own?.kind === 'solution') return this.#solution()
     if (own?.kind === 'rules') return report(rulesLines(this.state))
     if (own?.kind === 'repair') return this.#repair(own.settings)
     const command = lab.parse(line)
@@ -70,9 +71,23 @@ export class Game {
   #hint(): CommandOutcome {
     const { challenge, hintsShown } = this.state
     if (roundOf(this.state) !== 'attack') return refused('the hints are for the attack')
-    if (hintsShown === challenge.hints.length) return refused(hintsShown === 0 ? 'this challenge has no hints' : 'there are no more hints')
+    if (hintsShown === challenge.hints.length) {
+      const why = hintsShown === 0 ? 'this challenge has no hints' : 'there are no more hints'
+      return refused(isAssignment(this.state) ? why : `${why}. If you are stuck, type "solution"`)
+    }
     this.#update({ hintsShown: hintsShown + 1, movesAtHint: this.state.moves.length })
     return ok(`hint ${hintsShown + 1} of ${challenge.hints.length}`)
+  }
+
+  /** The known repair is shown only after a win, so that a student who needs help with the attack can still find it alone. */
+  #solution(): CommandOutcome {
+    const { challenge, solutionShown } = this.state
+    if (isAssignment(this.state)) return refused('this is an assignment: only your teacher has the solution')
+    const repair = roundOf(this.state) === 'attack' ? null : challenge.repair?.known
+    const lines = challenge.attack.steps.map(({ command }) => lineOf(command))
+    if (repair) lines.push(`set ${repairNameOf(repair)}`)
+    if (lines.length > solutionShown.length) this.#update({ solutionShown: lines })
+    return report(['The known solution, from the start:', ...lines.map((line) => `  ${line}`), SOLUTION_NOTE])
   }
 
   async #takeBack(how: 'undo' | 'reset'): Promise<CommandOutcome> {

@@ -5,7 +5,7 @@ import { DEFAULT_LIMIT_MS } from '../../lab/language/lab-file/front-matter.ts'
 import type { LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
 import { frontMatter, type SessionToSave } from '../../lab/language/lab-file/session-export.ts'
 import { formatDuration } from '../../util/units.ts'
-import type { GameState } from './game-state.ts'
+import { type GameState, hasSeenSolution } from './game-state.ts'
 import { choiceOf, triedNames } from './repair-choice.ts'
 
 /** The comment on a `wait` that stands for the pause after a move, and is no move itself. */
@@ -14,19 +14,23 @@ export const PAUSE_COMMENT = '# pause'
 export const REPAIR_COMMENT = '# repair: '
 /** The start of a comment that names a repair that was tried, so that `mark` can count them. */
 export const TRY_COMMENT = '# tried: '
+/** The start of the comment that tells `mark` of the line `solution`. */
+export const ASKED_COMMENT = '# asked for: '
 
 export type AttackedCluster = Pick<SessionToSave, 'title' | 'mode' | 'nodes' | 'seed' | 'settings'>
 
-export function savedAttackOf({ challenge, moves, tries }: GameState, cluster: AttackedCluster): string {
+export function savedAttackOf(game: GameState, cluster: AttackedCluster): string {
+  const { challenge, moves, tries } = game
   const pause = `> wait ${formatDuration(challenge.pauseMs)} ${PAUSE_COMMENT}`
   const attackMs = moves.reduce((sum, { answer }) => sum + (answer?.ms ?? 0) + challenge.pauseMs, 0)
   const settings = [...cluster.settings, { name: 'checks', value: 'none' }]
+  const asked = hasSeenSolution(game) ? [`> ${ASKED_COMMENT}solution`] : []
   const sections = [
     frontMatter({ ...cluster, settings }, DEFAULT_LIMIT_MS / 2 + 2 * attackMs),
     '## The set-up',
     ...challenge.setup.map(({ steps }) => fence('lab', steps.flatMap(stepLines))),
     '## The attack',
-    fence('lab todo attack', [pause, ...moves.flatMap((move) => [...moveLines(move), pause]), ...repairLines(tries)]),
+    fence('lab todo attack', [...asked, pause, ...moves.flatMap((move) => [...moveLines(move), pause]), ...repairLines(tries)]),
     '## The goal',
     `This lab passes if the attack meets its goal: ${challenge.goal}`,
     fence('lab check attack', challenge.check.steps.flatMap(stepLines)),

@@ -267,8 +267,10 @@ export function lessonStatus({ progress }: LessonInfo): keyof typeof STATUS_GLYP
 /** Describes the user's best score in a challenge. Returns null for a lesson. */
 export function scoreLabel({ best, progress }: LessonInfo): string | null {
   if (best === undefined) return null
-  if (progress?.moves === undefined) return plural(best, 'move')
-  return `won in ${progress.moves}, best known ${best}${isFinished(progress) ? '' : ', not repaired'}`
+  if (progress === null) return plural(best, 'move')
+  const unrepaired = isFinished(progress) ? '' : ', not repaired'
+  if (progress.moves !== undefined) return `won in ${progress.moves}, best known ${best}${unrepaired}`
+  return progress.sawSolution && progress.steps > 0 ? `won with the solution${unrepaired}` : plural(best, 'move')
 }
 
 function progressLabel(lesson: LessonInfo): readonly string[] {

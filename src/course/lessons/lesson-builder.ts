@@ -7,7 +7,7 @@ import { bundledLabName } from '../../lab/suites/bundled-labs.ts'
 import type { LabSource } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
-import { roundOf } from '../challenges/game-state.ts'
+import { type GameState, hasSeenSolution, roundOf } from '../challenges/game-state.ts'
 import { estimateBlockMs } from './duration-estimates.ts'
 import { predictionScore } from './player/questions.ts'
 import type { Lesson, PlayState } from './player/state.ts'
@@ -69,13 +69,15 @@ export function findHeadingIndex({ file, parts }: Lesson, wanted: string): numbe
 
 export function progressOf(state: PlayState, now: string): LessonProgress {
   const { lesson, phase, game } = state
-  if (game !== undefined) {
-    // The steps of a challenge are its rounds, and its progress is saved only after a win.
-    const [of, isDone] = [game.challenge.repair === null ? 1 : 2, roundOf(game) === 'done']
-    const counts = { steps: isDone ? of : 1, of, right: 0, asked: 0, moves: game.moves.length }
-    return { mode: lesson.mode, ...counts, at: now, finishedAt: isDone ? now : null }
-  }
+  if (game !== undefined) return { mode: lesson.mode, ...gameCounts(game), at: now, finishedAt: roundOf(game) === 'done' ? now : null }
   return { mode: lesson.mode, ...progressCounts(state), at: now, finishedAt: phase.kind === 'done' ? now : null }
+}
+
+/** The steps of a challenge are its rounds. Its progress is saved only after a win, or when the solution is shown. */
+function gameCounts(game: GameState): Omit<LessonProgress, 'mode' | 'at' | 'finishedAt'> {
+  const of = game.challenge.repair === null ? 1 : 2
+  const counts = { steps: { attack: 0, repair: 1, done: of }[roundOf(game)], of, right: 0, asked: 0 }
+  return hasSeenSolution(game) ? { ...counts, sawSolution: true } : { ...counts, moves: game.moves.length }
 }
 
 export function progressCounts(state: PlayState): Pick<LessonProgress, 'steps' | 'of' | 'right' | 'asked'> & { readonly learnt: number } {

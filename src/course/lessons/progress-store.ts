@@ -19,8 +19,10 @@ export interface LessonProgress {
   readonly asked: number
   /** Number of questions answered correctly after the final review of wrong answers. Absent in files from releases without that review. */
   readonly learnt?: number
-  /** The fewest moves with which a challenge was won. */
+  /** The fewest moves with which a challenge was won before its solution was seen. */
   readonly moves?: number
+  /** Set once the known solution of a challenge has been shown. */
+  readonly sawSolution?: true
   /** When the lesson was last played, and when it was first finished (ISO 8601, UTC). */
   readonly at: string
   readonly finishedAt: string | null
@@ -68,9 +70,16 @@ function mergeProgress(before: LessonProgress, now: LessonProgress): LessonProgr
   const best = sameQuestions ? Math.max(before.right, now.right) : now.right
   const learnt = sameQuestions ? Math.max(learntOf(before), learntOf(now)) : learntOf(now)
   const steps = before.of === now.of ? Math.max(before.steps, now.steps) : now.steps
-  const moves = now.moves === undefined ? {} : { moves: Math.min(now.moves, before.moves ?? now.moves) }
-  const progress = { ...now, ...moves, steps, right: best, finishedAt: before.finishedAt ?? now.finishedAt }
+  const { moves: _, ...latest } = now
+  const progress = { ...latest, ...mergeScores(before, now), steps, right: best, finishedAt: before.finishedAt ?? now.finishedAt }
   return before.learnt === undefined && now.learnt === undefined ? progress : { ...progress, learnt }
+}
+
+/** A student remembers the solution in later sessions, so no win after it is a score. */
+function mergeScores(before: LessonProgress, now: LessonProgress): Pick<LessonProgress, 'moves' | 'sawSolution'> {
+  const sawSolution = before.sawSolution ?? now.sawSolution
+  const scores = (sawSolution ? [before] : [before, now]).flatMap(({ moves }) => moves ?? [])
+  return { ...(scores.length > 0 && { moves: Math.min(...scores) }), ...(sawSolution && { sawSolution }) }
 }
 
 export function learntOf({ learnt, right }: LessonProgress): number {
@@ -96,11 +105,12 @@ function readProgressFile(file: string): LessonProgress | null {
 
 function validateProgress(content: unknown): LessonProgress | null {
   if (typeof content !== 'object' || content === null || !('version' in content) || content.version !== VERSION) return null
-  const { mode, steps, of, right, asked, learnt, moves, at, finishedAt } = content as Readonly<Record<string, unknown>>
+  const { mode, steps, of, right, asked, learnt, moves, sawSolution, at, finishedAt } = content as Readonly<Record<string, unknown>>
   if (typeof mode !== 'string' || !isDate(at) || (finishedAt !== null && !isDate(finishedAt))) return null
   if (!isCount(steps) || !isCount(of) || !isCount(right) || !isCount(asked)) return null
   if (steps > of || right > asked) return null
-  const progress = { mode, steps, of, right, asked, at, finishedAt, ...(isCount(moves) && { moves }) }
+  const score = { ...(isCount(moves) && { moves }), ...(sawSolution === true && { sawSolution: true as const }) }
+  const progress = { mode, steps, of, right, asked, at, finishedAt, ...score }
   if (learnt === undefined) return progress
   return isCount(learnt) && learnt <= asked ? { ...progress, learnt } : null
 }

@@ -36,10 +36,10 @@ export function goalRows({ lesson }: PlayState, game: GameState, columns: number
 }
 
 export function challengeRows({ lesson, phase, next }: PlayState, game: GameState, columns: number, style: Style): ChallengeRows {
-  const { challenge, moves, goal, hintsShown, repair } = game
+  const { challenge, moves, goal, hintsShown, solutionShown, repair } = game
   const text = (words: string, tone: Tone): readonly StyledRow[] => (words === '' ? [] : wrapSpans([span(printable(words), tone)], columns))
   const made = moves.map(({ command }) => lineOf(command))
-  const news = [goal.status === 'met', hintsShown, repair?.name, ...made].join()
+  const news = [goal.status === 'met', hintsShown, solutionShown.length, repair?.name, ...made].join()
   const scrolledTo = (read: readonly StyledRow[], fresh: readonly StyledRow[]): ChallengeRows => ({
     rows: [...read, ...fresh],
     firstNewRow: read.length,
@@ -60,9 +60,10 @@ export function challengeRows({ lesson, phase, next }: PlayState, game: GameStat
       ...text(notationOf(game), 'dim'),
       // What is newest comes last, where it is in view.
       ...(game.movesAtHint === moves.length ? [...progress, ...hints] : [...hints, ...progress]),
+      ...(solutionShown.length === 0 ? [] : commandRows('Solution: ', solutionShown, columns, style)),
       ...commandRows('Moves: ', patterns, columns, style),
     ]
-    return moves.length + hintsShown === 0 ? scrolledTo([], rows) : scrolledTo(rows, [])
+    return moves.length + hintsShown + solutionShown.length === 0 ? scrolledTo([], rows) : scrolledTo(rows, [])
   }
   const proof = goal.conditions.flatMap((condition) => [
     ...conditionRows(condition, columns, style),

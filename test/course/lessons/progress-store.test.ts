@@ -31,6 +31,17 @@ test('saved progress never regresses', () => {
   expect(readProgress(folder).get('smoke')).toMatchObject({ steps: 2, of: 9, right: 1, asked: 5, finishedAt: whole.finishedAt })
 })
 
+test('no win after the solution is a score, also in a later session', () => {
+  const folder = freshFolder()
+  saveProgress(folder, 'won', { ...half, moves: 5 })
+  for (const name of ['won', 'stuck']) {
+    saveProgress(folder, name, { ...half, steps: 0, sawSolution: true })
+    saveProgress(folder, name, { ...whole, moves: 3 })
+  }
+  expect(readProgress(folder).get('won')).toEqual({ ...whole, moves: 5, sawSolution: true })
+  expect(readProgress(folder).get('stuck')).toEqual({ ...whole, sawSolution: true })
+})
+
 test('the count of questions eventually answered correctly never decreases', () => {
   const folder = freshFolder()
   saveProgress(folder, 'smoke', { ...whole, right: 0, learnt: 2 })

@@ -78,6 +78,23 @@ describeInChromium('a challenge in the page', (visit) => {
     ),
   )
 
+  it('shows the solution after the hints, and then keeps no score', { timeout: TEST_MS }, async () =>
+    visit(
+      await writePage([NAME]),
+      async (page) => {
+        await opened(page)
+        for (const id of ['hint', 'hint', 'solution']) await press(page, id)
+        const solution = (await page.locator('.lesson-card p[data-tone] code').allInnerTexts()).slice(-3)
+        for (const line of solution) await makeMove(page, line)
+        await repair(page, 'r=2')
+        expect([await roundIn(page), (await stateOf(page)).scene.faultCount]).toEqual(['done', 1])
+        const { moves, sawSolution, steps } = await storedProgress(page, NAME)
+        expect([moves, sawSolution, steps]).toEqual([undefined, true, 2])
+      },
+      CALM,
+    ),
+  )
+
   it('shows why its set-up has failed, and offers no move', { timeout: TEST_MS }, async () => {
     const file = join(freshFolder(), 'broken.md')
     writeFileSync(file, readFileSync(`labs/${NAME}.md`, 'utf8').replace('> put seat free w=3', '> get seat\nnever-written'))

@@ -2,9 +2,10 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { challengeContent } from '../../../src/browser-lab/lesson/challenge-card.ts'
+import { challengeButtons, challengeContent } from '../../../src/browser-lab/lesson/challenge-card.ts'
 import { roundOf } from '../../../src/course/challenges/game-state.ts'
 import { passageOf } from '../../../src/course/challenges/game-text.ts'
+import { makeHandout } from '../../../src/course/marking/handout.ts'
 import { levelText, SOLUTION } from '../../lab/language/challenge/level-fixture.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { withChallenge } from './challenge-student.ts'
@@ -68,6 +69,33 @@ test("a repair leaves the attack's faults in place, although judging it has undo
     await type(...SOLUTION, 'set r=2')
     expect([roundOf(game()), lab.scene.faultCount]).toEqual(['done', 1])
   }))
+
+const buttonsOf = ({ state }) => challengeButtons(state, state.game).map(({ id }) => id)
+
+test('the solution is shown round by round, and a win after it is no score', () =>
+  withChallenge(levelFile(), async ({ type, game, player, saved }) => {
+    expect(buttonsOf(player)).not.toContain('solution')
+    await type('hint')
+    expect(buttonsOf(player)).toContain('solution')
+    await type('solution')
+    expect([game().solutionShown, game().moves]).toEqual([SOLUTION, []])
+    expect(saved).toMatchObject([{ steps: 0, sawSolution: true }])
+    await type(...SOLUTION, 'solution')
+    expect(game().solutionShown).toEqual([...SOLUTION, 'set r=2'])
+    expect(saved.at(-1)).toMatchObject({ steps: 1, sawSolution: true })
+    expect(saved.flatMap(({ moves }) => moves ?? [])).toEqual([])
+  }))
+
+test('a handout has no solution to show', () => {
+  const file = levelFile()
+  writeFileSync(file, makeHandout(levelText()))
+  return withChallenge(file, async ({ type, game, player }) => {
+    await type('hint')
+    expect(buttonsOf(player)).not.toContain('solution')
+    expect(statuses(await type('solution', ...SOLUTION, 'solution'))).toEqual(['refused', 'ok', 'ok', 'ok', 'refused'])
+    expect(game().solutionShown).toEqual([])
+  })
+})
 
 test('a handout accepts no setting that only lets a needless request succeed', () =>
   withChallenge(levelFile(NO_SOLUTION), async ({ type }) => {

@@ -138,7 +138,8 @@ function followGame(before: PlayState, { game, next }: Extract<PlayInput, { type
   if (game.activity === 'replaying') return enterPhase(state, { kind: 'opening' })
   if (game.activity === 'waiting') return enterPhase(state, { kind: 'doing', at, typed: true, warned: false })
   const isNewResult = game.goal.status === 'met' && (game.goal !== before.game?.goal || game.repair !== before.game.repair)
-  return { state: { ...state, phase: { kind: 'running', at } }, effects: isNewResult ? [{ type: 'keep' }] : [] }
+  const isSolutionNew = game.solutionShown.length > (before.game?.solutionShown.length ?? 0)
+  return { state: { ...state, phase: { kind: 'running', at } }, effects: isNewResult || isSolutionNew ? [{ type: 'keep' }] : [] }
 }
 
 function onOpened(state: PlayState): PlayTransition {

@@ -112,6 +112,8 @@ async function playAll(game: Game, lab: Lab, { games, maxSteps = MAX_STEPS }: Re
     if (attack.passed !== true) attack = bestOf(attack, lossOf(game.state, firstRefusal))
   }
   if (attack.passed !== true) whyNoRepair = 'a repair counts only after a winning attack'
+  const hasAsked = games.some(({ lines }) => lines.some((line) => parseGameLine(line)?.kind === 'solution'))
+  if (hasAsked) attack = { ...attack, text: `${attack.text}; asked for the solution` }
   const { tries } = game.state
   const result: ReplayResult = {
     attack,
@@ -134,7 +136,8 @@ function cutShort({ attack, repair, firstRepair, tries }: ReplayResult, maxSteps
 /** Returns why the line was refused, or null. Free commands are skipped: they cannot change the run, and some write files. */
 async function playLine(game: Game, lab: Lab, line: string): Promise<string | null> {
   const parsed = parseLine(line.trim(), lab.language)
-  if ((parsed.ok && isFree(parsed.command)) || parseGameLine(line)?.kind === 'hint') return null
+  const isHelp = ['hint', 'solution'].includes(parseGameLine(line)?.kind ?? '')
+  if ((parsed.ok && isFree(parsed.command)) || isHelp) return null
   try {
     const { status, text } = await game.do(line)
     return status === 'refused' ? `"${line}" was refused: ${text}` : null

@@ -3,7 +3,7 @@ import { parseLab } from '../../../lab/language/lab-file/lab-file-parser.ts'
 import { readSteps } from '../../../lab/language/lab-file/lab-file-splitter.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
-import { PAUSE_COMMENT, REPAIR_COMMENT, TRY_COMMENT } from '../../challenges/saved-attack.ts'
+import { ASKED_COMMENT, PAUSE_COMMENT, REPAIR_COMMENT, TRY_COMMENT } from '../../challenges/saved-attack.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import { todoFences } from '../exercise-block-finder.ts'
 import { findStudentBlock } from '../submissions/block-extraction.ts'
@@ -62,7 +62,11 @@ function addLink(found: SubmittedGames, fragment: string, page: PageLinks): bool
 }
 
 function readBlocks(file: string, text: string, { source: key, context }: AnswerKey): SubmittedGames {
-  const playable = text.replaceAll('\u00a0', ' ').replaceAll(TRY_COMMENT, 'reset ').replaceAll(REPAIR_COMMENT, 'reset ')
+  const playable = text
+    .replaceAll('\u00a0', ' ')
+    .replaceAll(ASKED_COMMENT, '')
+    .replaceAll(TRY_COMMENT, 'reset ')
+    .replaceAll(REPAIR_COMMENT, 'reset ')
   const todos = todoFences(playable)
   const rejected = new Map<string, string>()
   if (todos.length === 0) return { games: [], rejected }

@@ -145,6 +145,14 @@ it('judges one repair, alike in a link and a saved lab, and counts the tries', a
   })
 })
 
+it('tells the teacher who asked for the solution', async () => {
+  const dir = classOf({ 'link.txt': url(['solution', ...WIN]), 'own.txt': url(WIN) })
+  await withChallenge(join(dir, 'level.md'), ({ type }) => type('solution', ...WIN, `save ${join(dir, 'class', 'lab.md')}`))
+  const { points, of } = await mark(dir)
+  expect(points).toEqual({ lab: '20', link: '20', own: '20' })
+  expect(['lab', 'link', 'own'].map((student) => of(student)[0].runs.includes('solution'))).toEqual([true, true, false])
+})
+
 it('gives no mark for what it cannot replay, and continues the table with --lesson', async () => {
   const dir = classOf({
     'cut.txt': url(SOLVED).slice(0, -5),
