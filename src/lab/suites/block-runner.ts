@@ -3,6 +3,7 @@ import type { CaseResult, CommandProgress, CommandResult } from '../../report/re
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, isEnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
+import type { Answer } from '../answer-types.ts'
 import type { Lab } from '../lab.ts'
 import { demandsRecovery } from '../language/command-ast-queries.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
@@ -22,7 +23,7 @@ export interface BlockRunnerOptions {
   onOver(block: BlockState): void
   /** Awaited before each command in interactive play. Returns the step to run, since a student may type an equivalent command. */
   before?(block: BlockState, step: LabStep): Promise<LabStep>
-  onJudged?(block: BlockState, result: CommandResult): void
+  onJudged?(block: BlockState, result: CommandResult, answer: Answer): void
   /** Called when a command starts, and again with its answer. */
   readonly onCommand?: ((progress: CommandProgress) => void) | undefined
 }
@@ -124,7 +125,7 @@ export class BlockRunner {
       const result = block.judge(step, await compareAnswer(lab, step, answer), timing, isCut)
       const waitNote = answer.status === 'ok' && answer.facts?.waitedFor !== undefined ? `\n# ${answer.note}` : ''
       this.#options.onCommand?.({ ...progress, answer: `${result.actual}${waitNote}` })
-      this.#options.onJudged?.(block, result)
+      this.#options.onJudged?.(block, result, answer)
       if (lab.run.failure !== null)
         failBlockWithError(block, new EnvironmentFailure(`the lab stopped on an error: ${lab.run.failure.message}`))
     } catch (error) {

@@ -3,6 +3,7 @@
  * task is hidden.
  */
 
+import { answeredAfter, isShownWaiting, WAITS } from '../../course/lessons/player/late-answers.ts'
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import type { BlockProgress, StepProgress } from '../../course/lessons/player/state.ts'
 import { groupSteps, isCheckStep, shortAnswerOf } from '../../course/lessons/player/step-display.ts'
@@ -47,6 +48,8 @@ export function blockRows(block: LabBlock, progress: BlockProgress | undefined, 
     const isEarly = group[0]?.yours === true && groups.slice(0, at).some((before) => before.some(({ status }) => status !== 'passed'))
     if (isEarly) rows.push([span(`${MARGIN}${glyphFor('dot', style)} your task appears next`, 'dim')])
     else rows.push(...groupRows(group, options, progress === undefined))
+    for (const step of answeredAfter(group, progress?.lateAnswers))
+      rows.push(...stepRows({ ...step, command: `answer to ${step.command}` }, options))
   }
   const omitted = markedSteps.length - executed.length
   if (omitted > 0) rows.push([span(`${MARGIN}${glyphFor('dot', style)} ${plural(omitted, 'more command')} did not run`, 'dim')])
@@ -74,7 +77,9 @@ function groupRows(group: readonly StepProgress[], options: BlockRowOptions, isU
     first.yours === true || first.says === undefined
       ? []
       : hangingIndent(MARGIN, inlineRows(first.says, options.columns - 2, options.style))
-  return [...says, ...stepRows(first, options)]
+  // The rows end at a failed step, so its answer must stand there.
+  const waits = isShownWaiting(first) && first.status !== 'failed'
+  return [...says, ...stepRows(waits ? { ...first, answer: [WAITS] } : first, options)]
 }
 
 function studentTaskRows({ says = '', command, line }: StepProgress, { columns, style, shown }: BlockRowOptions): readonly StyledRow[] {

@@ -11,6 +11,7 @@ import type { BlockState } from '../../../lab/suites/block-state.ts'
 import { IncidentCollector } from '../../../lab/suites/incident-collector.ts'
 import type { CommandResult } from '../../../report/result.ts'
 import type { RunClock } from '../../../util/io/run-clock.ts'
+import type { AnswerFacts } from './state.ts'
 
 export interface LessonCluster {
   readonly lab: Lab
@@ -25,7 +26,7 @@ export interface LessonCluster {
 export interface LessonClusterHooks {
   /** Called before each step. Returns the step to run, which may be the student's version instead of the one in the lesson file. */
   beforeStep(lab: Lab, block: BlockState, step: LabStep): Promise<LabStep>
-  onStepChecked(block: BlockState, result: CommandResult): void
+  onStepChecked(block: BlockState, result: CommandResult, facts: AnswerFacts): void
   onBlockSettled(block: BlockState, witness: IncidentCollector): void
 }
 
@@ -40,8 +41,9 @@ export async function openLessonCluster(lab: Lab, labRun: LabRun, clock: RunCloc
     nowNs,
     cut: () => null,
     before: (block, step) => hooks.beforeStep(lab, block, step),
-    onJudged: (block, result) => {
-      if (!detached.signal.aborted) hooks.onStepChecked(block, result)
+    onJudged: (block, result, { status, code, isReport }) => {
+      const facts = { status, ...(code !== undefined && { code }), ...(isReport && { isReport }) }
+      if (!detached.signal.aborted) hooks.onStepChecked(block, result, facts)
     },
     onOver: (block) => {
       if (!detached.signal.aborted) hooks.onBlockSettled(block, witness)

@@ -184,10 +184,10 @@ export class LessonPlayer {
   async #setUpStage(lab: Lab): Promise<LessonCluster> {
     const stage = await openLessonCluster(lab, this.#options.labRun, this.#clock, {
       beforeStep: (on, block, step) => this.#beforeStep(on, block, step),
-      onStepChecked: (block, { line, passed, actual, command }) => {
+      onStepChecked: (block, { line, passed, actual, command }, facts) => {
         if (commandNameOfLine(command) === 'let') this.#dispatch({ type: 'variables', variables: variablesOf(lab) })
         const answer = actual === '' ? [] : actual.split('\n')
-        if (!this.#isRebuilding) this.#dispatch({ type: 'step-ended', at: this.#indexOf(block), line, passed, answer })
+        if (!this.#isRebuilding) this.#dispatch({ type: 'step-ended', at: this.#indexOf(block), line, passed, answer, facts })
       },
       onBlockSettled: (block, { stalls }) => this.#dispatch({ type: 'block-over', at: this.#indexOf(block), result: block.result(stalls) }),
     })

@@ -3,6 +3,7 @@ import type { LabPart } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { unreachable } from '../../../protocol/assert.ts'
 import type { CaseResult } from '../../../report/result.ts'
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'
+import { lateArrivalOf } from './late-answers.ts'
 import { isCorrectChoice, nextReviewQuestion } from './questions.ts'
 import type { BlockProgress, Lesson, PlayEffect, PlayInput, PlayNotice, PlayPhase, PlayState, RebuildPlan, StepProgress } from './state.ts'
 
@@ -67,7 +68,7 @@ export function reducePlay(state: PlayState, input: PlayInput): PlayTransition {
     case 'step-begun':
       return withoutEffects(onStepBegun(state, input))
     case 'step-ended':
-      return withoutEffects(withStep(state, input.at, input.line, { status: input.passed ? 'passed' : 'failed', answer: input.answer }))
+      return withoutEffects(onStepEnded(state, input))
     case 'variables':
       return withoutEffects({ ...state, variables: new Map([...state.variables, ...input.variables]) })
     case 'block-ended':
@@ -244,6 +245,7 @@ export function initialSteps(part: LabPart | undefined): readonly StepProgress[]
     command: command.text,
     status: 'waiting',
     answer: [],
+    ...(command.background && { isBackground: true }),
     ...(says !== undefined && { says }),
     ...(yours !== undefined && { yours }),
   }))
@@ -305,6 +307,16 @@ function onStepBegun(state: PlayState, { at, line, command }: Extract<PlayInput,
     ...(variables.size > 0 && { variables }),
     ...(command !== undefined && { command }),
   })
+}
+
+function onStepEnded(before: PlayState, { at, line, passed, answer, facts }: Extract<PlayInput, { type: 'step-ended' }>): PlayState {
+  const state = withStep(before, at, line, { status: passed ? 'passed' : 'failed', answer, ...(facts !== undefined && { facts }) })
+  const arrival = lateArrivalOf(state, at, line)
+  if (arrival === null) return state
+  const marked = withStep(state, at, line, { isLate: true })
+  const block = marked.blocks.get(arrival.at) as BlockProgress
+  const lateAnswers = [...(block.lateAnswers ?? []), arrival.answer]
+  return { ...marked, blocks: new Map(marked.blocks).set(arrival.at, { ...block, lateAnswers }) }
 }
 
 function withStep(state: PlayState, at: number, line: number, change: Partial<StepProgress>): PlayState {

@@ -1,5 +1,6 @@
 /** The immutable state of a lesson being played, and the reducer's inputs and effects. */
 
+import type { Answer } from '../../../lab/answer-types.ts'
 import type { LabPart } from '../../../lab/language/lab-file/lab-file-types.ts'
 import type { CaseResult, CaseStatus, SuiteResult } from '../../../report/result.ts'
 import type { GameState } from '../../challenges/game-state.ts'
@@ -20,11 +21,19 @@ export interface Lesson {
 /** The values of the lab's variables as a student would type them, by their names without `$`. */
 export type Variables = ReadonlyMap<string, string>
 
+/** The facts of an answer, from which a screen can word it briefly. */
+export type AnswerFacts = Pick<Answer, 'status' | 'code' | 'isReport'>
+
 export interface StepProgress {
   readonly line: number
   readonly command: string
   readonly status: 'waiting' | 'running' | 'passed' | 'failed'
   readonly answer: readonly string[]
+  readonly facts?: AnswerFacts
+  /** Set if the next step does not wait for this one's answer. */
+  readonly isBackground?: true
+  /** Set if a later step began before the answer came. The answer is then also among the `lateAnswers` of that step's block. */
+  readonly isLate?: true
   /** The lesson's caption for the step. If the student must type the step (`yours` is set), this is the task's description. */
   readonly says?: string
   readonly yours?: true
@@ -32,10 +41,19 @@ export interface StepProgress {
   readonly variables?: Variables
 }
 
+export interface LateAnswer {
+  /** The answered step, which may belong to an earlier block. */
+  readonly step: StepProgress
+  /** The line of the latest step that had begun when the answer came. */
+  readonly afterLine: number
+}
+
 export interface BlockProgress {
   /** The block's status. `skipped` marks an exercise (todo) in which the student entered no command. */
   readonly status: 'running' | CaseStatus
   readonly steps: readonly StepProgress[]
+  /** The answers of background steps that came during this block, in their order. */
+  readonly lateAnswers?: readonly LateAnswer[]
   readonly result: CaseResult | null
 }
 
@@ -146,6 +164,7 @@ export type PlayInput =
       readonly line: number
       readonly passed: boolean
       readonly answer: readonly string[]
+      readonly facts?: AnswerFacts
     }
   | { readonly type: 'variables'; readonly variables: Variables }
   /** All commands of the block have run. `changes` holds the student's changes during it. */
