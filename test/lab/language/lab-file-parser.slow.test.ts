@@ -438,6 +438,16 @@ it('a comment describes the command below it; one with "you:" leaves that comman
   ])
 })
 
+it('takes "# rest" as a mark of the next step, and never as its caption', () => {
+  const lines = ['> # rest', '> # Down.', '> kill n1', '> # Rest', '> kill n2', '> # Rest a while.', '> wait 1s']
+  const steps = lab(front('mode: raft') + block(...lines)).runs[0]?.parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
+  expect(steps?.map(({ says, rests }) => [says, rests])).toEqual([
+    ['Down.', true],
+    [undefined, true],
+    ['Rest a while.', undefined],
+  ])
+})
+
 describe('a step that only prepares the test', () => {
   const MARK = '> # no verdict if this fails'
 

@@ -232,12 +232,14 @@ interface StepComment {
   readonly words: string
   readonly yours: boolean
   readonly view?: ViewName
+  readonly rests?: true
   readonly unprepared?: string
 }
 
 /**
- * Parses a comment line in a lab block. `# you: …` is a student's task, `# view: log` selects a view, and `# no verdict if this fails: …`
- * marks a step that only prepares the test. Any other text is appended to the comment so far.
+ * Parses a comment line in a lab block. `# you: …` is a student's task, `# view: log` selects a view, `# rest` names the moment
+ * that the page shows afterwards, and `# no verdict if this fails: …` marks a step that only prepares the test. Any other text is appended
+ * to the comment so far.
  */
 function parseStepComment(source: string, line: number, before: StepComment | null, modes: readonly Mode[]): StepComment | null {
   const words = source.replace(/^[\s#]+/, '').trim()
@@ -245,6 +247,7 @@ function parseStepComment(source: string, line: number, before: StepComment | nu
   const current = before ?? { line, words: '', yours: false }
   const view = parseViewDirective(words, modes)
   if (view !== null) return { ...current, view }
+  if (words.toLowerCase() === 'rest') return { ...current, rests: true }
   const preparation = /^no verdict if this fails(?::\s*(.*))?$/i.exec(words)
   if (preparation !== null) return { ...current, unprepared: preparation[1] ?? '' }
   const task = /^you:\s*/i.exec(words)
@@ -252,13 +255,14 @@ function parseStepComment(source: string, line: number, before: StepComment | nu
   return { ...current, words: `${current.words} ${words}`.trimStart() }
 }
 
-function commentFields(pendingComment: StepComment | null): Pick<LabStep, 'says' | 'yours' | 'view' | 'unprepared'> {
+function commentFields(pendingComment: StepComment | null): Pick<LabStep, 'says' | 'yours' | 'view' | 'rests' | 'unprepared'> {
   if (pendingComment === null) return {}
-  const { words, yours, view, unprepared } = pendingComment
+  const { words, yours, view, rests, unprepared } = pendingComment
   return {
     ...((words !== '' || yours) && { says: words }),
     ...(yours && { yours }),
     ...(view !== undefined && { view }),
+    ...(rests && { rests }),
     ...(unprepared !== undefined && { unprepared }),
   }
 }

@@ -123,6 +123,8 @@ export interface LabStep {
   /** Set if the student must enter this command during `play`; `says` then describes the task. */
   readonly yours?: true
   readonly view?: ViewName
+  /** Set by `# rest`: once the block has run, the page's picture shows the moment after this command, or after its group of checks. */
+  readonly rests?: true
   /** Set if the command only prepares the test: why the lab has no verdict if it fails. */
   readonly unprepared?: string
 }
