@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { TimelineMark } from '../../../src/browser-lab/messages.ts'
 import { LIMITS } from '../../../src/browser-lab/run/recording.ts'
+import { speedMenu } from '../../../src/browser-lab/ui/time/speed-menu.ts'
 import { isPlaying, playOrPause, sliderKey, stepForward, TO_NOW } from '../../../src/browser-lab/ui/time/time-controls.ts'
 import { commandNear, trackPaths } from '../../../src/browser-lab/ui/time/track.ts'
 import { momentAt, STOPPED_TIME, sceneWith, stateWith } from './lab-states.ts'
@@ -34,6 +35,20 @@ describe('the time controls', () => {
     expect(sliderKey('PageUp', 0, 100_000)).toEqual({ type: 'seek', atMs: 10_000 })
     expect(sliderKey('End', 0, 9000)).toBe(TO_NOW)
     expect(sliderKey('Tab', 0, 9000)).toBeNull()
+  })
+})
+
+describe('the speed menu', () => {
+  it("includes the lab's slow motion in the speeds of stored moments, and gives no command", () => {
+    const { chosen, choices } = speedMenu(1 / 20, 1)
+    expect(chosen).toBe('1/20')
+    expect(choices[1]).toEqual({ speed: '1/60', message: { type: 'playback-speed', speed: 1 / 3 } })
+    expect(speedMenu(1 / 20, 1 / 3).chosen).toBe('1/60')
+  })
+
+  it('gives commands in the present, and lists a speed that was typed', () => {
+    const { chosen, choices } = speedMenu(1 / 7, undefined)
+    expect(choices.find(({ speed }) => speed === chosen)?.message).toEqual({ type: 'submit', lines: ['speed 1/7'] })
   })
 })
 

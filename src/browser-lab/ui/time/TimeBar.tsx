@@ -2,15 +2,12 @@
 import './time.css'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import { formatSpeed } from '../../../util/lab-time.ts'
 import { IconButton } from '../IconButton.tsx'
 import { hasRun, isChallenge, isInPast, speedOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { Slider } from './Slider.tsx'
-import { isPlaying, playOrPause, speedCommand, stepForward, WATCHING_SPEED } from './time-controls.ts'
-
-const SPEEDS = [1, 1 / 5, 1 / 20, 1 / 100]
-const PLAYBACK_SPEEDS = [1, 1 / 3, 1 / 20]
+import { speedMenu } from './speed-menu.ts'
+import { isPlaying, playOrPause, stepForward, WATCHING_SPEED } from './time-controls.ts'
 
 export function TimeBar(): JSX.Element {
   const client = useClient()
@@ -29,9 +26,11 @@ export function TimeBar(): JSX.Element {
   const movingSpeed = useRef(WATCHING_SPEED)
   if (speed !== null && speed > 0) movingSpeed.current = speed
   const canMove = isLive || (isEnabled && isPast)
-  // Stored moments are played more slowly without a command, which would change the run.
-  const speeds = playbackSpeed === undefined ? speedsWith(movingSpeed.current) : PLAYBACK_SPEEDS
-  const setSpeed = (to = 1): void => client.send(playbackSpeed === undefined ? speedCommand(to) : { type: 'playback-speed', speed: to })
+  const { chosen, choices } = speedMenu(movingSpeed.current, playbackSpeed)
+  const choose = (index: number): void => {
+    const choice = choices[index]
+    if (choice !== undefined) client.send(choice.message)
+  }
   const step = (): void => {
     const message = stepForward(client.state)
     if (message !== null) client.send(message)
@@ -58,20 +57,15 @@ export function TimeBar(): JSX.Element {
       <select
         aria-label="Speed"
         hidden={!hasPlay}
-        value={formatSpeed(playbackSpeed ?? movingSpeed.current)}
+        value={chosen}
         disabled={!canMove}
-        onChange={({ currentTarget }) => setSpeed(speeds[currentTarget.selectedIndex])}
+        onChange={({ currentTarget }) => choose(currentTarget.selectedIndex)}
       >
-        {speeds.map((each) => (
-          <option key={each} value={formatSpeed(each)}>{`Speed ${formatSpeed(each)}`}</option>
+        {choices.map(({ speed }) => (
+          <option key={speed} value={speed}>{`Speed ${speed}`}</option>
         ))}
       </select>
       <Slider />
     </section>
   )
-}
-
-/** A command may have set any speed. */
-function speedsWith(speed: number): readonly number[] {
-  return [...new Set([...SPEEDS, speed])].sort((a, b) => b - a)
 }
