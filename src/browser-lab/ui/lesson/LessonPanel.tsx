@@ -13,6 +13,7 @@ import { useClient, useLab } from '../use-lab.ts'
 import { CardBody, Remarks } from './CardBody.tsx'
 import { Controls, Goal, Outcome } from './ChallengeParts.tsx'
 import { Rich } from './Rich.tsx'
+import { useCardKeys } from './use-card-keys.ts'
 
 export function LessonPanel(): JSX.Element {
   const view = useLab(({ lesson }) => lesson)
@@ -28,6 +29,7 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
   // A student who keeps pressing Next must not pass a question by accident, nor take back a move.
   const main = isAsking ? undefined : buttons.findLast(({ action }) => challenge === undefined || !('lines' in action))
   const act = (action: LessonAction): void => ('open' in action ? client.openLesson(action.open) : client.send({ type: 'lesson', action }))
+  useCardKeys(view, act)
   const wasAsking = useRef(isAsking)
   // A button that goes away must not leave a keyboard at the top of the page.
   useLayoutEffect(() => {
