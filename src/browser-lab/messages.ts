@@ -38,6 +38,8 @@ export interface Moment {
   readonly atMs: number
   /** The end of the run so far. The moment is in the past if it is later than `atMs`. */
   readonly endMs: number
+  /** Set while the picture shows the moment of a line of a lesson's card. An input still goes to `atMs`. */
+  readonly stillMs?: number
   /** The lab time, in which the scene's times are given. */
   readonly labNs: number
   /** Whether `atMs` stands still because the user has paused in the past, or because a link waits at its end. */

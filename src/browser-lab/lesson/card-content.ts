@@ -5,7 +5,7 @@ import { currentPartIndex } from '../../course/lessons/player/position.ts'
 import { choiceOrder, hasAnswers } from '../../course/lessons/player/questions.ts'
 import type { LessonOutcome, PlayState, Variables } from '../../course/lessons/player/state.ts'
 import { capitalise, isCheckStep, joinWithAnd } from '../../course/lessons/player/step-display.ts'
-import type { Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { LabBlock, Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { exitOfSuite, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
 import { formatCheckVerdict } from '../../report/formats/reporter-phrases.ts'
@@ -13,7 +13,7 @@ import { exit } from '../../util/exit-code-table.ts'
 import type { Card } from './cards.ts'
 import { challengeContent } from './challenge-card.ts'
 import type { CardContent, Remark } from './lesson-view.ts'
-import { richBlocks, richInline, type TextContext } from './rich-text.ts'
+import { type RichText, richBlocks, richInline, type TextContext } from './rich-text.ts'
 import { pendingTask, shownSteps, withValues } from './shown-steps.ts'
 
 type Line = readonly [tone: Remark['tone'], markdown: string]
@@ -76,11 +76,12 @@ function bodyOf({ kind, at, passage }: Card, state: PlayState, context: TextCont
 }
 
 function blockBody(at: number, state: PlayState, context: TextContext): Body {
-  const { steps = [], result = null } = state.blocks.get(at) ?? {}
+  const { steps = [], lateAnswers = [], result = null } = state.blocks.get(at) ?? {}
   const checks = result === null ? [] : steps.filter((step) => isCheckStep(step) && step.status !== 'waiting')
   const notice = state.notice?.tone === 'warn' ? state.notice.lines.map((line): Line => ['warn', line]) : []
+  const inline = (markdown: string): RichText => richInline(markdown, context, WITHOUT_CONTROLS)
   return {
-    steps: shownSteps(steps, state.variables, (markdown) => richInline(markdown, context, WITHOUT_CONTROLS)),
+    steps: shownSteps(state.lesson.parts[at] as LabBlock, { steps, lateAnswers }, state.variables, inline),
     lines: currentPartIndex(state) === at ? [...notice, ...phaseLines(state)] : [],
     ...(checks.length > 0 && {
       details: { summary: 'How the lab checked this', lines: checks.map(({ command, answer }) => `${command} → ${answer.join('\n')}`) },

@@ -6,7 +6,7 @@ import type { PlayPhase } from '../../course/lessons/player/state.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 
 /** The scene is sampled, and needs this long to show the end of a step. */
-const AFTER_STEP_MS = 600
+export const AFTER_STEP_MS = 600
 /** The lab time in which a student's own command shows its effect, such as an election. */
 const AFTER_COMMAND_MS = 2_000
 /** A student's command moves time by no more than this, even if it has no answer by then. */

@@ -13,7 +13,11 @@ export type ReaderMove = 'back' | 'next' | 'skip' | 'again' | 'flow'
 /** `playing`: a step or a command is being shown. `flowing`: time passes because the student has pressed Play. */
 export type LessonMotion = 'still' | 'playing' | 'flowing'
 
-export type LessonInput = NextInput | { readonly move: ReaderMove }
+/** Names an event of a block: the step in this line of the lab file, or the arrival of that step's late answer. */
+export type LineId = `${number}` | `${number} answer`
+
+/** `show` takes the picture to the moment of a line of the card. */
+export type LessonInput = NextInput | { readonly move: ReaderMove } | { readonly show: LineId }
 export type LessonAction = LessonInput | { readonly open: string }
 
 export interface LessonButton {
@@ -44,6 +48,14 @@ export interface ShownStep {
   readonly caption?: RichText
   readonly command?: string
   readonly answer?: string
+  /** Set in a lesson's block. */
+  readonly id?: LineId
+  /** `request` is a command that the lesson has not waited for, and `answer` is the line in which its answer arrives. */
+  readonly late?: 'request' | 'answer'
+  /** Whether the command only serves the lab. It is left out while the lesson hides details, but its caption stays. */
+  readonly isHousekeeping?: true
+  /** Takes the place of `answer` while the lesson hides details. */
+  readonly briefAnswer?: string
 }
 
 export interface ShownChoice {
@@ -99,7 +111,7 @@ export interface CardContent {
 export interface OwnCommand {
   readonly line: string
   /** Null until it has been answered. */
-  readonly answer: { readonly text: string; readonly isOk: boolean } | null
+  readonly answer: { readonly text: string; readonly briefText: string; readonly isOk: boolean } | null
 }
 
 export interface LessonView extends CardContent {
@@ -110,6 +122,8 @@ export interface LessonView extends CardContent {
   /** The main action comes last. */
   readonly buttons: readonly LessonButton[]
   readonly ownCommand: OwnCommand | null
+  /** The line whose moment the picture shows, or null if it shows the card's latest moment. */
+  readonly shownLine: LineId | null
   readonly motion: LessonMotion
   readonly direction: Direction
 }

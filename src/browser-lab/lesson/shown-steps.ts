@@ -1,8 +1,11 @@
 /** Chooses what a card shows of a block: the commands with their answers, and the captions of its checks. */
+import { answeredAfter, isShownWaiting, WAITS } from '../../course/lessons/player/late-answers.ts'
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
-import type { PlayState, StepProgress, Variables } from '../../course/lessons/player/state.ts'
+import type { BlockProgress, PlayState, StepProgress, Variables } from '../../course/lessons/player/state.ts'
 import { groupSteps, isCheckStep, shortAnswerOf } from '../../course/lessons/player/step-display.ts'
-import type { ShownStep } from './lesson-view.ts'
+import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
+import { briefAnswerOf, isHousekeeping } from './brief-steps.ts'
+import type { LineId, ShownStep } from './lesson-view.ts'
 import type { RichText } from './rich-text.ts'
 
 /** A `$` that names no variable stays as it is. */
@@ -11,8 +14,8 @@ export function withValues(text: string, variables: Variables): string {
 }
 
 /** A lab sets long timeouts for slow machines. They matter to the student only if they expire. */
-export function shownCommand({ command, answer, variables }: StepProgress, current: Variables): string {
-  const hasExpired = /^(?:unknown|fail)\b/.test(answer[0] ?? '')
+export function shownCommand({ command, facts, variables }: StepProgress, current: Variables): string {
+  const hasExpired = facts?.status === 'unknown' || facts?.status === 'fail'
   return withValues(hasExpired ? command : command.replace(/ timeout=\w+(?=[^"']*$)/, ''), variables ?? current)
 }
 
@@ -26,22 +29,50 @@ export function pendingTask({ phase, lesson }: PlayState): StepProgress | undefi
 
 /** A step appears when it begins, so that no caption gives a result away. */
 export function shownSteps(
-  steps: readonly StepProgress[],
+  block: LabBlock,
+  { steps, lateAnswers }: Pick<BlockProgress, 'steps' | 'lateAnswers'>,
   variables: Variables,
   inline: (markdown: string) => RichText,
 ): readonly ShownStep[] {
-  const commandOf = (step: StepProgress): ShownStep => ({
-    status: step.status,
+  const answered = (step: StepProgress): ShownStep => {
+    const answer = shortAnswerOf(step).join('\n') || (step.status === 'passed' ? 'ok' : '')
+    const briefAnswer = step.status === 'passed' && step.facts !== undefined ? briefAnswerOf(step.facts, answer) : answer
+    return { status: step.status, command: shownCommand(step, variables), answer, briefAnswer }
+  }
+  const waiting = (step: StepProgress): ShownStep => ({
+    status: step.status === 'running' ? 'running' : 'passed',
     command: shownCommand(step, variables),
-    answer: shortAnswerOf(step).join('\n') || (step.status === 'passed' ? 'ok' : ''),
+    answer: WAITS,
+    late: 'request',
   })
-  return groupSteps(steps, false).flatMap((group): readonly ShownStep[] => {
+  const lineOf = (group: readonly StepProgress[]): ShownStep | null => {
     const [first] = group
-    if (first === undefined || first.status === 'waiting') return []
+    if (first === undefined || first.status === 'waiting') return null
     const caption = first.says !== undefined && first.yours !== true && { caption: inline(first.says) }
-    if (!isCheckStep(first)) return [{ ...commandOf(first), ...caption }]
+    if (!isCheckStep(first))
+      return {
+        ...(isShownWaiting(first) ? waiting(first) : answered(first)),
+        ...caption,
+        ...(isHousekeeping(first, block) && { isHousekeeping: true }),
+      }
     const failed = group.find(({ status }) => status === 'failed')
-    if (failed !== undefined) return [{ ...commandOf(failed), ...caption }]
-    return caption ? [{ status: group.every(({ status }) => status === 'passed') ? 'passed' : 'running', ...caption }] : []
+    if (failed !== undefined) return { ...answered(failed), ...caption }
+    return caption ? { status: group.every(({ status }) => status === 'passed') ? 'passed' : 'running', ...caption } : null
+  }
+  return groupSteps(steps, false).flatMap((group): readonly ShownStep[] => {
+    const line = lineOf(group)
+    const answers = answeredAfter(group, lateAnswers).map(
+      (step): ShownStep => ({ ...answered(step), id: answerIdOf(step), late: 'answer' }),
+    )
+    return line === null ? answers : [{ ...line, id: lineIdOf(group) }, ...answers]
   })
+}
+
+/** A group of checks is named by its last step, after which its claim holds. */
+export function lineIdOf(group: readonly Pick<StepProgress, 'line'>[]): LineId {
+  return `${group.at(-1)?.line ?? 0}`
+}
+
+export function answerIdOf({ line }: StepProgress): LineId {
+  return `${line} answer`
 }

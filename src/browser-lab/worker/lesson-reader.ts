@@ -4,18 +4,26 @@ import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { Answer } from '../../lab/answer-types.ts'
 import { formatAnswer, rephraseForScreen } from '../../lab/language/answers/answer-format.ts'
 import { commandNameOfLine } from '../../lab/language/command-classification.ts'
+import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { MODE_VIEW_KEY, viewKeyOf } from '../../lab/language/lab-file/view-directive.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { briefAnswerOf } from '../lesson/brief-steps.ts'
 import { contentOf } from '../lesson/card-content.ts'
 import { type Card, cardsOf, frontierOf, latestActionOf } from '../lesson/cards.ts'
 import { challengeButtons, showsEffect } from '../lesson/challenge-card.ts'
 import { hiddenParts, namesData, namesIn } from '../lesson/direction.ts'
-import type { LessonButton, LessonMotion, LessonView, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
+import { AFTER_STEP_MS } from '../lesson/lesson-clock.ts'
+import type { LessonButton, LessonMotion, LessonView, LineId, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
 import { playerButtons } from '../lesson/player-buttons.ts'
-import type { Playhead } from './playhead.ts'
+import { restingLineOf } from '../lesson/resting-line.ts'
+import { TICK_MS } from '../run/recording.ts'
+import { LineMoments } from './line-moments.ts'
+import type { Playhead, Still } from './playhead.ts'
 import type { Frame } from './timeline.ts'
 
 const AGAIN_SPEED = 1 / 3
+/** A lesson's clock stops within this time after a block. Only the student can have moved it further. */
+const AT_REST_MS = AFTER_STEP_MS + 2 * TICK_MS
 
 export class LessonReader {
   readonly #name: string
@@ -23,6 +31,9 @@ export class LessonReader {
   readonly #cards: readonly Card[]
   /** For each card on which the student has acted, the moment just before that. The keys ascend. */
   readonly #startMs = new Map<number, number>()
+  readonly #moments: LineMoments
+  /** The line that the student has chosen, or null after a use of the slider. It holds until the playhead leaves `atMs`. */
+  #chosen: { readonly line: LineId | null; readonly atMs: number } | null = null
   #index = 0
   /** The `latestActionOf` the shown moment. When time changes it, the card follows. */
   #followed = -1
@@ -37,6 +48,7 @@ export class LessonReader {
     this.#name = name
     this.#playhead = playhead
     this.#cards = cardsOf(this.#state)
+    this.#moments = new LineMoments(playhead)
   }
 
   get #state(): PlayState {
@@ -51,6 +63,7 @@ export class LessonReader {
   }
 
   afterTick(before: Frame, after: Frame): void {
+    this.#moments.afterTick(before, after)
     if (before.lesson === after.lesson) return
     const state = after.lesson as PlayState
     const acted = latestActionOf(this.#cards, state)
@@ -62,15 +75,30 @@ export class LessonReader {
   /** Shows a command of the student, and its answer from the moment at which that came. */
   showCommand(line: string, coming: Promise<Answer>): void {
     const pending = { line, answer: null, answeredMs: 0 }
-    const settle = (text: string, isOk: boolean): void => {
-      if (this.#own === pending) this.#own = { line, answer: { text, isOk }, answeredMs: this.#playhead.present.atMs }
+    const settle = (answer: OwnCommand['answer']): void => {
+      if (this.#own === pending) this.#own = { line, answer, answeredMs: this.#playhead.present.atMs }
     }
     this.#own = pending
     this.#gameBefore = this.#state.game
     coming.then(
-      (answer) => settle(rephraseForScreen(formatAnswer(answer, commandNameOfLine(line))).join('\n'), answer.status === 'ok'),
-      (error: unknown) => settle(messageOf(error), false),
+      (answer) => {
+        const text = rephraseForScreen(formatAnswer(answer, commandNameOfLine(line))).join('\n')
+        settle({ text, briefText: briefAnswerOf(answer, text), isOk: answer.status === 'ok' })
+      },
+      (error: unknown) => settle({ text: messageOf(error), briefText: messageOf(error), isOk: false }),
     )
+  }
+
+  /** Takes the picture to the moment of a line of the card, or with null to the playhead. The card and the run stay where they are. */
+  showLine(line: LineId | null): void {
+    this.#chosen = { line, atMs: this.#playhead.atMs }
+  }
+
+  /** Returns the moment that the picture shows in place of the playhead's. */
+  still(motion: LessonMotion): Still | undefined {
+    this.#followActions()
+    const line = this.#shownLine(motion)
+    return line === null ? undefined : this.#moments.stillOf(line)
   }
 
   /** Returns to the card that the student read before a reload, unless that lies in the past. */
@@ -81,6 +109,7 @@ export class LessonReader {
 
   move(move: Exclude<ReaderMove, 'flow'>): void {
     const playhead = this.#playhead
+    this.#chosen = null
     if (move === 'back') this.#turnTo(Math.max(0, this.#index - 1))
     if (move === 'next') this.#turnTo(Math.min(this.#index + 1, frontierOf(this.#cards, playhead.present.lesson as PlayState)))
     playhead.seek(this.#endMs)
@@ -95,11 +124,9 @@ export class LessonReader {
   /** Returns the view, or null if it has not changed since the last call. */
   nextView(motion: LessonMotion): LessonView | null {
     const [playhead, state] = [this.#playhead, this.#state]
-    const acted = latestActionOf(this.#cards, state)
-    if (acted !== this.#followed) this.#turnTo(Math.max(0, acted))
-    this.#followed = acted
-    const { isInPast, atMs, seenMs } = playhead
-    const isPlaying = isInPast ? state.game === undefined && atMs < Math.min(this.#endMs, seenMs) : motion === 'playing'
+    this.#followActions()
+    const { isInPast, atMs } = playhead
+    const isPlaying = this.#isPlaying(motion)
     if (!isPlaying) {
       playhead.speed = this.#speedBefore ?? playhead.speed
       this.#speedBefore = null
@@ -107,7 +134,8 @@ export class LessonReader {
     if (this.#isOwnOutdated) this.#own = null
     const own = isInPast ? null : this.#own
     const answer = own !== null && (atMs > own.answeredMs || !playhead.isBehind) ? own.answer : null
-    const sources = [state, this.#index, isPlaying, isInPast, motion, own, answer]
+    const shownLine = this.#shownLine(motion)
+    const sources = [state, this.#index, isPlaying, isInPast, motion, own, answer, shownLine]
     if (sources.every((source, at) => source === this.#sent[at])) return null
     this.#sent = sources
     const view = requestedView(state)
@@ -121,6 +149,7 @@ export class LessonReader {
       count: this.#cards.length,
       buttons: this.#buttons(isPlaying),
       ownCommand: own && { line: own.line, answer },
+      shownLine,
       motion: isInPast && !isPlaying ? 'still' : motion,
       direction: {
         hidden: hiddenParts(this.#cards, this.#index),
@@ -130,6 +159,34 @@ export class LessonReader {
         wantsData: wantsModeView && !isPlaying,
       },
     }
+  }
+
+  #followActions(): void {
+    const acted = latestActionOf(this.#cards, this.#state)
+    if (acted !== this.#followed) this.#turnTo(Math.max(0, acted))
+    this.#followed = acted
+  }
+
+  #isPlaying(motion: LessonMotion): boolean {
+    const { isInPast, atMs, seenMs } = this.#playhead
+    return isInPast ? this.#state.game === undefined && atMs < Math.min(this.#endMs, seenMs) : motion === 'playing'
+  }
+
+  #shownLine(motion: LessonMotion): LineId | null {
+    if (this.#chosen?.atMs === this.#playhead.atMs) return this.#chosen.line
+    this.#chosen = null
+    return this.#isPlaying(motion) || motion === 'flowing' ? null : this.#restingLine
+  }
+
+  /** A block that has failed rests at its failure, and the student's own command shows its effect. */
+  get #restingLine(): LineId | null {
+    const { lesson, blocks, game } = this.#state
+    // The answer to a question keeps the picture of the block that has shown it.
+    const card = this.#cards.findLast(({ kind }, index) => index <= this.#index && kind !== 'feedback')
+    if (game !== undefined || card?.kind !== 'block' || blocks.get(card.at)?.status !== 'passed') return null
+    const endedMs = this.#moments.endedMs(card.at)
+    if (endedMs === undefined || this.#playhead.atMs > endedMs + AT_REST_MS) return null
+    return restingLineOf(lesson.parts[card.at] as LabBlock)
   }
 
   #turnTo(index: number): void {

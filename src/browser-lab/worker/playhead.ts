@@ -9,7 +9,7 @@ import { exitOfSuite } from '../../report/exit-codes.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { allowedMovesOf } from '../lesson/challenge-card.ts'
 import type { Moment, PictureScene } from '../messages.ts'
-import { FineTrace } from '../playback/fine-trace.ts'
+import { FineTrace, type TracePoint } from '../playback/fine-trace.ts'
 import { TracePlayer } from '../playback/trace-player.ts'
 import { withTracedNodes } from '../playback/traced-scene.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
@@ -19,6 +19,12 @@ import { type Frame, Timeline } from './timeline.ts'
 const SHOWN_COMMANDS = 8
 /** A student tries many moves, so they are played faster than a lesson's steps. */
 const CHALLENGE_SPEED = 2
+
+/** A moment that the picture can show while the playhead stays where it is. It outlasts the timeline's frames and the fine trace. */
+export interface Still {
+  readonly frame: Frame
+  readonly point: TracePoint | undefined
+}
 
 export class Playhead {
   readonly timeline = new Timeline()
@@ -104,20 +110,29 @@ export class Playhead {
     if (this.atMs >= this.#untilMs) this.seek(this.#untilMs)
   }
 
-  /** Returns the message for the picture. It has the scene only if that differs from the last message's. */
-  nextMoment(): Moment {
-    const { frame, atMs, isHeld, speed } = this
+  stillOf(frame: Frame): Still {
+    const index = this.#trace?.indexAt(frame.atMs) ?? null
+    return { frame, point: index === null ? undefined : this.#trace?.point(index) }
+  }
+
+  /**
+   * Returns the message for the picture, which shows `still` if there is one. It has the scene only if that differs from the last
+   * message's.
+   */
+  nextMoment(still?: Still): Moment {
+    const { isHeld, speed } = this
+    const frame = still?.frame ?? this.frame
+    const atMs = still?.frame.atMs ?? this.atMs
     const labNs = frame.labNs + (atMs - frame.atMs) * 1e6 * (frame.scene.slowMotion?.speed ?? 1)
-    const {
-      point: { scene, nodes, picture } = { ...frame, nodes: null, picture: undefined },
-      messages = [],
-      flightNs = 0,
-    } = this.#player ?? {}
+    const { scene, nodes, picture } = (still ?? this.#player)?.point ?? { ...frame, nodes: null, picture: undefined }
+    const messages = (still === undefined ? this.#player?.messages : undefined) ?? []
+    const flightNs = this.#player?.flightNs ?? 0
     const game = this.lesson?.game
     const sources = nodes === null ? [scene, game] : [scene, game, nodes, picture, messages]
     const isNew = sources.length !== this.#sent.length || sources.some((source, at) => source !== this.#sent[at])
     this.#sent = sources
-    const moment = { atMs, endMs: this.seenMs, labNs, isHeld, playbackSpeed: speed, ...lessonEndOf(this.lesson) }
+    const times = { atMs: this.atMs, endMs: this.seenMs, labNs, ...(still && { stillMs: atMs }) }
+    const moment = { ...times, isHeld, playbackSpeed: speed, ...lessonEndOf(this.lesson) }
     if (nodes === null) return { ...moment, ...(isNew && { scene: pictureSceneOf(scene, game) }) }
     const traced = (): Scene => ({
       ...withTracedNodes(scene, nodes, atMs),

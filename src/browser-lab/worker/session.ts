@@ -27,7 +27,7 @@ import type { OpenedRun } from './open-run.ts'
 import { Pacer } from './pacer.ts'
 import { PageScreen } from './page-screen.ts'
 import { PageTerminal } from './page-terminal.ts'
-import type { Playhead } from './playhead.ts'
+import type { Playhead, Still } from './playhead.ts'
 import type { Frame } from './timeline.ts'
 
 type OpenMessage = Extract<ToWorker, { readonly type: 'open' }>
@@ -55,6 +55,7 @@ export class Session {
   #skippedMs = 0
   #state: 'replaying' | 'running' | 'stopped' | 'over' = 'replaying'
   #postedMarks: unknown = null
+  #postedStill: Still | undefined
 
   constructor({ run, playhead, earlyEvents }: OpenedRun, { content, history, size, scheme }: OpenMessage, post: Post) {
     this.#run = run
@@ -143,7 +144,7 @@ export class Session {
     const { frame, isBehind } = this.#playhead
     const hasMoved = await this.#pacer.step()
     if (isBehind && this.#playhead.frame !== frame) this.#page.redraw()
-    if (hasMoved || this.#playhead.frame !== frame) this.#postMoment()
+    if (hasMoved || this.#playhead.frame !== frame || this.#still !== this.#postedStill) this.#postMoment()
     else this.#postLesson()
   }
 
@@ -179,10 +180,10 @@ export class Session {
         this.#page.screen.submit(message.lines)
         break
       case 'seek':
-        this.#moveInPast(() => playhead.seek(message.atMs))
+        this.#moveSlider(() => playhead.seek(message.atMs))
         break
       case 'skip':
-        this.#moveInPast(() => playhead.skip(message.direction))
+        this.#moveSlider(() => playhead.skip(message.direction))
         break
       case 'hold':
         playhead.isHeld = message.isHeld
@@ -205,7 +206,8 @@ export class Session {
   }
 
   #act(action: LessonInput): void {
-    if (!('move' in action)) this.#give(action)
+    if ('show' in action) this.#reader?.showLine(action.show)
+    else if (!('move' in action)) this.#give(action)
     else if (action.move === 'flow') this.#pacer.toggleFlow()
     else if (action.move === 'skip' && !this.#playhead.isInPast) this.#pacer.skip()
     else this.#reader?.move(action.move)
@@ -214,6 +216,14 @@ export class Session {
   #give(input: NextInput): void {
     if ('lines' in input) this.#page.screen.submit(input.lines)
     else this.#page.press(input.press)
+  }
+
+  /** The picture follows the slider, also to the end of a step that rests at an earlier line. */
+  #moveSlider(move: () => void): void {
+    this.#moveInPast(() => {
+      move()
+      this.#reader?.showLine(null)
+    })
   }
 
   #moveInPast(move: () => void): void {
@@ -262,11 +272,16 @@ export class Session {
     return parsed.ok ? whyNotCommand(parsed.command) : describeProblemWithoutColumn(parsed.error)
   }
 
+  get #still(): Still | undefined {
+    return this.#reader?.still(this.#pacer.motion)
+  }
+
   #postMoment(): void {
     const { marks } = this.#playhead.timeline
     if (marks !== this.#postedMarks) this.#post({ type: 'marks', marks })
     this.#postedMarks = marks
-    this.#post({ type: 'moment', moment: this.#playhead.nextMoment() })
+    this.#postedStill = this.#still
+    this.#post({ type: 'moment', moment: this.#playhead.nextMoment(this.#postedStill) })
     this.#postLesson()
   }
 

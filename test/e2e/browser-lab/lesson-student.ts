@@ -1,7 +1,7 @@
 /** A student who takes a lesson in the page through its HTML controls. */
-import type { Locator, Page } from 'playwright-core'
+import type { Frame, Locator, Page } from 'playwright-core'
 import { readLesson } from '../../../src/course/lessons/catalogue.ts'
-import { POLL } from './page-actions.ts'
+import { button, POLL } from './page-actions.ts'
 
 export type Hand = (page: Page, control: Locator) => Promise<void>
 
@@ -27,6 +27,15 @@ export async function react(page: Page, act: () => Promise<unknown>, skips = tru
     return skip === null && globalThis.before === null && splitbrain.state.lesson?.motion === 'still'
   }
   await page.waitForFunction(isStill, skips, { timeout: POLL.timeout, polling: 20 })
+}
+
+/** Reveals the parts that the lesson has not introduced yet. A reload hides them again. */
+export async function showAllControls(page: Page | Frame): Promise<void> {
+  await page.locator('.show-all').waitFor({ state: 'attached' })
+  // A narrow header keeps its buttons in a menu.
+  if (!(await page.locator('.show-all').isVisible())) await button(page, 'More').click()
+  await button(page, 'Show all controls').click()
+  await page.locator('main[data-hidden=""]').waitFor()
 }
 
 export async function typeCommand(page: Page, line: string): Promise<void> {

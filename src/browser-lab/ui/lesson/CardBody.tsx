@@ -3,9 +3,12 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useCallback, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { LessonAction, LessonView, OwnCommand, Remark, ShownStep } from '../../lesson/lesson-view.ts'
+import { hiddenPartsOf } from '../shown-lab.ts'
+import { useLab } from '../use-lab.ts'
+import { briefLines } from './brief-lines.ts'
 import { Rich } from './Rich.tsx'
+import { Steps } from './Steps.tsx'
 
-const STEP_SIGNS: Readonly<Record<ShownStep['status'], string>> = { waiting: '·', running: '▸', passed: '✓', failed: '✗' }
 /** Less than this many pixels below the edge are only the card's padding. */
 const MIN_HIDDEN_PX = 14
 
@@ -17,7 +20,10 @@ interface CardBodyProps {
 }
 
 export function CardBody({ view, children, act }: CardBodyProps): JSX.Element {
-  const { index, text, steps = [], question, details, ownCommand } = view
+  const { index, text, question, details, ownCommand, shownLine } = view
+  const isBrief = useLab((state) => hiddenPartsOf(state).includes('details'))
+  const steps = isBrief ? briefLines(view.steps ?? []) : (view.steps ?? [])
+  const isPlaying = view.buttons.some(({ id }) => id === 'skip')
   const remarks = view.remarks.filter(({ tone }) => tone !== 'task')
   const box = useRef<HTMLElement>(null)
   const [hasMore, setHasMore] = useState(false)
@@ -42,6 +48,9 @@ export function CardBody({ view, children, act }: CardBodyProps): JSX.Element {
     }
     drawn.current = content
   })
+  useLayoutEffect(() => {
+    if (shownLine !== null) box.current?.querySelector('[aria-current=true]')?.scrollIntoView({ block: 'nearest' })
+  }, [shownLine])
   useLayoutEffect(() => {
     const observer = new ResizeObserver(measure)
     for (const element of [box.current, box.current?.firstElementChild]) observer.observe(element as Element)
@@ -75,8 +84,8 @@ export function CardBody({ view, children, act }: CardBodyProps): JSX.Element {
               ))}
             </fieldset>
           )}
-          {steps.length > 0 && <Steps steps={steps} />}
-          {ownCommand !== null && <Steps steps={[stepOf(ownCommand)]} isOwn />}
+          {steps.length > 0 && <Steps steps={steps} shownLine={shownLine} show={isPlaying ? undefined : (show) => act({ show })} />}
+          {ownCommand !== null && <Steps steps={[stepOf(ownCommand, isBrief)]} isOwn />}
           <Remarks remarks={remarks} />
           {details !== undefined && (
             <details key={`details ${index}`}>
@@ -112,30 +121,7 @@ export function Remarks({ remarks }: { readonly remarks: readonly Remark[] }): J
   )
 }
 
-function stepOf({ line, answer }: OwnCommand): ShownStep {
-  return { status: answer === null ? 'running' : answer.isOk ? 'passed' : 'failed', command: line, answer: answer?.text ?? '' }
-}
-
-export function Steps({ steps, isOwn = false }: { readonly steps: readonly ShownStep[]; readonly isOwn?: boolean }): JSX.Element {
-  return (
-    <ol class={isOwn ? 'lesson-steps own' : 'lesson-steps'} aria-label={isOwn ? 'Your command' : 'What the lab did'}>
-      {steps.map(({ status, caption, command, answer = '' }, at) => (
-        <li key={at} data-status={status}>
-          <span role="img" aria-label={status}>
-            {command !== undefined && status === 'passed' ? '›' : STEP_SIGNS[status]}
-          </span>
-          <div>
-            {caption !== undefined && (
-              <div>
-                <Rich text={caption} />
-              </div>
-            )}
-            {command !== undefined && <code>{command}</code>}
-            {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll a wide table */}
-            {answer.includes('\n') ? <pre tabIndex={0}>{answer}</pre> : answer !== '' && <samp>{` → ${answer}`}</samp>}
-          </div>
-        </li>
-      ))}
-    </ol>
-  )
+function stepOf({ line, answer }: OwnCommand, isBrief: boolean): ShownStep {
+  if (answer === null) return { status: 'running', command: line }
+  return { status: answer.isOk ? 'passed' : 'failed', command: line, answer: isBrief ? answer.briefText : answer.text }
 }

@@ -5,9 +5,10 @@ import type { ChallengeOutcome, ChallengeView } from '../../lesson/lesson-view.t
 import { useDownload } from '../header/use-download.tsx'
 import { useLinkCopy } from '../header/use-link-copy.tsx'
 import { useClient } from '../use-lab.ts'
-import { Remarks, Steps } from './CardBody.tsx'
+import { Remarks } from './CardBody.tsx'
 import { MoveComposer } from './MoveComposer.tsx'
 import { Rich } from './Rich.tsx'
+import { Steps } from './Steps.tsx'
 
 const GOAL_LABELS = { attack: 'Goal:', repair: 'Now repair it:', done: 'Solved:' } as const
 

@@ -15,9 +15,9 @@ const GROWTH_STEP_MS = 250
 const POINTER_REACH = 0.012
 
 function timesOf(state: LabState): { readonly atMs: number; readonly endMs: number } {
-  const { atMs = 0, endMs = 0 } = state.moment ?? {}
+  const { atMs = 0, endMs = 0, stillMs } = state.moment ?? {}
   const roundedMs = Math.max(1, Math.ceil(endMs / GROWTH_STEP_MS)) * GROWTH_STEP_MS
-  return { atMs: isInPast(state) ? atMs : roundedMs, endMs: roundedMs }
+  return { atMs: stillMs ?? (isInPast(state) ? atMs : roundedMs), endMs: roundedMs }
 }
 
 export function Slider(): JSX.Element {

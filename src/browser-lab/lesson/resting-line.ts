@@ -1,0 +1,44 @@
+/** Chooses the line of a block at whose moment the picture rests once the block has run. */
+import { initialSteps } from '../../course/lessons/player/reducer.ts'
+import { groupSteps } from '../../course/lessons/player/step-display.ts'
+import type { ParsedCommand } from '../../lab/language/command-ast.ts'
+import { clearsLinks } from '../../lab/language/command-classification.ts'
+import type { LabBlock, LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { LineId } from './lesson-view.ts'
+import { lineIdOf } from './shown-steps.ts'
+
+const REPAIRS: readonly ParsedCommand['name'][] = ['restart', 'wake', 'heal', 'recover']
+const SETTLING: readonly ParsedCommand['name'][] = ['set', 'mark', 'wait', 'speed']
+
+/** Returns null if the picture rests at the block's end. */
+export function restingLineOf(block: LabBlock): LineId | null {
+  const step = block.steps.findLast(({ rests }) => rests) ?? stepBeforeTidyingUp(block.steps)
+  const group = groupSteps(initialSteps(block), false).find((steps) => steps.some(({ line }) => line === step?.line))
+  return group === undefined ? null : lineIdOf(group)
+}
+
+/** Many blocks make their point, and then repair the cluster for the next block. That repair would hide the point. */
+function stepBeforeTidyingUp(steps: readonly LabStep[]): LabStep | undefined {
+  const last = steps.findLastIndex((step) => !onlyTidiesUp(step))
+  const hasRepair = steps.slice(last + 1).some(({ command }) => isRepair(command))
+  // If a repair follows its fault directly, the recovery is the point.
+  return hasRepair && steps[last] !== undefined && observes(steps[last]) ? steps[last] : undefined
+}
+
+function onlyTidiesUp({ command, yours }: LabStep): boolean {
+  return yours !== true && (isRepair(command) || SETTLING.includes(command.name) || expectsHealth(command))
+}
+
+function isRepair(command: ParsedCommand): boolean {
+  return command.name === 'link' ? clearsLinks(command.change) : REPAIRS.includes(command.name)
+}
+
+function expectsHealth(command: ParsedCommand): boolean {
+  if (command.name !== 'expect' || command.expectation.not) return false
+  const { claim } = command.expectation
+  return claim.kind === 'statement' && claim.statement.kind === 'health' && claim.statement.state === 'healthy'
+}
+
+function observes({ command, expected }: LabStep): boolean {
+  return command.name === 'expect' || expected.length > 0
+}
