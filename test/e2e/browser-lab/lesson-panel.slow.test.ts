@@ -8,12 +8,13 @@ import { seriousFindings } from '../accessibility.ts'
 import { freshFolder } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
 import { screenText, stateOf, storedProgress, writePage } from './built-page.ts'
-import { action, keyboard, react, takeLesson, touch, typeCommand } from './lesson-student.ts'
+import { action, keyboard, react, showAllControls, takeLesson, touch, typeCommand } from './lesson-student.ts'
 import { button, CALM, command, copyAndReplay, POLL, shows, TEST_MS } from './page-actions.ts'
 
 const PHONE = { ...CALM, viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true }
 const ELECTION = 'election/kill-the-leader'
-const LESSON_PARTS = ['.picture', '.lesson-card', '.lesson-buttons', '.command-line', '.play-button', '.page-header']
+const FIRST_PARTS = ['.picture', '.lesson-card', '.lesson-buttons', '.page-header']
+const LESSON_PARTS = [...FIRST_PARTS, '.command-line', '.play-button']
 
 const until = (page: Page, id: string) => takeLesson(page, { onCard: (main) => main === id })
 
@@ -54,13 +55,15 @@ describeInChromium('a lesson in the page', (visit) => {
   })
   const inLesson = (lesson: string, look, options = CALM) => visit(`${url}#lesson=${lesson}`, look, options)
 
-  it('fits a phone on every card, and is taken by touch', { timeout: TEST_MS }, () =>
+  it.each([false, true])('fits a phone on every card, and is taken by touch (all controls: %s)', { timeout: TEST_MS }, (showsAll) =>
     inLesson(
       'dynamo/cart',
       async (page) => {
         const texts: string[] = []
+        if (showsAll) await showAllControls(page)
         const onCard = async (main) => {
-          expect(await outOfSight(page, main === 'task' ? [...LESSON_PARTS, '[data-command=heal]'] : LESSON_PARTS)).toEqual([])
+          const allParts = main === 'task' ? [...LESSON_PARTS, '[data-command=heal]'] : LESSON_PARTS
+          expect(await outOfSight(page, showsAll ? allParts : FIRST_PARTS)).toEqual([])
           expect(await seriousFindings(page)).toEqual([])
           texts.push(await page.locator('.lesson-panel').innerText())
         }
@@ -107,6 +110,7 @@ describeInChromium('a lesson in the page', (visit) => {
     inLesson(
       ELECTION,
       async (page) => {
+        await showAllControls(page)
         await until(page, 'run')
         await typeCommand(page, 'kil n1')
         await shows(page, '.lesson-steps.own [data-status=failed]')
@@ -121,6 +125,7 @@ describeInChromium('a lesson in the page', (visit) => {
         await until(page, 'task')
         await page.reload()
         await action(page, 'task').waitFor()
+        await showAllControls(page)
 
         await button(page, 'Terminal').click()
         await expect.poll(() => screenText(page), POLL).toContain('add visits 1')
@@ -172,6 +177,8 @@ describeInChromium('a lesson in the page', (visit) => {
         await lesson.locator('[data-action=next]').waitFor(POLL)
         for (const lab of [small, large]) await lab.waitForFunction(() => globalThis.splitbrain?.state.scene?.slowMotion, null, POLL)
         expect(await page.evaluate(() => [document.activeElement.tagName, scrollY])).toEqual(['BODY', 0])
+        expect(await outOfSight(lesson, FIRST_PARTS)).toEqual([])
+        await showAllControls(lesson)
         expect(await outOfSight(lesson, [...LESSON_PARTS, '.time-slider'])).toEqual([])
         expect(await outOfSight(small, ['.picture', '.guide-bar', '.time-bar'])).toEqual([])
       },
