@@ -3,7 +3,7 @@ import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { FaultKind, RoundChoices } from '../../protocol/mode-chaos.ts'
 import type { Random } from '../../protocol/random.ts'
 import { isBackground } from '../commands/chaos/auto/swarm.ts'
-import { limitedTo, type SystemLimits, systemLimitsOf, unlistedLimitsOf } from '../commands/chaos/auto/system-limits.ts'
+import { defaultKindsOf, limitedTo, type SystemLimits, systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -59,6 +59,7 @@ export function roundOf(
   if (faults?.every(isBackground)) throw new UsageError(`the faults ${faults.join(', ')} only accompany another. Add one, such as kill`)
   if (choices.keys !== undefined && mode.load?.hasOwnWorkload === true)
     throw new UsageError(`the number of keys cannot be chosen: the workload of ${mode.name} chooses the requests`)
+  const byDefault = defaultKindsOf(mode)
   const usualSeconds = Math.max(FAULT_SECONDS, Math.ceil((MIN_FAILOVERS * ofSystem.failoverMs) / 1000))
   return {
     mode,
@@ -67,7 +68,7 @@ export function roundOf(
     random,
     choices: faults === undefined ? choices : { ...choices, faults: [...new Set([...faults, ...survives])] },
     limits: faults === undefined ? ofSystem : limitedTo(ofSystem, requested),
-    unlistedLimits: unlistedLimitsOf(mode, settings, nodes),
+    unlistedLimits: limitedTo(systemLimitsOf(mode, settings, nodes, byDefault), byDefault),
     seconds: lengthMs === undefined ? usualSeconds : Math.ceil(lengthMs / 1000),
   }
 }

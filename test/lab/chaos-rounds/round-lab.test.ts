@@ -2,9 +2,10 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { roundOf } from '../../../src/lab/chaos-rounds/round.ts'
 import { roundLab } from '../../../src/lab/chaos-rounds/round-lab.ts'
 import { drawSwarm } from '../../../src/lab/commands/chaos/auto/swarm.ts'
-import { systemLimitsOf, unlistedLimitsOf } from '../../../src/lab/commands/chaos/auto/system-limits.ts'
+import { systemLimitsOf } from '../../../src/lab/commands/chaos/auto/system-limits.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
@@ -207,7 +208,8 @@ test('the planner names no mode', () => {
 })
 
 test('faults=auto without kinds= draws what saved labs expect: no power cut of a real server, and every kind that Maelstrom accepts', async () => {
-  const excluded = async (name) => Object.keys(unlistedLimitsOf(await loadMode(name), {}, 3).excluded)
+  const excluded = async (name) =>
+    Object.keys(roundOf({ seed: 1 }, { mode: await loadMode(name), settings: {}, nodes: 3 }).unlistedLimits.excluded)
   for (const name of ['etcd', 'postgres']) expect(await excluded(name)).toContain('powercut')
   expect(await excluded('raft')).not.toContain('powercut')
   expect((await excluded('maelstrom')).filter((kind) => ['kill', 'dup'].includes(kind))).toEqual([])

@@ -7,7 +7,7 @@ import type { ChaosRunner } from '../chaos-runner.ts'
 import { COMMON_MOMENTS, leadersOf, waitUntil } from './cluster-roles.ts'
 import { Episode, type EpisodePlan } from './episode.ts'
 import { drawSwarm, isBackground, SWARM } from './swarm.ts'
-import { limitedTo, type SystemLimits, systemLimitsOf, unlistedLimitsOf } from './system-limits.ts'
+import { defaultKindsOf, limitedTo, type SystemLimits, systemLimitsOf } from './system-limits.ts'
 import { AMOUNT, CHANCE, FAILOVERS } from './tuning.ts'
 
 /** The kinds that take effect at once, and so can hit a moment. */
@@ -42,7 +42,7 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string, option
     if (stopping.aborted) return
     const ofSystem = limitsOf(run, options)
     if (count === 0) announce(run, ofSystem, options)
-    const limits = options.kinds === undefined ? ofSystem : limitedTo(ofSystem, namedKinds(options))
+    const limits = limitedTo(ofSystem, wantedKinds(run, options))
     const alongside = allowedOf(options.alongside ?? [], limits)
     const turn: Turn =
       options.kinds === undefined
@@ -59,12 +59,11 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string, option
 }
 
 /** `set` and `join` change what the system survives, so each episode asks again. */
-function limitsOf({ mode, settings, cluster }: Run, options: AutoFaultOptions = {}): SystemLimits {
-  const nodes = cluster.ids.length
-  return options.kinds === undefined ? unlistedLimitsOf(mode, settings, nodes) : systemLimitsOf(mode, settings, nodes, namedKinds(options))
+function limitsOf(run: Run, options: AutoFaultOptions = {}): SystemLimits {
+  return systemLimitsOf(run.mode, run.settings, run.cluster.ids.length, wantedKinds(run, options))
 }
 
-function namedKinds({ kinds = [], alongside = [] }: AutoFaultOptions): FaultKind[] {
+function wantedKinds({ mode }: Run, { kinds = defaultKindsOf(mode), alongside = [] }: AutoFaultOptions): FaultKind[] {
   return [...kinds, ...alongside]
 }
 

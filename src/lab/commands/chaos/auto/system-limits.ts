@@ -39,15 +39,9 @@ export function systemLimitsOf(mode: Mode, settings: Settings, nodes: number, re
   }
 }
 
-/**
- * Returns the limits of `faults=auto` without `kinds=`. Saved labs depend on its draws, so it uses every kind that the mode accepts,
- * except power cuts of real servers.
- */
-export function unlistedLimitsOf(mode: Mode, settings: Settings, nodes: number): SystemLimits {
-  const drawn = DRAWN_KINDS.filter((kind) => kind !== 'powercut' || mode.driver === undefined)
-  const limits = systemLimitsOf(mode, settings, nodes, drawn)
-  if (drawn.includes('powercut')) return limits
-  return { ...limits, excluded: { powercut: 'real servers lose their power only where kinds= lists it', ...limits.excluded } }
+/** Returns the kinds that `faults=auto` asks for without `kinds=`. Saved labs depend on them, so they lack power cuts of real servers. */
+export function defaultKindsOf({ driver }: Mode): FaultKind[] {
+  return DRAWN_KINDS.filter((kind) => kind !== 'powercut' || driver === undefined)
 }
 
 /** Also excludes the kinds that are not listed, since the script of one fault may add another. */
