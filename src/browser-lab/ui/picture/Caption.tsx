@@ -24,7 +24,10 @@ export function Caption({ id, text: all, holds = [], place, seating: { em, size 
   const charWidth = CHAR_WIDTH * fontPx
   const room = Math.max(0, Math.floor(place.lines - Math.min(1, holds.length)))
   // An ordinary role gives way to other lines.
-  const lines = (all.length > room && all[0]?.tone === 'dim' ? all.slice(1) : all).slice(0, room)
+  const withoutRole = (some: readonly CaptionLine[]): readonly CaptionLine[] =>
+    some.length > room && some[0]?.tone === 'dim' ? some.slice(1) : some
+  const broken = withoutRole(all.flatMap((line) => halvesIfLong(line, place.width, fontPx)))
+  const lines = (broken.length <= room ? broken : withoutRole(all)).slice(0, room)
   const rows = itemRows(
     holds,
     Math.floor(place.width / charWidth),
@@ -63,4 +66,14 @@ export function Caption({ id, text: all, holds = [], place, seating: { em, size 
       )}
     </g>
   )
+}
+
+/** Breaks a line that does not fit, if possible after a separator near its middle. */
+function halvesIfLong(line: CaptionLine, width: number, fontPx: number): readonly CaptionLine[] {
+  const { tone, short: text = line.text } = line
+  if (textWidth(text, fontPx) <= width) return [line]
+  const middle = text.length / 2
+  const breaks = [...text.matchAll(/[ ,;+|]/g)].map(({ index }) => index + 1)
+  const [at] = breaks.sort((a, b) => Math.abs(a - middle) - Math.abs(b - middle))
+  return at === undefined || at === text.length ? [line] : [text.slice(0, at), text.slice(at)].map((half) => ({ text: half, tone }))
 }

@@ -3,12 +3,12 @@
 import type { JSX } from 'preact'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
-import { coordinates, type Point, shorten } from './geometry.ts'
+import { coordinates, distance, type Point, shorten } from './geometry.ts'
 import { pathOf, placeOn, routeOf } from './layout/routes.ts'
 import { linkCaptions } from './link-captions.ts'
 import type { Subject } from './menus.ts'
 import { describeLink, type Link, linkOf, separatedSides, sidesOf, stateOfLink } from './network.ts'
-import type { Seating } from './seats.ts'
+import { discOf, type Seating } from './seats.ts'
 
 /** With more faulty links than this, their marks would hide the picture. */
 const MAX_MARKED = 16
@@ -47,7 +47,9 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
     arrows.some(({ from, to }) => joins(link, [from, to])) ||
     (stateOfLink(link) !== 'open' && (seating.ring === undefined || seating.clients.has(link.a) || !isBetweenSides(link)))
   const drawn = [...inState('open'), ...faulty].filter(isDrawn)
-  const captions = linkCaptions(drawn)
+  const lengthOf = ({ a, b }: Link): number => distance(discOf(seating, a) ?? seating.centre, discOf(seating, b) ?? seating.centre)
+  // The longest link has the most room for a caption.
+  const captions = linkCaptions(drawn.toSorted((one, other) => lengthOf(other) - lengthOf(one)))
   // A full mesh says nothing until one of its links has a fault.
   const isFaint = listed === undefined && (ids.length > 7 || (ids.length > 2 && faulty.length === 0))
   return (

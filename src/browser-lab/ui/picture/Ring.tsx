@@ -88,7 +88,7 @@ function Circle({ ring, keys, size, margin, em, isDown }: CircleProps): JSX.Elem
   const isLarge = size > 13 * em
   const radius = size / 2 - band / 2 - 0.6 * em
   const cell = (2 * Math.PI * radius) / count
-  const digit = Math.min(0.8 * em, cell * (ring.nodes.length > 9 ? 0.72 : 1.05))
+  const digit = Math.min(0.8 * em, cell * (ring.nodes.length > 9 ? 0.65 : 0.85))
   const [newest] = keys
   const walk = newest === undefined ? [] : walkOf(ring, newest)
   const middleOf = (partition: number): number => (partition + 0.5) / count

@@ -1,4 +1,5 @@
 /** Names the faults of links. Equal faults on several links get one caption, since more would overlap. */
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { groupBy } from '../../../util/group-by.ts'
 import { type Link, stateOfLink } from './network.ts'
@@ -8,7 +9,7 @@ const MAX_NAMED = 4
 
 type Direction = readonly [from: EndpointId, to: EndpointId]
 
-/** Returns the links that bear a caption. A cut link has only its mark. */
+/** Returns the links that bear a caption: the first of each kind. A cut link has only its mark. */
 export function linkCaptions(links: readonly Link[]): ReadonlyMap<Link, string> {
   const captioned = links.filter((link) => ['impaired', 'one-way'].includes(stateOfLink(link)))
   const groups = [...groupBy(captioned, (link) => (stateOfLink(link) === 'one-way' ? '' : wordsOf(link))).values()]
@@ -27,8 +28,8 @@ function captionOf(first: Link, group: readonly Link[]): string {
 
 /** Returns null unless these are all directions from some endpoints to others, and those are few. */
 function named(directions: readonly Direction[]): string | null {
-  const sources = [...new Set(directions.map(([from]) => from))]
-  const targets = [...new Set(directions.map(([, to]) => to))]
+  const sources = [...new Set(directions.map(([from]) => from))].sort(compareIds)
+  const targets = [...new Set(directions.map(([, to]) => to))].sort(compareIds)
   const isComplete = sources.length * targets.length === directions.length
   return isComplete && sources.length + targets.length <= MAX_NAMED ? `${sources.join(' ')} → ${targets.join(' ')}` : null
 }
