@@ -18,6 +18,7 @@ import {
   isStaleLeader,
   labelLine,
   STATE_WORDS,
+  shownRoleOf,
   termOf,
 } from './node-look.ts'
 import { LOAD, type Seat, type Seating } from './seats.ts'
@@ -52,7 +53,7 @@ export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.
         const attributes = {
           class: `node ${hueOf(node, scene)} ${weight}${isStaleLeader(node, scene) ? ' stale' : ''}`,
           'data-node': id,
-          'data-named': named.includes(id) || (state === 'live' && named.includes(role ?? '')),
+          'data-named': named.includes(id) || (state === 'live' && named.includes(shownRoleOf(node, scene) ?? '')),
           'data-role': role ?? '',
           'data-state': STATE_WORDS[state],
         }

@@ -147,7 +147,7 @@ function Circle({ ring, keys, size, margin, em, isDown }: CircleProps): JSX.Elem
           </g>
         )
       })}
-      {newest === undefined && <text class="middle" x={centre.x} y={centre.y}>{`${count} partitions`}</text>}
+      {newest === undefined && <text class="middle" x={centre.x} y={centre.y}>{`${count} key ranges`}</text>}
     </svg>
   )
 }

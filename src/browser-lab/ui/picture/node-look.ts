@@ -109,7 +109,8 @@ export function quorumLine(progress: QuorumProgress): CaptionLine {
 }
 
 function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
-  const { state, role, weight } = node
+  const { state, weight } = node
+  const role = shownRoleOf(node, scene)
   if (state !== 'live') {
     // A helper's role is fixed, and its id does not tell it.
     const text = isNode(node.id) || role === null ? STATE_WORDS[state] : `${STATE_WORDS[state]} ${role}`
@@ -117,17 +118,17 @@ function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
   }
   const group = groupsOf(scene).find(({ members }) => members.includes(node.id))
   if (role === null) return group === undefined ? [] : [line(group.name, 'dim')]
-  if (scene.ring !== null && weight === 'plain' && isNode(node.id)) return placementLine(node, scene)
   if (isStaleLeader(node, scene)) return [{ ...line(`stale ${role}`, 'warn'), short: 'stale' }]
-  const isAlone = !isNode(node.id) || (termOf(node, scene) === null && scene.nodes.filter((other) => other.role === role).length === 1)
+  const isAlone = !isNode(node.id) || (termOf(node, scene) === null && scene.nodes.filter((other) => other.role === node.role).length === 1)
   return [line(group === undefined ? role : `${group.name} ${role}`, weight === 'lead' || weight === 'seek' || isAlone ? 'strong' : 'dim')]
 }
 
-/** The members of a ring are all alike, so each shows what it is for the newest key. */
-function placementLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLine[] {
+/** The ordinary members of a ring are all alike, so each shows what it is for the newest key. */
+export function shownRoleOf({ id, role, weight }: NodeScene, { ring, copies, keys }: PictureScene): string | null {
+  if (ring === null || weight !== 'plain' || !isNode(id)) return role
   const { homes = [], fallbacks = [] } = keys.find(({ key }) => key === copies?.key) ?? keys[0] ?? {}
-  if (homes.includes(id)) return [line('replica', 'dim')]
-  return fallbacks.includes(id) ? [line('fallback', 'dim')] : []
+  if (homes.includes(id)) return 'replica'
+  return fallbacks.includes(id) ? 'fallback' : null
 }
 
 function copyLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLine[] {
