@@ -27,11 +27,19 @@ async function checkLines({ lab }: RecordedRun, inputs: readonly TimedInput[]): 
   }
 }
 
-/** Gives the run each input at its time, and resolves at `untilMs`. A line that this version cannot parse is left out. */
-export async function replay(run: RecordedRun, { inputs, untilMs }: Recording, listener: ReplayListener): Promise<void> {
+/**
+ * Gives the run each input at its time, and resolves at `untilMs`. A line that this version cannot parse is left out. A challenge may take
+ * longer than in the version that made the link, and is then played to its end.
+ */
+export async function replay(run: RecordedRun, { inputs, untilMs, origin }: Recording, listener: ReplayListener): Promise<void> {
   await checkLines(run, inputs)
   let next = 0
-  while (run.nowMs < untilMs) {
+  const isGameBehind = (): boolean => {
+    const { game, hash, player } = run
+    if (game === undefined || origin === undefined || hash === origin.hash || player?.state.phase.kind === 'broken') return false
+    return next < inputs.length || game.activity !== 'waiting'
+  }
+  while (run.nowMs < untilMs || isGameBehind()) {
     for (let input = inputs[next]; input !== undefined && input.atMs <= run.nowMs; input = inputs[++next]) {
       if (input.type === 'do' && !run.takesCommand) break
       give(run, input, listener)
