@@ -5,7 +5,7 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { coordinates, distance, type Point, shorten } from './geometry.ts'
 import { pathOf, placeOn, routeOf } from './layout/routes.ts'
-import { linkCaptions } from './link-captions.ts'
+import { captionPlace, linkCaptions } from './link-captions.ts'
 import type { Subject } from './menus.ts'
 import { describeLink, type Link, linkOf, separatedSides, sidesOf, stateOfLink } from './network.ts'
 import { discOf, type Seating } from './seats.ts'
@@ -106,7 +106,7 @@ function LinkLine({ link, seating, open, isListed, hasArrowLabel, isMarked, capt
         </g>
       )}
       {caption !== undefined && (
-        <text class="halo" x={at.x} y={at.y + (state === 'one-way' ? 1.3 * seating.em : 0)}>
+        <text class="halo" {...captionPlace(route, at, shorten(caption, MAX_CAPTION_CHARS), state === 'one-way', seating)}>
           {shorten(caption, MAX_CAPTION_CHARS)}
         </text>
       )}
