@@ -61,7 +61,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
         <IconButton icon="again" label="Start again" class="quiet" onClick={() => client.startAgain()} />
         {link.button}
         {download.button}
-        <IconButton icon="picture" label="Save the picture" class="quiet minor" onClick={savePicture} />
+        <IconButton icon="picture" label="Save the picture" class="quiet minor" onClick={() => savePicture(document)} />
         <IconButton
           icon={isPictureAlone ? 'beside' : 'alone'}
           label={isPictureAlone ? `Show the ${lessonOf(client.state) === null ? 'terminal' : 'text'}` : 'Picture only'}

@@ -10,10 +10,9 @@ const LEFT_OUT = '.tools, .answers, .popover, .hit, title'
 const SHAPE_ATTRIBUTES = ['d', 'x', 'y', 'cx', 'cy', 'r', 'rx', 'width', 'height']
 const SIDES = ['top', 'right', 'bottom', 'left'] as const
 
-export function savePicture(): void {
-  // A report's diagrams have that class too.
-  const picture = document.querySelector('.picture:has(> .drawing)')
-  if (picture !== null) saveFile('splitbrain.svg', 'image/svg+xml', svgOf(picture))
+export function savePicture(within: ParentNode | null): void {
+  const picture = within?.querySelector('.picture')
+  if (picture) saveFile('splitbrain.svg', 'image/svg+xml', svgOf(picture))
 }
 
 function svgOf(picture: Element): string {

@@ -1,6 +1,6 @@
 /** The picture of a recorded run, with its controls. It has no badge for the verdict, since the run was not judged at every moment. */
 import type { JSX } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
+import { useMemo, useRef, useState } from 'preact/hooks'
 import type { PlayedRun, RunCursor } from '../../../report/recording/picture/played-run.ts'
 import { IconButton } from '../IconButton.tsx'
 import { Picture } from '../picture/Picture.tsx'
@@ -20,6 +20,7 @@ function ignore(): void {}
 
 export function Viewer({ run, cursor }: { readonly run: PlayedRun; readonly cursor: RunCursor }): JSX.Element {
   const { endNs, failures, isFromSearch } = run
+  const box = useRef<HTMLDivElement>(null)
   const index = useMemo(() => new RunIndex(run), [run])
   const [speed, setSpeed] = useState(SPEEDS.find((each) => each <= 1 && endNs / each >= MIN_PLAY_NS) ?? SLOWEST)
   const flights = useMemo(() => recordedFlights(index.messages, index.sceneAt(0), speed, isFromSearch), [index, speed, isFromSearch])
@@ -31,7 +32,7 @@ export function Viewer({ run, cursor }: { readonly run: PlayedRun; readonly curs
   const formatTime = (ns: number): string => `${(ns / 1e9).toFixed(isFromSearch ? 6 : 3)} s`
   return (
     <div class="viewer" data-at-ns={atNs}>
-      <div class="viewer-picture">
+      <div class="viewer-picture" ref={box}>
         <Picture
           scene={ofProof?.scene ?? scene}
           ofProof={ofProof?.endpoints}
@@ -64,7 +65,7 @@ export function Viewer({ run, cursor }: { readonly run: PlayedRun; readonly curs
           onInput={({ currentTarget }) => cursor.moveTo((currentTarget.valueAsNumber * endNs) / SLIDER_STEPS)}
         />
         <span>{formatTime(atNs)}</span>
-        <IconButton class="icon-only" icon="picture" label="Save the picture" onClick={savePicture} />
+        <IconButton class="icon-only" icon="picture" label="Save the picture" onClick={() => savePicture(box.current)} />
       </div>
       <div class="viewer-failures">
         {failures.map((failure) => (
