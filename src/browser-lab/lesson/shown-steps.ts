@@ -5,6 +5,7 @@ import type { BlockProgress, PlayState, StepProgress, Variables } from '../../co
 import { groupSteps, isCheckStep, shortAnswerOf } from '../../course/lessons/player/step-display.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { briefAnswerOf, isHousekeeping } from './brief-steps.ts'
+import { withoutTimeout } from './command-text.ts'
 import type { LineId, ShownStep } from './lesson-view.ts'
 import type { RichText } from './rich-text.ts'
 
@@ -13,10 +14,10 @@ export function withValues(text: string, variables: Variables): string {
   return text.replace(/\$([A-Za-z_]\w*)/g, (reference, name: string) => variables.get(name) ?? reference)
 }
 
-/** A lab sets long timeouts for slow machines. They matter to the student only if they expire. */
+/** A timeout matters to the student only if it expires. */
 export function shownCommand({ command, facts, variables }: StepProgress, current: Variables): string {
   const hasExpired = facts?.status === 'unknown' || facts?.status === 'fail'
-  return withValues(hasExpired ? command : command.replace(/ timeout=\w+(?=[^"']*$)/, ''), variables ?? current)
+  return withValues(hasExpired ? command : withoutTimeout(command), variables ?? current)
 }
 
 /** Returns the command that the student is asked to give now, if there is one. */

@@ -20,6 +20,8 @@ const MAX_LABEL_CHARS = 14
 interface LogProps {
   readonly name: string
   readonly nodes: readonly NodeScene[]
+  /** The leaders that are not stale. */
+  readonly leaders: readonly NodeScene[]
   readonly matches: ReadonlyMap<string, number>
   readonly width: number
   sideOf(id: string): number
@@ -48,7 +50,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
     <div class={isLow ? 'logs low' : 'logs'} style={style}>
       {isPanelBeside && <h3>{`Logs, with each entry's ${scene.leaderLabels.term}`}</h3>}
       {[...groupBy(logged, ({ strip }) => strip?.name ?? '')].map(([name, nodes]) => (
-        <Log key={name} {...{ name, nodes, matches, width, wrap, cellWidth, sideOf }} />
+        <Log key={name} {...{ name, nodes, matches, width, wrap, cellWidth, sideOf, leaders }} />
       ))}
       <p class="key">
         {!isPanelBeside && <span>{`number: ${scene.leaderLabels.term}`}</span>}
@@ -73,7 +75,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
   )
 }
 
-function Log({ name, nodes, matches, width, wrap, cellWidth, sideOf }: LogProps): JSX.Element {
+function Log({ name, nodes, matches, width, wrap, cellWidth, sideOf, leaders }: LogProps): JSX.Element {
   const strips = nodes.flatMap(({ strip }) => strip ?? [])
   const widthOf = (index: number): number => Math.max(...strips.map((strip) => cellWidth(labelAt(strip, index))))
   const indices = fittingWindow(strips, width, widthOf)
@@ -91,10 +93,17 @@ function Log({ name, nodes, matches, width, wrap, cellWidth, sideOf }: LogProps)
       </div>
       {nodes.map(({ id, strip, overwritten, state, weight }, row) => {
         if (strip === null) return null
+        const isStale = weight === 'lead' && !leaders.some((leader) => leader.id === id)
         const beginsSide = sideOf(id) !== sideOf(nodes[row - 1]?.id ?? id)
         const label = `The log of ${id} ends at index ${strip.last}, and is committed up to index ${strip.commit}`
         return (
-          <div key={id} class={`log-row ${state} ${weight}${beginsSide ? ' next-side' : ''}`} data-log={id} role="img" aria-label={label}>
+          <div
+            key={id}
+            class={`log-row ${state} ${weight}${isStale ? ' stale' : ''}${beginsSide ? ' next-side' : ''}`}
+            data-log={id}
+            role="img"
+            aria-label={label}
+          >
             <b>{id}</b>
             {strip.last < first && first > 1 ? (
               <span class="behind">{`← ends at ${strip.last}`}</span>

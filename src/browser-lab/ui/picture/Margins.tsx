@@ -3,14 +3,16 @@
 
 import type { JSX } from 'preact'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { withoutTimeout } from '../../lesson/command-text.ts'
 import type { PictureScene } from '../../messages.ts'
-import { shownCommands } from './answers.ts'
+import { type ShownCommand, shownCommands } from './answers.ts'
 import type { PanelKind } from './frame.ts'
 import { MessageShape } from './Motion.tsx'
 import { canPartition, isAllowed, type Menu, partitionCommand } from './menus.ts'
 import { sidesOf } from './network.ts'
 
 const SHORT_ANSWER = 44
+const BRIEF_ANSWERS: Partial<Record<ShownCommand['status'], string>> = { unknown: 'no answer', waiting: 'waits' }
 
 interface ToolsProps {
   readonly scene: PictureScene
@@ -96,6 +98,18 @@ export function Answers({ scene }: { readonly scene: PictureScene }): JSX.Elemen
         </p>
       ))}
     </div>
+  )
+}
+
+/** The nodes do not show what a client was told, and a read changes nothing in them. */
+export function LatestRequest({ scene }: { readonly scene: PictureScene }): JSX.Element | null {
+  const request = shownCommands(scene).findLast(({ isRequest }) => isRequest)
+  if (request === undefined) return null
+  const { text, status, answer } = request
+  return (
+    <p class="latest-request">
+      <span class="dim">Last request:</span> <code>{withoutTimeout(text)}</code> → <b>{BRIEF_ANSWERS[status] ?? answer}</b>
+    </p>
   )
 }
 

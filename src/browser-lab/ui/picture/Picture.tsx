@@ -21,7 +21,7 @@ import type { Box, Size } from './geometry.ts'
 import { useInteraction } from './interaction.ts'
 import { Links } from './Links.tsx'
 import { seatingOf } from './layout/seating.ts'
-import { Answers, Facts, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
+import { Answers, Facts, LatestRequest, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
 import { MenuList } from './MenuList.tsx'
 import { Motion } from './Motion.tsx'
 import { factsOf, menuOf } from './menus.ts'
@@ -87,6 +87,7 @@ function SizedPicture({
   useLayoutEffect(() => setPrefersData(isAboutData), [isAboutData])
   const hasTabs = isCramped(size) && kind !== 'none'
   const showsCluster = !hasTabs || !prefersData || chosen !== null
+  const hasRoomForRequest = !isCramped(size) && direction?.hidden.includes('controls') === true
   const hasAnswers = direction === undefined || chosen !== null
 
   const clients = useRef<{ readonly ids: readonly EndpointId[]; readonly atNs: number }>({ ids: [], atNs: 0 })
@@ -132,6 +133,7 @@ function SizedPicture({
         )}
         <div class="footer" style={placeAt(frame.footer)}>
           {hasTabs ? <Tabs kind={kind} showsData={!showsCluster} choose={setPrefersData} /> : <Legend scene={scene} />}
+          {hasRoomForRequest && <LatestRequest scene={scene} />}
           {!isReadOnly && (
             <Tools
               {...{ scene, run, togglePartition }}
@@ -142,7 +144,23 @@ function SizedPicture({
         </div>
       </>
     ),
-    [scene, frame, seating, kind, named, namesData, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, open, run, togglePartition],
+    [
+      scene,
+      frame,
+      seating,
+      kind,
+      named,
+      namesData,
+      hasTabs,
+      showsCluster,
+      hasAnswers,
+      hasRoomForRequest,
+      isReadOnly,
+      chosen,
+      open,
+      run,
+      togglePartition,
+    ],
   )
 
   const subject = popover?.subject

@@ -3,20 +3,19 @@ import type { JSX } from 'preact'
 import type { StoredVersion } from '../../../protocol/display-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
-import { hueClass, nodeHue, STATE_WORDS } from './node-look.ts'
+import { nodeHue, STATE_WORDS } from './node-look.ts'
 
 export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Element {
   const { key = '', versions = {} } = scene.copies ?? {}
   const { homes = [] } = scene.keys.find((placement) => placement.key === key) ?? {}
   const holders = Object.keys(versions).filter((id) => !homes.includes(id) && (versions[id]?.length ?? 0) > 0)
-  const dots = [...new Set(Object.values(versions).flatMap((own) => own.map(({ dot }) => dot)))].sort()
   const longest = Math.max(...Object.values(versions).flatMap((own) => own.map(({ value }) => value?.length ?? 0)))
   return (
     <div class="versions">
       <h3>{`Versions of ${key}`}</h3>
       <div class="copies" style={{ '--longest': `${longest}ch` }}>
         {[...homes.toSorted(), ...holders].map((id) => (
-          <Copy key={id} id={id} versions={versions[id] ?? []} dots={dots} scene={scene} />
+          <Copy key={id} id={id} versions={versions[id] ?? []} scene={scene} />
         ))}
       </div>
     </div>
@@ -26,13 +25,11 @@ export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Eleme
 interface CopyProps {
   readonly id: EndpointId
   readonly versions: readonly StoredVersion[]
-  /** The dots of all nodes' versions. A version has the same colour on each node. */
-  readonly dots: readonly string[]
   readonly scene: PictureScene
 }
 
 /** A clock that all versions share is shown once, and each version then shows only the write that made it. */
-function Copy({ id, versions, dots, scene }: CopyProps): JSX.Element {
+function Copy({ id, versions, scene }: CopyProps): JSX.Element {
   const state = scene.nodes.find((node) => node.id === id)?.state ?? 'live'
   const clocks = new Set(versions.map(({ clock }) => clock))
   return (
@@ -43,7 +40,7 @@ function Copy({ id, versions, dots, scene }: CopyProps): JSX.Element {
       </p>
       {versions.length === 0 && <p class="dim">{state === 'live' ? 'no value' : STATE_WORDS[state]}</p>}
       {versions.map(({ value, dot, clock, from }) => (
-        <p key={`${from} ${dot}`} class={`version ${from} ${hueClass(dots.indexOf(dot))}`}>
+        <p key={`${from} ${dot}`} class={`version ${from}`}>
           <b>{value ?? '(deleted)'}</b> {from === 'hint' && <small>hint</small>}{' '}
           <small class="clock">{clocks.size === 1 ? dot : clock}</small>
         </p>
