@@ -72,6 +72,7 @@ function stepsMs(lines: readonly string[]): number {
   return lines.filter((line) => !line.startsWith('#')).length * PACE_MS + tasks * TYPING_MS
 }
 
+/** A reader does not see HTML comments. */
 function readingMs(text: string): number {
-  return ((text.match(/\S+/g)?.length ?? 0) / WORDS_PER_MINUTE) * 60_000
+  return ((text.replace(/<!--.*?(?:-->|$)/gs, '').match(/\S+/g)?.length ?? 0) / WORDS_PER_MINUTE) * 60_000
 }
