@@ -22,7 +22,7 @@ export function runFlagsOf({ failing }: TriedLab): string {
 
 function shareOf(trials: Trials | null, unit: string): string {
   return trials === null
-    ? 'not known: the time was over before the lab was run again'
+    ? 'not known: the shrinking stopped before the lab was run again'
     : `fails in ${trials.failed} of ${plural(trials.of, unit)}`
 }
 
