@@ -12,7 +12,7 @@ import type { Recording } from '../recording/recording.ts'
 import { pinnedStep, type Script } from '../script.ts'
 import { mayBeLag, type Violation } from '../violation.ts'
 
-/** A server may pass a read on to any replica, as NATS does. With one in three staying, all of these miss in one run of 3,000. */
+/** A server may pass a read on to any replica, as NATS does. If the cut-off replica answers one read in three, all 20 miss it in about one run of 3,000. */
 const READS = { times: 20, everyMs: 100, timeoutMs: 300 }
 /** With fewer nodes, the others would be no majority. */
 const MIN_NODES = 3
