@@ -1,6 +1,7 @@
 /** The versions of the newest key on each node that has one or should have one, with their clocks. */
 import type { JSX } from 'preact'
 import type { StoredVersion } from '../../../protocol/display-types.ts'
+import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { nodeHue, STATE_WORDS } from './node-look.ts'
@@ -14,7 +15,7 @@ export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Eleme
     <div class="versions">
       <h3>{`Versions of ${key}`}</h3>
       <div class="copies" style={{ '--longest': `${longest}ch` }}>
-        {[...homes.toSorted(), ...holders].map((id) => (
+        {[...homes.toSorted(compareIds), ...holders].map((id) => (
           <Copy key={id} id={id} versions={versions[id] ?? []} scene={scene} />
         ))}
       </div>
