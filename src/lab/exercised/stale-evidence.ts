@@ -57,8 +57,10 @@ export function warnIfNoOperation(scope: CommandScope, expectation: Expectation)
 
 /** Call after a claim has passed. Examines counters and latencies, which include what happened before the last fault. */
 export function warnIfCountedEarlier(scope: CommandScope, expectation: Expectation): void {
-  // While chaos runs, its latest fault is an arbitrary one, after which no lab could put a `mark`.
-  const change = scope.run.chaos === null ? scope.run.changes.lastDisturbance : null
+  const { changes, chaos } = scope.run
+  const change = changes.lastDisturbance
+  // A lab cannot put a `mark` after a fault that chaos draws, but it can after its own.
+  if (chaos !== null && change === changes.firstDisturbanceOf(chaos)) return
   if (change === null || change.atNs < scope.session.mark.ns || !holdsOnlyThroughEarlier(scope, expectation, change)) return
   const advice = 'Put "mark" after that command, or move the claim above it'
   warnOfStaleEvidence(scope, `"${expectation.text}" holds only through what was counted before "${change.text}". ${advice}`)

@@ -31,7 +31,7 @@ export class ChangeLog {
   readonly #latest = new Map<ChangeKind, Change>()
   readonly #underWay = new Set<BegunChange>()
   readonly #scheduled = new Set<Change>()
-  readonly #sources = new WeakSet<object>()
+  readonly #firstBySource = new WeakMap<object, Change>()
   #lastDisturbance: Change | null = null
 
   get last(): Change | null {
@@ -44,6 +44,11 @@ export class ChangeLog {
    */
   get lastDisturbance(): Change | null {
     return this.#lastDisturbance
+  }
+
+  /** Returns the first fault or setting of a source that was given to `begin`. */
+  firstDisturbanceOf(source: object): Change | undefined {
+    return this.#firstBySource.get(source)
   }
 
   /** The changes that have not happened yet, in the order of their commands. */
@@ -72,8 +77,8 @@ export class ChangeLog {
       const change = { ...begun, ...made }
       this.#latest.delete(change.kind)
       this.#latest.set(change.kind, change)
-      if (!isDisturbance(change.kind) || this.#sources.has(source)) return
-      this.#sources.add(source)
+      if (!isDisturbance(change.kind) || this.#firstBySource.has(source)) return
+      this.#firstBySource.set(source, change)
       this.#lastDisturbance = change
     }
   }

@@ -44,6 +44,15 @@ test('work that never ran or never succeeded is named with its line', async () =
   expect(suite.warnings?.[0]?.file).toBe(suite.file)
 })
 
+test.each([
+  ['by the lab is', ['> chaos start every=10m keep=none', '> kill n1'], true],
+  ['by chaos is not', ['> chaos start faults=kill every=200ms hold=10m keep=none', '> expect not healthy within 20s'], false],
+])('while chaos runs, a count from before a fault %s stale evidence', async (_, fault, isStale) => {
+  const { warnings } = await runBlocks([[PUT, ...fault, '> expect ended-ops > 0', '> chaos stop']])
+  const codes = warnings.filter(([, command]) => command === '> expect ended-ops > 0').map(([code]) => code)
+  expect(codes).toEqual(isStale ? ['stale-evidence'] : [])
+})
+
 test('a lab whose faults struck has no warning, and says what it exercised on all its clusters', async () => {
   const { suite, warnings } = await runBlocks([
     [PUT, '> after 1ms clock n1 +1s', '> expect faults = 1 within 20s', PUT, PUT, '> clock n1 ok', PUT],
