@@ -7,6 +7,7 @@ import type { Area } from '../tui/screen/types.ts'
 import type { AllowedMoves, LessonInput, LessonView } from './lesson/lesson-view.ts'
 import type { MenuLesson } from './menu-lesson.ts'
 import type { PageContent } from './pack/page-content.ts'
+import type { CatchUp } from './run/catch-up.ts'
 import type { NextInput } from './run/next-input.ts'
 import type { Recording } from './run/recording.ts'
 
@@ -22,6 +23,8 @@ export interface SessionRequest {
   readonly card?: number
   /** Whether the run began as another person's link, and so must not add to the user's progress. */
   readonly isShared?: boolean
+  /** Set if the recording is known to give another run than it did. */
+  readonly catchUp?: CatchUp
 }
 
 /** The scene without its long lists. */
@@ -101,7 +104,13 @@ export type FromWorker =
   /** Asks for a new session: for `play`, or for an input in the past. */
   | { readonly type: 'reopen'; readonly request: SessionRequest }
   /** The link from which a reload continues. `hasInput` is set if it has an input that the last one lacked. */
-  | { readonly type: 'checkpoint'; readonly fragment: string; readonly hasInput: boolean; readonly isLessonOver: boolean }
+  | {
+      readonly type: 'checkpoint'
+      readonly fragment: string
+      readonly questionsDigest: number | undefined
+      readonly hasInput: boolean
+      readonly isLessonOver: boolean
+    }
   | { readonly type: 'link'; readonly fragment: string }
   /** `caveat` says what the lab does not repeat. */
   | { readonly type: 'lab'; readonly text: string; readonly caveat?: string }

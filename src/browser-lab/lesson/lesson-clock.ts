@@ -2,7 +2,6 @@
  * Decides when a lesson's time moves. It stands still while the student reads, and each input moves it by an amount that depends only on
  * the run. So a slow reader gets the same run as a fast one.
  */
-import type { PlayPhase } from '../../course/lessons/player/state.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 
 /** The scene is sampled, and needs this long to show the end of a step. */
@@ -11,7 +10,6 @@ export const AFTER_STEP_MS = 600
 const AFTER_COMMAND_MS = 2_000
 /** A student's command moves time by no more than this, even if it has no answer by then. */
 const MAX_COMMAND_MS = 30_000
-const BUSY_PHASES: readonly PlayPhase['kind'][] = ['opening', 'running', 'mending', 'rebuilding', 'judging']
 
 export class LessonClock {
   readonly #run: RecordedRun
@@ -30,11 +28,11 @@ export class LessonClock {
   }
 
   afterTick(): void {
-    const { nowMs, inputs, player, lab, isAnswering } = this.#run
+    const { nowMs, inputs, lab, isAnswering, isLessonBusy } = this.#run
     const hasCommand = inputs.slice(this.#seenInputs).some(({ type }) => type === 'do')
     this.#seenInputs = inputs.length
     if (hasCommand) this.#commandMs = nowMs
-    if (player !== null && BUSY_PHASES.includes(player.state.phase.kind)) this.#runUntil(nowMs + AFTER_STEP_MS)
+    if (isLessonBusy) this.#runUntil(nowMs + AFTER_STEP_MS)
     const effectMs = AFTER_COMMAND_MS / (lab.scene.slowMotion?.speed || 1)
     if (hasCommand || isAnswering) this.#runUntil(Math.min(nowMs + effectMs, this.#commandMs + MAX_COMMAND_MS))
   }

@@ -7,6 +7,7 @@ import { parseGameLine } from '../../course/challenges/game-lines.ts'
 import type { GameState } from '../../course/challenges/game-state.ts'
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
+import type { PlayPhase } from '../../course/lessons/player/state.ts'
 import type { Answer } from '../../lab/answer-types.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { DEFAULT_TIMING } from '../../protocol/timing-seed.ts'
@@ -34,6 +35,7 @@ export interface GivenCommand {
   readonly cancel: Press
 }
 
+const BUSY_PHASES: readonly PlayPhase['kind'][] = ['opening', 'running', 'mending', 'rebuilding', 'judging']
 const NO_SAVER: ProgressSaver = { saveProgress: () => {}, next: () => null, onSaveError: () => {} }
 
 export class RecordedRun {
@@ -82,6 +84,11 @@ export class RecordedRun {
   /** Set in a challenge. */
   get game(): GameState | undefined {
     return this.player?.state.game
+  }
+
+  /** Whether the lesson's player is at work, and does not wait for the student. */
+  get isLessonBusy(): boolean {
+    return this.player !== null && BUSY_PHASES.includes(this.player.state.phase.kind)
   }
 
   /** Whether a challenge is rebuilding its cluster. The page neither shows nor stores these moments. */

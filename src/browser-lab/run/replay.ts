@@ -2,9 +2,10 @@
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { labContext } from '../../lab/suites/lab-loader.ts'
 import { loadMode } from '../../modes/load-mode.ts'
+import { type CatchUp, mustWait, stillValidPart } from './catch-up.ts'
 import { whyNotCommand } from './page-rules.ts'
 import type { GivenCommand, RecordedRun } from './recorded-run.ts'
-import { type Recording, Refused, type TimedInput } from './recording.ts'
+import { type Recording, Refused, TICK_MS, type TimedInput } from './recording.ts'
 
 export interface ReplayListener {
   onCommand(line: string, given: GivenCommand): void
@@ -31,16 +32,21 @@ async function checkLines({ lab }: RecordedRun, inputs: readonly TimedInput[]): 
  * Gives the run each input at its time, and resolves at `untilMs`. A line that this version cannot parse is left out. A challenge may take
  * longer than in the version that made the link, and is then played to its end.
  */
-export async function replay(run: RecordedRun, { inputs, untilMs, origin }: Recording, listener: ReplayListener): Promise<void> {
+export async function replay(run: RecordedRun, recording: Recording, listener: ReplayListener, catchUp?: CatchUp): Promise<void> {
+  const { inputs, untilMs, origin } = catchUp === undefined ? recording : stillValidPart(recording, catchUp, run)
   await checkLines(run, inputs)
   let next = 0
+  let delayMs = 0
+  const isDue = (atMs: number): boolean => atMs + delayMs <= run.nowMs
+  const isDelayed = (): boolean => catchUp !== undefined && isDue(inputs[next]?.atMs ?? untilMs) && mustWait(run, inputs[next])
   const isGameBehind = (): boolean => {
     const { game, hash, player } = run
     if (game === undefined || origin === undefined || hash === origin.hash || player?.state.phase.kind === 'broken') return false
     return next < inputs.length || game.activity !== 'waiting'
   }
-  while (run.nowMs < untilMs || isGameBehind()) {
-    for (let input = inputs[next]; input !== undefined && input.atMs <= run.nowMs; input = inputs[++next]) {
+  while (!isDue(untilMs) || isDelayed() || isGameBehind()) {
+    if (isDelayed()) delayMs += TICK_MS
+    for (let input = inputs[next]; input !== undefined && isDue(input.atMs); input = inputs[++next]) {
       if (input.type === 'do' && !run.takesCommand) break
       give(run, input, listener)
     }

@@ -6,6 +6,7 @@ import { sentence } from './sentence.ts'
 import { useClient, useLab, useNews } from './use-lab.ts'
 
 const LOST_RUN = 'The earlier run cannot be continued. The page or the lesson may have changed since then.'
+const CAUGHT_UP = 'The page or the lesson has changed since your last visit. Your steps were repeated, so their results may differ.'
 
 /** A notice ends with its session. */
 export function Notices(): JSX.Element {
@@ -19,8 +20,9 @@ export function Notices(): JSX.Element {
 
 function SessionNotices(): JSX.Element {
   const { build } = useClient().content
-  const difference = useLab(({ differsFrom, hasLostRun }) => {
+  const difference = useLab(({ differsFrom, hasLostRun, hasCaughtUp }) => {
     if (hasLostRun) return LOST_RUN
+    if (hasCaughtUp) return CAUGHT_UP
     return differsFrom === null ? null : differenceText(differsFrom, build)
   })
   const [declined, setDeclined] = useState<string | null>(null)

@@ -31,6 +31,7 @@ const NO_RUN = {
   saved: null,
   isShared: false,
   hasLostRun: false,
+  hasCaughtUp: false,
 } as const
 
 export class LabClient {
@@ -51,8 +52,8 @@ export class LabClient {
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
   readonly #lessonRuns = new LessonRuns(location.pathname)
-  /** Set during the replay of a saved run. It is called if the replay fails or gives another run. */
-  #giveUpResuming: (() => void) | null = null
+  /** Set during the replay of a saved run: what to do if it fails, and if it gives another run. */
+  #resuming: { readonly onFailure: () => void; readonly onDifference?: () => void } | null = null
   /** The progress of this visit, in case the browser stores none. */
   #progress: Readonly<Record<string, string>> = {}
   #history: readonly string[] = []
@@ -148,24 +149,35 @@ export class LabClient {
   /** Opens the first of these that works: the run of the history's entry, the user's stored run of the lesson, and a new run. */
   #resume(setup: Setup, change: Partial<LabState>, ofEntry: SavedRun | null = null): void {
     const saved = ofEntry ?? ('lesson' in setup ? this.#lessonRuns.get(setup.lesson) : null)
-    const recording = saved === null ? newRecording(setup) : recordingOf(saved, this.content)
     const giveUp = (): void => {
       if ('lesson' in setup && ofEntry === null) this.#lessonRuns.set(setup.lesson, null)
       this.#resume(setup, { ...change, hasLostRun: true })
     }
-    const isShared = saved?.isShared === true
-    const card = saved?.card ?? 0
-    if (recording === null) giveUp()
+    if (saved === null) this.#open(newRequest(setup), change)
+    else this.#continue(setup, saved, change, giveUp)
+  }
+
+  /** Replays a saved run exactly. If the lesson was edited or the replay differs, it catches up with the run instead. */
+  #continue(setup: Setup, saved: SavedRun, change: Partial<LabState>, onFailure: () => void): void {
+    const { isShared, card = 0, labDigest, questionsDigest } = saved
+    const recording = recordingOf(saved)
+    const catchUp = (recording: Recording): void => {
+      // The saved card is left out, since an edit may have moved it.
+      this.#open({ recording, isShared, catchUp: { questionsDigest } }, { ...change, saved, hasCaughtUp: true })
+      this.#resuming = { onFailure }
+    }
+    if (recording === null) onFailure()
     else if (recording.inputs.length === 0 && !isShared) this.#open({ ...newRequest(setup), card }, change)
+    else if (labDigest !== labDigestOf(recording.setup, this.content)) catchUp(recording)
     else {
-      this.#open({ recording, isShared, card }, change)
-      this.#giveUpResuming = giveUp
+      this.#open({ recording, isShared, card }, { ...change, saved })
+      this.#resuming = { onFailure, onDifference: () => catchUp(recording) }
     }
   }
 
   /** Ending the old worker frees all its memory, and stops any computation. */
   #open(request: SessionRequest, change: Partial<LabState>): void {
-    this.#giveUpResuming = null
+    this.#resuming = null
     this.#worker?.terminate()
     const worker = this.#data.startWorker()
     this.#worker = worker
@@ -182,8 +194,9 @@ export class LabClient {
   }
 
   #receive(message: FromWorker, { recording }: SessionRequest): void {
-    if (this.#giveUpResuming !== null && (message.type === 'closed' || (message.type === 'ready' && message.differs))) {
-      this.#giveUpResuming()
+    const fallback = this.#fallbackFor(message)
+    if (fallback !== undefined) {
+      fallback()
       return
     }
     switch (message.type) {
@@ -194,7 +207,7 @@ export class LabClient {
         this.#update({ phase: { name: 'replaying', atMs: message.atMs, untilMs: message.untilMs } })
         break
       case 'ready':
-        this.#giveUpResuming = null
+        this.#resuming = null
         this.#update({ phase: { name: 'running' }, differsFrom: message.differs ? (recording.origin?.build ?? '') : null })
         break
       case 'moment':
@@ -216,7 +229,7 @@ export class LabClient {
         this.#history = [...this.#history, message.line].slice(-MAX_HISTORY)
         break
       case 'checkpoint':
-        this.#save(message)
+        this.#save(message, recording.setup)
         break
       case 'reopen':
         this.#reopen(message.request)
@@ -237,6 +250,11 @@ export class LabClient {
     }
   }
 
+  #fallbackFor(message: FromWorker): (() => void) | undefined {
+    if (message.type === 'closed') return this.#resuming?.onFailure
+    return message.type === 'ready' && message.differs ? this.#resuming?.onDifference : undefined
+  }
+
   /** An input in the past gets a new entry in the browser's history, so that Back returns to the abandoned run. */
   #reopen(request: SessionRequest): void {
     const { isShared, historyEntry } = this.state
@@ -245,10 +263,10 @@ export class LabClient {
   }
 
   /** If a lesson is open in several tabs, the stored run is that of the tab with the latest input. */
-  #save({ fragment, hasInput, isLessonOver }: Extract<FromWorker, { readonly type: 'checkpoint' }>): void {
+  #save({ fragment, questionsDigest, hasInput, isLessonOver }: Extract<FromWorker, { readonly type: 'checkpoint' }>, setup: Setup): void {
     const [before, lesson] = [this.state.saved, lessonOf(this.state)]
     if (before === null) return
-    const saved = { ...before, fragment }
+    const saved = { ...before, fragment, labDigest: labDigestOf(setup, this.content), questionsDigest }
     if (lesson !== null && !saved.isShared) {
       if (hasInput && !isLessonOver) this.#lessonRuns.set(lesson, saved)
       else this.#lessonRuns.replace(lesson, before, isLessonOver ? null : saved)

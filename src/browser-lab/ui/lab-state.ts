@@ -34,6 +34,8 @@ export interface LabState {
   readonly saved: SavedRun | null
   /** Whether this session stands in for a saved run that could not be continued. */
   readonly hasLostRun: boolean
+  /** Whether this session has given a saved run's inputs to a page or a lesson that has changed since. */
+  readonly hasCaughtUp: boolean
   /** Increases when the browser's Back button should return to the run before. */
   readonly historyEntry: number
   /** The link that was opened, until the run goes past its end. */

@@ -7,8 +7,10 @@ import { type Recording, Refused, type Setup } from '../run/recording.ts'
 export interface SavedRun {
   /** The recording, as a link. */
   readonly fragment: string
-  /** A digest of the lesson's text. The recording's hash covers only datagrams, so it would miss an edited question. */
+  /** A digest of the lesson's text. The recording's hash covers only datagrams, so it would miss an edit of the prose. */
   readonly labDigest: number
+  /** A digest of the lesson's questions, on which the recording's answers depend. */
+  readonly questionsDigest?: number | undefined
   readonly isShared: boolean
   /** The index of the lesson's card that was shown. */
   readonly card?: number
@@ -23,11 +25,10 @@ export function labDigestOf(setup: Setup, { files }: PageContent): number {
   return 'lesson' in setup ? fnv1a(0, files[`labs/${setup.lesson}.md`] ?? '') : 0
 }
 
-/** Returns null if this page cannot read the recording, or has another text of its lesson. */
-export function recordingOf({ fragment, labDigest }: SavedRun, content: PageContent): Recording | null {
+/** Returns null if this page cannot read the recording. */
+export function recordingOf({ fragment }: SavedRun): Recording | null {
   try {
-    const recording = parseLink(fragment)
-    return recording.inputs.length === 0 || labDigest === labDigestOf(recording.setup, content) ? recording : null
+    return parseLink(fragment)
   } catch (error) {
     if (error instanceof Refused) return null
     throw error

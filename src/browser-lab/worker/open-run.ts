@@ -20,17 +20,18 @@ function isWarmingUp({ game, nowMs, lab }: RecordedRun): boolean {
   return game === undefined ? nowMs < WARM_UP_MS && lab.scene.observed?.state !== 'healthy' : game.activity !== 'waiting'
 }
 
-export async function openRun({ recording, isShared = false }: SessionRequest, post: (message: FromWorker) => void): Promise<OpenedRun> {
+export async function openRun(request: SessionRequest, post: (message: FromWorker) => void): Promise<OpenedRun> {
+  const { recording, isShared = false, catchUp } = request
   const { setup, untilMs } = recording
   checkSetup(setup)
   if ('mode' in setup && setup.settings !== undefined)
     await (await import('../run/setup-settings.ts')).checkSettings(setup.mode, setup.settings)
-  // No progress is saved during a replay, which may turn out to differ from what the user did.
+  // No progress is saved during an exact replay, which is abandoned if it differs from what the user did.
   let isLive = (): boolean => false
   const saver =
     'lesson' in setup ? (await import('./lesson-progress.ts')).createSaver(setup.lesson, () => !isShared && isLive(), post) : undefined
   const run = await RecordedRun.open(setup, { saver, baseDir: PACKAGE_FOLDER })
-  isLive = () => run.nowMs > untilMs || run.inputs.at(-1)?.atMs === untilMs
+  isLive = () => catchUp !== undefined || run.nowMs > untilMs || run.inputs.at(-1)?.atMs === untilMs
   const playhead = new Playhead(run)
   const earlyEvents: LabEvent[] = []
   if (untilMs === 0) {

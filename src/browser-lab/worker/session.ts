@@ -11,12 +11,13 @@ import { messageOf } from '../../util/error-message.ts'
 import { residentBytes } from '../../util/io/procfs.ts'
 import type { LessonInput } from '../lesson/lesson-view.ts'
 import type { FromWorker, SessionRequest, ToWorker } from '../messages.ts'
+import type { CatchUp } from '../run/catch-up.ts'
 import { linkOf } from '../run/link.ts'
 import type { NextInput } from '../run/next-input.ts'
 import { whyNotCommand } from '../run/page-rules.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/recording.ts'
-import { replay } from '../run/replay.ts'
+import { type ReplayListener, replay } from '../run/replay.ts'
 import { yogaLoaded } from '../substitutes/yoga-layout.ts'
 import { Checkpoints } from './checkpoints.ts'
 import { InputGate } from './input-gate.ts'
@@ -97,8 +98,8 @@ export class Session {
   }
 
   /** Resolves when the session is over. Rejects if the recording cannot be replayed. */
-  async run({ recording, next, waits = false, card = 0 }: SessionRequest): Promise<void> {
-    await this.#replay(recording)
+  async run({ recording, next, waits = false, card = 0, catchUp }: SessionRequest): Promise<void> {
+    await this.#replay(recording, catchUp)
     await yogaLoaded
     const { screen } = this.#page
     // Only `play` leaves the screen.
@@ -107,7 +108,7 @@ export class Session {
     this.#playhead.toPresent()
     this.#playhead.isHeld = waits
     this.#reader?.resumeAt(card)
-    if (card > 0) this.#pacer.skip()
+    if (card > 0 || catchUp !== undefined) this.#pacer.skip()
     this.#postMoment()
     this.#post({ type: 'ready', differs: recording.origin !== undefined && recording.origin.hash !== this.#run.hash })
     setTimeout(() => this.#post({ type: 'lessons', lessons: menuLessons() }))
@@ -115,20 +116,21 @@ export class Session {
     await this.#followRealTime()
   }
 
-  async #replay(recording: Recording): Promise<void> {
+  async #replay(recording: Recording, catchUp: CatchUp | undefined): Promise<void> {
     const run = this.#run
     const { untilMs } = recording
     let reportedMs = 0
-    await replay(run, recording, {
+    const listener: ReplayListener = {
       onCommand: (line, given) => this.#page.screen.adopt(line, (signal) => this.#gate.answerOf(given, signal)),
       onTick: () => {
         this.#skippedMs += TICK_MS
         this.#afterTick()
         if (performance.now() - reportedMs < REPORT_REPLAY_MS) return
         reportedMs = performance.now()
-        this.#post({ type: 'replaying', atMs: run.nowMs, untilMs })
+        this.#post({ type: 'replaying', atMs: Math.min(run.nowMs, untilMs), untilMs })
       },
-    })
+    }
+    await replay(run, recording, listener, catchUp)
   }
 
   async #followRealTime(): Promise<void> {

@@ -22,6 +22,7 @@ export function stateWith(change: Partial<LabState> = {}): LabState {
     isPictureAlone: false,
     saved: null,
     hasLostRun: false,
+    hasCaughtUp: false,
     historyEntry: 0,
     link: null,
     ...change,

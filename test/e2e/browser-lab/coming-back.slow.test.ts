@@ -117,7 +117,7 @@ describeInChromium('coming back to the page', (visit) => {
     expect(await keysOf(page)).toEqual(['first', 'second'])
   })
 
-  test('returns to a run that stopped at a limit, unless its replay differs', 'mode=raft', async (page) => {
+  test('returns to a run that stopped at a limit, also if its replay differs', 'mode=raft', async (page) => {
     const phase = async () => (await stateOf(page)).phase.name
     await submit(page, 'speed 1')
     await page.evaluate(() => splitbrain.submit('reset mode=jobs nodes=16 balancers=8'))
@@ -127,7 +127,8 @@ describeInChromium('coming back to the page', (visit) => {
     const { saved } = await stateOf(page)
     const fragment = saved.fragment.replace(parseLink(saved.fragment).origin.hash, '0123456789abcdef')
     await page.addInitScript((state) => history.replaceState(state, ''), { ...saved, fragment })
-    expect(await reload(page)).toMatchObject({ phase: { name: 'running' }, hasLostRun: true })
+    expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: true })
+    await expect.poll(phase, POLL).toBe('stopped')
   })
 
   test('keeps the runs of two frames apart', 'mode=raft', async (page) => {
@@ -145,12 +146,37 @@ describeInChromium('coming back to the page', (visit) => {
     expect(await Promise.all(frames.map(keysOf))).toEqual([['k0'], ['k1']])
   })
 
-  test('starts an edited lesson again, and says so once', 'lesson=mine', async (page) => {
+  test('starts again if the saved run cannot be replayed, and says so once', 'lesson=mine', async (page) => {
     await submit(page, 'put first mine')
-    await pageOf(LAB.replace('Read.', 'Read it.'), folder)
+    const { saved } = await stateOf(page)
+    const run = { ...saved, fragment: saved.fragment.replaceAll('put+first+mine', 'save+x.md') }
+    await page.addInitScript((state) => history.replaceState(state, ''), run)
+    await page.evaluate(() => localStorage.clear())
     expect(await reload(page)).toMatchObject({ hasLostRun: true })
     await page.locator('.notice').waitFor()
     expect(await keysOf(page)).toEqual([])
     expect(await sessionAfter(page, "splitbrain.openLesson('mine')")).toMatchObject({ hasLostRun: false })
+  })
+
+  const STEPS = ['put a mine', 'put b mine', 'put c mine'].map((line) => `Write.\n\n\`\`\`lab\n> ${line}\n\`\`\`\n\n`)
+  const QUESTION = '```predict\nDoes it work?\n- [x] yes\n- [ ] no\n```\n\n'
+  const ASKING = `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${STEPS[0]}${QUESTION}${STEPS[1]}${STEPS[2]}`
+  it.each([
+    ['its prose', 'Write.', 'First a word.\n\nThen write.', ['a', 'b']],
+    ['the length of a step', '> put a mine', '> put a mine\n> wait 20s', ['a', 'b']],
+    ['a question, up to that question', '- [x] yes\n- [ ] no', '- [ ] no\n- [x] yes', ['a']],
+  ])('continues a lesson after an edit of %s', { timeout: TEST_MS }, async (_, before, after, keys) => {
+    const own = freshFolder()
+    const look = async (page: Page) => {
+      await takeLesson(page, { onCard: async (main) => main === 'run' && (await keysOf(page)).length === 2 })
+      await pageOf(ASKING.replace(before, after), own)
+      expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: true })
+      await page.locator('.notice').waitFor()
+      expect(await keysOf(page)).toEqual(keys)
+      expect(await takeLesson(page)).toMatchObject({ passed: true })
+      expect(await storedProgress(page, 'mine')).toMatchObject({ steps: 3, asked: 1, finishedAt: expect.any(String) })
+      await copyAndReplay(page)
+    }
+    await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
   })
 })

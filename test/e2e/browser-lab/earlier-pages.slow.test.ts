@@ -6,6 +6,7 @@ import { ROOT } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, writePage } from './built-page.ts'
 import { roundIn } from './challenge-clicks.ts'
+import { takeLesson } from './lesson-student.ts'
 
 const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
 const CALM = { reducedMotion: 'reduce' } as const
@@ -49,5 +50,21 @@ describeInChromium("today's page", (visit) => {
         },
         CALM,
       ))
+  })
+
+  // The release stored no such run for the tests, so this one is the first three inputs of its link to the finished lesson.
+  it('continues an unfinished lesson of version 0.4.0, whose text has changed since', { timeout: 300_000 }, () => {
+    const lesson = 'election/kill-the-leader'
+    const fragment = `lesson=${lesson}&advance=760&choose=2960:1&try=2980:kill+leader&until=6620&build=0.4.0-145c290d&hash=0123456789abcdef`
+    const look = async (page) => {
+      await opened(page)
+      const runs = JSON.stringify([{ lesson, run: { fragment, labDigest: 1, isShared: false, card: 3 } }])
+      await page.evaluate((text) => localStorage.setItem(`splitbrain/runs${location.pathname}`, text), runs)
+      await page.evaluate((name) => splitbrain.openLesson(name), lesson)
+      const { hasLostRun, scene } = await opened(page)
+      expect([hasLostRun, scene?.nodes.filter(({ state }) => state === 'dead').length]).toEqual([false, 1])
+      expect(await takeLesson(page)).toMatchObject({ passed: true })
+    }
+    return visit(url, look, CALM)
   })
 })
