@@ -1,6 +1,6 @@
 /** Turns the lines of a history, which may be damaged, into operations with their display text. */
 
-import { clientNameOf } from '../../checkers/explain/value-format.ts'
+import { clientNameOf, formatHistoryValue, formatReadResult } from '../../checkers/explain/value-format.ts'
 import { formatCompletion, formatInvocation } from '../../checkers/explain/verdict-format.ts'
 import { writtenValueOf } from '../../events/causality/operation-messages.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -27,7 +27,7 @@ export function shownOperationReader(): (lines: readonly JsonObject[] | null) =>
 }
 
 export function toShownOperations(events: readonly HistoryEvent[]): readonly ShownOperation[] {
-  const operations = pairOperations(events, true).map(shownOperation)
+  const operations = pairOperations(events, true).map((operation) => ({ ...shownOperation(operation), ...confirmedBy(operation) }))
   return operations.sort((a, b) => a.beginNs - b.beginNs)
 }
 
@@ -44,6 +44,13 @@ function shownOperation({ invoke, completion, outcome }: HistoryOperation): Show
     ...writtenValueOf(invoke),
     node: completion?.node ?? null,
   }
+}
+
+function confirmedBy({ invoke: { f, key, value }, completion, outcome }: HistoryOperation): Pick<ShownOperation, 'confirmed'> {
+  if (outcome !== 'ok' || completion === null || key === null) return {}
+  if (f === 'get') return { confirmed: formatCompletion(completion) }
+  if (f === 'put') return { confirmed: formatHistoryValue(value) }
+  return f === 'del' ? { confirmed: formatReadResult(null) } : {}
 }
 
 function answerOf(completion: HistoryEvent): string {

@@ -89,6 +89,7 @@ describeInChromium("the report's picture", (visit) => {
       expect(await page.locator('.viewer-event').textContent()).toContain(MARKUP)
       expect(await page.locator('#player [data-message]').count()).toBeGreaterThan(0)
       expect(await page.locator('#player .arrow.bad').getAttribute('data-arrow')).toBe('c1 n1')
+      expect(await page.locator('#player [data-caption=n1] .item.bad').textContent()).toMatch(/\d: \w+ = /)
       expect(await page.locator('#player [data-node][data-named=false]').getAttribute('data-node')).toBe('n3')
       const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Save the picture')])
       const svg = readFileSync(await download.path(), 'utf8')

@@ -12,9 +12,9 @@ export interface ProofPicture {
   readonly endpoints: readonly EndpointId[]
 }
 
-/** The last operation is the one that contradicts the others. The panel lists them all, in place of the nodes' data. */
+/** The panel lists the operations, in place of the nodes' data. The nodes' sampled values stay only if they are those of the proof's key. */
 export function proofPicture(scene: PictureScene, proof: readonly ProvingOperation[]): ProofPicture {
-  const numbered = proof.map((operation, at) => ({ ...operation, number: at + 1, isLast: at === proof.length - 1 }))
+  const numbered = proof.map((operation, at) => ({ ...operation, number: at + 1 }))
   const answered = numbered.flatMap(({ node, ...rest }) => (node === null ? [] : { ...rest, node }))
   const arrows = [...groupBy(answered, ({ client, node }) => `${client} ${node}`).values()].flatMap((same): PictureArrow[] => {
     const last = same.at(-1)
@@ -22,24 +22,29 @@ export function proofPicture(scene: PictureScene, proof: readonly ProvingOperati
     if (last === undefined) return []
     // An operation on a link that is cut now happened before that cut.
     const earlierStyle = stateOfLink(linkOf(scene, last.client, last.node)) === 'cut' ? 'dim' : 'strong'
-    return [{ from: last.client, to: last.node, label, style: last.isLast ? 'bad' : earlierStyle }]
+    return [{ from: last.client, to: last.node, label, style: last.contradicts ? 'bad' : earlierStyle }]
   })
-  const itemOf = (text: string, isLast: boolean): PictureItem => ({ text, style: isLast ? 'bad' : undefined })
+  const itemOf = (text: string, contradicts: boolean): PictureItem => ({ text, style: contradicts ? 'bad' : undefined })
   const nodes = [...groupBy(answered, ({ node }) => node)].map(([node, own]) => {
-    const holds = own.toReversed().map(({ number, answered: answer, isLast }) => itemOf(`${number}: ${answer}`, isLast))
+    const holds = own.toReversed().map((operation) => itemOf(`${operation.number}: ${outcomeAtNode(operation)}`, operation.contradicts))
     return [node, { holds }] as const
   })
   const rows = numbered.map(
-    ({ number, client, node, asked, answered: answer, isLast }): PictureRow => ({
+    ({ number, client, node, asked, answered: answer, contradicts }): PictureRow => ({
       label: String(number),
-      items: [`${client}: ${asked}`, itemOf(answer, isLast)],
+      items: [`${client}: ${asked}`, itemOf(answer, contradicts)],
       note: node === null ? undefined : `from ${node}`,
     }),
   )
   const panels = [{ title: 'The operations of the proof', columns: ['asked', 'answer'], rows }]
   const { ring, tiers, groups, links } = scene.picture ?? {}
+  const copies = proof.some(({ key }) => key === scene.copies?.key) ? scene.copies : null
   return {
-    scene: { ...scene, picture: { ring, tiers, groups, links, arrows, panels, nodes: Object.fromEntries(nodes) } },
+    scene: { ...scene, copies, picture: { ring, tiers, groups, links, arrows, panels, nodes: Object.fromEntries(nodes) } },
     endpoints: [...new Set(proof.flatMap(({ client, node }) => (node === null ? [client] : [client, node])))],
   }
+}
+
+function outcomeAtNode({ key, confirmed, answered }: ProvingOperation): string {
+  return confirmed === undefined ? answered : `${key} = ${confirmed}`
 }

@@ -20,9 +20,13 @@ function provingNs({ beginNs, endNs, outcome }: ReportedCheck['witness'][number]
   return outcome === 'info' ? beginNs : (endNs ?? beginNs)
 }
 
-function proofOf({ witness }: ReportedCheck): ProvingOperation[] {
+/** Of a truncated witness, the operation that ended last is not known. */
+function proofOf({ witness, witnessLeft, cycle }: ReportedCheck): ProvingOperation[] {
   const last = witness.toSorted((a, b) => provingNs(a) - provingNs(b)).slice(-MAX_PROVING)
-  return last.map(({ client, node, asked, answered }) => ({ client, node, asked, answered }))
+  return last.map(({ client, node, asked, answered, key, confirmed }, at) => {
+    const contradicts = cycle !== undefined || (witnessLeft === 0 && at === last.length - 1)
+    return { client, node, asked, answered, key, confirmed, contradicts }
+  })
 }
 
 /** A step fails when its command is answered. Without a result, only the end of the step is known. */

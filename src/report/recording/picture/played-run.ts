@@ -12,6 +12,11 @@ export interface ProvingOperation {
   readonly node: string | null
   readonly asked: string
   readonly answered: string
+  readonly key: string | null
+  /** The key's value that the node has confirmed with its answer. */
+  readonly confirmed?: string | undefined
+  /** Whether it contradicts the others: the operation that ended last, or each one of a dependency cycle. */
+  readonly contradicts: boolean
 }
 
 export interface FailureMoment extends TimedText {
