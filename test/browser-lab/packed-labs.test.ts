@@ -45,3 +45,9 @@ it('warns of an answer key, but not of a worksheet', async () => {
   const { notes } = await pack({ 'key.md': exercise('> put a 1'), 'sheet.md': exercise('') })
   expect(notes).toEqual([expect.stringContaining('key.md')])
 })
+
+it('warns of a show: comment that names no part of the page', async () => {
+  const showing = (parts: string): string => `${PLAIN}\nLook. <!-- show: ${parts} -->\n`
+  const { notes } = await pack({ 'right.md': showing('Data, terms'), 'empty.md': showing(''), 'wrong.md': showing('data time-bar') })
+  expect(notes).toEqual([expect.stringMatching(/wrong\.md:9: .*"time-bar"/)])
+})

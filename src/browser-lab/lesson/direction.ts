@@ -1,4 +1,5 @@
 /** Directs the page for a lesson's card: which of its parts are in sight, and what the picture highlights. */
+import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
 import type { Card } from './cards.ts'
 import type { RichText } from './rich-text.ts'
 
@@ -6,7 +7,7 @@ import type { RichText } from './rich-text.ts'
 export const PAGE_PARTS = ['health', 'verdict', 'data', 'terms', 'timers', 'messages', 'clocks', 'controls', 'details'] as const
 export type PagePart = (typeof PAGE_PARTS)[number]
 
-const SHOW_COMMENT = /<!--\s*show:([\w\s,]*)-->/gi
+const SHOW_COMMENT = /<!--\s*show:([^<>]*)-->/gi
 const ENDPOINT = /\b[a-z]\d{1,2}\b/g
 
 export interface Direction {
@@ -22,21 +23,29 @@ export interface Direction {
   readonly wantsData: boolean
 }
 
-/** A lesson without a `show:` comment hides nothing. */
+/** A lesson without a `show:` comment hides nothing. The last card has the controls, since the student may go on alone from there. */
 export function hiddenParts(cards: readonly Card[], index: number): readonly PagePart[] {
-  if (cards.every((card) => shownBy(card).length === 0)) return []
-  const shown = cards.slice(0, index + 1).flatMap(shownBy)
+  if (cards.every(({ passage }) => shownBy(passage).length === 0)) return []
+  const shown = cards.slice(0, index + 1).flatMap(({ kind, passage }) => [...shownBy(passage), ...(kind === 'end' ? ['controls'] : [])])
   return PAGE_PARTS.filter((part) => !shown.includes(part))
 }
 
 /** Whether the card's own comment names the nodes' data, or a part of them. */
 export function namesData(card: Card): boolean {
-  return shownBy(card).some((part) => part === 'data' || part === 'clocks')
+  return shownBy(card.passage).some((part) => part === 'data' || part === 'clocks')
+}
+
+/** Returns the words of `show:` comments that name no part, each with the line at which its text begins. */
+export function unknownParts(parts: readonly LabPart[]): readonly { readonly line: number; readonly word: string }[] {
+  const known: readonly string[] = ['', ...PAGE_PARTS]
+  return parts
+    .filter((part) => part.kind === 'prose')
+    .flatMap(({ text, line }) => shownBy(text).flatMap((word) => (known.includes(word) ? [] : { line, word })))
 }
 
 /** An empty comment gives one empty word. */
-function shownBy({ passage }: Card): string[] {
-  return [...passage.matchAll(SHOW_COMMENT)].flatMap(([, parts = '']) => parts.toLowerCase().split(/[\s,]+/))
+function shownBy(markdown: string): string[] {
+  return [...markdown.matchAll(SHOW_COMMENT)].flatMap(([, parts = '']) => parts.toLowerCase().split(/[\s,]+/))
 }
 
 export function namesIn(text: RichText): readonly string[] {
