@@ -96,10 +96,12 @@ export function challengeButtons({ phase, next }: PlayState, game: GameState): r
     { id: 'undo', label: 'Undo', action: { lines: ['undo'] }, isDisabled: moves.length === 0 },
     { id: 'reset', label: 'Start again', action: { lines: ['reset'] }, isDisabled: moves.length === 0 },
   ]
-  if (roundOf(game) === 'attack' && challenge.hints.length > 0)
+  const isAttack = roundOf(game) === 'attack'
+  if (isAttack && challenge.hints.length > 0)
     buttons.push({ id: 'hint', label: 'Hint', action: { lines: ['hint'] }, isDisabled: hintsShown === challenge.hints.length })
-  if (roundOf(game) === 'attack' && hintsShown === challenge.hints.length && !isAssignment(game))
-    buttons.push({ id: 'solution', label: 'Solution', action: { lines: ['solution'] }, isDisabled: hasSeenSolution(game) })
+  const isStuck = isAttack ? hintsShown === challenge.hints.length : roundOf(game) === 'repair' && game.repair !== null
+  if (isStuck && !isAssignment(game))
+    buttons.push({ id: 'solution', label: 'Solution', action: { lines: ['solution'] }, isDisabled: isAttack && hasSeenSolution(game) })
   if (roundOf(game) === 'done' && next) buttons.push({ id: 'next-lesson', label: 'Next', action: { open: next.name } })
   return buttons
 }
