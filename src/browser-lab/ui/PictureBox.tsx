@@ -13,13 +13,17 @@ export function PictureBox(): JSX.Element {
   const ofLesson = useLab(({ lesson }) => lesson?.direction)
   const hidden = useLab(hiddenPartsOf)
   const direction = ofLesson && { ...ofLesson, hidden }
+  const isAlone = useLab(({ isPictureAlone }) => isPictureAlone)
+  const listsRequests = direction !== undefined && (isAlone || hidden.includes('controls'))
   const shown = useRef<{ readonly scene: PictureScene; readonly moment: Moment } | null>(null)
   const submit = useCallback((...lines: readonly string[]) => client.submit(...lines), [client])
   const hold = useCallback((isHeld: boolean) => client.send({ type: 'hold', isHeld }), [client])
   if (scene !== null && moment !== null) shown.current = { scene, moment }
   return (
     <div class="picture-box" inert={!isLive}>
-      {shown.current !== null && <Picture {...shown.current} direction={direction} submit={submit} hold={hold} />}
+      {shown.current !== null && (
+        <Picture {...shown.current} direction={direction} listsRequests={listsRequests} submit={submit} hold={hold} />
+      )}
     </div>
   )
 }

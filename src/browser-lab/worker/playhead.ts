@@ -8,6 +8,7 @@ import { savableSession } from '../../lab/commands/saved-session.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { allowedMovesOf } from '../lesson/challenge-card.ts'
+import { latestRequests } from '../lesson/latest-requests.ts'
 import type { Moment, PictureScene } from '../messages.ts'
 import { FineTrace, type TracePoint } from '../playback/fine-trace.ts'
 import { TracePlayer } from '../playback/trace-player.ts'
@@ -133,7 +134,7 @@ export class Playhead {
     this.#sent = sources
     const times = { atMs: this.atMs, endMs: this.seenMs, labNs, ...(still && { stillMs: atMs }) }
     const moment = { ...times, isHeld, playbackSpeed: speed, ...lessonEndOf(this.lesson) }
-    if (nodes === null) return { ...moment, ...(isNew && { scene: pictureSceneOf(scene, game) }) }
+    if (nodes === null) return { ...moment, ...(isNew && { scene: pictureSceneOf(scene, this.lesson) }) }
     const traced = (): Scene => ({
       ...withTracedNodes(scene, nodes, atMs),
       picture,
@@ -141,7 +142,7 @@ export class Playhead {
       messages: [],
       slowMotion: { speed: 1, messages },
     })
-    return { ...moment, flightNs, ...(isNew && { scene: pictureSceneOf(traced(), game) }) }
+    return { ...moment, flightNs, ...(isNew && { scene: pictureSceneOf(traced(), this.lesson) }) }
   }
 
   #jumpTo(atMs: number): void {
@@ -172,12 +173,13 @@ function lessonEndOf(play: PlayState | null): Pick<Moment, 'lessonEnd'> {
   return { lessonEnd: { passed: exitOfSuite(suite) === exit.passed, next: next?.name ?? null } }
 }
 
-function pictureSceneOf(scene: Scene, game: PlayState['game']): PictureScene {
+function pictureSceneOf(scene: Scene, play: PlayState | null): PictureScene {
   const { events, throughput, messages, unseen, marks, healthTimeline, traffic, commands, ...rest } = scene
   return {
     ...rest,
     commands: commands.slice(-SHOWN_COMMANDS),
     traced: messages.at(-1) ?? [],
-    ...(game && { allowedMoves: allowedMovesOf(game) }),
+    ...(play !== null && { requests: latestRequests(scene) }),
+    ...(play?.game && { allowedMoves: allowedMovesOf(play.game) }),
   }
 }

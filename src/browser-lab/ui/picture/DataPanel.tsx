@@ -10,6 +10,7 @@ import { clamp } from './geometry.ts'
 import { LogGrid } from './LogGrid.tsx'
 import { Panel } from './Panel.tsx'
 import { Ring } from './Ring.tsx'
+import type { Seating } from './seats.ts'
 import { useFittingFont } from './use-fitting-font.ts'
 import { Versions } from './Versions.tsx'
 
@@ -22,9 +23,10 @@ interface PanelProps {
   readonly scene: PictureScene
   readonly frame: Frame
   readonly kind: PanelKind
+  readonly seating: Seating
 }
 
-export function DataPanel({ scene, frame, kind }: PanelProps): JSX.Element | null {
+export function DataPanel({ scene, frame, kind, seating }: PanelProps): JSX.Element | null {
   const box = useFittingFont(MAX_FONT_SCALES[kind] ?? 1, frame.panel)
   const { parts, tasks, drawn = [], drawnStyles } = scene
   if (kind === 'none') return null
@@ -32,13 +34,15 @@ export function DataPanel({ scene, frame, kind }: PanelProps): JSX.Element | nul
   return (
     <div class="data" data-panel={kind} ref={box}>
       {scene.picture?.panels?.map((panel, at) => (
-        <Panel key={at} panel={panel} scene={scene} />
+        <Panel key={at} panel={panel} scene={scene} seating={seating} />
       ))}
-      {kind === 'logs' && parts !== null && <Panel panel={shardPanel(parts)} scene={scene} />}
+      {kind === 'logs' && parts !== null && <Panel panel={shardPanel(parts)} scene={scene} seating={seating} />}
       {kind === 'logs' && <LogGrid scene={scene} frame={frame} />}
       {kind === 'versions' && <Versions scene={scene} />}
       {(kind === 'ring' || kind === 'versions') && <Ring scene={scene} frame={frame} isSubject={kind === 'ring'} />}
-      {kind === 'tasks' && tasks !== null && scene.picture?.caption === undefined && <Panel panel={taskPanel(tasks)} scene={scene} />}
+      {kind === 'tasks' && tasks !== null && scene.picture?.caption === undefined && (
+        <Panel panel={taskPanel(tasks)} scene={scene} seating={seating} />
+      )}
       {kind === 'tasks' && grid.lines.length > 0 && <Lines lines={applyStyles(grid.lines, grid.styles)} frame={frame} />}
       {kind === 'drawn' && <Lines lines={applyStyles(drawn, drawnStyles)} frame={frame} />}
     </div>

@@ -93,18 +93,16 @@ function Log({ name, nodes, matches, width, wrap, cellWidth, sideOf, leaders }: 
       </div>
       {nodes.map(({ id, strip, overwritten, state, weight }, row) => {
         if (strip === null) return null
-        const isStale = weight === 'lead' && !leaders.some((leader) => leader.id === id)
+        const isStale = !leaders.some((leader) => leader.id === id)
         const beginsSide = sideOf(id) !== sideOf(nodes[row - 1]?.id ?? id)
         const label = `The log of ${id} ends at index ${strip.last}, and is committed up to index ${strip.commit}`
         return (
-          <div
-            key={id}
-            class={`log-row ${state} ${weight}${isStale ? ' stale' : ''}${beginsSide ? ' next-side' : ''}`}
-            data-log={id}
-            role="img"
-            aria-label={label}
-          >
-            <b>{id}</b>
+          <div key={id} class={`log-row ${state}${beginsSide ? ' next-side' : ''}`} data-log={id} role="img" aria-label={label}>
+            <b>
+              {id}
+              {state === 'live' && weight === 'lead' && <small>{isStale ? ' ☆' : ' ★'}</small>}
+              {state === 'asleep' && <small> zz</small>}
+            </b>
             {strip.last < first && first > 1 ? (
               <span class="behind">{`← ends at ${strip.last}`}</span>
             ) : (

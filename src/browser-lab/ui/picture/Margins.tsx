@@ -3,16 +3,15 @@
 
 import type { JSX } from 'preact'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { withoutTimeout } from '../../lesson/command-text.ts'
 import type { PictureScene } from '../../messages.ts'
-import { type ShownCommand, shownCommands } from './answers.ts'
+import { shownCommands } from './answers.ts'
 import type { PanelKind } from './frame.ts'
 import { MessageShape } from './Motion.tsx'
 import { canPartition, isAllowed, type Menu, partitionCommand } from './menus.ts'
-import { sidesOf } from './network.ts'
+import { letteredSides } from './network.ts'
+import type { Seating } from './seats.ts'
 
 const SHORT_ANSWER = 44
-const BRIEF_ANSWERS: Partial<Record<ShownCommand['status'], string>> = { unknown: 'no answer', waiting: 'waits' }
 
 interface ToolsProps {
   readonly scene: PictureScene
@@ -102,14 +101,15 @@ export function Answers({ scene }: { readonly scene: PictureScene }): JSX.Elemen
 }
 
 /** The nodes do not show what a client was told, and a read changes nothing in them. */
-export function LatestRequest({ scene }: { readonly scene: PictureScene }): JSX.Element | null {
-  const request = shownCommands(scene).findLast(({ isRequest }) => isRequest)
-  if (request === undefined) return null
-  const { text, status, answer } = request
+export function LatestRequests({ scene: { requests = [] } }: { readonly scene: PictureScene }): JSX.Element {
   return (
-    <p class="latest-request">
-      <span class="dim">Last request:</span> <code>{withoutTimeout(text)}</code> → <b>{BRIEF_ANSWERS[status] ?? answer}</b>
-    </p>
+    <div class="latest-requests">
+      {requests.map(({ text, answer }, at) => (
+        <p key={at} class={at === requests.length - 1 ? undefined : 'dim'}>
+          <code>{text}</code> → <b>{answer}</b>
+        </p>
+      ))}
+    </div>
   )
 }
 
@@ -123,7 +123,7 @@ export function Facts({ title, note, body }: Omit<Menu, 'items'>): JSX.Element {
   )
 }
 
-export function Legend({ scene }: { readonly scene: PictureScene }): JSX.Element {
+export function Legend({ scene, seating }: { readonly scene: PictureScene; readonly seating: Seating }): JSX.Element {
   const kinds = [
     ['request', 'notable request'],
     ['reply', 'notable reply'],
@@ -140,7 +140,7 @@ export function Legend({ scene }: { readonly scene: PictureScene }): JSX.Element
           {name}
         </span>
       ))}
-      {scene.picture?.ring !== undefined && sidesOf(scene).length > 0 && <span>A, B: sides of the partition</span>}
+      {letteredSides(scene, seating).length > 0 && <span>A, B: sides of the partition</span>}
       {scene.slowMotion === undefined && <span class="note">messages are a sample</span>}
       {scene.slowMotion !== undefined && scene.nodes.some(({ electionTimer }) => electionTimer !== undefined) && (
         <span class="of-timers">

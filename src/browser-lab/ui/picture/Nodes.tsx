@@ -8,7 +8,7 @@ import type { PictureScene } from '../../messages.ts'
 import { Caption } from './Caption.tsx'
 import { coordinates, type Disc, type Point } from './geometry.ts'
 import type { Subject } from './menus.ts'
-import { sideLetter, sideName, sidesOf } from './network.ts'
+import { letteredSides, sideLetter, sideName } from './network.ts'
 import {
   accessibleClientName,
   accessibleName,
@@ -40,8 +40,7 @@ interface NodesProps {
 }
 
 export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.Element {
-  // The places on a ring are fixed, so badges tell the sides of a partition.
-  const sides = seating.ring !== undefined ? sidesOf(scene) : []
+  const sides = letteredSides(scene, seating)
   const sideOf = (id: EndpointId): number => (chosen === null ? sides.findIndex((side) => side.includes(id)) : -1)
   return (
     <g>
@@ -58,7 +57,7 @@ export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.
           'data-state': STATE_WORDS[state],
         }
         const aria = {
-          'aria-label': accessibleName(node, scene, sideName(scene, id)),
+          'aria-label': accessibleName(node, scene, sideName(scene, seating, id)),
           ...(chosen === null ? { 'aria-haspopup': 'menu' as const } : { 'aria-pressed': chosen.includes(id) }),
         }
         return (

@@ -7,12 +7,19 @@ import { lookOf } from './items.ts'
 import { treeCells } from './layout/tree-cells.ts'
 import { sideName } from './network.ts'
 import { STATE_WORDS } from './node-look.ts'
+import type { Seating } from './seats.ts'
 
-export function Panel({ panel, scene }: { readonly panel: PicturePanel; readonly scene: PictureScene }): JSX.Element {
+interface PanelProps {
+  readonly panel: PicturePanel
+  readonly scene: PictureScene
+  readonly seating: Seating
+}
+
+export function Panel({ panel, scene, seating }: PanelProps): JSX.Element {
   const { title, columns, rows = [], tree } = panel
   const conditionOf = (label: string): string => {
     const state = scene.nodes.find(({ id }) => id === label)?.state ?? 'live'
-    return state === 'live' ? (sideName(scene, label) ?? '') : STATE_WORDS[state]
+    return state === 'live' ? (sideName(scene, seating, label) ?? '') : STATE_WORDS[state]
   }
   return (
     <div class="panel" data-title={title}>

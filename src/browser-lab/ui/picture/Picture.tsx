@@ -9,26 +9,22 @@ import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Direction } from '../../lesson/direction.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
-import { Arrows } from './Arrows.tsx'
 import { Animation } from './animation.ts'
 import { clientsOf } from './answers.ts'
-import { Backdrop, RingMarks } from './Backdrop.tsx'
 import { useReducedMotion, useSize } from './browser-state.ts'
-import { DataPanel } from './DataPanel.tsx'
 import type { Flight } from './flights.ts'
 import { crampedFrameOf, frameOf, hasMainContent, isCramped, panelKindOf, panelRowsOf } from './frame.ts'
-import type { Box, Size } from './geometry.ts'
+import type { Size } from './geometry.ts'
 import { useInteraction } from './interaction.ts'
-import { Links } from './Links.tsx'
 import { seatingOf } from './layout/seating.ts'
-import { Answers, Facts, LatestRequest, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
+import { Facts } from './Margins.tsx'
 import { MenuList } from './MenuList.tsx'
 import { Motion } from './Motion.tsx'
 import { factsOf, menuOf } from './menus.ts'
-import { Nodes } from './Nodes.tsx'
 import { separatedSides } from './network.ts'
 import { Popover } from './Popover.tsx'
 import { RequestForm } from './RequestForm.tsx'
+import { placeAt, StillLayer, type StillLayerProps } from './StillLayer.tsx'
 import { useGlide } from './use-glide.ts'
 
 const NOBODY: readonly string[] = []
@@ -38,6 +34,8 @@ export interface PictureProps {
   readonly moment: Moment
   /** Set in a lesson, whose card has the answers. */
   readonly direction?: Direction | undefined
+  /** Whether to list the latest requests below the cluster, if there is room. */
+  readonly listsRequests?: boolean
   /** Set for a recorded run: the messages of this moment. The picture is then read-only, and a click shows facts. */
   readonly recordedFlights?: readonly Flight[]
   /** The processes and clients of a violation's proof. Only those clients get seats, and all else is dimmed. */
@@ -67,6 +65,7 @@ function SizedPicture({
   scene,
   moment,
   direction,
+  listsRequests,
   recordedFlights,
   ofProof,
   submit,
@@ -87,7 +86,7 @@ function SizedPicture({
   useLayoutEffect(() => setPrefersData(isAboutData), [isAboutData])
   const hasTabs = isCramped(size) && kind !== 'none'
   const showsCluster = !hasTabs || !prefersData || chosen !== null
-  const hasRoomForRequest = !isCramped(size) && direction?.hidden.includes('controls') === true
+  const hasRequests = listsRequests === true && !isCramped(size)
   const hasAnswers = direction === undefined || chosen !== null
 
   const clients = useRef<{ readonly ids: readonly EndpointId[]; readonly atNs: number }>({ ids: [], atNs: 0 })
@@ -95,73 +94,21 @@ function SizedPicture({
     // An earlier time means a new cluster, or a moment before some of the clients appeared.
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
-    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), hasAnswers)
+    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), { hasAnswers, hasRequests })
     const seats = seatingOf(scene, ofProof?.filter(isClient) ?? ids, frame.stage, frame.em)
     return { frame, seats, arrangement: [kind === 'none', ...separatedSides(scene)].join('|') }
-  }, [scene, size, kind, hasAnswers, ofProof])
+  }, [scene, size, kind, hasAnswers, hasRequests, ofProof])
   const seating = useGlide(seats, arrangement, isStill)
   const named = ofProof ?? direction?.named ?? NOBODY
 
+  const layer: StillLayerProps = {
+    ...{ scene, frame, seating, kind, named, namesData },
+    ...{ hasTabs, showsCluster, hasAnswers, hasRequests, isReadOnly },
+    ...{ chosen, open, run, togglePartition, showData: setPrefersData },
+  }
   // Moments come much more often than scenes, and change only the motion layer.
-  const still = useMemo(
-    () => (
-      <>
-        {showsCluster && (
-          <svg class="cluster" width={frame.stage.width} height={frame.stage.height} aria-label="The cluster">
-            <Backdrop scene={scene} seating={seating} />
-            <Links scene={scene} seating={seating} open={open} />
-            <Arrows arrows={scene.picture?.arrows ?? []} seating={seating} />
-            <RingMarks seating={seating} />
-            <Nodes scene={scene} seating={seating} chosen={chosen} named={named} open={open} />
-          </svg>
-        )}
-        {showsCluster && hasAnswers && !isReadOnly && (
-          <div class="answers" style={placeAt(frame.answers)}>
-            {chosen === null ? <Answers scene={scene} /> : <PartitionBar scene={scene} chosen={chosen} run={run} />}
-          </div>
-        )}
-        {kind !== 'none' && !(hasTabs && showsCluster) && (
-          <section
-            // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the panel
-            tabIndex={0}
-            aria-label="The nodes' data"
-            class={`data-box${frame.isPanelBeside ? ' beside' : ''}${namesData ? ' named' : ''}`}
-            style={placeAt(frame.panel)}
-          >
-            <DataPanel scene={scene} frame={frame} kind={kind} />
-          </section>
-        )}
-        <div class="footer" style={placeAt(frame.footer)}>
-          {hasTabs ? <Tabs kind={kind} showsData={!showsCluster} choose={setPrefersData} /> : <Legend scene={scene} />}
-          {hasRoomForRequest && <LatestRequest scene={scene} />}
-          {!isReadOnly && (
-            <Tools
-              {...{ scene, run, togglePartition }}
-              isChoosing={chosen !== null}
-              listMessages={() => open({ kind: 'messages' }, { x: frame.footer.width + 2.5 * frame.em, y: frame.footer.y })}
-            />
-          )}
-        </div>
-      </>
-    ),
-    [
-      scene,
-      frame,
-      seating,
-      kind,
-      named,
-      namesData,
-      hasTabs,
-      showsCluster,
-      hasAnswers,
-      hasRoomForRequest,
-      isReadOnly,
-      chosen,
-      open,
-      run,
-      togglePartition,
-    ],
-  )
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the dependencies are the layer's properties.
+  const still = useMemo(() => <StillLayer {...layer} />, Object.values(layer))
 
   const subject = popover?.subject
   const context = { scene, flights: animation.flights, labNs: moment.labNs }
@@ -193,8 +140,4 @@ function SizedPicture({
       )}
     </div>
   )
-}
-
-function placeAt({ x, y, width, height }: Box): Readonly<Record<string, string>> {
-  return { left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` }
 }

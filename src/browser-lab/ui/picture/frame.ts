@@ -16,10 +16,16 @@ export interface Frame {
   readonly isPanelBeside: boolean
 }
 
+/** The optional parts below the cluster. */
+export interface Margins {
+  readonly hasAnswers: boolean
+  readonly hasRequests: boolean
+}
+
 const MIN_EM = 12
 const MIN_STAGE_EM = 17
 const ANSWERS_EM = 3.4
-const FOOTER_EM = 2.5
+const FOOTER_EM = { usual: 2.5, withRequests: 3.4 }
 const MIN_FOOTER_PX = 38
 /** The share of the width that a panel beside the cluster gets. */
 const PANEL_SHARES: Partial<Record<PanelKind, number>> = { main: 0.6, drawn: 0.5, tasks: 0.5, logs: 0.42, ring: 0.42 }
@@ -63,9 +69,15 @@ export function crampedFrameOf({ width, height }: Size, hasAnswers: boolean): Fr
 }
 
 /** `rows` is the number of rows that the panel would like to show. */
-export function frameOf({ width, height }: Size, kind: PanelKind, rows: number, hasAnswers = true): Frame {
+export function frameOf(
+  { width, height }: Size,
+  kind: PanelKind,
+  rows: number,
+  margins: Margins = { hasAnswers: true, hasRequests: false },
+): Frame {
+  const { hasAnswers, hasRequests } = margins
   const em = clamp(Math.min(width / 46, height / 35), MIN_EM, 30)
-  const body = height - Math.max(MIN_FOOTER_PX, FOOTER_EM * em)
+  const body = height - Math.max(MIN_FOOTER_PX, (hasRequests ? FOOTER_EM.withRequests : FOOTER_EM.usual) * em)
   // A mode's own view and a job's grid are made for a terminal, so they need a wide panel.
   const isText = kind === 'drawn' || kind === 'tasks'
   const isPanelBeside = kind !== 'none' && width > (isText ? 1.75 : 1.1) * height

@@ -6,6 +6,7 @@ import { groupLinks } from '../../../network/link-grouping.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import type { Sides } from './layout/split-columns.ts'
+import type { Seating } from './seats.ts'
 
 const MAX_SEPARATED_SIDES = 5
 /** The names of the sides, by their number. */
@@ -61,11 +62,16 @@ export function separatedSides(scene: Network & Pick<PictureScene, 'picture'>, c
   return sides.map((side) => [...side, ...clients.filter((id) => reaches(id, side) && reachesOnly(id, side))])
 }
 
+/** Returns the sides that need a letter, because the picture does not show them as left, middle and right. */
+export function letteredSides(scene: Network, { split }: Pick<Seating, 'split'>): Sides {
+  return PLACES[split?.sides.length ?? 0] === undefined ? sidesOf(scene) : []
+}
+
 /** Names the side of a process by its place in the picture, or else by a letter. Null if it is on none. */
-export function sideName(scene: PictureScene, id: EndpointId): string | null {
+export function sideName(scene: Network, { split }: Pick<Seating, 'split'>, id: EndpointId): string | null {
   const side = sidesOf(scene).findIndex((members) => members.includes(id))
   if (side < 0) return null
-  return PLACES[separatedSides(scene).length]?.[side] ?? `side ${sideLetter(side)}`
+  return PLACES[split?.sides.length ?? 0]?.[side] ?? `side ${sideLetter(side)}`
 }
 
 export function sideLetter(side: number): string {

@@ -1,0 +1,95 @@
+/** The parts of the picture that change only with the scene: the cluster, the answers, the panel and the footer. */
+import type { JSX } from 'preact'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import type { PictureScene } from '../../messages.ts'
+import { Arrows } from './Arrows.tsx'
+import { Backdrop, RingMarks } from './Backdrop.tsx'
+import { DataPanel } from './DataPanel.tsx'
+import type { Frame, Margins, PanelKind } from './frame.ts'
+import type { Box, Point } from './geometry.ts'
+import { Links } from './Links.tsx'
+import { Answers, LatestRequests, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
+import type { Subject } from './menus.ts'
+import { Nodes } from './Nodes.tsx'
+import type { Seating } from './seats.ts'
+
+export interface StillLayerProps extends Margins {
+  readonly scene: PictureScene
+  readonly frame: Frame
+  readonly seating: Seating
+  readonly kind: PanelKind
+  /** The ids and roles to highlight. */
+  readonly named: readonly string[]
+  /** Whether to highlight the panel. */
+  readonly namesData: boolean
+  /** Whether the picture is so small that it shows either the cluster or the panel. */
+  readonly hasTabs: boolean
+  readonly showsCluster: boolean
+  readonly isReadOnly: boolean
+  /** The first side of the partition that the user is choosing; null at other times. */
+  readonly chosen: readonly EndpointId[] | null
+  open(subject: Subject, at: Point): void
+  run(command: string): void
+  togglePartition(): void
+  showData(showsData: boolean): void
+}
+
+export function StillLayer(props: StillLayerProps): JSX.Element {
+  const { scene, frame, seating, kind, namesData, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, run } = props
+  return (
+    <>
+      {showsCluster && <Cluster {...props} />}
+      {showsCluster && hasAnswers && !isReadOnly && (
+        <div class="answers" style={placeAt(frame.answers)}>
+          {chosen === null ? <Answers scene={scene} /> : <PartitionBar scene={scene} chosen={chosen} run={run} />}
+        </div>
+      )}
+      {kind !== 'none' && !(hasTabs && showsCluster) && (
+        <section
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the panel
+          tabIndex={0}
+          aria-label="The nodes' data"
+          class={`data-box${frame.isPanelBeside ? ' beside' : ''}${namesData ? ' named' : ''}`}
+          style={placeAt(frame.panel)}
+        >
+          <DataPanel scene={scene} frame={frame} kind={kind} seating={seating} />
+        </section>
+      )}
+      <Footer {...props} />
+    </>
+  )
+}
+
+function Cluster({ scene, frame: { stage }, seating, chosen, named, open }: StillLayerProps): JSX.Element {
+  return (
+    <svg class="cluster" width={stage.width} height={stage.height} aria-label="The cluster">
+      <Backdrop scene={scene} seating={seating} />
+      <Links scene={scene} seating={seating} open={open} />
+      <Arrows arrows={scene.picture?.arrows ?? []} seating={seating} />
+      <RingMarks seating={seating} />
+      <Nodes scene={scene} seating={seating} chosen={chosen} named={named} open={open} />
+    </svg>
+  )
+}
+
+function Footer(props: StillLayerProps): JSX.Element {
+  const { scene, frame, seating, kind, hasTabs, showsCluster, hasRequests, isReadOnly, chosen } = props
+  const { open, run, togglePartition, showData } = props
+  return (
+    <div class="footer" style={placeAt(frame.footer)}>
+      {hasTabs ? <Tabs kind={kind} showsData={!showsCluster} choose={showData} /> : <Legend scene={scene} seating={seating} />}
+      {hasRequests && <LatestRequests scene={scene} />}
+      {!isReadOnly && (
+        <Tools
+          {...{ scene, run, togglePartition }}
+          isChoosing={chosen !== null}
+          listMessages={() => open({ kind: 'messages' }, { x: frame.footer.width + 2.5 * frame.em, y: frame.footer.y })}
+        />
+      )}
+    </div>
+  )
+}
+
+export function placeAt({ x, y, width, height }: Box): Readonly<Record<string, string>> {
+  return { left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` }
+}
