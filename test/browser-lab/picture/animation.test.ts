@@ -1,8 +1,8 @@
 /** Tests what moves in the picture: the shown time, the messages of slow motion, the sample at speed 1, and the timers. */
 import { describe, expect, it } from 'vitest'
-import { Animation } from '../../../src/browser-lab/ui/picture/animation.ts'
-import { followFlights } from '../../../src/browser-lab/ui/picture/flights.ts'
-import { isStillPossible, MAX_SAMPLED, sampleFlights } from '../../../src/browser-lab/ui/picture/sampled-flights.ts'
+import { Animation } from '../../../src/browser-lab/ui/picture/motion/animation.ts'
+import { followFlights } from '../../../src/browser-lab/ui/picture/motion/flights.ts'
+import { isStillPossible, MAX_SAMPLED, sampleFlights } from '../../../src/browser-lab/ui/picture/motion/sampled-flights.ts'
 import type { MessageInFlight, MessageRecord } from '../../../src/events/event-types.ts'
 import { PROBE_KEY } from '../../../src/protocol/endpoint-ids.ts'
 import { cut, MS, message, moment, node, scene } from './scenes.ts'

@@ -1,10 +1,10 @@
 /** The layouts and menus of a picture that a mode describes. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { hasMainContent } from '../../../src/browser-lab/ui/picture/frame.ts'
+import { hasMainContent } from '../../../src/browser-lab/ui/picture/layout/frame.ts'
 import { seatingOf } from '../../../src/browser-lab/ui/picture/layout/seating.ts'
-import { treeCells } from '../../../src/browser-lab/ui/picture/layout/tree-cells.ts'
-import { menuOf } from '../../../src/browser-lab/ui/picture/menus.ts'
+import { menuOf } from '../../../src/browser-lab/ui/picture/menus/menus.ts'
+import { treeCells } from '../../../src/browser-lab/ui/picture/panel/tree-cells.ts'
 import { scene } from './scenes.ts'
 
 const PHONE = { width: 376, height: 210 }

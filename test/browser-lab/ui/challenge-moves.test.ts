@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { defaultChoices, moveOf, offersOf, withChoice } from '../../../src/browser-lab/ui/lesson/move-choices.ts'
-import { menuOf } from '../../../src/browser-lab/ui/picture/menus.ts'
+import { menuOf } from '../../../src/browser-lab/ui/picture/menus/menus.ts'
 import { matchesMove, parseMovePattern } from '../../../src/lab/language/challenge/move-pattern.ts'
 import { sceneWith } from './lab-states.ts'
 

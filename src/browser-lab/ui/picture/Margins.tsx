@@ -5,11 +5,11 @@ import type { JSX } from 'preact'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { shownCommands } from './answers.ts'
-import type { PanelKind } from './frame.ts'
-import { MessageShape } from './Motion.tsx'
-import { canPartition, isAllowed, type Menu, partitionCommand } from './menus.ts'
+import type { PanelKind } from './layout/frame.ts'
+import type { Seating } from './layout/seats.ts'
+import { canPartition, isAllowed, type Menu, partitionCommand } from './menus/menus.ts'
+import { MessageShape } from './motion/Motion.tsx'
 import { letteredSides } from './network.ts'
-import type { Seating } from './seats.ts'
 
 const SHORT_ANSWER = 44
 

@@ -7,7 +7,7 @@ import { formatAnswer, rephraseForScreen } from '../../../lab/language/answers/a
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
-import { LOAD, seatName } from './seats.ts'
+import { LOAD, seatName } from './layout/seats.ts'
 
 /** Commands that control the lab or the lesson, and say nothing about the cluster. */
 const UNSHOWN = ['expect', 'always', 'let', 'mark', 'speed', 'wait', 'await', 'help', 'learn']

@@ -5,8 +5,8 @@ import { formatSides } from '../../../network/link-blocking-faults.ts'
 import { groupLinks } from '../../../network/link-grouping.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
+import type { Seating } from './layout/seats.ts'
 import type { Sides } from './layout/split-columns.ts'
-import type { Seating } from './seats.ts'
 
 const MAX_SEPARATED_SIDES = 5
 /** The names of the sides, by their number. */

@@ -2,9 +2,9 @@
 
 import type { MessageRecord } from '../../../events/event-types.ts'
 import type { PictureScene } from '../../messages.ts'
-import { endOf, type Flight, seemsReply } from '../picture/flights.ts'
 import { clamp } from '../picture/geometry.ts'
-import { HOP_NS, hasRoom, isStillPossible, tracedOf } from '../picture/sampled-flights.ts'
+import { endOf, type Flight, seemsReply } from '../picture/motion/flights.ts'
+import { HOP_NS, hasRoom, isStillPossible, tracedOf } from '../picture/motion/sampled-flights.ts'
 
 /** How many earlier flights are searched for the request of a reply. */
 const RECENT = 16

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { fittingWindow, labelAt } from '../../../../src/browser-lab/ui/picture/log-window.ts'
+import { fittingWindow, labelAt } from '../../../../src/browser-lab/ui/picture/panel/log-window.ts'
 import { menuOf, withPicturedLab } from './pictured-lab.ts'
 
 test("the cells hold their commands, and a follower's match waits for its answer", () =>

@@ -2,7 +2,7 @@
 import { isNode } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { clamp, type Disc, distance, type Size } from '../geometry.ts'
-import { type Cast, captionLinePx, type Seat, type Seating } from '../seats.ts'
+import { type Cast, captionLinePx, type Seat, type Seating } from './seats.ts'
 
 /** The share of the width that the clients may take. */
 const CLIENTS_SHARE = 0.42

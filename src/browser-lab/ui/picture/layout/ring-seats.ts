@@ -3,7 +3,7 @@
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { Picture } from '../../../../protocol/public/types.ts'
 import { clamp, type Disc, onCircle, type Size } from '../geometry.ts'
-import { type CaptionPlace, type Cast, captionLinePx, type Seat, type Seating } from '../seats.ts'
+import { type CaptionPlace, type Cast, captionLinePx, type Seat, type Seating } from './seats.ts'
 
 /** A caption is at least this wide, which is about ten characters. */
 const MIN_CAPTION_EM = 5.2

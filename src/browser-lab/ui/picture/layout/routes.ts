@@ -1,7 +1,7 @@
 /** The way of a link, an arrow or a message between two seats. It is a quadratic curve, which bends only to pass another process. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { beside, between, clamp, coordinates, type Disc, degreesTowards, distance, type Point } from '../geometry.ts'
-import { discOf, type Seating } from '../seats.ts'
+import { discOf, type Seating } from './seats.ts'
 
 export interface Route {
   readonly start: Point

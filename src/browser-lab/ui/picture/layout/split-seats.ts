@@ -1,7 +1,7 @@
 /** Places each side of a partition on a grid of its own, with its clients below it. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { type Box, clamp, type Disc, type Size } from '../geometry.ts'
-import { type Cast, captionLinePx, type Seat, type Seating } from '../seats.ts'
+import { type Cast, captionLinePx, type Seat, type Seating } from './seats.ts'
 import { type Columns, type Sides, splitColumns } from './split-columns.ts'
 
 /** The proportions of a cell that suit a process with its caption. */

@@ -2,7 +2,7 @@
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { Picture, PictureGroup } from '../../../../protocol/public/types.ts'
 import { type Box, clamp, type Size } from '../geometry.ts'
-import { type Cast, captionLinePx, type Seat, type Seating } from '../seats.ts'
+import { type Cast, captionLinePx, type Seat, type Seating } from './seats.ts'
 import { type Columns, type Sides, splitColumns } from './split-columns.ts'
 
 /** The room at the left for the names of the tiers, which are written upwards. */

@@ -1,10 +1,10 @@
 /** The arrows of a mode's picture. A click on one opens the link that it lies on. */
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
 import type { JSX } from 'preact'
-import type { PictureArrow } from '../../../protocol/public/types.ts'
-import { CHAR_WIDTH, coordinates, distance, type Point, shorten } from './geometry.ts'
-import { pathOf, placeOn, type Route, routeOf } from './layout/routes.ts'
-import type { Seating } from './seats.ts'
+import type { PictureArrow } from '../../../../protocol/public/types.ts'
+import { CHAR_WIDTH, coordinates, distance, type Point, shorten } from '../geometry.ts'
+import { pathOf, placeOn, type Route, routeOf } from '../layout/routes.ts'
+import type { Seating } from '../layout/seats.ts'
 
 /** A label that would cover its arrow stands to the right of it. For a clockwise arrow, that is inside the ring. */
 function labelPlace(route: Route, text: string, lane: number, em: number): Point {

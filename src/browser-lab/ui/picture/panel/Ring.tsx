@@ -1,12 +1,12 @@
 /** The hash ring with the owner of each partition, and the recent keys with their replicas. */
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
 import type { JSX } from 'preact'
-import type { KeyPlacement } from '../../../events/event-types.ts'
-import type { RingLayout } from '../../../protocol/display-types.ts'
-import type { PictureScene } from '../../messages.ts'
-import type { Frame } from './frame.ts'
-import { arcPath, CHAR_WIDTH, clamp, coordinates, onCircle, shorten } from './geometry.ts'
-import { nodeHue, quorumLine } from './node-look.ts'
+import type { KeyPlacement } from '../../../../events/event-types.ts'
+import type { RingLayout } from '../../../../protocol/display-types.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { arcPath, CHAR_WIDTH, clamp, coordinates, onCircle, shorten } from '../geometry.ts'
+import type { Frame } from '../layout/frame.ts'
+import { nodeHue, quorumLine } from '../node-look.ts'
 import { keyTags, stretchOf, walkOf } from './ring-walk.ts'
 
 /** The size of a ring that is not the subject. */

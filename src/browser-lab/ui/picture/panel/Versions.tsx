@@ -1,10 +1,10 @@
 /** The versions of the newest key on each node that has one or should have one, with their clocks. */
 import type { JSX } from 'preact'
-import type { StoredVersion } from '../../../protocol/display-types.ts'
-import { compareIds } from '../../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import type { PictureScene } from '../../messages.ts'
-import { nodeHue, STATE_WORDS } from './node-look.ts'
+import type { StoredVersion } from '../../../../protocol/display-types.ts'
+import { compareIds } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { nodeHue, STATE_WORDS } from '../node-look.ts'
 
 export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Element {
   const { key = '', versions = {} } = scene.copies ?? {}

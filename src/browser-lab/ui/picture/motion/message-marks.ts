@@ -1,9 +1,9 @@
 /** Places the messages on their links, and their labels where they cover nothing. */
 
+import { type Box, boxAround, CHAR_WIDTH, distance, overlap, type Point, shorten } from '../geometry.ts'
+import { pathOf, placeOn, routeOf } from '../layout/routes.ts'
+import { captionBox, type Seating } from '../layout/seats.ts'
 import { endOf, type Flight, progressOf } from './flights.ts'
-import { type Box, boxAround, CHAR_WIDTH, distance, overlap, type Point, shorten } from './geometry.ts'
-import { pathOf, placeOn, routeOf } from './layout/routes.ts'
-import { captionBox, type Seating } from './seats.ts'
 
 export const LABEL_EM = 0.78
 const MAX_LABEL_CHARS = 22

@@ -1,12 +1,12 @@
 /** The words at a process, and the items that it holds. */
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
 import type { JSX } from 'preact'
-import type { PictureItem } from '../../../protocol/public/types.ts'
-import { CHAR_WIDTH, clamp } from './geometry.ts'
-import { charsOf, itemRows } from './items.ts'
-import type { CaptionLine } from './node-look.ts'
-import { type CaptionPlace, captionLinePx, captionPx, type Seating, SHARE_ABOVE, SHARE_LEFT } from './seats.ts'
-import { fittingText, textWidth } from './text-width.ts'
+import type { PictureItem } from '../../../../protocol/public/types.ts'
+import { CHAR_WIDTH, clamp } from '../geometry.ts'
+import { charsOf, itemRows } from '../items.ts'
+import { type CaptionPlace, captionLinePx, captionPx, type Seating, SHARE_ABOVE, SHARE_LEFT } from '../layout/seats.ts'
+import type { CaptionLine } from '../node-look.ts'
+import { fittingText, textWidth } from '../text-width.ts'
 
 /** The height of a row of items, in lines of text. */
 const ITEM_LINES = 1.25

@@ -1,14 +1,14 @@
 /** The links between the nodes with their faults. */
 
 import type { JSX } from 'preact'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import type { PictureScene } from '../../messages.ts'
-import { coordinates, distance, type Point, shorten } from './geometry.ts'
-import { pathOf, placeOn, routeOf } from './layout/routes.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { coordinates, distance, type Point, shorten } from '../geometry.ts'
+import { pathOf, placeOn, routeOf } from '../layout/routes.ts'
+import { discOf, type Seating } from '../layout/seats.ts'
+import type { Subject } from '../menus/menus.ts'
+import { describeLink, type Link, linkOf, separatedSides, sidesOf, stateOfLink } from '../network.ts'
 import { captionPlace, linkCaptions } from './link-captions.ts'
-import type { Subject } from './menus.ts'
-import { describeLink, type Link, linkOf, separatedSides, sidesOf, stateOfLink } from './network.ts'
-import { discOf, type Seating } from './seats.ts'
 
 /** With more faulty links than this, their marks would hide the picture. */
 const MAX_MARKED = 16

@@ -1,7 +1,7 @@
 /** Enlarges a panel's font until its content fills its box. */
 import type { RefObject } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { clamp, type Size } from './geometry.ts'
+import { clamp, type Size } from '../geometry.ts'
 
 /** The scale changes in steps, so that it stays while the content changes a little. */
 const STEPS_PER_UNIT = 4

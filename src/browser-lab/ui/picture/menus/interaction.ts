@@ -1,7 +1,7 @@
 /** What the user is doing in the picture: which menu is open, or which nodes are chosen for a partition. */
 import { useMemo, useRef, useState } from 'preact/hooks'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import type { Point } from './geometry.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { Point } from '../geometry.ts'
 import type { MenuItem, RequestSubject, Subject } from './menus.ts'
 
 export interface Host {

@@ -1,15 +1,15 @@
 /** The menus of the picture: which commands a click on a node, a client, a link or a message offers. */
 
-import type { NodeScene } from '../../../events/scene/scene.ts'
-import { examplesOf, matchesMove } from '../../../lab/language/challenge/move-pattern.ts'
-import { quoteIfNeeded } from '../../../lab/language/parser/tokenizer.ts'
-import { isNode, isUserClient } from '../../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import type { PictureScene } from '../../messages.ts'
-import { clockOf } from './animation.ts'
-import type { Flight } from './flights.ts'
-import { describeLink, isIsolated, linkOf, mendCommands, reconnectCommands, stateOfLink } from './network.ts'
-import { heldTexts, STATE_WORDS } from './node-look.ts'
+import type { NodeScene } from '../../../../events/scene/scene.ts'
+import { examplesOf, matchesMove } from '../../../../lab/language/challenge/move-pattern.ts'
+import { quoteIfNeeded } from '../../../../lab/language/parser/tokenizer.ts'
+import { isNode, isUserClient } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { clockOf } from '../motion/animation.ts'
+import type { Flight } from '../motion/flights.ts'
+import { describeLink, isIsolated, linkOf, mendCommands, reconnectCommands, stateOfLink } from '../network.ts'
+import { heldTexts, STATE_WORDS } from '../node-look.ts'
 
 /** What a menu is about. */
 export type Subject =

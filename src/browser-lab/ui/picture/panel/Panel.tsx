@@ -1,13 +1,13 @@
 /** A panel of a mode's picture: rows of items, a table of them, or a tree. */
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
 import type { JSX } from 'preact'
-import type { PictureItem, PicturePanel, PictureVertex } from '../../../protocol/public/types.ts'
-import type { PictureScene } from '../../messages.ts'
-import { lookOf } from './items.ts'
-import { treeCells } from './layout/tree-cells.ts'
-import { sideName } from './network.ts'
-import { STATE_WORDS } from './node-look.ts'
-import type { Seating } from './seats.ts'
+import type { PictureItem, PicturePanel, PictureVertex } from '../../../../protocol/public/types.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { lookOf } from '../items.ts'
+import type { Seating } from '../layout/seats.ts'
+import { sideName } from '../network.ts'
+import { STATE_WORDS } from '../node-look.ts'
+import { treeCells } from './tree-cells.ts'
 
 interface PanelProps {
   readonly panel: PicturePanel

@@ -1,12 +1,12 @@
 /** What lies behind the links: the ring with its marks, the tiers, the areas of groups, and the sides of a partition. */
 import type { JSX } from 'preact'
-import type { PictureGroup } from '../../../protocol/public/types.ts'
-import type { PictureScene } from '../../messages.ts'
-import { type Box, coordinates, onCircle, shorten } from './geometry.ts'
-import { groupsOf } from './layout/seating.ts'
-import { hueClass } from './node-look.ts'
-import type { Seating } from './seats.ts'
-import { fittingText } from './text-width.ts'
+import type { PictureGroup } from '../../../../protocol/public/types.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { type Box, coordinates, onCircle, shorten } from '../geometry.ts'
+import { groupsOf } from '../layout/seating.ts'
+import type { Seating } from '../layout/seats.ts'
+import { hueClass } from '../node-look.ts'
+import { fittingText } from '../text-width.ts'
 
 const TIER_NAME_EM = 0.76
 

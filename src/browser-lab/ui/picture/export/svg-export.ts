@@ -2,7 +2,7 @@
  * Saves the shown picture as an SVG file of plain shapes and text. Programs for slides know neither style sheets nor embedded HTML, so each
  * element gets its computed style and its place, and the panel's boxes become rectangles.
  */
-import { saveFile } from '../save-file.ts'
+import { saveFile } from '../../save-file.ts'
 import { createSvg, plainColour, styledLike } from './svg-styles.ts'
 
 /** The controls, and the shapes that only take clicks. */

@@ -1,12 +1,12 @@
 /** Names the faults of links. Equal faults on several links get one caption, since more would overlap. */
-import { compareIds } from '../../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import { groupBy } from '../../../util/group-by.ts'
-import { between, boxAround, overlap, type Point } from './geometry.ts'
-import { placeOn, type Route } from './layout/routes.ts'
-import { type Link, stateOfLink } from './network.ts'
-import type { Seating } from './seats.ts'
-import { textWidth } from './text-width.ts'
+import { compareIds } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import { between, boxAround, overlap, type Point } from '../geometry.ts'
+import { placeOn, type Route } from '../layout/routes.ts'
+import type { Seating } from '../layout/seats.ts'
+import { type Link, stateOfLink } from '../network.ts'
+import { textWidth } from '../text-width.ts'
 
 /** With more endpoints, a caption does not list them. */
 const MAX_NAMED = 4

@@ -1,7 +1,7 @@
 /** Moves the processes smoothly to their new seats when a partition pulls the sides apart, or a heal brings them together. */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import { between, type Disc } from './geometry.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { between, type Disc } from '../geometry.ts'
 import type { Seat, Seating } from './seats.ts'
 
 const GLIDE_MS = 700

@@ -1,6 +1,6 @@
 /** Chooses the part of the replicated logs that the grid shows. */
-import type { NodeScene } from '../../../events/scene/scene.ts'
-import type { LogStrip } from '../../../protocol/display-types.ts'
+import type { NodeScene } from '../../../../events/scene/scene.ts'
+import type { LogStrip } from '../../../../protocol/display-types.ts'
 
 const MIN_COLUMNS = 4
 const MAX_COLUMNS = 64

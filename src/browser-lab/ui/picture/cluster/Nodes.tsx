@@ -1,14 +1,14 @@
 /** The processes and the clients, as buttons. */
 
 import type { ComponentChildren, JSX } from 'preact'
-import type { NodeScene } from '../../../events/scene/scene.ts'
-import { isNode } from '../../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import type { PictureScene } from '../../messages.ts'
-import { Caption } from './Caption.tsx'
-import { coordinates, type Disc, type Point } from './geometry.ts'
-import type { Subject } from './menus.ts'
-import { letteredSides, sideLetter, sideName } from './network.ts'
+import type { NodeScene } from '../../../../events/scene/scene.ts'
+import { isNode } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { coordinates, type Disc, type Point } from '../geometry.ts'
+import { LOAD, type Seat, type Seating } from '../layout/seats.ts'
+import type { Subject } from '../menus/menus.ts'
+import { letteredSides, sideLetter, sideName } from '../network.ts'
 import {
   accessibleClientName,
   accessibleName,
@@ -20,8 +20,8 @@ import {
   STATE_WORDS,
   shownRoleOf,
   termOf,
-} from './node-look.ts'
-import { LOAD, type Seat, type Seating } from './seats.ts'
+} from '../node-look.ts'
+import { Caption } from './Caption.tsx'
 
 /** The radius of a node's drawing in its own coordinates. */
 const UNIT = 30

@@ -2,15 +2,15 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
 
 import type { JSX } from 'preact'
-import { applyStyles, separateStyles } from '../../../events/view-styles.ts'
-import { shardPanel, taskPanel } from '../../../protocol/display-panels.ts'
-import type { PictureScene } from '../../messages.ts'
-import type { Frame, PanelKind } from './frame.ts'
-import { clamp } from './geometry.ts'
+import { applyStyles, separateStyles } from '../../../../events/view-styles.ts'
+import { shardPanel, taskPanel } from '../../../../protocol/display-panels.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { clamp } from '../geometry.ts'
+import type { Frame, PanelKind } from '../layout/frame.ts'
+import type { Seating } from '../layout/seats.ts'
 import { LogGrid } from './LogGrid.tsx'
 import { Panel } from './Panel.tsx'
 import { Ring } from './Ring.tsx'
-import type { Seating } from './seats.ts'
 import { useFittingFont } from './use-fitting-font.ts'
 import { Versions } from './Versions.tsx'
 

@@ -1,8 +1,8 @@
 /** The state of everything that moves: the shown time, the messages and the election timers. */
-import type { EndpointId } from '../../../protocol/machine.ts'
-import type { Moment, PictureScene } from '../../messages.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { Moment, PictureScene } from '../../../messages.ts'
+import { clamp } from '../geometry.ts'
 import { endOf, type Flight, followFlights } from './flights.ts'
-import { clamp } from './geometry.ts'
 import { isStillPossible, sampleFlights } from './sampled-flights.ts'
 
 /** The time constants with which the shown time follows the moments: enough to smooth them while time runs, and to see a step. */

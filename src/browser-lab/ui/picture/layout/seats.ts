@@ -1,7 +1,7 @@
 /** Where the processes, the clients and their captions are. The layouts in `layout/` compute that. */
-import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import { type Box, CHAR_WIDTH, type Disc, type Point, type Size } from './geometry.ts'
+import { isClient, isUserClient } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { type Box, CHAR_WIDTH, type Disc, type Point, type Size } from '../geometry.ts'
 
 /** The load generator's clients share one seat. */
 export const LOAD = 'load'

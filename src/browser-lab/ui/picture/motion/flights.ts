@@ -1,9 +1,9 @@
 /** Follows the messages of slow motion from scene to scene. The scene says neither which are replies, nor where a lost one stopped. */
-import type { ImpairedLink, MessageInFlight } from '../../../events/event-types.ts'
-import { isHeld } from '../../../events/partition-sides.ts'
-import { isClient } from '../../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import { groupBy } from '../../../util/group-by.ts'
+import type { ImpairedLink, MessageInFlight } from '../../../../events/event-types.ts'
+import { isHeld } from '../../../../events/partition-sides.ts'
+import { isClient } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import { groupBy } from '../../../../util/group-by.ts'
 
 export interface Passage {
   readonly from: EndpointId

@@ -1,7 +1,7 @@
 /** Finds the places of keys and of their replicas on the ring. */
-import type { KeyPlacement } from '../../../events/event-types.ts'
-import type { RingLayout } from '../../../protocol/display-types.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
+import type { KeyPlacement } from '../../../../events/event-types.ts'
+import type { RingLayout } from '../../../../protocol/display-types.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
 
 /** The names of two keys that are closer than this fraction of the ring would overlap. */
 const MIN_TURN_APART = 0.07

@@ -1,11 +1,11 @@
 /** The layers that change with every frame: the election timers below the nodes, and the messages above them. */
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { arcPath, coordinates, type Point } from '../geometry.ts'
+import type { Seating } from '../layout/seats.ts'
+import type { Subject } from '../menus/menus.ts'
 import type { Animation } from './animation.ts'
-import { arcPath, coordinates, type Point } from './geometry.ts'
-import type { Subject } from './menus.ts'
 import { type MessageMark, marksOf } from './message-marks.ts'
-import type { Seating } from './seats.ts'
 
 /** If nothing may glide, a timer runs out in this many steps. */
 const TIMER_STEPS = 8

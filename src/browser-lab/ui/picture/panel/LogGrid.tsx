@@ -1,15 +1,15 @@
 /** The replicated logs as a grid: a row for each node, a column for each index, and the term and the command in each entry. */
 import type { JSX } from 'preact'
-import type { NodeScene } from '../../../events/scene/scene.ts'
-import { groupBy } from '../../../util/group-by.ts'
-import type { PictureScene } from '../../messages.ts'
-import type { Frame } from './frame.ts'
-import { panelRowsOf } from './frame.ts'
-import { clamp } from './geometry.ts'
+import type { NodeScene } from '../../../../events/scene/scene.ts'
+import { groupBy } from '../../../../util/group-by.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { clamp } from '../geometry.ts'
+import type { Frame } from '../layout/frame.ts'
+import { panelRowsOf } from '../layout/frame.ts'
+import { separatedSides } from '../network.ts'
+import { isStaleLeader, termHue } from '../node-look.ts'
+import { textWidth } from '../text-width.ts'
 import { cellOf, fittingWindow, labelAt } from './log-window.ts'
-import { separatedSides } from './network.ts'
-import { isStaleLeader, termHue } from './node-look.ts'
-import { textWidth } from './text-width.ts'
 
 const NAME_EM = 2.9
 const PADDING_EM = 1.6

@@ -1,7 +1,7 @@
 /** A box that opens beside a point of the picture. It takes the focus, and returns it when it closes. */
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { clamp, type Point, type Size } from './geometry.ts'
+import { clamp, type Point, type Size } from '../geometry.ts'
 
 const MARGIN = 6
 

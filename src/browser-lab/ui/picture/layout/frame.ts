@@ -1,7 +1,7 @@
 /** Divides the picture's box into the stage with the cluster, the answers below it, the panel with the data, and the footer. */
-import type { PicturePanel } from '../../../protocol/public/types.ts'
-import type { PictureScene } from '../../messages.ts'
-import { type Box, clamp, type Size } from './geometry.ts'
+import type { PicturePanel } from '../../../../protocol/public/types.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { type Box, clamp, type Size } from '../geometry.ts'
 
 /** `own` stands for the panels of a mode's picture, and `main` for those that are its focus. */
 export type PanelKind = 'own' | 'main' | 'logs' | 'ring' | 'versions' | 'tasks' | 'drawn' | 'none'

@@ -1,9 +1,9 @@
 /** Asks for the key and the value of a put or a get. */
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { isUserClient } from '../../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../../protocol/machine.ts'
-import type { PictureScene } from '../../messages.ts'
+import { isUserClient } from '../../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { PictureScene } from '../../../messages.ts'
 import { requestCommand, requestsOf } from './menus.ts'
 
 const MAX_LENGTH = 200
