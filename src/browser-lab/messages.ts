@@ -7,9 +7,8 @@ import type { Area } from '../tui/screen/types.ts'
 import type { AllowedMoves, LessonInput, LessonView } from './lesson/lesson-view.ts'
 import type { MenuLesson } from './menu-lesson.ts'
 import type { PageContent } from './pack/page-content.ts'
-import type { CatchUp } from './run/catch-up.ts'
 import type { NextInput } from './run/next-input.ts'
-import type { Recording } from './run/recording.ts'
+import type { CatchUp, Recording } from './run/recording.ts'
 
 export type ColourScheme = 'light' | 'dark'
 

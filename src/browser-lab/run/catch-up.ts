@@ -5,12 +5,7 @@
 import type { Lesson } from '../../course/lessons/player/state.ts'
 import { fnv1a } from '../../util/fnv1a.ts'
 import type { RecordedRun } from './recorded-run.ts'
-import type { Input, Recording } from './recording.ts'
-
-export interface CatchUp {
-  /** The `questionsDigestOf` the lesson that the run was saved in. Runs of version 0.4.0 lack it. */
-  readonly questionsDigest?: number | undefined
-}
+import type { CatchUp, Input, Recording } from './recording.ts'
 
 /** A recording names an answer by its position, so it is valid only for the same questions and choices. */
 export function questionsDigestOf({ parts }: Lesson): number {

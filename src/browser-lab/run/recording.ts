@@ -46,6 +46,12 @@ export interface Recording {
   readonly origin?: { readonly build: string; readonly hash: string }
 }
 
+/** Asks a replay to follow the lesson's pace instead of the recorded times. */
+export interface CatchUp {
+  /** A digest of the questions that the recording has answered. Runs that version 0.4.0 saved lack it. */
+  readonly questionsDigest?: number | undefined
+}
+
 export function newRecording(setup: Setup): Recording {
   return { setup, inputs: [], untilMs: 0 }
 }

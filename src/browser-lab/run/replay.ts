@@ -2,10 +2,10 @@
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { labContext } from '../../lab/suites/lab-loader.ts'
 import { loadMode } from '../../modes/load-mode.ts'
-import { type CatchUp, mustWait, stillValidPart } from './catch-up.ts'
+import { mustWait, stillValidPart } from './catch-up.ts'
 import { whyNotCommand } from './page-rules.ts'
 import type { GivenCommand, RecordedRun } from './recorded-run.ts'
-import { type Recording, Refused, TICK_MS, type TimedInput } from './recording.ts'
+import { type CatchUp, type Recording, Refused, TICK_MS, type TimedInput } from './recording.ts'
 
 export interface ReplayListener {
   onCommand(line: string, given: GivenCommand): void
