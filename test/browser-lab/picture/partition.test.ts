@@ -1,8 +1,8 @@
 /** Tests how the picture shows a partition and the other faults of links. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { linkCaptions } from '../../../src/browser-lab/ui/picture/cluster/link-captions.ts'
 import { distance } from '../../../src/browser-lab/ui/picture/geometry.ts'
+import { linkCaptions } from '../../../src/browser-lab/ui/picture/labels/link-captions.ts'
 import { seatingOf } from '../../../src/browser-lab/ui/picture/layout/seating.ts'
 import { linkOf, separatedSides } from '../../../src/browser-lab/ui/picture/network.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'

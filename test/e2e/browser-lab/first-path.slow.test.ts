@@ -4,21 +4,10 @@ import { beforeAll, expect, it } from 'vitest'
 import { FIRST_PATH } from '../../../src/browser-lab/first-path.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, writePage } from './built-page.ts'
+import { cardFaults, LAPTOP } from './card-faults.ts'
 import { labelFaults } from './label-faults.ts'
 import { takeLesson } from './lesson-student.ts'
 import { button, CALM, TEST_MS } from './page-actions.ts'
-
-const LAPTOP = { width: 1366, height: 768 }
-const PHONE = { width: 390, height: 664 }
-
-async function faultsAt(page, viewport) {
-  await page.setViewportSize(viewport)
-  await page.waitForFunction(() => document.querySelector('.picture .footer').getBoundingClientRect().bottom <= innerHeight)
-  await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))))
-  const { faults, count } = await page.evaluate(labelFaults)
-  const card = await page.locator('.lesson-panel').getAttribute('data-card')
-  return [...faults, ...(count === 0 ? ['no labels'] : [])].map((fault) => `card ${Number(card) + 1} at ${viewport.width} px, ${fault}`)
-}
 
 const untilCard = (page, index) =>
   takeLesson(page, { onCard: (main) => main === 'next' && page.evaluate((at) => splitbrain.state.lesson.index >= at, index) })
@@ -35,7 +24,7 @@ describeInChromium('the first path', (visit) => {
     inLesson(name, async (page) => {
       const faults = []
       const onCard = async (main) => {
-        if (main === 'next') for (const viewport of [PHONE, LAPTOP]) faults.push(...(await faultsAt(page, viewport)))
+        if (main === 'next') faults.push(...(await cardFaults(page)))
       }
       expect(await takeLesson(page, { onCard })).toMatchObject({ passed: true })
       expect(faults).toEqual([])
@@ -81,7 +70,7 @@ describeInChromium('the first path', (visit) => {
       const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save the picture').click()])
       const svg = readFileSync(await download.path(), 'utf8')
       expect(new Set(svg.match(/(?<=<)\w+/g))).toEqual(new Set(['svg', 'rect', 'circle', 'path', 'text']))
-      for (const text of ['>n1<', '+Dan<', '+Eve<']) expect(svg).toContain(text)
+      for (const text of ['>n1<', '+Dan<', '+Eve<', '★<']) expect(svg).toContain(text)
       expect(svg).not.toMatch(/var\(|color\(|NaN/)
     }),
   )

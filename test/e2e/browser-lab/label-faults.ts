@@ -31,7 +31,9 @@ export function labelFaults() {
     return [
       ...(text.endsWith('…') || !isInside(label, box) ? [`cut: ${text}`] : []),
       ...(isValue && px < 10.95 ? [`${px.toFixed(1)} px: ${text}`] : []),
-      ...labels.slice(at + 1).flatMap((other) => (overlap(label, other) ? `overlap: ${text} and ${other.text}` : [])),
+      ...labels
+        .slice(at + 1)
+        .flatMap((other) => (other.element !== element && overlap(label, other) ? `overlap: ${text} and ${other.text}` : [])),
       ...(bodies.some((body) => coversBody(label, body)) ? [`on a process: ${text}`] : []),
     ]
   })

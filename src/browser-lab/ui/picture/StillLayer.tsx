@@ -4,9 +4,12 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { Arrows } from './cluster/Arrows.tsx'
 import { Backdrop, RingMarks } from './cluster/Backdrop.tsx'
+import { Captions } from './cluster/Captions.tsx'
 import { Links } from './cluster/Links.tsx'
 import { Nodes } from './cluster/Nodes.tsx'
 import type { Box, Point } from './geometry.ts'
+import { layOutCaptions } from './labels/caption-layout.ts'
+import { Room } from './labels/room.ts'
 import type { Frame, Margins, PanelKind } from './layout/frame.ts'
 import type { Seating } from './layout/seats.ts'
 import { Answers, LatestRequests, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
@@ -60,14 +63,18 @@ export function StillLayer(props: StillLayerProps): JSX.Element {
   )
 }
 
+/** The labels take their room in the order of rendering. Each rendering begins with an empty room, and the captions choose first. */
 function Cluster({ scene, frame: { stage }, seating, chosen, named, open }: StillLayerProps): JSX.Element {
+  const room = new Room(seating)
+  const captions = layOutCaptions(scene, seating, room)
   return (
     <svg class="cluster" width={stage.width} height={stage.height} aria-label="The cluster">
       <Backdrop scene={scene} seating={seating} />
-      <Links scene={scene} seating={seating} open={open} />
-      <Arrows arrows={scene.picture?.arrows ?? []} seating={seating} />
-      <RingMarks seating={seating} />
+      <Links scene={scene} seating={seating} room={room} open={open} />
+      <Arrows arrows={scene.picture?.arrows ?? []} seating={seating} room={room} />
+      <RingMarks seating={seating} room={room} />
       <Nodes scene={scene} seating={seating} chosen={chosen} named={named} open={open} />
+      <Captions captions={captions} em={seating.em} />
     </svg>
   )
 }

@@ -1,15 +1,20 @@
 /** How the items of a mode's picture look, and how many fit at a process. */
 import type { PictureItem } from '../../../protocol/public/types.ts'
-import { shorten } from './geometry.ts'
 import { hueClass } from './node-look.ts'
+import { fittingText, textWidth } from './text-width.ts'
 
 const SIGNS = { good: '✓\u00a0', warn: '!\u00a0', bad: '✗\u00a0', dim: '', strong: '' } as const
-/** An item's padding and its gap to the next, in characters. */
-export const ITEM_MARGIN = 1.3
+/** An item's padding and its gap to the next. */
+const ITEM_MARGIN_EM = 0.75
 
 export interface ItemLook {
   readonly text: string
   readonly classes: string
+}
+
+interface ItemRows {
+  readonly rows: readonly (readonly ItemLook[])[]
+  readonly isCut: boolean
 }
 
 export function lookOf(item: PictureItem): ItemLook {
@@ -19,24 +24,28 @@ export function lookOf(item: PictureItem): ItemLook {
   return { text: `${style === undefined ? '' : SIGNS[style]}${text}`.trim(), classes: classes.filter(Boolean).join(' ') }
 }
 
-export function charsOf(row: readonly ItemLook[]): number {
-  return row.reduce((sum, { text }) => sum + text.length + ITEM_MARGIN, 0)
+export function widthOfItems(row: readonly ItemLook[], px: number): number {
+  return row.reduce((sum, { text }) => sum + textWidth(text, { px, isBold: false }) + ITEM_MARGIN_EM * px, 0)
 }
 
-/** Wraps the items into rows. The last place counts those that do not fit. */
-export function itemRows(items: readonly PictureItem[], chars: number, maxRows: number): readonly (readonly ItemLook[])[] {
-  const rows: ItemLook[][] = []
-  for (const { text, classes } of items.map(lookOf)) {
-    const look = { text: shorten(text, Math.max(3, Math.floor(chars - 1))), classes }
-    const row = rows.at(-1)
-    if (row !== undefined && charsOf([...row, look]) <= chars) row.push(look)
-    else rows.push([look])
+/** Wraps the items into rows of this width. The last place counts those that do not fit. */
+export function itemRows(items: readonly PictureItem[], width: number, maxRows: number, px: number): ItemRows {
+  const shortened = ({ text, classes }: ItemLook, room: number): ItemLook => ({
+    text: fittingText([text], room - ITEM_MARGIN_EM * px, { px, isBold: false }),
+    classes,
+  })
+  const looks = items.map(lookOf)
+  const all: ItemLook[][] = []
+  for (const look of looks.map((each) => shortened(each, width))) {
+    const row = all.at(-1)
+    if (row !== undefined && widthOfItems([...row, look], px) <= width) row.push(look)
+    else all.push([look])
   }
-  const shown = rows.slice(0, maxRows)
-  const last = shown.at(-1)
-  if (last === undefined || shown.length === rows.length) return shown
-  const count = (): ItemLook => ({ text: `+${items.length - shown.flat().length}`, classes: 'item more' })
-  while (last.length > (shown.length === 1 ? 1 : 0) && charsOf([...last, count()]) > chars) last.pop()
-  last.push(count())
-  return shown
+  const rows = all.slice(0, maxRows)
+  const last = rows.at(-1)
+  if (last === undefined || rows.length === all.length) return { rows, isCut: rows.flat().some(({ text }, at) => text !== looks[at]?.text) }
+  const count = (): ItemLook => ({ text: `+${items.length - rows.flat().length}`, classes: 'item more' })
+  while (last.length > (rows.length === 1 ? 1 : 0) && widthOfItems([...last, count()], px) > width) last.pop()
+  const kept = last.map((look) => shortened(look, width - widthOfItems([count()], px)))
+  return { rows: [...rows.slice(0, -1), [...kept, count()]], isCut: true }
 }

@@ -58,8 +58,8 @@ export function captionOf(node: NodeScene, scene: PictureScene): readonly Captio
   const isDescribed = label !== undefined || holds !== undefined
   return [
     ...(node.state === 'live' && label !== undefined ? labelLine(node.id, scene) : roleLine(node, scene)),
-    ...(disk === null ? [] : [line(`disk ${disk}`, 'bad')]),
-    ...(clock === null ? [] : [line(`clock ${clock}`, 'warn')]),
+    ...(disk === null ? [] : [{ ...line(`disk ${disk}`, 'bad'), short: disk }]),
+    ...(clock === null ? [] : [{ ...line(`clock ${clock}`, 'warn'), short: clock }]),
     ...quorums.slice(-1).map(quorumLine),
     ...(holds === undefined ? copyLine(node, scene) : []),
     ...(isDescribed ? [] : factLines(node, scene)),
@@ -120,7 +120,8 @@ function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {
   if (role === null) return group === undefined ? [] : [line(group.name, 'dim')]
   if (isStaleLeader(node, scene)) return [{ ...line(`stale ${role}`, 'warn'), short: 'stale' }]
   const isAlone = !isNode(node.id) || (termOf(node, scene) === null && scene.nodes.filter((other) => other.role === node.role).length === 1)
-  return [line(group === undefined ? role : `${group.name} ${role}`, weight === 'lead' || weight === 'seek' || isAlone ? 'strong' : 'dim')]
+  const tone = weight === 'lead' || weight === 'seek' || isAlone ? 'strong' : 'dim'
+  return [{ ...line(group === undefined ? role : `${group.name} ${role}`, tone), short: role }]
 }
 
 /** The ordinary members of a ring are all alike, so each shows what it is for the newest key. */
@@ -138,7 +139,7 @@ function copyLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLin
   if (siblings > 1) return [{ ...line(`${copies.key}: ${siblings} versions`, 'warn'), short: `${siblings} versions` }]
   if (value !== null) return [{ ...line(`${copies.key} = ${value}`, 'plain'), short: value }]
   const isReplica = keys.find(({ key }) => key === copies.key)?.homes.includes(id) ?? true
-  return isReplica ? [line(`${copies.key} = none`, 'dim')] : []
+  return isReplica ? [{ ...line(`${copies.key} = none`, 'dim'), short: 'none' }] : []
 }
 
 /** The panel says more about a node with a log or a place on the ring than its facts do. */

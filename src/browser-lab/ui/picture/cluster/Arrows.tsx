@@ -2,20 +2,19 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
 import type { JSX } from 'preact'
 import type { PictureArrow } from '../../../../protocol/public/types.ts'
-import { CHAR_WIDTH, coordinates, distance, type Point, shorten } from '../geometry.ts'
-import { pathOf, placeOn, type Route, routeOf } from '../layout/routes.ts'
+import { coordinates, shorten } from '../geometry.ts'
+import { placeArrowLabel } from '../labels/places.ts'
+import type { Room } from '../labels/room.ts'
+import { pathOf, placeOn, routeOf } from '../layout/routes.ts'
 import type { Seating } from '../layout/seats.ts'
 
-/** A label that would cover its arrow stands to the right of it. For a clockwise arrow, that is inside the ring. */
-function labelPlace(route: Route, text: string, lane: number, em: number): Point {
-  const angle = (placeOn(route, 0.5).degrees * Math.PI) / 180
-  const [cos, sin] = [Math.abs(Math.cos(angle)), Math.abs(Math.sin(angle))]
-  const width = text.length * CHAR_WIDTH * em
-  const fits = distance(route.start, route.end) > width * cos + em * sin + 1.5 * em
-  return fits ? placeOn(route, lane > 0 ? 0.35 : 0.5, 2 * lane) : placeOn(route, 0.5, lane + (width * sin + em * cos) / 2 + 0.5 * em)
+interface ArrowsProps {
+  readonly arrows: readonly PictureArrow[]
+  readonly seating: Seating
+  readonly room: Room
 }
 
-export function Arrows({ arrows, seating }: { readonly arrows: readonly PictureArrow[]; readonly seating: Seating }): JSX.Element {
+export function Arrows({ arrows, seating, room }: ArrowsProps): JSX.Element {
   const { em } = seating
   return (
     <g class="arrows">
@@ -25,7 +24,7 @@ export function Arrows({ arrows, seating }: { readonly arrows: readonly PictureA
         const hasOpposite = arrows.some((other) => other.from === to && other.to === from)
         const lane = hasOpposite ? 0.3 * em : 0
         const text = shorten(label, 20)
-        const [head, middle] = [placeOn(route, 1, lane), labelPlace(route, text, lane, em)]
+        const head = placeOn(route, 1, lane)
         return (
           <g key={at} class={`arrow ${style}`} data-arrow={`${from} ${to}`}>
             <path class="shaft" d={pathOf(route, 0.98, lane)} />
@@ -33,9 +32,11 @@ export function Arrows({ arrows, seating }: { readonly arrows: readonly PictureA
               transform={`translate(${coordinates(head)}) rotate(${head.degrees}) scale(${(style === 'strong' ? 1.3 : 1) * em})`}
               d="M.1 0L-.55 .28V-.28Z"
             />
-            <text class="halo" x={middle.x} y={middle.y}>
-              {text}
-            </text>
+            {text !== '' && (
+              <text class="halo" {...placeArrowLabel(text, route, lane, em, room)}>
+                {text}
+              </text>
+            )}
           </g>
         )
       })}

@@ -3,6 +3,8 @@ import type { JSX } from 'preact'
 import type { PictureGroup } from '../../../../protocol/public/types.ts'
 import type { PictureScene } from '../../../messages.ts'
 import { type Box, coordinates, onCircle, shorten } from '../geometry.ts'
+import { placeMarkLabel } from '../labels/places.ts'
+import type { Room } from '../labels/room.ts'
 import { groupsOf } from '../layout/seating.ts'
 import type { Seating } from '../layout/seats.ts'
 import { hueClass } from '../node-look.ts'
@@ -18,7 +20,9 @@ export function Backdrop({ scene, seating }: { readonly scene: PictureScene; rea
       {bands.map(({ name, y, width, height }) => (
         <g key={y} class="tier" data-tier={name}>
           {name !== '' && <rect x={2} y={y + 1} width={width - 4} height={Math.max(0, height - 2)} rx={0.4 * em} />}
-          <text transform={`translate(${0.75 * em} ${y + height / 2}) rotate(-90)`}>{fittingText([name], height, TIER_NAME_EM * em)}</text>
+          <text transform={`translate(${0.75 * em} ${y + height / 2}) rotate(-90)`}>
+            {fittingText([name], height, { px: TIER_NAME_EM * em, isBold: false })}
+          </text>
         </g>
       ))}
       {ring !== undefined && <circle class="ring-line" cx={centre.x} cy={centre.y} r={ring.radius} />}
@@ -50,7 +54,8 @@ function Gap({ box: { x, y, width, height }, em }: { readonly box: Box; readonly
 }
 
 /** The marks lie over the arrows. Each has a line inwards, since a process may cover its place. */
-export function RingMarks({ seating: { ring, centre, em } }: { readonly seating: Seating }): JSX.Element {
+export function RingMarks({ seating, room }: { readonly seating: Seating; readonly room: Room }): JSX.Element {
+  const { ring, centre, em } = seating
   return (
     <g class="ring-marks">
       {ring?.marks.map(({ text, turn }) => {
@@ -60,10 +65,7 @@ export function RingMarks({ seating: { ring, centre, em } }: { readonly seating:
           <g key={text} data-mark={text}>
             <path d={`M${at(0)}L${at(length)}`} />
             <circle transform={`translate(${at(0)})`} r={0.3 * em} />
-            <text
-              class="halo"
-              transform={`translate(${at(length + (0.6 + 0.2 * Math.min(14, text.length) * Math.abs(Math.sin(turn * 2 * Math.PI))) * em)})`}
-            >
+            <text class="halo" {...placeMarkLabel(shorten(text, 14), turn, ring.radius - length, seating, room)}>
               {shorten(text, 14)}
             </text>
           </g>

@@ -4,11 +4,13 @@ import type { JSX } from 'preact'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { PictureScene } from '../../../messages.ts'
 import { coordinates, distance, type Point, shorten } from '../geometry.ts'
+import { linkCaptions } from '../labels/link-captions.ts'
+import { placeLinkCaption } from '../labels/places.ts'
+import type { Room } from '../labels/room.ts'
 import { pathOf, placeOn, routeOf } from '../layout/routes.ts'
 import { discOf, type Seating } from '../layout/seats.ts'
 import type { Subject } from '../menus/menus.ts'
 import { describeLink, type Link, linkOf, separatedSides, sidesOf, stateOfLink } from '../network.ts'
-import { captionPlace, linkCaptions } from './link-captions.ts'
 
 /** With more faulty links than this, their marks would hide the picture. */
 const MAX_MARKED = 16
@@ -17,10 +19,11 @@ const MAX_CAPTION_CHARS = 40
 interface LinksProps {
   readonly scene: PictureScene
   readonly seating: Seating
+  readonly room: Room
   open(subject: Subject, at: Point): void
 }
 
-export function Links({ scene, seating, open }: LinksProps): JSX.Element {
+export function Links({ scene, seating, room, open }: LinksProps): JSX.Element {
   const ids = scene.nodes.map(({ id }) => id)
   const sides = sidesOf(scene)
   const sideOf = (id: EndpointId): number => sides.findIndex((side) => side.includes(id))
@@ -57,7 +60,7 @@ export function Links({ scene, seating, open }: LinksProps): JSX.Element {
       {drawn.map((link) => (
         <LinkLine
           key={`${link.a} ${link.b}`}
-          {...{ link, seating, open }}
+          {...{ link, seating, room, open }}
           isListed={isListed(link)}
           hasArrowLabel={arrows.some(({ from, to, label }) => Boolean(label) && joins(link, [from, to]))}
           isMarked={hasRoom || !isBetweenSides(link)}
@@ -77,7 +80,7 @@ interface LinkLineProps extends Omit<LinksProps, 'scene'> {
   readonly caption: string | undefined
 }
 
-function LinkLine({ link, seating, open, isListed, hasArrowLabel, isMarked, caption }: LinkLineProps): JSX.Element | null {
+function LinkLine({ link, seating, room, open, isListed, hasArrowLabel, isMarked, caption }: LinkLineProps): JSX.Element | null {
   const { a, b } = link
   const route = routeOf(seating, a, b)
   if (route === null) return null
@@ -106,7 +109,7 @@ function LinkLine({ link, seating, open, isListed, hasArrowLabel, isMarked, capt
         </g>
       )}
       {caption !== undefined && (
-        <text class="halo" {...captionPlace(route, at, shorten(caption, MAX_CAPTION_CHARS), state === 'one-way', seating)}>
+        <text class="halo" {...placeLinkCaption(shorten(caption, MAX_CAPTION_CHARS), route, at, state === 'one-way', seating, room)}>
           {shorten(caption, MAX_CAPTION_CHARS)}
         </text>
       )}

@@ -9,19 +9,7 @@ import { coordinates, type Disc, type Point } from '../geometry.ts'
 import { LOAD, type Seat, type Seating } from '../layout/seats.ts'
 import type { Subject } from '../menus/menus.ts'
 import { letteredSides, sideLetter, sideName } from '../network.ts'
-import {
-  accessibleClientName,
-  accessibleName,
-  captionOf,
-  holdsOf,
-  hueOf,
-  isStaleLeader,
-  labelLine,
-  STATE_WORDS,
-  shownRoleOf,
-  termOf,
-} from '../node-look.ts'
-import { Caption } from './Caption.tsx'
+import { accessibleClientName, accessibleName, hueOf, isStaleLeader, STATE_WORDS, shownRoleOf, termOf } from '../node-look.ts'
 
 /** The radius of a node's drawing in its own coordinates. */
 const UNIT = 30
@@ -49,6 +37,8 @@ export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.
         const seat = seating.processes.get(id)
         if (seat === undefined) return null
         const side = sideOf(id)
+        // On a ring the captions are outside, so the badge of a side faces inwards.
+        const badgeX = seating.ring !== undefined && seat.x < seating.centre.x ? UNIT : -UNIT
         const attributes = {
           class: `node ${hueOf(node, scene)} ${weight}${isStaleLeader(node, scene) ? ' stale' : ''}`,
           'data-node': id,
@@ -61,27 +51,11 @@ export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.
           ...(chosen === null ? { 'aria-haspopup': 'menu' as const } : { 'aria-pressed': chosen.includes(id) }),
         }
         return (
-          <g key={id}>
-            <DiscButton disc={seat} attributes={attributes} aria={aria} press={() => open({ kind: 'node', id }, seat)}>
-              <Face node={node} scene={scene} seat={seat} side={side} isChosen={chosen?.includes(id) === true} />
-            </DiscButton>
-            <Caption id={id} text={captionOf(node, scene)} holds={holdsOf(id, scene)} place={seat.caption} seating={seating} />
-          </g>
+          <DiscButton key={id} disc={seat} attributes={attributes} aria={aria} press={() => open({ kind: 'node', id }, seat)}>
+            <Face node={node} scene={scene} seat={seat} side={side} isChosen={chosen?.includes(id) === true} badgeX={badgeX} />
+          </DiscButton>
         )
       })}
-      {[...seating.clients].map(
-        ([id, { caption }]) =>
-          caption && (
-            <Caption
-              key={`of ${id}`}
-              id={id}
-              text={labelLine(id, scene)}
-              holds={scene.picture?.nodes?.[id]?.holds}
-              place={caption}
-              seating={seating}
-            />
-          ),
-      )}
       {[...seating.clients].map(([id, disc]) => (
         <DiscButton
           key={id}
@@ -141,11 +115,12 @@ interface FaceProps {
   readonly scene: PictureScene
   readonly seat: Seat
   readonly side: number
+  readonly badgeX: number
   /** Whether the user has chosen the node for a partition. */
   readonly isChosen: boolean
 }
 
-function Face({ node, scene, seat, side, isChosen }: FaceProps): JSX.Element {
+function Face({ node, scene, seat, side, badgeX, isChosen }: FaceProps): JSX.Element {
   const { id, state, weight, disk, clock } = node
   const term = state === 'dead' ? null : termOf(node, scene)
   const style = scene.picture?.nodes?.[id]?.style
@@ -182,12 +157,12 @@ function Face({ node, scene, seat, side, isChosen }: FaceProps): JSX.Element {
         </Badge>
       )}
       {(disk !== null || clock !== null) && (
-        <Badge x={28} y={24} kind={disk === null ? 'warn' : 'bad'}>
+        <Badge x={badgeX > 0 ? -28 : 28} y={24} kind={disk === null ? 'warn' : 'bad'}>
           <path d={disk === null ? 'M0-5.5V0L4 3' : 'M0-5.5V1M0 5V5.2'} />
         </Badge>
       )}
       {(side >= 0 || isChosen) && (
-        <Badge x={-30} y={27} kind={`side side-${Math.max(0, side) % 4}`}>
+        <Badge x={badgeX} y={27} kind={`side side-${Math.max(0, side) % 4}`}>
           <text font-size="14">{isChosen ? '✓' : sideLetter(side)}</text>
         </Badge>
       )}

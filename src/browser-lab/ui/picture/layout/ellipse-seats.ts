@@ -65,8 +65,8 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
       const isBesideClients = point.y + captionHeight > size.height - 2 * clientRadius
       const inwards = isBesideClients ? Math.abs(point.x - centre.x) - clientsEnd : size.width
       const outwards = Math.min(point.x, size.width - point.x)
-      const width = Math.min(12 * em, nearest, outwards + Math.min(inwards, 1.5 * outwards))
-      const x = point.x + Math.sign(unit.x) * Math.max(0, Math.min(width, 7.5 * em) / 2 - inwards)
+      const width = Math.min(12 * em, Math.max(7.5 * em, 2 * inwards), nearest, outwards + Math.min(inwards, 1.5 * outwards))
+      const x = point.x + Math.sign(unit.x) * Math.max(0, width / 2 - inwards)
       const grows = unit.y < 0.01 ? 'up' : 'down'
       const y = point.y + (grows === 'up' ? -captionGap : captionGap)
       return [id, { ...point, radius, caption: { x, y, anchor: 'middle', grows, width, lines } }]

@@ -7,7 +7,7 @@ import { type Box, CHAR_WIDTH, type Disc, type Point, type Size } from '../geome
 export const LOAD = 'load'
 const CAPTION_EM = 0.86
 /** A value must be legible on a phone. */
-const MIN_CAPTION_PX = 11
+export const MIN_CAPTION_PX = 11
 const LINE_HEIGHT = 1.25
 
 /** The share of a caption's height that lies above its point. */

@@ -16,8 +16,8 @@ import { Versions } from './Versions.tsx'
 
 const MONOSPACE_WIDTH = 0.61
 const MIN_FONT_PX = 10.5
-/** How much the font of a panel may grow to fill its room. */
-const MAX_FONT_SCALES: Partial<Record<PanelKind, number>> = { main: 1.75, versions: 1.25 }
+/** How much the font of a panel may grow to fill its room. The other panels size their content themselves. */
+const MAX_FONT_SCALES: Partial<Record<PanelKind, number>> = { main: 1.75, versions: 1.25, own: 1 }
 
 interface PanelProps {
   readonly scene: PictureScene
@@ -27,7 +27,7 @@ interface PanelProps {
 }
 
 export function DataPanel({ scene, frame, kind, seating }: PanelProps): JSX.Element | null {
-  const box = useFittingFont(MAX_FONT_SCALES[kind] ?? 1, frame.panel)
+  const box = useFittingFont(MAX_FONT_SCALES[kind], frame.panel, frame.em)
   const { parts, tasks, drawn = [], drawnStyles } = scene
   if (kind === 'none') return null
   const grid = separateStyles(tasks?.grid ?? [])

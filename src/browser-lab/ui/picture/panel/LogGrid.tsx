@@ -16,6 +16,8 @@ const PADDING_EM = 1.6
 const MIN_LABEL_PX = 11
 /** A longer label is cut off, so that a phone still shows several entries. */
 const MAX_LABEL_CHARS = 14
+/** A key or a value of this length makes all labels small, so that the usual number of entries fits. */
+const LONG_WORD = /[^\s=]{9}/
 
 interface LogProps {
   readonly name: string
@@ -33,12 +35,14 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
   const { em, panel, isPanelBeside } = frame
   const rowHeight = clamp((panel.height - (isPanelBeside ? 7 : 1.8) * em) / panelRowsOf(scene), 1.45 * em, 3.9 * em)
   const width = panel.width - (NAME_EM + PADDING_EM) * em
-  const labelSize = Math.max(MIN_LABEL_PX, 0.72 * em)
+  const hasLongWord = scene.nodes.some(({ strip }) => strip?.labels?.some((label) => LONG_WORD.test(label)))
+  const labelSize = hasLongWord ? MIN_LABEL_PX : Math.max(MIN_LABEL_PX, 0.72 * em)
   // A low row has the command beside the term, not below it.
   const isLow = rowHeight < 2.7 * labelSize
   // A tall row breaks the command into two lines, so that more entries fit.
   const wrap = (label: string): string => (rowHeight < 4.4 * labelSize ? label : label.replace(/(=)| /, '$1\n'))
-  const lineWidth = (line: string): number => textWidth(line.slice(0, MAX_LABEL_CHARS), labelSize) + (isLow ? 1.5 : 0.5) * em
+  const lineWidth = (line: string): number =>
+    textWidth(line.slice(0, MAX_LABEL_CHARS), { px: labelSize, isBold: false }) + (isLow ? 1.6 : 0.6) * em
   const cellWidth = (label: string): number => Math.max(1.9 * em, ...wrap(label).split('\n').map(lineWidth))
   const leaders = scene.nodes.filter((node) => node.weight === 'lead' && !isStaleLeader(node, scene))
   const matches = new Map(leaders.flatMap(({ strip }) => strip?.matches ?? []))
@@ -84,7 +88,12 @@ function Log({ name, nodes, matches, width, wrap, cellWidth, sideOf, leaders }: 
   // Long indices do not fit above every column.
   const every = first + columns > 1000 ? 3 : first + columns > 100 ? 2 : 1
   return (
-    <div class="log" style={{ '--columns': indices.map((index) => `minmax(0, ${widthOf(index)}fr)`).join(' ') }}>
+    <div
+      class="log"
+      style={{
+        '--columns': indices.map((index) => `minmax(${Math.min(widthOf(index), width / columns)}px, ${widthOf(index)}fr)`).join(' '),
+      }}
+    >
       <div class="log-row indices" aria-hidden="true">
         <b>{name === '' ? 'index' : name}</b>
         {indices.map((index) => (

@@ -38,8 +38,8 @@ function Copy({ id, versions, scene }: CopyProps): JSX.Element {
       <p>
         <span class={`chip ${nodeHue(id)} ${state === 'live' ? 'home' : 'down'}`}>{id}</span>
         {clocks.size === 1 && <small class="clock">{`clock ${[...clocks].join()}`}</small>}
+        {versions.length === 0 && <span class="dim">{state === 'live' ? 'no value' : STATE_WORDS[state]}</span>}
       </p>
-      {versions.length === 0 && <p class="dim">{state === 'live' ? 'no value' : STATE_WORDS[state]}</p>}
       {versions.map(({ value, dot, clock, from }) => (
         <p key={`${from} ${dot}`} class={`version ${from}`}>
           <b>{value ?? '(deleted)'}</b> {from === 'hint' && <small>hint</small>}{' '}

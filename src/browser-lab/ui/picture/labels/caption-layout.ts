@@ -1,0 +1,141 @@
+/** Lays out the words at each process and the items that it holds. A caption that does not fit its place takes free room beside it, or else a smaller font. */
+import type { EndpointId } from '../../../../protocol/machine.ts'
+import type { PictureItem } from '../../../../protocol/public/types.ts'
+import type { PictureScene } from '../../../messages.ts'
+import { type Box, clamp, overlap } from '../geometry.ts'
+import { itemRows, widthOfItems } from '../items.ts'
+import { type CaptionPlace, captionLinePx, captionPx, MIN_CAPTION_PX, type Seating, SHARE_ABOVE, SHARE_LEFT } from '../layout/seats.ts'
+import { type CaptionLine, captionOf, holdsOf, labelLine } from '../node-look.ts'
+import { type Font, fittingText, textWidth } from '../text-width.ts'
+import type { Room } from './room.ts'
+
+/** The height of a row of items, in lines of text. */
+const ITEM_LINES = 1.25
+/** The widths that a caption tries, relative to that of its place. */
+const WIDENINGS = [1, 1.15, 1.3, 1.5, 1.75, 2, 2.5]
+/** Where a centred caption may lie, as the share of its extra width by which it moves. */
+const SHIFTS = [0, -0.25, 0.25, -0.5, 0.5]
+/** A widened caption keeps this distance from its neighbours. */
+const GAP_EM = 0.3
+
+export interface PlacedText extends Box {
+  readonly text: string
+  readonly classes: string
+}
+
+export interface LaidCaption {
+  readonly lines: readonly PlacedText[]
+  readonly items: readonly PlacedText[]
+  readonly px: number
+  /** Whether a text is shortened, or an item is only counted. */
+  readonly isCut: boolean
+}
+
+interface Caption {
+  readonly id: EndpointId
+  readonly text: readonly CaptionLine[]
+  readonly holds: readonly PictureItem[]
+  readonly place: CaptionPlace
+  readonly px: number
+}
+
+/** The captions take their room. */
+export function layOutCaptions(scene: PictureScene, seating: Seating, room: Room): ReadonlyMap<EndpointId, LaidCaption> {
+  const captions = captionsOf(scene, seating).map((caption) => ({ caption, usual: layOut(caption, seating) }))
+  for (const { usual } of captions) room.take(boxesOf(usual))
+  const laid = new Map<EndpointId, LaidCaption>()
+  for (const { caption, usual } of captions) {
+    room.release(boxesOf(usual))
+    const best = usual.isCut ? (widened(caption, seating, room) ?? smaller(caption, seating, room)) : usual
+    room.take(boxesOf(best))
+    laid.set(caption.id, best)
+  }
+  return laid
+}
+
+function captionsOf(scene: PictureScene, { processes, clients, em }: Seating): readonly Caption[] {
+  const all = [
+    ...scene.nodes.map((node) => ({ id: node.id, text: captionOf(node, scene), place: processes.get(node.id)?.caption })),
+    ...[...clients].map(([id, { caption }]) => ({ id, text: labelLine(id, scene), place: caption })),
+  ]
+  return all.flatMap(({ id, text, place }) =>
+    place === undefined ? [] : { id, text, place, holds: holdsOf(id, scene) ?? [], px: captionPx(em) },
+  )
+}
+
+function boxesOf({ lines, items }: LaidCaption): readonly Box[] {
+  return [...lines, ...items]
+}
+
+/** Returns the narrowest layout that is whole and finds free room, if there is one. */
+function widened(caption: Caption, seating: Seating, room: Room): LaidCaption | undefined {
+  const { place } = caption
+  const gap = GAP_EM * seating.em
+  const isFree = (box: Box): boolean => {
+    const x = Math.max(0, box.x - gap)
+    const padded = { ...box, x, width: Math.min(seating.size.width, box.x + box.width + gap) - x }
+    return room.isFree(box) && room.isFree(padded) && !seating.split?.gaps.some((other) => overlap(box, other))
+  }
+  for (const width of WIDENINGS.map((factor) => factor * place.width))
+    for (const shift of place.anchor === 'middle' ? SHIFTS : [0]) {
+      const laid = layOut({ ...caption, place: { ...place, width, x: place.x + shift * (width - place.width) } }, seating)
+      if (!laid.isCut && boxesOf(laid).every(isFree)) return laid
+    }
+  return undefined
+}
+
+function smaller(caption: Caption, seating: Seating, room: Room): LaidCaption {
+  const small = { ...caption, px: MIN_CAPTION_PX }
+  return widened(small, seating, room) ?? layOut(small, seating)
+}
+
+function layOut({ text, holds, place, px }: Caption, { em, size }: Seating): LaidCaption {
+  const height = captionLinePx(em)
+  const lines = linesThatFit(text, Math.max(0, Math.floor(place.lines - Math.min(1, holds.length))), place.width, px)
+  const maxRows = Math.max(Math.min(1, Math.floor(place.lines)), Math.floor((place.lines - lines.length) / ITEM_LINES))
+  const { rows, isCut } = itemRows(holds, place.width, maxRows, px)
+  const top = place.y - (lines.length + rows.length * ITEM_LINES) * height * SHARE_ABOVE[place.grows]
+  // A centred line that would leave the stage moves inwards.
+  const leftOf = (width: number): number =>
+    place.anchor === 'middle' ? clamp(place.x - width / 2, 0, size.width - width) : place.x - width * SHARE_LEFT[place.anchor]
+  const placedLines = lines.map((line, at): PlacedText => {
+    const fitting = fittingText([line.text, line.short ?? line.text], place.width, fontOf(line, px))
+    const width = textWidth(fitting, fontOf(line, px))
+    return { text: fitting, classes: line.tone, x: leftOf(width), y: top + at * height, width, height }
+  })
+  const items = rows.flatMap((row, line) =>
+    row.map(
+      (item, at): PlacedText => ({
+        ...item,
+        x: leftOf(widthOfItems(row, px)) + widthOfItems(row.slice(0, at), px),
+        y: top + (lines.length + line * ITEM_LINES) * height,
+        width: widthOfItems([item], px),
+        height: ITEM_LINES * height,
+      }),
+    ),
+  )
+  const isShortened = (line: CaptionLine, at: number): boolean => ![line.text, line.short].includes(placedLines[at]?.text)
+  return { lines: placedLines, items, px, isCut: isCut || lines.some(isShortened) }
+}
+
+/** Breaks long lines if there are enough lines for that. An ordinary role gives way to other lines. */
+function linesThatFit(all: readonly CaptionLine[], count: number, width: number, px: number): readonly CaptionLine[] {
+  const withoutRole = (some: readonly CaptionLine[]): readonly CaptionLine[] =>
+    some.length > count && some[0]?.tone === 'dim' ? some.slice(1) : some
+  const broken = withoutRole(all.flatMap((line) => halvesIfLong(line, width, px)))
+  return (broken.length <= count ? broken : withoutRole(all)).slice(0, count)
+}
+
+/** Breaks a line that does not fit, if possible after a separator near its middle. */
+function halvesIfLong(line: CaptionLine, width: number, px: number): readonly CaptionLine[] {
+  const { tone, short: text = line.text } = line
+  if (textWidth(text, fontOf(line, px)) <= width) return [line]
+  const middle = text.length / 2
+  const breaks = [...text.matchAll(/[ ,;+|]/g)].map(({ index }) => index + 1)
+  const [at] = breaks.sort((a, b) => Math.abs(a - middle) - Math.abs(b - middle))
+  return at === undefined || at === text.length ? [line] : [text.slice(0, at), text.slice(at)].map((half) => ({ text: half.trim(), tone }))
+}
+
+function fontOf({ tone }: CaptionLine, px: number): Font {
+  return { px, isBold: tone !== 'plain' && tone !== 'dim' }
+}

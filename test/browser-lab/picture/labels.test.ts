@@ -1,0 +1,58 @@
+/** Tests how labels find room. In Node, a character is 0.6 em wide. */
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { itemRows, widthOfItems } from '../../../src/browser-lab/ui/picture/items.ts'
+import { layOutCaptions } from '../../../src/browser-lab/ui/picture/labels/caption-layout.ts'
+import { Room } from '../../../src/browser-lab/ui/picture/labels/room.ts'
+import { seatingOf } from '../../../src/browser-lab/ui/picture/layout/seating.ts'
+import { letteredSides, sideName } from '../../../src/browser-lab/ui/picture/network.ts'
+import { cutBetween, scene } from './scenes.ts'
+
+const STAGE = { width: 420, height: 400 }
+const IDS = ['n1', 'n2', 'n3', 'n4', 'n5']
+
+function captionsWith(labels) {
+  const nodes = Object.fromEntries(IDS.map((id) => [id, { label: labels[id] ?? '' }]))
+  const shown = scene({ picture: { tiers: [{ name: '', members: IDS }], nodes } })
+  const seating = seatingOf(shown, [], STAGE, 17)
+  return layOutCaptions(shown, seating, new Room(seating))
+}
+
+it('gives a long caption the room that its neighbours leave', () => {
+  expect(captionsWith({ n3: 'coordinators' }).get('n3')).toMatchObject({ isCut: false, px: 0.86 * 17 })
+})
+
+it('makes a caption smaller before it cuts it', () => {
+  const crowded = (label) => captionsWith({ n2: 'followers', n3: label, n4: 'followers' }).get('n3')
+  expect(crowded('coordinator')).toMatchObject({ isCut: false, px: 11 })
+  expect(crowded('coordinator-in-chief')).toMatchObject({ isCut: true })
+})
+
+it('puts a label on the first free point', () => {
+  const seating = seatingOf(scene(), [], STAGE, 17)
+  const room = new Room(seating)
+  const [font, free] = [
+    { px: 12, isBold: true },
+    { x: 30, y: 10 },
+  ]
+  expect(room.place('yes', font, [seating.processes.get('n1'), { x: 0, y: 10 }, free])).toEqual(free)
+  expect(room.place('no', font, [free, { x: 30, y: 30 }])).toEqual({ x: 30, y: 30 })
+})
+
+it('keeps rows of items within their width, and counts the rest', () => {
+  const texts = fc.array(fc.stringMatching(/^[a-z]{1,20}$/), { minLength: 1, maxLength: 30 })
+  const property = fc.property(texts, fc.integer({ min: 70, max: 300 }), fc.integer({ min: 1, max: 4 }), (items, width, maxRows) => {
+    const { rows } = itemRows(items, width, maxRows, 11)
+    expect(rows.length).toBeLessThanOrEqual(maxRows)
+    expect(rows.filter((row) => widthOfItems(row, 11) > width + 0.01)).toEqual([])
+    expect(rows.flat().reduce((sum, { text, classes }) => sum + (classes === 'item more' ? Number(text) : 1), 0)).toBe(items.length)
+  })
+  fc.assert(property)
+})
+
+it('names sides by their place only if they are pulled apart', () => {
+  const split = scene({ impairedLinks: cutBetween(['n1', 'n2'], ['n3', 'n4', 'n5']) })
+  const seating = seatingOf(split, [], STAGE, 17)
+  expect([sideName(split, seating, 'n3'), letteredSides(split, seating).length]).toEqual(['right', 0])
+  expect([sideName(split, {}, 'n3'), letteredSides(split, {}).length]).toEqual(['side B', 2])
+})
