@@ -63,6 +63,8 @@ export interface StoredVersion {
   readonly clock: string
   /** `hint` if the node keeps it for a replica. */
   readonly from: 'own' | 'hint'
+  /** In the first version of a truncated list: the number of versions before it. */
+  readonly older?: number
 }
 
 /** The assignment of shards to replica groups. */

@@ -1,5 +1,5 @@
 /** Directs the page for a lesson's card: which of its parts are in sight, and what the picture highlights. */
-import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
+import { splitLines } from '../../util/markdown/front-matter.ts'
 import type { Card } from './cards.ts'
 import type { RichText } from './rich-text.ts'
 
@@ -35,12 +35,10 @@ export function namesData(card: Card): boolean {
   return shownBy(card.passage).some((part) => part === 'data' || part === 'clocks')
 }
 
-/** Returns the words of `show:` comments that name no part, each with the line at which its text begins. */
-export function unknownParts(parts: readonly LabPart[]): readonly { readonly line: number; readonly word: string }[] {
+/** Returns the words of a lab's `show:` comments that name no part. */
+export function unknownParts(labText: string): readonly { readonly line: number; readonly word: string }[] {
   const known: readonly string[] = ['', ...PAGE_PARTS]
-  return parts
-    .filter((part) => part.kind === 'prose')
-    .flatMap(({ text, line }) => shownBy(text).flatMap((word) => (known.includes(word) ? [] : { line, word })))
+  return splitLines(labText).flatMap((text, at) => shownBy(text).flatMap((word) => (known.includes(word) ? [] : { line: at + 1, word })))
 }
 
 /** An empty comment gives one empty word. */

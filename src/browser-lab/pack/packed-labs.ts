@@ -48,10 +48,8 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
   for (const { source } of packed.filter(({ source }) => !isBlank && bundledLabName(resolve(source.file)) === null && hasSolutions(source)))
     note(`${source.file}: anyone can read its solutions and hidden checks in the page. For students, add --blank`)
   for (const { source } of packed)
-    for (const { line, word } of unknownParts(source.lab.runs[0]?.parts ?? []))
-      note(
-        `${source.file}:${line}: a "show:" comment in this text names "${word}", which is no part of the page. Use ${PAGE_PARTS.join(', ')}`,
-      )
+    for (const { line, word } of unknownParts(source.text))
+      note(`${source.file}:${line}: this "show:" comment names "${word}", which is no part of the page. Use ${PAGE_PARTS.join(', ')}`)
   const textOf = (source: LabSource): string => (isBlank && todoFences(source.text).length > 0 ? makeHandout(source.text) : source.text)
   const texts = packed.map(({ lesson, source }) => ({ lesson: lesson.name, file: source.file, text: textOf(source) }))
   const { figures, warnings } = packFigures(texts, paths.filter(isFolder))

@@ -135,7 +135,8 @@ export function shownRoleOf({ id, role, weight }: NodeScene, { ring, copies, key
 function copyLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLine[] {
   const value = copies?.held.find(([holder]) => holder === id)?.[1]
   if (copies === null || value === undefined) return []
-  const siblings = copies.versions?.[id]?.length ?? 0
+  const versions = copies.versions?.[id] ?? []
+  const siblings = versions.length + (versions[0]?.older ?? 0)
   if (siblings > 1) return [{ ...line(`${copies.key}: ${siblings} versions`, 'warn'), short: `${siblings} versions` }]
   if (value !== null) return [{ ...line(`${copies.key} = ${value}`, 'plain'), short: value }]
   const isReplica = keys.find(({ key }) => key === copies.key)?.homes.includes(id) ?? true

@@ -12,4 +12,6 @@ test('each replica has its siblings with their dots and its clock, and a fallbac
     for (const id of ['n2', 'n3', 'n4']) expect(versionsOf(id)).toEqual(['a (n2,1) [(n2,1),(n3,1)]', 'b (n3,1) [(n2,1),(n3,1)]'])
     const hinted = await versionsAfter('kill n4', 'get k58', 'put k58 c w=3 timeout=20s')
     expect(hinted.n1).toMatchObject([{ value: 'c', from: 'hint' }])
+    const { n2 } = await versionsAfter(...[...'12345678'].map((value) => `put k58 ${value} via=n2 as=c1 blind`))
+    expect([n2.length, n2[0].older]).toEqual([6, 3])
   }))

@@ -32,6 +32,7 @@ interface CopyProps {
 /** A clock that all versions share is shown once, and each version then shows only the write that made it. */
 function Copy({ id, versions, scene }: CopyProps): JSX.Element {
   const state = scene.nodes.find((node) => node.id === id)?.state ?? 'live'
+  const older = versions[0]?.older ?? 0
   const clocks = new Set(versions.map(({ clock }) => clock))
   return (
     <div class="copy" data-copy={id}>
@@ -40,6 +41,7 @@ function Copy({ id, versions, scene }: CopyProps): JSX.Element {
         {clocks.size === 1 && <small class="clock">{`clock ${[...clocks].join()}`}</small>}
         {versions.length === 0 && <span class="dim">{state === 'live' ? 'no value' : STATE_WORDS[state]}</span>}
       </p>
+      {older > 0 && <p class="dim">{`${older} older, and:`}</p>}
       {versions.map(({ value, dot, clock, from }) => (
         <p key={`${from} ${dot}`} class={`version ${from}`}>
           <b>{value ?? '(deleted)'}</b> {from === 'hint' && <small>hint</small>}{' '}
