@@ -1,8 +1,9 @@
 /** The clients' latest requests, which a lesson's picture lists in the words of a beginner's card. */
 import { WAITS } from '../../course/lessons/player/late-answers.ts'
+import { shortAnswerOf } from '../../course/lessons/player/step-display.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer } from '../../lab/answer-types.ts'
-import { formatAnswer, rephraseForScreen } from '../../lab/language/answers/answer-format.ts'
+import { formatAnswer } from '../../lab/language/answers/answer-format.ts'
 import { commandNameOfLine } from '../../lab/language/command-classification.ts'
 import type { ShownRequest } from '../messages.ts'
 import { briefAnswerOf } from './brief-steps.ts'
@@ -16,6 +17,8 @@ export function latestRequests({ commands, operations = [] }: Scene): readonly S
   return requests.map(({ text, answer }) => ({ text: withoutTimeout(text), answer: textOf(answer as Answer | null, text) }))
 }
 
-function textOf(answer: Answer | null, line: string): string {
-  return answer === null ? WAITS : briefAnswerOf(answer, rephraseForScreen(formatAnswer(answer, commandNameOfLine(line))).join(' '))
+function textOf(answer: Answer | null, command: string): string {
+  if (answer === null) return WAITS
+  const lines = shortAnswerOf({ command, answer: formatAnswer(answer, commandNameOfLine(command)) })
+  return briefAnswerOf(answer, lines.join(' ') || 'ok')
 }

@@ -6,7 +6,7 @@ import { layOutCaptions } from '../../../src/browser-lab/ui/picture/labels/capti
 import { Room } from '../../../src/browser-lab/ui/picture/labels/room.ts'
 import { seatingOf } from '../../../src/browser-lab/ui/picture/layout/seating.ts'
 import { letteredSides, sideName } from '../../../src/browser-lab/ui/picture/network.ts'
-import { cutBetween, scene } from './scenes.ts'
+import { cut, cutBetween, scene } from './scenes.ts'
 
 const STAGE = { width: 420, height: 400 }
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -55,4 +55,9 @@ it('names sides by their place only if they are pulled apart', () => {
   const seating = seatingOf(split, [], STAGE, 17)
   expect([sideName(split, seating, 'n3'), letteredSides(split, seating).length]).toEqual(['right', 0])
   expect([sideName(split, {}, 'n3'), letteredSides(split, {}).length]).toEqual(['side B', 2])
+})
+
+it('names no sides for a one-way cut, whose links show it', () => {
+  const oneWay = scene({ impairedLinks: IDS.slice(1).map((to) => cut('n1', to)) })
+  expect([sideName(oneWay, {}, 'n1'), letteredSides(oneWay, {})]).toEqual([null, []])
 })

@@ -57,6 +57,15 @@ describeInChromium('the first path', (visit) => {
     }),
   )
 
+  it('has the controls on its last card, and they fit the header', { timeout: TEST_MS }, () =>
+    inLesson('dynamo/one-answer-is-not-enough', async (page) => {
+      await takeLesson(page, { onCard: (main) => main === 'finish' })
+      await page.locator('.time-bar').waitFor()
+      const { x, width } = await button(page, 'About').boundingBox()
+      expect(x + width).toBeLessThanOrEqual(LAPTOP.width)
+    }),
+  )
+
   it('pulls the sides of a partition apart with their clients, and saves that as plain SVG', { timeout: TEST_MS }, () =>
     inLesson('election/two-leaders', async (page) => {
       await untilCard(page, 4)
@@ -65,6 +74,8 @@ describeInChromium('the first path', (visit) => {
       const sides = await Promise.all(['.node.stale', '[data-client=c1]', '.node.lead:not(.stale)', '[data-client=c2]'].map(isLeft))
       expect(sides).toEqual([sides[0], sides[0], !sides[0], !sides[0]])
       expect(await page.locator('[data-link][data-state=cut]').count()).toBe(0)
+
+      expect(await page.locator('.latest-requests b').allInnerTexts()).toEqual(['Ann+Bea+Cem+Eve', 'no answer', 'Ann+Bea+Cem+Eve'])
 
       await button(page, 'Show all controls').click()
       const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save the picture').click()])

@@ -35,12 +35,13 @@ export function shownCommands({ commands, operations = [] }: PictureScene): read
 }
 
 /** Adds the clients that the scene names to those that already have a seat, so that none comes and goes with its messages. */
-export function clientsOf(seated: readonly EndpointId[], { traced, slowMotion, commands, picture }: PictureScene): readonly EndpointId[] {
+export function clientsOf(seated: readonly EndpointId[], scene: PictureScene): readonly EndpointId[] {
+  const { traced, slowMotion, commands, requests = [], picture } = scene
   const named = [
     ...Object.keys(picture?.nodes ?? {}),
     ...(slowMotion?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
     ...traced.map(([, from]) => from),
-    ...commands.flatMap(({ text }) => / as=(c\d+)\b/.exec(text)?.[1] ?? []),
+    ...[...requests, ...commands].flatMap(({ text }) => / as=(c\d+)\b/.exec(text)?.[1] ?? []),
   ]
   // The clients of a check's final reads get no seat. If there are too many others, the latest ones get one.
   const active = named.filter((id) => isClient(id) && !finalReadClients.includes(id)).map(seatName)

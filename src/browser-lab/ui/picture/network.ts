@@ -62,16 +62,18 @@ export function separatedSides(scene: Network & Pick<PictureScene, 'picture'>, c
   return sides.map((side) => [...side, ...clients.filter((id) => reaches(id, side) && reachesOnly(id, side))])
 }
 
-/** Returns the sides that need a letter, because the picture does not show them as left, middle and right. */
-export function letteredSides(scene: Network, { split }: Pick<Seating, 'split'>): Sides {
-  return PLACES[split?.sides.length ?? 0] === undefined ? sidesOf(scene) : []
+/** Returns the sides that need a letter: those on a ring, and those that are separated but not shown as left, middle and right. */
+export function letteredSides(scene: PictureScene, { split, ring }: Pick<Seating, 'split' | 'ring'>): Sides {
+  if (ring !== undefined) return sidesOf(scene)
+  return PLACES[split?.sides.length ?? 0] === undefined ? separatedSides(scene) : []
 }
 
-/** Names the side of a process by its place in the picture, or else by a letter. Null if it is on none. */
-export function sideName(scene: Network, { split }: Pick<Seating, 'split'>, id: EndpointId): string | null {
-  const side = sidesOf(scene).findIndex((members) => members.includes(id))
-  if (side < 0) return null
-  return PLACES[split?.sides.length ?? 0]?.[side] ?? `side ${sideLetter(side)}`
+/** Names the side of a process by its place in the picture, or else by a letter. Null if the picture shows none. */
+export function sideName(scene: PictureScene, seating: Pick<Seating, 'split' | 'ring'>, id: EndpointId): string | null {
+  const indexIn = (sides: Sides): number => sides.findIndex((members) => members.includes(id))
+  const lettered = indexIn(letteredSides(scene, seating))
+  if (lettered >= 0) return `side ${sideLetter(lettered)}`
+  return PLACES[seating.split?.sides.length ?? 0]?.[indexIn(sidesOf(scene))] ?? null
 }
 
 export function sideLetter(side: number): string {
