@@ -85,7 +85,7 @@ function table([head = [], ...body]: readonly (readonly string[])[]): Html {
 }
 
 const INLINE =
-  /(?<ticks>`+)(?<code>[^`].*?|)\k<ticks>(?!`)|\*\*(?<strong>\S(?:[^*]*\S)?)\*\*|(?<![\w*])\*(?<em>\S(?:[^*]*\S)?)\*(?!\w)|(?<!\w)_(?<em2>\S(?:[^_]*\S)?)_(?!\w)|!\[(?<alt>[^[\]]*)\](?:\((?<source>(?:[^()]|\([^()]*\))*)\)|\[[^[\]]*\])|\[(?!!\[)(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/gs
+  /(?<ticks>`+)(?<code>[^`].*?|)\k<ticks>(?!`)|<!--(?:(?!<!--).)*?-->|\*\*(?<strong>\S(?:[^*]*\S)?)\*\*|(?<![\w*])\*(?<em>\S(?:[^*]*\S)?)\*(?!\w)|(?<!\w)_(?<em2>\S(?:[^_]*\S)?)_(?!\w)|!\[(?<alt>[^[\]]*)\](?:\((?<source>(?:[^()]|\([^()]*\))*)\)|\[[^[\]]*\])|\[(?!!\[)(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/gs
 
 export function renderInline(text: string): Html {
   const parts: Html[] = []
@@ -103,6 +103,7 @@ function renderInlineMatch({ code, strong, em, em2, alt, source, label, target }
   const emphasis = em ?? em2
   if (emphasis !== undefined) return html`<em>${renderInline(emphasis)}</em>`
   if (alt !== undefined) return html`<em>${figureLabel(alt, source)}</em>`
+  // What remains without a label is an HTML comment.
   if (label === undefined || target === undefined) return EMPTY_HTML
   return /^https?:\/\//.test(target) ? html`<a href="${target}" rel="noreferrer">${renderInline(label)}</a>` : html`${renderInline(label)}`
 }

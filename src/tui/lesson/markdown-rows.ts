@@ -122,20 +122,20 @@ function joinTableCells(cells: readonly StyledRow[], widths: readonly number[]):
 }
 
 const INLINE =
-  /(`+)(?<code>.+?)\1(?!`)|\*\*(?<strong>\S(?:.*?\S)?)\*\*|(?<![\w*])\*(?<em>[^\s*](?:[^*]*[^\s*])?)\*(?!\w)|(?<![\w_])_(?<under>[^\s_](?:[^_]*[^\s_])?)_(?!\w)|!\[(?<alt>[^[\]]*)\](?:\((?<source>(?:[^()]|\([^()]*\))*)\)|\[[^[\]]*\])|\[(?!!\[)(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/u
+  /(`+)(?<code>.+?)\1(?!`)|(?<comment><!--(?:(?!<!--).)*?-->)|\*\*(?<strong>\S(?:.*?\S)?)\*\*|(?<![\w*])\*(?<em>[^\s*](?:[^*]*[^\s*])?)\*(?!\w)|(?<![\w_])_(?<under>[^\s_](?:[^_]*[^\s_])?)_(?!\w)|!\[(?<alt>[^[\]]*)\](?:\((?<source>(?:[^()]|\([^()]*\))*)\)|\[[^[\]]*\])|\[(?!!\[)(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/u
 
-/** Parses inline markup. Without colour the backticks and asterisks are kept, so that no information is lost. */
+/** Parses inline markup, and drops HTML comments. Without colour the backticks and asterisks are kept, so that no information is lost. */
 function inlineSpans(text: string, style: Style, tone: Tone): readonly Span[] {
   const spans: Span[] = []
   let rest = text
   for (let found = INLINE.exec(rest); found !== null; found = INLINE.exec(rest)) {
-    const { code, strong, em, under, alt, source, label, target } = found.groups ?? {}
+    const { code, comment, strong, em, under, alt, source, label, target } = found.groups ?? {}
     if (found.index > 0) spans.push(span(rest.slice(0, found.index), tone))
     const emphasis = strong ?? em ?? under
     if (code !== undefined) spans.push(span(style.colour ? code : `\`${code}\``, 'accent'))
     else if (emphasis !== undefined) spans.push(span(style.colour ? emphasis.replaceAll('`', '') : found[0], 'bold'))
     else if (alt !== undefined) spans.push(span(figureLabel(alt, source), 'dim'))
-    else spans.push(span(label ?? '', tone), span(` (${target ?? ''})`, 'dim'))
+    else if (comment === undefined) spans.push(span(label ?? '', tone), span(` (${target ?? ''})`, 'dim'))
     rest = rest.slice(found.index + found[0].length)
   }
   return rest === '' ? spans : [...spans, span(rest, tone)]

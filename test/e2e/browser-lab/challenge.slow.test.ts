@@ -86,7 +86,7 @@ describeInChromium('a challenge in the page', (visit) => {
         for (const id of ['hint', 'hint', 'solution']) await press(page, id)
         const solution = (await page.locator('.lesson-card p[data-tone] code').allInnerTexts()).slice(-3)
         for (const line of solution) await makeMove(page, line)
-        await repair(page, 'sloppy=off')
+        await repair(page, 'w=3')
         await press(page, 'solution')
         expect(await page.locator('.lesson-steps.own').innerText()).toContain('set r=2')
         await repair(page, 'r=2')

@@ -80,3 +80,7 @@ describe('the Markdown of a lesson', () => {
     )
   })
 })
+
+test('an HTML comment inside a paragraph is left out, but not inside code', () => {
+  expect(String(renderInline('Look. <!-- show:\n*data* -->`<!-- x -->`'))).toBe('Look. <code>&lt;!-- x --&gt;</code>')
+})

@@ -94,3 +94,11 @@ test.each([
 ])('the figure %s is shown as %s', (markdown, shown) => {
   expect(drawn(markdown, 80)).toEqual([shown])
 })
+
+test('an HTML comment inside a paragraph is hidden, but not inside code', () => {
+  expect(drawn('Look. <!-- show: data\nterms -->\n\nType `<!-- x -->`, <!-- *a* --> or <!-- not.')).toEqual([
+    'Look.',
+    '',
+    'Type <!-- x -->, or <!-- not.',
+  ])
+})
