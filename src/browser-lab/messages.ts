@@ -26,18 +26,13 @@ export interface SessionRequest {
   readonly catchUp?: CatchUp
 }
 
-export interface ShownRequest {
-  readonly text: string
-  readonly answer: string
-}
-
 /** The scene without its long lists. */
 export interface PictureScene
   extends Omit<Scene, 'events' | 'throughput' | 'messages' | 'unseen' | 'marks' | 'healthTimeline' | 'traffic'> {
   /** The newest batch of traced messages, which is a sample. At speed 1 they have arrived long before they can be drawn. */
   readonly traced: readonly MessageRecord[]
-  /** Set in a lesson. */
-  readonly requests?: readonly ShownRequest[]
+  /** Set in a lesson: the clients that its commands have named, the latest last. */
+  readonly namedClients?: readonly string[]
   /** Set in a challenge. */
   readonly allowedMoves?: AllowedMoves
 }

@@ -8,7 +8,7 @@ import { savableSession } from '../../lab/commands/saved-session.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { allowedMovesOf } from '../lesson/challenge-card.ts'
-import { latestRequests } from '../lesson/latest-requests.ts'
+import { clientsNamedBy } from '../lesson/command-text.ts'
 import type { Moment, PictureScene } from '../messages.ts'
 import { FineTrace, type TracePoint } from '../playback/fine-trace.ts'
 import { TracePlayer } from '../playback/trace-player.ts'
@@ -179,7 +179,7 @@ function pictureSceneOf(scene: Scene, play: PlayState | null): PictureScene {
     ...rest,
     commands: commands.slice(-SHOWN_COMMANDS),
     traced: messages.at(-1) ?? [],
-    ...(play !== null && { requests: latestRequests(scene) }),
+    ...(play !== null && { namedClients: clientsNamedBy(commands) }),
     ...(play?.game && { allowedMoves: allowedMovesOf(play.game) }),
   }
 }

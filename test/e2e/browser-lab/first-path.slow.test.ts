@@ -75,7 +75,8 @@ describeInChromium('the first path', (visit) => {
       expect(sides).toEqual([sides[0], sides[0], !sides[0], !sides[0]])
       expect(await page.locator('[data-link][data-state=cut]').count()).toBe(0)
 
-      expect(await page.locator('.latest-requests b').allInnerTexts()).toEqual(['Ann+Bea+Cem+Eve', 'no answer', 'Ann+Bea+Cem+Eve'])
+      expect(await page.locator('.step-lines code').allInnerTexts()).toEqual(await page.locator('.lesson-steps code').allInnerTexts())
+      expect(await page.locator('.step-lines').innerText()).toContain('+Dan')
 
       await button(page, 'Show all controls').click()
       const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save the picture').click()])

@@ -11,6 +11,7 @@ describe('the Markdown of a lesson', () => {
     ['front matter is no prose', '---\ntitle: x\n---\nHello', '<p>Hello</p>'],
     ['headings leave room for those of the page', '# One\n## Two', '<h3 class="lesson-title">One</h3><h4>Two</h4>'],
     ['emphasis and code', 'a *b* **c** `d*e*` 2 * 3 * 4', '<p>a <em>b</em> <strong>c</strong> <code>d*e*</code> 2 * 3 * 4</p>'],
+    ['a comment is left out, except in code', 'a <!-- show:\n*b* -->`<!-- c -->`', '<p>a <code>&lt;!-- c --&gt;</code></p>'],
     ['snake_case is no emphasis', 'a_b_c and _d_', '<p>a_b_c and <em>d</em></p>'],
     ['a list and what hangs in it', '- a\n  b\n- c\n  - d', '<ul><li>a  b</li><li><p>c</p><ul><li>d</li></ul></li></ul>'],
     ['a numbered list', '1. a\n2. b', '<ol><li>a</li><li>b</li></ol>'],
@@ -79,8 +80,4 @@ describe('the Markdown of a lesson', () => {
       { numRuns: 300 },
     )
   })
-})
-
-test('an HTML comment inside a paragraph is left out, but not inside code', () => {
-  expect(String(renderInline('Look. <!-- show:\n*data* -->`<!-- x -->`'))).toBe('Look. <code>&lt;!-- x --&gt;</code>')
 })

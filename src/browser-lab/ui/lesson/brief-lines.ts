@@ -1,5 +1,5 @@
 /** A card's lines while the lesson hides details. The page chooses between the two forms, since only it knows of "Show all controls". */
-import type { ShownStep } from '../../lesson/lesson-view.ts'
+import type { LessonView, ShownStep } from '../../lesson/lesson-view.ts'
 
 export function briefLines(steps: readonly ShownStep[]): readonly ShownStep[] {
   return steps.flatMap((step): readonly ShownStep[] => {
@@ -7,4 +7,11 @@ export function briefLines(steps: readonly ShownStep[]): readonly ShownStep[] {
     if (step.isHousekeeping === true) return step.caption === undefined ? [] : [rest]
     return [briefAnswer === undefined ? step : { ...step, answer: briefAnswer }]
   })
+}
+
+/** Returns the card's last commands up to the moment that the picture shows. */
+export function linesOfPicture({ steps = [], shownLine }: Pick<LessonView, 'steps' | 'shownLine'>, count: number): readonly ShownStep[] {
+  const end = steps.findIndex(({ id }) => id === shownLine)
+  const shown = briefLines(end < 0 ? steps : steps.slice(0, end + 1))
+  return shown.filter(({ command, answer = '' }) => command !== undefined && !answer.includes('\n')).slice(-count)
 }

@@ -3,6 +3,7 @@
 
 import type { JSX } from 'preact'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import type { ShownStep } from '../../lesson/lesson-view.ts'
 import type { PictureScene } from '../../messages.ts'
 import { shownCommands } from './answers.ts'
 import type { PanelKind } from './layout/frame.ts'
@@ -100,13 +101,14 @@ export function Answers({ scene }: { readonly scene: PictureScene }): JSX.Elemen
   )
 }
 
-/** The nodes do not show what a client was told, and a read changes nothing in them. */
-export function LatestRequests({ scene: { requests = [] } }: { readonly scene: PictureScene }): JSX.Element {
+/** The nodes show neither what a client was told, nor the order of requests and faults. */
+export function StepLines({ lines }: { readonly lines: readonly ShownStep[] }): JSX.Element {
   return (
-    <div class="latest-requests">
-      {requests.map(({ text, answer }, at) => (
-        <p key={at} class={at === requests.length - 1 ? undefined : 'dim'}>
-          <code>{text}</code> → <b>{answer}</b>
+    <div class="step-lines">
+      {lines.map(({ command, answer = '', late }, at) => (
+        <p key={at} class={at === lines.length - 1 ? undefined : 'dim'}>
+          {late === 'answer' && 'answer to '}
+          <code>{command}</code> {answer !== '' && <span>{`→ ${answer}`}</span>}
         </p>
       ))}
     </div>

@@ -8,6 +8,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Direction } from '../../lesson/direction.ts'
+import type { ShownStep } from '../../lesson/lesson-view.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
 import { clientsOf } from './answers.ts'
 import { useReducedMotion, useSize } from './browser-state.ts'
@@ -34,8 +35,8 @@ export interface PictureProps {
   readonly moment: Moment
   /** Set in a lesson, whose card has the answers. */
   readonly direction?: Direction | undefined
-  /** Whether to list the latest requests below the cluster, if there is room. */
-  readonly listsRequests?: boolean
+  /** The commands of a lesson's step, which are listed below the cluster if there is room. */
+  readonly lines?: readonly ShownStep[] | undefined
   /** Set for a recorded run: the messages of this moment. The picture is then read-only, and a click shows facts. */
   readonly recordedFlights?: readonly Flight[]
   /** The processes and clients of a violation's proof. Only those clients get seats, and all else is dimmed. */
@@ -65,7 +66,7 @@ function SizedPicture({
   scene,
   moment,
   direction,
-  listsRequests,
+  lines,
   recordedFlights,
   ofProof,
   submit,
@@ -86,7 +87,7 @@ function SizedPicture({
   useLayoutEffect(() => setPrefersData(isAboutData), [isAboutData])
   const hasTabs = isCramped(size) && kind !== 'none'
   const showsCluster = !hasTabs || !prefersData || chosen !== null
-  const hasRequests = listsRequests === true && !isCramped(size)
+  const hasLines = lines !== undefined && !isCramped(size)
   const hasAnswers = direction === undefined || chosen !== null
 
   const clients = useRef<{ readonly ids: readonly EndpointId[]; readonly atNs: number }>({ ids: [], atNs: 0 })
@@ -94,16 +95,16 @@ function SizedPicture({
     // An earlier time means a new cluster, or a moment before some of the clients appeared.
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
-    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), { hasAnswers, hasRequests })
+    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), { hasAnswers, hasLines })
     const seats = seatingOf(scene, ofProof?.filter(isClient) ?? ids, frame.stage, frame.em)
     return { frame, seats, arrangement: [kind === 'none', ...separatedSides(scene)].join('|') }
-  }, [scene, size, kind, hasAnswers, hasRequests, ofProof])
+  }, [scene, size, kind, hasAnswers, hasLines, ofProof])
   const seating = useGlide(seats, arrangement, isStill)
   const named = ofProof ?? direction?.named ?? NOBODY
 
   const layer: StillLayerProps = {
-    ...{ scene, frame, seating, kind, named, namesData },
-    ...{ hasTabs, showsCluster, hasAnswers, hasRequests, isReadOnly },
+    ...{ scene, frame, seating, kind, named, namesData, lines },
+    ...{ hasTabs, showsCluster, hasAnswers, hasLines, isReadOnly },
     ...{ chosen, open, run, togglePartition, showData: setPrefersData },
   }
   // Moments come much more often than scenes, and change only the motion layer.

@@ -1,6 +1,7 @@
 /** The parts of the picture that change only with the scene: the cluster, the answers, the panel and the footer. */
 import type { JSX } from 'preact'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import type { ShownStep } from '../../lesson/lesson-view.ts'
 import type { PictureScene } from '../../messages.ts'
 import { Arrows } from './cluster/Arrows.tsx'
 import { Backdrop, RingMarks } from './cluster/Backdrop.tsx'
@@ -12,7 +13,7 @@ import { layOutCaptions } from './labels/caption-layout.ts'
 import { Room } from './labels/room.ts'
 import type { Frame, Margins, PanelKind } from './layout/frame.ts'
 import type { Seating } from './layout/seats.ts'
-import { Answers, LatestRequests, Legend, PartitionBar, Tabs, Tools } from './Margins.tsx'
+import { Answers, Legend, PartitionBar, StepLines, Tabs, Tools } from './Margins.tsx'
 import type { Subject } from './menus/menus.ts'
 import { DataPanel } from './panel/DataPanel.tsx'
 
@@ -25,6 +26,7 @@ export interface StillLayerProps extends Margins {
   readonly named: readonly string[]
   /** Whether to highlight the panel. */
   readonly namesData: boolean
+  readonly lines: readonly ShownStep[] | undefined
   /** Whether the picture is so small that it shows either the cluster or the panel. */
   readonly hasTabs: boolean
   readonly showsCluster: boolean
@@ -80,12 +82,12 @@ function Cluster({ scene, frame: { stage }, seating, chosen, named, open }: Stil
 }
 
 function Footer(props: StillLayerProps): JSX.Element {
-  const { scene, frame, seating, kind, hasTabs, showsCluster, hasRequests, isReadOnly, chosen } = props
-  const { open, run, togglePartition, showData } = props
+  const { scene, frame, seating, kind, hasTabs, showsCluster, hasLines, isReadOnly, chosen } = props
+  const { lines = [], open, run, togglePartition, showData } = props
   return (
-    <div class="footer" style={placeAt(frame.footer)}>
+    <div class={hasLines ? 'footer tall' : 'footer'} style={placeAt(frame.footer)}>
       {hasTabs ? <Tabs kind={kind} showsData={!showsCluster} choose={showData} /> : <Legend scene={scene} seating={seating} />}
-      {hasRequests && <LatestRequests scene={scene} />}
+      {hasLines && <StepLines lines={lines} />}
       {!isReadOnly && (
         <Tools
           {...{ scene, run, togglePartition }}

@@ -6,6 +6,7 @@ import type { Answer } from '../../../lab/answer-types.ts'
 import { formatAnswer, rephraseForScreen } from '../../../lab/language/answers/answer-format.ts'
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { clientsNamedBy } from '../../lesson/command-text.ts'
 import type { PictureScene } from '../../messages.ts'
 import { LOAD, seatName } from './layout/seats.ts'
 
@@ -36,12 +37,12 @@ export function shownCommands({ commands, operations = [] }: PictureScene): read
 
 /** Adds the clients that the scene names to those that already have a seat, so that none comes and goes with its messages. */
 export function clientsOf(seated: readonly EndpointId[], scene: PictureScene): readonly EndpointId[] {
-  const { traced, slowMotion, commands, requests = [], picture } = scene
+  const { traced, slowMotion, commands, namedClients = clientsNamedBy(commands), picture } = scene
   const named = [
     ...Object.keys(picture?.nodes ?? {}),
     ...(slowMotion?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
     ...traced.map(([, from]) => from),
-    ...[...requests, ...commands].flatMap(({ text }) => / as=(c\d+)\b/.exec(text)?.[1] ?? []),
+    ...namedClients,
   ]
   // The clients of a check's final reads get no seat. If there are too many others, the latest ones get one.
   const active = named.filter((id) => isClient(id) && !finalReadClients.includes(id)).map(seatName)

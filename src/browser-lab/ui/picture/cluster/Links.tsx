@@ -57,16 +57,19 @@ export function Links({ scene, seating, room, open }: LinksProps): JSX.Element {
   const isFaint = listed === undefined && (ids.length > 7 || (ids.length > 2 && faulty.length === 0))
   return (
     <g class={`links${isFaint ? ' faint' : ''}${ids.length > 7 ? ' many' : ''}`}>
-      {drawn.map((link) => (
-        <LinkLine
-          key={`${link.a} ${link.b}`}
-          {...{ link, seating, room, open }}
-          isListed={isListed(link)}
-          hasArrowLabel={arrows.some(({ from, to, label }) => Boolean(label) && joins(link, [from, to]))}
-          isMarked={hasRoom || !isBetweenSides(link)}
-          caption={captions.get(link)}
-        />
-      ))}
+      {/* A link with a caption comes last, so that no other is drawn across its text. */}
+      {drawn
+        .toSorted((one, other) => Number(captions.has(one)) - Number(captions.has(other)))
+        .map((link) => (
+          <LinkLine
+            key={`${link.a} ${link.b}`}
+            {...{ link, seating, room, open }}
+            isListed={isListed(link)}
+            hasArrowLabel={arrows.some(({ from, to, label }) => Boolean(label) && joins(link, [from, to]))}
+            isMarked={hasRoom || !isBetweenSides(link)}
+            caption={captions.get(link)}
+          />
+        ))}
     </g>
   )
 }

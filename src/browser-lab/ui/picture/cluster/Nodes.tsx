@@ -136,7 +136,7 @@ function Face({ node, scene, seat, side, badgeX, isChosen }: FaceProps): JSX.Ele
         {id}
       </text>
       {hasTerm && (
-        <text class="term" y="13" font-size={hasWord ? 12 : 15.5}>
+        <text class="term" y="13" font-size={hasWord ? (term < 10 ? 12 : 10.5) : 15.5}>
           {hasWord ? `${word} ${term}` : `${word.charAt(0)}${term}`}
         </text>
       )}

@@ -19,13 +19,16 @@ export interface Frame {
 /** The optional parts below the cluster. */
 export interface Margins {
   readonly hasAnswers: boolean
-  readonly hasRequests: boolean
+  readonly hasLines: boolean
 }
+
+/** The number of a step's commands that the footer has room for. */
+export const FOOTER_LINES = 6
 
 const MIN_EM = 12
 const MIN_STAGE_EM = 17
 const ANSWERS_EM = 3.4
-const FOOTER_EM = { usual: 2.5, withRequests: 3.4 }
+const FOOTER_EM = { usual: 2.5, withLines: 5.9 }
 const MIN_FOOTER_PX = 38
 /** The share of the width that a panel beside the cluster gets. */
 const PANEL_SHARES: Partial<Record<PanelKind, number>> = { main: 0.6, drawn: 0.5, tasks: 0.5, logs: 0.42, ring: 0.42 }
@@ -73,11 +76,11 @@ export function frameOf(
   { width, height }: Size,
   kind: PanelKind,
   rows: number,
-  margins: Margins = { hasAnswers: true, hasRequests: false },
+  margins: Margins = { hasAnswers: true, hasLines: false },
 ): Frame {
-  const { hasAnswers, hasRequests } = margins
+  const { hasAnswers, hasLines } = margins
   const em = clamp(Math.min(width / 46, height / 35), MIN_EM, 30)
-  const body = height - Math.max(MIN_FOOTER_PX, (hasRequests ? FOOTER_EM.withRequests : FOOTER_EM.usual) * em)
+  const body = height - Math.max(MIN_FOOTER_PX, (hasLines ? FOOTER_EM.withLines : FOOTER_EM.usual) * em)
   // A mode's own view and a job's grid are made for a terminal, so they need a wide panel.
   const isText = kind === 'drawn' || kind === 'tasks'
   const isPanelBeside = kind !== 'none' && width > (isText ? 1.75 : 1.1) * height

@@ -57,7 +57,6 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
         <Log key={name} {...{ name, nodes, matches, width, wrap, cellWidth, sideOf, leaders }} />
       ))}
       <p class="key">
-        {!isPanelBeside && <span>{`number: ${scene.leaderLabels.term}`}</span>}
         <span>
           <i class="entry committed hue-0" /> committed
         </span>
@@ -74,6 +73,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
             <i class="entry overwritten" /> overwritten
           </span>
         )}
+        <span>{`${isPanelBeside ? 'colour' : 'number and colour'}: ${scene.leaderLabels.term}`}</span>
       </p>
     </div>
   )
