@@ -5,6 +5,8 @@ import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { processLabel } from '../../history/process-label.ts'
 
 const MAX_TEXT_CHARS = 40
+/** A truncated text keeps its end, since values that have grown by appends differ only there. */
+const TAIL_CHARS = 20
 /** Display limit for structured values. It is higher than for plain text, because they often share a long prefix. */
 const MAX_STRUCTURE_CHARS = 120
 
@@ -14,7 +16,7 @@ export function formatHistoryValue(value: unknown): string {
   if (typeof value === 'string' && value.startsWith(CANONICAL_MARKER))
     return value.length > MAX_STRUCTURE_CHARS + 1 ? `${value.slice(1, MAX_STRUCTURE_CHARS + 1)}…` : value.slice(1)
   const text = typeof value === 'string' ? value : JSON.stringify(value)
-  const truncated = text.length > MAX_TEXT_CHARS ? `${text.slice(0, MAX_TEXT_CHARS)}…` : text
+  const truncated = text.length > MAX_TEXT_CHARS ? `${text.slice(0, MAX_TEXT_CHARS - TAIL_CHARS)}…${text.slice(-TAIL_CHARS)}` : text
   return truncated === '' || /[\s"]/.test(truncated) ? JSON.stringify(truncated) : truncated
 }
 
