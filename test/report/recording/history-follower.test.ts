@@ -18,7 +18,7 @@ it('reads lines that span several reads, and keeps an unanswered operation', asy
   writeFileSync(file, '')
   const reading = followHistory(folder, Promise.resolve())
   appendFileSync(file, events.map((event) => `${JSON.stringify(event)}\n`).join(''))
-  expect(await reading).toEqual(toShownOperations(events))
+  expect(await reading).toEqual(toShownOperations(events).map(({ confirmed, ...ofHistory }) => ofHistory))
 })
 
 it.each(['not JSON\n', '{"process":0'])('leaves the damaged history %j to the ordinary reader', async (text) => {

@@ -7,6 +7,7 @@ import { savePicture } from '../picture/export/svg-export.ts'
 import { Picture } from '../picture/Picture.tsx'
 import { proofPicture } from './proof-picture.ts'
 import { flightsAt, recordedFlights } from './recorded-flights.ts'
+import { withRolesAt } from './roles-between-samples.ts'
 import { RunIndex } from './run-index.ts'
 import { usePlayback } from './use-playback.ts'
 
@@ -27,7 +28,7 @@ export function Viewer({ run, cursor }: { readonly run: PlayedRun; readonly curs
   const { atNs, isPlaying, toggle } = usePlayback(run, cursor, speed)
   const scene = index.sceneAt(atNs)
   const proof = failures.find((failure) => failure.atNs === atNs && failure.proof !== undefined)?.proof
-  const ofProof = useMemo(() => proof && proofPicture(scene, proof), [scene, proof])
+  const ofProof = useMemo(() => proof && proofPicture(withRolesAt(scene, atNs, run.events), proof), [scene, proof, atNs, run])
   const { previous, current, next } = index.stepsAround(atNs)
   const formatTime = (ns: number): string => `${(ns / 1e9).toFixed(isFromSearch ? 6 : 3)} s`
   return (

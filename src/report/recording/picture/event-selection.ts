@@ -67,7 +67,7 @@ export class EventSelector {
       case 'undone':
         return [note(time, event.text ?? event.command ?? type, WEIGHTS.change)]
       default:
-        return event.text === undefined ? [] : [note(time, event.text)]
+        return notesOf(event)
     }
   }
 
@@ -104,10 +104,14 @@ export class EventSelector {
   }
 }
 
-/** Keeps only the first line, since the others can be a program's output. */
-export function note(time: number, whole: string, weight: number = WEIGHTS.note): SelectedEvent {
+function notesOf({ time, type, text, node }: LabEvent): readonly SelectedEvent[] {
+  return text === undefined ? [] : [note(time, text, WEIGHTS.note, type === 'node' && typeof node === 'string' ? node : undefined)]
+}
+
+/** Keeps only the first line, since the others can be a program's output. `node` is set for a node's own event. */
+export function note(time: number, whole: string, weight: number = WEIGHTS.note, node?: string): SelectedEvent {
   const [line = ''] = whole.slice(0, MAX_NOTE_CHARS).split('\n')
-  return selected({ time, type: 'note', text: line === whole ? line : `${line}…` }, 'note', weight)
+  return selected({ time, type: 'note', text: line === whole ? line : `${line}…`, node }, 'note', weight)
 }
 
 function messageEvents({ type, records: all }: EventOf<'messages' | 'evidence'>): readonly SelectedEvent[] {
