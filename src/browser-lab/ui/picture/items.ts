@@ -10,6 +10,7 @@ const ITEM_MARGIN_EM = 0.75
 export interface ItemLook {
   readonly text: string
   readonly classes: string
+  readonly isBold?: boolean
 }
 
 interface ItemRows {
@@ -21,18 +22,19 @@ export function lookOf(item: PictureItem): ItemLook {
   if (typeof item === 'string') return { text: item, classes: 'item' }
   const { text, style, tentative, colour } = item
   const classes = ['item', style, tentative && 'tentative', colour !== undefined && `coloured ${hueClass(colour)}`]
-  return { text: `${style === undefined ? '' : SIGNS[style]}${text}`.trim(), classes: classes.filter(Boolean).join(' ') }
+  const isBold = style !== undefined && style !== 'dim'
+  return { text: `${style === undefined ? '' : SIGNS[style]}${text}`.trim(), classes: classes.filter(Boolean).join(' '), isBold }
 }
 
 export function widthOfItems(row: readonly ItemLook[], px: number): number {
-  return row.reduce((sum, { text }) => sum + textWidth(text, { px, isBold: false }) + ITEM_MARGIN_EM * px, 0)
+  return row.reduce((sum, { text, isBold = false }) => sum + textWidth(text, { px, isBold }) + ITEM_MARGIN_EM * px, 0)
 }
 
 /** Wraps the items into rows of this width. The last place counts those that do not fit. */
 export function itemRows(items: readonly PictureItem[], width: number, maxRows: number, px: number): ItemRows {
-  const shortened = ({ text, classes }: ItemLook, room: number): ItemLook => ({
-    text: fittingText([text], room - ITEM_MARGIN_EM * px, { px, isBold: false }),
-    classes,
+  const shortened = (look: ItemLook, room: number): ItemLook => ({
+    ...look,
+    text: fittingText([look.text], room - ITEM_MARGIN_EM * px, { px, isBold: look.isBold ?? false }),
   })
   const looks = items.map(lookOf)
   const all: ItemLook[][] = []

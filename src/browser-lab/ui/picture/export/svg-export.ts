@@ -3,7 +3,7 @@
  * element gets its computed style and its place, and the panel's boxes become rectangles.
  */
 import { saveFile } from '../../save-file.ts'
-import { createSvg, plainColour, styledLike } from './svg-styles.ts'
+import { createSvg, plainColour, styledLike, withHalo } from './svg-styles.ts'
 
 /** The controls, and the shapes that only take clicks. */
 const LEFT_OUT = '.tools, .answers, .popover, .hit, title'
@@ -26,7 +26,8 @@ function shapesOf(element: Element, outerOpacity: number): SVGElement[] {
   const style = getComputedStyle(element)
   if (element.matches(LEFT_OUT) || style.display === 'none' || style.visibility === 'hidden') return []
   const opacity = outerOpacity * Number(style.opacity)
-  if (element instanceof SVGGeometryElement || element instanceof SVGTextElement) return [copyOfShape(element, style, opacity)]
+  if (element instanceof SVGGeometryElement) return [copyOfShape(element, style, opacity)]
+  if (element instanceof SVGTextElement) return withHalo(copyOfShape(element, style, opacity), style)
   const inner = [...element.childNodes].flatMap((child) => {
     if (child instanceof Element) return shapesOf(child, opacity)
     return child instanceof Text ? linesOf(child, style) : []

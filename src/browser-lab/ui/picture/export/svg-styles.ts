@@ -9,7 +9,7 @@ export function createSvg(tag: string, attributes: Readonly<Record<string, strin
   return element
 }
 
-/** A text loses its halo, since some programs would paint that over the letters. They also ignore `dominant-baseline`, so `dy` centres it. */
+/** Some programs ignore `dominant-baseline`, so `dy` centres a text. */
 export function styledLike(element: SVGElement, style: CSSStyleDeclaration): SVGElement {
   const isText = element.tagName === 'text'
   for (const name of isText ? TEXT_PROPERTIES : STROKE_PROPERTIES) element.setAttribute(name, style.getPropertyValue(name))
@@ -19,6 +19,15 @@ export function styledLike(element: SVGElement, style: CSSStyleDeclaration): SVG
     element.setAttribute('dy', String(0.35 * Number.parseFloat(style.fontSize)))
   } else element.setAttribute('stroke', plainColour(style.stroke))
   return element
+}
+
+/** A halo is a stroked copy behind the text, since some programs ignore `paint-order` and would paint it over the letters. */
+export function withHalo(text: SVGElement, style: CSSStyleDeclaration): SVGElement[] {
+  if (!style.paintOrder.startsWith('stroke') || style.stroke === 'none') return [text]
+  const halo = text.cloneNode(true) as SVGElement
+  for (const name of STROKE_PROPERTIES) halo.setAttribute(name, style.getPropertyValue(name))
+  for (const name of ['fill', 'stroke']) halo.setAttribute(name, plainColour(style.stroke))
+  return [halo, text]
 }
 
 /** A mixed colour is computed as `color(srgb …)`, which only browsers know. */

@@ -20,8 +20,10 @@ export function routeOf(seating: Seating, from: EndpointId, to: EndpointId, gapE
   const length = distance(a, b)
   // A route between two tiers does not avoid the neighbours of its ends, since the curve would run into the other tier.
   const isBesideEnd = ({ y }: Point): boolean => bands !== undefined && Math.abs(a.y - b.y) > 2 * em && (y === a.y || y === b.y)
+  // On an ellipse, only the way to a client can pass through a process.
+  const mayBeBlocked = ring !== undefined || bands !== undefined || split !== undefined || !processes.has(from) || !processes.has(to)
   const isBlocked =
-    (ring !== undefined || bands !== undefined || split !== undefined) &&
+    mayBeBlocked &&
     [...processes.values()].some(
       (seat) =>
         seat !== a &&
