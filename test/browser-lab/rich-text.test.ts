@@ -82,3 +82,8 @@ describe('glossary terms', () => {
     expect(termsIn('leader, follower, candidate, term, log, snapshot', 'raft')).toHaveLength(MAX_TERMS)
   })
 })
+
+it('begins a new passage with a short paragraph that introduces a part of the page', () => {
+  expect(passagesOf('One.\n\nTwo.')).toHaveLength(1)
+  expect(passagesOf('One. <!-- show: -->\n\nTwo. <!-- show: data -->')).toHaveLength(2)
+})

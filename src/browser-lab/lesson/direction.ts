@@ -1,13 +1,8 @@
 /** Directs the page for a lesson's card: which of its parts are in sight, and what the picture highlights. */
-import { splitLines } from '../../util/markdown/front-matter.ts'
 import type { Card } from './cards.ts'
 import type { RichText } from './rich-text.ts'
+import { hasShowComment, PAGE_PARTS, type PagePart, shownBy } from './show-comment.ts'
 
-/** The parts that a lesson can introduce with `<!-- show: PART … -->`. docs/reference/browser-page.md says what each is. */
-export const PAGE_PARTS = ['health', 'verdict', 'data', 'terms', 'timers', 'messages', 'clocks', 'controls', 'details'] as const
-export type PagePart = (typeof PAGE_PARTS)[number]
-
-const SHOW_COMMENT = /<!--\s*show:([^<>]*)-->/gi
 const ENDPOINT = /\b[a-z]\d{1,2}\b/g
 
 export interface Direction {
@@ -25,7 +20,7 @@ export interface Direction {
 
 /** A lesson without a `show:` comment hides nothing. The last card has the controls, since the student may go on alone from there. */
 export function hiddenParts(cards: readonly Card[], index: number): readonly PagePart[] {
-  if (cards.every(({ passage }) => shownBy(passage).length === 0)) return []
+  if (!cards.some(({ passage }) => hasShowComment(passage))) return []
   const shown = cards.slice(0, index + 1).flatMap(({ kind, passage }) => [...shownBy(passage), ...(kind === 'end' ? ['controls'] : [])])
   return PAGE_PARTS.filter((part) => !shown.includes(part))
 }
@@ -33,17 +28,6 @@ export function hiddenParts(cards: readonly Card[], index: number): readonly Pag
 /** Whether the card's own comment names the nodes' data, or a part of them. */
 export function namesData(card: Card): boolean {
   return shownBy(card.passage).some((part) => part === 'data' || part === 'clocks')
-}
-
-/** Returns the words of a lab's `show:` comments that name no part. */
-export function unknownParts(labText: string): readonly { readonly line: number; readonly word: string }[] {
-  const known: readonly string[] = ['', ...PAGE_PARTS]
-  return splitLines(labText).flatMap((text, at) => shownBy(text).flatMap((word) => (known.includes(word) ? [] : { line: at + 1, word })))
-}
-
-/** An empty comment gives one empty word. */
-function shownBy(markdown: string): string[] {
-  return [...markdown.matchAll(SHOW_COMMENT)].flatMap(([, parts = '']) => parts.toLowerCase().split(/[\s,]+/))
 }
 
 export function namesIn(text: RichText): readonly string[] {

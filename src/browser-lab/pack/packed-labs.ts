@@ -10,7 +10,7 @@ import { type CourseWeek, formatIndex, INDEX_FILE, type ListedLesson, readCourse
 import { modeTable } from '../../modes/mode-table.ts'
 import { packageVersion } from '../../package.ts'
 import { isFolder } from '../../util/io/make-folder.ts'
-import { PAGE_PARTS, unknownParts } from '../lesson/direction.ts'
+import { PAGE_PARTS, unknownParts } from '../lesson/show-comment.ts'
 import { whyNotCommand, whyNotMode, whyNotNodes } from '../run/page-rules.ts'
 import { LIMITS } from '../run/recording.ts'
 import { formatFigureWarning, type PackedFigures, packFigures } from './packed-figures.ts'

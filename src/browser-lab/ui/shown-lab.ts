@@ -1,5 +1,5 @@
 /** Facts about the shown lab that several parts of the page derive from the state. */
-import type { PagePart } from '../lesson/direction.ts'
+import type { PagePart } from '../lesson/show-comment.ts'
 import { linkOf, withView } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
 import type { LabState } from './lab-state.ts'
