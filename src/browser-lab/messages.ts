@@ -108,7 +108,7 @@ export type FromWorker =
   | {
       readonly type: 'checkpoint'
       readonly fragment: string
-      readonly questionsDigest: number | undefined
+      readonly stepDigests: readonly number[] | undefined
       readonly hasInput: boolean
       readonly isLessonOver: boolean
     }

@@ -2,22 +2,31 @@
  * Continues a saved run that no longer repeats exactly, because the page or the lesson has changed. Its inputs keep their order and their
  * distances, but each one waits until the lesson has ended its step.
  */
+import { currentPartIndex } from '../../course/lessons/player/position.ts'
 import type { Lesson } from '../../course/lessons/player/state.ts'
+import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
 import { fnv1a } from '../../util/fnv1a.ts'
 import type { RecordedRun } from './recorded-run.ts'
-import type { CatchUp, Input, Recording } from './recording.ts'
+import type { CatchUp, Input } from './recording.ts'
 
-/** A recording names an answer by its position, so it is valid only for the same questions and choices. */
-export function questionsDigestOf({ parts }: Lesson): number {
-  const texts = parts.flatMap((part) => (part.kind === 'predict' ? [part.question, ...part.choices.map(({ text }) => text)] : []))
-  return fnv1a(0, JSON.stringify(texts))
+/** Returns a digest for each block and each question, in their order. Prose, captions and explanations do not count. */
+export function stepDigestsOf({ parts }: Lesson): readonly number[] {
+  return parts.flatMap((part) => digestOf(part) ?? [])
 }
 
-/** If the questions have changed, the recording ends before its first answer. */
-export function stillValidPart(recording: Recording, { questionsDigest }: CatchUp, { player }: RecordedRun): Recording {
-  if (player === null || questionsDigest === undefined || questionsDigest === questionsDigestOf(player.state.lesson)) return recording
-  const untilMs = recording.inputs.find(({ type }) => type === 'choose')?.atMs ?? recording.untilMs
-  return { ...recording, inputs: recording.inputs.filter(({ atMs }) => atMs < untilMs), untilMs }
+function digestOf(part: LabPart): number | undefined {
+  if (part.kind === 'predict') return fnv1a(0, JSON.stringify([part.question, part.choices.map(({ text }) => text)]))
+  return part.kind === 'lab' ? fnv1a(0, JSON.stringify(part.steps.map(({ command, yours }) => [command.text, yours]))) : undefined
+}
+
+/** An input does not name its step, so none may be given from the first block or question that has changed. */
+export function hasReachedChange({ player, isLessonBusy }: RecordedRun, { stepDigests }: CatchUp): boolean {
+  if (player === null || stepDigests === undefined || isLessonBusy) return false
+  const { lesson } = player.state
+  const current = currentPartIndex(player.state)
+  const reached = stepDigestsOf({ ...lesson, parts: lesson.parts.slice(0, current + 1) })
+  const isEndEarly = current === lesson.parts.length && reached.length < stepDigests.length
+  return isEndEarly || reached.some((digest, at) => digest !== stepDigests[at])
 }
 
 /** `input` is undefined at the recording's end. While time is stopped, a step can end only through an input. */

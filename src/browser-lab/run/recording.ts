@@ -48,8 +48,8 @@ export interface Recording {
 
 /** Asks a replay to follow the lesson's pace instead of the recorded times. */
 export interface CatchUp {
-  /** A digest of the questions that the recording has answered. Runs that version 0.4.0 saved lack it. */
-  readonly questionsDigest?: number | undefined
+  /** A digest of each block and question of the lesson, as it was recorded. Runs that version 0.4.0 saved lack them. */
+  readonly stepDigests?: readonly number[] | undefined
 }
 
 export function newRecording(setup: Setup): Recording {

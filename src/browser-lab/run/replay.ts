@@ -2,7 +2,7 @@
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { labContext } from '../../lab/suites/lab-loader.ts'
 import { loadMode } from '../../modes/load-mode.ts'
-import { mustWait, stillValidPart } from './catch-up.ts'
+import { hasReachedChange, mustWait } from './catch-up.ts'
 import { whyNotCommand } from './page-rules.ts'
 import type { GivenCommand, RecordedRun } from './recorded-run.ts'
 import { type CatchUp, type Recording, Refused, TICK_MS, type TimedInput } from './recording.ts'
@@ -33,7 +33,7 @@ async function checkLines({ lab }: RecordedRun, inputs: readonly TimedInput[]): 
  * longer than in the version that made the link, and is then played to its end.
  */
 export async function replay(run: RecordedRun, recording: Recording, listener: ReplayListener, catchUp?: CatchUp): Promise<void> {
-  const { inputs, untilMs, origin } = catchUp === undefined ? recording : stillValidPart(recording, catchUp, run)
+  const { inputs, untilMs, origin } = recording
   await checkLines(run, inputs)
   let next = 0
   let delayMs = 0
@@ -45,6 +45,7 @@ export async function replay(run: RecordedRun, recording: Recording, listener: R
     return next < inputs.length || game.activity !== 'waiting'
   }
   while (!isDue(untilMs) || isDelayed() || isGameBehind()) {
+    if (catchUp !== undefined && hasReachedChange(run, catchUp)) return
     if (isDelayed()) delayMs += TICK_MS
     for (let input = inputs[next]; input !== undefined && isDue(input.atMs); input = inputs[++next]) {
       if (input.type === 'do' && !run.takesCommand) break

@@ -6,7 +6,7 @@ import { sentence } from './sentence.ts'
 import { useClient, useLab, useNews } from './use-lab.ts'
 
 const LOST_RUN = 'The earlier run cannot be continued. The page or the lesson may have changed since then.'
-const CAUGHT_UP = 'The page or the lesson has changed since your last visit. Your steps were repeated, so their results may differ.'
+const CAUGHT_UP = 'The page or the lesson has changed since your last visit. Your steps were repeated, up to the first one that is new.'
 
 /** A notice ends with its session. */
 export function Notices(): JSX.Element {

@@ -159,11 +159,11 @@ export class LabClient {
 
   /** Replays a saved run exactly. If the lesson was edited or the replay differs, it catches up with the run instead. */
   #continue(setup: Setup, saved: SavedRun, change: Partial<LabState>, onFailure: () => void): void {
-    const { isShared, card = 0, labDigest, questionsDigest } = saved
+    const { isShared, card = 0, labDigest, stepDigests } = saved
     const recording = recordingOf(saved)
     const catchUp = (recording: Recording): void => {
       // The saved card is left out, since an edit may have moved it.
-      this.#open({ recording, isShared, catchUp: { questionsDigest } }, { ...change, saved, hasCaughtUp: true })
+      this.#open({ recording, isShared, catchUp: { stepDigests } }, { ...change, saved, hasCaughtUp: true })
       this.#resuming = { onFailure }
     }
     if (recording === null) onFailure()
@@ -263,10 +263,10 @@ export class LabClient {
   }
 
   /** If a lesson is open in several tabs, the stored run is that of the tab with the latest input. */
-  #save({ fragment, questionsDigest, hasInput, isLessonOver }: Extract<FromWorker, { readonly type: 'checkpoint' }>, setup: Setup): void {
+  #save({ fragment, stepDigests, hasInput, isLessonOver }: Extract<FromWorker, { readonly type: 'checkpoint' }>, setup: Setup): void {
     const [before, lesson] = [this.state.saved, lessonOf(this.state)]
     if (before === null) return
-    const saved = { ...before, fragment, labDigest: labDigestOf(setup, this.content), questionsDigest }
+    const saved = { ...before, fragment, labDigest: labDigestOf(setup, this.content), stepDigests }
     if (lesson !== null && !saved.isShared) {
       if (hasInput && !isLessonOver) this.#lessonRuns.set(lesson, saved)
       else this.#lessonRuns.replace(lesson, before, isLessonOver ? null : saved)

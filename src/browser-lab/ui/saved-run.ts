@@ -2,23 +2,22 @@
 import { fnv1a } from '../../util/fnv1a.ts'
 import type { PageContent } from '../pack/page-content.ts'
 import { parseLink } from '../run/link.ts'
-import { type Recording, Refused, type Setup } from '../run/recording.ts'
+import { type CatchUp, type Recording, Refused, type Setup } from '../run/recording.ts'
 
-export interface SavedRun {
+export interface SavedRun extends CatchUp {
   /** The recording, as a link. */
   readonly fragment: string
   /** A digest of the lesson's text. The recording's hash covers only datagrams, so it would miss an edit of the prose. */
   readonly labDigest: number
-  /** A digest of the lesson's questions, on which the recording's answers depend. */
-  readonly questionsDigest?: number | undefined
   readonly isShared: boolean
   /** The index of the lesson's card that was shown. */
   readonly card?: number
 }
 
 export function isSavedRun(value: unknown): value is SavedRun {
-  const { fragment, labDigest, isShared, card = 0 }: Record<string, unknown> = Object(value)
-  return typeof fragment === 'string' && typeof labDigest === 'number' && typeof isShared === 'boolean' && Number.isInteger(card)
+  const { fragment, labDigest, isShared, card = 0, stepDigests = [] }: Record<string, unknown> = Object(value)
+  const hasDigests = typeof labDigest === 'number' && Array.isArray(stepDigests)
+  return typeof fragment === 'string' && hasDigests && typeof isShared === 'boolean' && Number.isInteger(card)
 }
 
 export function labDigestOf(setup: Setup, { files }: PageContent): number {

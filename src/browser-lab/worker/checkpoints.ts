@@ -1,7 +1,7 @@
 /** Tells the page up to which moment a reload must replay the run. */
 import { summariseVerdicts } from '../../events/history-verdicts.ts'
 import type { FromWorker } from '../messages.ts'
-import { questionsDigestOf } from '../run/catch-up.ts'
+import { stepDigestsOf } from '../run/catch-up.ts'
 import { linkOf } from '../run/link.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { TICK_MS } from '../run/recording.ts'
@@ -33,8 +33,8 @@ export class Checkpoints {
     else if (atMs - last.atMs < SPACING_MS || atMs - this.#changedAtMs > IDLE_AFTER_MS) return
     this.#last = present
     const fragment = linkOf(this.#run.recording(this.#build, atMs, hash))
-    const questionsDigest = lesson ? questionsDigestOf(lesson.lesson) : undefined
-    this.#post({ type: 'checkpoint', fragment, questionsDigest, hasInput, isLessonOver: lesson?.phase.kind === 'done' })
+    const stepDigests = lesson ? stepDigestsOf(lesson.lesson) : undefined
+    this.#post({ type: 'checkpoint', fragment, stepDigests, hasInput, isLessonOver: lesson?.phase.kind === 'done' })
   }
 }
 

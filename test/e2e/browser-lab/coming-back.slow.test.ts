@@ -163,7 +163,9 @@ describeInChromium('coming back to the page', (visit) => {
   const ASKING = `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${STEPS[0]}${QUESTION}${STEPS[1]}${STEPS[2]}`
   it.each([
     ['its prose', 'Write.', 'First a word.\n\nThen write.', ['a', 'b']],
-    ['the length of a step', '> put a mine', '> put a mine\n> wait 20s', ['a', 'b']],
+    ['a setting that delays the start', 'nodes: 3', 'nodes: 3\nelection: 3000-4000ms', ['a', 'b']],
+    ['its steps, up to a new one', STEPS[1], STEPS[1].replace('put b', 'put new') + STEPS[1], ['a']],
+    ['its steps, up to a removed one', STEPS[1], '', ['a']],
     ['a question, up to that question', '- [x] yes\n- [ ] no', '- [ ] no\n- [x] yes', ['a']],
   ])('continues a lesson after an edit of %s', { timeout: TEST_MS }, async (_, before, after, keys) => {
     const own = freshFolder()
@@ -174,7 +176,7 @@ describeInChromium('coming back to the page', (visit) => {
       await page.locator('.notice').waitFor()
       expect(await keysOf(page)).toEqual(keys)
       expect(await takeLesson(page)).toMatchObject({ passed: true })
-      expect(await storedProgress(page, 'mine')).toMatchObject({ steps: 3, asked: 1, finishedAt: expect.any(String) })
+      expect(await storedProgress(page, 'mine')).toMatchObject({ asked: 1, finishedAt: expect.any(String) })
       await copyAndReplay(page)
     }
     await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
