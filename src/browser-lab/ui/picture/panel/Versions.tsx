@@ -10,6 +10,7 @@ export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Eleme
   const { key = '', versions = {} } = scene.copies ?? {}
   const { homes = [] } = scene.keys.find((placement) => placement.key === key) ?? {}
   const holders = Object.keys(versions).filter((id) => !homes.includes(id) && (versions[id]?.length ?? 0) > 0)
+  const hasSiblings = Object.values(versions).some((own) => own.filter(({ from }) => from === 'own').length > 1)
   const longest = Math.max(...Object.values(versions).flatMap((own) => own.map(({ value }) => value?.length ?? 0)))
   return (
     <div class="versions">
@@ -19,6 +20,7 @@ export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Eleme
           <Copy key={id} id={id} versions={versions[id] ?? []} scene={scene} />
         ))}
       </div>
+      {hasSiblings && <p class="key">Each version was written without having seen the others.</p>}
     </div>
   )
 }
