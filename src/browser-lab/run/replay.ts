@@ -30,7 +30,7 @@ async function checkLines({ lab }: RecordedRun, inputs: readonly TimedInput[]): 
 
 /**
  * Gives the run each input at its time, and resolves at `untilMs`. A line that this version cannot parse is left out. A challenge may take
- * longer than in the version that made the link, and is then played to its end.
+ * longer than in the version that made the link, and is then played to its end. With `catchUp`, inputs may be delayed or left out.
  */
 export async function replay(run: RecordedRun, recording: Recording, listener: ReplayListener, catchUp?: CatchUp): Promise<void> {
   const { inputs, untilMs, origin } = recording

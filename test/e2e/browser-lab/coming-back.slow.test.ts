@@ -159,7 +159,7 @@ describeInChromium('coming back to the page', (visit) => {
   })
 
   const STEPS = ['put a mine', 'put b mine', 'put c mine'].map((line) => `Write.\n\n\`\`\`lab\n> ${line}\n\`\`\`\n\n`)
-  const QUESTION = '```predict\nDoes it work?\n- [x] yes\n- [ ] no\n```\n\n'
+  const QUESTION = '```predict\nDoes it work?\n- [x] yes\n- [ ] no\nbecause: it does\n```\n\n'
   const ASKING = `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${STEPS[0]}${QUESTION}${STEPS[1]}${STEPS[2]}`
   it.each([
     ['its prose', 'Write.', 'First a word.\n\nThen write.', ['a', 'b']],
@@ -177,7 +177,7 @@ describeInChromium('coming back to the page', (visit) => {
       expect(await keysOf(page)).toEqual(keys)
       expect(await takeLesson(page)).toMatchObject({ passed: true })
       expect(await storedProgress(page, 'mine')).toMatchObject({ asked: 1, finishedAt: expect.any(String) })
-      await copyAndReplay(page)
+      expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: false })
     }
     await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
   })

@@ -100,8 +100,8 @@ describeInChromium("the report's picture", (visit) => {
       await press(page, 'Previous event')
       expect(await shownNs(page)).toBe(staleReadNs)
       while ((await shownNs(page)) > staleReadNs - 1.2e9) {
-        await expectRecordedNodes(page, folder)
         await press(page, 'Previous event')
+        await expectRecordedNodes(page, folder)
       }
       await press(page, 'Play')
       await page.locator(`.viewer[data-at-ns="${staleReadNs}"] [aria-label=Play]`).waitFor()
