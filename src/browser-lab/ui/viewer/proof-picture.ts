@@ -12,7 +12,7 @@ export interface ProofPicture {
   readonly endpoints: readonly EndpointId[]
 }
 
-/** The panel lists the operations, in place of the nodes' data. The nodes' sampled values stay only if they are those of the proof's key. */
+/** The panel lists the operations, in place of the nodes' data. The nodes' sampled values stay only if they are of the proof's key. */
 export function proofPicture(scene: PictureScene, proof: readonly ProvingOperation[]): ProofPicture {
   const numbered = proof.map((operation, at) => ({ ...operation, number: at + 1 }))
   const answered = numbered.flatMap(({ node, ...rest }) => (node === null ? [] : { ...rest, node }))

@@ -1,4 +1,7 @@
-/** Lays out the words at each process and the items that it holds. A caption that does not fit its place takes free room beside it, or else a smaller font. */
+/**
+ * Lays out the words at each process and the items that it holds. A caption that does not fit its place takes free room beside it, or
+ * else a smaller font.
+ */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { PictureItem } from '../../../../protocol/public/types.ts'
 import type { PictureScene } from '../../../messages.ts'
