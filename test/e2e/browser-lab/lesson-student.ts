@@ -1,7 +1,10 @@
 /** A student who takes a lesson in the page through its HTML controls. */
 import type { Frame, Locator, Page } from 'playwright-core'
 import { readLesson } from '../../../src/course/lessons/catalogue.ts'
-import { button, POLL } from './page-actions.ts'
+import { button } from './page-actions.ts'
+
+/** The longest step of a lesson has five minutes of chaos under load, which a browser computes hardly faster than real time. */
+const STEP_MS = 600_000
 
 export type Hand = (page: Page, control: Locator) => Promise<void>
 
@@ -26,7 +29,7 @@ export async function react(page: Page, act: () => Promise<unknown>, skips = tru
     if (JSON.stringify(splitbrain.state.lesson) !== globalThis.before) globalThis.before = null
     return skip === null && globalThis.before === null && splitbrain.state.lesson?.motion === 'still'
   }
-  await page.waitForFunction(isStill, skips, { timeout: POLL.timeout, polling: 20 })
+  await page.waitForFunction(isStill, skips, { timeout: STEP_MS, polling: 20 })
 }
 
 /** Reveals the parts that the lesson has not introduced yet. A reload hides them again. */
