@@ -88,7 +88,7 @@ describeInChromium('a challenge in the page', (visit) => {
         for (const line of solution) await makeMove(page, line)
         await repair(page, 'w=3')
         await press(page, 'solution')
-        expect(await page.locator('.lesson-steps.own').innerText()).toContain('set r=2')
+        await page.locator('.lesson-steps.own', { hasText: 'set r=2' }).waitFor()
         await repair(page, 'r=2')
         expect([await roundIn(page), (await stateOf(page)).scene.faultCount]).toEqual(['done', 1])
         const { moves, sawSolution, steps } = await storedProgress(page, NAME)
