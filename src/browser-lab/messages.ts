@@ -22,7 +22,7 @@ export interface SessionRequest {
   readonly card?: number
   /** Whether the run began as another person's link, and so must not add to the user's progress. */
   readonly isShared?: boolean
-  /** Set if the recording is known to give another run than it did. */
+  /** Set if the lesson's text has changed since the recording, or an exact replay has given another run. */
   readonly catchUp?: CatchUp
 }
 

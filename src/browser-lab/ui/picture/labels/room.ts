@@ -26,7 +26,7 @@ export class Room {
     for (const box of boxes) this.#labels.delete(box)
   }
 
-  /** Whether the box lies on the stage, and covers no process, client or label. */
+  /** Whether the box lies within the stage's width, and covers no process, client or label. */
   isFree(box: Box): boolean {
     const isOnStage = box.x >= -TOLERANCE_PX && box.x + box.width <= this.#seating.size.width + TOLERANCE_PX
     return isOnStage && !this.#discs.some((disc) => touches(box, disc)) && ![...this.#labels].some((label) => overlap(box, label))
