@@ -4,7 +4,9 @@ import { delimiter, dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { needs, type Program } from '../needs.ts'
 import { COMMAND, freshFolder, ROOT } from './built-cli-runner.ts'
+import { isOnExt4 } from './drivers/servers/power-cut/ext4.ts'
 
 interface CommandCase {
   /** A line for the shell. */
@@ -14,9 +16,15 @@ interface CommandCase {
   readonly prints?: readonly string[]
   /** A JSON file of the release. The `out.json` that the command writes must have all its fields, with the same types. */
   readonly fieldsOf?: string
+  /** A program beside Node. Without it, the line is skipped. */
+  readonly needs?: Program
+  /** Set if the line cuts the power of a real server. On another file system, it is skipped. */
+  readonly needsExt4?: boolean
 }
 
 const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
+/** The longest line shrinks a run for up to five minutes. */
+const LINE_MS = 600_000
 /** The items of these lists depend on how busy the machine is, so only the lists themselves are compared. */
 const TIMING_DEPENDENT_ITEM = /\.(events|stalls|ribbon)\[\]/
 const releases = readdirSync(RELEASES, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
@@ -42,8 +50,9 @@ function fieldsIn(value: unknown, path = ''): string[] {
 
 describe.concurrent.each(releases)('release %s', (release) => {
   const cases: CommandCase[] = parse(readFileSync(join(RELEASES, release, 'commands.yaml'), 'utf8'))
-  for (const { run, exit = 0, prints = [], fieldsOf } of cases)
-    test(run, { concurrent: false }, async () => {
+  for (const { run, exit = 0, prints = [], fieldsOf, needs: program, needsExt4 = false } of cases)
+    test(run, { concurrent: false, timeout: LINE_MS, skip: needsExt4 && !isOnExt4() }, async (context) => {
+      if (program !== undefined) needs(program, context)
       const cwd = upgradedProject(release)
       const PATH = [join(cwd, 'node_modules', '.bin'), dirname(process.execPath), process.env.PATH].join(delimiter)
       const { exitCode, all } = await execa('sh', ['-c', run], {

@@ -12,6 +12,7 @@ export const INSTALL = {
   bash: 'apt install bash',
   fish: 'apt install fish',
   git: 'apt install git',
+  perl: 'apt install perl',
   ps: 'apt install procps',
   python3: 'apt install python3',
   ss: 'apt install iproute2',

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { ROOT } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
-import { opened, writePage } from './built-page.ts'
+import { opened, storedProgress, writePage } from './built-page.ts'
 import { roundIn } from './challenge-clicks.ts'
 import { takeLesson } from './lesson-student.ts'
 
@@ -20,7 +20,7 @@ describeInChromium("today's page", (visit) => {
   })
 
   describe.each(releases)('after release %s', { timeout: 300_000 }, (release) => {
-    const { links, storage, lessons } = JSON.parse(readFileSync(fileOf(release), 'utf8'))
+    const { links, storage, lessons, unfinished } = JSON.parse(readFileSync(fileOf(release), 'utf8'))
 
     // A new version may send other datagrams, so this compares the results and not the link's hash.
     for (const { name, fragment, atMs, nodes, answers, passed, round } of links)
@@ -50,6 +50,31 @@ describeInChromium("today's page", (visit) => {
         },
         CALM,
       ))
+
+    if (unfinished === undefined) return
+    // A wrong hash stands for a later page that sends other datagrams, and so has to catch up with the run.
+    it.each([
+      ['as it was stored', (runs: string) => runs],
+      ['if its replay differs', (runs: string) => runs.replaceAll(/hash=\w+/g, 'hash=0123456789abcdef')],
+    ])('continues the unfinished lesson at the same place, %s', (_, change) => {
+      const { lesson, ...place } = unfinished
+      const look = async (page) => {
+        await opened(page)
+        // The key of the runs has the path of the page, as if today's page had replaced the release's.
+        const runsKey = Object.keys(storage).find((key) => key.startsWith('splitbrain/runs/'))
+        const items = { ...storage, [`splitbrain/runs${new URL(url).pathname}`]: change(storage[runsKey]) }
+        await page.evaluate((all) => void Object.assign(localStorage, all), items)
+        await page.evaluate((name) => splitbrain.openLesson(name), lesson)
+        await page.waitForFunction((name) => splitbrain.state.setup?.lesson === name && splitbrain.state.lesson?.motion === 'still', lesson)
+        const { hasLostRun, scene, lesson: card } = await opened(page)
+        expect(hasLostRun).toBe(false)
+        const nodes = scene?.nodes.map(({ state }) => state)
+        expect({ heading: card?.heading, nodes, commands: scene?.commands.map(({ text }) => text) }).toEqual(place)
+        expect(await takeLesson(page)).toMatchObject({ passed: true })
+        expect(await storedProgress(page, lesson)).toMatchObject({ right: 1, asked: 1, finishedAt: expect.any(String) })
+      }
+      return visit(url, look, CALM)
+    })
   })
 
   // The release stored no such run for the tests, so this one is the first three inputs of its link to the finished lesson.
