@@ -27,8 +27,10 @@ export interface OpenLabOptions {
   readonly settings?: Readonly<Record<string, string | number>>
   /** Modes with real servers: your application, or just the command that starts it. The lab runs it as `a1`. */
   readonly app?: string | readonly string[] | AppOptions
-  /** Multiplies operation and `within` timeouts on slow machines. Default 1. */
+  /** Multiplies operation and `within` timeouts. Default 1. */
   readonly patience?: number
+  /** Keeps lab time at the pace of real time. By default it waits for a busy machine, except with real servers and Maelstrom nodes. */
+  readonly realTime?: boolean
   /** The directory in which `.splitbrain/` and its run folders are created. Default: the working directory. */
   readonly baseDir?: string
   /** Whether `splitbrain top` may attach to the lab, over a socket in the user's state folder. Default true; never to a simulated lab. */

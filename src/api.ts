@@ -23,6 +23,7 @@ const OPEN_OPTIONS = [
   'settings',
   'app',
   'patience',
+  'realTime',
   'baseDir',
   'attach',
   'signal',

@@ -31,6 +31,7 @@ export function checkedOpenOptions(options: OpenLabOptions): CheckedOpenOptions 
     settings: settingsOf(options.settings || {}),
     app,
     patience: patienceOf(options.patience ?? 1),
+    realTime: booleanOf('realTime', options.realTime),
     baseDir: textOf('baseDir', options.baseDir),
     attach: Boolean(options.attach ?? true),
     signal,
@@ -40,6 +41,11 @@ export function checkedOpenOptions(options: OpenLabOptions): CheckedOpenOptions 
 function textOf(name: string, value: unknown): string | undefined {
   if (value === undefined || value === null) return undefined
   if (typeof value !== 'string') throw wrongOption(name, 'a string', value)
+  return value
+}
+
+function booleanOf(name: string, value: unknown): boolean | undefined {
+  if (value !== undefined && typeof value !== 'boolean') throw wrongOption(name, 'true or false', value)
   return value
 }
 
@@ -60,10 +66,10 @@ function settingsOf(settings: unknown): Readonly<Record<string, string>> {
 
 /** Returns the timing of a simulated lab, or undefined for a real one. As on the command line, a timing implies `simulated`. */
 function timingOf({ simulated, timing }: { readonly simulated?: unknown; readonly timing?: unknown }): number | undefined {
-  if (simulated !== undefined && typeof simulated !== 'boolean') throw wrongOption('simulated', 'true or false', simulated)
-  if (timing === undefined) return simulated === true ? DEFAULT_TIMING : undefined
+  const isSimulated = booleanOf('simulated', simulated)
+  if (timing === undefined) return isSimulated === true ? DEFAULT_TIMING : undefined
   if (!isTiming(timing)) throw wrongOption('timing', `a whole number from 0 to ${MAX_TIMING}`, timing)
-  if (simulated === false) throw usageError('only a simulated lab has a timing. Remove either timing or simulated: false')
+  if (isSimulated === false) throw usageError('only a simulated lab has a timing. Remove either timing or simulated: false')
   return timing
 }
 

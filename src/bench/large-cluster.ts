@@ -27,7 +27,7 @@ export async function benchNodes(print: (line: string) => void): Promise<void> {
   const ids = nodeIds(NODES)
   const founders = [ids.slice(0, NODES / 2), ids.slice(NODES / 2)].map((half) => half.join(',')).join('/')
   const settings = { founders, seeds: 'n1', ...LONG_TIMEOUTS }
-  const lab = await openLabFor({ mode: 'dynamo', nodes: NODES, settings, baseDir: folder.path })
+  const lab = await openLabFor({ mode: 'dynamo', nodes: NODES, settings, realTime: true, baseDir: folder.path })
   const pids = [...lab.run.cluster.pids().values()]
   const formatElapsed = (): string => {
     const wall = (performance.now() - startedMs) / 1000

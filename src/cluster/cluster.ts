@@ -65,9 +65,9 @@ export class Cluster extends ReadOnlyCluster {
   }
 
   private constructor(options: ClusterOptions, start: StartProcess, prefix: readonly string[]) {
-    const { mode, nodes, settings, runDir, before } = options
+    const { mode, nodes, settings, runDir, clock, before } = options
     const hasDisk = (helper: EndpointId): boolean => helperKindOf(mode, helper)?.hasDisk === true
-    super(new Roster({ nodes, helpers: mode.topology?.helpers?.(settings) ?? [], hasDisk, runDir, before }))
+    super(new Roster({ nodes, helpers: mode.topology?.helpers?.(settings) ?? [], hasDisk, runDir, clock, before }))
     this.#options = options
     this.#watchdog = new OrphanWatchdog(start, (why) => this.#options.onEvent({ type: 'watchdog', time: this.#now(), why }))
     this.#priorities = mode.driver === undefined ? new NodePriorities(nodes.length) : null

@@ -1,7 +1,9 @@
 /** The current members of a cluster: its nodes, and its helpers (auxiliary processes such as monitors or balancers). */
+
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { NodeView } from '../protocol/mode.ts'
+import type { RunClock } from '../util/io/run-clock.ts'
 import type { IncarnationRecord } from './incarnation-record.ts'
 import { Member, type MemberRole } from './member.ts'
 
@@ -11,6 +13,7 @@ export interface RosterOptions {
   /** Whether this auxiliary process has a disk. Nodes always have one. */
   hasDisk(helper: EndpointId): boolean
   readonly runDir: string
+  readonly clock: Pick<RunClock, 'steadyMs'>
   /**
    * Set when resuming a run: the saved record of each of its processes. The cluster's nodes are then taken from these records, and `nodes`
    * is ignored.
@@ -46,7 +49,8 @@ export class Roster {
   }
 
   views(role: MemberRole): NodeView[] {
-    return this.#withRole(role).map((member) => member.view())
+    const nowMs = this.#options.clock.steadyMs()
+    return this.#withRole(role).map((member) => member.view(nowMs))
   }
 
   pids(): Map<EndpointId, number> {

@@ -113,7 +113,8 @@ export class Member {
     return clock.skewMs !== 0 || clock.drift !== 0 || disk.slowMs !== 0 || disk.full || disk.fail
   }
 
-  view(): NodeView {
+  /** `nowMs` is a reading of `RunClock.steadyMs`. */
+  view(nowMs: number): NodeView {
     const report = this.state === 'live' || this.state === 'asleep' ? (this.nodeProcess?.lastReport ?? null) : null
     if (this.nodeProcess !== this.#discardedProcess) this.#lastStatus = this.nodeProcess?.lastReport?.status ?? this.#lastStatus
     return {
@@ -121,7 +122,7 @@ export class Member {
       state: this.state,
       ...(this.lie !== null && { lie: this.lie }),
       status: report?.status ?? null,
-      statusAgeMs: report === null ? Number.POSITIVE_INFINITY : performance.now() - report.atMs,
+      statusAgeMs: report === null ? Number.POSITIVE_INFINITY : nowMs - report.atMs,
       ...(report === null && this.#lastStatus !== null ? { lastStatus: this.#lastStatus } : {}),
     }
   }

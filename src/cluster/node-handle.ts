@@ -26,11 +26,11 @@ export type ClusterEvent =
       readonly why: string
       readonly command?: string
     }
-  /** A node's event loop was blocked for `ms`. */
-  | { readonly type: 'stall'; readonly time: number; readonly node: EndpointId; readonly ms: number }
+  /** A node's event loop was blocked for `ms`, of which the machine took `labMs` in lab time. */
+  | { readonly type: 'stall'; readonly time: number; readonly node: EndpointId; readonly ms: number; readonly labMs: number }
   | { readonly type: 'watchdog'; readonly time: number; readonly why: string }
 
-/** The last status that a process sent, and its arrival time (`performance.now()`). */
+/** The last status that a process sent, and its arrival time (`RunClock.steadyMs`). */
 export interface StatusReport {
   readonly status: unknown
   /** The process metrics; null until the first periodic status report. */

@@ -152,6 +152,15 @@ export interface ScriptExit {
   readonly output: string
 }
 
+/** A thread or process that should be running, and sends heartbeats (`RunClock.beat`). */
+export interface AwaitedProcess {
+  /** The name with which the clock was shared. */
+  readonly name: string
+  /** The dilated time at which it was started or resumed. */
+  readonly sinceMs: number
+  readonly pid?: number | undefined
+}
+
 export interface Driver {
   /** The ids of the nodes that the run starts with. */
   readonly nodes: readonly EndpointId[]
@@ -207,7 +216,9 @@ export interface Driver {
   verdictCaveat?(): Promise<VerdictCaveat | null>
   /** Called when the system has not served. Resolves to the reason if the lab itself may be the cause. */
   outageCaveat?(): Promise<string | null>
-  /** For slow motion: see `UdpRelay`. Only our own runtime has these three. */
+  /** Lists all that lab time waits for. Only our own runtime has this member, and the next three. */
+  awaitedProcesses?(): readonly AwaitedProcess[]
+  /** For slow motion: see `UdpRelay`. */
   setTransitTime?(ms: number): Promise<void>
   transitReport?(): Promise<TransitReport>
   dropInFlight?(id: number): Promise<boolean>

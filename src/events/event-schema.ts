@@ -127,6 +127,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     path: optional(fields({ summary: text, hops: list(fields({ text, record: nullable(number) })) })),
   }),
   speed: fields({ speed: number }),
+  pace: fields({ pace: number }),
   'lost-in-flight': fields({ numbers: list(number) }),
   departures: fields({ messages: messagesInFlight }),
   'numbered-in-flight': fields({ messages: messagesInFlight }),

@@ -204,6 +204,8 @@ export type SampleEvent =
   | { readonly type: 'evidence'; readonly check: string; readonly records: readonly MessageRecord[]; readonly path?: RecordedValuePath }
   /** The speed of lab time has changed. All times in events and histories are lab time. */
   | { readonly type: 'speed'; readonly speed: number }
+  /** The share of real time at which a busy machine now lets lab time pass, before `speed`; 1 if the machine keeps up. */
+  | { readonly type: 'pace'; readonly pace: number }
   | { readonly type: 'departures'; readonly messages: readonly MessageInFlight[] }
   /** Messages that departed without a number have been given one. */
   | { readonly type: 'numbered-in-flight'; readonly messages: readonly MessageInFlight[] }
@@ -286,6 +288,7 @@ const SAMPLES: Readonly<Record<SampleType, true>> = {
   messages: true,
   evidence: true,
   speed: true,
+  pace: true,
   departures: true,
   'numbered-in-flight': true,
   'lost-in-flight': true,

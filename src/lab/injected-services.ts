@@ -11,6 +11,7 @@ export interface Course {
 export interface LabFileRequest {
   readonly file: string
   readonly patience: number
+  readonly realTime: boolean | undefined
   /** The lab files that are already running, and whose `run` commands led to this one. */
   readonly within: readonly string[] | undefined
   readonly course: Course | undefined

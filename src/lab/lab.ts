@@ -8,6 +8,7 @@ import { modes } from '../modes/core-modes.ts'
 import { modeArgument } from '../modes/load-mode.ts'
 import { initialNodeIds } from '../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../protocol/leader-labels.ts'
+import { addTotals, type DilationTotals, NO_DILATION } from '../report/dilation.ts'
 import type { Exercised } from '../report/exercised.ts'
 import { CleanupStack } from '../util/cleanup-stack.ts'
 import { messageOf } from '../util/error-message.ts'
@@ -80,6 +81,7 @@ export class Lab implements LabPort {
   #run: Run
   readonly #tally = new ExerciseTally()
   #earlierLagMs = 0
+  #earlierDilation = NO_DILATION
   readonly #stopping = new AbortController()
   readonly #listeners = new Set<(event: LabEvent) => void>()
   #unsubscribe: () => void = () => {}
@@ -142,9 +144,14 @@ export class Lab implements LabPort {
     return this.#placeholderScene === null ? this.#run.clock.nowNs() : 0
   }
 
-  /** The milliseconds by which slow motion has put lab time behind the host's, in all runs of this lab. */
+  /** The milliseconds by which slow motion and dilation have put lab time behind the host's, in all runs of this lab. */
   get lagMs(): number {
     return this.#earlierLagMs + this.#run.clock.lagMs
+  }
+
+  /** How long all runs of this lab have waited for the machine. */
+  get dilation(): DilationTotals {
+    return addTotals(this.#earlierDilation, this.#run.dilation?.totals)
   }
 
   get stopped(): AbortSignal {
@@ -403,6 +410,7 @@ export class Lab implements LabPort {
         await endSession(this.#run, record)
         const next = await this.#openNext(options)
         this.#earlierLagMs = this.lagMs
+        this.#earlierDilation = this.dilation
         this.#run = next
         this.#tally.startCluster(names === 'kept' ? record.exercised : null)
         this.earlier.push(folder)

@@ -34,6 +34,8 @@ export interface LabRequest {
   readonly baseDir?: string | undefined
   /** A factor by which the timeouts of operations and the deadlines of `expect … within` are multiplied. Defaults to 1. */
   readonly patience?: number
+  /** See `RunOptions.realTime`. */
+  readonly realTime?: boolean | undefined
   /** Whether `splitbrain top` may attach. Defaults to true. */
   readonly attach?: boolean
   readonly course?: Course
@@ -71,6 +73,7 @@ export function runOptionsOf(
     resumeFrom: goesOnFrom,
     baseDir: request.baseDir ?? process.cwd(),
     patience: request.patience ?? 1,
+    realTime: request.realTime,
     attach: request.attach ?? true,
     // The code that runs lab files is imported on first use, to keep start-up short.
     services: { course: request.course, runLabFile: async (...args) => (await import('./suites/run-labs.ts')).runLabFile(...args) },

@@ -130,6 +130,8 @@ export interface NetworkReport {
   readonly kernelDrops: number | null
   /** The longest stall of the relay thread's event loop since the last report, in milliseconds. */
   readonly stallMs: number
+  /** The lab time that passed in that stall. Default: all of it. */
+  readonly stallLabMs?: number
   /** The receive buffer size as the system reports it. Linux reports twice the granted size, to include overhead. */
   readonly receiveBufferBytes: number
 }

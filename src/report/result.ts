@@ -63,8 +63,17 @@ export interface Stall {
   readonly where: string
   /** True if the pause came from the user suspending the lab (ctrl-Z), and not from a stall of the host machine. */
   readonly stopped?: boolean
-  /** The lab time that passed during a suspension: 0 if the lab could stop its clock first. */
+  /** The lab time that passed meanwhile, which is less if lab time waited or stood still. Earlier versions gave it only with `stopped`. */
   readonly labMs?: number
+}
+
+/** How lab time waited for a busy machine, once the cluster had started. */
+export interface Dilation {
+  readonly waitedMs: number
+  /** The lab time that passed, as a share of the real time. */
+  readonly pace: number
+  /** Set if lab time could not slow down enough. */
+  readonly reachedFloor?: true
 }
 
 /** An unplanned node crash (`death`), or health that was worse than the active faults explain (`finding`). */
@@ -301,6 +310,8 @@ export interface SuiteResult {
   /** Set if later labs run only after this one has passed. */
   readonly prerequisite?: true
   readonly stalls: readonly Stall[]
+  /** Absent if the machine kept up, or the lab ran in real time. */
+  readonly dilation?: Dilation
   /** Unplanned failures, in time order. */
   readonly incidents: readonly Incident[]
   /** Datagrams that the host's kernel dropped. Those addressed to paused nodes are not counted, because such losses are expected. */

@@ -1,6 +1,7 @@
 /**
  * Lab time as a function of host time: it never decreases, and is linear between two changes of speed. It jumps only at speed 0, for `step`.
- * Both count nanoseconds since the run began, and they are equal until the first change.
+ * Both count nanoseconds since the run began, and they are equal until the first change. In a run that waits for the machine, dilated
+ * time (`time-lease.ts`) takes the place of host time.
  */
 
 /** From `hostNs` on, lab time advances by `speed` nanoseconds for each nanosecond of the host. */

@@ -41,7 +41,7 @@ export async function openReal(nodes: number, changes: Partial<MachineClusterOpt
     ...mode.presets.fast,
   }
   const clock = new RunClock()
-  const relay = startUdpRelay({ seed: '7', clock: clock.shared })
+  const relay = startUdpRelay({ seed: '7', clock: clock.shareWith('relay') })
   onTestFinished(() => relay.close())
   const events: ClusterEvent[] = []
   const runDir = scratchDir()

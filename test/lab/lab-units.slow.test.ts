@@ -97,7 +97,7 @@ test('twenty run folders are kept, failed runs longest, and active runs always',
   expect(readdirSync(join(base, '.splitbrain', 'runs'))).not.toContain('0-not-a-run')
 })
 
-test('a failed block reports its longest stall, and a passed block reports none', () => {
+test('a block lists its own stalls, and does not give them as the reason for a wrong answer', () => {
   const parsed = parseLab(labText(block('One', ['> get x', 'Oslo'])), 'a.md', labContext)
   const part = parsed.ok ? parsed.lab.runs[0]?.parts.find(({ kind }) => kind === 'lab') : undefined
   if (part?.kind !== 'lab' || part.steps[0] === undefined) throw new Error('the lab did not parse')
@@ -106,7 +106,7 @@ test('a failed block reports its longest stall, and a passed block reports none'
     { time: 6, ms: 900, where: 'n1' },
     { time: 1e12, ms: 5_000, where: 'lab' },
   ]
-  const judged = (answer: string, heard = stalls): string | null => {
+  const judged = (answer: string) => {
     const draft = new BlockState('a.md', part, 'compare')
     draft.begin(1)
     for (const step of part.steps)
@@ -120,11 +120,10 @@ test('a failed block reports its longest stall, and a passed block reports none'
         false,
       )
     draft.end(10, [], 0, null)
-    return draft.result(heard).why
+    return draft.result(stalls)
   }
-  expect(judged('Turku')).toBe('get x: expected Oslo, got Turku; the machine stalled 900 ms')
-  expect(judged('Turku', stalls.slice(0, 1))).toBe('get x: expected Oslo, got Turku')
-  expect(judged('Oslo')).toBe(null)
+  expect(judged('Turku')).toMatchObject({ status: 'failed', why: 'get x: expected Oslo, got Turku', stalls: stalls.slice(0, 2) })
+  expect(judged('Oslo').why).toBe(null)
 })
 
 test('chaos keeps a majority, with one fault per kind and one cut at a time, and no link faults on a single node', () => {

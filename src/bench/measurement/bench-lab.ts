@@ -7,7 +7,7 @@ import type { BenchScope } from './scratch-folder.ts'
 
 /** Opens a lab that closes with the scope, and waits until its cluster is healthy. */
 export async function openHealthyLab({ folder, use }: BenchScope, request: LabRequest): Promise<Lab> {
-  const lab = use(await openLabFor({ ...request, baseDir: folder }))
+  const lab = use(await openLabFor({ ...request, realTime: true, baseDir: folder }))
   await runOrThrow(lab, 'expect healthy within 60s')
   return lab
 }

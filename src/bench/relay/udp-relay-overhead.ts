@@ -29,7 +29,7 @@ const NEGLIGIBLE_PROBABILITY = 1e-12
 export async function benchUdpRelay({ rounds = 5, ms = 1_000 }: UdpRelayBenchOptions = {}): Promise<UdpRelayBench> {
   const closers = new CleanupStack()
   try {
-    const relay = startUdpRelay({ seed: 'bench', clock: new RunClock().shared })
+    const relay = startUdpRelay({ seed: 'bench', clock: new RunClock().shareWith('relay') })
     closers.push(() => relay.close())
     const traffic = await openRelayTraffic(ENDPOINTS)
     closers.push(() => traffic.close())

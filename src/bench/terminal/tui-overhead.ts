@@ -42,7 +42,7 @@ export async function benchScreen(print: Print, script = 'script'): Promise<void
 
 function withLab<T>(size: Area, args: readonly string[], work: (lab: TerminalLab) => Promise<T>): Promise<T> {
   return inScratchFolder(async ({ folder, use }) => {
-    const lab = use(new TerminalLab({ start: await processStarter(), size, folder, args }))
+    const lab = use(new TerminalLab({ start: await processStarter(), size, folder, args: [...args, '--real-time'] }))
     const result = await work(lab)
     await lab.quit()
     return result

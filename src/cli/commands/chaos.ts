@@ -124,7 +124,7 @@ function refuseUnfit(mode: Mode, { simulated, check = [] }: ChaosFlags): void {
 
 /** The command names no lab file, so that it also works away from the machine on which the round failed. */
 function repeatCommand(flags: ChaosFlags, { seed, simulated }: Pick<SuiteResult, 'seed' | 'simulated'>, rounds: number): string {
-  const { mode, nodes, set, check, patience, strict } = flags
+  const { mode, nodes, set, check, patience, realTime, strict } = flags
   const values = {
     mode,
     nodes,
@@ -138,7 +138,7 @@ function repeatCommand(flags: ChaosFlags, { seed, simulated }: Pick<SuiteResult,
   const words = Object.entries(values).flatMap(([name, given = []]) =>
     [given].flat().map((value) => `--${name} ${shellQuote(String(value))}`),
   )
-  return `splitbrain chaos ${words.join(' ')}${strict ? ' --strict' : ''}${simulationFlags(simulated ?? null)}`
+  return `splitbrain chaos ${words.join(' ')}${realTime ? ' --real-time' : ''}${strict ? ' --strict' : ''}${simulationFlags(simulated ?? null)}`
 }
 
 function choiceFlags({ faults, survives, rate, clients, keys, length }: ChaosFlags): Record<string, string | number | undefined> {

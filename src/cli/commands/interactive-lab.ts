@@ -13,7 +13,16 @@ import { exit } from '../../util/exit-code-table.ts'
 import { type CliContext, printLine, usesScreenReader } from '../context.ts'
 import { parseNodeCount, parseSeedFlag } from '../flags/number-parsers.ts'
 import { SettingFlags } from '../flags/setting-flags.ts'
-import { addFolderFlag, addThemeFlag, baseDirOption, type FolderFlag, parseNonEmptyPath, type ThemeFlag } from '../flags/shared-flags.ts'
+import {
+  addFolderFlag,
+  addRealTimeFlag,
+  addThemeFlag,
+  baseDirOption,
+  type FolderFlag,
+  parseNonEmptyPath,
+  type RealTimeFlag,
+  type ThemeFlag,
+} from '../flags/shared-flags.ts'
 import { addSimulatedFlags, type SimulatedFlags } from '../flags/simulated-flags.ts'
 import { readLines } from '../input-lines.ts'
 import { flushAfterScreen } from '../output/non-blocking-streams.ts'
@@ -25,7 +34,7 @@ export interface LabStart {
   readonly resumedNodes?: readonly string[]
 }
 
-interface LabFlags extends FolderFlag, ThemeFlag, SimulatedFlags {
+interface LabFlags extends FolderFlag, RealTimeFlag, ThemeFlag, SimulatedFlags {
   readonly mode: string
   readonly nodes?: number
   readonly seed?: string
@@ -48,6 +57,7 @@ export function addLabFlags(program: Command, mode: Mode): SettingFlags {
     .option('--seed <seed>', 'the seed for all random choices', parseSeedFlag)
     .option('--plain', 'use line mode instead of the full screen')
     .option('--resume <run>', 'resume an earlier run from a copy of its data: latest, a name or a folder', parseNonEmptyPath)
+  addRealTimeFlag(program)
   addSimulatedFlags(program)
   addFolderFlag(program)
   addThemeFlag(program)
@@ -58,8 +68,8 @@ export function addLabFlags(program: Command, mode: Mode): SettingFlags {
 }
 
 function toRequest(flags: LabFlags, settings: Settings): LabRequest {
-  const { mode, nodes, seed, resume } = flags
-  return { mode, nodes, seed: seed === undefined ? undefined : Number(seed), settings, resume, ...baseDirOption(flags) }
+  const { mode, nodes, seed, resume, realTime } = flags
+  return { mode, nodes, seed: seed === undefined ? undefined : Number(seed), settings, resume, realTime, ...baseDirOption(flags) }
 }
 
 export async function openLabCommand(context: CliContext, program: Command, start: LabStart, settings: Settings = {}): Promise<number> {
@@ -83,7 +93,14 @@ export async function openLabCommand(context: CliContext, program: Command, star
     const { code, lesson } = await runSession(open, { ...context.terminal, env: withTheme(context.env, flags.theme), locals, starting })
     if (lesson === null) return flushAfterScreen(context, context.terminal.output, code)
     const { playSession } = await import('./lesson-session.ts')
-    return playSession(context, context.terminal, lesson, { patience: 1, folder: flags.folder, theme: flags.theme, simulated, timing })
+    return playSession(context, context.terminal, lesson, {
+      patience: 1,
+      realTime: flags.realTime,
+      folder: flags.folder,
+      theme: flags.theme,
+      simulated,
+      timing,
+    })
   }
   const { runLineMode } = await import('../line-mode.ts')
   const unsubscribe = context.onInterrupt(() => {

@@ -19,8 +19,8 @@ import { bundledLabLines } from './list-labs.ts'
 
 export async function playSession(context: CliContext, terminal: RealTerminal, file: string, flags: PlayFlags): Promise<number> {
   const source = await readLesson(file)
-  const { mode = null, until, seed = null, patience, folder, theme, simulated, timing } = flags
-  const request = { file, mode, until, seed, patience, ...baseDirOption(flags), saver: createProgressSaver(context, source) }
+  const { mode = null, until, seed = null, patience, realTime, folder, theme, simulated, timing } = flags
+  const request = { file, mode, until, seed, patience, realTime, ...baseDirOption(flags), saver: createProgressSaver(context, source) }
   const { player, run, again, open, wantsViolation } = await prepare(source, request, flags)
   const { code, lesson: next } = await runInteractiveSession(open, {
     ...terminal,
@@ -34,7 +34,7 @@ export async function playSession(context: CliContext, terminal: RealTerminal, f
     },
   })
   if (next === null) return flushAfterScreen(context, terminal.output, code)
-  return playSession(context, terminal, next, { patience, folder, theme, simulated, timing })
+  return playSession(context, terminal, next, { patience, realTime, folder, theme, simulated, timing })
 }
 
 async function prepare({ lab }: LabSource, request: LessonLabRequest, { simulated, timing }: PlayFlags): Promise<LessonLab> {

@@ -48,6 +48,7 @@ export async function markForPlatform(context: CliContext, solutions: readonly s
     // In a container, Node reports the CPUs of the host.
     jobs: 1,
     patience: flags.patience,
+    realTime: flags.realTime,
     ...(flags.simulated === true && { simulated: true }),
     single: { deadlineMs: startedMs + timeLimit * 1000 },
     ...(memoryMb === undefined ? {} : { memoryMb }),

@@ -52,6 +52,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     seedFromName: flags.seedFrom === 'name',
     jobs: flags.jobs ?? null,
     patience: flags.patience,
+    realTime: flags.realTime,
     ...(flags.simulated === true && { simulated: true }),
     ...(flags.lesson === undefined ? {} : { lesson: flags.lesson }),
     ...(flags.seeds === undefined ? {} : { seeds: flags.seeds }),

@@ -43,6 +43,7 @@ interface MinimiseRequest {
   readonly folder: string
   readonly limitMs?: number | undefined
   readonly patience?: number
+  readonly realTime?: boolean | undefined
 }
 
 export async function minimiseCommand(context: CliContext, run: string, limitMs: number | undefined): Promise<number> {
@@ -62,7 +63,7 @@ export async function minimiseAfterRun(
   if (onlySearchFailed)
     return printLine(context.stdout, 'no lab is written, since no round failed. The command "again" shrinks what the search found')
   if (failed?.folder == null) return printLine(context.stdout, `nothing to shrink: ${NO_VIOLATION}`)
-  const request = { folder: failed.folder, limitMs: flags.minimiseTime, patience: flags.patience }
+  const request = { folder: failed.folder, limitMs: flags.minimiseTime, patience: flags.patience, realTime: flags.realTime }
   await minimiseRun(context, request).catch((error: unknown) => printLine(context.stderr, `splitbrain: ${messageOf(error)}`))
 }
 
@@ -107,7 +108,7 @@ function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, r
   return withStopSignal(context, (signal) =>
     minimise({
       recording,
-      run: labRunner(context, scratch, request.patience ?? 1),
+      run: labRunner(context, scratch, request),
       limitMs,
       jobs: JOBS,
       signal,
@@ -117,10 +118,10 @@ function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, r
   ).finally(() => progress.end())
 }
 
-function labRunner({ modules }: CliContext, baseDir: string, patience: number): LabRunner {
+function labRunner({ modules }: CliContext, baseDir: string, { patience = 1, realTime }: MinimiseRequest): LabRunner {
   const once = { paths: ['-'], tags: [], jobs: 1, repeat: 1, untilFail: false, bail: false, seed: null, update: false }
   return async (text, timing, signal) => {
-    const request = { ...once, stdin: text, baseDir, patience, ...(timing !== null && { simulated: true, timing }) }
+    const request = { ...once, stdin: text, baseDir, patience, realTime, ...(timing !== null && { simulated: true, timing }) }
     const [suite] = (await modules.runLabs(request, () => {}, signal)).suites
     // The search and the bug report read the folders of failed replays again.
     if (suite?.folder != null && exitOfSuite(suite) !== exit.failed) rmSync(suite.folder, { recursive: true, force: true })

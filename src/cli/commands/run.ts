@@ -163,6 +163,7 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     bail: flags.bail === true,
     strict: flags.strict === true,
     patience: flags.patience,
+    realTime: flags.realTime,
     seed: flags.seed ?? null,
     ...(flags.simulated === true && { simulated: true, timing: flags.timing }),
     update: flags.update === true,

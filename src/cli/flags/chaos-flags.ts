@@ -11,6 +11,7 @@ const OF_RUN = [
   'shard',
   'strict',
   'patience',
+  'realTime',
   'bin',
   'reporter',
   'json',

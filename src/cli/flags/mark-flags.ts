@@ -2,9 +2,9 @@
 import { type Command, Option } from 'commander'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { integerParser, parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseSeedCount } from './number-parsers.ts'
-import { addFolderFlag, type FolderFlag } from './shared-flags.ts'
+import { addFolderFlag, addRealTimeFlag, type FolderFlag, type RealTimeFlag } from './shared-flags.ts'
 
-export interface MarkFlags extends FolderFlag {
+export interface MarkFlags extends FolderFlag, RealTimeFlag {
   readonly key?: string
   readonly lesson?: string
   readonly csv?: string
@@ -65,5 +65,6 @@ export function addMarkFlags(command: Command): void {
     )
     .option('--simulated', "run labs on a simulated computer, so that the machine's load cannot change a mark")
     .option('--blank <lab>', 'print a student handout: the answer key without its answers')
+  addRealTimeFlag(command)
   addFolderFlag(command)
 }

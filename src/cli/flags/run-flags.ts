@@ -6,10 +6,10 @@ import { messageOf } from '../../util/error-message.ts'
 import { parseOpsRate } from '../../util/units.ts'
 import { addMinimiseFlags, type MinimiseFlags } from './minimise-flags.ts'
 import { parseCiSliceFlag, parseJobCount, parseNodeCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
-import { addFolderFlag, type FolderFlag } from './shared-flags.ts'
+import { addFolderFlag, addRealTimeFlag, type FolderFlag, type RealTimeFlag } from './shared-flags.ts'
 import { addSimulatedFlags, type SimulatedFlags } from './simulated-flags.ts'
 
-export interface RunFlags extends FolderFlag, MinimiseFlags, SimulatedFlags {
+export interface RunFlags extends FolderFlag, MinimiseFlags, RealTimeFlag, SimulatedFlags {
   readonly tag: readonly string[]
   readonly shard?: CiSlice
   readonly jobs: number
@@ -123,6 +123,7 @@ export function addRunFlags(command: Command): void {
     .option('--update', 'replace the expected answers in the lab files with the actual answers')
     .option('--list', 'list the labs without running them')
   addMinimiseFlags(command)
+  addRealTimeFlag(command)
   addSimulatedFlags(command)
   addFolderFlag(command)
 }

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander'
 import { parsePatienceFlag, parseSeedFlag } from './number-parsers.ts'
-import { addFolderFlag, addThemeFlag, type FolderFlag, type ThemeFlag } from './shared-flags.ts'
+import { addFolderFlag, addRealTimeFlag, addThemeFlag, type FolderFlag, type RealTimeFlag, type ThemeFlag } from './shared-flags.ts'
 import { addSimulatedFlags, type SimulatedFlags } from './simulated-flags.ts'
 
 export interface ReplayFlags extends ThemeFlag {
@@ -44,7 +44,7 @@ export function addTopFlags(command: Command): void {
   addThemeFlag(command)
 }
 
-export interface PlayFlags extends FolderFlag, ThemeFlag, SimulatedFlags {
+export interface PlayFlags extends FolderFlag, RealTimeFlag, ThemeFlag, SimulatedFlags {
   readonly mode?: string
   readonly until?: string
   readonly seed?: string
@@ -60,6 +60,7 @@ export function addPlayFlags(command: Command): void {
     .option('--seed <seed>', "override the lab's seed", parseSeedFlag)
     .option('--patience <factor>', 'multiply the time limits of "expect" commands and operations by this factor', parsePatienceFlag, 1)
     .option('--plain', 'print the command that runs the lesson without the full screen')
+  addRealTimeFlag(command)
   addSimulatedFlags(command)
   addFolderFlag(command)
   addThemeFlag(command)

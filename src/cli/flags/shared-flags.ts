@@ -40,3 +40,11 @@ export function parseSchedulePath(path: string): string {
     throw new InvalidArgumentError(`expected a name that ends in ${SCHEDULE_EXTENSION}, such as bug${SCHEDULE_EXTENSION}.`)
   return path
 }
+
+export interface RealTimeFlag {
+  readonly realTime?: true | undefined
+}
+
+export function addRealTimeFlag(command: Command): void {
+  command.option('--real-time', 'do not slow lab time down when the machine is busy')
+}

@@ -75,7 +75,7 @@ export class HealthMonitor {
   readonly #limitEvidence = new LimitEvidence()
   readonly #openedMs: number
   #down = { ids: '', sinceMs: Number.NEGATIVE_INFINITY }
-  /** The host's time before which the nodes' statuses are outdated; null once an evaluation has seen newer ones. */
+  /** The time (`RunClock.steadyMs`) before which the nodes' statuses are outdated; null once an evaluation has seen newer ones. */
   #statusesSinceMs: number | null = null
   /** The latest operation that was served within its default timeout, but more slowly than the probe allows. */
   #slowSuccess: FinishedOperation | null = null
@@ -243,7 +243,7 @@ export class HealthMonitor {
 
   /** Call after a change of members or roles. The cluster is not known to be healthy until each node has reported again. */
   awaitNewStatuses(): void {
-    if (this.#options.clock.speed > 0) this.#statusesSinceMs = performance.now()
+    if (this.#options.clock.speed > 0) this.#statusesSinceMs = this.#options.clock.steadyMs()
   }
 
   /** Call with each operation whose outcome depends only on the cluster. The next evaluation uses it. */
@@ -260,7 +260,7 @@ export class HealthMonitor {
     this.#limitEvidence.addOperation(judged)
   }
 
-  /** Call when a server that was not paused has stalled for `ms`. */
+  /** Call when a server that was not paused has stalled for `ms` of lab time. */
   onNodeStall(ms: number): void {
     if (ms >= STALL_MS) this.#outageDetector.reset()
   }
@@ -324,7 +324,7 @@ export class HealthMonitor {
 
   #noteNewStatuses(): void {
     if (this.#statusesSinceMs === null) return
-    const waitedMs = performance.now() - this.#statusesSinceMs
+    const waitedMs = this.#options.clock.steadyMs() - this.#statusesSinceMs
     const isOutdated = this.#options.cluster.views().some(({ status, statusAgeMs }) => status !== null && statusAgeMs >= waitedMs)
     if (!isOutdated || waitedMs > this.detectionMs) this.#statusesSinceMs = null
   }

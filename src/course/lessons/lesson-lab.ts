@@ -28,6 +28,7 @@ export interface LessonLabRequest {
   readonly until: string | undefined
   readonly seed: string | null
   readonly patience: number
+  readonly realTime?: boolean | undefined
   readonly baseDir?: string
   readonly saver: ProgressSaver
 }

@@ -17,6 +17,7 @@ export interface MarkRequest {
   /** Number of students marked concurrently, or null to adapt to the host. */
   readonly jobs: number | null
   readonly patience: number
+  readonly realTime?: boolean | undefined
   /** Runs labs on a simulated computer, even if the key does not ask for one. */
   readonly simulated?: boolean
   /** The output file, which must not be one of the inputs. Null for standard output. */

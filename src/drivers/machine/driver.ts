@@ -11,12 +11,14 @@ import { handleOf } from '../../protocol/mode-handle.ts'
 import type { Addresses } from '../../runtime/process/udp/udp-event-loop.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection, ProbeConnectionOptions } from '../../workload/client-connection.ts'
 import type { LoadGenerator, LoadOptions, LoadPlan } from '../../workload/types.ts'
-import type { Driver, DriverOptions } from '../driver.ts'
+import type { AwaitedProcess, Driver, DriverOptions } from '../driver.ts'
 import { AddressBook, type AddressListener } from './address-book.ts'
 import { connectClient, connectProbe, type MachineClientContext } from './connections.ts'
 import { Launcher } from './launcher.ts'
 import { LoadThread } from './load/load-thread.ts'
 import type { NodeProcess } from './node-process.ts'
+
+const RELAY_THREAD: AwaitedProcess = { name: 'the network', sinceMs: 0 }
 
 export class MachineDriver implements Driver {
   readonly mode: MachineMode
@@ -36,7 +38,7 @@ export class MachineDriver implements Driver {
     assert(isMachineMode(mode), 'the machine driver runs state machines')
     this.mode = mode
     this.nodes = initialNodeIds(mode, nodes, settings)
-    this.network = relay ?? startUdpRelay({ seed, clock: clock.shared })
+    this.network = relay ?? startUdpRelay({ seed, clock: clock.shareWith(RELAY_THREAD.name) })
     this.#options = options
     this.#addresses = new AddressBook(this.network, this.#processes)
   }
@@ -77,6 +79,10 @@ export class MachineDriver implements Driver {
   async inspectClients(query: InspectQuery): Promise<readonly ClientAnswer[]> {
     const own = [...this.#clients].flatMap(([id, client]) => (client.inspect === undefined ? [] : [{ id, answer: client.inspect(query) }]))
     return [...own, ...((await this.#load?.inspect(query)) ?? [])]
+  }
+
+  awaitedProcesses(): readonly AwaitedProcess[] {
+    return [RELAY_THREAD, ...[...this.#processes.values(), this.#load].flatMap((each) => each?.awaited ?? [])]
   }
 
   setTransitTime(ms: number): Promise<void> {

@@ -37,8 +37,6 @@ export interface LauncherOptions extends LauncherContext {
  */
 const MIN_STATUS_INTERVAL_MS = 100
 const STATUS_INTERVAL_PER_NODE_MS = 10
-/** For this long after a paused node is resumed, its stall reports are ignored: they only reflect the pause. */
-const RESUME_GRACE_MS = 1_000
 
 export class Launcher implements NodeLauncher<NodeProcess> {
   readonly detectLostDisk = detectLostDisk
@@ -63,6 +61,7 @@ export class Launcher implements NodeLauncher<NodeProcess> {
       config: this.#config(member),
       command: [...prefix, ...(options.command ?? defaultCommand(options.mode))],
       logFile: member.logFile,
+      clock: options.clock,
       start,
       watchdog,
       onEvents: (events) => {
@@ -132,10 +131,10 @@ export class Launcher implements NodeLauncher<NodeProcess> {
 
   #forwardEvent({ id: node }: NodeSpec, nodeProcess: NodeProcess, event: MachineEvent, startsMessage: boolean): void {
     const time = this.#context.options.clock.nowNs()
-    if (event.type !== 'stall' || typeof event.ms !== 'number')
+    if (event.type !== 'stall' || typeof event.ms !== 'number' || typeof event.labMs !== 'number')
       this.#context.emit({ type: 'node', time, node, incarnation: nodeProcess.incarnation, startsMessage, event })
     // Ignore the stall that a deliberate pause causes.
-    else if (performance.now() - nodeProcess.resumedAtMs > RESUME_GRACE_MS) this.#context.emit({ type: 'stall', time, node, ms: event.ms })
+    else if (!nodeProcess.wasJustResumed) this.#context.emit({ type: 'stall', time, node, ms: event.ms, labMs: event.labMs })
   }
 
   /**
@@ -169,7 +168,8 @@ export class Launcher implements NodeLauncher<NodeProcess> {
       dataDir: member.dataDir,
       sync,
       statusEveryMs: Math.max(MIN_STATUS_INTERVAL_MS, STATUS_INTERVAL_PER_NODE_MS * founders.length),
-      runClock: clock.shared,
+      // The computing of a start, with the replay of the log, takes lab time in every mode.
+      runClock: clock.shareWith(member.id, 0),
       clock: member.clock,
       disk: member.disk,
     }

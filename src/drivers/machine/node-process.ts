@@ -22,11 +22,14 @@ import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/
 import { describeExit } from '../../util/io/exit-status.ts'
 import { readFileTail } from '../../util/io/file-tail.ts'
 import type { ProcessUsage } from '../../util/io/procfs.ts'
+import type { RunClock } from '../../util/io/run-clock.ts'
+import type { AwaitedProcess } from '../driver.ts'
 
 export interface NodeProcessOptions {
   readonly config: NodeConfig
   readonly command: readonly string[]
   readonly logFile: string
+  readonly clock: RunClock
   readonly start: StartProcess
   readonly watchdog: LauncherContext['watchdog']
   onEvents(events: readonly MachineEvent[]): void
@@ -44,6 +47,8 @@ const EXEC_FAILURE_CODES: readonly (number | null)[] = [126, 127]
 const HALT_REASON_TIMEOUT_MS = 250
 /** Limit on pending inspect queries. Further queries return null at once. */
 const MAX_INSPECTIONS = 64
+/** A node reports a pause as a stall within this much dilated time after it is resumed. */
+const RESUME_GRACE_MS = 1_000
 
 export class NodeProcess extends SupervisedProcess implements NodeHandle {
   readonly id: EndpointId
@@ -56,6 +61,8 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
   readonly #bound: Deferred<number> = deferred()
   readonly #inspections = new Map<number, (answer: unknown) => void>()
   #nextInspection = 1
+  /** The dilated time since which the process should be running; null while it waits for `go`. */
+  #runningSinceMs: number | null
   /** The offset in the log file at which this incarnation's output begins. */
   #logStart = 0
   #halt: Omit<NodeExit, 'reason'> | null = null
@@ -65,7 +72,17 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
     this.#options = options
     this.id = options.config.id
     this.incarnation = options.config.incarnation
+    this.#runningSinceMs = options.clock.dilatedMs()
     this.#child = this.#spawn()
+  }
+
+  get awaited(): AwaitedProcess | null {
+    if (this.#runningSinceMs === null || this.state === 'asleep' || this.isDead()) return null
+    return { name: this.id, sinceMs: this.#runningSinceMs, pid: this.pid }
+  }
+
+  get wasJustResumed(): boolean {
+    return Number.isFinite(this.resumedAtMs) && this.#options.clock.dilatedMs() - (this.#runningSinceMs ?? 0) <= RESUME_GRACE_MS
   }
 
   /** The node measures itself, and sends the result with its status. */
@@ -79,20 +96,20 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
    * failed.
    */
   async started(): Promise<number> {
-    const timer = setTimeout(
-      () => this.#bound.reject(new NodeDidNotStart(this.id, `it sent no message within ${BIND_TIMEOUT_MS / 1000} s`)),
-      BIND_TIMEOUT_MS,
+    const cancelTimeout = setStallAwareTimeout(this.#options.clock, BIND_TIMEOUT_MS, () =>
+      this.#bound.reject(new NodeDidNotStart(this.id, `it sent no message within ${BIND_TIMEOUT_MS / 1000} s`)),
     )
     try {
       return await this.#bound.promise
     } finally {
-      clearTimeout(timer)
+      cancelTimeout()
     }
   }
 
   go(addresses: Readonly<Record<EndpointId, number>>): void {
     if (this.state !== 'starting') return
     this.state = 'live'
+    this.#runningSinceMs = this.#options.clock.dilatedMs()
     this.post({ type: 'go', addresses })
   }
 
@@ -120,7 +137,7 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
     if (this.state !== 'live' || this.#inspections.size >= MAX_INSPECTIONS) return null
     const id = this.#nextInspection++
     const answer = new Promise<unknown>((resolve) => this.#inspections.set(id, resolve))
-    const cancelTimeout = setStallAwareTimeout(timeoutMs, () => this.#resolveInspection(id, null))
+    const cancelTimeout = setStallAwareTimeout(this.#options.clock, timeoutMs, () => this.#resolveInspection(id, null))
     this.post({ type: 'inspect', id, query })
     const value = await answer
     cancelTimeout()
@@ -131,10 +148,16 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
   async refresh(timeoutMs: number): Promise<void> {
     const status = await this.inspect({ what: 'status' }, timeoutMs)
     if (status !== null && this.state === 'live')
-      this.lastReport = { status, host: this.lastReport?.host ?? null, atMs: performance.now(), copy: this.lastReport?.copy ?? null }
+      this.lastReport = {
+        status,
+        host: this.lastReport?.host ?? null,
+        atMs: this.#options.clock.steadyMs(),
+        copy: this.lastReport?.copy ?? null,
+      }
   }
 
   override resume(): void {
+    if (this.state === 'asleep') this.#runningSinceMs = this.#options.clock.dilatedMs()
     super.resume()
     const commands = [...this.#heldCommands.values()]
     this.#heldCommands.clear()
@@ -220,10 +243,11 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
   #receive(message: FromChild): void {
     switch (message.type) {
       case 'bound':
+        this.#runningSinceMs = null
         this.#bound.resolve(message.port)
         return
       case 'status':
-        this.lastReport = { status: message.status, host: message.host, atMs: performance.now(), copy: message.copy ?? null }
+        this.lastReport = { status: message.status, host: message.host, atMs: this.#options.clock.steadyMs(), copy: message.copy ?? null }
         return
       case 'events':
         this.#options.onEvents(message.events)

@@ -50,6 +50,8 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       return applyMessages(scene, event)
     case 'speed':
       return { slowMotion: event.speed < 1 ? { speed: event.speed, messages: scene.slowMotion?.messages ?? [] } : undefined }
+    case 'pace':
+      return { pace: event.pace < 1 ? event.pace : undefined }
     case 'numbered-in-flight':
       return applyNumbers(scene, event)
     case 'lost-in-flight':

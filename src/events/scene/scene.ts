@@ -101,6 +101,8 @@ export interface Scene extends VerdictScene {
   readonly messages: readonly (readonly MessageRecord[])[]
   /** For each batch in `messages`, how many messages were left out of the trace. */
   readonly unseen: readonly number[]
+  /** The share of real time at which a busy machine lets lab time pass. Absent while the machine keeps up. */
+  readonly pace?: number | undefined
   /** Absent at speed 1. `messages` are the newest that were sent in slow motion, oldest first. */
   readonly slowMotion?: { readonly speed: number; readonly messages: readonly MessageInFlight[] } | undefined
   readonly ring: RingLayout | null

@@ -56,7 +56,7 @@ export async function executeReset(lab: LabPort, command: ResetCommand, line?: n
 /** Builds the options for `reset`. Reloads a user's protocol to pick up edits; if that fails, the cluster stays as it is. */
 async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<RunOptions> {
   const { options, changed } = lab.run
-  const { baseDir, patience, holdFolder, files, labDir } = options
+  const { baseDir, patience, realTime, holdFolder, files, labDir } = options
   const { source } = options.mode
   const wanted = command.mode ?? source?.path
   const mode =
@@ -75,7 +75,7 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
   const next = refuseOnUsageError(() => optionsFromSettings(mode, given, labDir))
   await checkCanStart(next).catch((error) => Promise.reject(error instanceof EnvironmentFailure ? new Refusal(error.message) : error))
   const { speed } = lab.run.clock
-  return { ...next, labDir, baseDir, patience, holdFolder, files, ...(speed < 1 && mode.driver === undefined && { speed }) }
+  return { ...next, labDir, baseDir, patience, realTime, holdFolder, files, ...(speed < 1 && mode.driver === undefined && { speed }) }
 }
 
 /** Runs `make`, and turns a UsageError (such as new settings that conflict with current ones) into a refusal of the command. */
@@ -119,7 +119,7 @@ export async function executeRunFile(
   if (runLabFile === undefined) return refused('this lab cannot run lab files')
   const { events, options } = scope.run
   const result = await runLabFile(
-    { file: command.file, patience: scope.session.patience, within: options.files, course },
+    { file: command.file, patience: scope.session.patience, realTime: options.realTime, within: options.files, course },
     (event) => {
       if (event.type === 'case-end')
         events.emit('lab', `${event.result.status} ${event.result.heading}${event.result.why === null ? '' : `: ${event.result.why}`}`)

@@ -1,4 +1,5 @@
 /** Measures whether the lab itself kept time during a test's requests, so that its own lag is not held against the nodes. */
+import { SIGNIFICANT_STALL_MS } from '../../report/stalls.ts'
 import { plural } from '../../util/plural.ts'
 import { watchStalls } from '../run/host/stall-detector.ts'
 import type { SchedulerCounts } from './operation-scheduler.ts'
@@ -13,8 +14,7 @@ export interface Pace extends SchedulerCounts {
   readonly utilisation: number
 }
 
-/** The lab lagged if one stall was this long, or if all of them took this share of the time. Less than that is normal on a laptop. */
-export const LONG_STALL_MS = 250
+/** The lab lagged if one stall was significant, or if all of them took this share of the time. Less than that is normal on a laptop. */
 const STALLED_SHARE = 0.05
 /** The rate is missed below this share of the expected operations, less four standard deviations of their random number. */
 const RATE_SHARE = 0.9
@@ -51,7 +51,7 @@ export interface PaceFindings {
 export function judgePace(pace: Pace | undefined, { rate, timeLimitS }: Pick<TestOptions, 'rate' | 'timeLimitS'>): PaceFindings {
   if (pace === undefined) return { labFaults: [], slowNodes: null }
   const { operations, allBusyMs, longestStallMs, stalledMs, utilisation } = pace
-  const hasLagged = longestStallMs >= LONG_STALL_MS || stalledMs >= STALLED_SHARE * timeLimitS * 1000
+  const hasLagged = longestStallMs >= SIGNIFICANT_STALL_MS || stalledMs >= STALLED_SHARE * timeLimitS * 1000
   const labFaults = hasLagged ? [describeStalls(pace)] : []
   const expected = rate * timeLimitS
   // Gaps that are uniform around their mean give the count a variance of a third of its mean.

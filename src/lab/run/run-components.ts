@@ -45,6 +45,8 @@ export interface RunContext {
   /** The current settings, including changes by `set`. */
   readonly settings: Settings
   readonly observer: RunObserver | undefined
+  /** Called before the first process starts. */
+  onDriver(driver: Driver): void
   onKilled(id: EndpointId): void
   onCluster(event: ClusterEvent): void
   onHealth(event: HealthEvent): void
@@ -66,6 +68,7 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
     ...(bugNodes.length > 0 && { bugNodes }),
   })
   if (driver.secrets !== undefined) events.hide(driver.secrets)
+  context.onDriver(driver)
   const { network } = driver
   let open: Cluster | null = null
   const watch = new HostMonitor(

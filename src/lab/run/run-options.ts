@@ -26,6 +26,8 @@ export interface RunOptions {
   readonly labDir?: string | undefined
   /** A factor by which the timeouts of operations are multiplied. */
   readonly patience: number
+  /** Whether lab time keeps the host's pace, instead of waiting for a busy machine. */
+  readonly realTime?: boolean | undefined
   /** Maximum number of history events; later ones are not checked. Defaults to the recorder's limit. */
   readonly historyEvents?: number
   /** Whether the health probe sends requests. Defaults to true. Without it, health is judged from the processes and faults alone. */

@@ -45,7 +45,9 @@ import { FaultPairing } from './fault-pairing.ts'
 import { labComputer } from './host/lab-computer.ts'
 import { type ThreadStall, watchStalls } from './host/stall-detector.ts'
 import { ElectionExplainer } from './host/stall-election-explainer.ts'
+import { StallLog } from './host/stall-log.ts'
 import { StallReporter } from './host/stall-reporter.ts'
+import { TimeDilation } from './host/time-dilation.ts'
 import { LeaveTracker } from './membership/leave-tracker.ts'
 import { MembershipClient } from './membership/membership-client.ts'
 import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './recording/event-emitters.ts'
@@ -72,6 +74,8 @@ export class Run implements RunPort {
   readonly options: RunOptions
   readonly folder: RunFolder
   readonly clock: RunClock
+  /** Null if lab time does not wait for the machine. */
+  readonly dilation: TimeDilation | null
   readonly credentials: Credentials
   readonly events: EventStream
   readonly history: HistoryLog
@@ -86,6 +90,7 @@ export class Run implements RunPort {
   /** The newest command that disturbs the cluster, from the moment at which it begins. */
   lastFault: string | null = null
   readonly changes = new ChangeLog()
+  readonly stalls = new StallLog()
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
   readonly checked = new Map<string, TimedVerdict>()
@@ -118,7 +123,7 @@ export class Run implements RunPort {
   readonly runId = randomInt(1, 0xffffffff)
   readonly supervisor = new AppSupervisor(this)
   readonly #ending = new AbortController()
-  readonly #stalls: StallReporter
+  readonly #stallReporter: StallReporter
   readonly #closers = new CleanupStack()
   #failure: Error | null = null
   #closing: Promise<void> | null = null
@@ -158,8 +163,10 @@ export class Run implements RunPort {
     const nowNs = (): number => this.clock.nowNs()
     this.credentials = new Credentials(process.env, options)
     this.events = new EventStream(this.folder.events, nowNs, this.credentials)
+    this.dilation = waitsForMachine(options) ? new TimeDilation(this.clock, this.folder.lease, this.events) : null
     this.timeline = new RunTimeline(options.settings)
     this.events.listen((event) => this.timeline.onEvent(event))
+    this.events.listen((event) => this.stalls.onEvent(event))
     this.sceneTracker = new SceneTracker(this.events, options)
     const onFull = (why: string): void => this.events.emit('note', why)
     const onUnwritable = (error: Error): void => this.#fail(error)
@@ -170,15 +177,16 @@ export class Run implements RunPort {
       limit: options.historyEvents,
       answerCodes: options.mode.data?.answerCodes,
     })
-    this.#stalls = new StallReporter(this.events, this.ending)
+    this.#stallReporter = new StallReporter(this.events, this.ending)
     const stopStalls = watchStalls(
       (stall) => this.#onStall(stall),
-      () => this.clock.speed,
+      () => this.clock,
     )
     this.#closers.push(
       () => this.holdsFolder || options.holdFolder === true || releaseRunFolder(this.folder.path),
       () => this.events.close(),
       () => this.history.close(),
+      () => this.dilation?.close(),
       stopStalls,
       this.#explainElections(),
     )
@@ -385,6 +393,7 @@ export class Run implements RunPort {
     if (this.mode.driver === undefined) this.#closers.push(pauseWhileSuspended(this.clock))
     const components = await openRunComponents(this.#context(), this.#closers, signal)
     this.#components = components
+    this.dilation?.startReporting()
     if (this.mode.driver !== undefined && holdsReplays(this.options.baseDir))
       this.#closers.push(recordLogSizes(this.folder, () => this.clock.nowNs()))
     const masked = this.credentials.maskedAmong(this.options.settings)
@@ -404,7 +413,7 @@ export class Run implements RunPort {
   #explainElections(): () => void {
     const explainer = new ElectionExplainer({
       elected: leaderLabelsOf(this.mode).event,
-      minStallMs: () => (this.mode.health.failureTimeoutMs?.(this.settings) ?? Number.POSITIVE_INFINITY) / this.clock.speed,
+      minStallMs: () => this.mode.health.failureTimeoutMs?.(this.settings) ?? Number.POSITIVE_INFINITY,
       hasActiveFault: () => this.#components === null || this.faults().length > 0,
       changesRoles: (word) =>
         membershipCommands.some(({ name }) => name === word) || findModeCommand(this.mode, 'administration', word) !== undefined,
@@ -430,6 +439,8 @@ export class Run implements RunPort {
         return currentSettings()
       },
       observer: this.observer,
+      // A load without a limit measures the machine, so it runs in real time.
+      onDriver: (driver) => this.dilation?.startPacing(driver, () => this.#components?.load.rate === 0),
       onKilled: (id) => this.observer?.onCrash(this.#originOf(id)),
       onCluster: (event) => this.#onClusterEvent(event),
       onHealth: (event) => this.#onHealthEvent(event),
@@ -448,8 +459,8 @@ export class Run implements RunPort {
 
   #onClusterEvent(event: ClusterEvent): void {
     if (event.type === 'stall') {
-      this.#stalls.onNodeStall(event.node, event.ms)
-      this.#components?.health.onNodeStall(event.ms)
+      this.#stallReporter.onNodeStall(event.node, event)
+      this.#components?.health.onNodeStall(event.labMs)
       return
     }
     if (event.type === 'node') {
@@ -484,16 +495,22 @@ export class Run implements RunPort {
   }
 
   #onStall(stall: ThreadStall): void {
-    this.#stalls.onLabStall(stall)
+    this.#stallReporter.onLabStall(stall)
     if (!stall.stopped && stall.ms >= LONG_STALL_MS) this.#components?.cluster.lowerNodePriority()
   }
 
   async #close(): Promise<void> {
     this.#ending.abort()
     this.chaos?.cancel()
+    this.dilation?.stop()
     await this.endSlowMotion()
     await this.#closers.close()
   }
+}
+
+/** The programs of a driver read the host's clock, and a simulated computer never stalls. */
+function waitsForMachine({ mode, realTime }: RunOptions): boolean {
+  return realTime !== true && mode.driver === undefined && labComputer().simulation() === null
 }
 
 /** Constructs the run with `make`. If that throws, discards the data that was copied for a resume. */

@@ -21,6 +21,8 @@ export async function pollForCheck(run: RunPort, invariants: InvariantSampler): 
   if ((await succeedsWithin(TRIES_WHILE_RUNNING)) || run.clock.isStopping) return
   try {
     await sleep(run.clock.pause())
+    // The notice passes in dilated time, which may be slower than that sleep.
+    while (run.clock.isStopping && run.clock.speed > 0) await sleep(RETRY_MS)
     await succeedsWithin(TRIES_WHILE_STOPPED)
   } finally {
     run.clock.resume()

@@ -1,5 +1,5 @@
 /** The state of a lab block while it runs: records its commands' answers, and builds the block's result. */
-import { abortedCommand, describeStall, failedCheck, significantStalls } from '../../report/formats/reporter-phrases.ts'
+import { abortedCommand } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import type { LabEvent } from '../answer-types.ts'
@@ -84,13 +84,23 @@ export class BlockState {
     if (!this.wrong) this.#status = 'passed'
   }
 
-  /** Records a command's result. `cut` means that the run was being stopped, so the answer is not judged. */
-  judge(step: LabStep, comparison: Comparison, timing: Pick<CommandResult, 'ms' | 'lateMs'>, cut: boolean): CommandResult {
+  /**
+   * Records a command's result. `cut` means that the run was being stopped, so the answer is not judged. `excuse` says why a stall explains
+   * an unexpected answer.
+   */
+  judge(
+    step: LabStep,
+    comparison: Comparison,
+    timing: Pick<CommandResult, 'ms' | 'lateMs'>,
+    cut: boolean,
+    excuse: string | null = null,
+  ): CommandResult {
     const { line, command, unprepared } = step
     const { answer, lines, outcome } = comparison
     const { name } = innermostCommand(command)
     const isVerdict = VERDICT_COMMANDS.includes(name)
-    const mustHold = isVerdict || name === 'run' || unprepared !== undefined
+    const isStalled = excuse !== null || answer.code === 'stall'
+    const mustHold = isVerdict || name === 'run' || unprepared !== undefined || isStalled
     const isRewriting = this.#rule === 'rewrite' && outcome !== 'forgotten-prompt' && !(mustHold && outcome === 'mismatch')
     const passed = !cut && (isRewriting || 'warning' in comparison)
     // A violation that a checker found counts even in a step that only prepares the test.
@@ -125,9 +135,9 @@ export class BlockState {
     }
     const note = answer.note === undefined || answer.status === 'ok' ? '' : `; note: ${answer.note}`
     // If `expect` or `check` answers `unknown`, the block's status is `unknown`, not `failed`.
-    const status = answer.status === 'unknown' && isVerdict ? 'unknown' : 'failed'
+    const status = (answer.status === 'unknown' && isVerdict) || isStalled ? 'unknown' : 'failed'
     if (this.#wouldRecord(status)) this.#failedCommand = result
-    this.fail(status, `${command.text}: ${comparison.why}${note}`)
+    this.fail(status, `${command.text}: ${comparison.why}${note}${excuse === null ? '' : `; ${excuse}`}`)
     return result
   }
 
@@ -169,24 +179,18 @@ export class BlockState {
     const endNs = this.#endNs ?? startNs
     const overlaps = ({ time, ms, stopped }: Stall): boolean => time >= startNs && time - (stopped ? ms * 1e6 : 0) <= endNs + STALL_SLACK_NS
     const blockStalls = this.#startNs === null ? [] : stalls.filter(overlaps)
-    const longest = significantStalls(blockStalls).toSorted((a, b) => b.ms - a.ms)[0]
-    const stalled = this.wrong && longest !== undefined ? `; ${describeStall(longest)}` : ''
     const commands = this.#commands.toSorted((a, b) => a.line - b.line)
-    const result: CaseResult = {
+    return {
       file: this.file,
       line: this.block.line,
       heading: this.block.heading,
       status: this.#status,
-      why: this.#why === null ? null : `${this.#why}${stalled}`,
+      why: this.#why,
       commands,
       ...(this.#failedCommand !== null && { failedIndex: commands.indexOf(this.#failedCommand) }),
       events: this.#events,
       stalls: blockStalls,
       ms: (endNs - startNs) / 1e6,
     }
-    // Timeouts that expire during a suspension can change any answer, but they do not excuse a violation that a checker found.
-    const hasLostTime = significantStalls(blockStalls).some(({ labMs = 0 }) => labMs > 0)
-    if (result.status !== 'failed' || !hasLostTime || failedCheck(result) !== null) return result
-    return { ...result, status: 'unknown', why: `${result.why}, which may be the cause; run the lab again` }
   }
 }

@@ -1,10 +1,12 @@
 /** Collects what happened while a lab ran: stalls, node exits, unexpected outages, verdicts and datagrams dropped by the host. */
+
 import { appIds } from '../../protocol/application/app-spec.ts'
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { withNestedCommands } from '../language/command-ast-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { isSupervised } from '../run/app-supervisor.ts'
+import { stallOf } from '../run/host/stall-log.ts'
 import type { Run } from '../run/run.ts'
 
 /** Limit on recorded incidents, applied separately to explained and to unexplained ones. */
@@ -111,9 +113,4 @@ function verdictValueOf(verdict: unknown): NamedVerdict['verdict'] | null {
 function explainFinding({ options, changed }: Run, excusesBug: boolean): string | null {
   if (excusesBug && options.bug !== 'none') return `the bug switched on for this run: ${options.bug}`
   return changed.length === 0 ? null : `the lab set ${changed.map(({ name, value }) => `${name}=${value}`).join(' ')}`
-}
-
-export function stallOf({ ms, where, stopped, labMs }: LabEvent, time: number): Stall {
-  const suspension = { stopped: true, ...(typeof labMs === 'number' && { labMs }) }
-  return { time, ms: Number(ms), where: String(where), ...(stopped === true && suspension) }
 }

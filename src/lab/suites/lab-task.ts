@@ -11,6 +11,8 @@ import { buildSuiteResult } from './suite-result.ts'
 export interface LabTaskOptions {
   readonly seed: string | null
   readonly patience: number
+  /** See `RunOptions.realTime`. A lab can also ask for that in its front matter. */
+  readonly realTime?: boolean | undefined
   /** Whether to rewrite the expected answers in the lab files, instead of comparing against them. */
   readonly update: boolean
   /** Whether a warning leaves the run without a verdict. A lab can also ask for that in its front matter. */

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { modeArgument } from '../../modes/load-mode.ts'
 import { packageVersion } from '../../package.ts'
 import { Credentials } from '../../protocol/application/credentials.ts'
+import { dilationField } from '../../report/dilation.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { RESULT_FORMAT } from '../../report/formats/json.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
@@ -18,9 +19,9 @@ import { sessionChecks } from '../expect/checks/unchecked-operations.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { resumeCommandLine } from '../resume/resume-command-line.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
+import { stallOf } from '../run/host/stall-log.ts'
 import type { Run } from '../run/run.ts'
 import type { RunOptions } from '../run/run-options.ts'
-import { stallOf } from './incident-collector.ts'
 import { serverResultOf } from './server-result.ts'
 import { healthTimelineOf, operationCountsOf } from './suite-result.ts'
 
@@ -90,12 +91,14 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
     ...serverResultOf(run),
     ribbon: healthTimelineOf({ run }, 0),
     stalls: events.flatMap((event) => (event.type === 'stall' ? [stallOf(event, event.time)] : [])),
+    ...dilationField(run.dilation?.totals),
     incidents: [],
     hostLoss: [],
     cut: 'none',
     reproduce:
       (resumeCommandLine(run.options) ||
         `splitbrain --mode ${shellQuote(modeArgument(mode))} --nodes ${nodes} --seed ${seed}${flags.join('')}`) +
+      (run.options.realTime === true ? ' --real-time' : '') +
       simulationFlags(simulated),
     ...(simulated !== null && { simulated }),
     folder: run.folder.path,

@@ -322,10 +322,11 @@ export function runOptionsForLab(
     bin,
     binModes,
     patience,
+    realTime,
     baseDir,
     holdFolders,
     course,
-  }: Pick<RunLabsRequest, 'seed' | 'bin' | 'binModes' | 'patience' | 'baseDir' | 'holdFolders' | 'course'>,
+  }: Pick<RunLabsRequest, 'seed' | 'bin' | 'binModes' | 'patience' | 'realTime' | 'baseDir' | 'holdFolders' | 'course'>,
 ): RunOptions {
   const mode = modeOf(source, labRun)
   const labDir = labFolderOf(source.file)
@@ -346,6 +347,7 @@ export function runOptionsForLab(
       baseDir: baseDir ?? process.cwd(),
       // Longer timeouts would change what a challenge's moves do.
       patience: labRun.challenge === undefined ? patience : 1,
+      realTime: realTime === true || source.lab.realTime,
       holdFolder: holdFolders,
       services: { course, runLabFile },
     }

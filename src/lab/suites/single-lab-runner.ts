@@ -122,7 +122,7 @@ class SuiteRunner {
         // In slow motion, the rest of the suspension is already part of the lag.
         if (stopped) suspendedMs += labMs
       },
-      () => lab?.run.clock.speed ?? 1,
+      () => lab?.run.clock,
     )
     this.#startLimit(
       source.lab.limitMs * run.patience * (labRun.challenge === undefined ? 1 : verifiedClusters(labRun.challenge)),
@@ -324,6 +324,7 @@ class SuiteRunner {
       operations: this.#operations,
       comparison: this.#comparison,
       healthTimeline,
+      dilation: lab?.dilation,
       cut: this.#cut,
       folder: lab?.folder ?? null,
       earlier: lab?.earlier ?? [],

@@ -4,6 +4,7 @@ import { isLost, listedWrites } from '../../checkers/application/listed-writes.t
 import { countSyntheticEvents } from '../../history/earlier-run-writes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
 import { isMachineMode } from '../../protocol/machine-mode.ts'
+import { type DilationTotals, dilationField } from '../../report/dilation.ts'
 import { failedCommand } from '../../report/formats/reporter-phrases.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, Incident, Simulation, SuiteResult } from '../../report/result.ts'
@@ -55,6 +56,7 @@ export interface SuiteResultInput {
   readonly evidence?: Evidence | undefined
   /** Default: that of the computer on which this code runs. */
   readonly simulation?: Simulation
+  readonly dilation?: DilationTotals | undefined
   readonly cut: EarlyEnd
   readonly folder: string | null
   readonly earlier?: readonly string[]
@@ -65,7 +67,6 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   const { source, labRun, run, round, blocks, witness, checks, verdicts, operations, healthTimeline, cut, folder, earlier = [], ms } = input
   const { outOfScope = [], application, exercised, appFlags = '', simulation = labComputer().simulation() } = input
   const { file, lab } = source
-  const { patience } = run
   const warnings = warningsOfFile(file, [
     ...(source.warnings ?? []),
     ...scriptWarnings(labRun),
@@ -104,10 +105,11 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...(lab.cure !== undefined && { cure: lab.cure }),
     ...(lab.prerequisite && { prerequisite: true }),
     stalls: witness.stalls,
+    ...dilationField(input.dilation),
     incidents: isAboutApplication ? explainServerIncidents(witness, unprepared) : witness.incidents,
     hostLoss: witness.hostLoss,
     cut,
-    reproduce: reproductionCommand(file, String(run.seed), patience, simulation) + matrixFlag(labRun) + strictFlag + appFlags,
+    reproduce: reproductionCommand(file, String(run.seed), run, simulation) + matrixFlag(labRun) + strictFlag + appFlags,
     ...(simulation === null ? isMachineMode(run.mode) && { canBeSimulated: true } : { simulated: simulation }),
     folder,
     ...(earlier.length === 0 ? {} : { earlier }),
@@ -136,8 +138,14 @@ function matrixFlag({ mode, configuration, hasOtherModes }: LabRun): string {
   return ` --matrix ${shellQuote(configuration?.name ?? formatConfiguration(mode, []))}`
 }
 
-export function reproductionCommand(file: string, seed: string, patience: number, simulation: Simulation | null = null): string {
-  return `splitbrain run ${shellQuote(file)} --seed ${seed}${patience === 1 ? '' : ` --patience ${patience}`}${simulationFlags(simulation)}`
+export function reproductionCommand(
+  file: string,
+  seed: string,
+  { patience, realTime }: Pick<RunOptions, 'patience' | 'realTime'>,
+  simulation: Simulation | null = null,
+): string {
+  const timeFlags = `${patience === 1 ? '' : ` --patience ${patience}`}${realTime === true ? ' --real-time' : ''}`
+  return `splitbrain run ${shellQuote(file)} --seed ${seed}${timeFlags}${simulationFlags(simulation)}`
 }
 
 /** Counts the operations of the user and the load generator since the last `reset`, by outcome. */

@@ -40,12 +40,14 @@ let stalls: StallProbe
 
 async function report(): Promise<NetworkReport> {
   const drops = await readKernelDrops(relay.virtualPorts())
+  const stall = stalls.take()
   return {
     links: relay.counters(),
     strangers: relay.strangers,
     socketErrors: relay.socketErrors,
     kernelDrops: drops,
-    stallMs: stalls.take(),
+    stallMs: stall.ms,
+    stallLabMs: stall.labMs,
     receiveBufferBytes: relay.receiveBufferBytes(),
   }
 }
@@ -82,8 +84,9 @@ async function serve({ ticket, method, args }: RelayRequest): Promise<void> {
   }
 }
 
-port.once('message', ({ seed, clock }: RelayWorkerData) => {
-  relay = new Relay(seed, RunClock.join(clock))
-  stalls = new StallProbe(STALL_PROBE_MS, () => {})
+port.once('message', (data: RelayWorkerData) => {
+  const clock = RunClock.join(data.clock)
+  relay = new Relay(data.seed, clock)
+  stalls = new StallProbe({ everyMs: STALL_PROBE_MS, clock })
   port.on('message', serve)
 })

@@ -47,7 +47,7 @@ export class Relay {
     })
     this.#clock = clock
     this.#timer = new PreciseTimer(
-      () => clock.hostMs(),
+      () => clock.dilatedMs(),
       () => {
         this.#releaseDue(clock.nowMs())
         this.#egress.sendPackets()
@@ -210,7 +210,7 @@ export class Relay {
   }
 
   #setTimer(): void {
-    this.#timer.set(this.#clock.wakeAtHostMs(Math.min(this.#links.nextAtMs, this.#egress.nextMs)))
+    this.#timer.set(this.#clock.wakeAtDilatedMs(Math.min(this.#links.nextAtMs, this.#egress.nextMs)))
   }
 
   #releaseDue(nowMs: number): void {

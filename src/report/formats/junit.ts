@@ -15,6 +15,7 @@ import type { LabNote, LabWarning } from '../warning.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
 import {
   describeEarlyEnd,
+  dilationLine,
   failureLines,
   failureSummary,
   formatHealthTimeline,
@@ -217,9 +218,14 @@ function outcomeLine(item: TestCase): string | null {
 function transcript(suite: SuiteResult): string {
   const blocks = suite.cases.flatMap((item) => [`## ${item.heading}`, ...item.commands.flatMap((c) => [`> ${c.command}`, c.actual])])
   const label = suite.simulated === undefined ? [] : [describeSimulation(suite.simulated)]
-  return [...label, ...blocks, ...(suite.departure ?? []), formatHealthTimeline(suite.ribbon), hostLossLine(suite.hostLoss) ?? ''].join(
-    '\n',
-  )
+  return [
+    ...label,
+    ...blocks,
+    ...(suite.departure ?? []),
+    formatHealthTimeline(suite.ribbon),
+    suite.dilation ? dilationLine(suite.dilation) : '',
+    hostLossLine(suite.hostLoss) ?? '',
+  ].join('\n')
 }
 
 function countAttributes(cases: readonly TestCase[]): string {

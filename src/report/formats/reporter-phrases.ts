@@ -1,19 +1,12 @@
 /** Text fragments shared by the reporters: durations, stalls, incidents and failure details. */
+
 import type { Verdict } from '../../checkers/checker.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import { formatCycle } from '../../checkers/explain/verdict-format.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 import { plural } from '../../util/plural.ts'
-import type { CaseResult, CheckResult, CommandResult, HealthSpan, HostLoss, Incident, Stall, SuiteResult } from '../result.ts'
-
-/**
- * The shortest stall of the host machine that could explain a test failure. Shorter stalls are below every election and operation timeout.
- */
-const SIGNIFICANT_STALL_MS = 250
-
-export function significantStalls(stalls: readonly Stall[]): readonly Stall[] {
-  return stalls.filter(({ ms }) => ms >= SIGNIFICANT_STALL_MS)
-}
+import type { CaseResult, CheckResult, CommandResult, Dilation, HealthSpan, HostLoss, Incident, Stall, SuiteResult } from '../result.ts'
+import { significantStalls } from '../stalls.ts'
 
 const LAST_EVENTS = 10
 
@@ -62,6 +55,11 @@ export function describeStall({ ms, stopped }: Stall): string {
 
 export function stallLine(stall: Stall): string {
   return `${describeStall(stall)} (${stall.where}, +${formatHistoryTime(stall.time)})`
+}
+
+export function dilationLine({ waitedMs, pace, reachedFloor }: Dilation): string {
+  const floor = reachedFloor ? '; at times it could not slow down enough' : ''
+  return `lab time waited ${formatReportDuration(waitedMs)} for the busy machine, and ran at ${pace} of real time${floor}`
 }
 
 /** The maximum number of host stalls to list; a busy host can produce hundreds. */

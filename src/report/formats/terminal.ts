@@ -12,9 +12,11 @@ import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteRes
 import { runName } from '../run-name.ts'
 import { tablesOf } from '../run-tables.ts'
 import { notesOfRun, warningsOfRun } from '../run-warnings.ts'
+import { significantStalls } from '../stalls.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
 import {
   commandAtEarlyEnd,
+  dilationLine,
   failureLines,
   failureLocation,
   formatCheckVerdict,
@@ -104,6 +106,7 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   if (withinRpo !== undefined) lines.push(`  the database lost ${plural(withinRpo, 'write')} in a failover, which app-rpo allows`)
   const crash = suite.crashes ? suite.incidents.find(({ kind, explained }) => kind === 'death' && explained !== null) : undefined
   if (crash !== undefined) lines.push(`  ${plural(suite.crashes ?? 0, 'crash', 'crashes')}; the first: ${withoutLog(incidentLine(crash))}`)
+  if (suite.dilation !== undefined) lines.push(`  ${dilationLine(suite.dilation)}`)
   const lost = hostLossLine(suite.hostLoss)
   if (lost !== null) lines.push(`  ${lost}`)
   for (const result of suite.cases) {
@@ -137,7 +140,8 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   if (exitOfSuite(suite) !== exit.passed) lines.push(...clientErrorLines(suite))
   lines.push(...adviceLines(suite).map((line) => line && `    ${line}`))
   if (suite.cut === 'interrupted') lines.push('', '  interrupted')
-  if (suite.stalls.length > 0 && exitOfSuite(suite) !== exit.passed) lines.push(`  ${worstStall(suite)}`)
+  const stalls = significantStalls(suite.stalls)
+  if (stalls.length > 0 && exitOfSuite(suite) !== exit.passed) lines.push(`  ${worstStall(stalls)}`)
   return lines
 }
 
@@ -160,7 +164,7 @@ function checkLine(check: CheckResult): string {
   return `${label} (${plural(check.operations, 'operation')}${open})`
 }
 
-function worstStall({ stalls }: SuiteResult): string {
+function worstStall(stalls: SuiteResult['stalls']): string {
   const worst = stalls.reduce((longest, one) => (one.ms > longest.ms ? one : longest))
   return `${stallLine(worst)}, the longest of ${stalls.length}`
 }

@@ -12,6 +12,7 @@ import type {
   ClientError,
   CommandResult,
   Diagnosis,
+  Dilation,
   HealthSpan,
   HostLoss,
   Incident,
@@ -161,6 +162,7 @@ export const isSavedResult = fields<SavedResult>({
   incidents: list(
     fields<Incident>({ time: number, kind: oneOf('death', 'finding'), text, explained: nullable(text), lastFault: optional(text) }),
   ),
+  dilation: optional(fields<Dilation>({ waitedMs: number, pace: number, reachedFloor: optional(boolean) })),
   hostLoss: list(fields<HostLoss>({ where: text, datagrams: number })),
   cut: oneOf('none', 'time-limit', 'interrupted'),
   skipped: optional(text),

@@ -1,42 +1,75 @@
-/** Measures event-loop stalls, so that a run can tell a stalled node from a partitioned one. */
+/**
+ * Measures event-loop stalls, so that a run can tell a stalled node from a partitioned one. Its timer also sends the heartbeats for which
+ * lab time waits.
+ */
+import { usedCpuMs } from '../../util/io/procfs.ts'
+import type { RunClock } from '../../util/io/run-clock.ts'
 
 export const STALL_MS = 50
 
-export class StallProbe {
-  readonly #everyMs: number
-  readonly #timer: NodeJS.Timeout
-  readonly #onStall: (ms: number) => void
-  #lastMs = performance.now()
-  #longestMs = 0
+export interface MeasuredStall {
+  /** In the host's time. */
+  readonly ms: number
+  /** The lab time that the machine took from the thread. */
+  readonly labMs: number
+}
 
-  constructor(everyMs: number, onStall: (ms: number) => void) {
-    this.#everyMs = everyMs
-    this.#onStall = onStall
-    this.#timer = setInterval(() => this.#measure(), everyMs)
+export interface StallProbeOptions {
+  readonly everyMs: number
+  readonly clock: Pick<RunClock, 'beat' | 'dilationLagMs' | 'speed'>
+  /** Set if the process runs the user's code. Its computing then takes lab time, and is no stall of the machine. */
+  readonly runsUserCode?: boolean
+  onStall?(stall: MeasuredStall): void
+}
+
+const NO_STALL: MeasuredStall = { ms: 0, labMs: 0 }
+
+export class StallProbe {
+  readonly #options: StallProbeOptions
+  readonly #timer: NodeJS.Timeout
+  #last: { readonly atMs: number; readonly lagMs: number; readonly cpuMs: number | null }
+  #longest = NO_STALL
+
+  constructor(options: StallProbeOptions) {
+    this.#options = options
+    this.#last = this.#read()
+    this.#timer = setInterval(() => {
+      this.#measure()
+      options.clock.beat(options.everyMs, this.#last.cpuMs)
+    }, options.everyMs)
   }
 
   /** Returns the longest stall since the last call, in whole milliseconds. */
-  take(): number {
+  take(): MeasuredStall {
     this.#measure()
-    const longest = this.#longestMs
-    this.#longestMs = 0
-    return Math.round(longest)
+    const longest = this.#longest
+    this.#longest = NO_STALL
+    return longest
   }
 
   /** Leaves out the time since the last measurement, which the node spent on work of its own. */
   excuse(): void {
-    this.#lastMs = performance.now()
+    this.#last = this.#read()
   }
 
   stop(): void {
     clearInterval(this.#timer)
   }
 
+  #read(): { readonly atMs: number; readonly lagMs: number; readonly cpuMs: number | null } {
+    const { clock, runsUserCode } = this.#options
+    return { atMs: performance.now(), lagMs: clock.dilationLagMs, cpuMs: runsUserCode === true ? usedCpuMs() : null }
+  }
+
   #measure(): void {
-    const now = performance.now()
-    const stall = now - this.#lastMs - this.#everyMs
-    this.#lastMs = now
-    this.#longestMs = Math.max(this.#longestMs, stall)
-    if (stall > STALL_MS) this.#onStall(Math.round(stall))
+    const { everyMs, clock, onStall } = this.#options
+    const [before, now] = [this.#last, this.#read()]
+    this.#last = now
+    const ms = Math.round(now.atMs - before.atMs - everyMs)
+    if (ms <= Math.min(STALL_MS, this.#longest.ms)) return
+    const excusedMs = now.lagMs - before.lagMs + (now.cpuMs ?? 0) - (before.cpuMs ?? 0)
+    const stall = { ms, labMs: ms > STALL_MS ? Math.round(Math.max(0, ms - excusedMs) * clock.speed) : 0 }
+    if (ms > this.#longest.ms) this.#longest = stall
+    if (ms > STALL_MS) onStall?.(stall)
   }
 }

@@ -61,6 +61,7 @@ export class NodeProgram {
   #watchedKey: string | null = null
   #tornBytes = 0
   #replayedBytes = 0
+  #runsUserCode = false
   #halted = false
   /** State queries from the lab that arrived before the node had replayed its log. Set to null once the replay is done. */
   #earlyRequests: InspectRequest[] | null = []
@@ -79,6 +80,7 @@ export class NodeProgram {
     process.on('uncaughtException', (error) => this.#halt(error))
     process.on('unhandledRejection', (error) => this.#halt(error))
     this.#orphanGuard.install()
+    this.#runsUserCode = mode.source !== undefined
     try {
       const core = this.#openCore(mode)
       const options = {
@@ -219,7 +221,12 @@ export class NodeProgram {
     endpoint.start()
     if (this.#statusTimer !== null) return
     const { statusEveryMs } = this.#config
-    this.#stalls = new StallProbe(statusEveryMs / STALL_CHECKS_PER_STATUS, (ms) => this.#parent.sendEvents([{ type: 'stall', ms }]))
+    this.#stalls = new StallProbe({
+      everyMs: statusEveryMs / STALL_CHECKS_PER_STATUS,
+      clock: this.#runClock,
+      runsUserCode: this.#runsUserCode,
+      onStall: (stall) => this.#parent.sendEvents([{ type: 'stall', ...stall }]),
+    })
     this.#statusTimer = setInterval(() => this.#sendStatus(), statusEveryMs)
   }
 
@@ -293,7 +300,7 @@ export class NodeProgram {
       syncP99Us: this.#disk?.syncP99Us() ?? 0,
       logBytes,
       tornBytes: this.#tornBytes,
-      stallMs: this.#stalls?.take() ?? 0,
+      stallMs: this.#stalls?.take().ms ?? 0,
       kernelDrops: this.#kernelDrops,
       ...(this.#runClock.speed < 1 && { progress: core.progress(this.#clock.nowUs()) }),
     }

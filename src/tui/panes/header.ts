@@ -120,10 +120,11 @@ function speedLabel(speed: number): string {
   return speed === 0 ? 'time stopped' : `speed ${formatSpeed(speed)}`
 }
 
-function modeLabel({ mode, bug, slowMotion, timing }: Scene, style: Style): StyledRow {
+function modeLabel({ mode, bug, slowMotion, pace, timing }: Scene, style: Style): StyledRow {
   const speed = slowMotion === undefined ? [] : [span(` ${speedLabel(slowMotion.speed)} `, 'reverse'), span(' ')]
   return [
     ...speed,
+    ...(pace === undefined ? [] : [span(`time slowed to ${pace}`, 'warn'), span(` ${glyphFor('dot', style)} `, 'dim')]),
     ...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]),
     ...(timing === undefined ? [] : [span('simulated ', 'accent')]),
     span(mode, 'bold'),

@@ -13,7 +13,7 @@ import { type CommandItem, isQueuedCommand, type TranscriptItem } from './transc
 /** Maximum number of transcript entries. Older ones are dropped; `events.jsonl` keeps everything. */
 export const MAX_TRANSCRIPT_ITEMS = 2000
 
-/** Event-loop stalls shorter than this are left out of the transcript: they are normal on a busy machine and explain nothing. */
+/** Stalls that took less lab time than this are left out of the transcript: they are normal on a busy machine and explain nothing. */
 const MIN_STALL_MS = 1000
 
 /** An answer is repeated at the bottom if this many entries follow its command, which may then have left a small screen. */
@@ -164,8 +164,8 @@ function isSameCommand(typed: string, reported: string): boolean {
   return line.ok && commandText(typed, line.value.tokens) === reported
 }
 
-export function isSmallStall({ type, ms }: LabEvent): boolean {
-  return type === 'stall' && typeof ms === 'number' && ms < MIN_STALL_MS
+export function isSmallStall({ type, ms, labMs = ms, stopped }: LabEvent): boolean {
+  return type === 'stall' && stopped !== true && typeof labMs === 'number' && labMs < MIN_STALL_MS
 }
 
 export function isAnswer(value: unknown): value is Answer {

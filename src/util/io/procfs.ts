@@ -94,6 +94,19 @@ export function ownUsage(): ProcessUsage | null {
 
 /** Linux reports processor time in ticks of 10 ms (USER_HZ). */
 const TICK_US = 10_000
+
+export function usedCpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
+}
+
+/** Returns the CPU time of one process, or null if it is unknown. It does not block on macOS, where it may be a quarter of a second old. */
+export function cpuMsOf(pid: number): number | null {
+  const table = sampledPsTable()
+  const stat = table === null ? processStat(pid) : table.get(pid)
+  return stat == null ? null : (stat.cpuTicks * TICK_US) / 1000
+}
+
 /** Bounds the cost of reading a program that forks without end. */
 const MAX_TREE_PROCESSES = 16
 

@@ -1,6 +1,7 @@
 /**
  * The clock of a run, which gives lab time (`util/lab-time.ts`). All threads and processes of the run read the same counter of the host and
- * the same file of speed changes, so their clocks agree.
+ * the same files, so their clocks agree. Host time becomes dilated time by the run's lease (`dilated-clock.ts`), if it has one, and
+ * dilated time becomes lab time by the changes of speed.
  *
  * A change is written NOTICE_NS before it takes effect, and no clock is read with a copy of the file older than REFRESH_NS. So everybody
  * knows a change by the time that it applies. A message could not ensure that: a paused process runs its timers before it reads its input.
@@ -8,16 +9,20 @@
  */
 import { appendFileSync, closeSync, openSync, readSync, statSync } from 'node:fs'
 import { hostNsAt, labNsAt, type SpeedChange, speedAt } from '../lab-time.ts'
+import { type DilatedClock, LeaseFollower, LeaseGrantor, type SharedDilation } from './dilated-clock.ts'
 
 const REFRESH_NS = 50e6
 const NOTICE_NS = 2 * REFRESH_NS
 /** The longest delay given to `setTimeout`, which takes only 31 bits. */
 const MAX_TIMEOUT_MS = 3_600_000
+/** The shortest sleep while time waits for the machine. A near deadline would otherwise wake its thread every millisecond. */
+const MIN_HELD_SLEEP_MS = 10
 
 /** What another thread or process needs to read the same clock, as JSON. */
 export interface SharedClock {
   readonly startNs: string
   readonly speedFile: string | null
+  readonly dilation?: SharedDilation | undefined
 }
 
 /** One line of the speed file. `wallMs` is the lab's wall clock at the change. */
@@ -33,16 +38,19 @@ export class RunClock {
   readonly #read: () => bigint
   readonly #speedFile: string | null
   readonly #changes: RecordedChange[] = []
+  #dilated: DilatedClock | null = null
   #fileBytes = 0
-  /** The host time at which the speed file must be looked at again. */
+  /** The dilated time at which the speed file must be looked at again. */
   #refreshAtNs = 0
   #lastNs = 0
   /** The speed that `resume` restores. */
   #speedBeforePause: number | null = null
   readonly #jumpListeners = new Set<() => void>()
 
-  static join({ startNs, speedFile }: SharedClock): RunClock {
-    return new RunClock(BigInt(startNs), undefined, speedFile)
+  static join({ startNs, speedFile, dilation }: SharedClock): RunClock {
+    const clock = new RunClock(BigInt(startNs), undefined, speedFile)
+    if (dilation !== undefined) clock.#dilated = new LeaseFollower(dilation, () => clock.#hostNs())
+    return clock
   }
 
   /** `speedFile` is created by the first change of speed. A clock without one always runs at speed 1. */
@@ -52,42 +60,66 @@ export class RunClock {
     this.startNs = startNs ?? read()
   }
 
-  get shared(): SharedClock {
-    return { startNs: String(this.startNs), speedFile: this.#speedFile }
+  /** Gives the run a time lease in this file. Call it before the clock is shared, and close the result when the run ends. */
+  dilate(leaseFile: string): LeaseGrantor {
+    const grantor = new LeaseGrantor(leaseFile, () => this.#hostNs())
+    this.#dilated = grantor
+    return grantor
+  }
+
+  /** Returns the clock for the thread or process of this name. `cpuMs` is as in `LeaseGrantor.admit`. */
+  shareWith(name: string, cpuMs: number | null = null): SharedClock {
+    return { startNs: String(this.startNs), speedFile: this.#speedFile, dilation: this.#grantor?.admit(name, cpuMs) }
+  }
+
+  /** See `LeaseFollower.beat`. */
+  beat(nextMs: number, cpuMs: number | null): void {
+    if (this.#dilated instanceof LeaseFollower) this.#dilated.beat(nextMs, cpuMs)
+  }
+
+  /** How long the run has waited for the machine. */
+  get dilationLagMs(): number {
+    return this.#dilated?.lagMs ?? 0
   }
 
   /** Returns the lab time in nanoseconds since the run began. A JavaScript number holds that count exactly for 104 days. */
   nowNs(): number {
-    const hostNs = this.#hostNs()
-    if (this.#changes.length > 0) return Math.max(this.#lastNs, labNsAt(this.#changes, hostNs))
-    return hostNs
+    const dilatedNs = this.#dilatedNs()
+    if (this.#changes.length > 0) return Math.max(this.#lastNs, labNsAt(this.#changes, dilatedNs))
+    return dilatedNs
   }
 
   nowMs(): number {
     return this.nowNs() / 1e6
   }
 
-  /** Returns the host's milliseconds since the run began, which no speed affects. */
-  hostMs(): number {
-    return this.#hostNs() / 1e6
+  /** Returns the dilated time in milliseconds since the run began, which no speed affects. */
+  dilatedMs(): number {
+    return this.#dilatedNs() / 1e6
   }
 
-  /** Returns the lab's wall clock. It is the host's until the first change of speed, and advances with lab time from then on. */
+  /** Like `performance.now()`, which it equals in a run without a lease, but it waits for the machine. */
+  steadyMs(): number {
+    return performance.now() - this.dilationLagMs
+  }
+
+  /** Returns the lab's wall clock. It advances with lab time, but without a lease it is the host's until the first change of speed. */
   wallMs(): number {
     const nowNs = this.nowNs()
+    if (this.#dilated !== null) return Math.floor(this.#dilated.startWallMs + nowNs / 1e6)
     const first = this.#changes[0]
     return first === undefined || nowNs < first.labNs ? Date.now() : Math.floor(first.wallMs + (nowNs - first.labNs) / 1e6)
   }
 
   /** How far lab time is behind the host's. */
   get lagMs(): number {
-    const hostNs = this.#hostNs()
-    return (hostNs - labNsAt(this.#changes, hostNs)) / 1e6
+    const dilatedNs = this.#dilatedNs()
+    return this.dilationLagMs + (dilatedNs - labNsAt(this.#changes, dilatedNs)) / 1e6
   }
 
   get speed(): number {
-    const hostNs = this.#hostNs()
-    return this.#changes.length === 0 ? 1 : speedAt(this.#changes, hostNs)
+    const dilatedNs = this.#dilatedNs()
+    return this.#changes.length === 0 ? 1 : speedAt(this.#changes, dilatedNs)
   }
 
   /** Changes the speed for the whole run, and resolves when the change is in effect. Only one thread may call this. */
@@ -96,13 +128,15 @@ export class RunClock {
     const last = this.#changes.at(-1)
     const change = speed === (last?.speed ?? 1) ? last : this.#announce(speed)
     const effectiveMs = (change?.hostNs ?? 0) / 1e6
-    while (this.hostMs() < effectiveMs) await new Promise((resolve) => setTimeout(resolve, Math.max(1, effectiveMs - this.hostMs())))
+    while (this.dilatedMs() < effectiveMs) await new Promise((resolve) => setTimeout(resolve, Math.max(1, effectiveMs - this.dilatedMs())))
   }
 
   /** Stops time until `resume` or `setSpeed`, and returns the host's milliseconds until it stands still. */
   pause(): number {
     if (this.isStopping) return 0
     this.#speedBeforePause = this.#changes.at(-1)?.speed ?? 1
+    // The caller may now block this thread, which renews the lease.
+    this.#grantor?.keepRealTime()
     this.#announceIfWritable(0)
     return NOTICE_NS / 1e6
   }
@@ -117,7 +151,7 @@ export class RunClock {
       this.#announce(speed)
     } catch {
       // The run folder was removed or is full, which the run's recording reports. Stopped time must still resume here, or the lab would hang.
-      if (this.isStopping) this.#changes.push({ hostNs: this.#hostNs(), labNs: this.nowNs(), speed, wallMs: this.wallMs() })
+      if (this.isStopping) this.#changes.push({ hostNs: this.#dilatedNs(), labNs: this.nowNs(), speed, wallMs: this.wallMs() })
     }
   }
 
@@ -130,7 +164,7 @@ export class RunClock {
   jumpTo(labMs: number): void {
     if (!this.isStopping || this.speed !== 0) return
     const labNs = Math.max(this.nowNs(), Math.ceil(labMs * 1e6))
-    this.#record({ hostNs: this.#hostNs(), labNs, speed: 0, wallMs: this.wallMs() })
+    this.#record({ hostNs: this.#dilatedNs(), labNs, speed: 0, wallMs: this.wallMs() })
   }
 
   /** Calls the listener when a reading of this clock finds that stopped time may have jumped. Returns a function that removes it. */
@@ -140,9 +174,14 @@ export class RunClock {
   }
 
   #announce(speed: number): SpeedChange {
-    const hostNs = this.#hostNs() + NOTICE_NS
+    const dilatedNs = this.#dilatedNs() + NOTICE_NS
     // `Date.now` rounds down, so one more millisecond keeps the wall clock from stepping back.
-    const change: RecordedChange = { hostNs, labNs: labNsAt(this.#changes, hostNs), speed, wallMs: Date.now() + 1 + NOTICE_NS / 1e6 }
+    const change: RecordedChange = {
+      hostNs: dilatedNs,
+      labNs: labNsAt(this.#changes, dilatedNs),
+      speed,
+      wallMs: Date.now() + 1 + NOTICE_NS / 1e6,
+    }
     this.#record(change)
     return change
   }
@@ -151,23 +190,24 @@ export class RunClock {
     if (this.#speedFile === null) throw new Error('this clock has no speed file')
     appendFileSync(this.#speedFile, `${JSON.stringify(change)}\n`)
     this.#refreshAtNs = 0
-    this.#hostNs()
+    this.#dilatedNs()
   }
 
   /**
-   * Returns the `hostMs` at which to wake for a deadline in lab time. The caller must then compare the clock with its deadline, and may have
+   * Returns the `dilatedMs` at which to wake for a deadline in lab time. The caller must then compare the clock with its deadline, and may have
    * to wait again: in slow motion the waits are short, because the speed may rise at any time.
    */
-  wakeAtHostMs(labMs: number): number {
+  wakeAtDilatedMs(labMs: number): number {
     if (this.#changes.length === 0 || !Number.isFinite(labMs)) return labMs
     const exactNs = hostNsAt(this.#changes, labMs * 1e6)
     return (this.#changes.at(-1)?.speed === 1 ? exactNs : Math.min(exactNs, this.#refreshAtNs)) / 1e6
   }
 
-  /** Returns the host's milliseconds until `wakeAtHostMs`; negative if the deadline has passed. */
+  /** Returns the host's milliseconds to sleep for `wakeAtDilatedMs`; negative if the deadline has passed. */
   hostMsUntil(labMs: number): number {
-    const nowMs = this.hostMs()
-    return this.wakeAtHostMs(labMs) - nowMs
+    const nowMs = this.dilatedMs()
+    const ms = this.wakeAtDilatedMs(labMs) - nowMs
+    return ms > 0 && ms < MIN_HELD_SLEEP_MS && (this.#dilated?.heldMs ?? 0) > 0 ? MIN_HELD_SLEEP_MS : ms
   }
 
   /** Like `setTimeout`, in lab time. */
@@ -224,15 +264,23 @@ export class RunClock {
     for (const listener of [...this.#jumpListeners]) if (this.#jumpListeners.has(listener)) listener()
   }
 
-  #hostNs(): number {
-    const hostNs = Number(this.#read() - this.startNs)
-    if (hostNs >= this.#refreshAtNs || this.isStopping) this.#refresh(hostNs)
-    return hostNs
+  get #grantor(): LeaseGrantor | undefined {
+    return this.#dilated instanceof LeaseGrantor ? this.#dilated : undefined
   }
 
-  #refresh(hostNs: number): void {
-    const knownUntilNs = Math.min(hostNs, this.#refreshAtNs)
-    this.#refreshAtNs = hostNs + REFRESH_NS
+  #hostNs(): number {
+    return Number(this.#read() - this.startNs)
+  }
+
+  #dilatedNs(): number {
+    const dilatedNs = this.#dilated?.nowNs() ?? this.#hostNs()
+    if (dilatedNs >= this.#refreshAtNs || this.isStopping) this.#refresh(dilatedNs)
+    return dilatedNs
+  }
+
+  #refresh(dilatedNs: number): void {
+    const knownUntilNs = Math.min(dilatedNs, this.#refreshAtNs)
+    this.#refreshAtNs = dilatedNs + REFRESH_NS
     if (this.#speedFile === null) return
     try {
       const size = statSync(this.#speedFile, { throwIfNoEntry: false })?.size ?? 0

@@ -123,7 +123,7 @@ test('a failed block is explained, retried on a fresh cluster with the same set-
     const result = player.state.blocks.get(6)?.result
     expect(result).toMatchObject({
       status: 'failed',
-      why: expect.stringMatching(/^get city: expected Turku, got Oslo(?:; the machine stalled .*)?$/),
+      why: 'get city: expected Turku, got Oslo',
     })
     expect(result?.events.length).toBeGreaterThan(0)
     expect(player.state.meddled).toEqual(['changed the clock of n1'])

@@ -49,8 +49,7 @@ async function mark(
   const reason = (student: string, block: string): string | null => {
     const row = result.rows.find((one) => one.student === student && one.block === block)
     if (row === undefined) throw new Error(`no row for ${student} ${block}`)
-    // Strip the "machine stalled" note that is appended to a failure on a busy machine.
-    return row.failed?.replaceAll(`${papersIn}/`, '').replace(/; the machine stalled .*$/, '') ?? null
+    return row.failed?.replaceAll(`${papersIn}/`, '') ?? null
   }
   return { ...result, folder, told, points, reason }
 }

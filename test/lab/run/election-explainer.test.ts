@@ -3,7 +3,7 @@ import type { LabEvent } from '../../../src/events/event-types.ts'
 import { ElectionExplainer } from '../../../src/lab/run/host/stall-election-explainer.ts'
 import { raft } from '../../../src/modes/raft/mode.ts'
 
-const stall = (seconds: number, ms: number): LabEvent => ({ time: seconds * 1e9, type: 'stall', ms })
+const stall = (seconds: number, ms: number): LabEvent => ({ time: seconds * 1e9, type: 'stall', ms, labMs: ms })
 const campaign = (seconds: number): LabEvent => ({ time: seconds * 1e9, type: 'node', event: { type: 'election-started', term: 2 } })
 const leads: LabEvent = { time: 1e9, type: 'node', event: { type: 'became-leader', term: 1 } }
 const fault = (seconds: number): LabEvent => ({ time: seconds * 1e9, type: 'fault' })

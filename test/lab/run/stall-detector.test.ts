@@ -12,13 +12,18 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-function watch(speed?: () => number): ThreadStall[] {
+function watch(clock?: { speed: number; dilationLagMs: number }): ThreadStall[] {
   nowMs += 1
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
   vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 })
   const stalls: ThreadStall[] = []
-  onTestFinished(watchStalls((stall) => stalls.push(stall), speed))
+  onTestFinished(
+    watchStalls(
+      (stall) => stalls.push(stall),
+      () => clock,
+    ),
+  )
   return stalls
 }
 
@@ -81,11 +86,20 @@ test('a suspension that begins before the report of a shorter stall is still one
 })
 
 test.for([0, 0.5, 1])('a suspension at speed %d keeps that speed if the clock resumes before the report', async (speedWhileStopped) => {
-  let speed = speedWhileStopped
-  const stalls = watch(() => speed)
+  const clock = { speed: speedWhileStopped, dilationLagMs: 0 }
+  const stalls = watch(clock)
   tickAt(nowMs + TICK_MS + 2_000)
-  speed = 1
+  clock.speed = 1
   signalAt(nowMs + 150)
   await reports()
   expect(stalls).toEqual([{ ms: 2_000, stopped: true, labMs: 2_000 * speedWhileStopped }])
+})
+
+test('the lab time of a stall leaves out how long time has waited', async () => {
+  const clock = { speed: 1, dilationLagMs: 0 }
+  const stalls = watch(clock)
+  clock.dilationLagMs = 1_800
+  tickAt(nowMs + TICK_MS + 2_000)
+  await reports()
+  expect(stalls).toMatchObject([{ ms: 2_000, labMs: 200 }])
 })

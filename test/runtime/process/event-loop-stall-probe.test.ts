@@ -1,13 +1,27 @@
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { StallProbe } from '../../../src/runtime/process/event-loop-stall-probe.ts'
 
-test('a stall is the time beyond the interval, and is reported once', () => {
+/** Returns what a probe reports after 320 ms, in which the clock lagged and the process computed this much. */
+function stallsAfter({ lagMs = 0, cpuMs = 0, runsUserCode = false }) {
   const now = vi.spyOn(performance, 'now').mockReturnValue(0)
+  const cpu = vi.spyOn(process, 'cpuUsage').mockReturnValue({ user: 0, system: 0 })
+  onTestFinished(() => void vi.restoreAllMocks())
   const stalls = []
-  const probe = new StallProbe(20, (ms) => stalls.push(ms))
+  const clock = { beat: () => {}, dilationLagMs: 0, speed: 1 }
+  const probe = new StallProbe({ everyMs: 20, clock, runsUserCode, onStall: (stall) => stalls.push(stall) })
   probe.stop()
   now.mockReturnValue(320)
-  expect(probe.take()).toBe(300)
-  expect(probe.take()).toBe(0)
-  expect(stalls).toEqual([300])
+  cpu.mockReturnValue({ user: cpuMs * 1000, system: 0 })
+  clock.dilationLagMs = lagMs
+  expect([probe.take().ms, probe.take().ms]).toEqual([300, 0])
+  return stalls
+}
+
+test('a stall is the time beyond the interval, and is reported once', () => {
+  expect(stallsAfter({ cpuMs: 250 })).toEqual([{ ms: 300, labMs: 300 }])
+})
+
+test("its lab time leaves out what time has waited, and what the user's code has computed", () => {
+  expect(stallsAfter({ lagMs: 190 })).toEqual([{ ms: 300, labMs: 110 }])
+  expect(stallsAfter({ cpuMs: 250, runsUserCode: true })).toEqual([{ ms: 300, labMs: 50 }])
 })

@@ -139,7 +139,7 @@ export class ToyBench {
       id: 'n1',
       role: 'node',
       statusEveryMs: 100,
-      runClock: new RunClock().shared,
+      runClock: new RunClock().shareWith('n1'),
       members: ['n1'],
       settings: {},
       bug: 'none',

@@ -38,7 +38,7 @@ interface Sent {
 
 test(`${COUNT} hostile datagrams at relay and nodes of a working cluster`, async () => {
   const clock = new RunClock()
-  const relay = await startUdpRelay({ seed: '7', clock: clock.shared })
+  const relay = await startUdpRelay({ seed: '7', clock: clock.shareWith('relay') })
   const tap = new Tap(relay)
   const real = await openReal(3, { relay: tap.relay })
   onTestFinished(async () => {

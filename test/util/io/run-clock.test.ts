@@ -30,7 +30,7 @@ test('without a change, lab time is host time and no file is written', async () 
   await clock.setSpeed(1)
   vi.advanceTimersByTime(1234)
   expect([clock.nowMs(), clock.wallMs(), clock.lagMs]).toEqual([1234, Date.now(), 0])
-  expect(existsSync(clock.shared.speedFile ?? '')).toBe(false)
+  expect(existsSync(clock.shareWith('n1').speedFile ?? '')).toBe(false)
 })
 
 test('all clocks of a run agree and never go back, however seldom they are read and whenever they join', () => {
@@ -41,7 +41,7 @@ test('all clocks of a run agree and never go back, however seldom they are read 
   })
   const property = fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
     const lab = newClock()
-    const node = RunClock.join(lab.shared)
+    const node = RunClock.join(lab.shareWith('n1'))
     for (const { speed, ms, isAwake } of steps) {
       const [beforeNs, beforeWallMs] = [lab.nowNs(), lab.wallMs()]
       if (speed !== null) void lab.setSpeed(speed)
@@ -49,7 +49,7 @@ test('all clocks of a run agree and never go back, however seldom they are read 
       expect(lab.nowNs() - beforeNs).toBeGreaterThanOrEqual(ms * 1e3 - 1)
       expect(lab.nowNs() - beforeNs).toBeLessThanOrEqual(ms * 1e6)
       expect(lab.wallMs()).toBeGreaterThanOrEqual(beforeWallMs)
-      for (const other of [...(isAwake ? [node] : []), RunClock.join(lab.shared)])
+      for (const other of [...(isAwake ? [node] : []), RunClock.join(lab.shareWith('n1'))])
         expect([other.nowNs(), other.wallMs(), other.speed]).toEqual([lab.nowNs(), lab.wallMs(), lab.speed])
     }
     vi.clearAllTimers()
@@ -59,7 +59,7 @@ test('all clocks of a run agree and never go back, however seldom they are read 
 
 test('a timer of another process fires at its lab time, when the speed falls and rises while it waits', () => {
   const lab = newClock()
-  const node = RunClock.join(lab.shared)
+  const node = RunClock.join(lab.shareWith('n1'))
   const fired: number[] = []
   node.after(500, () => fired.push(node.nowMs()))
   change(lab, 1 / 20)
@@ -73,7 +73,7 @@ test('a timer of another process fires at its lab time, when the speed falls and
 test('drift and skew apply to lab time', () => {
   const lab = newClock()
   change(lab, 1 / 20)
-  const node = new SkewedClock({ drift: 0.5, skewMs: 60_000 }, RunClock.join(lab.shared))
+  const node = new SkewedClock({ drift: 0.5, skewMs: 60_000 }, RunClock.join(lab.shareWith('n1')))
   const wallMs = lab.wallMs()
   vi.advanceTimersByTime(2000)
   expect([node.nowUs(), node.wallMs() - wallMs]).toEqual([150_000, 60_100])
@@ -82,7 +82,7 @@ test('drift and skew apply to lab time', () => {
 test('a clock keeps its speed if the file is removed', () => {
   const lab = newClock()
   change(lab, 1 / 2)
-  rmSync(lab.shared.speedFile ?? '')
+  rmSync(lab.shareWith('n1').speedFile ?? '')
   vi.advanceTimersByTime(1000)
   expect(lab.nowMs()).toBe(600)
 })

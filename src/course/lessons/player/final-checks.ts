@@ -37,6 +37,7 @@ export async function runLessonChecks(
   const common = { source, labRun, run, round: 1, cut: 'none', folder, ms: ms() } as const
   const outOfScope = source.lab.checks ? outOfScopeOf(lab.run) : []
   const suite = buildSuiteResult({
+    dilation: lab.dilation,
     ...common,
     blocks,
     witness,

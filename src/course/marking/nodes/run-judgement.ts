@@ -1,6 +1,6 @@
 /** Decides what a run of a challenge says about the node, given how much the machine delayed it. */
 import type { NodeFailure } from '../../../drivers/maelstrom/node-failure.ts'
-import { LONG_STALL_MS } from '../../../lab/maelstrom/pace.ts'
+import { SIGNIFICANT_STALL_MS } from '../../../report/stalls.ts'
 import { MAX_WAIT_FRACTION } from '../runs/host-capacity.ts'
 
 export interface JudgedRun {
@@ -73,7 +73,7 @@ export function failedUnless(disturbance: string | null, why: string, lines: rea
 
 function disturbanceOfFailure(host: HostConditions, wait: number): string | null {
   if (wait > MAX_WAIT_FRACTION) return `the lab or a node waited for a CPU ${percent(wait)} of the time`
-  return heldUp(host, MAX_PEAK_WAIT_OF_FAILURE, LONG_STALL_MS)
+  return heldUp(host, MAX_PEAK_WAIT_OF_FAILURE, SIGNIFICANT_STALL_MS)
 }
 
 function heldUp({ peakWait, longestStallMs }: HostConditions, maxPeakWait: number, maxStallMs: number): string | null {

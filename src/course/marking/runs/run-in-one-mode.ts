@@ -25,6 +25,7 @@ export interface SubmissionRunRequest {
   readonly mode: string
   readonly seed: string
   readonly patience: number
+  readonly realTime?: boolean | undefined
   readonly baseDir?: string
   /** Whether the submission names nodes (`n2`), so that its result depends on which node is elected. */
   readonly namesServers: boolean

@@ -1,4 +1,5 @@
 /** Runs one submission under one seed in every mode of the answer key, saves the run for the teacher, and detects host interference. */
+
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { LabRun, ParsedLab as LabText } from '../../../lab/language/lab-file/lab-file-types.ts'
@@ -9,8 +10,9 @@ import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
 import type { SuiteOutcome } from '../../../lab/suites/single-lab-runner.ts'
 import { reproductionCommand } from '../../../lab/suites/suite-result.ts'
 import { exitOfSuite, unexplainedIncidents } from '../../../report/exit-codes.ts'
-import { failureSummary, hostLossLine, incidentLine, significantStalls, stallLine } from '../../../report/formats/reporter-phrases.ts'
+import { failureSummary, hostLossLine, incidentLine, stallLine } from '../../../report/formats/reporter-phrases.ts'
 import type { Stall, SuiteResult } from '../../../report/result.ts'
+import { significantStalls, stallLongerThan } from '../../../report/stalls.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { exit } from '../../../util/exit-code-table.ts'
 import type { AnswerKey } from '../answer-key.ts'
@@ -34,6 +36,7 @@ export interface MarkingAttempt {
 
 export interface AttemptOptions {
   readonly patience: number
+  readonly realTime?: boolean | undefined
   readonly baseDir?: string
   readonly signal: AbortSignal
   readonly runOnce: SubmissionRunner
@@ -46,9 +49,9 @@ export async function runAttempt(
   seed: string,
   options: AttemptOptions,
 ): Promise<MarkingAttempt> {
-  const { patience, baseDir, signal, runOnce } = options
+  const { patience, realTime, baseDir, signal, runOnce } = options
   const source = { ...key.source, text: extracted.text, lab }
-  const runSettings = { seed, patience, ...(baseDir !== undefined && { baseDir }) }
+  const runSettings = { seed, patience, realTime, ...(baseDir !== undefined && { baseDir }) }
   const suites: SuiteResult[] = []
   const unkept: string[] = []
   const spoiled: string[] = []
@@ -60,7 +63,7 @@ export async function runAttempt(
       signal,
     )
     const stalls = stallsAfterReady(ran.outcome)
-    const { result, why } = saveRun(ran.outcome.result, extracted.text, patience, (suite) => withSourceLocations(suite, extracted.origins))
+    const { result, why } = saveRun(ran.outcome.result, extracted.text, options, (suite) => withSourceLocations(suite, extracted.origins))
     const reason =
       spoiledReason(result, stalls, failoverTimeoutMs(runOptionsForLab({ source, labRun }, runSettings))) ??
       failureBeforeFirstTodo(result, labRun)
@@ -91,7 +94,7 @@ function stallsAfterReady({ readyNs, result }: SuiteOutcome): readonly Stall[] {
 /**
  * Returns why a run must not count towards the mark, or null if it counts. It does not count after an environment failure, or after a
  * process stalled for `silenceMs` or more, since the resulting leader change can let a wrong solution pass. A shorter stall invalidates the
- * run only if something also failed.
+ * run only if it left a block or check without a verdict (`lab/expect/stall-excuse.ts`).
  */
 function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: number): string | null {
   if (suite.cut === 'interrupted') return 'the marking was interrupted'
@@ -99,10 +102,11 @@ function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: 
   if (broken !== undefined) return broken.why ?? 'the machine failed'
   const [incident] = unexplainedIncidents(suite)
   if (incident !== undefined) return incidentLine(incident)
-  const long = stalls.find(({ ms }) => ms >= silenceMs)
+  const long = stallLongerThan(stalls, silenceMs)
   if (long !== undefined) return stallLine(long)
   if (exitOfSuite(suite) === exit.passed) return null
-  const [stall] = significantStalls(stalls)
+  const hasNoVerdict = suite.cases.some(({ status }) => status === 'unknown') || suite.checks.some(({ verdict }) => verdict === 'unknown')
+  const [stall] = hasNoVerdict ? significantStalls(stalls) : []
   return hostLossLine(suite.hostLoss) ?? (stall === undefined ? null : stallLine(stall))
 }
 
@@ -122,12 +126,12 @@ function failureBeforeFirstTodo({ cases }: SuiteResult, { parts }: LabRun): stri
 function saveRun(
   suite: SuiteResult,
   text: string,
-  patience: number,
+  options: AttemptOptions,
   mapToSources: (suite: SuiteResult) => SuiteResult,
 ): { readonly result: SuiteResult; readonly why: string | null } {
   if (suite.folder === null || !existsSync(suite.folder)) return { result: { ...suite, folder: null }, why: null }
   const file = join(suite.folder, 'lab.md')
-  const result = { ...suite, reproduce: reproductionCommand(relative(process.cwd(), file), suite.seed, patience, suite.simulated) }
+  const result = { ...suite, reproduce: reproductionCommand(relative(process.cwd(), file), suite.seed, options, suite.simulated) }
   try {
     writeLabText(suite.folder, text)
     writeSuiteResult(mapToSources(result))

@@ -10,6 +10,7 @@ import { messageOf } from '../../../util/error-message.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import type { RunClock } from '../../../util/io/run-clock.ts'
 import type { LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
+import type { AwaitedProcess } from '../../driver.ts'
 import type { ClientEndpointOptions } from '../client-endpoint.ts'
 import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-messages.ts'
 
@@ -19,11 +20,14 @@ export interface LoadThreadOptions extends LoadOptions, Pick<ClientEndpointOptio
   readonly clock: RunClock
 }
 
+const LOAD_THREAD = 'the load'
+
 export class LoadThread implements LoadGenerator {
   /** Resolves when all load clients are connected and running; rejects if one cannot connect. */
   readonly started = deferred<void>()
   readonly #options: LoadThreadOptions
   readonly #worker: Worker
+  readonly #startedMs: number
   readonly #stopped = deferred<LoadReport>()
   /** The callers of `inspect` that wait. The worker answers them in order. */
   readonly #inspections: ((answers: readonly ClientAnswer[]) => void)[] = []
@@ -31,12 +35,17 @@ export class LoadThread implements LoadGenerator {
 
   constructor(plan: LoadPlan, options: LoadThreadOptions) {
     const { mode, bug = 'none', settings, nodes, epoch, runId, clock } = options
-    const data: LoadWorkerData = { plan, mode, bug, settings, nodes, epoch, runId, sharedClock: clock.shared }
+    const data: LoadWorkerData = { plan, mode, bug, settings, nodes, epoch, runId, sharedClock: clock.shareWith(LOAD_THREAD) }
     this.#options = options
+    this.#startedMs = clock.dilatedMs()
     this.#worker = new Worker(bundlePath('load.cjs'), { workerData: data, name: 'load', execArgv: [] })
     this.#worker.on('message', (message: FromLoadWorker) => this.#onMessage(message))
     this.#worker.on('error', (error) => this.#fail(error))
     this.#worker.on('exit', (code) => this.#fail(new Error(`the load worker exited with code ${code}`)))
+  }
+
+  get awaited(): AwaitedProcess | null {
+    return this.#state === 'over' ? null : { name: LOAD_THREAD, sinceMs: this.#startedMs }
   }
 
   setReachable(id: EndpointId, nodes: readonly EndpointId[] | null): void {

@@ -19,11 +19,14 @@ import { RunningLoad } from '../../../workload/load/running-load.ts'
 import { ClientEndpoint, openSharedSocket } from '../client-endpoint.ts'
 import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-messages.ts'
 
+const HEARTBEAT_MS = 20
+
 const { plan, mode: handle, bug, settings, nodes, epoch, runId, sharedClock } = workerData as LoadWorkerData
 assert(parentPort !== null, 'the load worker runs in a thread')
 const port = parentPort
 const post = (message: FromLoadWorker): void => port.postMessage(message)
 const clock = RunClock.join(sharedClock)
+if (sharedClock.dilation !== undefined) setInterval(() => clock.beat(HEARTBEAT_MS, null), HEARTBEAT_MS)
 const signatures = new Ed25519Signatures(plan.seed)
 // `start` sets both, before any message is served.
 let mode: MachineMode

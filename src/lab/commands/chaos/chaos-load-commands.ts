@@ -5,6 +5,7 @@ import { appSpecOf } from '../../../protocol/application/app-spec.ts'
 import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { AutoFaultOptions } from '../../../protocol/mode-chaos.ts'
 import { seededRandom } from '../../../protocol/random.ts'
+import { dilationField } from '../../../report/dilation.ts'
 import { plural } from '../../../util/plural.ts'
 import { formatOpsRate } from '../../../util/units.ts'
 import { type Drain, type LoadReport, SPARE_INTERVAL_MS } from '../../../workload/types.ts'
@@ -104,7 +105,7 @@ function chaosStopOutcome({ injected, stuck, unconfirmed }: ActiveChaos): Comman
 export async function executeLoad(scope: CommandScope, command: Extract<ParsedCommand, { name: 'load' }>): Promise<CommandOutcome> {
   const { run } = scope
   const { change } = command
-  if (change.kind === 'stop') return ok(loadSummary(await run.load.stop(drainOf(scope))))
+  if (change.kind === 'stop') return stopLoad(scope)
   const appRate = run.mode.data?.http?.isApplication === true ? appSpecOf(run.settings)?.ratePerSecond : null
   const rate = appRate ?? change.ratePerSecond
   if (change.kind === 'set') {
@@ -144,6 +145,14 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
   scope.timeLimit?.begun.push({ isRunning: () => run.load.running && run.load.starts === starts, stop: stopCommand('load') })
   const keys = isDriverLoad || run.mode.load?.hasOwnWorkload === true ? '' : ` on ${change.keys} keys`
   return ok(`${change.clients} clients${keys}; ${endingHint(scope, 'load stop')}`)
+}
+
+async function stopLoad(scope: CommandScope): Promise<CommandOutcome> {
+  const { run } = scope
+  const isRealTime = run.load.rate === 0
+  const outcome = ok(loadSummary(await run.load.stop(drainOf(scope))))
+  const { dilation } = dilationField(run.dilation?.totals)
+  return dilation === undefined || isRealTime ? outcome : { ...outcome, note: `in lab time, which ran at ${dilation.pace} of real time` }
 }
 
 function loadSummary({ ok: done, fail: failed, conflicts, info, latency }: LoadReport): string {

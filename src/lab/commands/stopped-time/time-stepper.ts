@@ -83,7 +83,7 @@ function notableTimers(
 /** Waits until nothing more happens at the present lab time: no process is busy, and none sent a packet while they were asked. */
 export async function settle(run: Run): Promise<SettledCluster> {
   const { departures } = run.sceneTracker
-  const limitMs = run.clock.hostMs() + MAX_SETTLE_MS * run.options.patience
+  const limitMs = run.clock.dilatedMs() + MAX_SETTLE_MS * run.options.patience
   let report = await departures.poll()
   for (;;) {
     const packets = report?.packets
@@ -92,7 +92,7 @@ export async function settle(run: Run): Promise<SettledCluster> {
     // A live process that did not answer is stalled or in a long handler, and may still send.
     const busy = run.processViews().flatMap(({ id, state }) => (state === 'live' && processes.get(id)?.isBusy !== false ? [id] : []))
     const isQuiet = report?.packets === packets && busy.length === 0
-    if (isQuiet || !run.clock.isStopping || run.clock.hostMs() > limitMs)
+    if (isQuiet || !run.clock.isStopping || run.clock.dilatedMs() > limitMs)
       return { nextDeliveryMs: report?.nextMs ?? Number.POSITIVE_INFINITY, processes, busy }
   }
 }

@@ -27,6 +27,7 @@ export interface FrontMatter {
   readonly addedChecks: { readonly names: readonly string[]; readonly line: number }
   readonly excusesBug: boolean
   readonly strict: boolean
+  readonly realTime: boolean
   readonly prerequisite: boolean
   readonly simulated: boolean
   readonly cure: string | null
@@ -54,7 +55,21 @@ export interface FrontMatterContext {
 export type ProblemReporter = (line: number, message: string, nearest?: string) => void
 
 export const DEFAULT_LIMIT_MS = 120_000
-const KEYS = ['title', 'mode', 'limit', 'tags', 'language', 'checks', 'excuse-bug', 'strict', 'prerequisite', 'simulated', 'cure', 'matrix']
+const KEYS = [
+  'title',
+  'mode',
+  'limit',
+  'tags',
+  'language',
+  'checks',
+  'excuse-bug',
+  'strict',
+  'real-time',
+  'prerequisite',
+  'simulated',
+  'cure',
+  'matrix',
+]
 /** The value of `app` in a lab that tests whichever application the command line describes. */
 const REQUIRED_APP = 'required'
 /** What such a lab needs to know. The values stand in for the user's while the lab is only listed. */
@@ -118,6 +133,7 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     ...checksAt(entries, report),
     excusesBug: flagAt(ownKeys, 'excuse-bug', report, true),
     strict: flagAt(ownKeys, 'strict', report),
+    realTime: flagAt(ownKeys, 'real-time', report),
     prerequisite: flagAt(ownKeys, 'prerequisite', report),
     simulated: flagAt(ownKeys, 'simulated', report),
     cure: textAt(ownKeys, 'cure', report),

@@ -100,7 +100,7 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     report(first.line, 'a lab needs a ```lab block with commands')
   const challenge = runs[0]?.challenge
   if (challenge !== undefined) reportUnfitFrontMatter(front, challenge.line, report)
-  const { tags, language, limitMs, checks, strict, prerequisite, simulated, cure } = front
+  const { tags, language, limitMs, checks, strict, realTime, prerequisite, simulated, cure } = front
   return {
     file,
     title,
@@ -109,6 +109,7 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     limitMs,
     checks: checks && challenge === undefined,
     strict,
+    realTime,
     ...(prerequisite && { prerequisite }),
     ...((simulated || challenge !== undefined) && { simulated: true }),
     ...(cure !== null && { cure }),

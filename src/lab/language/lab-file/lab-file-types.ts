@@ -16,6 +16,8 @@ export interface ParsedLab {
   readonly checks: boolean
   /** Whether a warning leaves the lab without a verdict. */
   readonly strict: boolean
+  /** Whether lab time must not wait for a busy machine. */
+  readonly realTime: boolean
   /** Whether the labs after this one wait for it, and run only if it passes. */
   readonly prerequisite?: true
   /** Whether the lab is run, played and marked on a simulated computer. */

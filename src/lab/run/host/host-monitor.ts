@@ -48,11 +48,12 @@ export class HostMonitor {
     const report = await this.#network.report().catch(() => null)
     if (report === null) return
     this.#onReport(report)
-    const { stallMs, kernelDrops } = report
+    const { stallMs, stallLabMs = stallMs, kernelDrops } = report
     // If the whole lab process was suspended, the relay's thread stalled with it. That stall is reported elsewhere, so skip it here.
     const wasStopped = wasContinuedWithin(performance.now() - this.#reportedMs)
     this.#reportedMs = performance.now()
-    if (stallMs > STALL_MS && !wasStopped) this.#events.emit('stall', formatStall(stallMs, 'the network'), { where: 'shim', ms: stallMs })
+    if (stallMs > STALL_MS && !wasStopped)
+      this.#events.emit('stall', formatStall(stallMs, 'the network'), { where: 'shim', ms: stallMs, labMs: stallLabMs })
     if (kernelDrops === null || kernelDrops <= this.#relayDrops) return
     this.#reportDrops('shim', kernelDrops - this.#relayDrops)
     this.#relayDrops = kernelDrops

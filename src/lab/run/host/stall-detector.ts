@@ -1,5 +1,8 @@
 /** Detects event-loop stalls by noticing late timers. A stall means a busy host or a suspended process (ctrl-Z), not a slow store. */
+
 import { performance } from 'node:perf_hooks'
+import { usedCpuMs } from '../../../util/io/procfs.ts'
+import type { RunClock } from '../../../util/io/run-clock.ts'
 import { perComputer } from '../../../util/per-computer.ts'
 
 const TICK_MS = 25
@@ -45,8 +48,11 @@ export async function withoutStallReport<T>(work: () => Promise<T>): Promise<T> 
   }
 }
 
-/** Reports each stall of this thread after it ends. `readSpeed` gives the speed of lab time. Returns a function that stops watching. */
-export function watchStalls(onStall: (stall: ThreadStall) => void, readSpeed: () => number = () => 1): () => void {
+type LabClock = Pick<RunClock, 'speed' | 'dilationLagMs'>
+const HOST_CLOCK: LabClock = { speed: 1, dilationLagMs: 0 }
+
+/** Reports each stall of this thread after it ends. `clock` returns the lab's current clock. Returns a function that stops watching. */
+export function watchStalls(onStall: (stall: ThreadStall) => void, clock: () => LabClock | undefined = () => undefined): () => void {
   if (!thread.listening) {
     thread.listening = true
     process.on('SIGCONT', () => {
@@ -56,6 +62,7 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, readSpeed: ()
   }
   let expectedMs = performance.now() + TICK_MS
   let cpuMs = usedCpuMs()
+  let lagMs = 0
   let immediate: NodeJS.Immediate | undefined
   let previous = { ms: 0, reportedMs: Number.NEGATIVE_INFINITY }
   /** Whether the last tick ended a suspension whose signal has not come. */
@@ -67,13 +74,16 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, readSpeed: ()
     expectedMs = nowMs + TICK_MS
     const cpuBeforeMs = cpuMs
     cpuMs = usedCpuMs()
+    const labClock = clock() ?? HOST_CLOCK
+    const lagBeforeMs = lagMs
+    lagMs = labClock.dilationLagMs
     const previousLacksSignal = lacksSignal
     lacksSignal = false
     if (ms <= STALL_MS) return
     const wasIdle = ms >= MIN_UNSIGNALLED_PAUSE_MS && cpuMs - cpuBeforeMs < ms * MAX_CPU_SHARE_IN_PAUSE
     if (wasIdle) thread.continuedMs = nowMs
     // The speed is read now, because a clock that ctrl-Z stopped may run again by the time of the report.
-    const labMs = ms * readSpeed()
+    const labMs = Math.max(0, ms - Math.max(0, lagMs - lagBeforeMs)) * labClock.speed
     // Defer the report until it is known whether the process was suspended: Node delivers SIGCONT only after it has run the timers.
     immediate = setImmediate(() => {
       // A signal that the previous stall explains counts again only after a longer wait, since that wait is the likelier suspension.
@@ -88,11 +98,6 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, readSpeed: ()
     clearInterval(timer)
     clearImmediate(immediate)
   }
-}
-
-function usedCpuMs(): number {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1000
 }
 
 export function formatStall(ms: number, component: string): string {

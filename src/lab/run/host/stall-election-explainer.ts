@@ -13,6 +13,7 @@ const EXPLAINED_NS = 5e9
 
 export interface ElectionExplainerContext {
   readonly elected: string
+  /** The shortest stall that can cause an election, in lab time. */
   minStallMs(): number
   hasActiveFault(): boolean
   /**
@@ -42,10 +43,10 @@ export class ElectionExplainer {
   }
 
   onEvent(event: LabEvent): void {
-    const { type, time, ms, text } = event
+    const { type, time, ms, labMs, text } = event
     if (type === 'fault' || type === 'undone') this.#explainedNs = time
     else if (type === 'command' && text !== undefined && this.#context.changesRoles(commandNameOfLine(text))) this.#explainedNs = time
-    else if (type === 'stall' && typeof ms === 'number') this.#onStall(time, ms, event.stopped === true)
+    else if (type === 'stall' && Number(labMs) >= this.#context.minStallMs()) this.#onStall(time, Number(ms), event.stopped === true)
     else if (type === 'node') this.#onNodeEvent(time, typeOfNodeEvent(event))
   }
 
@@ -59,7 +60,6 @@ export class ElectionExplainer {
 
   /** Records a stall. Several processes may report the same stall of the host, so only the longest report is kept. */
   #onStall(atNs: number, ms: number, stopped: boolean): void {
-    if (ms < this.#context.minStallMs()) return
     if (atNs - this.#stall.atNs > CORRELATION_WINDOW_NS || ms > this.#stall.ms) this.#stall = { atNs, ms, stopped }
     this.#explainIfCorrelated(atNs)
   }

@@ -19,13 +19,13 @@ export class StallReporter {
   onLabStall({ ms, stopped, labMs }: ThreadStall): void {
     if (stopped) this.#lastPauseMs = ms
     const text = stopped ? `the lab or your computer was suspended for ${(ms / 1000).toFixed(1)} s` : formatStall(ms, 'the lab')
-    this.#events.emit('stall', text, { where: 'lab', ms, ...(stopped && { stopped, labMs }) })
+    this.#events.emit('stall', text, { where: 'lab', ms, labMs, ...(stopped && { stopped }) })
   }
 
-  onNodeStall(node: EndpointId, ms: number): void {
+  onNodeStall(node: EndpointId, { ms, labMs }: Pick<ThreadStall, 'ms' | 'labMs'>): void {
     const report = (): void => {
       const isPartOfPause = wasContinuedWithin(ms) && ms < this.#lastPauseMs + MIN_PAUSE_MS
-      if (!isPartOfPause && !this.#ending.aborted) this.#events.emit('stall', formatStall(ms, node), { where: node, ms })
+      if (!isPartOfPause && !this.#ending.aborted) this.#events.emit('stall', formatStall(ms, node), { where: node, ms, labMs })
     }
     if (ms < MIN_PAUSE_MS) report()
     else setTimeout(() => setImmediate(report), STALL_REPORT_DELAY_MS)

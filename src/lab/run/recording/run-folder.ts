@@ -31,6 +31,8 @@ export interface RunFolder {
   readonly nodes: string
   /** The changes of speed, which `RunClock` writes and reads. Absent unless the run used slow motion. */
   readonly speed: string
+  /** The time lease. Present only while a run that waits for the machine is open. */
+  readonly lease: string
 }
 
 let folderCount = 0
@@ -123,6 +125,7 @@ export function runFolderAt(path: string): RunFolder {
     history: join(path, 'history.jsonl'),
     nodes: join(path, 'nodes'),
     speed: resolve(path, 'speed.jsonl'),
+    lease: resolve(path, 'time-lease'),
   }
 }
 

@@ -1,7 +1,7 @@
 /** Report section with the checkers' verdicts, incidents and host problems. */
 import { plural } from '../../../util/plural.ts'
 import { exitCodeLabel, exitOfSuite } from '../../exit-codes.ts'
-import { formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/reporter-phrases.ts'
+import { dilationLine, formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/reporter-phrases.ts'
 import { describeExercised, earlierWordingNote } from '../../formats/scope-phrases.ts'
 import { isViolation } from '../../recording/check-verdicts.ts'
 import type { ReportData, ReportedCheck, SavedResult } from '../../recording/model.ts'
@@ -71,6 +71,7 @@ function resultSummary(result: SavedResult): Html {
       return html`${badge}: ${incidentLine(incident)}${incident.explained === null ? '' : `; explained by ${incident.explained}`}`
     }),
     result.cut === 'none' ? null : statusBadge('open', result.cut === 'time-limit' ? 'stopped at its time limit' : 'interrupted'),
+    result.dilation === undefined ? null : dilationLine(result.dilation),
     hostLossLine(result.hostLoss),
     stall === null ? null : `${stallLine(stall)}${stalls.length > 1 ? `, the longest of ${stalls.length}` : ''}`,
   ]

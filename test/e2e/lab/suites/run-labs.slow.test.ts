@@ -246,8 +246,8 @@ test('a lab that runs itself is refused, also indirectly and after a reset; runn
     const ran = await run({}, { paths: [join(folder, name)] })
     return ran.suite().cases[0]?.why
   }
-  expect(await why('self.md')).toMatch(/^run \S*self\.md: refused: \S*self\.md runs itself(?:; the machine stalled .*)?$/)
-  expect(await why('there.md')).toMatch(/^run \S*back\.md: fail lab: .*there\.md runs itself(?:; the machine stalled .*)?$/)
+  expect(await why('self.md')).toMatch(/^run \S*self\.md: refused: \S*self\.md runs itself$/)
+  expect(await why('there.md')).toMatch(/^run \S*back\.md: fail lab: .*there\.md runs itself$/)
   expect(await why('twice.md')).toBeNull()
 })
 

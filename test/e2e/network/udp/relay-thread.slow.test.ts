@@ -15,7 +15,7 @@ let toA: number
 let toB: number
 
 beforeEach(async () => {
-  relay = startUdpRelay({ seed: 7, clock: new RunClock().shared })
+  relay = startUdpRelay({ seed: 7, clock: new RunClock().shareWith('relay') })
   ;[a, b] = await Promise.all([openPeer(), openPeer()])
   ;[toA, toB] = await Promise.all([relay.open('n1'), relay.open('n2')])
   await Promise.all([a.attach(relay, 'n1'), b.attach(relay, 'n2')])
@@ -39,8 +39,8 @@ async function settled(count: number): Promise<void> {
 it("a thread that was started in advance serves only the next run, on that run's clock", async () => {
   const HOUR_NS = 3_600e9
   startSpareRelayThread()
-  const first = startUdpRelay({ seed: 1, clock: new RunClock(process.hrtime.bigint() - BigInt(HOUR_NS)).shared })
-  const second = startUdpRelay({ seed: 2, clock: new RunClock().shared })
+  const first = startUdpRelay({ seed: 1, clock: new RunClock(process.hrtime.bigint() - BigInt(HOUR_NS)).shareWith('relay') })
+  const second = startUdpRelay({ seed: 2, clock: new RunClock().shareWith('relay') })
   const timesNs = await Promise.all([first.apply([]), second.apply([])])
   await Promise.all([first.close(), second.close()])
   expect(timesNs.map((ns) => Math.floor(ns / HOUR_NS))).toEqual([1, 0])
@@ -49,7 +49,7 @@ it("a thread that was started in advance serves only the next run, on that run's
 describe('shutdown', () => {
   it('closes cleanly in the middle of traffic, and closing is idempotent', async () => {
     for (let round = 0; round < 5; round++) {
-      const own = startUdpRelay({ seed: round, clock: new RunClock().shared })
+      const own = startUdpRelay({ seed: round, clock: new RunClock().shareWith('relay') })
       const [, y] = await Promise.all([own.open('n1'), own.open('n2')])
       await Promise.all([a.attach(own, 'n1'), b.attach(own, 'n2')])
       await own.apply([{ from: 'n1', to: 'n2', rules: { ...OPEN_LINK, delayMs: 2, jitterMs: 2 } }])
@@ -107,7 +107,7 @@ describe('datagram relay', () => {
 
   it('traces and counts a datagram, with timestamps on the run clock', async () => {
     const startNs = process.hrtime.bigint()
-    const own = startUdpRelay({ seed: 1, clock: new RunClock(startNs).shared })
+    const own = startUdpRelay({ seed: 1, clock: new RunClock(startNs).shareWith('relay') })
     const [x, y] = await Promise.all([own.open('n1'), own.open('n2')])
     await Promise.all([a.attach(own, 'n1'), b.attach(own, 'n2')])
     await own.apply([{ from: 'n1', to: 'n2', rules: { ...OPEN_LINK, delayMs: 30 } }])
@@ -196,7 +196,7 @@ describe('rules on real sockets', () => {
 
   it('drops the same datagrams for the same seed', async () => {
     const received = async (): Promise<string> => {
-      const own = startUdpRelay({ seed: 'same', clock: new RunClock().shared })
+      const own = startUdpRelay({ seed: 'same', clock: new RunClock().shareWith('relay') })
       const [, to] = await Promise.all([own.open('n1'), own.open('n2')])
       await Promise.all([a.attach(own, 'n1'), b.attach(own, 'n2')])
       await own.apply([{ from: 'n1', to: 'n2', rules: { ...OPEN_LINK, loss: 0.5 } }])
@@ -320,7 +320,7 @@ describe('error handling', () => {
   })
 
   it('a thread failure reaches listeners registered before or after it, and rejects all requests', async () => {
-    const own = startUdpRelay({ seed: 1, clock: new RunClock().shared })
+    const own = startUdpRelay({ seed: 1, clock: new RunClock().shareWith('relay') })
     const heard = new Promise<Error>((resolve) => own.onFailure(resolve))
     const asked = own.apply([{ from: 'n1', to: 'n2', rules: { ...OPEN_LINK, loss: Number.NaN } }])
     await expect(asked).rejects.toMatchObject({ code: 'failed' })
@@ -333,7 +333,7 @@ describe('error handling', () => {
   })
 
   it('closing reports no failure, frees the ports and rejects later requests', async () => {
-    const own = startUdpRelay({ seed: 1, clock: new RunClock().shared })
+    const own = startUdpRelay({ seed: 1, clock: new RunClock().shareWith('relay') })
     const port = await own.open('n1')
     const failures: Error[] = []
     own.onFailure((error) => failures.push(error))
