@@ -2,6 +2,7 @@
 
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { withOutageCaveat } from '../expect/outage-caveat.ts'
+import { withStallExcuse } from '../expect/stall-excuse.ts'
 import type { LabPort } from '../lab-interface.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import { isDataCommand } from '../language/command-classification.ts'
@@ -30,8 +31,10 @@ import { clientOfCommand, withTransactionNote } from './transactions/open-transa
 import { executeTransaction } from './transactions/transaction-commands.ts'
 
 export async function dispatchCommand(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
+  const startNs = scope.run.clock.nowNs()
   const outcome = await withTimeLimit(lab, scope, command, (limited) => execute(lab, limited, command))
-  return withPacketLossNote(scope, command, await withOutageCaveat(scope, command, outcome))
+  const judged = await withStallExcuse(scope, command, await withOutageCaveat(scope, command, outcome), startNs)
+  return withPacketLossNote(scope, command, judged)
 }
 
 async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {

@@ -2,6 +2,7 @@
  * Monitors the invariants declared with `always`: periodically, after each command, and on the events that may change them. An invariant
  * that needs a history checker is evaluated only at the end of its cluster.
  */
+
 import type { Verdict } from '../../checkers/checker.ts'
 import { coverageOf, type Evidence, NO_EVIDENCE, withObservation } from '../../checkers/evidence.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
@@ -16,13 +17,14 @@ import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
 import { FAULT_SETTLE_MS } from './claim-wait.ts'
 import { EffectWatch } from './effect-watch.ts'
 import { createEvaluator } from './expectation-evaluator.ts'
+import { excuseOfClaim } from './stall-excuse.ts'
 
 const POLL_MS = 100
 /** The interval while a fault command runs. The `restart` of a running node may be over in less than `POLL_MS`. */
 const FAULT_POLL_MS = 10
 /** The longest that a command waits for the rules, in the host's time. A node that does not answer must not hold up the lab. */
 const COMMAND_WAIT_MS = 1_000
-/** The longest wait for the load's thread to report its operations, in the host's time. */
+/** The longest wait for the load's thread to report its operations, in dilated time. */
 const LOAD_REPORT_WAIT_MS = 2_000
 
 export interface AlwaysResult {
@@ -195,8 +197,8 @@ export class AlwaysMonitor {
   async #awaitLoadReports(): Promise<void> {
     const { run, signal } = this.#scope()
     const nowNs = run.clock.nowNs()
-    const endMs = performance.now() + LOAD_REPORT_WAIT_MS
-    while (run.load.running && run.history.recorder.completeUpToNs < nowNs && performance.now() < endMs && !signal.aborted) {
+    const endMs = run.clock.steadyMs() + LOAD_REPORT_WAIT_MS
+    while (run.load.running && run.history.recorder.completeUpToNs < nowNs && run.clock.steadyMs() < endMs && !signal.aborted) {
       await abortableDelay(FAULT_POLL_MS, signal)
       run.history.events()
     }
@@ -274,7 +276,9 @@ export class AlwaysMonitor {
     const { time } = rule.expectation
     // `always healthy within 2s` tolerates violations shorter than two seconds.
     if (time?.kind === 'within' && nowNs - rule.brokenSinceNs < time.ms * scope.session.patience * 1e6) return
-    this.#recordFailure(rule, evaluation, scope.run)
+    const excuse = evaluation.undecided ? null : await excuseOfClaim(scope, rule.expectation, rule.brokenSinceNs)
+    const excused = { holds: false, undecided: true, actual: `${evaluation.actual}; ${excuse}` }
+    this.#recordFailure(rule, excuse === null ? evaluation : excused, scope.run)
   }
 
   /** Records the rule as violated or unknown. The result is final. */

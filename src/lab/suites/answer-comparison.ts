@@ -54,7 +54,7 @@ function earlierPageOf(lab: LabPort, command: ParsedCommand): PrintedAnswer | nu
   return { answer, lines: formatAnswer({ ...answer, ms: 0 }, command.name) }
 }
 
-function namesStatus({ expected: [first = ''] }: LabStep, { status }: Answer): boolean {
+export function namesStatus({ expected: [first = ''] }: LabStep, { status }: Pick<Answer, 'status'>): boolean {
   return alternativesOf(first).some((pattern) => pattern.startsWith(status))
 }
 

@@ -1,15 +1,19 @@
 /** Runs the blocks of a lab file command by command, and records the answers in each block's state. Both `run` and `play` use it. */
+
 import type { CaseResult, CommandProgress, CommandResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, isEnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import type { Answer } from '../answer-types.ts'
+import type { CommandScope } from '../commands/command-context.ts'
+import { excuseOfRequest } from '../expect/stall-excuse.ts'
 import type { Lab } from '../lab.ts'
 import { demandsRecovery } from '../language/command-ast-queries.ts'
+import { innermostCommand } from '../language/command-classification.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
 import { emitSample } from '../run/recording/event-emitters.ts'
 import type { CountBaseline } from '../session.ts'
-import { compareAnswer } from './answer-comparison.ts'
+import { compareAnswer, namesStatus } from './answer-comparison.ts'
 import type { BlockState } from './block-state.ts'
 
 export interface BlockRunnerOptions {
@@ -107,7 +111,8 @@ export class BlockRunner {
     const { lab } = this.#options
     const linkedSignal = new LinkedAbortSignal(this.#options.signal, block.stopped)
     const { signal } = linkedSignal
-    const { clock } = lab.run
+    const { run, session } = lab
+    const { clock } = run
     const startedMs = clock.nowMs()
     const commandId = ++this.#commandCount
     let lateMs = 0
@@ -122,7 +127,10 @@ export class BlockRunner {
       const answer = await lab.execute(step.command, { signal, blocksInput, scripted: true, commandId, line: step.line })
       const timing = { ms: clock.nowMs() - startedMs, lateMs }
       const isCut = signal.aborted
-      const result = block.judge(step, await compareAnswer(lab, step, answer), timing, isCut)
+      const comparison = await compareAnswer(lab, step, answer)
+      const isUnexpected = comparison.outcome === 'mismatch' && !isCut
+      const excuse = isUnexpected ? await excuseOfStep({ run, session, signal, author: 'lab' }, step, answer, startedMs * 1e6) : null
+      const result = block.judge(step, comparison, timing, isCut, excuse)
       const waitNote = answer.status === 'ok' && answer.facts?.waitedFor !== undefined ? `\n# ${answer.note}` : ''
       this.#options.onCommand?.({ ...progress, answer: `${result.actual}${waitNote}` })
       this.#options.onJudged?.(block, result, answer)
@@ -151,6 +159,11 @@ export class BlockRunner {
     emitBlockStatus(this.#options.lab, block, block.status)
     this.#options.onOver(block)
   }
+}
+
+function excuseOfStep(scope: CommandScope, step: LabStep, answer: Answer, startNs: number): Promise<string | null> {
+  const expectsFailure = namesStatus(step, { status: 'fail' }) || namesStatus(step, { status: 'unknown' })
+  return excuseOfRequest(scope, { command: innermostCommand(step.command), answer, startNs, expectsFailure })
 }
 
 /** Emits the status of one code block of a lab file, so that views can show which part of that file is running. */

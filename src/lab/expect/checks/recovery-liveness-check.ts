@@ -21,7 +21,7 @@ export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promis
     passed: recovered.ok,
   }
   const excuse = recovered.ok ? null : (excuseOfFailedRecovery(lab, hasExcusedBug) ?? (await doubtOfDriver(lab)))
-  if (excuse === null) return result
+  if (excuse === null) return recovered.isUnknown ? { ...result, verdict: 'unknown' } : result
   const why = `${recovered.text}; ${excuse.why}`
   return excuse.isCertain ? { ...result, why, passed: true, excused: true } : { ...result, why, verdict: 'unknown' }
 }

@@ -1,0 +1,77 @@
+/** Stalls labs that run in real time. A failure that the stall caused has no verdict, and every other failure stands. */
+import { describe, expect, test } from 'vitest'
+import { exit } from '../../../../src/util/exit-code-table.ts'
+import { describeWith } from '../../../needs.ts'
+import { runStalled, STALL_KEY } from '../stalled-lab.ts'
+
+const STALL_MS = 3_000
+const RAFT = ['mode: raft', 'nodes: 3', 'real-time: true']
+const READY = ['expect healthy within 30s', 'put city Oslo timeout=30s']
+const SLOW_LINK = 'link c0 | all delay=100ms'
+const TIMEOUT = `put ${STALL_KEY} 1 timeout=1s`
+/** Stalls the lab soon after the next command has begun. */
+const STALL_SOON = [`after 100ms get ${STALL_KEY} as=c1 timeout=30s &`, '=*']
+const STALL_NOW = [`get ${STALL_KEY} timeout=30s`, '=*']
+
+async function exitCodeOf(front: readonly string[], steps: readonly string[]) {
+  const { exitCode, out, suite } = await runStalled({ front: [...front, 'checks: none'], steps: [...READY, ...steps], stallMs: STALL_MS })
+  const namesStall = [...suite.cases, ...suite.checks].some(({ why }) => why?.includes('the lab was stopped'))
+  expect(namesStall, out).toBe(exitCode === exit.unknown)
+  return { exitCode, out }
+}
+
+describe.concurrent('no verdict', () => {
+  test.for(
+    Object.entries({
+      'a timeout': [SLOW_LINK, TIMEOUT],
+      'a timeout beside a fault that the cluster survives': ['kill follower', SLOW_LINK, TIMEOUT],
+      'a missed deadline': ['load start clients=1 rate=20/s', 'mark', ...STALL_SOON, 'expect acked >= 30 within 2500ms'],
+      'a count of timeouts': [SLOW_LINK, TIMEOUT, '=*', 'expect unserved-ops = 0'],
+      'a rule about timeouts': ['always unserved-ops = 0', SLOW_LINK, TIMEOUT, '=*'],
+      'a latency': ['mark', SLOW_LINK, ...STALL_NOW, 'expect latency(mean) < 2s'],
+    }),
+  )('%s', async ([, steps]) => {
+    const { exitCode, out } = await exitCodeOf(RAFT, steps)
+    expect(exitCode, out).toBe(exit.unknown)
+  })
+})
+
+describe.concurrent('the failure stands', () => {
+  test.for(
+    Object.entries({
+      'a wrong answer': [...STALL_NOW, 'get city timeout=30s', '=Bergen'],
+      'a wrong value of a replica': [...STALL_SOON, 'expect local(city, all) = Bergen within 1s'],
+      'a timeout without a majority': ['kill followers', TIMEOUT],
+      'a timeout on the small side of a partition': ['partition n1 | rest', `${TIMEOUT} via=n1`],
+      'a claim that the faults rule out': ['kill follower', ...STALL_SOON, 'expect healthy within 1s'],
+      'a rule that the faults break': ['always healthy', ...STALL_NOW, 'kill follower', 'wait 1s'],
+      'timeouts of an outage that is over': ['sleep all', TIMEOUT, '=*', 'recover', 'expect unserved-ops = 0'],
+      'a latency beyond the stall': ['mark', 'link c0 | all delay=8s', `get ${STALL_KEY} timeout=60s`, 'expect latency(mean) < 1s'],
+    }),
+  )('%s', async ([, steps]) => {
+    const { exitCode, out } = await exitCodeOf(RAFT, steps)
+    expect(exitCode, out).toBe(exit.failed)
+  })
+
+  test("a checker's violation", async () => {
+    const stale = [
+      'put seat free w=3 timeout=30s',
+      'partition n1 n2 | n3',
+      'put seat Ada via=n1 timeout=30s',
+      'get seat via=n3 timeout=30s',
+    ]
+    const front = ['mode: dynamo', 'nodes: 3', 'w: 2', 'r: 1', 'real-time: true']
+    const { exitCode, out } = await exitCodeOf(front, [...stale, ...STALL_NOW, 'expect linearizable'])
+    expect(exitCode, out).toBe(exit.failed)
+  })
+})
+
+describeWith('redis', 'real servers', () => {
+  test.for([
+    ['a timeout has no verdict', [SLOW_LINK, TIMEOUT], exit.unknown],
+    ['an outage stands', ['sleep all', TIMEOUT], exit.failed],
+  ] as const)('%s', async ([, steps, expected]) => {
+    const { exitCode, out } = await exitCodeOf(['mode: redis'], steps)
+    expect(exitCode, out).toBe(expected)
+  })
+})
