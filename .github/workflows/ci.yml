@@ -35,7 +35,8 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
-      - uses: mamba-org/setup-micromamba@v3
+      - if: matrix.parts == 'slice'
+        uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run ${{ matrix.parts }}
   macos:
     runs-on: macos-latest
@@ -58,16 +59,21 @@ jobs:
     env:
       SPLITBRAIN_REQUIRE_SERVERS: 1
       SPLITBRAIN_KEEP_SCRATCH: 1
+      NEEDS_MONGODB: ${{ contains(fromJSON('["e2e", "labs", "course"]'), matrix.part) }}
       # SPLITBRAIN_CORPORA is not set: the published histories are not in this repository, so their tests are skipped.
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - uses: mamba-org/setup-micromamba@v3
-      - run: bash .ci/install-mongodb > "$RUNNER_TEMP/mongodb-folder"
-      - run: bash .ci/install-servers --full && npm ci
-      - run: PATH="$PATH:$(cat "$RUNNER_TEMP/mongodb-folder")" npm run test:full -- ${{ matrix.part }}
+      - if: env.NEEDS_MONGODB == 'true'
+        uses: mamba-org/setup-micromamba@v3
+      - if: env.NEEDS_MONGODB == 'true'
+        run: |
+          mongodb=$(bash .ci/install-mongodb)
+          echo "PATH=$PATH:$mongodb" >> "$GITHUB_ENV"
+      - run: bash .ci/install-servers --full ${{ matrix.part }} && npm ci
+      - run: npm run test:full -- ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
