@@ -2,12 +2,13 @@ import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { constantExports } from './test/constant-exports.ts'
 import { embeddedScripts } from './test/embedded-scripts.ts'
+import { relativeImports } from './test/relative-imports.ts'
 
 const MINUTE_MS = 60_000
 const MOCKED = 'test/**/*.mocked.test.ts'
 
 export default defineConfig({
-  plugins: [constantExports, embeddedScripts],
+  plugins: [constantExports, embeddedScripts, relativeImports],
   resolve: { alias: { 'splitbrain/protocol': join(import.meta.dirname, 'src/protocol/public/index.ts') } },
   test: {
     globalSetup: 'test/scratch.ts',
