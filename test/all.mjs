@@ -8,9 +8,10 @@ import { execa } from 'execa'
 import { deepFiles, parseSlice, rotatingSlice, sliceOf } from './runner/slices.mjs'
 import { labs, RUN_LABS, step, steps, vitest } from './runner/steps.mjs'
 import { summaryLines } from './runner/summary.mjs'
-import { kindOf, SMOKE_FOLDER, testFiles } from './runner/tiers.mjs'
+import { kindOf, SMOKE_FOLDER, slowFiles, testFiles } from './runner/tiers.mjs'
 
 const QUICK_PARTS = ['types', 'lint', 'unit', 'e2e']
+const QUICK = { SPLITBRAIN_QUICK: '1' }
 const DEEP = { SPLITBRAIN_DEEP: '1' }
 const ONE_FILE = 'For one file, use: npx vitest run FILE'
 /** The commands that repeat this round, for its summary. */
@@ -60,9 +61,9 @@ function commonParts(tiers, env) {
 
 function ciParts() {
   return {
-    ...commonParts(['quick']),
-    'slow-unit': () => vitest('slow-unit', ofKind('unit', testFiles('.', ['slow']))),
-    'slow-e2e': () => vitest('slow-e2e', ofKind('e2e', testFiles('.', ['slow']))),
+    ...commonParts(['quick'], QUICK),
+    'slow-unit': () => vitest('slow-unit', ofKind('unit', slowFiles('.'))),
+    'slow-e2e': () => vitest('slow-e2e', ofKind('e2e', slowFiles('.'))),
     slice: async () => {
       for (const run of Object.values(sliceParts(givenSlice ?? rotatingSlice('.')))) await run()
     },
