@@ -6,6 +6,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createMemoryFiles } from '../../src/browser-lab/runtime/memory-files.ts'
 import { repetitions } from '../depth.ts'
+import { quickOr } from '../quick-tier.ts'
 
 const path = fc.constantFrom('a', 'b', 'a/x', 'a/y', 'b/x', 'a/x/z')
 const handle = fc.nat(2)
@@ -67,7 +68,7 @@ it.runIf(process.platform === 'linux')('gives the results and the errors of node
     expect(perform(createMemoryFiles('/').fs, '/', calls)).toEqual(perform(realFs, root, calls))
     realFs.rmSync(root, { recursive: true })
   })
-  fc.assert(property, { numRuns: repetitions(200, 3_000) })
+  fc.assert(property, { numRuns: repetitions(quickOr(40, 200), 3_000) })
 })
 
 it('counts the memory of the files that still exist, and discards what nobody reads', () => {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { LIMITS, TICK_MS } from '../../src/browser-lab/run/recording.ts'
 import { Timeline } from '../../src/browser-lab/worker/timeline.ts'
 import { emptyScene } from '../../src/events/scene/scene.ts'
+import { SLOW } from '../quick-tier.ts'
 
 /** Stores a run in which an event with a text happens at each time for which `hasEvent` holds. */
 function timelineOf(lengthMs: number, hasEvent: (atMs: number) => boolean, stepMs = TICK_MS): Timeline {
@@ -21,7 +22,7 @@ it('keeps the recent past finely, and of the older past every two seconds and ev
   expect(timeline.notable(10_500, 1)).toBeUndefined()
 })
 
-it('keeps a bounded number of moments of the longest run, even if something happens all the time', () => {
+it('keeps a bounded number of moments of the longest run, even if something happens all the time', SLOW, () => {
   const timeline = timelineOf(LIMITS.ms, () => true, 100)
   let count = 0
   for (let frame = timeline.notable(0, 1); frame !== undefined; frame = timeline.notable(frame.atMs, 1)) count++

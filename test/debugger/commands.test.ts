@@ -7,6 +7,7 @@ import type { DebugSession } from '../../src/debugger/session.ts'
 import { UsageError } from '../../src/lab/usage-error.ts'
 import { loadSimulatedMode } from '../../src/modes/load-simulation.ts'
 import { DebugScreen } from '../../src/tui/debugger/debug-screen.ts'
+import { quickOr } from '../quick-tier.ts'
 import { ScreenTerminal } from '../tui/emulated-terminal.ts'
 
 const mode = await loadSimulatedMode('raft')
@@ -114,7 +115,7 @@ describe('a wrong command', () => {
     const names = completeCommand(session, '', 0).candidates.filter((name) => !['save', 'until', 'recover'].includes(name))
     const word = fc.constantFrom('n1', 'c1', '0', '3', '#2', '-1', 'all', 'change', 'n1.log', '"', '__proto__', 'deliver', '\x1b', '')
     const line = fc.tuple(fc.constantFrom(...names), word, word).map((words) => words.join(' '))
-    for (const text of fc.sample(line, { numRuns: 150 }))
+    for (const text of fc.sample(line, { numRuns: quickOr(30, 150) }))
       await run(session, text).catch((error) => expect(error, text).toBeInstanceOf(UsageError))
   })
 })

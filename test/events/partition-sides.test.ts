@@ -4,6 +4,7 @@ import { type NetworkSide, networkSidesOf } from '../../src/events/partition-sid
 import { LinkFaultSampler } from '../../src/lab/sampling/link-fault-sampler.ts'
 import { NetworkPlan } from '../../src/network/fault-plan.ts'
 import { nodeIds } from '../../src/protocol/endpoint-ids.ts'
+import { SLOW } from '../quick-tier.ts'
 
 function plan(nodes: number, ...more: readonly string[]): NetworkPlan {
   const made = new NetworkPlan()
@@ -81,7 +82,7 @@ test('a helper process is placed on the side it reaches, between two sides, or a
   expect(seen(made).sides.map(({ helpers }) => helpers)).toEqual([['v0'], ['v1'], ['v2']])
 })
 
-test('a hundred servers in two halves are two sides', () => {
+test('a hundred servers in two halves are two sides', SLOW, () => {
   const made = plan(100, 'c0', 'c1')
   made.partitionAs('halves', nodeIds(100))
   expect(seen(made).sides.map(({ groups }) => groups[0]?.length)).toEqual([50, 50])

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest'
 import { checkedPicture, isCheckedPicture, PICTURE_LIMITS } from '../../src/events/picture-check.ts'
 import { VIEW_STYLES } from '../../src/protocol/display-types.ts'
 import { codePoint } from '../code-point.ts'
+import { quickOr } from '../quick-tier.ts'
 
 it('takes numbers as text, and leaves out optional fields that are null or false', () => {
   const drawn = { caption: null, nodes: { n1: { style: false, holds: [7, { text: 'a', tentative: false, colour: 0 }] } } }
@@ -67,7 +68,7 @@ it('keeps the nodes and panels of a valid picture, and can read it back from a f
     if (panels.some(({ rows }) => rows?.length > 0)) reached.add('rows')
     if (panels.some(({ tree }) => tree?.length > 0)) reached.add('tree')
   })
-  fc.assert(property, { numRuns: 300 })
+  fc.assert(property, { numRuns: quickOr(50, 300) })
   expect(reached).toEqual(new Set(['holds', 'rows', 'tree']))
 })
 

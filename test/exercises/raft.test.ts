@@ -4,6 +4,7 @@ import { stages } from '../../exercises/raft/rules.ts'
 import skeleton from '../../exercises/raft/skeleton.ts'
 import solution from '../../exercises/raft/solution.ts'
 import { applyOp, protocol } from '../../src/protocol/public/index.ts'
+import { SLOW } from '../quick-tier.ts'
 import { firstViolation } from './stage-runner.ts'
 
 const [election, replication, persistence] = stages
@@ -33,7 +34,7 @@ test('the solution passes a seed of the last stage', async () => {
   expect(await firstViolation(solution, { ...persistence, seeds: 1 })).toBeNull()
 })
 
-test('the skeleton fails the first seed with a message that there is no leader', async () => {
+test('the skeleton fails the first seed with a message that there is no leader', SLOW, async () => {
   expect(await firstViolation(skeleton, election)).toMatchObject({ seed: 1, why: expect.stringContaining('no server is the leader') })
 })
 

@@ -4,6 +4,7 @@ import { EventColumns } from '../../src/history/event-columns.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { collectGarbage } from '../../src/runtime/process/gc-after-recovery.ts'
 import { codePoint } from '../code-point.ts'
+import { SLOW } from '../quick-tier.ts'
 import { columnsOf } from './event-columns-builder.ts'
 
 /** Includes awkward strings: the empty string, lone surrogates, and property names of `Object.prototype`. */
@@ -88,7 +89,7 @@ test('an out-of-range index is rejected, and so is a process number that is not 
   for (const process of [-1, 0.5, 2 ** 32]) expect(() => columnsOf([{ ...only, process }])).toThrow('32 bits')
 })
 
-test('an event uses memory only for its columns and text; the source object is not retained', () => {
+test('an event uses memory only for its columns and text; the source object is not retained', SLOW, () => {
   const EVENTS = 100_000
   const usedBytes = (): number => {
     collectGarbage()

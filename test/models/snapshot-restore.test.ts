@@ -9,8 +9,9 @@ import type { SnapshotRow, StateMachine, StoreCommand } from '../../src/models/s
 import type { ClientCommand } from '../../src/modes/shared/replication/client-command.ts'
 import { ReplicatedStore } from '../../src/modes/shared/replication/replicated-store.ts'
 import { decode, encode } from '../../src/protocol/codec.ts'
+import { quickOr } from '../quick-tier.ts'
 
-const RUNS = { numRuns: 150 }
+const RUNS = { numRuns: quickOr(25, 150) }
 /** Names are few and leases short, so that later commands often hit state left by earlier ones. */
 const NAMES = ['a', 'b'] as const
 
@@ -129,6 +130,6 @@ describe('client sessions', () => {
       expect(entries.map(({ index, command }) => copy.apply(index, command))).toEqual(entries.map(({ applied }) => applied))
       expect([copy.timeMs, copy.sessionDigest, copy.sessionCount]).toEqual([original.timeMs, original.sessionDigest, original.sessionCount])
     })
-    fc.assert(property, { ...RUNS, numRuns: 300 })
+    fc.assert(property, { ...RUNS, numRuns: quickOr(40, 300) })
   })
 })

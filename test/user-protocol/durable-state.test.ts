@@ -5,6 +5,7 @@ import { type Random, seededRandom } from '../../src/protocol/random.ts'
 import { ChangeTracker } from '../../src/user-protocol/change-tracker.ts'
 import { DurableState } from '../../src/user-protocol/durable-state.ts'
 import { setOwn } from '../../src/user-protocol/plain-data.ts'
+import { quickOr } from '../quick-tier.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: the mutations walk arbitrary data
 type Tree = any
@@ -97,7 +98,7 @@ describe('durable state', () => {
         compacted = store.log.length
       }
     })
-    fc.assert(property, { numRuns: 80 })
+    fc.assert(property, { numRuns: quickOr(15, 80) })
   })
 
   it('stores a small record for a small change of a large state', () => {

@@ -5,6 +5,7 @@ import { explore } from '../../src/explore/explore.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { toProgram } from '../../src/user-protocol/resolved-definition.ts'
 import { NO_LIMITS } from '../explore/run-explore.ts'
+import { quickOr, SLOW } from '../quick-tier.ts'
 import { startMachines } from './machine-harness.ts'
 import { simulated } from './sim/protocols.ts'
 import { search } from './sim/search/search-runs.ts'
@@ -67,9 +68,9 @@ const isAbandoned = ({ outcome, code, start, abandonedAt = -1, end }: HistoryEnt
 const ENGINES: Readonly<Record<string, (definition: Definition) => Promise<boolean>>> = {
   async sim(definition) {
     const mode = await simulated(definition)
-    return [1, 2, 3].every((seed) => simulate({ mode, seed }).verdict === 'valid')
+    return quickOr([1], [1, 2, 3]).every((seed) => simulate({ mode, seed }).verdict === 'valid')
   },
-  search: async (definition) => search(await simulated(definition), 100).finding === null,
+  search: async (definition) => search(await simulated(definition), quickOr(10, 100)).finding === null,
   async explore(definition) {
     const program = toProgram({ ...definition, explore: { clients: 1, operations: 2, crashes: 0 } }, 'mine')
     return (await explore({ program, bug: 'none', flags: {}, limits: NO_LIMITS, print: () => undefined })).code === 0
@@ -89,7 +90,7 @@ describe.each(Object.entries(ENGINES))('%s', (_, passes) => {
   })
 })
 
-test('a protocol that abandons every write does not recover', async () => {
+test('a protocol that abandons every write does not recover', SLOW, async () => {
   const n1 = p.role({}, { request: (me, op) => (op.f === 'get' ? me.ok(op) : me.unknown(op)) })
   expect(simulate({ mode: await simulated({ roles: { n1 } }), seed: 1 }).violation?.invariant).toBe('recovers')
 })

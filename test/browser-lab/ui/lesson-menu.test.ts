@@ -9,6 +9,7 @@ import { menuLessons } from '../../../src/browser-lab/worker/lesson-progress.ts'
 import { COURSE_TERMS, findCourseTerm } from '../../../src/course/glossary/course-terms.ts'
 import { isOfTheme } from '../../../src/course/lessons/lesson-lookup.ts'
 import { packagePath } from '../../../src/package.ts'
+import { everyNth } from '../../quick-tier.ts'
 
 const LESSONS = menuLessons().map((lesson): MenuLesson => ({ ...lesson, status: 'new', playedAtMs: 0 }))
 const textOf = (name: string): string => readFileSync(packagePath(`labs/${name}.md`), 'utf8')
@@ -20,7 +21,8 @@ describe('the search', () => {
 
   it('puts first what learn names, for every term and theme', () => {
     const terms = COURSE_TERMS.filter(({ lesson }) => lesson !== null).flatMap(({ word, also = [] }) => [word, ...also])
-    for (const query of new Set([...terms.map((term) => term.replaceAll('-', ' ')), ...LESSONS.flatMap(({ theme }) => theme || [])])) {
+    const queries = new Set([...terms.map((term) => term.replaceAll('-', ' ')), ...LESSONS.flatMap(({ theme }) => theme || [])])
+    for (const query of everyNth(30, [...queries])) {
       const ofTheme = namesOf(LESSONS.filter((lesson) => isOfTheme(lesson, query)))
       const named = ofTheme.length > 0 ? ofTheme : [findCourseTerm(query)?.lesson]
       expect(search(query).slice(0, named.length).sort(), query).toEqual(named.sort())

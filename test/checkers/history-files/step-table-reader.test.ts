@@ -10,6 +10,7 @@ import type { HistoryEvent } from '../../../src/history/event-types.ts'
 import { importHistory, importPacked } from '../../../src/history/formats/history-importer.ts'
 import type { DraftEvent } from '../../../src/history/formats/normalization/event-order.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { randomHistory } from '../linearizability/random-history.ts'
 
 const LIMITS = { timeMs: 60_000, configurations: 1_000_000 }
@@ -32,7 +33,7 @@ function importSteps(entries: readonly object[]) {
 describe('a register history that is read into a table', () => {
   it('gets the same verdict and witness as one that is held as objects', async () => {
     const seen = { valid: 0, invalid: 0, unknown: 0 }
-    for (let seed = 1; seed <= 90; seed++) {
+    for (let seed = 1; seed <= quickOr(18, 90); seed++) {
       const random = seededRandom(seed)
       const events = [1, '1'].slice(0, random.between(1, 2)).flatMap((key) =>
         randomHistory(random, {
@@ -53,7 +54,7 @@ describe('a register history that is read into a table', () => {
       expect(JSON.stringify(verdict), `seed ${seed}`).toBe(JSON.stringify(historyFileModels.get(model)?.check(objects, LIMITS)))
       seen[verdict.verdict] += 1
     }
-    expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(15)
+    expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(quickOr(2, 15))
   })
 
   it.each([

@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Verdict } from '../../../src/checkers/checker.ts'
 import { checkHistoryBytes } from '../../../src/checkers/history-files/check-file.ts'
+import { quickOr } from '../../quick-tier.ts'
 
 type Notation = 'json' | 'edn'
 /** An operation that completes immediately. Its value and key are written in the file's notation (JSON or EDN). */
@@ -87,7 +88,7 @@ test('a read is stale if and only if the two values differ', async () => {
     expect((await check('json', 'register', ['write', a], ['write', b], ['read', read])).verdict).toBe(read === b ? 'valid' : 'invalid')
     expect((await check('json', 'kv', ['put', '1', a], ['put', '2', b], ['get', '1', a])).verdict).toBe(a === b ? 'invalid' : 'valid')
   })
-  await fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: quickOr(40, 300) })
 })
 
 describe('explanations', () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { checkTransactions } from '../../../src/checkers/transactions/check-transactions.ts'
 import { TRANSACTION_KINDS } from '../../../src/checkers/transactions/consistency-models.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { compareWithExhaustiveSearch } from './exhaustive-search.ts'
 import { check, concurrent, inOneProcess, sequential, type Transaction, toEvents } from './histories.ts'
 
@@ -113,6 +114,6 @@ describe('rw-register', () => {
 })
 
 test.each(TRANSACTION_KINDS)('%s agrees with an exhaustive search on generated histories', (kind) => {
-  const counts = compareWithExhaustiveSearch(kind, 'quick', 60)
-  expect(Math.min(counts.get('valid') ?? 0, counts.get('invalid') ?? 0)).toBeGreaterThan(30)
+  const counts = compareWithExhaustiveSearch(kind, 'quick', quickOr(12, 60))
+  expect(Math.min(counts.get('valid') ?? 0, counts.get('invalid') ?? 0)).toBeGreaterThan(quickOr(5, 30))
 })

@@ -5,6 +5,7 @@ import { sessionReportOf, sessionsChecker } from '../../../src/checkers/versions
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
 import { pairOperations } from '../../../src/history/operation-pairing.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
+import { quickOr, SLOW } from '../../quick-tier.ts'
 import { script } from '../history-dsl.ts'
 import { lineageScript } from './lineage-history-dsl.ts'
 import { randomLineage } from './random-lineage.ts'
@@ -150,7 +151,7 @@ describe('random histories', () => {
   test('the graph traversals agree with the definitions of the guarantees', () => {
     const random = seededRandom('sessions')
     const met = new Map<string, number>()
-    for (let round = 0; round < 400; round++) {
+    for (let round = 0; round < quickOr(60, 400); round++) {
       const spoilt = { forgets: random.pick([0, 0.3]), keeps: random.pick([0, 0.3]), deletes: random.pick([0, 0.3]) }
       const drawn = randomLineage(random, { operations: 18, clients: 3, unknown: 0.1, blind: 0.4, ...spoilt })
       // Drop operations that never completed: a write without lineage has an unknown effect, and separate tests cover that.
@@ -165,7 +166,7 @@ describe('random histories', () => {
       if (verdict.verdict === 'invalid')
         expect(sessionsChecker.check(verdict.witness, LIMITS).verdict, JSON.stringify(history)).toBe('invalid')
     }
-    for (const [guarantee, broken] of met) expect(broken, guarantee).toBeGreaterThan(25)
+    for (const [guarantee, broken] of met) expect(broken, guarantee).toBeGreaterThan(quickOr(1, 25))
   })
 
   test('a correct store violates no session guarantee', () => {
@@ -178,7 +179,7 @@ describe('random histories', () => {
   })
 })
 
-test('traversal cost grows about linearly with history length', () => {
+test('traversal cost grows about linearly with history length', SLOW, () => {
   const [small = 0, large = 0] = [1_000, 10_000].map((operations) => {
     const random = seededRandom('cost')
     const events = randomLineage(random, { operations, clients: 6, unknown: 0, blind: 0.01, forgets: 0, keeps: 0, deletes: 0.05 })

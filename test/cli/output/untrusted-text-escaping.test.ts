@@ -17,6 +17,7 @@ import { renderRow, span } from '../../../src/tui/style/styled-text.ts'
 import { escapeJsonControls } from '../../../src/util/control-characters.ts'
 import { printable } from '../../../src/util/text-width.ts'
 import { stored } from '../../lab/language/printed-answers.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { block, run, suite } from '../../report/result-fixtures.ts'
 import { parseXml } from '../../report/xml-validator.ts'
 import { testContext } from '../fake-context.ts'
@@ -110,7 +111,7 @@ describe('in GitHub Actions', () => {
         if (flag === '--json') expect(JSON.parse(stdout).suites[0].title).toBe(text)
         if (flag === '--junit') expect(() => parseXml(stdout)).not.toThrow()
       }),
-      { numRuns: 60 },
+      { numRuns: quickOr(15, 60) },
     )
     expect(readFileSync(env.GITHUB_STEP_SUMMARY, 'utf8')).not.toContain('##[')
   })

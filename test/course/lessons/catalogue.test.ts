@@ -17,6 +17,7 @@ import { bundledLabName, labsFolder } from '../../../src/lab/suites/bundled-labs
 import { loadLabs, readLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { movedLessons, readCourseWeeks } from '../../../src/lab/suites/lesson-index.ts'
 import { reproductionCommand } from '../../../src/lab/suites/suite-result.ts'
+import { everyNth, SLOW } from '../../quick-tier.ts'
 import { papers } from '../marking/submission-fixtures.ts'
 import { lessonFrom, sourceOf } from './player-harness.ts'
 
@@ -41,7 +42,7 @@ test('every shipped lab is listed as a lesson, in guide order, with a duration',
   expect(lessons.filter(({ progress }) => progress !== null).map(({ name }) => name)).toEqual(['smoke'])
 })
 
-test('every theme has a title in the guide, and every lab file is listed in the 13-week course', async () => {
+test('every theme has a title in the guide, and every lab file is listed in the 13-week course', SLOW, async () => {
   const lessons = lessonList(new Map())
   const themes = new Set(lessons.map(({ theme }) => theme).filter((theme) => theme !== ''))
   expect(themes.size).toBeGreaterThan(10)
@@ -54,7 +55,7 @@ test('every theme has a title in the guide, and every lab file is listed in the 
 })
 
 test('a moved lesson opens by its old name, and its progress carries over to the new name', async () => {
-  const moved = [...movedLessons()]
+  const moved = everyNth(10, [...movedLessons()])
   expect(moved.length).toBeGreaterThan(0)
   for (const [old, name] of moved) {
     const file = join(labsFolder(), `${name}.md`)

@@ -4,12 +4,15 @@ import { lessonList } from '../../../src/course/lessons/catalogue.ts'
 import { createLesson } from '../../../src/course/lessons/lesson-builder.ts'
 import { choiceOrder } from '../../../src/course/lessons/player/questions.ts'
 import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
+import { everyNth, quickOr } from '../../quick-tier.ts'
 
 const paths = lessonList(new Map()).flatMap(({ name, week }) => (week.startsWith('Week') ? [name] : []))
-const lessons = readLabs({ paths, stdin: null, tags: [] }).flatMap((source) => source.lab.runs.map((run) => createLesson(source, run)))
+const lessons = readLabs({ paths: everyNth(20, paths), stdin: null, tags: [] }).flatMap((source) =>
+  source.lab.runs.map((run) => createLesson(source, run)),
+)
 
 test('every lesson has a task, a question with a reason for each wrong choice, and a one-sentence rule', () => {
-  expect(lessons.length).toBeGreaterThan(100)
+  expect(lessons.length).toBeGreaterThan(quickOr(5, 100))
   for (const { file, parts } of lessons) {
     const wrong = parts.flatMap((part) => (part.kind === 'predict' ? part.choices.filter(({ right }) => !right) : []))
     const [heading, rule] = parts.slice(-2)

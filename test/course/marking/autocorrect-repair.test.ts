@@ -4,6 +4,7 @@ import { readAnswerKey } from '../../../src/course/marking/answer-key.ts'
 import { matchPredictions, predictionCell } from '../../../src/course/marking/scoring/prediction-answer-matching.ts'
 import { undoAutocorrect } from '../../../src/course/marking/submissions/autocorrect-repair.ts'
 import { extractBlocks } from '../../../src/course/marking/submissions/block-extraction.ts'
+import { everyNth } from '../../quick-tier.ts'
 import { exercises } from './exercise-fixtures.ts'
 
 const [exercise] = exercises().filter(({ name }) => name === 'two-truths')
@@ -26,7 +27,7 @@ it('text without autocorrections is unchanged', () => {
   expect(undoAutocorrect(right)).toBe(right)
 })
 
-it.each<[string, (text: string) => string]>([
+const CHANGES: readonly [string, (text: string) => string][] = [
   ['bullets', (text) => text.replaceAll('- [', '•\t[')],
   ['long dashes', (text) => text.replaceAll('- [', '– [')],
   ['no dashes', (text) => text.replaceAll('- [', '[')],
@@ -35,7 +36,9 @@ it.each<[string, (text: string) => string]>([
   ['curly quotes for blocks', (text) => text.replaceAll('```', '‘‘‘')],
   ['accents for blocks', (text) => text.replaceAll('```', '´´´')],
   ['ends of lines', (text) => text.replaceAll('\n', '\r\n')],
-])('a word processor’s %s do not change how the text is parsed', (_, save) => {
+]
+
+it.each(everyNth(2, CHANGES))('a word processor’s %s do not change how the text is parsed', (_, save) => {
   expect(save(right)).not.toBe(right)
   expect(readingOf(save(right))).toEqual(readingOf(right))
 })

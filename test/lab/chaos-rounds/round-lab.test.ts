@@ -12,6 +12,7 @@ import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../../src/modes/mode-table.ts'
 import { FAULT_KINDS } from '../../../src/protocol/mode-chaos.ts'
+import { everyNth, quickOr } from '../../quick-tier.ts'
 
 const changes = (settings) => Object.entries(settings).map(([name, value]) => ({ name, value }))
 
@@ -23,9 +24,12 @@ async function rounds(name, settings = {}, length = 3, more = {}) {
 
 const EXAMPLES = ['service/service', 'nats/nats-kv', 'mariadb/galera'].map((name) => `./examples/${name}.yaml`)
 
-test.each([...MODE_NAMES.filter((name) => name !== 'maelstrom'), ...EXAMPLES])('the rounds of %s are valid labs', async (name) => {
-  expect((await rounds(name)).map(({ seed }) => seed)).toEqual(['0', '1', '2'])
-})
+test.each(everyNth(4, [...MODE_NAMES.filter((name) => name !== 'maelstrom'), ...EXAMPLES]))(
+  'the rounds of %s are valid labs',
+  async (name) => {
+    expect((await rounds(name)).map(({ seed }) => seed)).toEqual(['0', '1', '2'])
+  },
+)
 
 test.each(['raft', 'dynamo', 'primary', 'sharded', 'jobs'])('every variation of %s is valid with its defaults', async (name) => {
   const mode = await loadMode(name)
@@ -35,7 +39,7 @@ test.each(['raft', 'dynamo', 'primary', 'sharded', 'jobs'])('every variation of 
 })
 
 test("rounds vary a setting, unless the user or the user's preset gave it", async () => {
-  const valuesOf = async (mode, name, given) => new Set((await rounds(mode, given, 12)).map(({ settings }) => settings[name]))
+  const valuesOf = async (mode, name, given) => new Set((await rounds(mode, given, quickOr(4, 12))).map(({ settings }) => settings[name]))
   expect((await valuesOf('raft', 'snapshot-after', {})).size).toBeGreaterThan(1)
   expect(await valuesOf('raft', 'snapshot-after', { 'snapshot-after': '77' })).toEqual(new Set(['77']))
   expect(await valuesOf('raft', 'check-quorum', { reads: 'lease' })).toEqual(new Set(['on']))
@@ -71,7 +75,7 @@ test('a round begins with the whole round that its seed had in 0.4.0', async () 
   expect(text.slice(0, stored.length)).toBe(stored)
 })
 
-test.each(['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres'])(
+test.each(everyNth(6, ['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres']))(
   'any two consecutive rounds of %s draw every kind',
   async (name) => {
     const { mode, settings, nodes } = optionsFromSettings(await loadMode(name), [])

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { commandsOf } from '../../../src/lab/language/commands/command-table.ts'
 import { errorInPartialLine, parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { five, inDynamo, parsed, refused } from './mode-syntax-fixtures.ts'
 
 const node = (id: string): object => ({ kind: 'node', id })
@@ -163,7 +164,7 @@ describe('validating a partial line', () => {
       for (const line of commandsOf(context.mode).flatMap(({ examples }) =>
         examples.filter((one) => parseLine(one, { mode: context.mode }).ok),
       ))
-        for (let cursor = 0; cursor <= line.length; cursor++)
+        for (let cursor = 0; cursor <= line.length; cursor += quickOr(7, 1))
           expect(errorInPartialLine(line, cursor, context), line.slice(0, cursor)).toBeNull()
   })
 })

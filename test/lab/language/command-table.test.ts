@@ -4,6 +4,7 @@ import { helpFor, helpTopics } from '../../../src/lab/language/help-text.ts'
 import type { LanguageContext } from '../../../src/lab/language/parse-context.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { complete } from '../../../src/lab/language/tab-completion.ts'
+import { everyNth } from '../../quick-tier.ts'
 import { dynamo, five, inDynamo, parsed, raft, refused } from './mode-syntax-fixtures.ts'
 
 const names = { nodes: ['n1', 'n2', 'n3', 'n4', 'n5'], keys: ['city'], clients: ['c0', 'c2'], variables: ['old'], files: ['labs/smoke.md'] }
@@ -38,7 +39,7 @@ describe('the table of commands', () => {
     },
   )
 
-  it.each(COMMANDS.flatMap((spec) => spec.options.map((option) => [spec.name, option.name] as const)))(
+  it.each(COMMANDS.flatMap((spec) => everyNth(5, spec.options).map((option) => [spec.name, option.name] as const)))(
     '%s completes its option %s=',
     (name, option) => {
       const spec = COMMANDS.find((one) => one.name === name)
@@ -166,7 +167,7 @@ describe('help', () => {
     })
   })
 
-  it.each(helpTopics(five).map((topic) => [topic]))('%s has help whose lines fit the width limit', (topic) => {
+  it.each(everyNth(10, helpTopics(five)).map((topic) => [topic]))('%s has help whose lines fit the width limit', (topic) => {
     const help = helpFor(topic, five)
     if (!help.ok) throw new Error(help.message)
     expect(help.lines.length).toBeGreaterThan(0)

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { five, parsed } from './mode-syntax-fixtures.ts'
 
 function suggestionFor(line: string): string | undefined {
@@ -104,7 +105,7 @@ test('any way to say a fault on a node gets a line that parses, with that node a
       const fault = command.name === 'after' ? command.command : command
       expect(fault).toMatchObject({ forMs: 5000, text: expect.stringContaining('n2') })
     }),
-    { numRuns: 200 },
+    { numRuns: quickOr(15, 200) },
   )
 })
 

@@ -7,6 +7,7 @@ import { compareValues } from '../../../src/lab/language/value-comparison.ts'
 import { normaliseInputLine } from '../../../src/tui/prompt/input-conventions.ts'
 import { quote } from '../../../src/util/quoted-text.ts'
 import { codePoint } from '../../code-point.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { five, inDynamo, parsed, refused } from './mode-syntax-fixtures.ts'
 import { stored } from './printed-answers.ts'
 
@@ -15,7 +16,7 @@ function meaning(line: string, context = five): unknown {
   return JSON.parse(JSON.stringify(parsed(line, context), (name, value) => (name === 'text' || name === 'column' ? undefined : value)))
 }
 
-const RUNS = { numRuns: 200 }
+const RUNS = { numRuns: quickOr(30, 200) }
 const BLANKS = [...'\u00a0\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007\u2008\u2009\u200a\u202f\u205f\u3000\t']
 const UNSEEN = [...'\ufeff\u200b\u200c\u200d\u200e\u200f\u202a\u202c\u2060\u2066\u2069\u00ad']
 

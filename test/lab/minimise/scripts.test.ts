@@ -12,6 +12,7 @@ import { removableSteps, removeLastRepairs, spareProcesses } from '../../../src/
 import { isSameViolation } from '../../../src/lab/minimise/violation.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { findMode } from '../../../src/modes/core-modes.ts'
+import { quickOr } from '../../quick-tier.ts'
 
 const cluster = optionsFromSettings(findMode('raft'), [])
 const checkers = [...checkCatalog.values()]
@@ -53,7 +54,7 @@ it('never has faults in force together that the original had not', () => {
           for (const text of textsOf({ ...script, usesRoles })) expect(parseLine(text, { mode: cluster.mode }).ok, text).toBe(true)
       }
     }),
-    { numRuns: 30 },
+    { numRuns: quickOr(4, 30) },
   )
 })
 

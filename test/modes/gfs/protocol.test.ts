@@ -5,6 +5,7 @@ import type { masterState } from '../../../src/modes/gfs/metadata.ts'
 import { argumentProblem, operations } from '../../../src/modes/gfs/operations.ts'
 import gfs from '../../../src/modes/gfs/protocol.ts'
 import type { HistoryEntry, Run, Settings } from '../../../src/protocol/public/types.ts'
+import { SLOW } from '../../quick-tier.ts'
 import { startMachines } from '../../user-protocol/machine-harness.ts'
 
 function startCluster(settings: Settings, nodes = 5) {
@@ -73,7 +74,7 @@ describe('the GFS master', () => {
     expect(memory().underReplicated).toEqual({})
   })
 
-  it('relearns more locations after a restart than one heartbeat can report', () => {
+  it('relearns more locations after a restart than one heartbeat can report', SLOW, () => {
     const { append, memory, start, pass } = startCluster({ chunk: 1, replicas: 1 }, 1)
     for (let count = 0; count < 130; count++) append('a')
     start('v0', 2)

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { kafka } from '../../../src/modes/maelstrom/workloads/kafka/kafka.ts'
 import type { JsonObject } from '../../../src/util/exact-json.ts'
+import { everyNth } from '../../quick-tier.ts'
 import { runInVirtualTime, type VirtualRun } from './virtual-run.ts'
 
 /** With one key in use, a client's first assign gives it the busy key, so that short runs have many polls with messages. */
@@ -19,7 +20,7 @@ function run(bug?: string): Promise<VirtualRun> {
 }
 
 describe('the kafka workload in virtual time', () => {
-  test.each([undefined, 'refuse-commits', 'latest-commit', 'empty-lists'])(
+  test.each(everyNth(4, [undefined, 'refuse-commits', 'latest-commit', 'empty-lists']))(
     'passes the correct node (variant: %s) without a gap',
     async (variant) => {
       const { verdict, gaps } = await run(variant)
@@ -28,20 +29,22 @@ describe('the kafka workload in virtual time', () => {
     },
   )
 
-  test.each([
-    ['local-offsets', 'inconsistent-offsets'],
-    ['no-cas', 'inconsistent-offsets'],
-    ['retry-forward', 'duplicate'],
-    ['never-stored', 'lost-write'],
-    ['hold-newest', 'unseen'],
-    ['error-after-storing', 'G1a'],
-    ['jump-reserved', 'int-poll-skip'],
-    ['unsorted', 'int-nonmonotonic-poll'],
-    ['string-sort', 'int-nonmonotonic-poll'],
-    ['start-late', 'poll-skip'],
-    ['ignore-offset', 'nonmonotonic-poll'],
-    ['blocks-downwards', 'nonmonotonic-send'],
-  ])('reports the bug %s as %s', async (bug, anomaly) => {
+  test.each(
+    everyNth(4, [
+      ['local-offsets', 'inconsistent-offsets'],
+      ['no-cas', 'inconsistent-offsets'],
+      ['retry-forward', 'duplicate'],
+      ['never-stored', 'lost-write'],
+      ['hold-newest', 'unseen'],
+      ['error-after-storing', 'G1a'],
+      ['jump-reserved', 'int-poll-skip'],
+      ['unsorted', 'int-nonmonotonic-poll'],
+      ['string-sort', 'int-nonmonotonic-poll'],
+      ['start-late', 'poll-skip'],
+      ['ignore-offset', 'nonmonotonic-poll'],
+      ['blocks-downwards', 'nonmonotonic-send'],
+    ]),
+  )('reports the bug %s as %s', async (bug, anomaly) => {
     const { verdict, results } = await run(bug)
     expect(verdict.verdict).toBe('invalid')
     expect(verdict.witness).not.toEqual([])
@@ -53,12 +56,14 @@ describe('the kafka workload in virtual time', () => {
     expect(verdict.why).toMatch(/^G1c-realtime: c\d+ polled message \d+ .* before c\d+ began to send it$/)
   })
 
-  test.each([
-    ['forget-commits', /has no committed offset, although c\d+'s commit of offset \d+ had been acknowledged/],
-    ['invent-commits', /but no client had committed such a high offset/],
-    ['late-first-poll', /polled from offset 0 and got offset 15 first/],
-    ['blind-node', /final polls of n1 never returned message 1 /],
-  ])('warns about the bug %s, which Maelstrom lets pass', async (bug, explanation) => {
+  test.each(
+    everyNth(4, [
+      ['forget-commits', /has no committed offset, although c\d+'s commit of offset \d+ had been acknowledged/],
+      ['invent-commits', /but no client had committed such a high offset/],
+      ['late-first-poll', /polled from offset 0 and got offset 15 first/],
+      ['blind-node', /final polls of n1 never returned message 1 /],
+    ]),
+  )('warns about the bug %s, which Maelstrom lets pass', async (bug, explanation) => {
     const { verdict, gaps } = await run(bug)
     expect(verdict.verdict).toBe('valid')
     expect(gaps.map(({ why }) => why)).toContainEqual(expect.stringMatching(explanation))

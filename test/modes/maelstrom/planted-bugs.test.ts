@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { everyNth, quickOr } from '../../quick-tier.ts'
 import { runInVirtualTime, type VirtualRunOptions } from './virtual-run.ts'
 
 const cut = { isolate: ['n0'], fromMs: 500 }
@@ -78,21 +79,21 @@ const CORRECT: readonly VirtualRunOptions[] = [
 const named = (cases: readonly Case[]) => cases.map(([options, bug, explanation]) => ({ ...options, bug, explanation }))
 
 describe("the checkers of Maelstrom's workloads", () => {
-  test.each(CORRECT)('accept a correct $workload node (case %#)', async (options) => {
+  test.each(quickOr(CORRECT.slice(0, 10), CORRECT))('accept a correct $workload node (case %#)', async (options) => {
     const { verdict, gaps, leftOut, history } = await runInVirtualTime(options)
     expect([verdict.verdict, gaps, leftOut], verdict.why).toEqual(['valid', [], []])
     const kinds = (type: string) => new Set(history.filter((event) => event.type === type).map(({ f }) => f))
     expect(kinds('ok')).toEqual(kinds('invoke'))
   })
 
-  test.each(named(BUGS))('reject a $workload node with the bug $bug', async (options) => {
+  test.each(everyNth(4, named(BUGS)))('reject a $workload node with the bug $bug', async (options) => {
     const { verdict, history } = await runInVirtualTime(options)
     expect(verdict).toMatchObject({ verdict: 'invalid', why: expect.stringMatching(options.explanation) })
     expect(verdict.witness.length).toBeGreaterThan(1)
     expect(verdict.witness.every((event) => history.includes(event))).toBe(true)
   })
 
-  test.each(named(GAPS))('accept a $workload node with the bug $bug, but report a gap', async (options) => {
+  test.each(everyNth(3, named(GAPS)))('accept a $workload node with the bug $bug, but report a gap', async (options) => {
     const { verdict, gaps } = await runInVirtualTime(options)
     expect(verdict.verdict, verdict.why).toBe('valid')
     expect(gaps.map(({ why }) => why)).toEqual([expect.stringMatching(options.explanation)])

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { TransactionGenerator } from '../../../src/models/transaction-generator.ts'
 import { txnListAppend } from '../../../src/modes/maelstrom/workloads/transactions.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
+import { everyNth } from '../../quick-tier.ts'
 import { runInVirtualTime, type VirtualRun, type VirtualRunOptions } from './virtual-run.ts'
 
 const LISTS = 'txn-list-append'
@@ -30,40 +31,44 @@ describe('the transaction workloads in virtual time', () => {
     expect(await run(workload, variant, model)).toMatchObject({ verdict: { verdict: 'valid' }, gaps: [] })
   })
 
-  test.each([
-    [LISTS, 'interleave', 'read-uncommitted', 'G0'],
-    [LISTS, 'interleave', 'read-committed', 'G1b'],
-    [LISTS, 'interleave', 'read-committed', 'G1c'],
-    [LISTS, 'abort-after-writing', 'read-committed', 'G1a'],
-    [LISTS, 'retry-writes', 'read-uncommitted', 'duplicate-elements'],
-    [LISTS, 'local-store', 'read-committed', 'incompatible-order'],
-    [LISTS, 'miss-own-write', 'snapshot-isolation', 'internal'],
-    [LISTS, 'no-commit-check', 'snapshot-isolation', 'lost-update'],
-    [LISTS, 'check-writes-only', 'serializable', 'G2-item'],
-    [LISTS, 'cached-reads', 'strict-serializable', 'G-single-item-realtime'],
-    [LISTS, 'invent-value', 'read-uncommitted', 'garbage-read'],
-    [REGISTERS, 'interleave', 'read-committed', 'G1b'],
-    [REGISTERS, 'abort-after-writing', 'read-committed', 'G1a'],
-    [REGISTERS, 'miss-own-write', 'snapshot-isolation', 'internal'],
-    [REGISTERS, 'no-commit-check', 'snapshot-isolation', 'lost-update'],
-  ])('%s with the bug %s is not %s, because of %s', async (workload, bug, model, anomaly) => {
+  test.each(
+    everyNth(4, [
+      [LISTS, 'interleave', 'read-uncommitted', 'G0'],
+      [LISTS, 'interleave', 'read-committed', 'G1b'],
+      [LISTS, 'interleave', 'read-committed', 'G1c'],
+      [LISTS, 'abort-after-writing', 'read-committed', 'G1a'],
+      [LISTS, 'retry-writes', 'read-uncommitted', 'duplicate-elements'],
+      [LISTS, 'local-store', 'read-committed', 'incompatible-order'],
+      [LISTS, 'miss-own-write', 'snapshot-isolation', 'internal'],
+      [LISTS, 'no-commit-check', 'snapshot-isolation', 'lost-update'],
+      [LISTS, 'check-writes-only', 'serializable', 'G2-item'],
+      [LISTS, 'cached-reads', 'strict-serializable', 'G-single-item-realtime'],
+      [LISTS, 'invent-value', 'read-uncommitted', 'garbage-read'],
+      [REGISTERS, 'interleave', 'read-committed', 'G1b'],
+      [REGISTERS, 'abort-after-writing', 'read-committed', 'G1a'],
+      [REGISTERS, 'miss-own-write', 'snapshot-isolation', 'internal'],
+      [REGISTERS, 'no-commit-check', 'snapshot-isolation', 'lost-update'],
+    ]),
+  )('%s with the bug %s is not %s, because of %s', async (workload, bug, model, anomaly) => {
     const { verdict, results } = await run(workload, bug, model)
     expect(verdict.verdict).toBe('invalid')
     expect(verdict.witness).not.toEqual([])
     expect(results['anomaly-types']).toContainEqual({ $keyword: anomaly })
   })
 
-  test.each([
-    ['drop-reads', 'strict-serializable', {}, /a reply must repeat every step/],
-    ['invent-value', 'read-committed', {}, /read -\d+ from key \d+, which nobody wrote/],
-    ['local-store', 'read-committed', { rate: 30, timeLimitMs: 4000 }, /the nodes do not seem to replicate/],
-    [
-      'interleave',
-      'read-uncommitted',
-      { nodeCount: 1, keyCount: 2, concurrency: 3, timeLimitMs: 3000, maxWritesPerKey: 1000 },
-      /^G0 \(dirty write\)/,
-    ],
-  ])('registers with the bug %s pass as %s, with a warning', async (bug, model, more, explanation) => {
+  test.each(
+    everyNth(4, [
+      ['drop-reads', 'strict-serializable', {}, /a reply must repeat every step/],
+      ['invent-value', 'read-committed', {}, /read -\d+ from key \d+, which nobody wrote/],
+      ['local-store', 'read-committed', { rate: 30, timeLimitMs: 4000 }, /the nodes do not seem to replicate/],
+      [
+        'interleave',
+        'read-uncommitted',
+        { nodeCount: 1, keyCount: 2, concurrency: 3, timeLimitMs: 3000, maxWritesPerKey: 1000 },
+        /^G0 \(dirty write\)/,
+      ],
+    ]),
+  )('registers with the bug %s pass as %s, with a warning', async (bug, model, more, explanation) => {
     const { verdict, gaps } = await run(REGISTERS, bug, model, more)
     expect(verdict.verdict).toBe('valid')
     expect(gaps.map(({ why }) => why)).toContainEqual(expect.stringMatching(explanation))

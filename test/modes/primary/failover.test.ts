@@ -2,6 +2,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseMonitorRecord } from '../../../src/modes/primary/storage/wal-records.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { MS, running, SECOND, type Watched } from './monitor-harness.ts'
 
 const ALL = ['n1', 'n2', 'n3']
@@ -61,7 +62,7 @@ describe('leases', () => {
       expect(failoverUs(watched)).toBeLessThan(7 * SECOND)
       expect(watched.nowUs).toBeGreaterThanOrEqual(endUs)
     })
-    fc.assert(property, { numRuns: 80 })
+    fc.assert(property, { numRuns: quickOr(15, 80) })
   })
 
   test('a monitor record in the older format without a lease is parsed', () => {

@@ -8,6 +8,7 @@ import { decodeRecord, encodeEntry } from '../../../src/modes/primary/storage/wa
 import type { EndpointId, Input, Message, Output } from '../../../src/protocol/machine.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { MS, SECOND } from '../../../src/protocol/time.ts'
+import { quickOr } from '../../quick-tier.ts'
 
 type Fields = Message & Readonly<Record<string, unknown>>
 type Settings = Readonly<Record<string, string>>
@@ -449,6 +450,6 @@ describe('a restart', () => {
         expect(run(copy, id, 4, later, [...serials])).toEqual(answers)
       }
     })
-    fc.assert(property, { numRuns: 30 })
+    fc.assert(property, { numRuns: quickOr(5, 30) })
   })
 })

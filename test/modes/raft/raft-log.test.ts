@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { RaftLog } from '../../../src/modes/raft/storage/raft-log.ts'
 import { encodeEntry, type RaftCommand } from '../../../src/modes/raft/storage/wal-records.ts'
+import { SLOW } from '../../quick-tier.ts'
 
 function write(serial: number, value: string): RaftCommand {
   return { kind: 'write', client: 'c1', session: 1, serial, f: 'put', key: 'x', value }
@@ -33,7 +34,7 @@ test('a batch has the most entries that fit its size, and at least one', () => {
     expect(log.batch(1, maxBytes)).toHaveLength(Math.max(1, Math.floor(maxBytes / size)))
 })
 
-test('100,000 small records share fewer than 100 buffers', () => {
+test('100,000 small records share fewer than 100 buffers', SLOW, () => {
   const log = new RaftLog()
   for (let index = 1; index <= 100_000; index++) log.append(encodeEntry(index, 1, write(index, `v${index}`)), index)
   const buffers = new Set(Array.from({ length: log.last }, (_, i) => log.bytesAt(i + 1).buffer))

@@ -15,6 +15,7 @@ import type { NodeView } from '../../../src/protocol/mode.ts'
 import { handleOf } from '../../../src/protocol/mode-handle.ts'
 import { fillPlaceholders } from '../../../src/util/placeholders.ts'
 import { YamlFileError } from '../../../src/util/yaml-reader.ts'
+import { quickOr } from '../../quick-tier.ts'
 
 const MINIMAL = 'ports: { client: 7001, peer: 7002 }\nstart: [server, "{real}:{port.client}"]\n'
 const NATS = readFileSync('examples/nats/nats.yaml', 'utf8')
@@ -137,7 +138,7 @@ describe('the parser of service files', () => {
       expect(line).toBeGreaterThanOrEqual(1)
       expect(line).toBeLessThanOrEqual(text.split('\n').length)
     })
-    fc.assert(property, { numRuns: 60 })
+    fc.assert(property, { numRuns: quickOr(10, 60) })
   })
 
   it('returns any arguments unchanged, in both styles of YAML', () => {

@@ -10,6 +10,7 @@ import {
 } from '../../../src/modes/sharded/controller/persistent-state.ts'
 import { PLACEMENTS } from '../../../src/modes/sharded/shard-map/placement.ts'
 import { initialShardMap } from '../../../src/modes/sharded/shard-map/shard-map.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { LoneController } from './isolated-controller.ts'
 
 const id = fc.nat(14).map((n) => `p${n}`)
@@ -59,5 +60,5 @@ test('a controller restored from stored state answers later requests like the or
     const answers = (lone: LoneController): unknown[] => after.map((one) => [lone.answer(one), lone.controller.status])
     expect(answers(successor)).toEqual(answers(original))
   })
-  fc.assert(property, { numRuns: 200 })
+  fc.assert(property, { numRuns: quickOr(30, 200) })
 })

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { KEY, ShardScene } from '../../../src/modes/sharded/sim/directed/scenario-cluster.ts'
 import { asShardControllerStatus } from '../../../src/modes/sharded/view.ts'
 import type { EndpointId } from '../../../src/protocol/machine.ts'
+import { SLOW } from '../../quick-tier.ts'
 
 function sceneWith(settings: Readonly<Record<string, string>>, seed = 1): ShardScene {
   return new ShardScene(seed, { settings, allInvariants: true })
@@ -58,7 +59,7 @@ describe('a write whose reply is lost has an unknown outcome, even if the next g
     return put
   }
 
-  test('only reports that the shard is moving', () => {
+  test('only reports that the shard is moving', SLOW, () => {
     const scene = sceneWith({ placement: 'range' })
     const put = loseAnswer(scene)
     setLinks(scene, 'cut', ['v0'], G1)

@@ -5,6 +5,7 @@ import { decodeSections, encodeSections } from '../../../src/models/snapshot-enc
 import type { SnapshotRow } from '../../../src/models/state-machine.ts'
 import { DeduplicationTable } from '../../../src/modes/sharded/group/deduplication-table.ts'
 import { MIGRATION_CHUNK_CHARACTERS, type ShardCommand } from '../../../src/modes/sharded/group/shard-state-machine.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { Group, HIGH, LOW } from './in-memory-groups.ts'
 
 function withBothParts(): Group {
@@ -168,5 +169,5 @@ test('after a snapshot and a restore a group answers any later commands as the o
     expect(answers(server)).toEqual(answers(original))
     expect(rowsOf(server)).toEqual(rowsOf(original))
   })
-  fc.assert(property, { numRuns: 400 })
+  fc.assert(property, { numRuns: quickOr(50, 400) })
 })

@@ -6,6 +6,7 @@ import { primary } from '../../../src/modes/primary/mode.ts'
 import { sharded } from '../../../src/modes/sharded/mode.ts'
 import type { MachineMode } from '../../../src/protocol/machine-mode.ts'
 import { SECOND } from '../../../src/protocol/time.ts'
+import { SLOW } from '../../quick-tier.ts'
 import { Calls, LOSSY } from './lossy-rpc-harness.ts'
 
 interface Counted {
@@ -24,7 +25,7 @@ function count(rpc: string, each: number, options: { readonly mode?: MachineMode
 }
 
 describe('1,000 adds, 20 % lost each way', () => {
-  test('maybe: about 800 applied, 640 of them confirmed', () => {
+  test('maybe: about 800 applied, 640 of them confirmed', SLOW, () => {
     const { calls, applied, confirmed, unknown } = count('maybe', 200)
     expect(Math.abs(applied - 800)).toBeLessThan(40)
     expect(Math.abs(confirmed - 640)).toBeLessThan(45)
@@ -33,7 +34,7 @@ describe('1,000 adds, 20 % lost each way', () => {
     expect(calls.judge('counter')).toMatch(/^valid: .*had no request number, and may have counted more than once/)
   })
 
-  test('at-least-once: about 1,250 applied, all confirmed; nothing is lost, but the history is not linearizable', () => {
+  test('at-least-once: about 1,250 applied, all confirmed; nothing is lost, but the history is not linearizable', SLOW, () => {
     const { calls, applied, confirmed } = count('at-least-once', 200)
     expect(Math.abs(applied - 1_250)).toBeLessThan(60)
     expect(confirmed).toBe(1_000)

@@ -2,10 +2,11 @@ import { deepStrictEqual } from 'node:assert'
 import { expect, test } from 'vitest'
 import { joinChunks, splitIntoChunks } from '../../../src/modes/shared/replication/snapshot-chunks.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
+import { quickOr } from '../../quick-tier.ts'
 
 test('parts of any length round-trip through chunks of any size', () => {
   const random = seededRandom('chunks')
-  for (let round = 0; round < 300; round++) {
+  for (let round = 0; round < quickOr(50, 300); round++) {
     const longest = random.pick([0, 1, 5, 40, 3_000])
     const parts = Array.from({ length: random.between(0, 12) }, (_, i) => new Uint8Array(random.between(0, longest)).fill(i + 1))
     const chunkBytes = random.pick([1, 2, 3, 4, 7, 64, 1_000])

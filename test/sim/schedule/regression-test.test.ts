@@ -7,6 +7,7 @@ import { formatSteps } from '../../../src/events/step-text.ts'
 import { type LoadedSchedule, loadSchedule } from '../../../src/modes/load-schedule.ts'
 import { runRegressionTest } from '../../../src/sim/schedule/regression-test.ts'
 import { scheduleFileText } from '../../../src/sim/schedule/saved-schedule.ts'
+import { SLOW } from '../../quick-tier.ts'
 import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
 
 const EXPIRING = `// The values expire by mistake. --bug stats only adds a timer that does nothing.
@@ -109,7 +110,7 @@ it.each(['me.disk.values = {}', "me.after('expire', 1000);"])('passes after a fi
   expect(runRegressionTest(await load(EXPIRING.replace(code, ''), EXPIRY)).status).toBe('passed')
 })
 
-it('is undecided if there are too many timers that the saved one may have become', async () => {
+it('is undecided if there are too many timers that the saved one may have become', SLOW, async () => {
   const source = EXPIRING.replace("me.after('expire', 1000);", "for (let i = 0; i < 40; i++) me.after('t' + i, 1000);").replace(
     'stats() {},',
     `stats() {}, ${Array.from({ length: 40 }, (_, i) => `t${i}() {},`).join('')}`,

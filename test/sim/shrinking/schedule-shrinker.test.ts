@@ -8,6 +8,7 @@ import { shrinkSchedule, shrinkSeedToSchedule } from '../../../src/sim/shrinking
 import type { SimulatedMode } from '../../../src/sim/simulation.ts'
 import { toMode } from '../../../src/user-protocol/mode.ts'
 import { toProgram } from '../../../src/user-protocol/resolved-definition.ts'
+import { SLOW } from '../../quick-tier.ts'
 import { dynamo } from '../simulated-modes.ts'
 
 const p = protocol<{ type: 'ping' }>()
@@ -64,7 +65,7 @@ describe('a seed full of gossip', async () => {
 })
 
 describe('the fault model', () => {
-  test('keeps a timer that would be overdue, unless processes may pause', async () => {
+  test('keeps a timer that would be overdue, unless processes may pause', SLOW, async () => {
     // n1 holds the lock for 10 ms, and n2 takes it after 50 ms. The mistake is that n1 takes it again.
     const node = p.role(
       { memory: { holds: false } },
@@ -90,7 +91,7 @@ describe('the fault model', () => {
     expect(await shrunkSteps(lock, choices)).toEqual(['timer n2'])
   })
 
-  test('keeps a delivery that would be overdue, unless messages may be lost', async () => {
+  test('keeps a delivery that would be overdue, unless messages may be lost', SLOW, async () => {
     // After 5 s, n2 must have had exactly one ping. The mistake is that n1 sends two.
     const node = p.role(
       { memory: { pings: 0 } },
@@ -154,7 +155,7 @@ describe('a long run that cannot become much shorter', () => {
   const faultsAt = (at: number): Choice[] => (at % 40 === 0 ? crash('n1') : at % 40 === 10 ? crash('n2') : at % 40 === 20 ? [jump] : [])
   const choices = Array.from({ length: BEATS }, (_, at) => [...faultsAt(at), timer('n1')]).flat()
 
-  test('has only its needed fault when shrinking is stopped after the work of 20 runs', async () => {
+  test('has only its needed fault when shrinking is stopped after the work of 20 runs', SLOW, async () => {
     const mode = await simulated({ roles: { n: node }, operations: [] })
     const shrunk = await shrinkSchedule({ mode, schedule: { seed: 1, choices }, limitWork: 20 * choices.length })
     expect(shrunk?.ended).toBe('limit')

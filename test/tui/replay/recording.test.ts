@@ -9,6 +9,7 @@ import { emptyScene, type Scene, startingNode } from '../../../src/events/scene/
 import { reduceScene } from '../../../src/events/scene/scene-reducer.ts'
 import { parseEventLine } from '../../../src/tui/replay/event-parser.ts'
 import { openRecording } from '../../../src/tui/replay/seekable-recording.ts'
+import { quickOr, SLOW } from '../../quick-tier.ts'
 
 const FIXTURE = join(import.meta.dirname, 'stale-read.jsonl')
 const lines = readFileSync(FIXTURE, 'utf8').trimEnd().split('\n')
@@ -47,7 +48,7 @@ describe('a recorded run', () => {
           expect(recording.scene).toEqual(sceneAt(cursor))
         }
       }),
-      { numRuns: 60 },
+      { numRuns: quickOr(10, 60) },
     )
     recording.close()
   })
@@ -107,7 +108,7 @@ describe('a recorded run', () => {
     recording.close()
   })
 
-  it('finds the failure at the end of a soak run with more faults than the landmark limit', async () => {
+  it('finds the failure at the end of a soak run with more faults than the landmark limit', SLOW, async () => {
     const faults = Array.from({ length: 20_005 }, (_, i) => `{"time":${(i + 1) * 1e8},"type":"fault","command":"kill n1"}`)
     const found = {
       time: 9e12,

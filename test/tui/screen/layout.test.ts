@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { screenLayout } from '../../../src/tui/screen/layout.ts'
+import { everyNth } from '../../quick-tier.ts'
 
 const sizes = [20, 40, 80, 109, 110, 120, 200, 300].flatMap((columns) =>
   [1, 2, 5, 8, 12, 20, 24, 40, 80].map((rows) => ({ columns, rows })),
@@ -12,7 +13,7 @@ const cases = sizes.flatMap((size) =>
 
 describe('the layout', () => {
   it('allocates exactly the available rows at every size', () => {
-    for (const input of cases) {
+    for (const input of everyNth(11, cases)) {
       const { header, topology, nodes, healthTimeline, banner, gaps, transcript, bottom, guide, beside, view, tail, body } =
         screenLayout(input)
       const above = guide !== null && !beside ? guide.rows : 0

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { emptyScene } from '../../../src/events/scene/scene.ts'
 import { rowWidth } from '../../../src/tui/style/styled-text.ts'
 import { views } from '../../../src/tui/views/registry.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { anyScene, ascii, drawn, raft, unicode } from './scene-fixtures.ts'
 
 const area = fc.record({ columns: fc.integer({ min: 1, max: 220 }), rows: fc.integer({ min: 1, max: 60 }) })
@@ -36,7 +37,7 @@ describe('every view', () => {
           expect(view.rows(scene, { ...typed, scroll: extent + 50 }, size, style)).toEqual(furthest)
         }
       }),
-      { numRuns: 100 },
+      { numRuns: quickOr(10, 100) },
     )
   })
 

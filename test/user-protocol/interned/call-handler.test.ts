@@ -12,8 +12,9 @@ import { ProtocolMistake } from '../../../src/user-protocol/protocol-errors.ts'
 import { toProgram } from '../../../src/user-protocol/resolved-definition.ts'
 import { handle, type ProcessState } from '../../../src/user-protocol/run-handler.ts'
 import { repetitions } from '../../depth.ts'
+import { quickOr } from '../../quick-tier.ts'
 
-const SEEDS = Array.from({ length: repetitions(40, 500) }, (_, seed) => seed)
+const SEEDS = Array.from({ length: repetitions(quickOr(10, 40), 500) }, (_, seed) => seed)
 const KEYS = ['b', 'a', '', '2', '10', '__proto__', 'constructor', 'length']
 const SCALARS = [0, -0, 1, -1, 0.5, 2 ** 32, '', '1', 'AQ==', '\ud800', true, false, null]
 

@@ -5,6 +5,7 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { describe, expect, it } from 'vitest'
+import { everyNth } from '../../quick-tier.ts'
 import { type Behaviour, behavioursOf, type Place } from './global-probe.ts'
 
 const words = (text: string): string[] => text.trim().split(/\s+/)
@@ -65,7 +66,7 @@ it('every global of this Node is classified', () => {
   expect(GLOBALS.filter((name) => !known.includes(name))).toEqual([])
 })
 
-describe.each(PLACES)('in a $code of a role of kind $role', (place) => {
+describe.each(everyNth(3, PLACES))('in a $code of a role of kind $role', (place) => {
   function expectedOf(path: string): Behaviour {
     if (SEEDED.includes(path) || SEEDED_USES.includes(path)) return 'seeded'
     return REFUSED_IN_BOTH.includes(path) || REFUSED[place.role].includes(path) ? 'refused' : 'pure'

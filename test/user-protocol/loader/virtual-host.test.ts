@@ -1,6 +1,7 @@
 /** Each process has its own host name and pid, which do not depend on the machine. */
 import os from 'node:os'
 import { describe, expect, it } from 'vitest'
+import { SLOW } from '../../quick-tier.ts'
 import { enginesFor } from './engines.ts'
 import { resultInRole } from './realm/same-as-node.ts'
 
@@ -43,7 +44,7 @@ describe.each(['plain', 'object'] as const)('a role of kind %s', (kind) => {
   })
 })
 
-it('explore gives the same names and pids', async () => {
+it('explore gives the same names and pids', SLOW, async () => {
   expect(await (await enginesOf(ROLES.plain, 'true')).explore()).toMatchObject({ code: 0 })
   const failed = await (await enginesOf(ROLES.plain, 'me.incarnation < 2')).explore()
   expect(failed).toMatchObject({ code: 1, text: expect.stringMatching(/more$/) })

@@ -5,6 +5,7 @@ import fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { cachedOutput } from '../../../src/util/io/transpiler/output-cache.ts'
 import { OUTPUT_VERSION, transpile } from '../../../src/util/io/transpiler/transpile.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
 
 /** `_` stands for a place where the source may break its line. Each `at(0)` gets the number of its line. */
@@ -34,7 +35,7 @@ it('keeps every call on its line, and the result of the program', () => {
       expect(calls).toHaveLength(text.split('at(0)').length - 1)
       expect(calls.filter(([written, seen]) => written !== seen)).toEqual([])
     }),
-    { numRuns: 150 },
+    { numRuns: quickOr(10, 150) },
   )
 })
 

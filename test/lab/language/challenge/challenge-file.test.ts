@@ -8,6 +8,7 @@ import { parseLine } from '../../../../src/lab/language/parser/command-parser.ts
 import { labContext } from '../../../../src/lab/suites/lab-loader.ts'
 import { findMode } from '../../../../src/modes/core-modes.ts'
 import { codePoint } from '../../../code-point.ts'
+import { quickOr } from '../../../quick-tier.ts'
 import { levelText } from './level-fixture.ts'
 
 const parse = (edits) => parseLab(levelText(edits), 'level.md', labContext)
@@ -101,5 +102,6 @@ test('any line in the rules is read, or reported at its place', () => {
       const { problems = [] } = parse({ 'move: wake NODE': `${key}: ${value}` })
       expect(problems.filter(({ line }) => line !== place)).toEqual([])
     }),
+    { numRuns: quickOr(10, 100) },
   )
 })

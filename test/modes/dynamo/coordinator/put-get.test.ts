@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { encode } from '../../../../src/protocol/codec.ts'
 import { MAX_MESSAGE_BYTES } from '../../../../src/runtime/node/wire/fragments.ts'
+import { SLOW } from '../../../quick-tier.ts'
 import { contextOf, DynamoCluster, values } from '../support/dynamo-cluster.ts'
 
 describe('puts and gets on a healthy cluster', () => {
@@ -106,7 +107,7 @@ describe('puts and gets on a healthy cluster', () => {
 })
 
 describe('large siblings', () => {
-  it('siblings written on isolated nodes still replicate together; more or larger ones are refused in one line', () => {
+  it('siblings written on isolated nodes still replicate together; more or larger ones are refused in one line', SLOW, () => {
     const cluster = new DynamoCluster({ settings: { w: '1', r: '1', 'hint-scan': '200ms', 'anti-entropy-every': '500ms' } })
     let largest = 0
     cluster.onSend = ({ message }) => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { SLOW } from '../../../quick-tier.ts'
 import { type Answered, contextOf, DynamoCluster, values } from '../support/dynamo-cluster.ts'
 
 const LEFT = ['n1', 'n2']
@@ -18,7 +19,7 @@ function cutOff(cluster: DynamoCluster): void {
 }
 
 describe('a majority/minority partition with R=W=1', () => {
-  it('every request is answered on both sides within a second, including the first after the partition', () => {
+  it('every request is answered on both sides within a second, including the first after the partition', SLOW, () => {
     const cluster = new DynamoCluster({ settings: { r: '1', w: '1' } })
     const keys = Array.from({ length: 24 }, (_, i) => `k${i}`)
     for (const key of keys) cluster.put('n1', key, 'before')

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { SLOW } from '../../../quick-tier.ts'
 import { BackgroundCluster, copyOf, keys } from '../support/background-cluster.ts'
 import { homesOf, isQuiet, valueAt } from '../support/cluster-assertions.ts'
 
@@ -177,7 +178,7 @@ describe('hints', () => {
     expect(shown('hide-hints')).toBeUndefined()
   })
 
-  it('deliveries from several holders to a returning replica are paced by hint-rate', () => {
+  it('deliveries from several holders to a returning replica are paced by hint-rate', SLOW, () => {
     const took = (rate: string): number => {
       const cluster = new BackgroundCluster(5, { settings: { ...QUIET, 'hint-rate': rate } })
       const holders = ['n3', 'n4', 'n5']

@@ -5,6 +5,7 @@ import { buildRing, type RingOptions } from '../../../../src/modes/dynamo/ring/r
 import type { RingChange } from '../../../../src/modes/dynamo/ring/ring-types.ts'
 import { ringPositionOf } from '../../../../src/modes/shared/ring-hash.ts'
 import { nodeIds } from '../../../../src/protocol/endpoint-ids.ts'
+import { quickOr } from '../../../quick-tier.ts'
 
 const OPTIONS: RingOptions = { strategy: 3, partitions: 64, tokens: 16, n: 3, racks: new Map() }
 const STRATEGIES = [1, 2, 3] as const
@@ -86,7 +87,7 @@ describe('preference lists (§4.3)', () => {
           expect(built.replicasOf(partition)).toEqual(list.slice(0, n))
         }
       }),
-      { numRuns: 100 },
+      { numRuns: quickOr(20, 100) },
     )
   })
 

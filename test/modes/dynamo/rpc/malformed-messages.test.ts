@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Input } from '../../../../src/protocol/machine.ts'
 import { seededRandom } from '../../../../src/protocol/random.ts'
+import { quickOr } from '../../../quick-tier.ts'
 import { DynamoCluster, values } from '../support/dynamo-cluster.ts'
 
 const TYPES = [
@@ -14,7 +15,9 @@ const FIELDS =
 
 /** Tests that malformed messages never halt a node or change its data. */
 describe('hostile messages', () => {
-  it('100,000 malformed messages neither halt a node nor modify a key', () => {
+  const count = quickOr(5_000, 100_000)
+
+  it(`${count.toLocaleString('en-US')} malformed messages neither halt a node nor modify a key`, () => {
     const cluster = new DynamoCluster({ nodes: 3, settings: { 'anti-entropy': 'off', gossip: '60s' } })
     for (let i = 0; i < 10; i++) cluster.put('n1', `k${i}`, `v${i}`, { w: 3 })
     const random = seededRandom('hostile')
@@ -59,7 +62,7 @@ describe('hostile messages', () => {
       return body
     }
     const inputs: Input[] = []
-    for (let i = 1; i <= 100_000; i++) {
+    for (let i = 1; i <= count; i++) {
       const junkOne = message()
       // Give half of the messages a fresh id, because messages with a repeated id are processed only once.
       const named = random.chance(0.5) && typeof junkOne === 'object' && junkOne !== null ? { ...junkOne, id: `x${i}` } : junkOne

@@ -3,6 +3,7 @@ import { DynamoNode } from '../../../../src/modes/dynamo/node.ts'
 import { encode } from '../../../../src/protocol/codec.ts'
 import type { Input, Machine } from '../../../../src/protocol/machine.ts'
 import type { NodeMachineOptions } from '../../../../src/protocol/mode.ts'
+import { SLOW } from '../../../quick-tier.ts'
 import { contextOf, DynamoCluster, values } from '../support/dynamo-cluster.ts'
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `k${i}`)
@@ -57,7 +58,7 @@ describe('the write buffer', () => {
     expect(values(cluster.get('n1', 'k'))).toEqual(['v'])
   })
 
-  it('holds at most 1,000 objects', () => {
+  it('holds at most 1,000 objects', SLOW, () => {
     const cluster = new DynamoCluster({ nodes: 3, settings: { ...QUIET, durability: 'buffered', 'flush-every': '60s' } })
     let most = 0
     for (let i = 0; i < 1_100; i++) {

@@ -1,6 +1,7 @@
 /** Tests log compaction: the disk keeps little more than the live records, and a restarted node recovers all of its state. */
 import { describe, expect, it } from 'vitest'
 import type { DynamoLogPage } from '../../../../src/modes/dynamo/view/inspect-node.ts'
+import { quickOr } from '../../../quick-tier.ts'
 import { DynamoCluster } from '../support/dynamo-cluster.ts'
 
 const OFTEN = { 'clean-at': '4kb' }
@@ -35,7 +36,7 @@ describe('a compacted log', () => {
   it('grows with the live data, not with the number of writes', () => {
     const cluster = new DynamoCluster({ nodes: 3, settings: OFTEN })
     for (let i = 0; i < 50; i++) cluster.put('n1', `k${i}`, `value ${i}`)
-    for (let i = 0; i < 5; i++) churn(cluster)
+    for (let i = 0; i < quickOr(1, 5); i++) churn(cluster)
     restartAll(cluster)
     for (const id of cluster.ids) {
       expect(records(cluster, id)).toBeLessThan(300)

@@ -6,6 +6,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rangesOf, splitInput } from '../../../../src/modes/jobs/task-runner/input/input-splits.ts'
 import { readRangeLines } from '../../../../src/modes/jobs/task-runner/input/line-reader.ts'
+import { quickOr } from '../../../quick-tier.ts'
 import { foldersIn, folderWith, runJob, termsIn } from './run-job.ts'
 
 const utf16 = (text: string): Buffer => Buffer.from(`\ufeff${text}`, 'utf16le')
@@ -39,7 +40,7 @@ test('each line is read exactly once and intact, wherever the file is split', as
     fc.asyncProperty(texts, fc.constantFrom(...ENCODERS), fc.integer({ min: 1, max: 9 }), async (text, encode, taskBytes) => {
       expect(await linesOf(encode(text), taskBytes)).toEqual(text.replace(/(?:\r\n|\r|\n)$/, '').split(/\r\n|\r|\n/))
     }),
-    { numRuns: 150 },
+    { numRuns: quickOr(20, 150) },
   )
 })
 

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { RaftLiveInvariants } from '../../../../src/modes/raft/view/live-invariants.ts'
 import type { RaftStatus } from '../../../../src/modes/raft/view/node-queries.ts'
 import type { NodeView } from '../../../../src/protocol/mode.ts'
+import { SLOW } from '../../../quick-tier.ts'
 import { figure8 } from '../support/figure-8-scenario.ts'
 import { violationsUnderRandomFaults } from '../support/live-invariants-harness.ts'
 
@@ -75,7 +76,7 @@ describe('on a cluster with partitions and crashes', () => {
     expect(violations.get('at most one leader in each term')).toMatch(/^n\d and n\d both le[ad]+ term \d+$/)
   })
 
-  test('committing on a minority loses committed entries', () => {
+  test('committing on a minority loses committed entries', SLOW, () => {
     expect(violationsUnder('commit-minority', ['committed entries are kept'], 11).get('committed entries are kept')).toMatch(/committed/)
   })
 
@@ -162,7 +163,7 @@ describe('from node statuses', () => {
     expect(rowsAfter([view('n1'), old]).get('committed entries are kept')?.holds).toBe(true)
   })
 
-  test('memory stays bounded over a long run', () => {
+  test('memory stays bounded over a long run', SLOW, () => {
     const watch = new RaftLiveInvariants()
     for (let i = 1; i <= 6_000; i++)
       watch.checkStatuses([

@@ -5,6 +5,7 @@ import { complete } from '../../../../src/lab/language/tab-completion.ts'
 import { parseTableDefinitions } from '../../../../src/models/tables/definition-parser.ts'
 import { parseFragmentScan } from '../../../../src/models/tables/table-row.ts'
 import { sharded } from '../../../../src/modes/sharded/mode.ts'
+import { quickOr } from '../../../quick-tier.ts'
 import { Groups } from './in-memory-groups.ts'
 
 const RANGED = 'rows price: -10..49.99 | 50..'
@@ -62,6 +63,7 @@ test('every fragmentation answers a range as a filter of all rows does', () => {
       expect(keysOf(groups, `price=${low}.. price<${high}`)).toBe(filtered((value) => value >= low && value < high))
       expect(keysOf(groups, `price=${low.toFixed(2)}`)).toBe(filtered((value) => value === low))
     }),
+    { numRuns: quickOr(20, 100) },
   )
 })
 

@@ -8,6 +8,7 @@ import { buildTable, fragmentAccepts, type TableDefinition } from '../../../../s
 import { sharded } from '../../../../src/modes/sharded/mode.ts'
 import { PLACEMENTS } from '../../../../src/modes/sharded/shard-map/placement.ts'
 import { repetitions } from '../../../depth.ts'
+import { quickOr } from '../../../quick-tier.ts'
 import { Groups } from './in-memory-groups.ts'
 
 const ORDERS = 'orders: region number=number customer total=number, key region number, rows region: Europe "Middle East" | Asia'
@@ -70,7 +71,7 @@ test('a table definition preserves arbitrary values when parsed', () => {
       for (const value of [...values, ...(column === names[0] ? [] : [null])])
         expect(fragments.filter((fragment) => fragmentAccepts(fragment, 'text', value))).toHaveLength(1)
     }),
-    { numRuns: 200 },
+    { numRuns: quickOr(30, 200) },
   )
 })
 

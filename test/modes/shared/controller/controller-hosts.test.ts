@@ -9,6 +9,7 @@ import { ReplicatedController } from '../../../../src/modes/shared/controller/re
 import { SingleController } from '../../../../src/modes/shared/controller/single-controller.ts'
 import type { EndpointId, Input, Machine, Message, Output } from '../../../../src/protocol/machine.ts'
 import { seededRandom } from '../../../../src/protocol/random.ts'
+import { quickOr } from '../../../quick-tier.ts'
 
 interface Announcement extends Message {
   readonly count: number
@@ -140,7 +141,7 @@ function survives(size: number, isHasty: boolean, numRuns: number): void {
   fc.assert(property, { numRuns })
 }
 
-test.each([1, 3])('%i member(s): a new controller leader starts with all announced state', (size) => survives(size, false, 25))
+test.each([1, 3])('%i member(s): a new controller leader starts with all announced state', (size) => survives(size, false, quickOr(4, 25)))
 
 test('a controller store that announces state before fsync is caught', () => {
   expect(() => survives(1, true, 25)).toThrow()

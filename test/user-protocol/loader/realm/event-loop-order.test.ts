@@ -2,6 +2,7 @@
 import { setImmediate as nextImmediate, setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { quickOr } from '../../../quick-tier.ts'
 import { openLoop } from './event-loop-harness.ts'
 
 const DEPTH = 3
@@ -66,5 +67,5 @@ it.each(Object.entries(TASKS))("runs ticks, microtasks and %s in Node's order", 
     fireAll()
     expect(logged).toEqual(await orderInNode(source))
   })
-  await fc.assert(property, { numRuns: 50 })
+  await fc.assert(property, { numRuns: quickOr(8, 50) })
 })

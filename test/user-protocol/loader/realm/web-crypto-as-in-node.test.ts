@@ -1,5 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
+import { everyNth } from '../../../quick-tier.ts'
 import { itMatchesNode, resultInRole } from './same-as-node.ts'
 
 const RSA_KEY = generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey.export({ format: 'jwk' })
@@ -70,7 +71,7 @@ const programs = {
 }
 
 describe('cryptography in an object role', () => {
-  itMatchesNode(Object.entries(programs).map(([name, body]) => [name, HELPERS + body]))
+  itMatchesNode(everyNth(4, Object.entries(programs)).map(([name, body]) => [name, HELPERS + body]))
 
   it('repeats keys and signatures for a seed', async () => {
     const body = `${HELPERS} const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
