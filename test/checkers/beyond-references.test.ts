@@ -9,7 +9,7 @@ import { LabHistory } from './transactions/lab-history.ts'
 import { lineageScript } from './versions/lineage-history-dsl.ts'
 
 const verdictOf = (name: string, history: readonly HistoryEvent[]) =>
-  checkers.get(name)?.check(history, { timeMs: 60_000, configurations: 100_000 }).verdict
+  checkers.get(name)?.check(history, { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }).verdict
 
 test.each([
   ['7', ['007', '+7', '7.0', '07.00']],

@@ -8,7 +8,7 @@ import { unreadKeys, writtenKeys } from '../../src/lab/expect/checks/final-read-
 import { columnsOf } from '../history/event-columns-builder.ts'
 import { script } from './history-dsl.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
 const DATA = ['c1 put Oslo @ 0-10', 'c1 get -> Oslo @ 20-30', 'c1 get -> Oslo @ 50-60']
 
 /** Marks `promote` as a cluster operation. Each mode chooses its own names for these, so the name alone does not identify one. */

@@ -7,7 +7,7 @@ import { script } from './history-dsl.ts'
 import { lineageScript } from './versions/lineage-history-dsl.ts'
 
 function check(model: string, history: readonly HistoryEvent[]): Verdict | undefined {
-  return historyFileModels.get(model)?.check(history, { timeMs: 1_000, configurations: 1_000 })
+  return historyFileModels.get(model)?.check(history, { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000 })
 }
 
 /** Parses comma-separated events. `1 enqueue a` is an invocation by process 1; `1 ok a` or `1 info` completes it. */

@@ -5,7 +5,7 @@ import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
 import { randomHistory } from './linearizability/random-history.ts'
 
-const LIMITS = { timeMs: 20_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 const BUSY = { operations: 400, clients: 6, values: 'unique', unknown: 0.05, spoilt: 0 } as const
 
 /** Returns a correct, highly concurrent history followed by the events that `more` returns. */
@@ -76,6 +76,8 @@ describe('violations injected after 400 concurrent operations', () => {
     expect(linearizabilityChecker.check(twice(0, 0), LIMITS).verdict).toBe('valid')
     expect(linearizabilityChecker.check(twice(0, 1), LIMITS).verdict).toBe('invalid')
     // With indeterminate adds the checker may run out of budget before it proves the violation, but it must never say `valid`.
-    expect(linearizabilityChecker.check(twice(0.02, 1), { timeMs: 2_000, configurations: 200_000 }).verdict).not.toBe('valid')
+    expect(linearizabilityChecker.check(twice(0.02, 1), { timeMs: Number.POSITIVE_INFINITY, configurations: 200_000 }).verdict).not.toBe(
+      'valid',
+    )
   })
 })

@@ -4,7 +4,7 @@ import { queueChecker } from '../../src/checkers/queues/queue.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import type { ResultFacts } from '../../src/protocol/machine.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
 
 interface Told {
   readonly client: string

@@ -9,7 +9,7 @@ import { historyFileModels } from '../../src/checkers/history-files/checkers-by-
 import { script } from './history-dsl.ts'
 import { lineageScript } from './versions/lineage-history-dsl.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 
 function judge(model: string, text: string, read = lineageScript): Verdict {
   const checker = historyFileModels.get(model)

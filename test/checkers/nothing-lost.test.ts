@@ -3,7 +3,7 @@ import type { Verdict } from '../../src/checkers/checker.ts'
 import { nothingLostChecker } from '../../src/checkers/durability/nothing-lost.ts'
 import { script } from './history-dsl.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 
 function judge(text: string): Verdict {
   return nothingLostChecker.check(script(text), LIMITS)

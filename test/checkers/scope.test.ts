@@ -8,7 +8,7 @@ import { checkers } from '../../src/checkers/registry.ts'
 import { nothingJudged, withLeftOut } from '../../src/checkers/scope.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
 
 /** An operation that ends before the next one begins. By default it succeeds, and answers its own value. */
 type Step = readonly [f: string, key: string | null, value: unknown, completion?: Partial<HistoryEvent>]

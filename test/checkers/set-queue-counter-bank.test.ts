@@ -7,7 +7,7 @@ type Row = readonly [process: number, type: HistoryEvent['type'], f: string, val
 
 function judge(model: string, rows: readonly Row[]): Verdict | undefined {
   const history = rows.map(([process, type, f, value], at) => ({ process, type, f, key: null, value, time: at * 1e6 }))
-  return historyFileModels.get(model)?.check(history, { timeMs: 1_000, configurations: 1_000 })
+  return historyFileModels.get(model)?.check(history, { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000 })
 }
 
 /** Builds a sequential history in which every operation succeeds. */

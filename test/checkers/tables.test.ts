@@ -6,7 +6,7 @@ import { tables } from '../../src/models/tables/table-checker.ts'
 import type { TableOperation } from '../../src/models/tables/table-schema.ts'
 import { Groups, USERS } from '../modes/sharded/tables/in-memory-groups.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
 const ANN = '105 Ann Lee Haifa Israel Normal null'
 
 /** Builds a sequential history of client operations on one table (`users` by default), along with the table's state. */

@@ -1,4 +1,5 @@
-import { describe, expect, it, vi } from 'vitest'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { describe, expect, it } from 'vitest'
 import { runLineMode } from '../../src/cli/line-mode.ts'
 import type { LabWarning } from '../../src/report/warning.ts'
 import { FakeLab, ok } from '../tui/fake-lab.ts'
@@ -28,7 +29,8 @@ describe('results in a pipe', () => {
   it('events are prefixed with #, and command echoes are omitted', async () => {
     const lab = new FakeLab()
     const { test, ended } = start(['kill leader'], lab)
-    await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
+    await nextTurn()
+    expect(lab.waiting).toHaveLength(1)
     lab.say({ time: 0, type: 'command', text: 'kill leader' })
     lab.say({ time: 1_204_000_000, type: 'note', text: 'n3 became leader, term 5' })
     lab.answer('kill leader', ok({ text: 'killed n4 (leader, term 4); undo: restart n4' }))
@@ -39,7 +41,8 @@ describe('results in a pipe', () => {
   it('a command blocks the next one, unless it ends in &', async () => {
     const lab = new FakeLab(store)
     const { test, ended } = start(['put a 1 &', 'get city', 'put b 2', 'get none'], lab)
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1 &', 'get city', 'put b 2']))
+    await nextTurn()
+    expect(lab.asked).toEqual(['put a 1 &', 'get city', 'put b 2'])
     lab.answer('put a 1 &', ok())
     lab.answer('put b 2', ok())
     expect(await ended).toBe(0)
@@ -49,7 +52,8 @@ describe('results in a pipe', () => {
   it('end of input waits for background commands started with &', async () => {
     const lab = new FakeLab()
     const { test, ended } = start(['put a 1 &'], lab)
-    await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
+    await nextTurn()
+    expect(lab.waiting).toHaveLength(1)
     expect(lab.closed).toBe(0)
     lab.answer('put a 1 &', ok())
     expect(await ended).toBe(0)
@@ -70,7 +74,8 @@ describe('line mode on a plain terminal', () => {
   it('prints the ctrl-c notice on its own line', async () => {
     const lab = new FakeLab()
     const { test, ended } = start(['put a 1'], lab, undefined, true)
-    await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
+    await nextTurn()
+    expect(lab.waiting).toHaveLength(1)
     test.interrupt()
     expect(test.stderr).toBe('\nstopped; ctrl-c again quits\n')
     test.interrupt()
@@ -102,7 +107,8 @@ describe('the exit code of a script', () => {
   it('1 if an active `always` invariant is violated later', async () => {
     const lab = new FakeLab()
     const { ended } = start(['wait 1s'], lab)
-    await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
+    await nextTurn()
+    expect(lab.waiting).toHaveLength(1)
     lab.say({ time: 1, type: 'check', text: 'always healthy: broken', failed: true })
     lab.answer('wait 1s', ok())
     expect(await ended).toBe(1)
@@ -111,7 +117,8 @@ describe('the exit code of a script', () => {
   it('4 if an active `always` invariant is undecided', async () => {
     const lab = new FakeLab()
     const { ended } = start(['wait 1s'], lab)
-    await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
+    await nextTurn()
+    expect(lab.waiting).toHaveLength(1)
     lab.say({ time: 1, type: 'always', text: 'UNKNOWN always linearizable', failed: true, undecided: true })
     lab.answer('wait 1s', ok())
     expect(await ended).toBe(4)
@@ -125,7 +132,8 @@ describe('the exit code of a script', () => {
   it('3 with a one-line error if the lab crashes', async () => {
     const lab = new FakeLab()
     const { test, ended } = start(['put a 1'], lab)
-    await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
+    await nextTurn()
+    expect(lab.waiting).toHaveLength(1)
     lab.waiting[0]?.reject(new Error('the relay stopped'))
     expect(await ended).toBe(3)
     expect(test.stderr).toBe('splitbrain: the relay stopped\n')
@@ -135,7 +143,8 @@ describe('the exit code of a script', () => {
   it('3 if the lab crashes during a background command', async () => {
     const lab = new FakeLab()
     const { test, ended } = start(['put a 1 &', 'wait 9s'], lab)
-    await vi.waitFor(() => expect(lab.waiting).toHaveLength(2))
+    await nextTurn()
+    expect(lab.waiting).toHaveLength(2)
     lab.waiting[0]?.reject(new Error('the relay stopped'))
     expect(await ended).toBe(3)
     expect(test.stderr).toBe('splitbrain: the relay stopped\n')
@@ -145,7 +154,8 @@ describe('the exit code of a script', () => {
     const lab = new FakeLab(store)
     lab.close = () => Promise.reject(new Error('history.jsonl cannot be written'))
     const { test, ended } = start(['put a 1', 'get city', 'get none'], lab)
-    await vi.waitFor(() => expect(lab.waiting).toHaveLength(1))
+    await nextTurn()
+    expect(lab.waiting).toHaveLength(1)
     lab.say({ time: 1, type: 'failure', text: 'the lab stopped on an error: history.jsonl cannot be written', failed: true })
     expect(await ended).toBe(3)
     expect(test.stderr).toBe('splitbrain: the lab stopped on an error: history.jsonl cannot be written\n')
@@ -169,9 +179,11 @@ describe('ctrl-c and a closed pipe', () => {
   it('one ctrl-c aborts the running command and continues; two exit with 130 and close the lab', async () => {
     const lab = new FakeLab(store)
     const { test, ended } = start(['put a 1', 'get city', 'put b 2', 'get none'], lab)
-    await vi.waitFor(() => expect(lab.asked).toHaveLength(1))
+    await nextTurn()
+    expect(lab.asked).toHaveLength(1)
     test.interrupt()
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'get city', 'put b 2']))
+    await nextTurn()
+    expect(lab.asked).toEqual(['put a 1', 'get city', 'put b 2'])
     expect(lab.waiting.map((one) => one.signal?.aborted)).toEqual([true, false])
     test.interrupt()
     test.interrupt()
@@ -181,7 +193,8 @@ describe('ctrl-c and a closed pipe', () => {
 
   it('an `expect` interrupted before its verdict exits with 4', async () => {
     const { test, lab, ended } = start(['expect healthy within 20s', 'get city'], new FakeLab(store))
-    await vi.waitFor(() => expect(lab.asked).toHaveLength(1))
+    await nextTurn()
+    expect(lab.asked).toHaveLength(1)
     test.interrupt()
     expect(await ended).toBe(4)
     expect(test.stdout).toBe('unknown stopped: you interrupted the command\nOslo\n')
@@ -190,7 +203,8 @@ describe('ctrl-c and a closed pipe', () => {
   it('external termination ends the script and closes the lab', async () => {
     const lab = new FakeLab(store)
     const { test, ended } = start(['put a 1', 'get city'], lab)
-    await vi.waitFor(() => expect(lab.asked).toHaveLength(1))
+    await nextTurn()
+    expect(lab.asked).toHaveLength(1)
     test.terminate()
     expect(await ended).toBe(130)
     expect([lab.asked, lab.closed]).toEqual([['put a 1'], 1])
@@ -199,9 +213,11 @@ describe('ctrl-c and a closed pipe', () => {
   it('two ctrl-c also exit a script made of short commands', async () => {
     const lab = new FakeLab()
     const { test, ended } = start(['put a 1', 'put b 2', 'put c 3'], lab)
-    await vi.waitFor(() => expect(lab.asked).toHaveLength(1))
+    await nextTurn()
+    expect(lab.asked).toHaveLength(1)
     test.interrupt()
-    await vi.waitFor(() => expect(lab.asked).toHaveLength(2))
+    await nextTurn()
+    expect(lab.asked).toHaveLength(2)
     test.interrupt()
     expect(await ended).toBe(130)
     expect(lab.asked).toEqual(['put a 1', 'put b 2'])
@@ -218,7 +234,8 @@ describe('ctrl-c and a closed pipe', () => {
     const lab = new FakeLab()
     const deaf = new AbortController()
     const { test, ended } = start(['put a 1', 'put b 1'], lab, deaf.signal)
-    await vi.waitFor(() => expect(lab.asked).toHaveLength(1))
+    await nextTurn()
+    expect(lab.asked).toHaveLength(1)
     deaf.abort()
     expect(await ended).toBe(4)
     expect(test.stderr).not.toBe('')

@@ -1,6 +1,7 @@
 /** Tests the debugger's commands on a fresh Raft cluster, and its screen on an emulated terminal. */
+import { setTimeout as pause } from 'node:timers/promises'
 import fc from 'fast-check'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { completeCommand, runCommand } from '../../src/debugger/commands.ts'
 import { type OpenedSession, openSession } from '../../src/debugger/opening.ts'
 import type { DebugSession } from '../../src/debugger/session.ts'
@@ -131,8 +132,12 @@ describe('the screen', () => {
       failed: (error) => errors.push(error),
       now: () => performance.now(),
     })
-    const sees = (pattern: RegExp) =>
-      vi.waitFor(() => expect(terminal.cells.rows().join('\n')).toMatch(pattern), { interval: 5, timeout: 10_000 })
+    const text = () => terminal.cells.rows().join('\n')
+    const sees = async (pattern: RegExp) => {
+      // Each pause lets the screen do all work that is due, so a slow machine needs no more of them.
+      for (let pauses = 0; pauses < 1_000 && !pattern.test(text()); pauses++) await pause(5)
+      expect(text()).toMatch(pattern)
+    }
     const left = screen.run()
     await sees(/▸ +\d+\. c1 begins put/)
     terminal.type('\x1b[D')

@@ -5,7 +5,7 @@ import { checkHistoryBytes } from '../../../src/checkers/history-files/check-fil
 import { readHistoryBytes } from '../../../src/history/history-loader.ts'
 import { type CorpusCase, casesOf, FIXTURES, publishedCorpora } from './corpora.ts'
 
-const LIMITS = { timeMs: 20_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 
 async function judge(cases: readonly CorpusCase[], model: string): Promise<void> {
   const wrong: string[] = []

@@ -13,7 +13,7 @@ import { seededRandom } from '../../../src/protocol/random.ts'
 import { quickOr } from '../../quick-tier.ts'
 import { randomHistory } from '../linearizability/random-history.ts'
 
-const LIMITS = { timeMs: 60_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 
 function fileOf(entries: readonly object[]): Readable {
   return Readable.from([entries.map((entry) => `${JSON.stringify(entry)}\n`).join('')])

@@ -5,7 +5,7 @@ import { linearizabilityChecker } from '../../../src/checkers/linearizability/ch
 import { script } from '../history-dsl.ts'
 import { lineageScript } from '../versions/lineage-history-dsl.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 
 function judge(text: string): Verdict {
   return linearizabilityChecker.check(script(text), LIMITS)

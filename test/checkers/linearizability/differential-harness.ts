@@ -120,7 +120,7 @@ function storyComplaint(history: readonly HistoryEvent[], semantics: KvSemantics
 }
 
 function budget(): SearchBudget {
-  return new SearchBudget({ timeMs: 60_000, configurations: 1_000_000 })
+  return new SearchBudget({ timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 })
 }
 
 /** Returns the table of a history that has one key, and all its rows. */

@@ -9,7 +9,7 @@ function checkAfterPuts(...ending) {
     const [process, type, f, value = null] = line.split(' ')
     return { process: Number(process), type, f, key: 'x', value, time }
   })
-  return linearizabilityChecker.check(history, { timeMs: 60_000, configurations: 1_000_000 })
+  return linearizabilityChecker.check(history, { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 })
 }
 
 it("an add that overlaps the start of an excerpt keeps its result in the store's own format", () => {

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { historyFileModels } from '../../../src/checkers/history-files/checkers-by-model.ts'
 import { script } from '../history-dsl.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 const CITY = 'c1:city put Oslo @ 1000-1200\nc2:city put Bergen @ 12500-12700'
 
 test.each<[string, string, string, number, string]>([

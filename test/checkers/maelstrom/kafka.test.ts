@@ -20,7 +20,7 @@ function check(...operations: Operation[]): ReturnType<typeof checkKafka> {
     { process, type: 'invoke', f, key: null, value: invoked, time: index * 1e9 },
     { process, type: 'ok', f, key: null, value: completed, time: index * 1e9 },
   ])
-  return checkKafka(history, { consistencyModels: [], limits: { timeMs: 1000, configurations: 1 } })
+  return checkKafka(history, { consistencyModels: [], limits: { timeMs: Number.POSITIVE_INFINITY, configurations: 1 } })
 }
 
 describe('the kafka checker', () => {

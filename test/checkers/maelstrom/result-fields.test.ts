@@ -17,7 +17,7 @@ function check(workload: string, ...steps: readonly Step[]): WorkloadResult {
   })
   const checker = workloadCheckers.get(workload)
   if (checker === undefined) throw new Error(`no checker for ${workload}`)
-  return checker(history, { consistencyModels: [], limits: { timeMs: 10_000, configurations: 100_000 } })
+  return checker(history, { consistencyModels: [], limits: { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 } })
 }
 
 const final = { final: true } as const

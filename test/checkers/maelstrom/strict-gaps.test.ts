@@ -17,7 +17,7 @@ function check(workload: string, operations: readonly Operation[], nodes = ['n0'
     ] as HistoryEvent[]
   })
   history.sort((a, b) => a.time - b.time)
-  const limits = { timeMs: 10_000, configurations: 1 }
+  const limits = { timeMs: Number.POSITIVE_INFINITY, configurations: 1 }
   return workloadCheckers.get(workload)?.(history, { consistencyModels: ['read-uncommitted'], limits, nodes }) as WorkloadResult
 }
 

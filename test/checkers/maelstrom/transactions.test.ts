@@ -13,7 +13,10 @@ function check(...transactions: (readonly [outcome: 'ok' | 'info', ...steps: Ste
       { process, type, f: 'txn', key: null, value: type === 'ok' ? steps : request, time: process },
     ]
   })
-  return checkRwRegister(history, { consistencyModels: ['strict-serializable'], limits: { timeMs: 10_000, configurations: 1 } })
+  return checkRwRegister(history, {
+    consistencyModels: ['strict-serializable'],
+    limits: { timeMs: Number.POSITIVE_INFINITY, configurations: 1 },
+  })
 }
 
 test('a cycle through a transaction of unknown outcome is only a warning', () => {

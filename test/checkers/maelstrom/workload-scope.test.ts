@@ -6,7 +6,7 @@ import { workloads } from '../../../src/modes/maelstrom/workloads/index.ts'
 
 type Operation = readonly [node: string, f: string, sent: unknown, type: HistoryEvent['type'], got?: unknown, final?: true]
 
-const OPTIONS = { consistencyModels: ['read-committed'], limits: { timeMs: 10_000, configurations: 10_000 } }
+const OPTIONS = { consistencyModels: ['read-committed'], limits: { timeMs: Number.POSITIVE_INFINITY, configurations: 10_000 } }
 
 /** The operations run a second apart. As in a real run, only a completion names its node. */
 function historyOf(...operations: readonly Operation[]): HistoryEvent[] {

@@ -24,7 +24,7 @@ import { watches } from './watches.ts'
 
 /** Each round tries this many edits of its history to find an invalid one. */
 const MAX_EDITS = 8
-const limits = { timeMs: 20_000, configurations: 1_000_000 }
+const limits = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 
 type Check = (history: readonly HistoryEvent[]) => Verdict
 /** A reference, and the consistency model that its checker is asked for, if it takes one. */

@@ -9,7 +9,7 @@ import { pairOperations } from '../../../src/history/operation-pairing.ts'
 import { script } from '../history-dsl.ts'
 import { lineageScript } from '../versions/lineage-history-dsl.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 const CUT: FaultEvent = parseFaultEvent({ text: 'partition n1 n2 | n3 n4 n5' }, 1_000e6)
 
 const SIDES = [

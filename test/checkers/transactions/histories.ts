@@ -14,7 +14,7 @@ export interface Transaction {
   readonly steps: readonly Step[]
 }
 
-export const LIMITS = { timeMs: 20_000, configurations: 1 }
+export const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1 }
 
 export function check(
   kind: TransactionKind,

@@ -15,7 +15,7 @@ const LOST_ANSWER = { type: 'info', error: 'timeout' } as const
 const PAYMENT = { from: 'a', to: 'b', amount: 10 }
 
 function check(name: string, { events }: LabHistory): Verdict {
-  const verdict = checkers.get(name)?.check(events, { timeMs: 60_000, configurations: 100_000 })
+  const verdict = checkers.get(name)?.check(events, { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 })
   if (verdict === undefined) throw new Error(`no checker ${name}`)
   return verdict
 }

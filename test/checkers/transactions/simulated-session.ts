@@ -7,7 +7,7 @@ import { DirectedCluster } from '../../../src/sim/directed/directed-cluster.ts'
 import { createNoopChecker } from '../../../src/sim/invariants/invariant-checker.ts'
 
 export function checkEvents(name: string, events: readonly HistoryEvent[]): Verdict {
-  const verdict = checkers.get(name)?.check(events, { timeMs: 60_000, configurations: 100_000 })
+  const verdict = checkers.get(name)?.check(events, { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 })
   if (verdict === undefined) throw new Error(`no checker ${name}`)
   return verdict
 }

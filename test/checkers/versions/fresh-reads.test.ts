@@ -3,7 +3,7 @@ import { freshReadsChecker } from '../../../src/checkers/versions/fresh-reads.ts
 import { script } from '../history-dsl.ts'
 import { lineageScript } from './lineage-history-dsl.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 const A = 'c1 put A = c1.1 @ 0-10'
 const READ_A = 'c3 get -> A = c1.1 @ 40-50'
 const READ_NOTHING = 'c3 get -> none = @ 40-50'

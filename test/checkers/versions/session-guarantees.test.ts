@@ -10,7 +10,7 @@ import { script } from '../history-dsl.ts'
 import { lineageScript } from './lineage-history-dsl.ts'
 import { randomLineage } from './random-lineage.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 const A = 'c1 put A = c1.1 @ 0-10'
 const B_OVER_A = 'c2 put B = c2.1 over c1.1 @ 20-30'
 

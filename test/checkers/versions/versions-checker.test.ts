@@ -5,7 +5,7 @@ import { formatVerdict } from '../../../src/checkers/explain/verdict-format.ts'
 import { versionsChecker } from '../../../src/checkers/versions/versions-checker.ts'
 import { lineageScript } from './lineage-history-dsl.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 
 function losses(text: string): Verdict {
   return nothingLostChecker.check(lineageScript(text), LIMITS)

@@ -4,7 +4,7 @@ import { stalenessChecker } from '../../../src/checkers/staleness/staleness-repo
 import { sessionsChecker } from '../../../src/checkers/versions/session-guarantees.ts'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
 
 type Line = readonly [
   client: string,

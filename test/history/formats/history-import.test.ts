@@ -88,10 +88,10 @@ describe('notations', () => {
   })
 
   test('a long word with many colons in a log does not slow down parsing', async () => {
-    const log = ['INFO  a:'.padEnd(200_000, 'a:'), ...REGISTER.map((entry) => `INFO  jepsen.util - ${printed(entry)}`)]
-    // This would take a minute if the parser rescanned the word from each colon.
+    const log = ['INFO  a:'.padEnd(1_000_000, 'a:'), ...REGISTER.map((entry) => `INFO  jepsen.util - ${printed(entry)}`)]
+    // This would take half an hour if the parser rescanned the word from each colon.
     expect((await read(log.join('\n'))).events).toHaveLength(REGISTER.length)
-  }, 10_000)
+  })
 
   test('a missing bracket is reported at the entry where it was opened', async () => {
     const text = REGISTER.map(ednEntry).join('\n').replace('4}', '4')

@@ -17,7 +17,7 @@ it('puts the first stale read of a history before the one that the verdict names
     { process: 0, type: 'invoke', f, key, value: f === 'get' ? null : value, time: 2 * at },
     { process: 0, type: 'ok', f, key, value, time: 2 * at + 1 },
   ])
-  const verdict = linearizabilityChecker.check(history, { timeMs: 10_000, configurations: 10_000 })
+  const verdict = linearizabilityChecker.check(history, { timeMs: Number.POSITIVE_INFINITY, configurations: 10_000 })
   const lock = { process: 1, type: 'invoke', f: 'lock', key: 'door', value: '1s', time: 0 }
   const violations = recordedViolations(null, [check('linearizable', verdict)], [lock, ...history])
   expect(violations.map(({ kind, witness }) => [kind, witness[0].key])).toEqual([

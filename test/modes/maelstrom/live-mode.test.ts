@@ -105,7 +105,10 @@ function historyOf(...operations: readonly (readonly [f: string, value: unknown,
 }
 
 function verdictOf(workload: string, history: readonly HistoryEvent[], { isStrict = false, finalFromNs = 0 }) {
-  return liveChecker(workload, { consistencyModels: [], isStrict, finalFromNs })?.check(history, { timeMs: 1000, configurations: 1000 })
+  return liveChecker(workload, { consistencyModels: [], isStrict, finalFromNs })?.check(history, {
+    timeMs: Number.POSITIVE_INFINITY,
+    configurations: 1000,
+  })
 }
 
 test('a stale read of an earlier final phase no longer counts as final', () => {

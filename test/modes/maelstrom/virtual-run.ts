@@ -186,5 +186,9 @@ export async function runInVirtualTime(given: VirtualRunOptions): Promise<Virtua
 
   await clock.runUntil(runPhases())
   const { consistencyModels = ['strict-serializable'] } = given
-  return { ...check(history, { consistencyModels, limits: { timeMs: 30_000, configurations: 1_000_000 } }), history, serverMessages }
+  return {
+    ...check(history, { consistencyModels, limits: { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 } }),
+    history,
+    serverMessages,
+  }
 }

@@ -4,7 +4,7 @@ import { stalenessChecker } from '../../../src/checkers/staleness/staleness-repo
 import { ReplicaReadScene } from '../../../src/modes/primary/sim/directed/replica-read-scenarios.ts'
 import { PROBE_KEY } from '../../../src/protocol/endpoint-ids.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 100_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
 
 /** c1 writes while a replica lags. The clients then read repeatedly, so that each reaches that replica if the setting allows. */
 function play(reads: string): ReplicaReadScene {

@@ -13,7 +13,7 @@ import { createNoopChecker } from '../../../src/sim/invariants/invariant-checker
 import { FAULT_FREE_NETWORK, type NetworkProfile } from '../../../src/sim/world/network.ts'
 import type { World } from '../../../src/sim/world/world.ts'
 
-const LIMITS = { timeMs: 10_000, configurations: 1_000_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
 /** A network that loses one message in five, in each direction. */
 export const LOSSY = { ...FAULT_FREE_NETWORK, loss: 0.2 }
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { previousWordStart } from '../../../src/tui/prompt/edit-buffer.ts'
 import { type EditorState, initialEditorState, MAX_HISTORY, reduceKeys, takeEffects } from '../../../src/tui/prompt/line-editor.ts'
 import { type Key, KeyParser } from '../../../src/tui/terminal/key-parser.ts'
+import { SLOW } from '../../quick-tier.ts'
 import { FakeLab } from '../fake-lab.ts'
 import { slowdown } from '../scaling-ratio.ts'
 
@@ -102,7 +103,7 @@ describe('submitting', () => {
     expect(submitted(type('> get k\r>\r')), 'as it stands in a lab file').toEqual(['get k'])
   })
 
-  it('pasting a log file takes linear, not quadratic, time', () => {
+  it('pasting a log file takes linear, not quadratic, time', SLOW, () => {
     const log = (lines: number): string => `\x1b[200~${Array.from({ length: lines }, (_, at) => `line ${at}\r`).join('')}\x1b[201~`
     expect(submitted(type(log(3000)))).toHaveLength(3000)
     expect(slowdown((lines) => type(log(lines)), 16_000)).toBeLessThan(6)
@@ -187,7 +188,7 @@ describe('completion', () => {
   })
 })
 
-it('finding the previous word is not quadratic in the length of an earlier word', () => {
+it('finding the previous word is not quadratic in the length of an earlier word', SLOW, () => {
   expect(slowdown((letters) => previousWordStart(`${'x'.repeat(letters)} y `, letters + 3), 16_000)).toBeLessThan(6)
 })
 

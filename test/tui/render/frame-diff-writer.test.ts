@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { FrameSink, PAINT_MS } from '../../../src/tui/render/frame-diff-writer.ts'
 import type { Area } from '../../../src/tui/screen/types.ts'
 import { Cells } from '../emulated-terminal.ts'
@@ -98,15 +98,18 @@ describe('the frame diff writer', () => {
     expect(await settle()).toEqual(['first', 'second', 'third'])
   })
 
-  it('under backpressure, writes the newest frame once the terminal is ready', async () => {
+  it('under backpressure, writes the newest frame once the terminal is ready', () => {
+    vi.useFakeTimers()
+    onTestFinished(() => void vi.useRealTimers())
     const { sink, port } = start()
     port.ready = false
     sink.write('old')
-    await new Promise((done) => setTimeout(done, 5 * PAINT_MS))
+    vi.advanceTimersByTime(5 * PAINT_MS)
     sink.write('new')
     expect(port.written).toEqual([])
     port.ready = true
-    await vi.waitFor(() => expect(port.written).toHaveLength(1), { timeout: 5000, interval: 10 })
+    vi.advanceTimersByTime(5 * PAINT_MS)
+    expect(port.written).toHaveLength(1)
     expect(port.written[0]).toContain('new')
     expect(port.written[0]).not.toContain('old')
   })

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, it, vi } from 'vitest'
 import { emptyScene } from '../../../src/events/scene/scene.ts'
 import type { LabEvent } from '../../../src/lab/answer-types.ts'
@@ -23,7 +24,8 @@ describe('a lab that is still opening', () => {
     expect(lab.scene.nodes.map(({ id, state }) => [id, state])).toEqual(['n1', 'n2', 'n3'].map((id) => [id, 'starting']))
     expect(lab.complete('ki', 2).candidates).toEqual([])
     open(new FakeLab())
-    await vi.waitFor(() => expect(lab.scene).toBe(healthyScene))
+    await nextTurn()
+    expect(lab.scene).toBe(healthyScene)
     expect(lab.complete('ki', 2).candidates).toEqual(['kill'])
   })
 
@@ -45,7 +47,8 @@ describe('a lab that is still opening', () => {
     lab.on('event', (event) => early.push(event))
     const real = new FakeLab()
     open(real)
-    await vi.waitFor(() => expect(lab.scene).toBe(healthyScene))
+    await nextTurn()
+    expect(lab.scene).toBe(healthyScene)
     lab.on('event', (event) => late.push(event))
     real.say({ time: 1, type: 'note', text: 'up' })
     expect([early.length, late.length]).toEqual([1, 1])

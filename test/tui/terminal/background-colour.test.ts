@@ -2,7 +2,9 @@
  * Tests the query for the terminal's background colour. However late or fragmented the reply is, it sets the theme and never reaches the
  * prompt.
  */
+
 import { PassThrough } from 'node:stream'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { ReadStream, WriteStream } from 'node:tty'
 import { describe, expect, test, vi } from 'vitest'
 import { styleFromEnvironment, TerminalTheme, withTheme } from '../../../src/tui/style/theme.ts'
@@ -126,7 +128,8 @@ describe('a terminal', () => {
     const { input, look, tty, handlers, written, typed } = terminal()
     expect(look.style.palette).toBe('dark')
     input.write(`a${WHITE}b`)
-    await vi.waitFor(() => expect(typed()).toBe('ab'))
+    await nextTurn()
+    expect(typed()).toBe('ab')
     expect(look.style.palette).toBe('light')
     expect(handlers.resize).toHaveBeenCalledOnce()
     tty.stop()

@@ -5,6 +5,7 @@ import { rowWidth, type StyledRow } from '../../../src/tui/style/styled-text.ts'
 import type { TranscriptItem } from '../../../src/tui/transcript/transcript-items.ts'
 import { MAX_TRANSCRIPT_ITEMS, TranscriptLog } from '../../../src/tui/transcript/transcript-log.ts'
 import { anchoredScrollOffset, transcriptRows } from '../../../src/tui/transcript/transcript-rows.ts'
+import { SLOW } from '../../quick-tier.ts'
 import { BadLine, ok } from '../fake-lab.ts'
 import { slowdown } from '../scaling-ratio.ts'
 
@@ -140,7 +141,7 @@ describe('a value of 64 kB', () => {
     expect(draw(40).every((row) => rowWidth(row) <= 40)).toBe(true)
   })
 
-  it('renders in linear time', () => {
+  it('renders in linear time', SLOW, () => {
     expect(slowdown((letters) => rows([value(letters)]), 16_000)).toBeLessThan(6)
   })
 })

@@ -5,7 +5,7 @@ import { completionEvent, invokeEvent } from '../../../../src/history/operation-
 import { tables } from '../../../../src/models/tables/table-checker.ts'
 import type { StatementResult } from '../../../../src/modes/sharded/tables/statements/statement-steps.ts'
 
-const LIMITS = { timeMs: 60_000, configurations: 100_000 }
+const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
 
 export class TableHistory {
   readonly #events: HistoryEvent[] = []
