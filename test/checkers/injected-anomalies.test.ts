@@ -3,6 +3,7 @@ import { nothingLostChecker } from '../../src/checkers/durability/nothing-lost.t
 import { linearizabilityChecker } from '../../src/checkers/linearizability/checker.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
+import { SLOW } from '../quick-tier.ts'
 import { randomHistory } from './linearizability/random-history.ts'
 
 const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 1_000_000 }
@@ -66,7 +67,7 @@ describe('violations injected after 400 concurrent operations', () => {
     expect(linearizabilityChecker.check(bad, LIMITS).verdict).toBe('invalid')
   })
 
-  test('duplicate apply: a counter exceeds the sum of all requested adds', () => {
+  test('duplicate apply: a counter exceeds the sum of all requested adds', SLOW, () => {
     const twice = (unknown: number, more: number): HistoryEvent[] => {
       const lines = randomHistory(seededRandom('twice'), { ...BUSY, unknown, mix: ['get', 'add'] })
       const most = lines.reduce((sum, { f, type, value }) => (f === 'add' && type === 'invoke' ? sum + Number(value) : sum), 0)

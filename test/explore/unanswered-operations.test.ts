@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { quickOr } from '../quick-tier.ts'
 import { enginesFor } from '../user-protocol/loader/engines.ts'
 
 const answering = (condition: string) => `import { applyOp, protocol } from 'splitbrain/protocol'
@@ -8,7 +9,8 @@ export default p.define({ roles: { n1: server }, operations: ['get', 'put'], exp
 `
 
 it('explore names an operation that never succeeded', async () => {
-  const explore = async (condition: string) => (await (await enginesFor({ 'a.ts': answering(condition) })).explore()).text
+  const explore = async (condition: string) =>
+    (await (await enginesFor({ 'a.ts': answering(condition) })).explore(quickOr({ operations: 1 }, {}))).text
   expect(await explore("op.f === 'get'")).toContain('no "put" operation succeeded')
   expect(await explore('true')).not.toContain('succeeded')
 })

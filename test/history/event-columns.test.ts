@@ -4,7 +4,7 @@ import { EventColumns } from '../../src/history/event-columns.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { collectGarbage } from '../../src/runtime/process/gc-after-recovery.ts'
 import { codePoint } from '../code-point.ts'
-import { SLOW } from '../quick-tier.ts'
+import { quickOr, SLOW } from '../quick-tier.ts'
 import { columnsOf } from './event-columns-builder.ts'
 
 /** Includes awkward strings: the empty string, lone surrogates, and property names of `Object.prototype`. */
@@ -57,7 +57,7 @@ test('each event round-trips, whichever optional fields it has', () => {
       for (const type of ['invoke', 'ok', 'fail', 'info'] as const)
         expect(columns.count(type)).toBe(events.filter((each) => each.type === type).length)
     }),
-    { numRuns: 200 },
+    { numRuns: quickOr(30, 200) },
   )
 })
 

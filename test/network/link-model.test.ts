@@ -4,6 +4,7 @@ import { type LinkRules, OPEN_LINK } from '../../src/network/types.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
 import { createEnvelope } from '../../src/runtime/node/wire/envelope.ts'
 import { Heap } from '../../src/util/heap.ts'
+import { quickOr } from '../quick-tier.ts'
 
 function linkWith(rules: Partial<LinkRules>, seed: string | number = 1): Link {
   const link = new Link('n1', 'n2', seededRandom(seed))
@@ -310,7 +311,7 @@ describe('hold', () => {
 
 describe('all rules at once', () => {
   it('account for every datagram and every copy, whatever the seed', () => {
-    for (let seed = 0; seed < 20; seed++) {
+    for (let seed = 0; seed < quickOr(3, 20); seed++) {
       const link = linkWith({ loss: 0.1, corrupt: 0.1, duplicate: 0.2, reorder: 0.2, rate: 200_000, delayMs: 5, jitterMs: 5 }, seed)
       const { passed } = run(link, 2_000)
       const counters = link.counters()

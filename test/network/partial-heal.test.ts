@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { NetworkPlan } from '../../src/network/fault-plan.ts'
 import { linksBetween } from '../../src/network/link-blocking-faults.ts'
+import { quickOr } from '../quick-tier.ts'
 
 const NODES = ['n1', 'n2', 'n3', 'n4']
 const IDS = [...NODES, 'c0']
@@ -41,7 +42,7 @@ test('it opens exactly the named links, and the listed faults describe what is l
     for (const command of plan.commands()) type(retyped, command)
     expect([blockedIn(plan), blockedIn(retyped)]).toEqual([left, left])
   })
-  fc.assert(property, { numRuns: 300 })
+  fc.assert(property, { numRuns: quickOr(50, 300) })
 })
 
 test("chaos adds its partition to the user's, and heals only its own", () => {

@@ -7,6 +7,7 @@ import { SimRun } from '../../src/sim/runner/sim-run.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { drawSimTest, type SimulatedMode } from '../../src/sim/simulation.ts'
 import { SimTrace } from '../../src/sim/world/trace.ts'
+import { quickOr } from '../quick-tier.ts'
 import { toyMode } from './toy-mode.ts'
 
 const situations = declareSituations('toy', { recordStored: 'a node stored a record', neverHappens: 'nothing reports this' })
@@ -61,7 +62,8 @@ describe('coverage', () => {
 describe('targeted faults', () => {
   const rowsOf = (changes: object) => {
     const rows: string[] = []
-    for (const seed of [1, 2, 3]) simulate({ mode, seed, changes: { keepMajority: false, ...changes }, onRow: (row) => rows.push(row) })
+    for (const seed of quickOr([1], [1, 2, 3]))
+      simulate({ mode, seed, changes: { keepMajority: false, ...changes }, onRow: (row) => rows.push(row) })
     return rows
   }
   const afterAim = (rows: string[]) => rows.filter((_, i) => rows[i - 1]?.includes('aimed at toy/record-stored in n1'))

@@ -171,7 +171,7 @@ describe('random histories', () => {
 
   test('a correct store violates no session guarantee', () => {
     const random = seededRandom('honest sessions')
-    for (let round = 0; round < 300; round++) {
+    for (let round = 0; round < quickOr(50, 300); round++) {
       const history = randomLineage(random, { operations: 40, clients: 4, unknown: 0.1, blind: 0.3, forgets: 0, keeps: 0, deletes: 0.2 })
       const { verdict, why } = sessionsChecker.check(history, LIMITS)
       expect(verdict, `${why}\n${JSON.stringify(history)}`).toBe('valid')

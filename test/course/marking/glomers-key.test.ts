@@ -9,6 +9,7 @@ import { commandsFor, readNodeFile } from '../../../src/course/marking/nodes/nod
 import { findSubmissionFolders } from '../../../src/course/marking/nodes/submission-folders.ts'
 import { packKey } from '../../../src/course/marking/platforms/packed-key.ts'
 import { UsageError } from '../../../src/lab/usage-error.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { papers } from './submission-fixtures.ts'
 
 const folder = papers({})
@@ -69,7 +70,7 @@ test('any text is either read or refused with a usage error', () => {
         expect((error as Error).message).toMatch(/yaml:\d+: /)
       }
     }),
-    { numRuns: 200 },
+    { numRuns: quickOr(30, 200) },
   )
 })
 

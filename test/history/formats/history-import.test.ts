@@ -3,6 +3,7 @@ import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { importHistory } from '../../../src/history/formats/history-importer.ts'
+import { SLOW } from '../../quick-tier.ts'
 import { type Entry, ednEntry, printed } from './format-writers.ts'
 
 const read = (bytes: string | Buffer, size = 1 << 16) => {
@@ -87,7 +88,7 @@ describe('notations', () => {
     expect(await refusal(log.join('\n').replace('\t:ok', '\t:okay'))).toContain('h:4: ')
   })
 
-  test('a long word with many colons in a log does not slow down parsing', async () => {
+  test('a long word with many colons in a log does not slow down parsing', SLOW, async () => {
     const log = ['INFO  a:'.padEnd(1_000_000, 'a:'), ...REGISTER.map((entry) => `INFO  jepsen.util - ${printed(entry)}`)]
     // This would take half an hour if the parser rescanned the word from each colon.
     expect((await read(log.join('\n'))).events).toHaveLength(REGISTER.length)

@@ -12,7 +12,7 @@ import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../../src/modes/mode-table.ts'
 import { FAULT_KINDS } from '../../../src/protocol/mode-chaos.ts'
-import { everyNth, quickOr } from '../../quick-tier.ts'
+import { everyNth, quickOr, SLOW } from '../../quick-tier.ts'
 
 const changes = (settings) => Object.entries(settings).map(([name, value]) => ({ name, value }))
 
@@ -46,12 +46,14 @@ test("rounds vary a setting, unless the user or the user's preset gave it", asyn
   expect(await valuesOf('primary', 'lease', { preset: 'async' })).toEqual(new Set(['off']))
 })
 
-test.each([
-  ['raft', /lock:.*push:/],
-  ['etcd', /lock:.*watch:/],
-  ['sharded', /txn/],
-  ['postgres', /txn/],
-])('a load of %s matches %s', async (name, pattern) => {
+test.each(
+  everyNth(2, [
+    ['raft', /lock:.*push:/],
+    ['etcd', /lock:.*watch:/],
+    ['sharded', /txn/],
+    ['postgres', /txn/],
+  ]),
+)('a load of %s matches %s', async (name, pattern) => {
   expect((await rounds(name)).map(({ text }) => text).join()).toMatch(pattern)
 })
 
@@ -90,7 +92,7 @@ test.each(everyNth(6, ['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres
   },
 )
 
-test('one round in seven has no partition in either part', async () => {
+test('one round in seven has no partition in either part', SLOW, async () => {
   const starts = (await rounds('raft', {}, 15)).map((round) => startsOf(round, 'chaos'))
   const mayPartition = ({ kinds }) => kinds === undefined || kinds.includes('partition')
   expect(starts.flatMap((ofRound, seed) => (ofRound.some(mayPartition) ? [] : seed))).toEqual([0, 7, 14])
@@ -162,20 +164,24 @@ test.each([
   expect((await rounds(name, {}, 2)).map(crashesOf)).toEqual(crashes)
 })
 
-test.each([
-  ['', {}, []],
-  ['survives: [damage]', {}, ['damage']],
-  ['', { survives: ['powercut', 'damage'] }, ['powercut', 'damage']],
-])('a service with %j and %j gets the further kinds %j', async (lines, more, expected) => {
+test.each(
+  everyNth(2, [
+    ['', {}, []],
+    ['survives: [damage]', {}, ['damage']],
+    ['', { survives: ['powercut', 'damage'] }, ['powercut', 'damage']],
+  ]),
+)('a service with %j and %j gets the further kinds %j', async (lines, more, expected) => {
   const kinds = (await rounds(serviceFile(lines), {}, 6, more)).flatMap((round) => startsOf(round, 'chaos').flatMap(({ kinds }) => kinds))
   expect(['powercut', 'damage'].filter((kind) => kinds.includes(kind))).toEqual(expected)
 })
 
-test.each([
-  ['operations: [txn]', ['txn'], ['nothing-lost', 'serializable']],
-  ['operations: [get, put, txn]\ncheck: snapshot-isolation', ['get', 'put', 'txn'], ['snapshot-isolation']],
-  ['operations: [get, put, add]\ncheck: counter', ['get', 'put', 'add'], ['counter']],
-])('every round of a service with %j sends just those, and runs its checks', async (lines, operations, checks) => {
+test.each(
+  everyNth(3, [
+    ['operations: [txn]', ['txn'], ['nothing-lost', 'serializable']],
+    ['operations: [get, put, txn]\ncheck: snapshot-isolation', ['get', 'put', 'txn'], ['snapshot-isolation']],
+    ['operations: [get, put, add]\ncheck: counter', ['get', 'put', 'add'], ['counter']],
+  ]),
+)('every round of a service with %j sends just those, and runs its checks', async (lines, operations, checks) => {
   for (const round of await rounds(serviceFile(lines))) {
     const sent = startsOf(round, 'load').flatMap(({ mix }) => Object.keys(mix))
     expect([new Set(sent), round.addedChecks]).toEqual([new Set(operations), checks])
@@ -198,7 +204,7 @@ test('each node is cut off in turn only where the leader is unknown', async () =
   expect(await Promise.all(modes.map((args) => turns(...args)))).toEqual([true, true, false, false, false])
 })
 
-test('rounds of etcd reach snapshots and compact, and one in three has its second part at the highest rate', async () => {
+test('rounds of etcd reach snapshots and compact, and one in three has its second part at the highest rate', SLOW, async () => {
   const all = await rounds('etcd')
   for (const round of all)
     expect([Number(round.settings['snapshot-count']) <= 400, round.text.includes('> compact\n')]).toEqual([true, true])

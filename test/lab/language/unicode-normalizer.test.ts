@@ -7,7 +7,7 @@ import { compareValues } from '../../../src/lab/language/value-comparison.ts'
 import { normaliseInputLine } from '../../../src/tui/prompt/input-conventions.ts'
 import { quote } from '../../../src/util/quoted-text.ts'
 import { codePoint } from '../../code-point.ts'
-import { quickOr } from '../../quick-tier.ts'
+import { quickOr, SLOW } from '../../quick-tier.ts'
 import { five, inDynamo, parsed, refused } from './mode-syntax-fixtures.ts'
 import { stored } from './printed-answers.ts'
 
@@ -128,7 +128,7 @@ describe('typographic and invisible Unicode characters', () => {
     )
   })
 
-  it('a pathological line of maximum length is normalised in linear time', () => {
+  it('a pathological line of maximum length is normalised in linear time', SLOW, () => {
     for (const nasty of ['“', '„" ', '“" ', '„\\”', '»', ' “', '"”', '\u200b', '＂ ', '❯ ', '> '])
       expect(normalizeLine(nasty.repeat(Math.floor(60_000 / nasty.length))).text.length).toBeLessThanOrEqual(120_001)
   })

@@ -10,11 +10,9 @@ import type { LabStep } from '../../../src/lab/language/lab-file/lab-file-types.
 import { bundledLabName, labsFolder, resolveLabPath, shortLabPath } from '../../../src/lab/suites/bundled-labs.ts'
 import { loadLabs, readLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
-import { quickOr, SLOW } from '../../quick-tier.ts'
 
 const warnings: unknown[] = []
-const paths = [quickOr(join(labsFolder(), 'dynamo'), labsFolder())]
-const bundledLabs = await loadLabs({ paths, stdin: null, tags: [], warn: (warning) => warnings.push(warning) })
+const bundledLabs = await loadLabs({ paths: [labsFolder()], stdin: null, tags: [], warn: (warning) => warnings.push(warning) })
 
 test('the bundled labs load without a warning', () => {
   expect(warnings).toEqual([])
@@ -39,7 +37,7 @@ test('the absolute path of a bundled lab is shortened to its name', () => {
   expect(files.map(shortLabPath)).toEqual(['dynamo/cap', 'labs/smoke.md', '/home/ada/labs/smoke.md'])
 })
 
-test('the syllabus lists every lab, with its title and how long it takes', SLOW, () => {
+test('the syllabus lists every lab, with its title and how long it takes', () => {
   const list = readFileSync('docs/teaching/syllabus.md', 'utf8')
   const rows = [...list.matchAll(/^- \[(.+)\]\(\.\.\/\.\.\/labs\/(\S+\.md)\) \((\d+)s\)$/gm)].map(([, title, file, seconds]) => ({
     title,
@@ -58,7 +56,7 @@ function plainSteps(text: string): readonly string[] {
 }
 
 test('every bundled lab parses to the steps in its text, each once and in order', () => {
-  expect(bundledLabs.length).toBeGreaterThan(quickOr(3, 50))
+  expect(bundledLabs.length).toBeGreaterThan(50)
   for (const { file, text, lab } of bundledLabs) {
     const byLine = new Map(
       lab.runs.flatMap(({ parts }) =>
@@ -72,7 +70,7 @@ test('every bundled lab parses to the steps in its text, each once and in order'
   }
 })
 
-test('no step expects a failure after a timed sleep: on a slow machine the node could wake before the timeout', SLOW, () => {
+test('no step expects a failure after a timed sleep: on a slow machine the node could wake before the timeout', () => {
   const blocks = bundledLabs.flatMap(({ file, lab }) =>
     lab.runs.flatMap(({ parts }) => parts.flatMap((part) => (part.kind === 'lab' ? [{ file, part }] : []))),
   )
@@ -85,7 +83,7 @@ test('no step expects a failure after a timed sleep: on a slow machine the node 
   expect(blocks.some(({ part }) => part.steps.some(({ command }) => /\bsleep .*for=/.test(command.text)))).toBe(true)
 })
 
-test('a background command that a later block awaits has timeout=10m, to allow for reading time', SLOW, () => {
+test('a background command that a later block awaits has timeout=10m, to allow for reading time', () => {
   const open = bundledLabs.flatMap(({ file, lab }) =>
     lab.runs.flatMap(({ parts }) =>
       parts.flatMap((part, at) => {
@@ -102,7 +100,7 @@ test('a background command that a later block awaits has timeout=10m, to allow f
   expect(open.filter(({ text }) => !text.includes('timeout=10m'))).toEqual([])
 })
 
-test("every lesson's checks are summarized by a sentence that fits one 80-column row", SLOW, () => {
+test("every lesson's checks are summarized by a sentence that fits one 80-column row", () => {
   const lessons = bundledLabs.filter(({ file }) => !/exercises\/|smoke\.md$/.test(file))
   const rows = lessons.flatMap(({ file, lab }) =>
     lab.runs
@@ -161,7 +159,7 @@ describe("in a user's project", () => {
   })
 })
 
-test('no bundled lab compares with a literal in a way that cannot fail', SLOW, async () => {
+test('no bundled lab compares with a literal in a way that cannot fail', async () => {
   const found: string[] = []
   let compared = 0
   for (const { file, lab, protocols } of bundledLabs)

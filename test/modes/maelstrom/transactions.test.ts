@@ -22,12 +22,14 @@ function run(workload: string, bug: string | undefined, model: string, more: Par
 }
 
 describe('the transaction workloads in virtual time', () => {
-  test.each([
-    [LISTS, undefined, 'strict-serializable'],
-    [REGISTERS, undefined, 'strict-serializable'],
-    [LISTS, 'check-writes-only', 'snapshot-isolation'],
-    [LISTS, 'cached-reads', 'serializable'],
-  ])('%s with the variant %s is valid as %s, without a gap', async (workload, variant, model) => {
+  test.each(
+    everyNth(2, [
+      [LISTS, undefined, 'strict-serializable'],
+      [REGISTERS, undefined, 'strict-serializable'],
+      [LISTS, 'check-writes-only', 'snapshot-isolation'],
+      [LISTS, 'cached-reads', 'serializable'],
+    ]),
+  )('%s with the variant %s is valid as %s, without a gap', async (workload, variant, model) => {
     expect(await run(workload, variant, model)).toMatchObject({ verdict: { verdict: 'valid' }, gaps: [] })
   })
 

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { stalenessChecker } from '../../../src/checkers/staleness/staleness-report.ts'
 import { ReplicaReadScene } from '../../../src/modes/primary/sim/directed/replica-read-scenarios.ts'
 import { PROBE_KEY } from '../../../src/protocol/endpoint-ids.ts'
+import { SLOW } from '../../quick-tier.ts'
 
 const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
 
@@ -43,7 +44,7 @@ test("reads=sticky: a client's reads are monotonic, but may miss its own write",
   expect(why).not.toContain('monotonic reads broken')
 })
 
-test('a server fails the health probe while its primary is not serving, although its copy may still be read', () => {
+test('a server fails the health probe while its primary is not serving, although its copy may still be read', SLOW, () => {
   const readers = new ReplicaReadScene(1, 'none', { reads: 'any' })
   const old = readers.primary()
   for (const id of ['n1', 'n2', 'n3']) expect(readers.sendAndWait('c1', 'get', PROBE_KEY, null, { via: id }).outcome).toBe('ok')

@@ -147,7 +147,7 @@ describe('the parser of service files', () => {
       const start = ['server', ...args]
       expect(parse(stringify({ ports: { a: 7001 }, start }, { collectionStyle })).start).toEqual(start)
     })
-    fc.assert(property, { numRuns: 50 })
+    fc.assert(property, { numRuns: quickOr(10, 50) })
   })
 
   it('returns any bytes of a probe, however the digits are grouped', () => {

@@ -4,6 +4,7 @@ import { addDirectoryKeys, MAX_DIRECTORY_KEYS, whyDirectoryFull } from '../../..
 import { assignShards, findShard, initialShards, keyPosition, type Placement } from '../../../src/modes/sharded/shard-map/placement.ts'
 import type { ShardMap } from '../../../src/modes/sharded/shard-map/shard-map.ts'
 import { ringPositionOf } from '../../../src/modes/shared/ring-hash.ts'
+import { SLOW } from '../../quick-tier.ts'
 
 const PRODUCTS = { WIDGET: 118, GIZMO: 88, TRINKET: 37, THINGAMAJIG: 18, DOODAD: 60, TCHOTCHKE: 999 }
 const USERS = ['101', '102', '103', '104']
@@ -86,7 +87,7 @@ describe('directory placement', () => {
     expect(groupsOf(addDirectoryKeys(uneven, ['D', 'E'], 'round-robin'))).toMatchObject({ D: 'g2', E: 'g1' })
   })
 
-  test('refuses keys beyond its limits, and names the limit', () => {
+  test('refuses keys beyond its limits, and names the limit', SLOW, () => {
     const full = directoryOf([...KEYS, 'one', 'more'])
     expect(full.parts).toHaveLength(MAX_DIRECTORY_KEYS)
     expect(whyDirectoryFull(full, 'more')).toBe('the directory is full: it has 1000 keys')

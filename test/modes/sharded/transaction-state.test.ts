@@ -15,6 +15,7 @@ import type { TransactionCommand } from '../../../src/modes/sharded/transactions
 import { DecisionTable } from '../../../src/modes/sharded/transactions/state/decision-table.ts'
 import { findVeto } from '../../../src/modes/sharded/transactions/state/participant-rules.ts'
 import { MAX_UNUSED_VERSIONS_SIZE, type TransactionState } from '../../../src/modes/sharded/transactions/state/transaction-state.ts'
+import { quickOr } from '../../quick-tier.ts'
 import { Group, HIGH, LOW } from './in-memory-groups.ts'
 
 const OLD: TransactionRef = { id: 'c1.x.1', age: 1 }
@@ -241,7 +242,7 @@ test('a replica restored from a snapshot at any point ends in the same state as 
     }
     expect(restored.snapshot.join()).toBe(original.snapshot.join())
   })
-  fc.assert(property, { numRuns: 150 })
+  fc.assert(property, { numRuns: quickOr(25, 150) })
 })
 
 test('a request with any field replaced by arbitrary data is rejected, or is safe to vote on', () => {

@@ -45,7 +45,7 @@ describe('1,000 adds, 20 % lost each way', () => {
     )
   })
 
-  test('at-most-once: 1,000 applied, 1,000 confirmed', () => {
+  test('at-most-once: 1,000 applied, 1,000 confirmed', SLOW, () => {
     const { calls, applied, confirmed } = count('at-most-once', 200)
     expect([applied, confirmed]).toEqual([1_000, 1_000])
     expect(calls.judge('linearizable')).toMatch(/^valid/)

@@ -10,7 +10,6 @@ import { lieSetting } from '../../../src/user-protocol/lies.ts'
 import { toMode } from '../../../src/user-protocol/mode.ts'
 import { toProgram } from '../../../src/user-protocol/resolved-definition.ts'
 import { Ed25519Signatures } from '../../../src/util/io/ed25519-signatures.ts'
-import { SLOW } from '../../quick-tier.ts'
 
 const p = protocol<{ type: 'ping' }>()
 const node = p.role(
@@ -143,7 +142,7 @@ describe('random seeds', () => {
     expect((await run({ configure: () => ({ settings: { sise: 5 } }) }, 1)).violation?.why).toMatch(/no setting "sise"/)
   })
 
-  it('makes at most the allowed number of nodes lie, and keeps the lie when it shrinks the run', SLOW, async () => {
+  it('makes at most the allowed number of nodes lie, and keeps the lie when it shrinks the run', async () => {
     const atMost = (max: number): Partial<Definition> => ({
       faults: { liars: () => 1 },
       always: { liars: (world) => world.all().filter(({ hasLied }) => hasLied).length <= max },

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { SLOW } from '../../quick-tier.ts'
 import { twoNodes } from './object-cluster.ts'
 
 const WATCH = `c.on('open', () => note('open')).on('message', (data) => note(data)).on('error', (error) => note(error.code))
@@ -110,7 +109,7 @@ test('create can await the events of a browser or of ws, and bytes are copied wh
 })
 
 describe('a stream', () => {
-  test('carries more than a message can hold, and can answer after the end of the request', SLOW, async () => {
+  test('carries more than a message can hold, and can answer after the end of the request', async () => {
     const lab = await twoNodes(
       `const s = me.connect('n2').asStream(Duplex).on('connect', () => note('connect')).on('close', () => note('close'))
        for (let at = 0; at < 2000; at++) s.write('x')

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type MarkdownBlock, readBlocks } from '../../../src/util/markdown/block-parser.ts'
+import { SLOW } from '../../quick-tier.ts'
 
 const read = (text: string): readonly MarkdownBlock[] => readBlocks(text.split('\n'))
 
@@ -107,7 +108,7 @@ describe('Markdown blocks', () => {
     )
   })
 
-  it('20,000 characters of repeated markup parse without hanging or throwing', () => {
+  it('20,000 characters of repeated markup parse without hanging or throwing', SLOW, () => {
     for (const piece of ['> ', '- ', '```\n', '- a\n', ' - a\n', '> ```\n', '<!--\n', 'a|b\n', 'a\n---\n', '~~~\n```\n', '['])
       expect(readBlocks(piece.repeat(20_000 / piece.length).split('\n'))).toBeInstanceOf(Array)
   })

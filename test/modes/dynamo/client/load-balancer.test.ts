@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { historyDigestOf } from '../../../../src/modes/dynamo/ring/membership-history.ts'
 import type { RingChange } from '../../../../src/modes/dynamo/ring/ring-types.ts'
 import type { EndpointId, Message } from '../../../../src/protocol/machine.ts'
+import { SLOW } from '../../../quick-tier.ts'
 import { DynamoCluster } from '../support/dynamo-cluster.ts'
 import { HISTORY, NODES, type Script, Scripted } from '../support/scripted-nodes.ts'
 
@@ -124,7 +125,7 @@ describe('the load balancer', () => {
     expect(front.status).toMatchObject({ underWay: 0, refused: 2, silent: NODES })
   })
 
-  test('refuses requests beyond its capacity, and frees the capacity as requests time out', () => {
+  test('refuses requests beyond its capacity, and frees the capacity as requests time out', SLOW, () => {
     const front = new Front(() => null)
     for (let i = 0; i < 2_050; i++) front.request(`q${i}`)
     expect(front.answers.map(({ code }) => code)).toEqual(['overloaded', 'overloaded'])

@@ -53,7 +53,7 @@ describe('the membership history determines the ring', () => {
           expect(all(b.partitions).map((p) => b.preferenceListOf(p))).toEqual(all(a.partitions).map((p) => a.preferenceListOf(p)))
         },
       ),
-      { numRuns: 100 },
+      { numRuns: quickOr(20, 100) },
     )
   })
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { dynamoLiveChecks } from '../../../../src/modes/dynamo/view/live-convergence-checks.ts'
 import type { ClusterInspector, Settings } from '../../../../src/protocol/mode.ts'
+import { SLOW } from '../../../quick-tier.ts'
 import { portOf } from '../support/cluster-port.ts'
 import { DynamoCluster } from '../support/dynamo-cluster.ts'
 import { copyOf, FakeCluster } from '../support/fake-cluster.ts'
@@ -87,7 +88,7 @@ describe('converged', () => {
     )
   })
 
-  it('queries in pages of at most 64 KB, and reads every page', async () => {
+  it('queries in pages of at most 64 KB, and reads every page', SLOW, async () => {
     const cluster = new FakeCluster(3, { partitions: '8' })
     for (let i = 0; i < 1_500; i++) cluster.put(`${'é'.repeat(100)}${i}`, copyOf('v'))
     const key = `${'é'.repeat(100)}1499`

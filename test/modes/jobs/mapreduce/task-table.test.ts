@@ -2,6 +2,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { isTaskDone, type MapReduceTask, TaskTable } from '../../../../src/modes/jobs/mapreduce/coordinator/task-table.ts'
+import { quickOr } from '../../../quick-tier.ts'
 
 const SPEC = { request: 'c0.1', functions: 'count', reducers: 2, combine: false, lines: ['aba', 'abc', 'cd'], files: null, out: null }
 
@@ -74,7 +75,7 @@ test('a deserialized table responds to all later commands as the original does',
     expect(answers(restored)).toEqual(answers(original))
     expect(restored).toEqual(original)
   })
-  fc.assert(property, { numRuns: 100 })
+  fc.assert(property, { numRuns: quickOr(20, 100) })
 })
 
 test('a table stored without an execution id uses its request id', () => {

@@ -74,6 +74,11 @@ test('a file that shrinks during the job is an error', async () => {
 })
 
 test('a map failure reports the line number within the file, not within the task', async () => {
-  const own = { map: (line: string) => (line === 'elm' ? 'wrong' : []), reduce: () => 0 }
+  // A wrong result is located with V8's debugger, which takes seconds to start in a worker with many modules. An exception needs none.
+  const fail = quickOr(
+    () => JSON.parse('{'),
+    () => 'wrong',
+  )
+  const own = { map: (line: string) => (line === 'elm' ? fail() : []), reduce: () => 0 }
   await expect(runJob(folderWith({ 'text.txt': utf16(`${many}elm`) }), { own, taskBytes: 4_000 })).rejects.toThrow('text.txt:3001)')
 })

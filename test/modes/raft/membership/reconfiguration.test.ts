@@ -5,6 +5,7 @@ import { raft } from '../../../../src/modes/raft/mode.ts'
 import { encodeEntry, encodeHardState } from '../../../../src/modes/raft/storage/wal-records.ts'
 import type { EndpointId, OperationResult } from '../../../../src/protocol/machine.ts'
 import type { FaultView } from '../../../../src/protocol/mode.ts'
+import { SLOW } from '../../../quick-tier.ts'
 import { RaftTestCluster } from '../support/raft-test-cluster.ts'
 import { Solo, said } from '../support/single-node-harness.ts'
 
@@ -139,7 +140,7 @@ describe('a cluster that grows and shrinks', () => {
     expect(node.status.role).toBe('follower')
   })
 
-  test('a slow learner is not promoted, and the client is told why', () => {
+  test('a slow learner is not promoted, and the client is told why', SLOW, () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     cluster.elect()
     cluster.start('n4')

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { RaftLiveInvariants } from '../../../../src/modes/raft/view/live-invariants.ts'
 import type { RaftStatus } from '../../../../src/modes/raft/view/node-queries.ts'
 import type { NodeView } from '../../../../src/protocol/mode.ts'
-import { SLOW } from '../../../quick-tier.ts'
+import { quickOr, SLOW } from '../../../quick-tier.ts'
 import { figure8 } from '../support/figure-8-scenario.ts'
 import { violationsUnderRandomFaults } from '../support/live-invariants-harness.ts'
 
@@ -88,7 +88,7 @@ describe('on a cluster with partitions and crashes', () => {
   })
 
   test('a correct cluster holds every invariant under the same faults', () => {
-    for (const seed of [5, 12]) expect(violationsUnderRandomFaults({ bug: 'none', seed })).toEqual(new Map())
+    for (const seed of quickOr([5], [5, 12])) expect(violationsUnderRandomFaults({ bug: 'none', seed })).toEqual(new Map())
   })
 })
 

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import { CONTROLLER, ShardScene } from '../../../../src/modes/sharded/sim/directed/scenario-cluster.ts'
 import type { EndpointId } from '../../../../src/protocol/machine.ts'
+import { SLOW } from '../../../quick-tier.ts'
 import { USERS } from './in-memory-groups.ts'
 
 function say(scene: ShardScene, client: EndpointId, f: string, value: string | null, key = 'users'): string {
@@ -15,7 +16,7 @@ function sceneWith(cut: string): ShardScene {
   return scene
 }
 
-test('a client partitioned from one group writes half a row, and reads partial rows', () => {
+test('a client partitioned from one group writes half a row, and reads partial rows', SLOW, () => {
   const scene = sceneWith('columns')
   for (const id of scene.nodesOf('g2')) scene.world.network.cut('c1', id)
   expect(say(scene, 'c1', 'insert', '105 Ann Lee Haifa Israel Normal null')).toMatch(

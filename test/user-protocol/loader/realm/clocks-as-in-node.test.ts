@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { everyNth } from '../../../quick-tier.ts'
 import { itMatchesNode, type Program, resultInRole } from './same-as-node.ts'
 
 const IN_BOTH_ROLES: readonly Program[] = [
@@ -54,7 +55,7 @@ const IN_BOTH_ROLES: readonly Program[] = [
   ],
 ]
 
-describe.each(['object', 'plain'] as const)('the clock of a role of kind %s', (kind) => {
+describe.each(everyNth(2, ['object', 'plain'] as const))('the clock of a role of kind %s', (kind) => {
   itMatchesNode(IN_BOTH_ROLES, kind)
 
   it("gives a mark the node's time", async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { everyNth } from '../../../quick-tier.ts'
 import { enginesFor } from '../engines.ts'
 import { itMatchesNode, resultInRole } from './same-as-node.ts'
 
@@ -38,12 +39,14 @@ describe('process and console in an object role', () => {
     ],
   ])
 
-  it.each([
-    ["process.on('uncaughtException', () => process.exit(1)); setTimeout(() => { throw new Error('the cause') })", /the cause/],
-    ["process.on('unhandledRejection', () => process.exit(1)); Promise.reject(new Error('the cause'))", /the cause/],
-    ["process.on('unhandledRejection', (reason) => { throw reason }); Promise.reject(new Error('the cause'))", /the cause/],
-    ["process.on('uncaughtException', () => {}); setTimeout(() => me.assert(false, 'my rule'))", /my rule/],
-  ])('the step still fails after %s', async (body, why) => {
+  it.each(
+    everyNth(2, [
+      ["process.on('uncaughtException', () => process.exit(1)); setTimeout(() => { throw new Error('the cause') })", /the cause/],
+      ["process.on('unhandledRejection', () => process.exit(1)); Promise.reject(new Error('the cause'))", /the cause/],
+      ["process.on('unhandledRejection', (reason) => { throw reason }); Promise.reject(new Error('the cause'))", /the cause/],
+      ["process.on('uncaughtException', () => {}); setTimeout(() => me.assert(false, 'my rule'))", /my rule/],
+    ]),
+  )('the step still fails after %s', async (body, why) => {
     await expect(resultInRole(`${body}; await sleep(5); return 1`)).rejects.toThrow(why)
   })
 })

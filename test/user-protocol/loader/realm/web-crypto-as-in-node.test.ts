@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { everyNth } from '../../../quick-tier.ts'
+import { quickOr } from '../../../quick-tier.ts'
 import { itMatchesNode, resultInRole } from './same-as-node.ts'
 
 const RSA_KEY = generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey.export({ format: 'jwk' })
@@ -27,7 +27,7 @@ const programs = {
     return [hex(wrapped), await subtle.exportKey('jwk', await subtle.unwrapKey('raw', wrapped, wrapper, 'AES-KW', 'AES-CBC', true, ['decrypt'])),
       hex(await subtle.deriveBits({ name: 'HKDF', ...options }, await secret('HKDF', ['deriveBits']), 64))]`,
   'signatures that OpenSSL accepts': `const results = []
-    for (const algorithm of [{ name: 'Ed25519' }, ...['P-256', 'P-384', 'P-521'].flatMap((namedCurve) => ['SHA-256', 'SHA-512'].map((hash) => ({ name: 'ECDSA', namedCurve, hash })))]) {
+    for (const algorithm of [{ name: 'Ed25519' }, ...${quickOr("['P-256']", "['P-256', 'P-384', 'P-521']")}.flatMap((namedCurve) => ['SHA-256', 'SHA-512'].map((hash) => ({ name: 'ECDSA', namedCurve, hash })))]) {
       const { privateKey, publicKey } = await subtle.generateKey(algorithm, true, ['sign', 'verify'])
       const again = async (format, key) => subtle.importKey(format, await subtle.exportKey(format, key), algorithm, true, key.usages)
       const signature = await subtle.sign(algorithm, await again('pkcs8', await again('jwk', privateKey)), data)
@@ -50,7 +50,7 @@ const programs = {
       await subtle.verify({ name: 'RSA-PSS', saltLength: 32 }, await rsaKey(rsaPublic, 'RSA-PSS', 'verify'), pss, data),
       hex(await subtle.decrypt('RSA-OAEP', await rsaKey(rsa, 'RSA-OAEP', 'decrypt'), sealed))]`,
   'RSA keys and paddings that OpenSSL accepts': `const results = []
-    for (const modulusLength of [1024, 1025]) {
+    for (const modulusLength of ${quickOr('[1025]', '[1024, 1025]')}) {
       const generate = (name, usages) => subtle.generateKey({ name, modulusLength, publicExponent: Uint8Array.of(1, 0, 1), hash: 'SHA-256' }, true, usages)
       const signer = await generate('RSA-PSS', ['sign', 'verify']), pss = { name: 'RSA-PSS', saltLength: 32 }
       const sealer = await generate('RSA-OAEP', ['encrypt', 'decrypt']), oaep = { name: 'RSA-OAEP', label: data }
@@ -71,7 +71,7 @@ const programs = {
 }
 
 describe('cryptography in an object role', () => {
-  itMatchesNode(everyNth(4, Object.entries(programs)).map(([name, body]) => [name, HELPERS + body]))
+  itMatchesNode(Object.entries(programs).map(([name, body]) => [name, HELPERS + body]))
 
   it('repeats keys and signatures for a seed', async () => {
     const body = `${HELPERS} const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
