@@ -11,6 +11,7 @@ import { toProgram } from '../../../src/user-protocol/resolved-definition.ts'
 import { SLOW } from '../../quick-tier.ts'
 import { dynamo } from '../simulated-modes.ts'
 
+const NO_TIME_LIMIT = { limitMs: Number.POSITIVE_INFINITY }
 const p = protocol<{ type: 'ping' }>()
 const NO_FAULTS = { crash: false, pause: false, partition: false, loss: false, duplicate: false, clock: false }
 const timer = (node: string): Choice => ({ does: 'timer', node })
@@ -21,7 +22,7 @@ function simulated(definition: Definition): Promise<SimulatedMode> {
 }
 
 async function shrunkSteps(definition: Definition, choices: readonly Choice[]): Promise<string[] | undefined> {
-  const shrunk = await shrinkSchedule({ mode: await simulated(definition), schedule: { seed: 1, choices } })
+  const shrunk = await shrinkSchedule({ ...NO_TIME_LIMIT, mode: await simulated(definition), schedule: { seed: 1, choices } })
   return shrunk?.schedule.choices.map((choice) => `${choice.does} ${processOf(choice)}`)
 }
 
@@ -41,18 +42,18 @@ describe('a seed full of gossip', async () => {
   const mode = await simulated({ roles: { n: node }, always: { 'no puts': (w) => w.all(node).every(({ memory }) => memory.puts === 0) } })
 
   test('shrinks to one request on three nodes, the same each time, and not to the recovery phase', async () => {
-    const shrunk = await shrinkSeedToSchedule({ mode, seed: 2 })
+    const shrunk = await shrinkSeedToSchedule({ ...NO_TIME_LIMIT, mode, seed: 2 })
     expect(shrunk).toMatchObject({ ended: 'finished', violation: { invariant: 'no puts' } })
     expect(shrunk?.schedule.choices.map(({ does }) => does)).toEqual(['invoke', 'deliver'])
     expect(new ScheduleRun({ mode, seed: 2, changes: shrunk?.schedule.changes ?? {} }).test.scenario.nodes).toHaveLength(3)
-    expect(await shrinkSeedToSchedule({ mode, seed: 2 })).toEqual(shrunk)
+    expect(await shrinkSeedToSchedule({ ...NO_TIME_LIMIT, mode, seed: 2 })).toEqual(shrunk)
   })
 
   test.each([
     ['aborted', { signal: AbortSignal.abort() }],
     ['limit', { limitMs: 0 }],
   ])('still gives a failing schedule when the search ends as %s', async (ended, limits) => {
-    const shrunk = await shrinkSeedToSchedule({ mode, seed: 2, ...limits })
+    const shrunk = await shrinkSeedToSchedule({ ...NO_TIME_LIMIT, mode, seed: 2, ...limits })
     expect(shrunk).toMatchObject({ ended, steps: shrunk?.stepsBefore })
     const run = new ScheduleRun({ mode, seed: 2 })
     run.apply(shrunk?.schedule.choices ?? [])
@@ -60,7 +61,7 @@ describe('a seed full of gossip', async () => {
   })
 
   test('gives null for a schedule that passes', async () => {
-    expect(await shrinkSchedule({ mode, schedule: { seed: 2, choices: [timer('n1')] } })).toBeNull()
+    expect(await shrinkSchedule({ ...NO_TIME_LIMIT, mode, schedule: { seed: 2, choices: [timer('n1')] } })).toBeNull()
   })
 })
 
@@ -120,7 +121,11 @@ describe('the fault model', () => {
       request: { f: 'echo', key, value: null },
       timeoutUs: 1e6,
     })
-    const shrunk = await shrinkSchedule({ mode, schedule: { seed: 1, choices: [invoke('c1', 'bad'), invoke('c2', 'good')] } })
+    const shrunk = await shrinkSchedule({
+      ...NO_TIME_LIMIT,
+      mode,
+      schedule: { seed: 1, choices: [invoke('c1', 'bad'), invoke('c2', 'good')] },
+    })
     expect(shrunk?.schedule.choices).toMatchObject([{ request: { key: 'bad' } }])
   })
 
@@ -157,7 +162,7 @@ describe('a long run that cannot become much shorter', () => {
 
   test('has only its needed fault when shrinking is stopped after the work of 20 runs', SLOW, async () => {
     const mode = await simulated({ roles: { n: node }, operations: [] })
-    const shrunk = await shrinkSchedule({ mode, schedule: { seed: 1, choices }, limitWork: 20 * choices.length })
+    const shrunk = await shrinkSchedule({ ...NO_TIME_LIMIT, mode, schedule: { seed: 1, choices }, limitWork: 20 * choices.length })
     expect(shrunk?.ended).toBe('limit')
     expect(shrunk?.schedule.choices.filter(({ does }) => does !== 'timer' && does !== 'restart')).toEqual([{ does: 'kill', node: 'n1' }])
   })

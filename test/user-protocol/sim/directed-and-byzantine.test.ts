@@ -148,7 +148,7 @@ describe('random seeds', () => {
       always: { liars: (world) => world.all().filter(({ hasLied }) => hasLied).length <= max },
     })
     for (const seed of [1, 2, 3]) expect((await run(atMost(1), seed)).verdict).toBe('valid')
-    const shrunk = await shrinkSeedToSchedule({ mode: await withSimulation(modeOf(atMost(0))), seed: 1 })
+    const shrunk = await shrinkSeedToSchedule({ mode: await withSimulation(modeOf(atMost(0))), seed: 1, limitMs: Number.POSITIVE_INFINITY })
     expect(shrunk?.schedule.choices.map(({ does }) => does)).toEqual(['lie', expect.stringMatching(/^(invoke|deliver|timer)$/)])
   })
 })
