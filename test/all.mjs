@@ -50,7 +50,8 @@ function commonParts(tiers, env) {
   // On Linux, `test/scratch.ts` loads the imitation of macOS into each process.
   const imitation = process.platform === 'linux' ? { SPLITBRAIN_IMITATE_MACOS: '1' } : {}
   return {
-    types: () => step('types', ['npm', 'run', '--silent', 'types']),
+    // The compiler is written in Go, and keeps most of what it allocates, so frequent garbage collections free little.
+    types: () => step('types', ['npm', 'run', '--silent', 'types'], { env: { GOGC: '400' } }),
     lint: () => step('lint', ['biome', 'check', '.']),
     unit: () => vitest('unit', ofKind('unit', testFiles('.', tiers)), env),
     e2e: () => vitest('e2e', ofKind('e2e', testFiles('.', tiers)), env),
