@@ -173,7 +173,7 @@ test('lessonLoadError reports a theme or an unparsable file before the current l
 test('printed commands shell-quote file names', () => {
   expect(playCommand('my lab.md', 'dynamo')).toBe("splitbrain play 'my lab.md' --mode dynamo")
   expect(playCommand(join(labsFolder(), 'dynamo', 'cap.md'), null)).toBe('splitbrain play dynamo/cap')
-  expect(reproductionCommand("ann's lab.md", '7', 2)).toBe("splitbrain run 'ann'\\''s lab.md' --seed 7 --patience 2")
+  expect(reproductionCommand("ann's lab.md", '7', { patience: 2 })).toBe("splitbrain run 'ann'\\''s lab.md' --seed 7 --patience 2")
 })
 
 test('a lab with two modes plays the first unless one is named', () => {
