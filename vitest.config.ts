@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { constantExports } from './test/constant-exports.ts'
 import { embeddedScripts } from './test/embedded-scripts.ts'
+import { HANG_MS } from './test/hang-limit.ts'
 import { relativeImports } from './test/relative-imports.ts'
 
 const MINUTE_MS = 60_000
@@ -22,7 +23,8 @@ export default defineConfig({
     // All projects share one cache of transformed sources, in node_modules.
     experimental: { fsModuleCache: true },
     testTimeout: MINUTE_MS,
-    hookTimeout: 2 * MINUTE_MS,
+    hookTimeout: HANG_MS + MINUTE_MS,
+    expect: { poll: { timeout: HANG_MS } },
     // More concurrent clusters than this stall each other on two cores.
     maxConcurrency: 2,
     tags: [{ name: 'deep', description: 'Further cases of a feature, which only the deep round runs.', timeout: 10 * MINUTE_MS }],
@@ -60,6 +62,8 @@ export default defineConfig({
           include: ['test/e2e/**/*.test.{ts,tsx}'],
           exclude: [MOCKED],
           maxWorkers: 3,
+          // A wait that hangs ends first, so that its message is shown.
+          testTimeout: HANG_MS + MINUTE_MS,
           sequence: { groupOrder: 3 },
         },
       },

@@ -15,8 +15,8 @@ import type { Settings } from '../../src/protocol/mode.ts'
 import { RunClock } from '../../src/util/io/run-clock.ts'
 import { openClient } from '../../src/workload/client.ts'
 import type { Client } from '../../src/workload/types.ts'
+import { until } from '../wait.ts'
 import { type MachineClusterOptions, openMachineCluster, scratchDir } from './stub-cluster.ts'
-import { until } from './wait-until.ts'
 
 export interface Real {
   readonly mode: MachineMode

@@ -12,7 +12,7 @@ const print = (value) => console.log(JSON.stringify(value))
 `
 
 async function runProgram(body: string) {
-  const options = { cwd: freshFolder(), reject: false, timeout: 50_000 }
+  const options = { cwd: freshFolder(), reject: false }
   const { stdout, stderr, exitCode } = await execa(process.execPath, ['--input-type=module', '-e', PRELUDE + body], options)
   return { printed: stdout === '' ? [] : stdout.split('\n').map((line): unknown => JSON.parse(line)), stderr, exitCode }
 }

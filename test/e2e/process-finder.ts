@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
-import { isAlive } from '../cluster/wait-until.ts'
+import { isAlive } from '../cluster/is-alive.ts'
 import { skipUnlessLinux } from '../platform.ts'
 
 const NAME = 'SPLITBRAIN_TEST_MARK'

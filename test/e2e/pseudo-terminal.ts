@@ -1,12 +1,14 @@
 /** Runs the built lab on a real pseudo-terminal, under a shell that outlives it and reports the terminal's final state. */
+
 import { mkdtempSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type pty from '@lydell/node-pty'
-import { expect, vi } from 'vitest'
+import { expect } from 'vitest'
 import { needs } from '../needs.ts'
 import { Cells } from '../tui/emulated-terminal.ts'
+import { eventually } from '../wait.ts'
 import { COMMAND } from './built-cli-runner.ts'
 
 /** node-pty's `spawn`. It is loaded only here, since it needs a prebuilt binary that some systems lack. */
@@ -14,9 +16,6 @@ export const spawnOnTerminal: typeof pty.spawn = (...args) => {
   needs('node-pty')
   return createRequire(import.meta.url)('@lydell/node-pty').spawn(...args)
 }
-
-/** Generous, because a loaded two-core machine needs seconds to start five nodes. Only output that never appears should fail. */
-const SEEN_WITHIN_MS = 30_000
 
 /** `stty -ixany` makes ctrl-s pause output until ctrl-q, whatever else is typed, as in an interactive shell. */
 const SCRIPT =
@@ -79,7 +78,7 @@ export function openSession(
     type: (keys) => child.write(keys),
     screen: () => cells.rows(),
     text,
-    sees: (what) => vi.waitFor(() => expect(text()).toMatch(what), { timeout: SEEN_WITHIN_MS, interval: 25 }),
+    sees: (what) => eventually(() => expect(text()).toMatch(what), 25),
     resize: (columns, rows) => {
       cells.emulator.resize(columns, rows)
       child.resize(columns, rows)

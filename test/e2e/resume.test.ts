@@ -1,9 +1,11 @@
 /** Tests `splitbrain --resume` through the built command. */
+
 import { once } from 'node:events'
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { start } from '../start.ts'
+import { eventually } from '../wait.ts'
 import { answers, COMMAND, freshFolder, ROOT, runBuilt } from './built-cli-runner.ts'
 
 const FIRST = join(ROOT, 'test', 'fixtures', 'format-1')
@@ -36,7 +38,7 @@ test('ctrl-c while the run is being copied leaves no files behind', async () => 
   const closed = once(child, 'close')
   const kept = join(dir, '.splitbrain')
   const isCopying = () => existsSync(kept) && readdirSync(kept).some((name) => name.startsWith('copy-'))
-  await vi.waitFor(() => expect(isCopying()).toBe(true), { timeout: 20_000, interval: 2 })
+  await eventually(() => expect(isCopying()).toBe(true))
   child.kill('SIGINT')
   expect(await closed).toEqual([130, null])
   expect(readdirSync(kept)).toEqual(['.gitignore'])

@@ -1,8 +1,10 @@
 /** Tests the screen as rendered by tmux, a second, independent terminal emulator. */
+
 import { mkdirSync, rmSync } from 'node:fs'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, expect, it } from 'vitest'
 import { describeWith } from '../needs.ts'
 import { run } from '../start.ts'
+import { eventually } from '../wait.ts'
 import { COMMAND, freshFolder } from './built-cli-runner.ts'
 import { processesOf } from './pseudo-terminal.ts'
 
@@ -14,7 +16,7 @@ const rows = (): readonly string[] =>
   tmux('capture-pane', '-p', '-t', 'lab')
     .split('\n')
     .map((row) => row.trimEnd())
-const sees = (what: RegExp): Promise<void> => vi.waitFor(() => expect(rows().join('\n')).toMatch(what), { timeout: 30_000, interval: 50 })
+const sees = (what: RegExp): Promise<void> => eventually(() => expect(rows().join('\n')).toMatch(what), 50)
 
 afterEach(() => {
   run('tmux', ['-S', socket, 'kill-server'])
@@ -35,7 +37,7 @@ describeWith('tmux', 'the built lab in tmux', () => {
     tmux('send-keys', '-t', 'lab', 'C-d')
     await sees(/^1 command \(1 ok\)[\s\S]*type "check" for a verdict[\s\S]*^left 0$/m)
     expect(tmux('display-message', '-p', '-t', 'lab', '#{alternate_on},#{cursor_flag}')).toBe('0,1\n')
-    await vi.waitFor(() => expect(processesOf(folder)).toEqual([]), { timeout: 10_000 })
+    await eventually(() => expect(processesOf(folder)).toEqual([]), 50)
   })
 
   it('Enter shows the selected node live, and Esc goes back', async () => {

@@ -5,8 +5,8 @@ import { build } from 'esbuild'
 import { embedScripts } from '../../../src/build/embedded-scripts.mjs'
 import { processesOf } from '../../platform.ts'
 import { type Started, start } from '../../start.ts'
+import { isAlive } from '../is-alive.ts'
 import { scratchDir } from '../stub-cluster.ts'
-import { isAlive } from '../wait-until.ts'
 
 const TOY = fileURLToPath(new URL('../fixtures/toy-node.mjs', import.meta.url))
 

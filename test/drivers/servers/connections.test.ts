@@ -3,7 +3,7 @@ import { type ConnectionContext, connectProbe, ServerConnection } from '../../..
 import type { Outcome, Session } from '../../../src/drivers/servers/types.ts'
 import type { Operation, OperationResult } from '../../../src/protocol/machine.ts'
 import { deferred } from '../../../src/util/deferred.ts'
-import { until } from '../../cluster/wait-until.ts'
+import { until } from '../../wait.ts'
 
 const never = <T>(): Promise<T> => new Promise(() => {})
 /** A timeout that no test reaches, and one for operations that never end by themselves. */

@@ -17,7 +17,7 @@ it("baseline store datagrams are no larger than a real node's, and every frame a
   const ids = Array.from({ length: 200 }, (_, id) => id)
   const batcher = new FrameBatcher(DYNAMO_PUT, socket, socket.port)
   for (const id of ids) batcher.add(socket.port, 'put', id)
-  await expect.poll(() => heard, { timeout: 20_000 }).toEqual(ids)
+  await expect.poll(() => heard).toEqual(ids)
   await socket.close()
   expect(Math.max(...lengths)).toBeLessThanOrEqual(MAX_DATAGRAM_BYTES)
 })

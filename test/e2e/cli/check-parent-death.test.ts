@@ -2,10 +2,9 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { processStat } from '../../../src/util/io/procfs.ts'
-
-const WITHIN = { timeout: 20_000, interval: 20 }
+import { eventually } from '../../wait.ts'
 
 test.runIf(process.platform === 'linux')('a busy check subprocess exits when its parent is killed', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'check-'))
@@ -15,7 +14,7 @@ test.runIf(process.platform === 'linux')('a busy check subprocess exits when its
     preload,
     `if (process.argv[1]?.includes('check-file')) process.send = () => {
       require('node:fs').writeFileSync(${JSON.stringify(pidFile)}, process.pid + '\\n')
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50_000)
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
     }`,
   )
   const parent = spawn(process.execPath, ['bin/splitbrain.js', 'check', '-', '--model', 'kv'], {
@@ -27,10 +26,11 @@ test.runIf(process.platform === 'linux')('a busy check subprocess exits when its
     rmSync(folder, { recursive: true })
   })
   parent.stdin.end(['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f: 'put', value: 1 })}\n`).join(''))
-  await vi.waitFor(() => expect(readFileSync(pidFile, 'utf8')).toMatch(/\n$/), WITHIN)
+  await eventually(() => expect(readFileSync(pidFile, 'utf8')).toMatch(/\n$/))
   const pid = Number(readFileSync(pidFile, 'utf8'))
   const isRunning = (): boolean => (processStat(pid)?.state ?? 'Z') !== 'Z'
+  onTestFinished(() => void (isRunning() && process.kill(pid, 'SIGKILL')))
   expect(isRunning()).toBe(true)
   parent.kill('SIGKILL')
-  await vi.waitFor(() => expect(isRunning()).toBe(false), WITHIN)
+  await eventually(() => expect(isRunning()).toBe(false))
 })

@@ -4,8 +4,9 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Cluster } from '../../../src/cluster/cluster.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../../src/util/io/environment-errors.ts'
 import { processStat } from '../../../src/util/io/procfs.ts'
+import { isAlive } from '../../cluster/is-alive.ts'
 import { fakeRelay, livesOf, openToy, scratchDir, TOY_MODE } from '../../cluster/stub-cluster.ts'
-import { isAlive, until } from '../../cluster/wait-until.ts'
+import { until } from '../../wait.ts'
 
 interface ToyStatus {
   readonly lives: number

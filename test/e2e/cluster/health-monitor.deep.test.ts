@@ -9,7 +9,7 @@ import type { HealthConcern, NodeView, Settings } from '../../../src/protocol/mo
 import { type DiskFault, NO_DISK_FAULT } from '../../../src/runtime/process/ipc-messages.ts'
 import { RunClock } from '../../../src/util/io/run-clock.ts'
 import { TOY_MODE } from '../../cluster/stub-cluster.ts'
-import { until } from '../../cluster/wait-until.ts'
+import { until } from '../../wait.ts'
 
 /** A fake cluster for the health probe. The test controls which nodes exist, which answer, and what status they report. */
 class FakeCluster {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { HealthEvent } from '../../../src/cluster/health/health-monitor.ts'
 import { openReal, watch } from '../../cluster/real-cluster.ts'
-import { until } from '../../cluster/wait-until.ts'
+import { until } from '../../wait.ts'
 
 test('a three-second stall of the lab does not mark the cluster unhealthy', async () => {
   const real = await openReal(3)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
 import type { LoadReport } from '../../../src/workload/types.ts'
 import { get, leading, openReal, put } from '../../cluster/real-cluster.ts'
-import { until } from '../../cluster/wait-until.ts'
+import { until } from '../../wait.ts'
 
 test('a put and a get go through real processes and the relay', async () => {
   const real = await openReal(3)

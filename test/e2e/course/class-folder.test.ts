@@ -16,7 +16,7 @@ test.runIf(process.platform === 'linux').each([
   ['key.yaml', 'node.yaml', 'run: |\n  echo "LookupError: echo_ok: not found" >&2; exit 1', /^Dani\\x89l,1 echo,0,1,.*LookupError/m],
   ['key.md', 'L\x94sung.md', fence('lab todo it', '> jump'), /^L\\x94sung,it,0,1,.*jump/m],
   ['kv', 'L\x94sung.ts', "throw new Error('to do')", /^L\\x94sung,store,0,1,.*to do/m],
-])('with the key %s', { timeout: 60_000 }, async (key, file, text, row) => {
+])('with the key %s', async (key, file, text, row) => {
   const root = papers({ ...KEYS, 'in/bo_123.json': '', 'in/.cy/work': '', 'in/.DS_Store': '' })
   const inFolder = (name: string): Buffer => Buffer.concat([Buffer.from(root), Buffer.from(`/in/Dani\x89l/${name}`, 'latin1')])
   mkdirSync(inFolder(''))
@@ -29,7 +29,7 @@ test.runIf(process.platform === 'linux').each([
   expect(exitCode).toBe(0)
 })
 
-test("a missing interpreter is the machine's fault", { tags: 'deep', timeout: 60_000 }, async () => {
+test("a missing interpreter is the machine's fault", { tags: 'deep' }, async () => {
   const root = papers({ ...KEYS, 'in/ada/node.yaml': 'run: no-such-ruby node.rb' })
   const { stdout, exitCode } = await cli(root, 'mark in --key key.yaml --csv -')
   expect(stdout).toMatch(/^ada,1 echo,,1,.*lacks no-such-ruby/m)

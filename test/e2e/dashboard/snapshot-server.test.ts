@@ -1,10 +1,11 @@
 /** Tests the lab's side of the dashboard connection, using real sockets in a temporary folder. */
+
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { attachToLab } from '../../../src/dashboard/connection/lab-connection.ts'
 import type { AttachMessage, AttachSnapshot } from '../../../src/lab/attach/attach-protocol.ts'
 import { type AttachableLab, AttachServer } from '../../../src/lab/attach/attach-server.ts'
@@ -12,9 +13,9 @@ import { openDashboardEndpoint } from '../../../src/lab/attach/dashboard-socket.
 import { liveSockets } from '../../../src/lab/attach/socket-registry.ts'
 import { fullScene, scene } from '../../dashboard/scene-fixtures.ts'
 import { start } from '../../start.ts'
+import { eventually } from '../../wait.ts'
 
 const EVERY_MS = 20
-const LINES_WITHIN = { timeout: 10_000, interval: 20 }
 
 let folder = ''
 const servers: AttachServer[] = []
@@ -63,7 +64,7 @@ const types = (lines: readonly AttachMessage[]): readonly string[] => lines.map(
 describe('the snapshot server', () => {
   it('sends a hello with protocol version 2 first, then full snapshots', async () => {
     const { lines } = await reader((await opened()).path)
-    await vi.waitFor(() => expect(types(lines()).slice(0, 3)).toEqual(['hello', 'snapshot', 'snapshot']), LINES_WITHIN)
+    await eventually(() => expect(types(lines()).slice(0, 3)).toEqual(['hello', 'snapshot', 'snapshot']), 50)
     expect(lines()[0]).toMatchObject({ protocol: 2, pid: process.pid, mode: 'raft', nodes: 3, seed: '7', folder: '/runs/a' })
     expect(lines()[2]).toMatchObject({ seq: 2, scene: { leader: 'n1' } })
   })
@@ -71,9 +72,9 @@ describe('the snapshot server', () => {
   it('continues on the same socket with the new run after a reset', async () => {
     const changing = { ...lab() }
     const { lines } = await reader((await opened(changing)).path)
-    await vi.waitFor(() => expect(lines().length).toBeGreaterThan(1), LINES_WITHIN)
+    await eventually(() => expect(lines().length).toBeGreaterThan(1), 50)
     Object.assign(changing, { folder: '/runs/b', scene: { ...scene, mode: 'dynamo' } })
-    await vi.waitFor(() => expect(lines().at(-1)).toMatchObject({ folder: '/runs/b', scene: { mode: 'dynamo' } }), LINES_WITHIN)
+    await eventually(() => expect(lines().at(-1)).toMatchObject({ folder: '/runs/b', scene: { mode: 'dynamo' } }), 50)
     expect(types(lines()).filter((type) => type === 'hello')).toHaveLength(1)
   })
 
@@ -81,7 +82,7 @@ describe('the snapshot server', () => {
     const server = await opened()
     const { socket, lines } = await reader(server.path)
     const ended = once(socket, 'end')
-    await vi.waitFor(() => expect(lines().length).toBeGreaterThan(0), LINES_WITHIN)
+    await eventually(() => expect(lines().length).toBeGreaterThan(0), 50)
     server.close()
     expect(existsSync(server.path)).toBe(false)
     await ended
@@ -99,10 +100,10 @@ describe('the snapshot server', () => {
     }
     const { path } = await opened(counting)
     const first = await reader(path)
-    await vi.waitFor(() => expect(first.lines().length).toBeGreaterThan(2), LINES_WITHIN)
+    await eventually(() => expect(first.lines().length).toBeGreaterThan(2), 50)
     first.socket.destroy()
     const seen = (await reader(path)).lines
-    await vi.waitFor(() => expect(seen().length).toBeGreaterThan(1), LINES_WITHIN)
+    await eventually(() => expect(seen().length).toBeGreaterThan(1), 50)
     // The scene is read once per snapshot and never in between: the first reader's timer stopped when it disconnected.
     expect(looks).toBeGreaterThanOrEqual((seen()[1] as AttachSnapshot).seq)
     expect(looks).toBeLessThanOrEqual((seen().at(-1) as AttachSnapshot).seq + 1)
@@ -112,10 +113,10 @@ describe('the snapshot server', () => {
     const { path } = await opened(lab({ scene: fullScene(25) }))
     const [slow, quick] = [await reader(path), await reader(path)]
     slow.socket.pause()
-    await vi.waitFor(() => expect(quick.lines().length).toBeGreaterThan(14), { timeout: 20_000, interval: 50 })
+    await eventually(() => expect(quick.lines().length).toBeGreaterThan(14), 50)
     slow.socket.resume()
     const newest = (quick.lines().at(-1) as AttachSnapshot).seq
-    await vi.waitFor(() => expect(slow.lines().some((line) => line.type === 'snapshot' && line.seq >= newest)).toBe(true), LINES_WITHIN)
+    await eventually(() => expect(slow.lines().some((line) => line.type === 'snapshot' && line.seq >= newest)).toBe(true), 50)
     expect(slow.lines().length).toBeLessThan(quick.lines().length)
   })
 
@@ -125,18 +126,18 @@ describe('the snapshot server', () => {
     socket.on('error', () => {})
     const closed = new Promise((resolve) => socket.once('close', resolve))
     socket.write('kill leader\n')
-    await vi.waitFor(() => expect(lines().length).toBeGreaterThan(2), LINES_WITHIN)
+    await eventually(() => expect(lines().length).toBeGreaterThan(2), 50)
     socket.write('x'.repeat(100_000))
     await closed
     const other = await reader(path)
-    await vi.waitFor(() => expect(types(other.lines())).toContain('snapshot'), LINES_WITHIN)
+    await eventually(() => expect(types(other.lines())).toContain('snapshot'), 50)
   })
 
   it('replies busy to a reader beyond the connection limit', async () => {
     const { path } = await opened()
     for (let at = 0; at < 8; at++) await reader(path)
     const ninth = await reader(path)
-    await vi.waitFor(() => expect(ninth.lines()).toEqual([{ type: 'busy' }]), LINES_WITHIN)
+    await eventually(() => expect(ninth.lines()).toEqual([{ type: 'busy' }]), 50)
   })
 })
 
@@ -148,7 +149,7 @@ describe('the socket folder', () => {
     expect(first.command).not.toBe(second.command)
     expect(new Set(liveSockets(folder).map(({ path }) => path))).toEqual(new Set([first.path, second.path]))
     const { lines } = await reader(second.path)
-    await vi.waitFor(() => expect(lines()[0]).toMatchObject({ folder: '/runs/b' }), LINES_WITHIN)
+    await eventually(() => expect(lines()[0]).toMatchObject({ folder: '/runs/b' }), 50)
   })
 
   it("is cleared of a killed lab's stale socket when another lab opens", async () => {

@@ -12,7 +12,6 @@ import { fence, keyText, papers } from '../../course/marking/submission-fixtures
 import { start } from '../../start.ts'
 import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
-const WAIT = { timeout: 30_000 }
 const nodeFixture = (name) => readFileSync(join(ROOT, 'test/fixtures/maelstrom-nodes', name), 'utf8')
 
 describe.runIf(process.platform === 'darwin' || process.env.SPLITBRAIN_IMITATE_MACOS === '1')('on macOS', () => {
@@ -24,7 +23,7 @@ describe.runIf(process.platform === 'darwin' || process.env.SPLITBRAIN_IMITATE_M
     const output = []
     lab.stdout.on('data', (chunk) => output.push(chunk))
     lab.stdin.write('put city Oslo timeout=20s\n')
-    await expect.poll(() => output.join(''), WAIT).toMatch(/^ok/m)
+    await expect.poll(() => output.join('')).toMatch(/^ok/m)
     const resume = () => runBuilt(['--resume', 'latest'], 'get city timeout=20s', cwd, envOn('campus'))
     expect(await runBuilt(['top', '--once', '--wait'], '', cwd, envOn('campus'))).toMatchObject({ code: 0 })
     expect((await resume()).err).toContain('still running')
@@ -61,7 +60,7 @@ describe.runIf(process.platform === 'darwin' || process.env.SPLITBRAIN_IMITATE_M
     const program = "console.log('%s', child_process.spawn('sleep', ['60'], { detached: true }).pid)"
     const parent = start(process.execPath, ['-e', program], { detached: true })
     const child = Number(String(await once(parent.stdout, 'data')))
-    await expect.poll(() => processTreeUsage(parent.pid)?.rssBytes, WAIT).toBeGreaterThan(2 ** 20)
+    await expect.poll(() => processTreeUsage(parent.pid)?.rssBytes).toBeGreaterThan(2 ** 20)
     expect(processState(child).alive).toBe(true)
     await new ProcessTree(parent.pid, null, () => {}).kill()
     expect(processState(child).alive).toBe(false)

@@ -1,16 +1,18 @@
 /** A TCP relay under a fault plan, with three members whose servers run in the test's process. */
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { onTestFinished, vi } from 'vitest'
+import { onTestFinished } from 'vitest'
 import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import { listen } from '../../../src/network/tcp/listen.ts'
 import { TcpRelay } from '../../../src/network/tcp/tcp-relay.ts'
 import { skipUnlessLinux } from '../../platform.ts'
+import { eventually } from '../../wait.ts'
 
-export const until = <T>(check: () => T | Promise<T>): Promise<T> => vi.waitFor(check, { interval: 2, timeout: 10_000 })
+export const until = <T>(check: () => T | Promise<T>): Promise<T> => eventually(check, 2)
 
 /** One end of a connection, which records what it receives. */
 export class Peer {

@@ -1,6 +1,5 @@
 /** A test UDP socket that talks to the relay, playing either a node or an unregistered sender. */
 import { createSocket, type Socket } from 'node:dgram'
-import { performance } from 'node:perf_hooks'
 import type { UdpRelay } from '../../../src/network/types.ts'
 import { PacketWriter, readPacket } from '../../../src/runtime/process/udp/packet.ts'
 
@@ -36,14 +35,5 @@ export async function openPeer(): Promise<Peer> {
       socket.send(writer.take(), to, '127.0.0.1')
     },
     close: () => new Promise((resolve) => socket.close(resolve)),
-  }
-}
-
-/** Polls `state` every few milliseconds until it is true. Throws after 20 seconds. */
-export async function until(state: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  const endMs = performance.now() + 20_000
-  while (!(await state())) {
-    if (performance.now() > endMs) throw new Error(`never came: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 3))
   }
 }

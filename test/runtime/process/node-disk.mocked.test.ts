@@ -13,8 +13,8 @@ import { StreamFile } from '../../../src/runtime/process/disk/wal-stream-files.t
 import { type DiskFault, NO_DISK_FAULT, type SyncMode } from '../../../src/runtime/process/ipc-messages.ts'
 import { deferred } from '../../../src/util/deferred.ts'
 import { RunClock } from '../../../src/util/io/run-clock.ts'
+import { until } from '../../wait.ts'
 import { crc32, text } from '../node/support.ts'
-import { until } from './toy-cluster.ts'
 
 /** The most bytes that one call reads or writes. The system may transfer fewer than it was asked for. */
 const transfer = vi.hoisted(() => ({ maxBytes: Number.POSITIVE_INFINITY }))

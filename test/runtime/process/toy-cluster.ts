@@ -3,7 +3,6 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import { Relay } from '../../../src/network/udp/relay.ts'
 import type { Message } from '../../../src/protocol/machine.ts'
 import type { NodeCore } from '../../../src/runtime/node/node-core.ts'
@@ -19,24 +18,10 @@ import { SkewedClock } from '../../../src/runtime/process/skewed-clock.ts'
 import { UdpEndpoint } from '../../../src/runtime/process/udp/udp-event-loop.ts'
 import { RunClock } from '../../../src/util/io/run-clock.ts'
 import { type Started, start } from '../../start.ts'
+import { until } from '../../wait.ts'
 import { makeCore, NO_STREAMS, RUN, Scripted } from '../node/support.ts'
 import { bundlePrograms } from './bundle-programs.ts'
 import type { ToyStatus } from './programs/toy-mode.ts'
-
-/** The timeout is generous because a loaded machine is slow. Only a broken program should hit it. */
-const PATIENCE_MS = 20_000
-
-export async function until<T>(what: string, probe: () => T | undefined | false | Promise<T | undefined | false>): Promise<T> {
-  const limit = performance.now() + PATIENCE_MS
-  let wait = 0
-  while (performance.now() < limit) {
-    const found = await probe()
-    if (found !== undefined && found !== false) return found
-    await pause(wait)
-    wait = 5
-  }
-  throw new Error(`never came: ${what}`)
-}
 
 export interface Exit {
   readonly code: number | null

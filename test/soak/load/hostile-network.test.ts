@@ -11,7 +11,7 @@ import { readKernelDrops } from '../../../src/util/io/udp-kernel-drops.ts'
 import { openClient } from '../../../src/workload/client.ts'
 import type { Client } from '../../../src/workload/types.ts'
 import { leading, openReal, type Real, RUN_ID } from '../../cluster/real-cluster.ts'
-import { until } from '../../cluster/wait-until.ts'
+import { until } from '../../wait.ts'
 import { expectedDrops, Hostility } from './hostile-datagrams.ts'
 import { bound, type Seen, Tap } from './network-tap.ts'
 

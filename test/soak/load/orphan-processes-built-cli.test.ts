@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { seededRandom } from '../../../src/protocol/random.ts'
-import { until } from '../../cluster/wait-until.ts'
 import { COMMAND, ROOT } from '../../e2e/built-cli-runner.ts'
 import { leftAfter, type Mark, mark } from '../../e2e/process-finder.ts'
 import { spawnOnTerminal } from '../../e2e/pseudo-terminal.ts'
 import { start } from '../../start.ts'
+import { until } from '../../wait.ts'
 
 const ROUNDS = 20
 const GONE_MS = 2_000

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { HealthEvent } from '../../../src/cluster/health/health-monitor.ts'
 import { OPEN_LINK } from '../../../src/network/types.ts'
 import { leading, openReal, watch } from '../../cluster/real-cluster.ts'
-import { until } from '../../cluster/wait-until.ts'
+import { until } from '../../wait.ts'
 
 test('observed health tracks one crash, two crashes and a restart, and predicted health agrees', async () => {
   const real = await openReal(3)

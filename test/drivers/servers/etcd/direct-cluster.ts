@@ -1,20 +1,22 @@
 /** Starts etcd members with the lab's command line but without the lab and its relay, so that a test can send any request to them. */
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
-import { expect, onTestFinished, vi } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { EtcdSystem } from '../../../../src/drivers/servers/etcd/system.ts'
 import type { Address, ClientContext, Outcome, ServerHost } from '../../../../src/drivers/servers/types.ts'
 import type { Operation } from '../../../../src/protocol/machine.ts'
 import { freshFolder } from '../../../lab/real-lab.ts'
+import { eventually } from '../../../wait.ts'
 
 export const PASSWORD = 'c0ffee'
 const START = { isClusterStart: true, isEmpty: true }
 
 export function waitUntil(test: () => boolean | Promise<boolean>): Promise<void> {
-  return vi.waitFor(async () => expect(await test(), String(test)).toBe(true), 30_000)
+  return eventually(async () => expect(await test(), String(test)).toBe(true))
 }
 
 async function freeAddresses(count: number): Promise<Address[]> {

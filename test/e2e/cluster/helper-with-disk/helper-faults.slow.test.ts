@@ -8,7 +8,7 @@ import type { MachineMode } from '../../../../src/protocol/machine-mode.ts'
 import { type MonitorStatus, monitored } from '../../../cluster/helper-with-disk/mode.ts'
 import { monitoredCommand } from '../../../cluster/helper-with-disk/node-command.ts'
 import { openReal, watch } from '../../../cluster/real-cluster.ts'
-import { until } from '../../../cluster/wait-until.ts'
+import { until } from '../../../wait.ts'
 
 const command = monitoredCommand()
 

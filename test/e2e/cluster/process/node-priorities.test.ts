@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { afterEach, describe, expect, test } from 'vitest'
 import { NodePriorities, nicenessOf } from '../../../../src/cluster/process/node-priorities.ts'
-import { until } from '../../../cluster/wait-until.ts'
 import { type Started, start } from '../../../start.ts'
+import { until } from '../../../wait.ts'
 
 describe('node niceness', () => {
   test('is 0 while the node count is within the CPU weight budget', () => {

@@ -2,7 +2,8 @@ import { once } from 'node:events'
 import { expect, onTestFinished, test } from 'vitest'
 import { processStarter } from '../../../../src/cluster/process/execa-spawn.ts'
 import { OrphanWatchdog } from '../../../../src/cluster/process/orphan-watchdog.ts'
-import { isAlive, until } from '../../../cluster/wait-until.ts'
+import { isAlive } from '../../../cluster/is-alive.ts'
+import { until } from '../../../wait.ts'
 
 const start = await processStarter()
 

@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { processStat } from '../../../../src/util/io/procfs.ts'
+import { isAlive } from '../../../cluster/is-alive.ts'
 import { bundleLab, type LabProcess, leftBehind, startLab } from '../../../cluster/process/orphan-harness.ts'
-import { isAlive, until } from '../../../cluster/wait-until.ts'
+import { until } from '../../../wait.ts'
 
 async function readyLab(): Promise<{ readonly lab: LabProcess; readonly nodes: readonly number[]; readonly watchdog: number }> {
   const lab = startLab(await bundleLab())
@@ -16,7 +17,7 @@ async function readyLab(): Promise<{ readonly lab: LabProcess; readonly nodes: r
 test('SIGKILL of the lab leaves no orphans: sleeping, busy and live nodes and the watchdog all exit', async () => {
   const { lab, nodes, watchdog } = await readyLab()
   lab.process.kill('SIGKILL')
-  await until('all are dead', () => [...nodes, watchdog].every((pid) => !isAlive(pid)), 2_000)
+  await until('all are dead', () => [...nodes, watchdog].every((pid) => !isAlive(pid)))
 })
 
 test('no nodes are orphaned when the lab is stopped and then killed', async () => {
@@ -25,15 +26,15 @@ test('no nodes are orphaned when the lab is stopped and then killed', async () =
   lab.process.kill('SIGSTOP')
   await until('it is stopped', () => ['T', undefined].includes(processStat(pid)?.state))
   lab.process.kill('SIGKILL')
-  await until('all are dead', () => nodes.every((node) => !isAlive(node)), 2_000)
+  await until('all are dead', () => nodes.every((node) => !isAlive(node)))
 })
 
 test.runIf(process.platform === 'linux')('no nodes are orphaned when the lab and the watchdog are killed together', async () => {
   const { lab, nodes, watchdog } = await readyLab()
   process.kill(watchdog, 'SIGKILL')
   lab.process.kill('SIGKILL')
-  await until('all are dead', () => nodes.every((pid) => !isAlive(pid)), 2_000)
+  await until('all are dead', () => nodes.every((pid) => !isAlive(pid)))
   // The lab may have died while forking a new watchdog. That process shows the lab's command line until it starts, then finds nothing to
   // watch, so wait for it to exit.
-  await until('nothing is left', () => leftBehind(lab).length === 0, 2_000)
+  await until('nothing is left', () => leftBehind(lab).length === 0)
 })

@@ -15,8 +15,8 @@ import { KvStore } from '../../../../src/models/kv-store.ts'
 import { outcomeOfStore } from '../../../../src/modes/shared/client/store-outcome.ts'
 import type { Operation } from '../../../../src/protocol/machine.ts'
 import { MAX_VALUE_BYTES } from '../../../../src/protocol/size-limits.ts'
-import { until } from '../../../cluster/wait-until.ts'
 import { describeWith } from '../../../needs.ts'
+import { until } from '../../../wait.ts'
 
 type Request = Pick<Operation, 'f' | 'key' | 'value'>
 

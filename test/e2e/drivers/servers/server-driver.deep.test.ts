@@ -11,9 +11,10 @@ import { MAX_LOG_BYTES } from '../../../../src/drivers/servers/process/program-r
 import type { ServerHost, ServerSystem } from '../../../../src/drivers/servers/types.ts'
 import { OPEN_LINK } from '../../../../src/network/types.ts'
 import { processStat } from '../../../../src/util/io/procfs.ts'
-import { isAlive, until } from '../../../cluster/wait-until.ts'
+import { isAlive } from '../../../cluster/is-alive.ts'
 import { openToys, privateFolder, TOY_TREE, type ToyOptions, type Toys } from '../../../drivers/servers/toy-servers.ts'
 import { start } from '../../../start.ts'
+import { until } from '../../../wait.ts'
 
 async function open(options?: ToyOptions): Promise<Toys> {
   const toys = await openToys(options)

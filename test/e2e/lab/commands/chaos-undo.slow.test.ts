@@ -3,8 +3,8 @@
 import { expect, onTestFinished, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import type { LabRequest } from '../../../../src/lab/open-lab.ts'
-import { until } from '../../../cluster/wait-until.ts'
 import { must, openSmall, say } from '../../../lab/real-lab.ts'
+import { until } from '../../../wait.ts'
 
 async function open(request: LabRequest = {}): Promise<Lab> {
   const lab = await openSmall(request)

@@ -1,7 +1,8 @@
 /** Tests, on real processes, that every fault command for a node also works on a helper that has a disk. */
+
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Lab } from '../../../../src/lab/lab.ts'
 import { loadRecordedRun } from '../../../../src/lab/resume/recorded-run-loader.ts'
 import { optionsFromSettings } from '../../../../src/lab/run/options-from-settings.ts'
@@ -9,6 +10,7 @@ import type { RunOptions } from '../../../../src/lab/run/run-options.ts'
 import { type MonitorStatus, monitored } from '../../../cluster/helper-with-disk/mode.ts'
 import { monitoredCommand } from '../../../cluster/helper-with-disk/node-command.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
+import { eventually } from '../../../wait.ts'
 
 const command = monitoredCommand()
 const baseDir = freshFolder()
@@ -32,13 +34,11 @@ async function monitor(): Promise<MonitorStatus | null> {
 
 /** Waits until the helper has started and reports this durable count. */
 const counts = (counted: number, lostDisk = false): Promise<void> =>
-  vi.waitFor(async () => expect(await monitor()).toMatchObject({ counted, lostDisk, incarnation: expect.toSatisfy((life) => life > 0) }), {
-    timeout: 20_000,
-  })
+  eventually(async () => expect(await monitor()).toMatchObject({ counted, lostDisk, incarnation: expect.toSatisfy((life) => life > 0) }))
 
 test('a helper has a row with its role, and is not in the set all', async () => {
   expect(await say(lab, 'nodes')).toMatch(/^v0 +live +monitor /m)
-  await vi.waitFor(() => expect(lab.scene.nodes.at(-1)).toMatchObject({ id: 'v0', state: 'live', role: 'monitor' }))
+  await eventually(() => expect(lab.scene.nodes.at(-1)).toMatchObject({ id: 'v0', state: 'live', role: 'monitor' }))
   expect(await say(lab, 'let everyone = all')).toBe('ok $everyone is n1 n2')
 })
 

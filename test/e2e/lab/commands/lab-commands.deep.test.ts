@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { parseLine } from '../../../../src/lab/language/parser/command-parser.ts'
 import { runLabs } from '../../../../src/lab/suites/run-labs.ts'
-import { until } from '../../../cluster/wait-until.ts'
 import { freshFolder, must, openSmall, say as sayTo, sharedLab } from '../../../lab/real-lab.ts'
 import { block, labText } from '../../../lab/suites/run-labs-fixture.ts'
+import { until } from '../../../wait.ts'
 
 describe('on three nodes', () => {
   const shared = sharedLab()

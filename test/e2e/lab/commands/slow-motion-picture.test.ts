@@ -5,8 +5,6 @@ import type { Lab } from '../../../../src/lab/lab.ts'
 import { type LabRequest, openLabFor } from '../../../../src/lab/open-lab.ts'
 import { freshFolder, must } from '../../../lab/real-lab.ts'
 
-const PATIENCE = { timeout: 20_000 }
-
 async function open(request: LabRequest): Promise<Lab> {
   const lab = await openLabFor({ nodes: 3, seed: 7, baseDir: freshFolder(), ...request })
   onTestFinished(() => lab.close())
@@ -19,12 +17,12 @@ test('the timer of a follower runs down while it receives nothing, and is report
   const timers = () => lab.scene.nodes.flatMap(({ electionTimer }) => electionTimer?.leftMs ?? [])
   expect(timers()).toEqual([])
   await must(lab, 'speed 1/20')
-  await expect.poll(timers, PATIENCE).toHaveLength(2)
+  await expect.poll(timers).toHaveLength(2)
   await must(lab, 'kill leader', 'wait 50ms')
   const before = Math.min(...timers())
-  await expect.poll(() => Math.min(...timers()), PATIENCE).toBeLessThan(before)
+  await expect.poll(() => Math.min(...timers())).toBeLessThan(before)
   await must(lab, 'speed 1')
-  await expect.poll(timers, PATIENCE).toEqual([])
+  await expect.poll(timers).toEqual([])
 })
 
 test("Dynamo hides the probe's forwarded reads, and counts the replies of a write", { tags: 'deep' }, async () => {
@@ -35,8 +33,8 @@ test("Dynamo hides the probe's forwarded reads, and counts the replies of a writ
   })
   const quorums = () => lab.scene.nodes.flatMap((node) => node.quorums ?? [])
   await must(lab, 'speed 1/2')
-  await expect.poll(() => messages.some(({ label, isProbe }) => label === 'heard' && isProbe), PATIENCE).toBe(true)
+  await expect.poll(() => messages.some(({ label, isProbe }) => label === 'heard' && isProbe)).toBe(true)
   expect(quorums()).toEqual([])
   await must(lab, 'speed 1/50', 'put cart eggs via=replica(cart,1)')
-  await expect.poll(quorums, PATIENCE).toMatchObject([{ request: 'put cart', quorum: 'W', needed: 2, replies: { length: 3 } }])
+  await expect.poll(quorums).toMatchObject([{ request: 'put cart', quorum: 'W', needed: 2, replies: { length: 3 } }])
 })

@@ -1,8 +1,8 @@
 /** Tests the commands that control timing: `wait`, `at`, `after`, `every`, `await` and `&`. */
 import { EventEmitter } from 'node:events'
 import { describe, expect, test } from 'vitest'
-import { until } from '../../../cluster/wait-until.ts'
 import { must, openSmall, say, sharedLab } from '../../../lab/real-lab.ts'
+import { until } from '../../../wait.ts'
 
 describe('on one node', () => {
   const shared = sharedLab({ nodes: 1 })

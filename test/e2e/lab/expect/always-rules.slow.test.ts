@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import type { LabEvent } from '../../../../src/lab/answer-types.ts'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { until } from '../../../cluster/wait-until.ts'
 import { must, openSmall, say } from '../../../lab/real-lab.ts'
+import { until } from '../../../wait.ts'
 
 const open: Lab[] = []
 afterEach(() => Promise.all(open.splice(0).map((lab) => lab.close())))

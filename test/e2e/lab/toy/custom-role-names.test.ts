@@ -1,9 +1,11 @@
 /** Tests, on real processes, a mode with its own role names and its own cluster command. */
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { Lab } from '../../../../src/lab/lab.ts'
 import { optionsFromSettings } from '../../../../src/lab/run/options-from-settings.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
 import { primaryMode } from '../../../lab/toy/primary-mode.ts'
+import { eventually } from '../../../wait.ts'
 
 let lab: Lab
 
@@ -53,6 +55,6 @@ describe('answers and scenes', () => {
     expect(lab.scene.leaderLabels).toMatchObject({ lead: 'primary', term: 'epoch' })
     expect(await say(lab, 'kill primary')).toMatch(/^ok killed n\d \(primary, epoch \d+\); undo: restart n\d$/)
     await must(lab, 'restart dead')
-    await vi.waitFor(() => expect(lab.scene.nodes.every(({ state }) => state === 'live')).toBe(true), { timeout: 5_000 })
+    await eventually(() => expect(lab.scene.nodes.every(({ state }) => state === 'live')).toBe(true))
   })
 })

@@ -7,7 +7,8 @@ import { Relay } from '../../../../src/network/udp/relay.ts'
 import { PacketWriter, readPacket } from '../../../../src/runtime/process/udp/packet.ts'
 import { RelaySocket } from '../../../../src/runtime/process/udp/relay-socket.ts'
 import { RunClock } from '../../../../src/util/io/run-clock.ts'
-import { openPeer, until } from '../../../network/udp/udp-peer.ts'
+import { openPeer } from '../../../network/udp/udp-peer.ts'
+import { until } from '../../../wait.ts'
 
 const CLIENTS = ['l1', 'l2', 'l3']
 
@@ -49,9 +50,9 @@ it("applies each link's rules, counters and trace to each datagram of a packet",
     { from: 'n1', to: 'l2', rules: { ...OPEN_LINK, hold: true } },
   ])
   for (const id of CLIENTS) send('n1', id, `for ${id}`)
-  await until(() => received.length === 1, 'the datagram on the open link')
+  await until('the datagram on the open link', () => received.length === 1)
   expect(relay.release()).toEqual({ passed: 1 })
-  await until(() => received.length === 2, 'the held datagram')
+  await until('the held datagram', () => received.length === 2)
   expect(received).toEqual(['n1>l3 for l3', 'n1>l2 for l2'])
   expect(relay.counters()).toMatchObject({
     'n1>l1': { passed: 0, dropped: { cut: 1 } },
@@ -72,7 +73,7 @@ it('the datagrams of one iteration reach a process in one packet', async () => {
   })
   relay.attach('n1', peer.port)
   for (const id of CLIENTS) send(id, 'n1', 'request')
-  await until(() => packets.length > 0, 'a packet')
+  await until('a packet', () => packets.length > 0)
   await peer.close()
   expect(packets).toEqual([CLIENTS])
 })
@@ -92,7 +93,7 @@ it("with small socket buffers, a datagram for a node goes to that node's virtual
     node.send(own.port, other.port, Buffer.from('for a node'), true)
     node.send(own.port, ports.l1, Buffer.from('for a client'))
   })
-  await until(() => own.got.length + other.got.length === 2, 'both packets')
+  await until('both packets', () => own.got.length + other.got.length === 2)
   await Promise.all([own.close(), other.close()])
   expect([own.got[0]?.text, other.got[0]?.text]).toEqual([expect.stringMatching(/for a client$/), expect.stringMatching(/for a node$/)])
 })
@@ -104,14 +105,14 @@ it('a burst that the rate limit spreads out arrives whole and in order', async (
   // The 40 large datagrams exceed the limit on one burst, but fit Linux's default buffer even if this thread stalls.
   const texts = Array.from({ length: 60 }, (_, i) => `${i}`.padEnd(i % 3 === 0 ? 10 : 7_000))
   for (const [i, text] of texts.entries()) send('n1', CLIENTS[i % 2], text)
-  await until(() => received.length === texts.length, 'every datagram')
+  await until('every datagram', () => received.length === texts.length)
   expect(received).toEqual(texts.map((_, i) => `n1>${CLIENTS[i % 2]} ${i}`))
 })
 
 it('a process cannot send in the name of an endpoint of another process', async () => {
   send('n1', 'l1', 'forged', clients)
   send('l2', 'l1', 'real')
-  await until(() => received.length > 0, 'the real datagram')
+  await until('the real datagram', () => received.length > 0)
   expect([received, relay.strangers]).toEqual([['l2>l1 real'], 1])
 })
 
@@ -119,7 +120,7 @@ it('detaching one endpoint leaves the others on its socket attached', async () =
   relay.detach('l1')
   send('n1', 'l1', 'lost')
   send('n1', 'l2', 'kept')
-  await until(() => received.length > 0, 'the datagram for l2')
+  await until('the datagram for l2', () => received.length > 0)
   expect(received).toEqual(['n1>l2 kept'])
   expect(relay.counters()['n1>l1']).toMatchObject({ dropped: { unmapped: 1 } })
 })
@@ -128,7 +129,7 @@ it('a datagram for a closed client that had the same real port does not cost the
   relay.attach('l1', node.port)
   send('l2', 'l1', 'late')
   send('l2', 'n1', 'kept')
-  await until(() => received.length > 0, 'the datagram for n1')
+  await until('the datagram for n1', () => received.length > 0)
   expect([received, node.dropped.record]).toEqual([['l2>n1 kept'], { unmapped: 1 }])
 })
 
@@ -138,13 +139,13 @@ it('datagrams that are paced for an exited process do not reach its successor, w
   for (let round = 1; round <= 20; round++) {
     for (let i = 0; i < 20; i++) send('l1', 'n1', 'held'.padEnd(7_000))
     send('l1', 'l2', 'sent')
-    await until(() => received.length === round, 'the round')
+    await until('the round', () => received.length === round)
   }
   const successor = await openPeer()
   relay.release()
   relay.attach('n1', successor.port)
   const settled = ({ passed, dropped }) => passed + (dropped.unmapped ?? 0)
-  await until(() => settled(relay.counters()['l1>n1']) === 400, 'every held datagram')
+  await until('every held datagram', () => settled(relay.counters()['l1>n1']) === 400)
   await successor.close()
   expect(successor.got).toEqual([])
 })
@@ -154,7 +155,7 @@ it('a process drops and counts a packet that did not come from the relay', async
   const writer = new PacketWriter()
   writer.add(ports.l1, ports.n1, Buffer.from('past the relay'))
   stranger.socket.send(writer.take(), node.port, '127.0.0.1')
-  await until(() => node.dropped.record['unknown-sender'] === 1, 'the count')
+  await until('the count', () => node.dropped.record['unknown-sender'] === 1)
   await stranger.close()
   expect(received).toEqual([])
 })

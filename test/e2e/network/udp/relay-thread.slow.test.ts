@@ -6,7 +6,8 @@ import { type LinkRules, OPEN_LINK, type UdpRelay } from '../../../../src/networ
 import { RelayError, startSpareRelayThread, startUdpRelay } from '../../../../src/network/udp/relay-thread.ts'
 import { seededRandom } from '../../../../src/protocol/random.ts'
 import { RunClock } from '../../../../src/util/io/run-clock.ts'
-import { openPeer, type Peer, until } from '../../../network/udp/udp-peer.ts'
+import { openPeer, type Peer } from '../../../network/udp/udp-peer.ts'
+import { until } from '../../../wait.ts'
 
 let relay: UdpRelay
 let a: Peer
@@ -30,10 +31,10 @@ const bend = (from: string, to: string, rules: Partial<LinkRules>): Promise<numb
 
 /** Waits until the relay has passed or dropped `count` datagrams on the link n1 → n2. */
 async function settled(count: number): Promise<void> {
-  await until(async () => {
+  await until(`${count} datagrams settled`, async () => {
     const link = (await relay.report()).links['n1>n2']
     return link !== undefined && link.passed + Object.values(link.dropped).reduce((sum, dropped) => sum + dropped, 0) >= count
-  }, `${count} datagrams settled`)
+  })
 }
 
 it("a thread that was started in advance serves only the next run, on that run's clock", async () => {
@@ -59,7 +60,7 @@ describe('shutdown', () => {
         for (let i = 0; i < 200; i++) a.send('x', y)
       }, 1)
       const before = b.got.length
-      await until(() => b.got.length > before + 100, 'traffic')
+      await until('traffic', () => b.got.length > before + 100)
       await Promise.all([own.close(), own.close()])
       clearInterval(flood)
       await expect(own.report()).rejects.toThrow(RelayError)
@@ -71,10 +72,10 @@ describe('shutdown', () => {
 describe('datagram relay', () => {
   it("relays between real ports and shows the sender's virtual address", async () => {
     a.send('there', toB)
-    await until(() => b.got.length === 1, 'the datagram at b')
+    await until('the datagram at b', () => b.got.length === 1)
     expect(b.got).toEqual([{ text: 'there', from: toA }])
     b.send('and back', toA)
-    await until(() => a.got.length === 1, 'the answer at a')
+    await until('the answer at a', () => a.got.length === 1)
     expect(a.got).toEqual([{ text: 'and back', from: toB }])
   })
 
@@ -82,7 +83,7 @@ describe('datagram relay', () => {
     const large = 'x'.repeat(8192)
     a.send('', toB)
     a.send(large, toB)
-    await until(() => b.got.length === 2, 'both')
+    await until('both', () => b.got.length === 2)
     expect(b.got.map(({ text }) => text)).toEqual(['', large])
   })
 
@@ -92,7 +93,7 @@ describe('datagram relay', () => {
     for (const [at, rules] of rounds.entries()) {
       await bend('n1', 'n2', rules)
       for (let i = 0; i < count; i++) a.send('x', toB)
-      await until(() => b.got.length === (at + 1) * count, 'all of them')
+      await until('all of them', () => b.got.length === (at + 1) * count)
     }
     const delays = await relay.delays()
     expect(Object.keys(delays)).toEqual(['n1>n2'])
@@ -113,7 +114,7 @@ describe('datagram relay', () => {
     await own.apply([{ from: 'n1', to: 'n2', rules: { ...OPEN_LINK, delayMs: 30 } }])
     const before = Number(process.hrtime.bigint() - startNs)
     a.send('timed', y)
-    await until(() => b.got.length === 1, 'the datagram')
+    await until('the datagram', () => b.got.length === 1)
     const after = Number(process.hrtime.bigint() - startNs)
     const { records, lost } = await own.trace()
     expect(b.got[0]?.from).toBe(x)
@@ -124,7 +125,7 @@ describe('datagram relay', () => {
     expect(record?.time).toBeGreaterThan(before - 1e5)
     expect(record?.left).toBeGreaterThanOrEqual((record?.time ?? 0) + 30e6)
     expect(record?.left).toBeLessThan(after + 1e5)
-    await until(async () => (await own.report()).links['n1>n2']?.passed === 1, 'counted')
+    await until('counted', async () => (await own.report()).links['n1>n2']?.passed === 1)
     expect((await own.report()).links['n1>n2']).toMatchObject({ passed: 1, bytes: 5 })
     await own.close()
   })
@@ -135,22 +136,22 @@ describe('rules on real sockets', () => {
     const firstNs = await bend('n1', 'n2', { cut: true })
     a.send('lost', toB)
     b.send('passes', toA)
-    await until(() => a.got.length === 1, 'the other way')
+    await until('the other way', () => a.got.length === 1)
     await settled(1)
     expect(b.got).toEqual([])
     expect(await bend('n1', 'n2', {})).toBeGreaterThan(firstNs)
     a.send('again', toB)
-    await until(() => b.got.length === 1, 'after the heal')
+    await until('after the heal', () => b.got.length === 1)
     expect(b.got[0]?.text).toBe('again')
   })
 
   it('drops a delayed datagram if the link is partitioned while it is in flight', async () => {
     await bend('n1', 'n2', { delayMs: 300 })
     a.send('doomed', toB)
-    await until(async () => (await relay.report()).links['n1>n2'] !== undefined, 'the link')
+    await until('the link', async () => (await relay.report()).links['n1>n2'] !== undefined)
     // `flush` takes a path without delay. Once it has arrived, the relay must already have accepted the earlier `doomed` datagram.
     a.send('flush', toA)
-    await until(() => a.got.length === 1, 'the flush')
+    await until('the flush', () => a.got.length === 1)
     await bend('n1', 'n2', { cut: true })
     await settled(1)
     expect((await relay.report()).links['n1>n2']?.dropped).toEqual({ cut: 1 })
@@ -160,7 +161,7 @@ describe('rules on real sockets', () => {
   it('delays datagrams by at least the configured time', async () => {
     await bend('n1', 'n2', { delayMs: 20 })
     for (let i = 0; i < 10; i++) a.send(`${i}`, toB)
-    await until(() => b.got.length === 10, 'all ten')
+    await until('all ten', () => b.got.length === 10)
     const { records } = await relay.trace()
     for (const { time, left } of records) expect((left ?? 0) - time).toBeGreaterThanOrEqual(20e6)
     expect(b.got.map(({ text }) => text)).toEqual(Array.from({ length: 10 }, (_, i) => `${i}`))
@@ -169,7 +170,7 @@ describe('rules on real sockets', () => {
   it('a datagram held back for reordering is delivered even if nothing overtakes it', async () => {
     await bend('n1', 'n2', { reorder: 1 })
     a.send('alone', toB)
-    await until(() => b.got.length === 1, 'the laggard')
+    await until('the laggard', () => b.got.length === 1)
     const [record] = (await relay.trace()).records
     expect((record?.left ?? 0) - (record?.time ?? 0)).toBeGreaterThanOrEqual(50e6)
   })
@@ -177,11 +178,11 @@ describe('rules on real sockets', () => {
   it('a held link queues datagrams and delivers them in order on release', async () => {
     await bend('n1', 'n2', { hold: true })
     for (let i = 0; i < 50; i++) a.send(`${i}`, toB)
-    await until(async () => (await relay.report()).links['n1>n2']?.held === 50, 'all held')
+    await until('all held', async () => (await relay.report()).links['n1>n2']?.held === 50)
     expect(b.got).toEqual([])
     expect(await relay.release()).toEqual({ passed: 50 })
     a.send('after', toB)
-    await until(() => b.got.length === 51, 'all delivered')
+    await until('all delivered', () => b.got.length === 51)
     expect(b.got.map(({ text }) => text)).toEqual([...Array.from({ length: 50 }, (_, i) => `${i}`), 'after'])
     expect(await relay.release()).toEqual({})
   })
@@ -189,9 +190,9 @@ describe('rules on real sockets', () => {
   it('delivers what was held when an update ends the hold', async () => {
     await bend('n1', 'n2', { hold: true })
     a.send('kept', toB)
-    await until(async () => (await relay.report()).links['n1>n2']?.held === 1, 'held')
+    await until('held', async () => (await relay.report()).links['n1>n2']?.held === 1)
     await bend('n1', 'n2', {})
-    await until(() => b.got.length === 1, 'delivered')
+    await until('delivered', () => b.got.length === 1)
   })
 
   it('drops the same datagrams for the same seed', async () => {
@@ -202,10 +203,10 @@ describe('rules on real sockets', () => {
       await own.apply([{ from: 'n1', to: 'n2', rules: { ...OPEN_LINK, loss: 0.5 } }])
       b.got.length = 0
       for (let i = 0; i < 100; i++) a.send(`${i}`, to)
-      await until(async () => {
+      await until('all settled', async () => {
         const link = (await own.report()).links['n1>n2']
         return link !== undefined && link.passed === b.got.length && link.passed + (link.dropped.loss ?? 0) === 100
-      }, 'all settled')
+      })
       await own.close()
       return b.got.map(({ text }) => text).join(' ')
     }
@@ -217,7 +218,7 @@ describe('endpoint address mapping', () => {
   it('counts and drops datagrams from an unknown sender', async () => {
     const stranger = await openPeer()
     for (let i = 0; i < 20; i++) stranger.send('hello', toB)
-    await until(async () => (await relay.report()).strangers === 20, 'twenty strangers')
+    await until('twenty strangers', async () => (await relay.report()).strangers === 20)
     expect(b.got).toEqual([])
     expect(await relay.report()).toMatchObject({ links: {}, strangers: 20, socketErrors: 0 })
     await stranger.close()
@@ -229,11 +230,11 @@ describe('endpoint address mapping', () => {
     await settled(1)
     expect((await relay.report()).links['n1>n2']?.dropped).toEqual({ unmapped: 1 })
     b.send('I was n2', toA)
-    await until(async () => (await relay.report()).strangers === 1, 'a stranger now')
+    await until('a stranger now', async () => (await relay.report()).strangers === 1)
     await relay.open('n3')
     await b.attach(relay, 'n3')
     b.send('I am n3', toA)
-    await until(() => a.got.length === 1, 'as n3')
+    await until('as n3', () => a.got.length === 1)
     expect(a.got[0]).toEqual({ text: 'I am n3', from: await relay.open('n3') })
     expect(b.got).toEqual([])
   })
@@ -241,10 +242,10 @@ describe('endpoint address mapping', () => {
   it('endpoints may share a port, and detaching one leaves the other', async () => {
     await b.attach(relay, 'n3')
     a.send('to the first endpoint', toB)
-    await until(() => b.got.length === 1, 'at n2')
+    await until('at n2', () => b.got.length === 1)
     await relay.detach('n2')
     b.send('still n3', toA)
-    await until(() => a.got.length === 1, 'as n3')
+    await until('as n3', () => a.got.length === 1)
   })
 
   it('keeps a virtual address when its process changes, and opening it is idempotent', async () => {
@@ -256,7 +257,7 @@ describe('endpoint address mapping', () => {
     await relay.detach('n2')
     await next.attach(relay, 'n2')
     a.send('to the next life', toB)
-    await until(() => next.got.length === 1, 'at the new port')
+    await until('at the new port', () => next.got.length === 1)
     expect(b.got).toEqual([])
     await next.close()
   })
@@ -266,7 +267,7 @@ describe('endpoint address mapping', () => {
     await expect(relay.attach('n1', 70_000)).rejects.toThrow('70000 is no port')
     await expect(relay.detach('n8')).rejects.toMatchObject({ code: 'refused' })
     a.send('still here', toB)
-    await until(() => b.got.length === 1, 'the relay at work')
+    await until('the relay at work', () => b.got.length === 1)
   })
 })
 
@@ -277,9 +278,9 @@ describe('error handling', () => {
     await gone.attach(relay, 'n3')
     await gone.close()
     for (let i = 0; i < 50; i++) a.send('anyone?', toC)
-    await until(async () => (await relay.report()).links['n1>n3']?.passed === 50, 'all sent')
+    await until('all sent', async () => (await relay.report()).links['n1>n3']?.passed === 50)
     a.send('next', toB)
-    await until(() => b.got.length === 1, 'the relay at work')
+    await until('the relay at work', () => b.got.length === 1)
   })
 
   it('100,000 random datagrams from unknown and mapped ports neither stop the relay nor grow its memory', async () => {
@@ -303,19 +304,19 @@ describe('error handling', () => {
     expect(process.memoryUsage().rss - warmBytes).toBeLessThan(64e6)
     // Every datagram must be counted: as dropped by the kernel, as coming from an unknown sender, or as passed or lost by the link.
     let seen = 0
-    await until(async () => {
+    await until('every datagram accounted for', async () => {
       const { strangers, kernelDrops, links } = await relay.report()
       const { passed = 0, duplicated = 0, dropped = {} } = links['n1>n2'] ?? {}
       seen = strangers + passed - duplicated + (dropped.loss ?? 0)
       return kernelDrops === null ? seen > 50_000 : seen + kernelDrops === 100_000
-    }, 'every datagram accounted for')
+    })
     expect(seen).toBeGreaterThan(10_000)
     await bend('n1', 'n2', {})
-    await until(() => {
+    await until('a datagram after the flood', () => {
       b.got.length = 0
       a.send('alive', toB)
       return new Promise((resolve) => setTimeout(() => resolve(b.got.some(({ text }) => text === 'alive')), 20))
-    }, 'a datagram after the flood')
+    })
     await stranger.close()
   })
 

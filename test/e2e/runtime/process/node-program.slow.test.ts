@@ -8,8 +8,9 @@ import { NO_DISK_FAULT } from '../../../../src/runtime/process/ipc-messages.ts'
 import { processState } from '../../../../src/util/io/process-identity.ts'
 import { crc32 } from '../../../runtime/node/support.ts'
 import { PATIENCE_US } from '../../../runtime/process/programs/toy-mode.ts'
-import { ToyBench, until } from '../../../runtime/process/toy-cluster.ts'
+import { ToyBench } from '../../../runtime/process/toy-cluster.ts'
 import { start } from '../../../start.ts'
+import { until } from '../../../wait.ts'
 
 const bench = new ToyBench()
 beforeAll(() => bench.open())

@@ -17,5 +17,5 @@ describeWith('etcd', 'etcd mode', () => {
     expect(await say(lab, 'get n as=c2 via=$lead')).toBe('none')
     expect(await say(lab, 'get city as=c1 reads=serializable')).toBe('Oslo')
     await must(lab, 'heal', 'expect not linearizable')
-  }, 60_000)
+  })
 })

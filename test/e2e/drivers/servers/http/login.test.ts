@@ -142,7 +142,7 @@ describe('a lost login', () => {
     expect(shop.logins).toBeLessThan(5)
     expect(await read()).toMatchObject({ code: 'http-302', why: expect.stringContaining('no database') })
     shop.isDown = false
-    await expect.poll(async () => (await read()).outcome, { timeout: 20_000 }).toBe('ok')
+    await expect.poll(async () => (await read()).outcome).toBe('ok')
   })
 
   it.each<[string, Shop['refuse']]>([
