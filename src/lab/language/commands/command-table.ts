@@ -50,8 +50,17 @@ function withFreeName(command: CommandDefinition, mode: Mode): CommandDefinition
   return { ...command, name, usage: command.usage.map(rename), examples: command.examples.map(rename) }
 }
 
+/** The parser asks for a mode's commands several times in each line, and adapting them takes longer than parsing it. */
+const commandsByMode = new WeakMap<Mode, readonly CommandDefinition[]>()
+
 /** The built-in commands adapted to the mode, plus the mode's own. A mode's command replaces a built-in operation of the same name. */
-export function commandsOf(mode: Mode): CommandDefinition[] {
+export function commandsOf(mode: Mode): readonly CommandDefinition[] {
+  const commands = commandsByMode.get(mode) ?? adaptCommands(mode)
+  commandsByMode.set(mode, commands)
+  return commands
+}
+
+function adaptCommands(mode: Mode): CommandDefinition[] {
   const own = (mode.commands ?? []).map((spec) =>
     spec.kind === 'operation' ? withOwnTimeout(withDataOptions(toCommandDefinition(spec), mode), mode) : toCommandDefinition(spec),
   )
