@@ -1,6 +1,8 @@
 /** Tests the programmatic API of the built package. */
+
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { SLOW } from '../quick-tier.ts'
 import { freshFolder, ROOT } from './built-cli-runner.ts'
 
 test('expect throws an error with the expectation, the actual value and the run folder', async () => {
@@ -23,7 +25,7 @@ test('expect throws an error with the expectation, the actual value and the run 
   }
 })
 
-test('two labs in one process do not disturb each other', async () => {
+test('two labs in one process do not disturb each other', SLOW, async () => {
   const { openLab } = (await import(join(ROOT, 'dist', 'api.js'))) as typeof import('../../src/api-types.ts')
   const baseDir = freshFolder()
   const [one, two] = await Promise.all([openLab({ nodes: 3, baseDir }), openLab({ nodes: 3, baseDir })])
@@ -37,7 +39,7 @@ test('two labs in one process do not disturb each other', async () => {
   }
 })
 
-test('a node with a corrupt log refuses to start, and the lab continues without it', async () => {
+test('a node with a corrupt log refuses to start, and the lab continues without it', SLOW, async () => {
   const { openLab } = (await import(join(ROOT, 'dist', 'api.js'))) as typeof import('../../src/api-types.ts')
   const lab = await openLab({ nodes: 3, settings: { preset: 'fast' }, baseDir: freshFolder() })
   try {

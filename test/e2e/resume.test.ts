@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { SLOW } from '../quick-tier.ts'
 import { start } from '../start.ts'
 import { eventually } from '../wait.ts'
 import { answers, COMMAND, freshFolder, ROOT, runBuilt } from './built-cli-runner.ts'
@@ -28,7 +29,7 @@ test('resuming in another mode is refused in one line, and nothing is written', 
   expect(readdirSync(dir)).toEqual([])
 })
 
-test('ctrl-c while the run is being copied leaves no files behind', async () => {
+test('ctrl-c while the run is being copied leaves no files behind', SLOW, async () => {
   const dir = freshFolder()
   const run = join(dir, 'large')
   cpSync(join(FIRST, 'raft'), run, { recursive: true })

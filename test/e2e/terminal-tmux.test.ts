@@ -3,6 +3,7 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { afterEach, expect, it } from 'vitest'
 import { describeWith } from '../needs.ts'
+import { SLOW } from '../quick-tier.ts'
 import { run } from '../start.ts'
 import { eventually } from '../wait.ts'
 import { COMMAND, freshFolder } from './built-cli-runner.ts'
@@ -40,7 +41,7 @@ describeWith('tmux', 'the built lab in tmux', () => {
     await eventually(() => expect(processesOf(folder)).toEqual([]), 50)
   })
 
-  it('Enter shows the selected node live, and Esc goes back', async () => {
+  it('Enter shows the selected node live, and Esc goes back', SLOW, async () => {
     const shell = `env -u CI XDG_STATE_HOME="$PWD" ${process.execPath} ${COMMAND} --nodes 1; echo "left $?"; exec cat`
     const press = (...keys: readonly string[]): string => tmux('send-keys', '-t', 'lab', ...keys)
     mkdirSync(folder, { recursive: true })

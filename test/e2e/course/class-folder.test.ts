@@ -1,8 +1,10 @@
 /** Tests that every entry of a class folder ends in a row or a warning, for each kind of key. */
+
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { fence, keyText, papers } from '../../course/marking/submission-fixtures.ts'
+import { everyNth } from '../../quick-tier.ts'
 import { cli } from './autograder.ts'
 
 const KEYS = {
@@ -12,11 +14,13 @@ const KEYS = {
 }
 
 // macOS refuses file names that are not UTF-8.
-test.runIf(process.platform === 'linux').each([
-  ['key.yaml', 'node.yaml', 'run: |\n  echo "LookupError: echo_ok: not found" >&2; exit 1', /^Dani\\x89l,1 echo,0,1,.*LookupError/m],
-  ['key.md', 'L\x94sung.md', fence('lab todo it', '> jump'), /^L\\x94sung,it,0,1,.*jump/m],
-  ['kv', 'L\x94sung.ts', "throw new Error('to do')", /^L\\x94sung,store,0,1,.*to do/m],
-])('with the key %s', async (key, file, text, row) => {
+test.runIf(process.platform === 'linux').each(
+  everyNth(3, [
+    ['key.yaml', 'node.yaml', 'run: |\n  echo "LookupError: echo_ok: not found" >&2; exit 1', /^Dani\\x89l,1 echo,0,1,.*LookupError/m],
+    ['key.md', 'L\x94sung.md', fence('lab todo it', '> jump'), /^L\\x94sung,it,0,1,.*jump/m],
+    ['kv', 'L\x94sung.ts', "throw new Error('to do')", /^L\\x94sung,store,0,1,.*to do/m],
+  ]),
+)('with the key %s', async (key, file, text, row) => {
   const root = papers({ ...KEYS, 'in/bo_123.json': '', 'in/.cy/work': '', 'in/.DS_Store': '' })
   const inFolder = (name: string): Buffer => Buffer.concat([Buffer.from(root), Buffer.from(`/in/Dani\x89l/${name}`, 'latin1')])
   mkdirSync(inFolder(''))

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { SLOW } from '../../quick-tier.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { openSession } from '../pseudo-terminal.ts'
 
@@ -18,7 +19,7 @@ test('a failing trace follows its summary, whose steps it marks', async () => {
   expect(numbersAt(ENTRY, rest.join('\n'))).toEqual([])
 })
 
-test('in a terminal, the summary is on the screen when the command ends', async () => {
+test('in a terminal, the summary is on the screen when the command ends', SLOW, async () => {
   const session = openSession(freshFolder(), ARGS)
   onTestFinished(() => session.end())
   await session.sees(/left 1/)

@@ -1,10 +1,12 @@
 /** Runs each subcommand through the built command. One that gives a verdict also gets an input that it must fail. */
+
 import { chmodSync, mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { buildProgram } from '../../../src/cli/program.ts'
 import { fence, keyText, papers } from '../../course/marking/submission-fixtures.ts'
+import { quickOr, SLOW } from '../../quick-tier.ts'
 import { start } from '../../start.ts'
 import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 import { openSession } from '../pseudo-terminal.ts'
@@ -56,11 +58,13 @@ async function exits(code, line, { input = '', cwd = folder } = {}) {
   return ran.out
 }
 
-/** Returns a new folder whose latest run has one write. */
-async function recordedRun() {
+let recording: Promise<string>
+
+/** Returns a folder whose latest run has one write. */
+function recordedRun() {
   const cwd = freshFolder()
-  await exits(0, '--nodes 1', { input: 'put city Oslo timeout=20s', cwd })
-  return cwd
+  recording ??= exits(0, '--nodes 1', { input: 'put city Oslo timeout=20s', cwd }).then(() => cwd)
+  return recording
 }
 
 async function onTerminal(cwd, ...args) {
@@ -72,21 +76,33 @@ async function onTerminal(cwd, ...args) {
 const SUITES = {
   run() {
     test('passes a lab with every kind of fault', async () => expect(await exits(0, 'run smoke --patience 4')).toContain('linearizable'))
-    test('passes it on a simulated computer', async () => expect(await exits(0, 'run smoke --simulated')).toContain('timing 1'))
+    test('passes it on a simulated computer', async () => {
+      expect(await exits(0, `run ${quickOr('right.md', 'smoke')} --simulated`)).toContain('timing 1')
+    })
     test('fails a lab with a wrong answer', async () => expect(await exits(1, 'run wrong.md')).toContain('Bergen'))
   },
   chaos() {
-    const attack = (name) => `chaos --mode programs/${name}.ts --simulated --seed 1`
+    const attack = (name) => `chaos --mode programs/${name}.ts --simulated --seed 1${quickOr(' --length 3s', '')}`
     test('passes a durable register', async () => expect(await exits(0, `${attack('right')} --rounds 1`)).toContain('linearizable'))
-    test('finds a lost write', async () => expect(await exits(1, attack('wrong'))).toContain('invalid'))
+    test('finds a lost write', SLOW, async () => expect(await exits(1, attack('wrong'))).toContain('invalid'))
+    test('finds it by its search alone', async () => {
+      expect(await exits(1, 'chaos --mode programs/wrong.ts --seed 1 --rounds 0 --jobs 1')).toContain('linearizable')
+    })
   },
   minimise() {
-    test('shrinks a session to the writes that conflict, and the read that shows it', { timeout: 400_000 }, async () => {
+    test('shrinks a session to the writes that conflict, and the read that shows it', SLOW, async () => {
       const cwd = freshFolder()
       const input = 'put other 0\nput a 1 as=c1\nput a 2 as=c2\ncheck linearizable'
       await exits(1, '--mode dynamo --nodes 3 --simulated', { input, cwd })
       const commands = (await exits(0, 'minimise --minimise-time 5m', { cwd })).match(/(?<=^> ).*/gm)
       expect(commands).toEqual(['put a 1', 'put a 2 as=c2', 'get a'])
+    })
+    test('drops a read that a lost write does not need', async () => {
+      const cwd = freshFolder()
+      const input = 'get a\nput a 1\nrestart n1\nget a\ncheck linearizable'
+      await exits(1, `--mode ${join(folder, 'programs/wrong.ts')} --simulated`, { input, cwd })
+      const commands = (await exits(0, 'minimise --minimise-time 5m', { cwd })).match(/(?<=^> ).*/gm)
+      expect(commands).toEqual(['put a 1', 'restart all', 'get a'])
     })
     test('refuses a run without a violation', async () => void (await exits(2, 'minimise', { cwd: await recordedRun() })))
   },
@@ -185,7 +201,7 @@ const SUITES = {
   sim() {
     test('passes a durable register', async () => expect(await exits(0, 'sim --mode programs/right.ts --seeds 1..4')).toContain('4 seeds'))
     test('finds a lost write by search', async () => {
-      expect(await exits(1, 'sim --mode programs/wrong.ts --seeds 1 --for 50s --jobs 1 --minimise-time 1s')).toContain('linearizable')
+      expect(await exits(1, 'sim --mode programs/wrong.ts --seeds 1 --for 10m --jobs 1 --minimise-time 1s')).toContain('linearizable')
     })
   },
   debug() {

@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { processStat } from '../../../../src/util/io/procfs.ts'
 import { isAlive } from '../../../cluster/is-alive.ts'
 import { bundleLab, type LabProcess, leftBehind, startLab } from '../../../cluster/process/orphan-harness.ts'
+import { SLOW } from '../../../quick-tier.ts'
 import { until } from '../../../wait.ts'
 
 async function readyLab(): Promise<{ readonly lab: LabProcess; readonly nodes: readonly number[]; readonly watchdog: number }> {
@@ -20,7 +21,7 @@ test('SIGKILL of the lab leaves no orphans: sleeping, busy and live nodes and th
   await until('all are dead', () => [...nodes, watchdog].every((pid) => !isAlive(pid)))
 })
 
-test('no nodes are orphaned when the lab is stopped and then killed', async () => {
+test('no nodes are orphaned when the lab is stopped and then killed', SLOW, async () => {
   const { lab, nodes } = await readyLab()
   const pid = lab.process.pid ?? 0
   lab.process.kill('SIGSTOP')

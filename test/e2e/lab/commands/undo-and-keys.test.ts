@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { sharedLab } from '../../../lab/real-lab.ts'
+import { SLOW } from '../../../quick-tier.ts'
 
 const { say } = sharedLab()
 const NOTHING = 'refused: there is no fault to undo'
@@ -42,7 +43,7 @@ test('undo skips repaired faults, and never brings one back', async () => {
   expect(await say('undo')).toBe(NOTHING)
 })
 
-test('undo restarts a node that halted on a full disk', async () => {
+test('undo restarts a node that halted on a full disk', SLOW, async () => {
   await type('expect healthy within 20s', 'disk follower full', 'put a 1 timeout=10s', 'expect failed = 1 within 10s')
   expect(await say('undo')).toContain('and restarted')
 })

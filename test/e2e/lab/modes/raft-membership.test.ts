@@ -1,6 +1,8 @@
 /** Tests joining and leaving a real Raft cluster, and that each answer names the command that undoes it. */
+
 import { expect, test } from 'vitest'
 import { sharedLab } from '../../../lab/real-lab.ts'
+import { SLOW } from '../../../quick-tier.ts'
 
 const shared = sharedLab({ nodes: 3 })
 const { say, must } = shared
@@ -14,7 +16,7 @@ test('a server joins and leaves; an existing member cannot join', async () => {
   expect(shared.lab.run.cluster.ids).toEqual(['n1', 'n2', 'n3'])
 })
 
-test('a learner is not among the followers, and votes once it is promoted', async () => {
+test('a learner is not among the followers, and votes once it is promoted', SLOW, async () => {
   expect(await say('join n4 as=learner')).toBe('ok n4 gets the log and does not vote; to make it a voter: promote n4')
   await must('expect voters = 3', 'expect role(n4) = learner within 5s', 'let all3 = followers')
   expect(shared.lab.session.variables.get('all3')).not.toContain('n4')
@@ -22,7 +24,7 @@ test('a learner is not among the followers, and votes once it is promoted', asyn
   await must('expect voters = 4', 'leave n4')
 })
 
-test('a server that left with its process running gets no requests, can rejoin, and can be stopped', async () => {
+test('a server that left with its process running gets no requests, can rejoin, and can be stopped', SLOW, async () => {
   await must('join n4')
   expect(await say('leave n4 process=runs')).toBe('ok n4 left, and its process is still running; to stop it: leave n4')
   expect(shared.lab.run.cluster.ids).toContain('n4')
@@ -32,7 +34,7 @@ test('a server that left with its process running gets no requests, can rejoin, 
   expect(shared.lab.run.cluster.ids).toEqual(['n1', 'n2', 'n3'])
 })
 
-test('leadership is transferred, and the suggested undo transfers it back', async () => {
+test('leadership is transferred, and the suggested undo transfers it back', SLOW, async () => {
   await must('let old = leader', 'let next = follower')
   const answer = await say('transfer $next')
   expect(answer).toMatch(/^ok n\d leads; undo: transfer n\d$/)

@@ -1,4 +1,4 @@
-/** Starts Redis mode with real servers once. The failovers are in test/e2e/drivers/servers/redis-lab.deep.test.ts and in labs/redis/. */
+/** Tests Redis mode on real servers. The failovers are in test/e2e/drivers/servers/redis-lab.deep.test.ts and in labs/redis/. */
 import { expect, it, onTestFinished } from 'vitest'
 import { openLabFor } from '../../../../../src/lab/open-lab.ts'
 import { freshFolder, must, say } from '../../../../lab/real-lab.ts'
