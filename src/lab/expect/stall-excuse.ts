@@ -2,7 +2,8 @@
  * Decides whether a stall of the machine explains a timeout or a missed deadline, which then has no verdict. Only the lab time that a stall
  * took counts, so this concerns real servers, `--real-time`, and time dilation at its floor.
  *
- * A stall must not excuse a real outage. So the lab looks again once the stall's effects are over, and a failure that persists stands.
+ * A stall must not excuse a real outage. So the lab looks again once the stall's effects are over, and a failure that persists stands. If
+ * the stalls never end, only an outage that the faults explain stands.
  */
 import { PROBE_TIMEOUT_MS } from '../../cluster/health/health-probe.ts'
 import { isOutageCode } from '../../cluster/health/operation-evidence.ts'
@@ -10,7 +11,7 @@ import { isLeaderSubject, leaderLabelsOf } from '../../protocol/leader-labels.ts
 import type { EndpointId } from '../../protocol/machine.ts'
 import { describeStall } from '../../report/formats/reporter-phrases.ts'
 import type { Stall } from '../../report/result.ts'
-import { stalledMs, stallLongerThan } from '../../report/stalls.ts'
+import { SIGNIFICANT_STALL_MS, stalledMs, stallLongerThan } from '../../report/stalls.ts'
 import type { Answer } from '../answer-types.ts'
 import { abortableDelay, type CommandScope, resolveOneNode } from '../commands/command-context.ts'
 import { type CommandOutcome, outcomeOfError } from '../commands/command-outcome.ts'
@@ -40,6 +41,8 @@ interface StallEffect {
   readonly lostMs: number
   /** Whether they can have made a timeout expire: one of the system's, or one as long as the period. */
   readonly isDisruptive: boolean
+  /** Whether they took `MIN_STALLED_SHARE` of the period. */
+  readonly isStarved: boolean
 }
 
 /** Turns a failed `expect` or `recover` into `unknown` if a stall explains it. */
@@ -69,7 +72,7 @@ export async function excuseOfRequest(scope: CommandScope, unexpected: Unexpecte
   if (!isOutageCode(answer.code)) return null
   const effect = await stallEffectSince(scope, startNs)
   if (effect?.isDisruptive !== true) return null
-  return expectsFailure || (await servesAgain(scope, startNs, await targetsOf(scope, command))) ? excuseOf(effect) : null
+  return expectsFailure || (await mayBeIntact(scope, startNs, await targetsOf(scope, command))) ? excuseOf(effect) : null
 }
 
 /** Call when a claim has failed that was watched from `startNs` on. Returns the reason why that is no verdict, or null. */
@@ -83,10 +86,13 @@ export async function excuseOfClaim(scope: CommandScope, expectation: Expectatio
   if (nature === 'duration')
     return (await holdsWithin(scope, withRaisedBound(scope, expectation, effect.lostMs), 0)) ? excuseOf(effect) : null
   const hasDeadline = expectation.time?.kind === 'within' || (expectation.time === null && scope.ruleBaseline === undefined)
+  const againNs = scope.run.clock.nowNs()
   if ((hasDeadline || effect.isDisruptive) && (await holdsWithin(scope, expectation, effect.lostMs))) return excuseOf(effect)
+  if (effect.isStarved && !scope.run.stalls.wasOutagePredictedSince(fromNs) && (await isStarvedSince(scope, againNs)))
+    return excuseOf(effect)
   // An election and a request that timed out cannot be undone, so the claim need not hold again.
   const isIrreversible = nature === 'count' || nature === 'leadership'
-  return isIrreversible && effect.isDisruptive && (await servesAgain(scope, fromNs, null)) ? excuseOf(effect) : null
+  return isIrreversible && effect.isDisruptive && (await mayBeIntact(scope, fromNs, null)) ? excuseOf(effect) : null
 }
 
 /**
@@ -143,15 +149,21 @@ async function stallEffectSince({ run, signal }: CommandScope, fromNs: number): 
   const failoverMs = effectTimeMs(run)
   const timeoutMs = Math.min(PROBE_TIMEOUT_MS, run.mode.health.failureTimeoutMs?.(run.settings) ?? PROBE_TIMEOUT_MS)
   const stalls = run.stalls.since(fromNs)
-  const beyondTimeout = stallLongerThan(run.stalls.since(fromNs - failoverMs * 1e6), timeoutMs)
-  const longest = beyondTimeout ?? stallLongerThan(stalls, 0)
+  const beyondTimeout = stallLongerThan(run.stalls.since(fromNs - failoverMs * 1e6), Math.max(timeoutMs, SIGNIFICANT_STALL_MS))
+  const longest = beyondTimeout ?? stallLongerThan(stalls, SIGNIFICANT_STALL_MS)
   if (longest === undefined || signal.aborted) return null
   const takenMs = stalledMs(stalls, fromNs, toNs)
+  const isStarved = takenMs >= (MIN_STALLED_SHARE * (toNs - fromNs)) / 1e6
   return {
     longest,
     lostMs: takenMs + (beyondTimeout === undefined ? 0 : failoverMs),
-    isDisruptive: beyondTimeout !== undefined || takenMs >= (MIN_STALLED_SHARE * (toNs - fromNs)) / 1e6,
+    isDisruptive: beyondTimeout !== undefined || isStarved,
+    isStarved,
   }
+}
+
+async function isStarvedSince(scope: CommandScope, fromNs: number): Promise<boolean> {
+  return (await stallEffectSince(scope, fromNs))?.isStarved === true
 }
 
 async function holdsWithin(scope: CommandScope, expectation: Expectation, ms: number): Promise<boolean> {
@@ -172,10 +184,15 @@ function withRaisedBound({ session }: CommandScope, expectation: Expectation, ms
   return op === '!=' ? expectation : { ...expectation, claim: { ...claim, op: op === '=' ? '<=' : op, operand: raised } }
 }
 
-/** Whether the faults allowed service since `fromNs`, and the cluster serves again, through one of `targets` unless that is null. */
-async function servesAgain({ run, signal }: CommandScope, fromNs: number, targets: readonly EndpointId[] | null): Promise<boolean> {
+/**
+ * Whether the faults allowed service since `fromNs`, and the cluster serves again, through one of `targets` unless that is null. A cluster
+ * that serves nobody while the stalls go on may also be intact.
+ */
+async function mayBeIntact(scope: CommandScope, fromNs: number, targets: readonly EndpointId[] | null): Promise<boolean> {
+  const { run, signal } = scope
   const { health, clock } = run
-  if (run.stalls.wasOutagePredictedSince(fromNs)) return false
+  if (run.stalls.wasOutagePredictedSince(fromNs) || targets?.length === 0) return false
+  const againNs = clock.nowNs()
   // Until then, the health may rest on probes from before the stall.
   await clock.delay(health.detectionMs, signal)
   const endMs = clock.nowMs() + effectTimeMs(run) + FAULT_SETTLE_MS
@@ -184,7 +201,7 @@ async function servesAgain({ run, signal }: CommandScope, fromNs: number, target
     if (health.observed.state !== 'unhealthy' && isReached()) return true
     await clock.delay(POLL_MS, signal)
   }
-  return false
+  return health.observed.state === 'unhealthy' && isStarvedSince(scope, againNs)
 }
 
 /** Returns the nodes that could have served a request; null if it may use any. */

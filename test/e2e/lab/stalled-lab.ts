@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { execa } from 'execa'
 import { vi } from 'vitest'
 import type { SuiteResult } from '../../../src/report/result.ts'
+import { attempt } from '../../../src/util/attempt.ts'
 import { COMMAND, freshFolder } from '../built-cli-runner.ts'
 
 /** The stall begins with the first request that names this key. */
@@ -32,11 +33,21 @@ export interface StalledLab {
   /** A line that starts with `=` is an expected answer. */
   readonly steps: readonly string[]
   readonly stallMs: number
+  /** If set, the lab is stopped again after each run of this length, until it ends. */
+  readonly runMs?: number
   readonly signal?: NodeJS.Signals
   readonly flags?: readonly string[]
 }
 
-export async function runStalled({ front, steps, stallMs, signal = 'SIGSTOP', flags = [] }: StalledLab) {
+async function starve(pid: number, runMs: number, stallMs: number): Promise<void> {
+  const send = (signal: NodeJS.Signals) => attempt(() => process.kill(pid, signal))
+  for (await sleep(runMs); send('SIGSTOP'); await sleep(runMs)) {
+    await sleep(stallMs)
+    send('SIGCONT')
+  }
+}
+
+export async function runStalled({ front, steps, stallMs, runMs, signal = 'SIGSTOP', flags = [] }: StalledLab) {
   const cwd = freshFolder()
   const lines = steps.map((step) => (step.startsWith('=') ? step.slice(1) : `> ${step}`))
   writeFileSync(join(cwd, 'lab.md'), ['---', ...front, '---', '# Stalled', '```lab', ...lines, '```', ''].join('\n'))
@@ -51,6 +62,7 @@ export async function runStalled({ front, steps, stallMs, signal = 'SIGSTOP', fl
   // This wait is the injected fault.
   await sleep(stallMs)
   process.kill(pid, 'SIGCONT')
+  if (runMs !== undefined) await starve(pid, runMs, stallMs)
   const { exitCode, all: out } = await run
   const suite: SuiteResult = JSON.parse(readFileSync(join(cwd, 'out.json'), 'utf8')).suites[0]
   return { exitCode, out, suite }

@@ -1,9 +1,8 @@
-/** Keeps what is needed to decide whether a stall explains a failure: a run's significant stalls, and when its faults allowed no service. */
+/** Keeps what is needed to decide whether a stall explains a failure: a run's stalls, and when its faults allowed no service. */
 import type { LabEvent } from '../../../events/event-types.ts'
 import type { Stall } from '../../../report/result.ts'
-import { significantStalls } from '../../../report/stalls.ts'
 
-const MAX_STALLS = 1_000
+const MAX_STALLS = 10_000
 
 export class StallLog {
   readonly #stalls: Stall[] = []
@@ -12,7 +11,7 @@ export class StallLog {
 
   onEvent(event: LabEvent): void {
     const { type, time, which, state, ms } = event
-    if (type === 'stall' && typeof ms === 'number') this.#stalls.push(...significantStalls([stallOf(event, time)]))
+    if (type === 'stall' && typeof ms === 'number') this.#stalls.push(stallOf(event, time))
     if (this.#stalls.length > MAX_STALLS) this.#stalls.shift()
     if (type === 'health' && which === 'predicted')
       this.#outageEndNs = state === 'unhealthy' ? Number.POSITIVE_INFINITY : Math.min(this.#outageEndNs, time)

@@ -17,6 +17,7 @@ export class StallReporter {
   }
 
   onLabStall({ ms, stopped, labMs }: ThreadStall): void {
+    if (this.#ending.aborted) return
     if (stopped) this.#lastPauseMs = ms
     const text = stopped ? `the lab or your computer was suspended for ${(ms / 1000).toFixed(1)} s` : formatStall(ms, 'the lab')
     this.#events.emit('stall', text, { where: 'lab', ms, labMs, ...(stopped && { stopped }) })

@@ -66,6 +66,22 @@ describe.concurrent('the failure stands', () => {
   })
 })
 
+describe.concurrent('stalls that never end', () => {
+  test.for([
+    ['excuse a deadline that is still missed', [...STALL_SOON, 'expect local(city, all) = Bergen within 1s'], exit.unknown],
+    ['do not excuse a lost majority', ['kill followers', ...STALL_SOON, 'expect leaders = 1 for 5s'], exit.failed],
+    ['do not excuse a timeout without a majority', ['kill followers', TIMEOUT], exit.failed],
+  ] as const)('%s', async ([, steps, expected]) => {
+    const { exitCode, out } = await runStalled({
+      front: [...RAFT, 'checks: none'],
+      steps: [...READY, ...steps],
+      stallMs: 2_000,
+      runMs: 200,
+    })
+    expect(exitCode, out).toBe(expected)
+  })
+})
+
 describeWith('redis', 'real servers', () => {
   test.for([
     ['a timeout has no verdict', [SLOW_LINK, TIMEOUT], exit.unknown],
