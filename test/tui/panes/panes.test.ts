@@ -61,6 +61,12 @@ describe('the header', () => {
     expect(header({ ...healthyScene, nowNs: 60e9, predicted: over })[0]).toMatch(/^ ● healthy {2}so far, but 0 of 5 up/)
   })
 
+  it('shows the pace while time waits for the machine, also beside a long reason at 80 columns', () => {
+    expect(header({ ...healthyScene, pace: 0.4 })[0]).toContain('time slowed to 0.4')
+    expect(header({ ...busy, pace: 0.4 }, 80).join('\n')).toContain('time slowed to 0.4')
+    expect(header(busy).join('\n')).not.toContain('slowed')
+  })
+
   it('shows the goodput only while many operations do not succeed', () => {
     const activity = (ok: number, info: number): string | undefined =>
       header({ ...healthyScene, throughput: [{ atNs: 0, ms: 1000, ok, fail: 0, info, p50Ms: null, p99Ms: null, sent: {} }] }, 80)[1]
