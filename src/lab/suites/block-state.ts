@@ -63,6 +63,11 @@ export class BlockState {
     return this.#endNs !== null && this.waiting === 0
   }
 
+  /** The line of the last command that has ended, or 0. */
+  get lastLine(): number {
+    return this.#commands.reduce((last, { line }) => Math.max(last, line), 0)
+  }
+
   get begun(): boolean {
     return this.#startNs !== null
   }

@@ -18,6 +18,7 @@ import type { RunOptions } from '../run/run-options.ts'
 import { BlockRunner, type BlockRunnerOptions, emitBlockStatus, failBlockWithError } from './block-runner.ts'
 import { type AnswerRule, BlockState } from './block-state.ts'
 import { configurationChangesOf } from './configuration-changes.ts'
+import { acceptValid, untilNextReset } from './early-end.ts'
 import { runFinalChecks } from './final-checks.ts'
 import { judgeWholeHistory } from './history-verdicts.ts'
 import { IncidentCollector } from './incident-collector.ts'
@@ -193,7 +194,7 @@ class SuiteRunner {
       // The recovery of the final checks would end a violation that `always … within` is still timing.
       if (this.#isStrict && this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })
       if (!lab.resetting && !signal.aborted) {
-        const finalChecks = await runFinalChecks(lab, source.lab.checks, labRun, signal)
+        const finalChecks = await this.#runFinalChecks(lab)
         if (!signal.aborted) checks = finalChecks
         // Not every final check has an event.
         if (checks.some(({ verdict }) => verdict === 'invalid')) lab.run.keepSettingsForShrinking()
@@ -225,6 +226,14 @@ class SuiteRunner {
       await runner.run(block, () => this.#shouldContinue)
     }
     await runner.settle()
+  }
+
+  async #runFinalChecks(lab: Lab): Promise<readonly CheckResult[]> {
+    const { source, labRun, signal } = this.#options
+    const hasFailed = this.#blocks.some(({ status }) => status === 'failed')
+    if (this.#shouldContinue || hasFailed) return runFinalChecks(lab, source.lab.checks, labRun, signal)
+    const reached = untilNextReset(labRun, Math.max(...this.#blocks.map(({ lastLine }) => lastLine)))
+    return (await runFinalChecks(lab, source.lab.checks, reached, signal)).map(acceptValid)
   }
 
   #measureConfiguration({ run, session }: Lab): void {

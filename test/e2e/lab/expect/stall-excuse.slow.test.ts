@@ -66,6 +66,26 @@ describe.concurrent('the failure stands', () => {
   })
 })
 
+describe.concurrent('the final checks of a lab that a stall has ended', () => {
+  const front = ['mode: dynamo', 'nodes: 3', 'w: 2', 'r: 1', 'real-time: true']
+  const violate = ['put a 1 as=c1 timeout=30s', 'put a 2 as=c2 timeout=30s', 'get a timeout=30s']
+  const stall = [SLOW_LINK, TIMEOUT]
+  const claim = 'expect not linearizable'
+
+  test.for([
+    ['do not demand a violation that it never reached', [...stall, ...violate, claim], exit.unknown],
+    ['accept the violation that it expects of this cluster', [...violate, claim, ...stall, 'reset', 'put b 1'], exit.unknown],
+    ['fail a violation that it expects of a later cluster', [...violate, ...stall, 'reset', ...violate, claim], exit.failed],
+  ] as const)('%s', async ([, steps, expected]) => {
+    const { exitCode, out } = await runStalled({
+      front: [...front, 'checks: linearizable'],
+      steps: [...READY, ...steps],
+      stallMs: STALL_MS,
+    })
+    expect(exitCode, out).toBe(expected)
+  })
+})
+
 describe.concurrent('stalls that never end', () => {
   test.for([
     ['excuse a deadline that is still missed', [...STALL_SOON, 'expect local(city, all) = Bergen within 1s'], exit.unknown],
