@@ -37,7 +37,9 @@ const HEALTHY: Expectation = {
 /** What stalls did to a period that has just ended. */
 interface StallEffect {
   readonly longest: Stall
-  /** The time that they took from the period, and that a failover after them may take. */
+  /** The time that they took from the period. */
+  readonly takenMs: number
+  /** That time, and the time that a failover after them may take. */
   readonly lostMs: number
   /** Whether they can have made a timeout expire: one of the system's, or one as long as the period. */
   readonly isDisruptive: boolean
@@ -138,7 +140,7 @@ function isRuledOutByFaults({ run }: CommandScope, expectation: Expectation): bo
   return !uncertain && !holdsIn(expectation, state)
 }
 
-/** Returns null if no significant stall touched the time from `fromNs` until now. */
+/** Returns null if stalls had no significant effect from `fromNs` until now. */
 async function stallEffectSince({ run, signal }: CommandScope, fromNs: number): Promise<StallEffect | null> {
   // A simulated computer never stalls, and the wait below would change its runs.
   if (labComputer().simulation() !== null) return null
@@ -150,12 +152,15 @@ async function stallEffectSince({ run, signal }: CommandScope, fromNs: number): 
   const timeoutMs = Math.min(PROBE_TIMEOUT_MS, run.mode.health.failureTimeoutMs?.(run.settings) ?? PROBE_TIMEOUT_MS)
   const stalls = run.stalls.since(fromNs)
   const beyondTimeout = stallLongerThan(run.stalls.since(fromNs - failoverMs * 1e6), Math.max(timeoutMs, SIGNIFICANT_STALL_MS))
-  const longest = beyondTimeout ?? stallLongerThan(stalls, SIGNIFICANT_STALL_MS)
-  if (longest === undefined || signal.aborted) return null
   const takenMs = stalledMs(stalls, fromNs, toNs)
   const isStarved = takenMs >= (MIN_STALLED_SHARE * (toNs - fromNs)) / 1e6
+  // Short stalls add up only in real time. Under dilation they are the slack of the lease, which is below every timeout.
+  const addUp = run.dilation === null && isStarved && takenMs >= SIGNIFICANT_STALL_MS
+  const longest = beyondTimeout ?? stallLongerThan(stalls, addUp ? 0 : SIGNIFICANT_STALL_MS)
+  if (longest === undefined || signal.aborted) return null
   return {
     longest,
+    takenMs,
     lostMs: takenMs + (beyondTimeout === undefined ? 0 : failoverMs),
     isDisruptive: beyondTimeout !== undefined || isStarved,
     isStarved,
@@ -214,6 +219,7 @@ async function targetsOf(scope: CommandScope, command: ParsedCommand): Promise<r
   return node === null || reachable?.includes(node) === false ? [] : [node]
 }
 
-function excuseOf({ longest }: StallEffect): string {
-  return `no verdict, since ${describeStall(longest)}, which may be the cause`
+function excuseOf({ longest, takenMs }: StallEffect): string {
+  const total = takenMs > 2 * longest.ms ? `, and ${Math.round(takenMs)} ms in all` : ''
+  return `no verdict, since ${describeStall(longest)}${total}, which may be the cause`
 }

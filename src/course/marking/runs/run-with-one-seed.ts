@@ -12,7 +12,7 @@ import { reproductionCommand } from '../../../lab/suites/suite-result.ts'
 import { exitOfSuite, unexplainedIncidents } from '../../../report/exit-codes.ts'
 import { failureSummary, hostLossLine, incidentLine, stallLine } from '../../../report/formats/reporter-phrases.ts'
 import type { Stall, SuiteResult } from '../../../report/result.ts'
-import { significantStalls, stallLongerThan } from '../../../report/stalls.ts'
+import { SIGNIFICANT_STALL_MS, significantStalls, stalledMs, stallLongerThan } from '../../../report/stalls.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { exit } from '../../../util/exit-code-table.ts'
 import type { AnswerKey } from '../answer-key.ts'
@@ -105,9 +105,16 @@ function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: 
   const long = stallLongerThan(stalls, silenceMs)
   if (long !== undefined) return stallLine(long)
   if (exitOfSuite(suite) === exit.passed) return null
-  const hasNoVerdict = suite.cases.some(({ status }) => status === 'unknown') || suite.checks.some(({ verdict }) => verdict === 'unknown')
-  const [stall] = hasNoVerdict ? significantStalls(stalls) : []
+  const stall = stallWithoutVerdict(suite, stalls)
   return hostLossLine(suite.hostLoss) ?? (stall === undefined ? null : stallLine(stall))
+}
+
+function stallWithoutVerdict({ cases, checks }: SuiteResult, stalls: readonly Stall[]): Stall | undefined {
+  const block = cases.find(({ status }) => status === 'unknown')
+  if (block !== undefined && stalledMs(block.stalls, 0, Number.POSITIVE_INFINITY) >= SIGNIFICANT_STALL_MS)
+    return stallLongerThan(block.stalls, 0)
+  const hasNoVerdict = block !== undefined || checks.some(({ verdict }) => verdict === 'unknown')
+  return hasNoVerdict ? stallLongerThan(stalls, SIGNIFICANT_STALL_MS) : undefined
 }
 
 /**

@@ -102,6 +102,12 @@ describe.concurrent('stalls that never end', () => {
   })
 })
 
+test('short stalls add up', async () => {
+  const steps = [...READY, ...STALL_SOON, 'expect local(city, all) = Bergen within 3s']
+  const { exitCode, out } = await runStalled({ front: [...RAFT, 'checks: none'], steps, stallMs: 150, runMs: 30 })
+  expect(exitCode, out).toBe(exit.unknown)
+})
+
 describeWith('redis', 'real servers', () => {
   test.for([
     ['a timeout has no verdict', [SLOW_LINK, TIMEOUT], exit.unknown],
