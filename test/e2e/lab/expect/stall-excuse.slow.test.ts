@@ -15,7 +15,7 @@ const STALL_NOW = [`get ${STALL_KEY} timeout=30s`, '=*']
 
 async function exitCodeOf(front: readonly string[], steps: readonly string[]) {
   const { exitCode, out, suite } = await runStalled({ front: [...front, 'checks: none'], steps: [...READY, ...steps], stallMs: STALL_MS })
-  const namesStall = [...suite.cases, ...suite.checks].some(({ why }) => why?.includes('the lab was stopped'))
+  const namesStall = [...suite.cases, ...suite.checks].some(({ why }) => why?.includes('no verdict, since'))
   expect(namesStall, out).toBe(exitCode === exit.unknown)
   return { exitCode, out }
 }

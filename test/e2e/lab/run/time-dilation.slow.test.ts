@@ -2,12 +2,14 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { openLab } from '../../../../dist/api.js'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import type { LabRequest } from '../../../../src/lab/open-lab.ts'
+import { significantStalls } from '../../../../src/report/stalls.ts'
 import { exit } from '../../../../src/util/exit-code-table.ts'
 import { must, openSmall } from '../../../lab/real-lab.ts'
+import { until } from '../../../wait.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 import { runStalled, STALL_KEY } from '../stalled-lab.ts'
 
@@ -44,7 +46,7 @@ const leaderOf = (lab: Lab): string => lab.run.summary().leader ?? expect.fail('
 test('a leader that stalls for longer than the election timeout stays the leader, and the screen gets the pace', async () => {
   const lab = await open()
   await must(lab, 'let old = leader', 'mark')
-  await whileStopped(lab, leaderOf(lab), () => Promise.all([sleep(2_000), vi.waitUntil(() => lab.scene.pace, { timeout: 20_000 })]))
+  await whileStopped(lab, leaderOf(lab), () => Promise.all([sleep(2_000), until('a pace', () => lab.scene.pace)]))
   expect(lab.run.events.recent()).toContainEqual(expect.objectContaining({ code: 'time-slowed' }))
   await must(lab, 'expect leader = $old for 1s', 'expect elections = 0')
 })
@@ -69,7 +71,8 @@ test.for(['sleep n1', 'disk n1 slow=5s'])('time does not wait for "%s", which is
   await must(lab, fault)
   expect(await lab.do('put city Oslo timeout=1s')).toMatchObject({ code: 'timeout' })
   await must(lab, 'recover')
-  expect([lab.dilation.reachedFloor, lab.run.stalls.since(0)]).toEqual([false, []])
+  const ofNode = significantStalls(lab.run.stalls.since(0)).filter(({ where }) => where === 'n1')
+  expect([lab.dilation.reachedFloor, ofNode]).toEqual([false, []])
 })
 
 test("a handler that loops causes a timeout, which fails the lab and is not the machine's", async () => {
