@@ -17,7 +17,7 @@ import type { HistoryLog } from './recording/history-log.ts'
 import type { RunFolder } from './recording/run-folder.ts'
 import type { RunTimeline } from './recording/run-timeline.ts'
 import type { RunOptions } from './run-options.ts'
-import type { UndoStack } from './undo-stack.ts'
+import type { TimedFault, UndoStack } from './undo-stack.ts'
 
 /** The part of the class `Run` that its components use. The members are documented in run.ts. */
 export interface RunPort {
@@ -32,6 +32,7 @@ export interface RunPort {
   readonly checked: ReadonlyMap<string, TimedVerdict>
   readonly plan: NetworkPlan
   readonly undoStack: UndoStack
+  readonly timedFaults: ReadonlySet<TimedFault>
   readonly network: Network
   readonly driver: Driver
   readonly cluster: Cluster

@@ -61,7 +61,7 @@ import { SceneTracker } from './recording/view-model-tracker.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
 import type { ActiveChaos, RunPort } from './run-interface.ts'
 import { FIRST_CLIENT, type RunOptions } from './run-options.ts'
-import { UndoStack } from './undo-stack.ts'
+import { type TimedFault, UndoStack } from './undo-stack.ts'
 
 /** If the lab stalls for this long, it is competing for CPU and not merely busy, so the priority of the node processes is lowered. */
 const LONG_STALL_MS = 200
@@ -106,6 +106,8 @@ export class Run implements RunPort {
   readonly applicationState = new ApplicationState()
   readonly faultWatch = new FaultWatch(this)
   readonly undoStack = new UndoStack(this.plan)
+  /** In the order of their injection. */
+  readonly timedFaults = new Set<TimedFault>()
   readonly faultPairing = new FaultPairing()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)

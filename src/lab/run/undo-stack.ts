@@ -24,6 +24,16 @@ export interface ReversibleFault {
   reverse(): Promise<Reversal | null>
 }
 
+/** A fault whose `for=` is running. */
+export interface TimedFault {
+  /** The command as it was typed, such as `kill leader for=30s`. */
+  readonly text: string
+  /** The lab time at which the `for=` is over. */
+  readonly endNs: number
+  /** The timer also runs after something else has ended the fault, so ask `fault.isActive()`. */
+  readonly fault: ReversibleFault
+}
+
 export interface IrreversibleFault {
   readonly text: string
   readonly whyIrreversible: string

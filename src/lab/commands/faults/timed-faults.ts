@@ -25,12 +25,21 @@ export async function withTimeLimit(
     const isFault = 'reverse' in begun
     const kind = isFault ? 'repair' : (changeKindOf(scope.run, begun.stop) ?? 'repair')
     const unschedule = scheduleChange(scope, kind, `the end of ${text}`)
+    const unlist = isFault ? listTimedFault(scope, text, begun, forMs) : null
     void scope.run.clock.delay(forMs, scope.run.ending).then(async () => {
       unschedule()
+      unlist?.()
       if (!scope.run.ending.aborted) await (isFault ? endFault(lab, scope, begun) : stopGenerator(lab, scope, begun))
     })
   }
   return outcome
+}
+
+/** Returns the function that takes the fault off the list. */
+function listTimedFault({ run }: CommandScope, text: string, fault: ReversibleFault, forMs: number): () => void {
+  const timed = { text, fault, endNs: run.clock.nowNs() + forMs * 1e6 }
+  run.timedFaults.add(timed)
+  return () => run.timedFaults.delete(timed)
 }
 
 async function endFault(lab: LabPort, scope: CommandScope, fault: ReversibleFault): Promise<void> {
