@@ -1,6 +1,7 @@
 /**
  * Faults that outlast the fault phase. Healing everything hides a protocol that needs a node which it claims to do without. So some seeds
- * first heal only a quorum, and demand progress from it, as in TigerBeetle's "Simulation Testing For Liveness" (2023).
+ * first heal only a quorum, and demand progress from it, as in TigerBeetle's "Simulation Testing For Liveness" (2023):
+ * https://tigerbeetle.com/blog/2023-07-06-simulation-testing-for-liveness/
  */
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
