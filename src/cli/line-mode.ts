@@ -5,7 +5,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Scene } from '../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../lab/answer-types.ts'
-import { commandNameOfLine, mayStillHappenSuffix, VERDICT_COMMANDS } from '../lab/language/command-classification.ts'
+import { commandNameOfLine } from '../lab/language/command-classification.ts'
+import { givesVerdict } from '../lab/language/command-effect.ts'
+import { mayStillHappenSuffix, namesCommand } from '../lab/language/line-effect.ts'
 import { combineExitCodes, exitOfError } from '../report/exit-codes.ts'
 import { DOUBLE_INTERRUPT_MS, isQuitCommand, normaliseInputLine } from '../tui/prompt/input-conventions.ts'
 import { exitSummaryOf, newSessionCounts } from '../tui/session/exit-summary.ts'
@@ -24,8 +26,10 @@ const MAX_BACKGROUND = 1000
 /** How long to wait for the end of the input, once nobody reads the output. */
 const END_OF_INPUT_MS = 500
 
-/** Commands whose failure makes the whole script fail. */
-const ASSERTING_COMMANDS: readonly string[] = [...VERDICT_COMMANDS, 'always', 'run']
+/** Whether a failure of the command makes the whole script fail. */
+function isAsserting(line: string): boolean {
+  return namesCommand(line, givesVerdict) || ['always', 'run'].includes(commandNameOfLine(line))
+}
 
 function stoppedAnswer(line: string): Answer {
   return { status: 'unknown', code: 'stopped', text: `you interrupted the command${mayStillHappenSuffix(line)}`, ms: 0 }
@@ -226,7 +230,7 @@ class LineSession {
     this.#print(answerText(text, answer).lines)
     // The note is printed as a comment, so that scripts that parse answers can ignore it.
     if (answer.note !== undefined) this.#print([`# ${printable(answer.note)}`])
-    if (answer.status === 'ok' || !ASSERTING_COMMANDS.includes(commandNameOfLine(text))) return
+    if (answer.status === 'ok' || !isAsserting(text)) return
     this.#exitCodes.push(answer.status === 'unknown' ? exit.unknown : exit.failed)
   }
 

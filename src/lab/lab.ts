@@ -21,7 +21,7 @@ import { beginChange, changeKindOf, isSwitchover } from './commands/changes.ts'
 import type { CommandAuthor, CommandOrigin, CommandScope } from './commands/command-context.ts'
 import { dispatchCommand } from './commands/command-dispatch.ts'
 import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './commands/command-outcome.ts'
-import { classifyFaultChange, NOTHING_BROKEN, resolvedFaultText, resolvedParts } from './commands/faults/fault-classification.ts'
+import { NOTHING_BROKEN, resolvedFaultText, resolvedParts } from './commands/faults/fault-records.ts'
 import { EndlessWaitGuard } from './commands/stopped-time/endless-wait-guard.ts'
 import { clientOfCommand } from './commands/transactions/open-transactions.ts'
 import { ExerciseTally } from './exercised/exercise-tally.ts'
@@ -32,10 +32,12 @@ import { newestKeys } from './expect/history-queries.ts'
 import type { LabServices } from './injected-services.ts'
 import type { LabPort } from './lab-interface.ts'
 import type { ParsedCommand } from './language/command-ast.ts'
-import { innermostCommand, mayStillHappenSuffix, typedNameOf } from './language/command-classification.ts'
+import { innermostCommand, typedNameOf } from './language/command-classification.ts'
+import { isFaultOrRepair, isPassive } from './language/command-effect.ts'
 import { printCommand } from './language/command-parts.ts'
 import { builtInName } from './language/commands/command-table.ts'
 import type { SessionToSave as SavedSession } from './language/lab-file/session-export.ts'
+import { mayStillHappenSuffix } from './language/line-effect.ts'
 import { type Offers, offersAll } from './language/offers.ts'
 import type { LanguageContext } from './language/parse-context.ts'
 import { errorInPartialLine, parseLine } from './language/parser/command-parser.ts'
@@ -258,19 +260,21 @@ export class Lab implements LabPort {
   async perform(command: ParsedCommand, signal: AbortSignal, { author, commandId, line }: CommandOrigin): Promise<CommandOutcome> {
     const { run } = this
     if (run.failure !== null) return refused(`the lab stopped on an error: ${run.failure.message}`)
-    const takeUseBack = author === 'person' ? this.session.noteUsed(typedNameOf(command)) : null
+    // An `expect` may wait, and then says so itself.
+    const staysIdle = isPassive(command) || command.effect === 'claim'
+    const takeUseBack = author === 'person' ? this.session.noteUsed(typedNameOf(command), staysIdle) : null
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
     const earlierFault = run.lastFault
     // Both end connections, as a fault does.
     const isRestart = command.name === 'restart' || (command.name === 'recover' && earlierFault !== null)
-    if (isSwitchover(run, command) || isRestart || classifyFaultChange(command) === 'fault') run.lastFault = command.text
+    if (isSwitchover(run, command) || isRestart || command.effect === 'fault') run.lastFault = command.text
     const kind = changeKindOf(run, command)
     const endChange = kind === null ? null : beginChange(this, kind, command.text, (author === 'chaos' && run.chaos) || command)
     const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
     if (author === 'person') run.faultWatch.onCommand(command, work)
-    const done = await (classifyFaultChange(command) === null ? work : this.always.duringFault(work)).catch((error: unknown) => {
+    const done = await (isFaultOrRepair(command) ? this.always.duringFault(work) : work).catch((error: unknown) => {
       endChange?.(null)
       throw error
     })
@@ -285,8 +289,8 @@ export class Lab implements LabPort {
       if (run.lastFault === command.text) run.lastFault = earlierFault
     }
     if (isAbrupt && done.status === 'ok' && run === this.#subscribedRun) this.#tally.struck(run, command.text, author)
-    const change = done.status === 'ok' && done.text !== NOTHING_BROKEN ? classifyFaultChange(command) : null
-    if (change !== null) {
+    if (isFaultOrRepair(command) && done.status === 'ok' && done.text !== NOTHING_BROKEN) {
+      const change = command.effect === 'fault' ? 'fault' : 'undone'
       const text = author === 'person' ? undefined : `${author}: ${done.text ?? command.text}`
       const resolved = resolvedFaultText(command, newFaults)
       if (run === this.#subscribedRun) {

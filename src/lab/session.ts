@@ -43,21 +43,6 @@ interface EndingRun {
 
 export type ScheduleKind = 'every' | 'fault'
 
-/** The commands that neither change the cluster nor wait for it. An `expect` may wait, and then says so itself. */
-export const OBSERVING_COMMANDS: readonly string[] = [
-  'expect',
-  'always',
-  'let',
-  'nothing',
-  'help',
-  'status',
-  'nodes',
-  'links',
-  'metrics',
-  'log',
-  'peek',
-]
-
 export class Session {
   readonly patience: number
   readonly variables = new Map<string, VariableValue>()
@@ -138,11 +123,11 @@ export class Session {
   }
 
   /** Returns a function that takes the use back, for a command that is then refused. */
-  noteUsed(command: string): () => void {
+  noteUsed(command: string, staysIdle = false): () => void {
     const used = this.#used
     const wasUsed = used.has(command)
     used.add(command)
-    this.isIdleSinceMark &&= OBSERVING_COMMANDS.includes(command)
+    this.isIdleSinceMark &&= staysIdle
     return () => void (wasUsed || used.delete(command))
   }
 

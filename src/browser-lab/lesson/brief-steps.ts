@@ -1,16 +1,21 @@
 /** What a card leaves out or shortens for a beginner, while the lesson hides the part `details`. */
+
 import type { AnswerFacts, StepProgress } from '../../course/lessons/player/state.ts'
 import { withoutUndoHint } from '../../course/lessons/player/step-display.ts'
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
+import { hasEffect } from '../../lab/language/command-effect.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 
-const HOUSEKEEPING: readonly ParsedCommand['name'][] = ['set', 'mark', 'wait', 'await', 'speed']
+/** Whether the command only prepares the next one. */
+export function prepares(command: ParsedCommand): boolean {
+  return hasEffect(command, 'wait', 'setting') || command.name === 'mark' || command.name === 'speed'
+}
 
 /** A student's task and a step that has failed are never housekeeping. */
 export function isHousekeeping({ line, status, yours, facts, answer }: StepProgress, block: LabBlock): boolean {
   const command = block.steps.find((step) => step.line === line)?.command
   if (command === undefined || yours === true || status === 'failed') return false
-  if (HOUSEKEEPING.includes(command.name)) return true
+  if (prepares(command)) return true
   // A mode's view is held back until its answer is known, so that its line does not appear and vanish again.
   if (status === 'running') return command.name === 'mode-command' && command.kind === 'view'
   return facts?.isReport === true && answer.length > 1

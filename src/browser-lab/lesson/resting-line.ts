@@ -2,13 +2,10 @@
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import { groupSteps } from '../../course/lessons/player/step-display.ts'
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
-import { clearsLinks } from '../../lab/language/command-classification.ts'
 import type { LabBlock, LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
+import { prepares } from './brief-steps.ts'
 import type { LineId } from './lesson-view.ts'
 import { lineIdOf } from './shown-steps.ts'
-
-const REPAIRS: readonly ParsedCommand['name'][] = ['restart', 'wake', 'heal', 'recover']
-const SETTLING: readonly ParsedCommand['name'][] = ['set', 'mark', 'wait', 'speed']
 
 /** Returns null if the picture rests at the block's end. */
 export function restingLineOf(block: LabBlock): LineId | null {
@@ -20,17 +17,13 @@ export function restingLineOf(block: LabBlock): LineId | null {
 /** Many blocks make their point, and then repair the cluster for the next block. That repair would hide the point. */
 function stepBeforeTidyingUp(steps: readonly LabStep[]): LabStep | undefined {
   const last = steps.findLastIndex((step) => !onlyTidiesUp(step))
-  const hasRepair = steps.slice(last + 1).some(({ command }) => isRepair(command))
+  const hasRepair = steps.slice(last + 1).some(({ command }) => command.effect === 'repair')
   // If a repair follows its fault directly, the recovery is the point.
   return hasRepair && steps[last] !== undefined && observes(steps[last]) ? steps[last] : undefined
 }
 
 function onlyTidiesUp({ command, yours }: LabStep): boolean {
-  return yours !== true && (isRepair(command) || SETTLING.includes(command.name) || expectsHealth(command))
-}
-
-function isRepair(command: ParsedCommand): boolean {
-  return command.name === 'link' ? clearsLinks(command.change) : REPAIRS.includes(command.name)
+  return yours !== true && (command.effect === 'repair' || prepares(command) || expectsHealth(command))
 }
 
 function expectsHealth(command: ParsedCommand): boolean {

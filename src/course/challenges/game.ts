@@ -5,7 +5,7 @@ import { Attempt, type ChallengeLab } from '../../lab/challenge/attempt.ts'
 import { describeTest, testRepair } from '../../lab/challenge/repair.ts'
 import type { Move } from '../../lab/challenge/result-types.ts'
 import { type CommandOutcome, fail, ok, refused, report, unknown } from '../../lab/commands/command-outcome.ts'
-import { findRepair, isFree, isLook, lineOf, repairNameOf, whyNotMove } from '../../lab/language/challenge/challenge-rules.ts'
+import { findRepair, isFree, lineOf, repairNameOf, whyNotMove } from '../../lab/language/challenge/challenge-rules.ts'
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { Semaphore } from '../../util/io/semaphore.ts'
@@ -64,7 +64,7 @@ export class Game {
     if (command.name === 'undo' || command.name === 'reset') return this.#takeBack(command.name)
     if (!isFree(command)) return this.#move(command)
     // A look asks the nodes, and may draw one at random. The replay before the next move undoes both.
-    if (isLook(command)) this.#attempt = null
+    if (command.effect === 'look') this.#attempt = null
     return lab.execute(command)
   }
 

@@ -3,26 +3,20 @@ import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import { hasInvocation } from '../expect/history-queries.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import { typedNameOf } from '../language/command-classification.ts'
-import type { Change, ChangeKind, EarlierState } from '../run/change-log.ts'
+import { CHANGE_KINDS, type Change, type ChangeKind, type EarlierState } from '../run/change-log.ts'
 import type { Run } from '../run/run.ts'
 import type { CommandScope } from './command-context.ts'
-import { classifyFaultChange } from './faults/fault-classification.ts'
 
 type Scope = Pick<CommandScope, 'run' | 'session'>
 
 /** With their default timeouts, the nodes need about this long to act on a change that no request has met. */
 const UNNOTICED_NS = 250e6
-const MEMBERSHIP_COMMANDS: readonly string[] = ['join', 'leave', 'remove', 'promote', 'transfer']
 
 /** Returns null for a command that changes nothing. */
 export function changeKindOf(run: Run, command: ParsedCommand): ChangeKind | null {
-  if (command.name === 'set') return 'setting'
-  if (command.name === 'load') return command.change.kind === 'set' ? 'setting' : 'load'
+  if (isSwitchover(run, command)) return 'membership'
   if (command.name === 'chaos') return command.change.kind === 'stop' ? 'repair' : null
-  const isAdministration = command.name === 'mode-command' && command.kind === 'administration'
-  if (MEMBERSHIP_COMMANDS.includes(command.name) || isAdministration || isSwitchover(run, command)) return 'membership'
-  const change = classifyFaultChange(command)
-  return change === 'undone' ? 'repair' : change
+  return CHANGE_KINDS.find((kind) => kind === command.effect) ?? null
 }
 
 export function isSwitchover({ mode }: Run, command: ParsedCommand): boolean {

@@ -25,6 +25,7 @@ import { executeKeys } from './keys-command.ts'
 import { executeMembership } from './membership/membership-commands.ts'
 import { executeModeCommand } from './mode-commands.ts'
 import { executeTime } from './scheduling-commands.ts'
+import { executeSelfContained } from './self-contained-commands.ts'
 import { executeHelp, executeLearn, executeReset, executeRunFile, executeSave } from './session-commands.ts'
 import { executeStepCommand } from './stopped-time/step-commands.ts'
 import { clientOfCommand, withTransactionNote } from './transactions/open-transactions.ts'
@@ -95,7 +96,6 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'nodes':
     case 'links':
     case 'log':
-    case 'stderr':
     case 'peek':
     case 'ops':
     case 'events':
@@ -105,6 +105,8 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'check':
     case 'report':
       return executeInspection(scope, command)
+    case 'self-contained':
+      return executeSelfContained(scope, command)
     case 'keys':
       return executeKeys(scope, command.prefix)
     case 'let':

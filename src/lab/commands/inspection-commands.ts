@@ -29,7 +29,7 @@ import type { InspectionCommand } from '../language/command-ast.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal, report, unknown, value } from './command-outcome.ts'
+import { type CommandOutcome, fail, ok, Refusal, report, unknown } from './command-outcome.ts'
 import { readSubject } from './subject-reader.ts'
 
 const MAX_SHOWN_ROWS = 20
@@ -44,8 +44,6 @@ export async function executeInspection(scope: CommandScope, command: Inspection
       return report(await links(scope))
     case 'log':
       return report(await logs(scope, command))
-    case 'stderr':
-      return value(await stderr(scope, command))
     case 'peek':
       return report(await peekLines(scope, command))
     case 'ops':
@@ -146,7 +144,7 @@ async function links({ run }: CommandScope): Promise<string[]> {
   ]
 }
 
-async function logs(scope: CommandScope, command: Extract<InspectionCommand, { name: 'log' | 'stderr' }>): Promise<string[]> {
+async function logs(scope: CommandScope, command: Extract<InspectionCommand, { name: 'log' }>): Promise<string[]> {
   const { run } = scope
   const { ids } = await resolveNodes(scope, command.nodes)
   const lines: string[] = []
@@ -167,16 +165,6 @@ async function logs(scope: CommandScope, command: Extract<InspectionCommand, { n
       )
   }
   return lines
-}
-
-async function stderr(scope: CommandScope, command: Extract<InspectionCommand, { name: 'log' | 'stderr' }>): Promise<string> {
-  const { ids } = await resolveNodes(scope, command.nodes)
-  const { cluster, driver } = scope.run
-  return ids
-    .map((id) => ({ id, text: cluster.stderr(id).trimEnd() }))
-    .map(({ id, text }) => ({ id, text: driver.secrets?.maskAdded(text) ?? text }))
-    .map(({ id, text }) => (text === '' ? `${id}: nothing` : `${id}:\n${text}`))
-    .join('\n')
 }
 
 async function peekLines(scope: CommandScope, command: Extract<InspectionCommand, { name: 'peek' }>): Promise<string[]> {

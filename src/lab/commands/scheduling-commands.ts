@@ -12,7 +12,6 @@ import type { Run } from '../run/run.ts'
 import { changeKindOf, scheduleChange } from './changes.ts'
 import type { CommandScope } from './command-context.ts'
 import { type CommandOutcome, fail, ok, refused, value } from './command-outcome.ts'
-import { classifyFaultChange } from './faults/fault-classification.ts'
 
 type AfterCommand = Extract<TimeCommand, { name: 'at' | 'after' }> & Pick<ParsedCommand, 'text'>
 type EveryCommand = Extract<TimeCommand, { name: 'every' }> & Pick<ParsedCommand, 'text'>
@@ -135,7 +134,7 @@ function announce(scope: CommandScope, text: string, command: ParsedCommand): ()
 }
 
 function makesFaults(command: ParsedCommand): boolean {
-  return classifyFaultChange(command) === 'fault' || (command.name === 'chaos' && command.change.kind === 'start')
+  return command.effect === 'fault' || (command.name === 'chaos' && command.change.kind === 'start')
 }
 
 async function repeat(scope: CommandScope, { ms, times, command, text }: EveryCommand, runInner: NestedCommandRunner): Promise<void> {

@@ -1,13 +1,7 @@
 /** Finds the faults of links, disks and clocks that met nothing, and those that the lab ended before it did anything else. */
 import type { LabWarning } from '../../report/warning.ts'
-import type { CommandBody } from '../language/command-ast.ts'
-import { OBSERVING_COMMANDS } from '../session.ts'
+import { type CommandTraits, isInstant } from '../language/command-effect.ts'
 
-/** These neither send a request nor wait, so a heartbeat meets a fault between two of them only by chance. */
-const INSTANT_COMMANDS: readonly string[] = [
-  ...OBSERVING_COMMANDS.filter((name) => name !== 'expect'),
-  ...['partition', 'isolate', 'cut', 'disconnect', 'hold', 'link', 'heal', 'release', 'undo', 'recover', 'mark', 'clock', 'disk'],
-]
 /** A fault that lasts this long had time to act. A program or a person can pause between two commands; a lab file only stalls. */
 const PAUSE_NS = { inFile: 2e9, elsewhere: 100e6 }
 
@@ -67,8 +61,8 @@ export class FaultWatch {
   }
 
   /** Call when a command of the user begins. `work` settles when it ends. */
-  onCommand({ name }: CommandBody, work: Promise<unknown>): void {
-    if (INSTANT_COMMANDS.includes(name)) return
+  onCommand(command: CommandTraits, work: Promise<unknown>): void {
+    if (isInstant(command)) return
     for (const fault of this.#open) fault.hadTime = true
     this.#runningCommands++
     const ended = (): number => this.#runningCommands--

@@ -4,6 +4,7 @@ import type { TRANSACTION_CONTROLS, WHOLE_TRANSACTIONS } from '../../models/tran
 import type { HealthState } from '../../protocol/mode.ts'
 import type { AutoFaultOptions } from '../../protocol/mode-chaos.ts'
 import type { Json, JsonObject } from '../../util/exact-json.ts'
+import type { CommandTraits } from './command-effect.ts'
 
 export type SetItem =
   /** One of the live processes whose role column shows `word`, or all of them. */
@@ -332,7 +333,7 @@ export type TimeCommand =
 
 export type InspectionCommand =
   | { readonly name: 'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'report' }
-  | { readonly name: 'log' | 'stderr'; readonly nodes: SetExpr }
+  | { readonly name: 'log'; readonly nodes: SetExpr }
   /** Shows the local copies of `key` on `nodes`, or on every node if `nodes` is null. */
   | { readonly name: 'peek'; readonly key: string; readonly nodes: SetExpr | null }
   /** Asks for the causal order of two events, each written as `n1:42` or `$a`. */
@@ -401,7 +402,15 @@ export interface KeysCommand {
   readonly prefix: string
 }
 
+/** A command whose record has its execution, named by `word`. Only that record knows the type of `args`. */
+export interface SelfContainedCall {
+  readonly name: 'self-contained'
+  readonly word: string
+  readonly args: unknown
+}
+
 export type CommandBody =
+  | SelfContainedCall
   | KeysCommand
   | ExecCommand
   | LieCommand
@@ -424,4 +433,4 @@ export interface TimeLimited {
 }
 
 /** A command with its source `text`, stripped of `&`, comment and outer spaces. `background` is set if the line ended in `&`. */
-export type ParsedCommand = CommandBody & TimeLimited & { readonly text: string; readonly background: boolean }
+export type ParsedCommand = CommandBody & CommandTraits & TimeLimited & { readonly text: string; readonly background: boolean }

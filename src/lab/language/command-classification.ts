@@ -1,23 +1,5 @@
 /** Classifies commands by kind. `at 3s get city` is classified as the `get` inside it, but `after` and `every` are not unwrapped. */
-import { modes } from '../../modes/core-modes.ts'
 import type { CommandBody, DataCommand, NetworkCommand, ParsedCommand, TransactionCommand } from './command-ast.ts'
-
-export const VERDICT_COMMANDS: readonly string[] = ['expect', 'check']
-
-/** Commands without side effects. If one is abandoned before it answers, it cannot still change anything. */
-const READ_ONLY_COMMANDS: readonly string[] = [
-  ...VERDICT_COMMANDS,
-  'get',
-  'wait',
-  'await',
-  ...[...modes.values()].flatMap(({ commands = [] }) =>
-    commands.flatMap((spec) => (spec.kind === 'operation' && spec.readOnly ? spec.name : [])),
-  ),
-]
-
-export function isReadOnlyCommand(line: string): boolean {
-  return READ_ONLY_COMMANDS.includes(commandNameOfLine(line))
-}
 
 /** The set of data command names. It is a record, not a list, so that the compiler reports a missing name. */
 const DATA_COMMANDS: Readonly<Record<DataCommand['name'], true>> = {
@@ -45,25 +27,21 @@ export function isClientCommand<T extends CommandBody>(command: T): command is T
   return command.name === 'transaction' || isDataCommand(command)
 }
 
-export function writesData(command: CommandBody): boolean {
-  if (command.name === 'mode-command') return command.kind === 'action'
-  if (command.name === 'transaction') return ['commit', 'go', 'pay', 'txn'].includes(command.word)
-  return isDataCommand(command) && !isReadOnlyCommand(typedNameOf(command))
-}
-
 /** Whether a `link` command undoes a fault instead of injecting one: it is `link clear`, or only sets zeros, such as `loss=0%`. */
 export function clearsLinks(change: Extract<NetworkCommand, { name: 'link' }>['change']): boolean {
   return change.kind === 'clear' || Object.values(change.bend).every((amount) => amount === 0 || amount === 'uniform')
 }
 
+/**
+ * The page and the report show commands without loading the table of commands, so they need these names. `command-effect.test.ts` derives
+ * both lists from the commands' records.
+ */
+export const BOOKKEEPING_NAMES: readonly string[] = ['let', 'expect', 'always', 'mark']
+export const CONTROL_NAMES: readonly string[] = ['wait', 'await', 'speed', 'help', 'learn', 'save']
+
 /** Whether the line is an assertion, `let` or `mark`. Lessons hide such lines unless they fail or the student asks for them. */
 export function isBookkeeping(line: string): boolean {
-  return /^(?:expect|always|let|mark)\b/.test(line)
-}
-
-/** Returns the warning to append when a command with side effects is abandoned; empty for a read-only command. */
-export function mayStillHappenSuffix(line: string): string {
-  return isReadOnlyCommand(line) ? '' : '; it may still happen'
+  return BOOKKEEPING_NAMES.includes(/^\w*/.exec(line)?.[0] ?? '')
 }
 
 /** Returns the command inside any `at` prefixes: `put x 1` for `at 3s put x 1`. */

@@ -1,8 +1,9 @@
 /** Remembers what was last done to a cluster, and what is scheduled. A pass needs evidence from after these changes. */
 import type { HealthState, NodeView } from '../../protocol/mode.ts'
 
-/** `setting` includes a new rate of the load, `load` is its start or end, and `membership` includes a planned change of roles. */
-export type ChangeKind = 'fault' | 'repair' | 'setting' | 'load' | 'membership'
+/** The effects of commands (`CommandEffect`) that count as a change. */
+export const CHANGE_KINDS = ['fault', 'repair', 'setting', 'load', 'membership'] as const
+export type ChangeKind = (typeof CHANGE_KINDS)[number]
 
 /** The cluster just before a change. The views hold cached statuses, since a query would delay the change. */
 export interface EarlierState {

@@ -1,4 +1,5 @@
 /** Compares a command's answer with the lines below it in a lab file, and says what the comparison means for the lab. */
+
 import type { LabWarning } from '../../report/warning.ts'
 import { quotedStringsIn } from '../../util/quoted-text.ts'
 import type { Answer } from '../answer-types.ts'
@@ -8,7 +9,8 @@ import { formatAnswer, rephraseForDisplay } from '../language/answers/answer-for
 import { expectedLinesOf, matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../language/answers/answer-matching.ts'
 import { alternativesOf, isAnyLines } from '../language/answers/expected-line.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
-import { answerFormatOf, innermostCommand, isDataCommandLine, VERDICT_COMMANDS } from '../language/command-classification.ts'
+import { answerFormatOf, innermostCommand, isDataCommandLine } from '../language/command-classification.ts'
+import { givesVerdict } from '../language/command-effect.ts'
 import { hasCommand } from '../language/commands/command-table.ts'
 import { ALL_COMMANDS } from '../language/help-text.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
@@ -68,7 +70,7 @@ function warningOf(step: LabStep, answer: Answer): Pick<LabWarning, 'code' | 'me
     return { code: 'hidden-failure', message: `"${text}" cannot fail, because the line below it accepts a failure. Remove that line` }
   if (step.expected.some((line) => !isAnyLines(line) && alternativesOf(line).includes('*')))
     return { code: 'constant-comparison', message: `the answer of "${text}" is not tested, because the alternative * matches anything` }
-  const isAssertion = VERDICT_COMMANDS.includes(name) || name === 'run'
+  const isAssertion = givesVerdict(innermostCommand(step.command)) || name === 'run'
   if (answer.status === 'ok' || (!isAssertion && answer.status !== 'refused')) return null
   const namesVerdict =
     answer.verdicts?.some((each) => step.expected.some((line) => line.includes(`${each.name}: ${each.verdict}`))) === true

@@ -1,11 +1,13 @@
 /** The state of a lab block while it runs: records its commands' answers, and builds the block's result. */
+
 import { abortedCommand } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { expectedLinesOf } from '../language/answers/answer-matching.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
-import { innermostCommand, VERDICT_COMMANDS } from '../language/command-classification.ts'
+import { innermostCommand } from '../language/command-classification.ts'
+import { givesVerdict } from '../language/command-effect.ts'
 import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
 import type { Comparison } from './answer-comparison.ts'
 
@@ -103,7 +105,7 @@ export class BlockState {
     const { line, command, unprepared } = step
     const { answer, lines, outcome } = comparison
     const { name } = innermostCommand(command)
-    const isVerdict = VERDICT_COMMANDS.includes(name)
+    const isVerdict = givesVerdict(innermostCommand(command))
     const isStalled = excuse !== null || answer.code === 'stall'
     const mustHold = isVerdict || name === 'run' || unprepared !== undefined || isStalled
     const isRewriting = this.#rule === 'rewrite' && outcome !== 'forgotten-prompt' && !(mustHold && outcome === 'mismatch')

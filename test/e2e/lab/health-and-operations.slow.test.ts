@@ -1,6 +1,5 @@
 /** Compares the health that the lab shows with real puts and gets, for each kind of fault. */
 import { describe, expect, test } from 'vitest'
-import { classifyFaultChange } from '../../../src/lab/commands/faults/fault-classification.ts'
 import type { Lab } from '../../../src/lab/lab.ts'
 import { commandsOf } from '../../../src/lab/language/commands/command-table.ts'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
@@ -105,7 +104,7 @@ test('the cases cover every fault command', () => {
       return parsed.ok ? [parsed.command] : []
     }),
   )
-  const kinds = new Set(examples.filter((command) => classifyFaultChange(command) === 'fault').map(({ name }) => name))
+  const kinds = new Set(examples.filter((command) => command.effect === 'fault').map(({ name }) => name))
   const covered = Object.keys(COMMON).flatMap((faults) => faults.split('; ').map((line) => line.split(' ')[0]))
   // `drop` loses a fixed number of messages, so it has no lasting effect to compare.
   expect([...kinds].filter((kind) => !covered.includes(kind))).toEqual(['drop'])

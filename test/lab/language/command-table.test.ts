@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { typedNameOf } from '../../../src/lab/language/command-classification.ts'
 import { COMMANDS, commandsOf } from '../../../src/lab/language/commands/command-table.ts'
 import { helpFor, helpTopics } from '../../../src/lab/language/help-text.ts'
 import type { LanguageContext } from '../../../src/lab/language/parse-context.ts'
@@ -29,7 +30,7 @@ describe('the table of commands', () => {
       const home = homeOf(name)
       const examples = name === 'set' ? ['set heartbeat=50ms'] : spec.examples
       expect(examples.length).toBeGreaterThan(0)
-      for (const line of examples) expect([name, 'every-stop']).toContain(parsed(line, home).name)
+      for (const line of examples) expect(typedNameOf(parsed(line, home))).toBe(name)
       expect(spec.usage.every((form) => form.startsWith(name))).toBe(true)
       expect(helpFor(name, home)).toMatchObject({ ok: true, lines: expect.arrayContaining([expect.stringContaining(spec.usage[0] ?? '')]) })
       expect(complete(name.slice(0, 1), 1, home, names).candidates).toContain(name)

@@ -4,6 +4,7 @@ import type { CommandScene } from '../../../events/scene/scene.ts'
 import { finalReadClients } from '../../../history/final-read-clients.ts'
 import type { Answer } from '../../../lab/answer-types.ts'
 import { formatAnswer, rephraseForScreen } from '../../../lab/language/answers/answer-format.ts'
+import { BOOKKEEPING_NAMES, CONTROL_NAMES } from '../../../lab/language/command-classification.ts'
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { clientsNamedBy } from '../../lesson/command-text.ts'
@@ -11,7 +12,7 @@ import type { PictureScene } from '../../messages.ts'
 import { LOAD, seatName } from './layout/seats.ts'
 
 /** Commands that control the lab or the lesson, and say nothing about the cluster. */
-const UNSHOWN = ['expect', 'always', 'let', 'mark', 'speed', 'wait', 'await', 'help', 'learn']
+const UNSHOWN = [...BOOKKEEPING_NAMES, ...CONTROL_NAMES]
 const MAX_CLIENTS = 6
 
 export interface ShownCommand {

@@ -1,10 +1,10 @@
 /** A command that the lesson asks the student to type. Completes when it is typed or skipped. */
 
 import { setContextOf } from '../../../lab/commands/command-context.ts'
-import { classifyFaultChange } from '../../../lab/commands/faults/fault-classification.ts'
 import type { Lab } from '../../../lab/lab.ts'
 import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
-import { isReadOnlyCommand, typedNameOf } from '../../../lab/language/command-classification.ts'
+import { innermostCommand, typedNameOf } from '../../../lab/language/command-classification.ts'
+import { isFaultOrRepair, isReadOnly } from '../../../lab/language/command-effect.ts'
 import type { LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { parseLine } from '../../../lab/language/parser/command-parser.ts'
 import { deferred } from '../../../util/deferred.ts'
@@ -17,9 +17,9 @@ import { matchCommand } from './command-matching.ts'
 export type TaskMatch = 'yes' | 'attempt' | 'other' | 'no'
 
 function classifyMismatch(wanted: ParsedCommand, typed: ParsedCommand): TaskMatch {
-  if (typedNameOf(typed) === typedNameOf(wanted)) return isReadOnlyCommand(typed.text) ? 'other' : 'attempt'
-  if (classifyFaultChange(typed) === null) return 'no'
-  return classifyFaultChange(wanted) === null ? 'other' : 'attempt'
+  if (typedNameOf(typed) === typedNameOf(wanted)) return isReadOnly(innermostCommand(typed)) ? 'other' : 'attempt'
+  if (!isFaultOrRepair(typed)) return 'no'
+  return isFaultOrRepair(wanted) ? 'attempt' : 'other'
 }
 
 export class PendingLessonTask {

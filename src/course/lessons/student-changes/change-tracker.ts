@@ -1,11 +1,11 @@
 /** Tracks which changes to the cluster came from the student rather than the lesson, so that they can be undone before the next block. */
 import type { Answer, LabEvent } from '../../../lab/answer-types.ts'
 import { abortableDelay } from '../../../lab/commands/command-context.ts'
-import { classifyFaultChange } from '../../../lab/commands/faults/fault-classification.ts'
 import type { Lab } from '../../../lab/lab.ts'
 import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
 import { bindsLeader, withNestedCommands } from '../../../lab/language/command-ast-queries.ts'
-import { innermostCommand, writesData } from '../../../lab/language/command-classification.ts'
+import { innermostCommand } from '../../../lab/language/command-classification.ts'
+import { hasEffect } from '../../../lab/language/command-effect.ts'
 import { parseLine } from '../../../lab/language/parser/command-parser.ts'
 import type { VariableValue } from '../../../lab/session.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
@@ -15,20 +15,6 @@ import { formatDuration } from '../../../util/units.ts'
 import { captureFaultState } from './fault-state-capture.ts'
 import { applyFaultDiff, diffFaultStates, type FaultState, type StudentChanges } from './fault-state-diff.ts'
 
-/** Commands other than faults that change the cluster or the variables. Data writes are excluded, because they are never undone. */
-const STATE_CHANGING_COMMANDS: ReadonlySet<string> = new Set([
-  'chaos',
-  'load',
-  'set',
-  'reset',
-  'join',
-  'leave',
-  'remove',
-  'after',
-  'every',
-  'let',
-  'transaction',
-])
 const MAX_TYPED_COMMANDS = 1000
 
 interface LabSnapshot {
@@ -53,7 +39,6 @@ interface TypedCommand {
   ok: boolean | null
 }
 
-const META_COMMANDS: ReadonlySet<string> = new Set(['help', 'learn', 'play', 'quit', 'run', 'save'])
 /**
  * Limits on the pauses recorded between a student's commands. A pause below `least` is just typing time and is dropped; one above `most` is
  * capped.
@@ -133,7 +118,7 @@ export class StudentChangeTracker {
     const parsed = parseCommand(lab, text)
     const nested = parsed === null ? [] : withNestedCommands(parsed)
     if (scripted === true) for (const start of nested.filter(startsGenerator)) this.#starts[start.name] = start.text
-    else this.#recordTyped(text, time, parsed !== null && META_COMMANDS.has(parsed.name))
+    else this.#recordTyped(text, time, parsed?.effect === 'session')
     if (parsed === null) return
     const inner = innermostCommand(parsed)
     if (!changesState(inner)) return
@@ -235,12 +220,13 @@ function defersActions(command: ParsedCommand): boolean {
   return command.name === 'after' || command.name === 'every' || (command.name === 'chaos' && command.change.kind === 'start')
 }
 
+/** Whether the command changes the cluster or the variables. Writes of data do not count, because they are never undone. */
 function changesState(command: ParsedCommand): boolean {
-  if (command.name === 'mode-command') return command.kind === 'administration'
-  return classifyFaultChange(command) !== null || STATE_CHANGING_COMMANDS.has(command.name)
+  if (command.name === 'let' || command.name === 'transaction') return true
+  return hasEffect(command, 'fault', 'repair', 'setting', 'load', 'chaos', 'membership', 'schedule', 'reset')
 }
 
 export function isWriteCommand(lab: Lab, text: string): boolean {
   const command = parseCommand(lab, text)
-  return command !== null && writesData(innermostCommand(command))
+  return command !== null && innermostCommand(command).effect === 'write'
 }

@@ -56,7 +56,7 @@ export async function executeChaos(
 }
 
 function stopCommand(name: 'chaos' | 'load'): ParsedCommand {
-  return { name, change: { kind: 'stop' }, text: `${name} stop`, background: false }
+  return { name, effect: name, change: { kind: 'stop' }, text: `${name} stop`, background: false }
 }
 
 function autoStartOutcome(scope: CommandScope): CommandOutcome {

@@ -10,7 +10,7 @@ import type { Run } from '../../run/run.ts'
 import type { Reversal } from '../../run/undo-stack.ts'
 import { type CommandScope, endingHint, hasDisk, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal, report } from '../command-outcome.ts'
-import { faultRecord } from './fault-classification.ts'
+import { faultRecord } from './fault-records.ts'
 import { HALT_TIMEOUT_MS } from './recover-command.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
 

@@ -2,7 +2,7 @@
 import type { LieCommand } from '../../language/command-ast.ts'
 import { type CommandScope, endingHint, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, refused } from '../command-outcome.ts'
-import { faultRecord } from './fault-classification.ts'
+import { faultRecord } from './fault-records.ts'
 import { recordNodeFault } from './undo-command.ts'
 
 export async function executeLie(scope: CommandScope, command: LieCommand): Promise<CommandOutcome> {

@@ -4,10 +4,11 @@ import type { Fault } from '../../../history/event-types.ts'
 import { plural } from '../../../util/plural.ts'
 import { NETWORK_ADVICE, networkEffect } from '../../exercised/fault-effects.ts'
 import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
+import { clearsLinks } from '../../language/command-classification.ts'
 import type { NetworkChange } from '../../run/network-edits.ts'
 import { type CommandScope, endingHint, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
-import { classifyFaultChange, faultRecord, linkFaultRecord } from './fault-classification.ts'
+import { faultRecord, linkFaultRecord } from './fault-records.ts'
 import { type NetworkRepair, recordNetworkFault } from './undo-command.ts'
 
 export async function executeNetwork(scope: CommandScope, command: NetworkCommand & { readonly text: string }): Promise<CommandOutcome> {
@@ -153,7 +154,7 @@ async function link(
   const { as, bs, text } = await resolveLinkEnds(scope, change.link)
   const fault = linkFaultRecord('link', [as, bs], text)
   const setRules: NetworkChange = (plan) => plan.link(as, bs, change.link.oneWay, change.bend, scope.author)
-  if (classifyFaultChange({ name: 'link', change }) === 'fault') await inject(scope, fault, setRules, CLEAR_LINKS, typed)
+  if (!clearsLinks(change)) await inject(scope, fault, setRules, CLEAR_LINKS, typed)
   else {
     repair(scope, setRules)
     await run.applyNetwork(fault)

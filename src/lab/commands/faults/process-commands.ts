@@ -7,10 +7,11 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { plural } from '../../../util/plural.ts'
 import type { ProcessCommand } from '../../language/command-ast.ts'
+import type { CommandTraits } from '../../language/command-effect.ts'
 import { type CommandScope, endingHint, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { withReportedNote } from '../reported-note.ts'
-import { classifyFaultChange, faultRecord } from './fault-classification.ts'
+import { faultRecord } from './fault-records.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
 type State = NodeView['state']
@@ -27,7 +28,7 @@ const APPLICABLE_STATES: Readonly<Record<ProcessCommand['name'], readonly State[
   wipe: ['live', 'asleep', 'dead'],
 }
 
-export async function executeProcess(scope: CommandScope, command: ProcessCommand): Promise<CommandOutcome> {
+export async function executeProcess(scope: CommandScope, command: ProcessCommand & CommandTraits): Promise<CommandOutcome> {
   const resolved = await resolveNodes(scope, command.nodes)
   // Check the node states under the lock, so that two concurrent commands cannot both claim the same transition.
   const execute = () => scope.run.turns.runExclusive(resolved.ids, () => perform(scope, command, resolved))
@@ -37,7 +38,7 @@ export async function executeProcess(scope: CommandScope, command: ProcessComman
   return (await import('../../expect/checks/read-recovery.ts')).stopAfterJudgingRead(scope, workload, resolved.ids, execute)
 }
 
-async function perform(scope: CommandScope, command: ProcessCommand, resolved: ResolvedSet): Promise<CommandOutcome> {
+async function perform(scope: CommandScope, command: ProcessCommand & CommandTraits, resolved: ResolvedSet): Promise<CommandOutcome> {
   const { run } = scope
   const { targets, skipped } = selectTargets(scope, command, resolved)
   if (command.name === 'restart' && command.isDeployment === true) return deploy(scope, targets)
@@ -49,7 +50,7 @@ async function perform(scope: CommandScope, command: ProcessCommand, resolved: R
   const lossText = await apply(scope, command, targets)
   // Record the fault only after it has taken effect, so that the history never shows a fault before it happened.
   run.recordFault(faultRecord(command.name, targets))
-  if (classifyFaultChange(command) === 'fault') {
+  if (command.effect === 'fault') {
     rememberLastTargets(scope, targets)
     recordReversal(scope, command, before)
   }

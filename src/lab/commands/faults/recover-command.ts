@@ -10,7 +10,7 @@ import type { Run } from '../../run/run.ts'
 import { abortableDelay, type CommandScope } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, outcomeOfError } from '../command-outcome.ts'
 import { endOpenTransactions } from '../transactions/open-transactions.ts'
-import { faultRecord, NOTHING_BROKEN } from './fault-classification.ts'
+import { faultRecord, NOTHING_BROKEN } from './fault-records.ts'
 
 const RECOVER_TIMEOUT_MS = 20_000
 /** How long to wait for the cluster to become healthy if the protocol does not guarantee recovery from the current state. */

@@ -5,7 +5,7 @@ import type { NetworkEdit } from '../../run/network-edits.ts'
 import type { InjectedFault, Reversal } from '../../run/undo-stack.ts'
 import type { CommandScope } from '../command-context.ts'
 import { type CommandOutcome, ok, refused } from '../command-outcome.ts'
-import { faultRecord } from './fault-classification.ts'
+import { faultRecord } from './fault-records.ts'
 
 export async function executeUndo({ run }: CommandScope): Promise<CommandOutcome> {
   const fault = run.undoStack.peek()

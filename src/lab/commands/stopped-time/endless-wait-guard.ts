@@ -10,20 +10,6 @@ import { UsageError } from '../../usage-error.ts'
 /** A command gets 3 s of the host. They are counted in ticks, so that a stall of the host counts only once. */
 const TICK_MS = 100
 const MAX_TICKS = 30
-/** Commands that may take long on the host without needing lab time. */
-const HOST_WORK: readonly ParsedCommand['name'][] = [
-  'step',
-  'pending',
-  'drop',
-  'restart',
-  'undo',
-  'keys',
-  'wipe',
-  'reset',
-  'run',
-  'save',
-  'exec',
-]
 
 export class EndlessWaitGuard {
   readonly #abort = new AbortController()
@@ -32,7 +18,7 @@ export class EndlessWaitGuard {
   readonly signal = this.#abort.signal
 
   constructor(run: Run, command: ParsedCommand) {
-    if (command.background || HOST_WORK.includes(command.name)) return
+    if (command.background || command.isHostWork) return
     let lastNs = run.clock.nowNs()
     let ticks = 0
     this.#timer = setInterval(() => {

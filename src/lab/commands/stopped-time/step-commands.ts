@@ -11,7 +11,7 @@ import type { Run } from '../../run/run.ts'
 import type { PendingMessage } from '../../sampling/pending-messages.ts'
 import type { CommandScope } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal, report } from '../command-outcome.ts'
-import { faultRecord } from '../faults/fault-classification.ts'
+import { faultRecord } from '../faults/fault-records.ts'
 import { MAX_STEP_MS, type StepResult, settle, stepTime } from './time-stepper.ts'
 
 /** The key in `Run.turns` that makes these commands run one after the other. */

@@ -1,7 +1,9 @@
 /** Decides which commands a challenge allows. Playing, `run` and `mark` all ask here. */
+
 import { plural } from '../../../util/plural.ts'
 import type { ParsedCommand, SettingChange } from '../command-ast.ts'
 import { typedNameOf } from '../command-classification.ts'
+import { hasEffect, isPassive } from '../command-effect.ts'
 import { policyViolation } from '../forbidden-commands.ts'
 import type { Challenge } from '../lab-file/lab-file-types.ts'
 import { type MovePattern, matchesMove } from './move-pattern.ts'
@@ -9,26 +11,17 @@ import { type MovePattern, matchesMove } from './move-pattern.ts'
 /** Taking a move back replays all earlier ones, so their number is limited. */
 export const MAX_MOVES = 30
 
-const LOOKS = ['status', 'nodes', 'links', 'ops', 'events', 'metrics', 'log', 'stderr', 'peek', 'before', 'offset']
-const SESSION_COMMANDS = ['help', 'learn', 'save', 'report', 'nothing']
-const TIME_COMMANDS = ['speed', 'step', 'pending', 'drop', 'at', 'after', 'every', 'every-stop']
-const JUDGING_COMMANDS = ['expect', 'always', 'check', 'let']
-
-/** Whether the command only shows the cluster. */
-export function isLook(command: ParsedCommand): boolean {
-  return LOOKS.includes(command.name) || (command.name === 'mode-command' && command.kind === 'view' && command.options === undefined)
-}
-
 export function isFree(command: ParsedCommand): boolean {
-  return isLook(command) || SESSION_COMMANDS.includes(command.name)
+  return command.effect === 'look' || (command.effect === 'session' && isPassive(command))
 }
 
 /** Returns why no challenge can have this command as a move, or null. */
 export function whyNeverMove(command: ParsedCommand): string | null {
   const word = `"${typedNameOf(command)}"`
   if (isFree(command) || command.name === 'undo' || command.name === 'play') return `${word} is always free, so it is no move`
-  if (TIME_COMMANDS.includes(command.name)) return `${word} is no move: in a challenge, time passes only with each move`
-  if (JUDGING_COMMANDS.includes(command.name)) return `${word} is no move: the lab checks the goal after each move`
+  if (hasEffect(command, 'pace', 'schedule') || command.name === 'drop')
+    return `${word} is no move: in a challenge, time passes only with each move`
+  if (hasEffect(command, 'claim', 'check', 'bookkeeping')) return `${word} is no move: the lab checks the goal after each move`
   if (command.name === 'set' || command.name === 'reset') return 'an attack may not change the settings'
   return policyViolation(command, { allowedCommands: new Set(), reservedVariables: new Set() })
 }

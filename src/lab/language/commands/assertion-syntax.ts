@@ -13,6 +13,7 @@ import { type CommandDefinition, type CommandEntry, inGroup, type NestedParser, 
 export const assertionCommands: readonly CommandDefinition[] = inGroup('say', [
   {
     name: 'let',
+    effect: 'bookkeeping',
     usage: ['let NAME = SET or FACT'],
     help: 'saves a set of nodes or a current value as $NAME',
     terms: { SET: 'a selection of nodes (see "help sets")', FACT: 'a subject from the list in "help expect"' },
@@ -30,9 +31,10 @@ export const assertionCommands: readonly CommandDefinition[] = inGroup('say', [
     'always not unhealthy',
     'always failed <= 2',
   ]),
-  plainCommand('mark', 'starts a new measurement: the counters and the health timeline begin again'),
+  plainCommand('mark', { effect: 'bookkeeping' }, 'starts a new measurement: the counters and the health timeline begin again'),
   {
     name: 'set',
+    effect: 'setting',
     usage: ['set NAME=VALUE'],
     help: 'changes a setting while the cluster runs; "help settings" shows which settings allow this',
     examples: [],
@@ -45,6 +47,7 @@ export const assertionCommands: readonly CommandDefinition[] = inGroup('say', [
 function expectationCommand(name: 'expect' | 'always', help: string, examples: readonly string[]): CommandEntry {
   return {
     name,
+    effect: name === 'expect' ? 'claim' : 'bookkeeping',
     usage: [`${name} [not] SUBJECT [= != < <= > >= VALUE] ${name === 'expect' ? '[within T] [for T]' : '[within T]'}`],
     help,
     terms: {

@@ -9,7 +9,7 @@ import { modesOf } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { allSettings, MAX_NODES, readSetting, requireMode } from '../setting-parser.ts'
-import { type CommandDefinition, inGroup, plainCommand } from './command-definition.ts'
+import { type CommandDefinition, type CommandForm, inGroup, plainCommand } from './command-definition.ts'
 import { type ArgSpec, type OptionSpec, TIME_LIMIT_OPTION } from './command-spec.ts'
 import { diskCommand } from './disk-syntax.ts'
 import { allowedChaosFaults } from './refused-faults.ts'
@@ -109,6 +109,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
   ...inGroup('clock and disk', [
     withTimeLimitOption({
       name: 'clock',
+      effect: 'fault',
       usage: ['clock S +60s', 'clock S drift=1%', 'clock S ok'],
       help: 'shifts clocks, or makes them run fast or slow; the argument "ok" resets them',
       examples: ['clock n1 +60s', 'clock leader drift=-1%', 'clock all ok'],
@@ -122,6 +123,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     withTimeLimitOption(
       {
         name: 'chaos',
+        effect: 'chaos',
         usage: [
           'chaos start faults=auto [kinds=kill,sleep] [with=delay] [victims=all|each]',
           'chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]',
@@ -162,6 +164,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     withTimeLimitOption(
       {
         name: 'load',
+        effect: 'load',
         usage: [
           'load start [clients=3] [keys=10] [rate=200/s] [mix=put:40,get:50,cas:10] [hot=50%] [spread=zipf] [timeout=3s]',
           'load set rate=50/s',
@@ -196,10 +199,16 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     ),
   ]),
   ...inGroup('recovery', [
-    plainCommand('undo', 'reverses your last fault that is still active; repeat it for earlier ones'),
-    plainCommand('recover', 'undoes every fault and waits until the cluster is healthy'),
+    plainCommand(
+      'undo',
+      { effect: 'repair', isHostWork: true },
+      'reverses your last fault that is still active; repeat it for earlier ones',
+    ),
+    plainCommand('recover', { effect: 'repair' }, 'undoes every fault and waits until the cluster is healthy'),
     {
       name: 'reset',
+      effect: 'reset',
+      isHostWork: true,
       usage: ['reset [nodes=N] [mode=M] [NAME=VALUE …]'],
       help: 'starts a new cluster with an empty history; NAME=VALUE changes settings',
       examples: ['reset', 'reset nodes=3'],
@@ -210,11 +219,11 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
   ]),
 ]
 
-function parseClock(cursor: ArgumentCursor): CommandBody {
+function parseClock(cursor: ArgumentCursor): CommandForm {
   const nodes = cursor.nodes(clockStopWords(cursor))
   const drift = cursor.number('drift')
   if (drift !== undefined) return { name: 'clock', nodes, change: { kind: 'drift', fraction: drift } }
-  if (cursor.takeWord('ok')) return { name: 'clock', nodes, change: { kind: 'ok' } }
+  if (cursor.takeWord('ok')) return { name: 'clock', nodes, change: { kind: 'ok' }, effect: 'repair' }
   return { name: 'clock', nodes, change: { kind: 'skew', ms: cursor.skew() } }
 }
 
@@ -274,14 +283,14 @@ function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): Comm
   return { name: 'chaos', change: { kind: 'start', faults: 'auto', ...chosen } }
 }
 
-function parseLoad(cursor: ArgumentCursor): CommandBody {
+function parseLoad(cursor: ArgumentCursor): CommandForm {
   const kind = parseSubcommand(cursor, ['start', 'set', 'stop'])
   if (kind === 'stop') return { name: 'load', change: { kind: 'stop' } }
   const { mode } = cursor.context
   if (mode.data?.unsupported?.load !== undefined) reject(mode.data?.unsupported.load, 1)
   if (kind === 'set') {
     const ratePerSecond = cursor.number('rate') ?? reject('load set needs a rate, as in "load set rate=50/s"', cursor.column)
-    return { name: 'load', change: { kind, ratePerSecond } }
+    return { name: 'load', change: { kind, ratePerSecond }, effect: 'setting' }
   }
   const unused = ['mix', 'keys', 'first-key', 'hot', 'spread'].find(
     (name) => mode.load?.hasOwnWorkload === true && name in cursor.options(),

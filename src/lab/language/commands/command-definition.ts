@@ -1,12 +1,17 @@
 /** A command's description together with its parser, and the builders of the lists of built-in commands. */
+
 import type { CommandBody, ParsedCommand, TimeLimited } from '../command-ast.ts'
+import type { CommandTraits } from '../command-effect.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import type { Token } from '../parser/tokenizer.ts'
 import type { CommandGroup, CommandSpec } from './command-spec.ts'
 
-export interface CommandDefinition extends CommandSpec {
-  parse(cursor: ArgumentCursor, inner: NestedParser): CommandBody & TimeLimited
+export interface CommandDefinition extends CommandSpec, CommandTraits {
+  parse(cursor: ArgumentCursor, inner: NestedParser): CommandForm
 }
+
+/** What a command's parser returns. A form whose effect differs from that of the record, such as `clock n1 ok`, states its own. */
+export type CommandForm = CommandBody & TimeLimited & Partial<Pick<CommandTraits, 'effect'>>
 
 /** The parser's services for a command whose argument is raw text or another command. */
 export interface NestedParser {
@@ -28,13 +33,21 @@ export function inGroup(group: CommandGroup, entries: readonly CommandEntry[]): 
 }
 
 /** Declares a command that is a single word. */
-export function plainCommand(name: PlainCommandName, help: string): CommandEntry {
-  return { name, usage: [name], help, examples: [name], parse: () => ({ name }) }
+export function plainCommand(name: PlainCommandName, traits: CommandTraits, help: string): CommandEntry {
+  return { name, ...traits, usage: [name], help, examples: [name], parse: () => ({ name }) }
 }
 
 /** Declares a command whose only argument is a node set. */
-export function nodeSetCommand(name: NodeSetCommandName, help: string, ...examples: string[]): CommandEntry {
-  return { name, usage: [`${name} S`], help, examples, args: [{ kind: 'nodes' }], parse: (cursor) => ({ name, nodes: cursor.nodes() }) }
+export function nodeSetCommand(name: NodeSetCommandName, traits: CommandTraits, help: string, ...examples: string[]): CommandEntry {
+  return {
+    name,
+    ...traits,
+    usage: [`${name} S`],
+    help,
+    examples,
+    args: [{ kind: 'nodes' }],
+    parse: (cursor) => ({ name, nodes: cursor.nodes() }),
+  }
 }
 
 type PlainCommandName =
@@ -50,4 +63,4 @@ type PlainCommandName =
   | 'undo'
   | 'mark'
   | 'quit'
-type NodeSetCommandName = 'kill' | 'wake' | 'log' | 'stderr' | 'promote' | 'transfer' | 'honest'
+type NodeSetCommandName = 'kill' | 'wake' | 'log' | 'promote' | 'transfer' | 'honest'

@@ -15,8 +15,12 @@ import { processCommands } from './process-syntax.ts'
 import { faultRefusal, withoutRefusedFaults } from './refused-faults.ts'
 import { runtimeFeatureRefusal } from './runtime-features.ts'
 import { sessionCommands } from './session-syntax.ts'
+import { stderrCommand } from './stderr-command.ts'
 import { timeCommands } from './timing-syntax.ts'
 import { withTransactions } from './transaction-syntax.ts'
+
+/** The commands that have a file of their own, with their execution. Register a new one here. */
+export const SELF_CONTAINED_COMMANDS = [stderrCommand]
 
 export const COMMANDS: readonly CommandDefinition[] = [
   ...dataCommands,
@@ -28,6 +32,7 @@ export const COMMANDS: readonly CommandDefinition[] = [
   ...inspectionCommands,
   ...assertionCommands,
   ...sessionCommands,
+  ...SELF_CONTAINED_COMMANDS,
 ]
 
 const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))

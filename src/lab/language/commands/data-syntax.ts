@@ -81,6 +81,7 @@ function asOption({ name, kind, choices, help }: DataOptionSpec): readonly Optio
 export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   {
     name: 'put',
+    effect: 'write',
     usage: ['put K V'],
     help: 'stores a value',
     examples: ['put city Oslo', 'put city "New York" as=c2 timeout=1s'],
@@ -89,6 +90,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   },
   {
     name: 'get',
+    effect: 'read',
     usage: ['get K'],
     help: 'reads the value of a key; prints "none" if the key has no value',
     examples: ['get city', 'get city via=n3'],
@@ -97,6 +99,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   },
   {
     name: 'del',
+    effect: 'write',
     usage: ['del K'],
     help: 'removes a value',
     examples: ['del city'],
@@ -105,6 +108,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   },
   {
     name: 'cas',
+    effect: 'write',
     usage: ['cas K OLD NEW'],
     help: 'stores NEW only if the value is OLD; "none" stands for no value',
     examples: ['cas seat none Ada', 'cas seat Ada Grace'],
@@ -119,6 +123,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   },
   {
     name: 'add',
+    effect: 'write',
     usage: ['add K N'],
     help: 'adds a number and returns the sum; a missing value counts as 0',
     examples: ['add balance 10', 'add balance -2.5'],
@@ -132,6 +137,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   },
   {
     name: 'mul',
+    effect: 'write',
     usage: ['mul K N'],
     help: 'multiplies by a number and returns the product',
     examples: ['mul balance 1.05'],
@@ -140,6 +146,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   },
   {
     name: 'append',
+    effect: 'write',
     usage: ['append K V'],
     help: 'appends text to the value and returns the result',
     examples: ['append log a'],
@@ -148,6 +155,7 @@ export const dataCommands: readonly CommandDefinition[] = inGroup('data', [
   },
   {
     name: 'resolve',
+    effect: 'write',
     usage: ['resolve K union', 'resolve K V'],
     help: 'replaces the conflicting values (siblings) of a key with V; "union" merges them instead',
     examples: ['resolve cart union', 'resolve cart milk'],

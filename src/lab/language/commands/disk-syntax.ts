@@ -1,8 +1,9 @@
 /** Syntax and help of `disk`. */
-import type { CommandBody, DiskChange } from '../command-ast.ts'
+import type { DiskChange } from '../command-ast.ts'
+import type { CommandEffect } from '../command-effect.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject, rejectIfUnavailable } from '../parser/parse-errors.ts'
-import type { CommandEntry } from './command-definition.ts'
+import type { CommandEntry, CommandForm } from './command-definition.ts'
 import { faultRefusal } from './refused-faults.ts'
 import { optionsBesidesTimeLimit } from './time-limit-syntax.ts'
 
@@ -14,10 +15,18 @@ const REDIRECTS = new Map<string, (nodes: string) => string>([
   ['torn', (nodes) => `powercut ${nodes} torn`],
   ['wipe', (nodes) => `wipe ${nodes}`],
 ])
+/** The forms that are no fault. */
+const OTHER_EFFECTS: Partial<Record<DiskChange['kind'], CommandEffect>> = {
+  ok: 'repair',
+  files: 'look',
+  snapshot: 'action',
+  sync: 'action',
+}
 const MAX_PATTERN_LENGTH = 1_024
 
 export const diskCommand: CommandEntry = {
   name: 'disk',
+  effect: 'fault',
   usage: [
     'disk S slow=200ms',
     'disk S full',
@@ -55,7 +64,7 @@ export const diskCommand: CommandEntry = {
   parse: parseDisk,
 }
 
-function parseDisk(cursor: ArgumentCursor): CommandBody {
+function parseDisk(cursor: ArgumentCursor): CommandForm {
   const nodes = cursor.nodes([...DISK_WORDS, ...REDIRECTS.keys()])
   const { column } = cursor
   for (const [word, instead] of REDIRECTS)
@@ -64,7 +73,7 @@ function parseDisk(cursor: ArgumentCursor): CommandBody {
   rejectIfUnavailable(faultRefusal(cursor.context.mode, `disk ${change.kind}`), column)
   const unused = optionsBesidesTimeLimit(cursor).find((name) => name !== change.kind && !(name in change))
   if (unused !== undefined) reject(`disk ${change.kind} has no option ${unused}=`, column)
-  return { name: 'disk', nodes, change }
+  return { name: 'disk', nodes, change, effect: OTHER_EFFECTS[change.kind] ?? 'fault' }
 }
 
 function readChange(cursor: ArgumentCursor): DiskChange {

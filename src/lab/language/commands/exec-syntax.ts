@@ -8,6 +8,8 @@ const MAX_TIMEOUT_MS = 3_600_000
 const EXEC: readonly CommandDefinition[] = inGroup('lab', [
   {
     name: 'exec',
+    effect: 'action',
+    isHostWork: true,
     usage: ['exec [as=C] [timeout=T] SHELL-LINE'],
     help: "runs the rest of the line in a shell that has the servers' addresses, and shows the output",
     examples: ['exec printenv', "exec as=c1 timeout=5s psql -Atc 'select count(*) from orders'"],

@@ -15,6 +15,8 @@ export function lieCommands({ faults: { lies } = {} }: Mode): CommandDefinition[
   const names = Object.keys(lies.kinds)
   const lie: CommandEntry = {
     name: 'lie',
+    effect: 'fault',
+    takesTime: true,
     usage: ['lie S HOW', 'lie S HOW=ARG'],
     help: 'makes nodes break the protocol, even after a restart, until you type "honest" or "recover"',
     terms: lies.kinds,
@@ -32,7 +34,13 @@ export function lieCommands({ faults: { lies } = {} }: Mode): CommandDefinition[
   return inGroup('processes', [
     // A protocol's own lie of that name keeps its meaning.
     names.includes(TIME_LIMIT_OPTION) ? lie : withTimeLimitOption(lie),
-    nodeSetCommand('honest', 'makes lying nodes follow the protocol again; their state stays as it is', 'honest n1', 'honest all'),
+    nodeSetCommand(
+      'honest',
+      { effect: 'repair', takesTime: true },
+      'makes lying nodes follow the protocol again; their state stays as it is',
+      'honest n1',
+      'honest all',
+    ),
   ])
 }
 

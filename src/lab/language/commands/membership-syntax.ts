@@ -13,6 +13,7 @@ const MAX_NODE_NUMBER = 999
 export const membershipCommands: readonly CommandDefinition[] = inGroup('members', [
   {
     name: 'join',
+    effect: 'membership',
     usage: ['join N [seed=S]'],
     help: 'starts a node and brings it into the cluster; seed= names the node that it contacts first',
     examples: ['join n6', 'join n6 seed=n1'],
@@ -22,6 +23,7 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
   },
   {
     name: 'leave',
+    effect: 'membership',
     usage: ['leave S [via=S]'],
     help: 'moves the data of a node to others, then removes and stops the node. Waits for an unreachable node, but removes a dead one at once',
     examples: ['leave n2', 'leave n2 via=n3'],
@@ -37,6 +39,7 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
   },
   {
     name: 'remove',
+    effect: 'membership',
     usage: ['remove S [via=S]'],
     help: 'removes a live or dead node at once, without copying its data, so data that only this node has is lost',
     examples: ['remove n2', 'remove n2 via=n3'],
@@ -44,14 +47,26 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
     options: [{ name: 'via', kind: 'node', help: 'the node that is told about the removal; by default the first live node' }],
     parse: (cursor) => ({ name: 'remove', nodes: cursor.nodes(), via: cursor.nodeOption('via') ?? null }),
   },
-  nodeSetCommand('promote', 'turns a learner (a node without a vote) into a voter, once its log is up to date', 'promote n5'),
-  nodeSetCommand('transfer', 'transfers leadership to this node, after its log has caught up', 'transfer n3', 'transfer follower'),
+  nodeSetCommand(
+    'promote',
+    { effect: 'membership' },
+    'turns a learner (a node without a vote) into a voter, once its log is up to date',
+    'promote n5',
+  ),
+  nodeSetCommand(
+    'transfer',
+    { effect: 'membership' },
+    'transfers leadership to this node, after its log has caught up',
+    'transfer n3',
+    'transfer follower',
+  ),
 ])
 
 function logBasedDeparture(name: 'leave' | 'remove', help: string, examples: readonly string[]): CommandEntry {
   const keepsRunning = 'the process keeps running, unaware that the node was removed'
   return {
     name,
+    effect: 'membership',
     usage: [`${name} S [process=runs]`],
     help,
     examples,
@@ -65,6 +80,7 @@ function logBasedDeparture(name: 'leave' | 'remove', help: string, examples: rea
 const LOG_BASED_COMMANDS: readonly CommandDefinition[] = inGroup('members', [
   {
     name: 'join',
+    effect: 'membership',
     usage: ['join N [as=learner]'],
     help: 'starts a node and brings it into the cluster: it gets the log, and votes once it has caught up',
     examples: ['join n6', 'join n6 as=learner'],
@@ -129,6 +145,7 @@ export function withAlias(command: CommandDefinition, { commands = [] }: Mode): 
       if (cursor.atEnd && like.test(key))
         return {
           name: 'mode-command',
+          effect: 'membership',
           word: spec.name,
           kind: spec.kind,
           typed: { values: { key }, nodes: {} },

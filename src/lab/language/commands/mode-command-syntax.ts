@@ -3,6 +3,7 @@ import { type Json, stringifyExact } from '../../../util/exact-json.ts'
 import { quote } from '../../../util/quoted-text.ts'
 import { formatDuration, parseNumber } from '../../../util/units.ts'
 import type { CommandBody, SetExpr, TypedArguments } from '../command-ast.ts'
+import type { CommandEffect } from '../command-effect.ts'
 import { type ArgumentCursor, abbreviate } from '../parser/argument-cursor.ts'
 import { parseJsonArgument } from '../parser/json-argument.ts'
 import { reject } from '../parser/parse-errors.ts'
@@ -23,6 +24,7 @@ export function toCommandDefinition(spec: ModeCommandSpec): CommandDefinition {
   )
   return {
     name,
+    effect: effectOf(spec),
     usage,
     help,
     examples,
@@ -36,6 +38,12 @@ export function toCommandDefinition(spec: ModeCommandSpec): CommandDefinition {
     ...(takesWords && { reads: 'free' }),
     parse: (cursor, { tokens }) => parseModeCommand(spec, cursor, tokens),
   }
+}
+
+function effectOf(spec: ModeCommandSpec): CommandEffect {
+  if (spec.kind === 'view') return 'look'
+  if (spec.kind === 'administration') return 'membership'
+  return spec.kind === 'operation' && (spec.readOnly === true || spec.name === 'get') ? 'read' : 'write'
 }
 
 /** Returns the kind by which help and completion treat the argument. */

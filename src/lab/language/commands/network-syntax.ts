@@ -2,6 +2,7 @@
 
 import type { Mode } from '../../../protocol/mode.ts'
 import type { LinkImpairmentChange, PartitionShape, SetExpr, SetItem, Topology } from '../command-ast.ts'
+import { clearsLinks } from '../command-classification.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { listNodes } from '../parser/node-set-parser.ts'
 import { reject } from '../parser/parse-errors.ts'
@@ -30,6 +31,7 @@ const IMPAIRMENT_OPTIONS: readonly OptionSpec[] = [
 export const networkCommands: readonly CommandDefinition[] = inGroup('network', [
   withTimeLimitOption({
     name: 'partition',
+    effect: 'fault',
     usage: ['partition A B | C D', 'partition halves|bridge|ring'],
     help: 'makes a network partition: messages pass only within each group. Replaces the previous partition',
     terms: {
@@ -44,6 +46,7 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
   }),
   withTimeLimitOption({
     name: 'isolate',
+    effect: 'fault',
     usage: ['isolate S'],
     help: 'cuts all network links of each of these nodes',
     examples: ['isolate leader'],
@@ -52,6 +55,7 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
   }),
   withTimeLimitOption({
     name: 'cut',
+    effect: 'fault',
     usage: ['cut A | B', 'cut A -> B'],
     help: 'cuts links, both ways or one way. Earlier cuts stay',
     examples: ['cut n1 | n2 n3', 'cut leader -> rest'],
@@ -60,6 +64,7 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
   }),
   {
     name: 'heal',
+    effect: 'repair',
     usage: ['heal', 'heal A | B', 'heal A -> B'],
     help: 'repairs all links that were cut by "partition", "isolate" or "cut", or only those between A and B',
     examples: ['heal', 'heal n1 | n2'],
@@ -68,21 +73,26 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
   },
   withTimeLimitOption({
     name: 'hold',
+    effect: 'fault',
     usage: ['hold A -> B', 'hold A | B'],
     help: 'holds messages back until you type "release", so they arrive late',
     examples: ['hold leader -> n3'],
     args: [{ kind: 'groups' }],
     parse: (cursor) => ({ name: 'hold', link: parseLink(cursor) }),
   }),
-  plainCommand('release', 'delivers the messages that the command "hold" has held back'),
+  plainCommand('release', { effect: 'repair' }, 'delivers the messages that the command "hold" has held back'),
   withTimeLimitOption({
     name: 'link',
+    effect: 'fault',
     usage: ['link A | B delay=50ms jitter=10ms shape=exp loss=5% dup=1% reorder=2% corrupt=1% rate=1mbit', 'link A -> B …', 'link clear'],
     help: 'makes links slow or lossy; "link clear" makes all of them normal again',
     examples: ['link n1 | rest delay=50ms jitter=10ms', 'link leader -> n2 loss=5%', 'link clear'],
     args: [{ kind: 'groups', choices: ['clear'] }],
     options: IMPAIRMENT_OPTIONS,
-    parse: (cursor) => ({ name: 'link', change: cursor.takeWord('clear') ? { kind: 'clear' } : parseImpairment(cursor) }),
+    parse(cursor) {
+      const change = cursor.takeWord('clear') ? ({ kind: 'clear' } as const) : parseImpairment(cursor)
+      return { name: 'link', change, effect: clearsLinks(change) ? 'repair' : 'fault' }
+    },
   }),
 ])
 
@@ -90,6 +100,7 @@ export const networkCommands: readonly CommandDefinition[] = inGroup('network', 
 export const tcpCommands: readonly CommandDefinition[] = inGroup('network', [
   withTimeLimitOption({
     name: 'disconnect',
+    effect: 'fault',
     usage: ['disconnect A | B'],
     help: 'resets the connections between the two sides, including new ones, until you type "heal". In contrast, "cut" makes connections hang',
     examples: ['disconnect n1 | rest', 'disconnect c1 | n2', 'disconnect c1 | n2 as=close'],

@@ -9,11 +9,21 @@ const RESTARTS = 'restarts the nodes after this time'
 
 export const processCommands: readonly CommandDefinition[] = inGroup('processes', [
   withTimeLimitOption(
-    nodeSetCommand('kill', 'kills node processes (SIGKILL), but keeps their data on disk', 'kill leader', 'kill n1 n2', 'kill random(2)'),
+    nodeSetCommand(
+      'kill',
+      { effect: 'fault', takesTime: true },
+      'kills node processes (SIGKILL), but keeps their data on disk',
+      'kill leader',
+      'kill n1 n2',
+      'kill random(2)',
+    ),
     RESTARTS,
   ),
   {
     name: 'restart',
+    effect: 'repair',
+    takesTime: true,
+    isHostWork: true,
     usage: ['restart S'],
     help: 'starts nodes again with their disks; live ones are killed first',
     examples: ['restart last', 'restart dead'],
@@ -26,6 +36,8 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
   withTimeLimitOption(
     {
       name: 'sleep',
+      effect: 'fault',
+      takesTime: true,
       usage: ['sleep S [for=T]'],
       help: 'freezes nodes (SIGSTOP) until you type "wake", or for a given time',
       examples: ['sleep leader', 'sleep n1 n2 for=6s'],
@@ -34,10 +46,12 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
     },
     'wakes the nodes after this time',
   ),
-  nodeSetCommand('wake', 'resumes sleeping nodes (SIGCONT)', 'wake asleep', 'wake n1'),
+  nodeSetCommand('wake', { effect: 'repair', takesTime: true }, 'resumes sleeping nodes (SIGCONT)', 'wake asleep', 'wake n1'),
   withTimeLimitOption(
     {
       name: 'powercut',
+      effect: 'fault',
+      takesTime: true,
       usage: ['powercut S [torn]'],
       help: 'kills nodes and discards data not yet on disk; with "torn", only part of the last write is stored',
       examples: ['powercut all', 'powercut n1 torn'],
@@ -48,6 +62,9 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
   ),
   {
     name: 'wipe',
+    effect: 'fault',
+    takesTime: true,
+    isHostWork: true,
     usage: ['wipe S'],
     help: 'kills nodes and empties their disks; with as=amnesiac they forget their votes and may vote twice, which is unsafe',
     examples: ['wipe n2', 'wipe n2 as=amnesiac'],

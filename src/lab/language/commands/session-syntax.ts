@@ -5,6 +5,7 @@ import { type CommandDefinition, inGroup, plainCommand } from './command-definit
 export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
   {
     name: 'help',
+    effect: 'session',
     usage: ['help [TOPIC]'],
     help: 'lists the commands, or explains one command, group of commands, setting or word',
     examples: ['help', 'help kill', 'help network'],
@@ -13,6 +14,7 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
   },
   {
     name: 'learn',
+    effect: 'session',
     usage: ['learn [WEEK | THEME]'],
     help: 'lists the lessons of a week or a theme, your progress, and the next lesson',
     examples: ['learn', 'learn 5', 'learn network'],
@@ -21,6 +23,8 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
   },
   {
     name: 'play',
+    effect: 'session',
+    takesTime: true,
     usage: ['play LESSON'],
     help: 'starts a lesson on a new cluster; the current cluster stops',
     examples: ['play election/first-leader'],
@@ -29,6 +33,8 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
   },
   {
     name: 'save',
+    effect: 'session',
+    isHostWork: true,
     usage: ['save FILE [force]'],
     help: 'writes what you typed as a lab file; add the word "force" to overwrite an existing file',
     examples: ['save mine.md'],
@@ -37,13 +43,16 @@ export const sessionCommands: readonly CommandDefinition[] = inGroup('lab', [
   },
   {
     name: 'run',
+    effect: 'session',
+    takesTime: true,
+    isHostWork: true,
     usage: ['run FILE'],
     help: 'runs the commands of a lab file in this session',
     examples: ['run smoke'],
     args: [{ kind: 'file' }],
     parse: (cursor) => ({ name: 'run', file: cursor.word('a file') }),
   },
-  plainCommand('quit', 'stops the cluster and quits'),
+  plainCommand('quit', { effect: 'session', takesTime: true }, 'stops the cluster and quits'),
 ])
 
 function remainingWords(cursor: ArgumentCursor, what: string): string | null {

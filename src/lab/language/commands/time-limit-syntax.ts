@@ -1,9 +1,7 @@
 /** Syntax and help of the option `for=`, which ends what a command began. */
-import type { CommandBody } from '../command-ast.ts'
-import { clearsLinks } from '../command-classification.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
-import type { CommandEntry } from './command-definition.ts'
+import type { CommandEntry, CommandForm } from './command-definition.ts'
 import { TIME_LIMIT_OPTION } from './command-spec.ts'
 
 /** Adds `for=` to a command. `help` says what happens when the time is over. */
@@ -32,21 +30,10 @@ function optionColumn({ line, column }: ArgumentCursor): number {
   return token === undefined ? column : token.start + 1
 }
 
-const IS_REPAIR = 'this command ends a fault. To run it later, put "after 5s" before it'
-
 /** Returns why this form of a command has nothing that could end later, or null. */
-function whyNoTimeLimit(command: CommandBody): string | null {
-  switch (command.name) {
-    case 'disconnect':
-      return command.closes ? 'as=close happens only once' : null
-    case 'link':
-      return clearsLinks(command.change) ? IS_REPAIR : null
-    case 'clock':
-      return command.change.kind === 'ok' ? IS_REPAIR : null
-    case 'disk':
-      if (['slow', 'full', 'fail'].includes(command.change.kind)) return null
-      return command.change.kind === 'ok' ? IS_REPAIR : `"disk ${command.change.kind}" happens only once`
-    default:
-      return null
-  }
+function whyNoTimeLimit(command: CommandForm): string | null {
+  if (command.effect === 'repair') return 'this command ends a fault. To run it later, put "after 5s" before it'
+  if (command.name === 'disconnect' && command.closes) return 'as=close happens only once'
+  const isOneOff = command.name === 'disk' && !['slow', 'full', 'fail'].includes(command.change.kind)
+  return isOneOff ? `"disk ${command.change.kind}" happens only once` : null
 }

@@ -15,6 +15,7 @@ const MAX_TIMES = 10_000
 export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   {
     name: 'wait',
+    effect: 'wait',
     usage: ['wait T'],
     help: 'waits for the duration T',
     examples: ['wait 3s'],
@@ -23,6 +24,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   },
   {
     name: 'at',
+    effect: 'schedule',
     usage: ['at T CMD'],
     help: 'waits until T after the block began, then runs the command',
     examples: ['at 3s kill follower'],
@@ -32,6 +34,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   },
   {
     name: 'after',
+    effect: 'schedule',
     usage: ['after T CMD'],
     help: 'returns at once, and runs the command after T',
     examples: ['after 3s heal'],
@@ -41,6 +44,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   },
   {
     name: 'every',
+    effect: 'schedule',
     usage: ['every T CMD [times=N]', 'every stop'],
     help: 'runs the command repeatedly, until you type "every stop" or the block ends',
     examples: ['every 2s kill follower times=5', 'every stop'],
@@ -51,6 +55,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   },
   {
     name: 'await',
+    effect: 'wait',
     usage: ['await C', 'await all'],
     help: 'waits until the pending operations of one client, or of all clients, are answered',
     examples: ['await c2', 'await all'],
@@ -59,6 +64,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   },
   {
     name: 'speed',
+    effect: 'pace',
     usage: ['speed [FRACTION]'],
     help: 'slows all clocks and shows each message in flight; 0 stops time; with no argument, prints the speed',
     examples: ['speed 1/20', 'speed 0', 'speed 1', 'speed'],
@@ -67,6 +73,8 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   },
   {
     name: 'step',
+    effect: 'pace',
+    isHostWork: true,
     usage: ['step [N]'],
     help: 'stops time, then advances by N events (message deliveries or timers); routine ones such as heartbeats do not count',
     examples: ['step', 'step 3'],
@@ -75,6 +83,8 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   },
   {
     name: 'pending',
+    effect: 'look',
+    isHostWork: true,
     usage: ['pending [all]', 'pending N'],
     help: 'lists the messages in flight with their numbers, or shows message N; needs a speed below 1',
     terms: { all: 'also lists routine messages, such as heartbeats' },
@@ -84,6 +94,9 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
   },
   {
     name: 'drop',
+    effect: 'fault',
+    takesTime: true,
+    isHostWork: true,
     usage: ['drop N...'],
     help: 'drops message N before it arrives; type "pending" to see the message numbers',
     examples: ['drop 3', 'drop 3 4'],

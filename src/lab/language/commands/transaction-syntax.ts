@@ -56,6 +56,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
   const withIsolation = [isolationOption(mode), ...OPTIONS_WITHOUT_VIA]
   const go: CommandEntry = {
     name: 'go',
+    effect: 'write',
     usage: ['go [as=c1]'],
     help: 'continues a commit that was paused with stop=; if several are paused, choose the client with as=',
     examples: ['go', 'go as=c1'],
@@ -65,6 +66,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
   return inGroup('transactions', [
     {
       name: 'begin',
+      effect: 'request',
       usage: ['begin [isolation=L] [read-only] [as=c1]'],
       help: "opens a transaction; the client's reads and writes belong to it until commit or abort",
       terms: { 'read-only': 'the transaction may read, but not write' },
@@ -75,6 +77,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
     },
     {
       name: 'commit',
+      effect: 'write',
       usage: [canHold ? 'commit [stop=prepared|decided] [as=c1]' : 'commit [as=c1]'],
       help: "ends the client's transaction; all of its writes take effect, or none",
       examples: ['commit', canHold ? 'commit stop=prepared as=c1' : 'commit as=c1'],
@@ -83,6 +86,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
     },
     {
       name: 'abort',
+      effect: 'request',
       usage: ['abort [as=c1]'],
       help: "ends the client's transaction, discards its writes and releases its locks",
       examples: ['abort', 'abort as=c1'],
@@ -92,6 +96,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
     ...(canHold ? [go] : []),
     {
       name: 'pay',
+      effect: 'write',
       usage: ['pay A B N'],
       help: 'moves N from key A to key B in one transaction, if A holds that much',
       examples: ['pay alice bob 10'],
@@ -101,6 +106,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
     },
     {
       name: 'total',
+      effect: 'read',
       usage: ['total K…'],
       help: 'reads the keys in one transaction, and returns their sum',
       examples: ['total alice bob', 'total alice bob isolation=read-committed'],
@@ -110,6 +116,7 @@ function transactionCommands(mode: Mode): CommandDefinition[] {
     },
     {
       name: 'txn',
+      effect: 'write',
       usage: ['txn [r LIST] [append LIST N] …'],
       help: 'reads and appends to numbered lists in one transaction; list 1 is the key list1',
       examples: ['txn r 1 append 2 7', 'txn append 1 5 r 1 isolation=snapshot'],

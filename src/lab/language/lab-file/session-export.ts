@@ -1,8 +1,10 @@
 /** Converts an interactive session to a lab file, for `save`. The output is parsed again, so a saved lab is always valid. */
+
 import { formatDuration } from '../../../util/units.ts'
 import { expectedLinesOf, type PrintedAnswer } from '../answers/answer-matching.ts'
 import type { ParsedCommand, SettingChange } from '../command-ast.ts'
 import { innermostCommand } from '../command-classification.ts'
+import { hasEffect } from '../command-effect.ts'
 import { parseLine } from '../parser/command-parser.ts'
 import { describeProblem } from '../parser/parse-errors.ts'
 import { DEFAULT_LIMIT_MS } from './front-matter.ts'
@@ -45,8 +47,6 @@ const PAUSE_ROUNDING_MS = 100
 const MAX_PAUSE_MS = 3_600_000
 /** Added to the lab's time limit, for slower hosts and for startup and checks. */
 const TIME_LIMIT_MARGIN_MS = 60_000
-/** Commands that concern the session and are not part of the experiment. */
-const NOT_SAVED = ['nothing', 'help', 'save', 'run', 'learn', 'play', 'quit', 'pending']
 /** Commands whose answer is saved as the expected output. Other answers are specific to one run. */
 const WITH_VALUE = ['get', 'add', 'mul', 'append']
 const ABANDONED: readonly (string | undefined)[] = ['interrupted', 'stopped']
@@ -58,7 +58,7 @@ export function saveLab(session: SessionToSave, context: LabContext): SaveResult
   const steps = session.transcript.flatMap((entry) => {
     const parsed = parseLine(entry.text, { ...context, mode })
     if (!parsed.ok) unparsable.push(`${entry.text}: ${describeProblem(parsed.error)}`)
-    return parsed.ok && !NOT_SAVED.includes(parsed.command.name) ? [{ entry, command: parsed.command }] : []
+    return parsed.ok && isPartOfExperiment(parsed.command) ? [{ entry, command: parsed.command }] : []
   })
   // Refuse to save if a line no longer parses. Dropping it instead could remove the very check that the lab is meant to make.
   if (unparsable[0] !== undefined) return { ok: false, why: `an earlier command can no longer be parsed: ${unparsable[0]}` }
@@ -76,6 +76,10 @@ export function saveLab(session: SessionToSave, context: LabContext): SaveResult
     }
   const [problem] = parsed.problems
   return { ok: false, why: `the saved lab would not be valid: ${problem === undefined ? 'unknown' : describeLabProblem(problem)}` }
+}
+
+function isPartOfExperiment({ name, effect }: ParsedCommand): boolean {
+  return effect !== 'session' && name !== 'pending'
 }
 
 interface SavedStep {
@@ -125,8 +129,7 @@ function waitedInStoppedTime({ speed, startMs, endMs, printed }: TranscriptEntry
 /** Returns why a saved lab cannot repeat the command, or null if it can. */
 function omissionOf({ entry, command }: SavedStep): string | null {
   if (innermostCommand(command).name === 'drop') return 'message numbers differ from run to run'
-  const isWait = command.name === 'wait' || command.name === 'await'
-  return isWait && waitedInStoppedTime(entry) ? 'a script cannot wait while time is stopped' : null
+  return command.effect === 'wait' && waitedInStoppedTime(entry) ? 'a script cannot wait while time is stopped' : null
 }
 
 function caveatOf(steps: readonly SavedStep[]): { readonly caveat?: string } {
@@ -145,7 +148,7 @@ function caveatOf(steps: readonly SavedStep[]): { readonly caveat?: string } {
  * line.
  */
 function mayOverlap(command: ParsedCommand): boolean {
-  return !['wait', 'await', 'let', 'mark', 'set', 'reset', 'always', 'speed', 'step'].includes(command.name)
+  return !hasEffect(command, 'wait', 'bookkeeping', 'setting', 'reset', 'pace')
 }
 
 /**

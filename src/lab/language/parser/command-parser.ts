@@ -3,8 +3,9 @@
 import { modesSharing } from '../../../modes/mode-table.ts'
 import { usesProtocolApi } from '../../../protocol/machine-mode.ts'
 import type { ParsedCommand } from '../command-ast.ts'
-import { VERDICT_COMMANDS } from '../command-classification.ts'
+import { givesVerdict } from '../command-effect.ts'
 import { adviceInsteadOfCommand } from '../command-synonyms.ts'
+import type { CommandDefinition } from '../commands/command-definition.ts'
 import { commandRefusal, commandsOf, hasCommand, isOperation } from '../commands/command-table.ts'
 import { type LanguageContext, modesOf, otherModeHint } from '../parse-context.ts'
 import { allSettings } from '../setting-parser.ts'
@@ -69,12 +70,12 @@ function parseTokens(line: TokenizedLine, tokens: readonly Token[], context: Lan
   const [first, ...rest] = tokens
   if (first === undefined) {
     if (line.background) reject('"&" must follow the command that it runs in the background', line.source.indexOf('&') + 1)
-    return { name: 'nothing', text: '', background: false }
+    return { name: 'nothing', effect: 'session', text: '', background: false }
   }
   const name = readCommandName(first, line, context)
   const spec = commandsOf(context.mode).find((candidate) => candidate.name === name)
   if (spec === undefined) unknownCommand(name, first.start + 1, context)
-  checkNesting(name, first.start + 1, outer)
+  checkNesting(spec, first.start + 1, outer)
   const cursor = new ArgumentCursor(line, spec.reads === 'raw' || spec.reads === 'wraps' ? [] : rest, spec, context)
   const body = spec.parse(cursor, {
     start: first.end,
@@ -84,7 +85,9 @@ function parseTokens(line: TokenizedLine, tokens: readonly Token[], context: Lan
     commands: () => modesOf(context).flatMap((mode) => commandsOf(mode).map((each) => each.name)),
   })
   cursor.finish()
-  return { ...body, text: commandText(line.source, tokens), background: line.background }
+  const { effect, takesTime, isHostWork } = spec
+  const traits = { effect, ...(takesTime && { takesTime }), ...(isHostWork && { isHostWork }) }
+  return { ...traits, ...body, text: commandText(line.source, tokens), background: line.background }
 }
 
 function readCommandName(token: Token, line: TokenizedLine, context: LanguageContext): string {
@@ -129,13 +132,14 @@ const NEVER_INSIDE = ['at', 'quit']
  */
 const ONLY_INSIDE_AT = ['wait', 'await', 'let', 'run', 'save']
 
-function checkNesting(name: string, column: number, outer: EnclosingCommands): void {
+function checkNesting(spec: CommandDefinition, column: number, outer: EnclosingCommands): void {
+  const { name } = spec
   const inside = outer.at(-1)
   if (inside === undefined) return
   const timers = ['at', 'after', 'every']
   if (NEVER_INSIDE.includes(name) || (inside !== 'at' && ONLY_INSIDE_AT.includes(name)))
     reject(`the command "${inside}" cannot run "${name}"`, column)
-  if ((inside === 'after' || inside === 'every') && VERDICT_COMMANDS.includes(name))
+  if ((inside === 'after' || inside === 'every') && givesVerdict(spec))
     reject(
       `"${inside}" cannot run "${name}", because a failure would go unnoticed. Use "always" or "at" instead, or end the command with &`,
       column,

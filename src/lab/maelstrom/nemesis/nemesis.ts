@@ -2,7 +2,7 @@
 import type { Fault } from '../../../history/event-types.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { abortableDelay } from '../../commands/command-context.ts'
-import { faultRecord } from '../../commands/faults/fault-classification.ts'
+import { faultRecord } from '../../commands/faults/fault-records.ts'
 import type { Run } from '../../run/run.ts'
 import type { TestOptions } from '../test-options.ts'
 import { faultSchedule, type NemesisAction, recoveryFrom } from './fault-schedule.ts'

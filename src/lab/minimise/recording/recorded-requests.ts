@@ -10,7 +10,7 @@ import { argumentsOf, findModeCommand } from '../../../protocol/mode-commands.ts
 import { quote } from '../../../util/quoted-text.ts'
 import { formatDuration } from '../../../util/units.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
-import { isClientCommand, writesData } from '../../language/command-classification.ts'
+import { isClientCommand } from '../../language/command-classification.ts'
 import { type CommandParts, commandParts, printCommand, withOptions } from '../../language/command-parts.ts'
 import { parseLine } from '../../language/parser/command-parser.ts'
 import type { RecordedStep } from '../script.ts'
@@ -46,7 +46,7 @@ export function recordedRequests(history: readonly HistoryEvent[], mode: Mode): 
       endMs: completion.time / 1e6,
       key: invocation.key,
       isFinal: isFinalRead(invocation) || invocation.final === true,
-      isWrite: isWrite(parse(command), invocation.f, mode),
+      isWrite: parse(command)?.effect === 'write',
       hasSucceeded: completion.type === 'ok',
       invokedNs: invocation.time,
     }
@@ -88,10 +88,6 @@ function requestParser(mode: Mode): RequestParser {
     }
     return accepted.get(shape) ?? null
   }
-}
-
-function isWrite(parsed: ParsedCommand | null, f: string, mode: Mode): boolean {
-  return parsed !== null && writesData(parsed) && findModeCommand(mode, 'operation', f)?.readOnly !== true
 }
 
 /** Returns the ways in which a command may take the operation's arguments, the likeliest first. */

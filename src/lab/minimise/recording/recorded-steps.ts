@@ -1,17 +1,17 @@
 /** Finds the commands that changed something in a run's events, and pairs each repair with its faults. */
+
 import type { LabEvent } from '../../../events/event-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import type { Answer } from '../../answer-types.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { innermostCommand, isClientCommand } from '../../language/command-classification.ts'
+import { hasEffect } from '../../language/command-effect.ts'
 import { type CommandParts, partsOf } from '../../language/command-parts.ts'
 import { parseLine } from '../../language/parser/command-parser.ts'
 import { type ActiveFault, changesMembership, faultsEndedBy } from '../../run/fault-pairing.ts'
 import { faultsAfter, type RecordedStep } from '../script.ts'
 import { withFieldsOfToday } from './earlier-events.ts'
-
-const ACTIONS = ['join', 'leave', 'remove', 'promote', 'transfer', 'set', 'let', 'always', 'exec']
 
 type UnpairedStep = Omit<RecordedStep, 'id' | 'leader' | 'ends'> & { readonly event: LabEvent }
 
@@ -77,7 +77,5 @@ function otherStepOf(event: LabEvent, mode: Mode): UnpairedStep | null {
 function roleOf(command: ParsedCommand): RecordedStep['role'] | null {
   if (isClientCommand(command)) return 'request'
   if (command.name === 'load') return 'load'
-  if (command.name === 'disk' && command.change.kind === 'sync') return 'action'
-  const isModeAction = command.name === 'mode-command' && command.kind !== 'view'
-  return isModeAction || ACTIONS.includes(command.name) ? 'action' : null
+  return hasEffect(command, 'write', 'membership', 'setting', 'bookkeeping', 'action') && command.name !== 'mark' ? 'action' : null
 }
