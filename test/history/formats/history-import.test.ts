@@ -69,6 +69,11 @@ describe('notations', () => {
       `${lines(REGISTER)}{"process":1,"type":"ok","f":"read","value":${'['.repeat(300)}${']'.repeat(300)},"time":1700000000000000000}\n`,
       'h:7: values are nested more than 200 levels deep',
     ],
+    [
+      'a value one level too deep',
+      `${lines(REGISTER)}{"process":1,"type":"ok","f":"read","value":${'['.repeat(201)}${']'.repeat(201)}}\n`,
+      'h:7: values are nested more than 200 levels deep',
+    ],
     ['a list in a line', `${lines(REGISTER)}[1,2]\n`, 'h:7: an entry must have the fields "process", "type", "f" and "value"'],
     ['half a process', '{"process":1.5,"type":"ok","f":"read"}\n', 'h:1: the field "process" must be an integer or a name'],
     ['a date as time', '{"process":1,"type":"ok","f":"read","time":"noon"}\n', 'h:1: the field "time" must be a number of nanoseconds'],

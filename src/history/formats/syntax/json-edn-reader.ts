@@ -92,8 +92,10 @@ export class JsonEdnReader {
 
   /** Reads the next value. Throws Unfinished or BadForm, after which the reader's position is unreliable. */
   value(depth = 0): unknown {
-    if (depth > MAX_NESTING_DEPTH) throw new BadForm(this.at, `values are nested more than ${MAX_NESTING_DEPTH} levels deep`)
+    // An entry has depth 0, so the innermost list of its deepest value may have the maximum depth, and that list's items one more.
+    if (depth > MAX_NESTING_DEPTH + 1) throw this.#tooDeep()
     const char = this.skip(depth)
+    if (depth > MAX_NESTING_DEPTH && /[{[(]/.test(char)) throw this.#tooDeep()
     switch (char) {
       case '':
         throw new Unfinished()
@@ -125,6 +127,10 @@ export class JsonEdnReader {
     } finally {
       this.#typed = false
     }
+  }
+
+  #tooDeep(): BadForm {
+    return new BadForm(this.at, `values are nested more than ${MAX_NESTING_DEPTH} levels deep`)
   }
 
   #list(closing: string, depth: number): unknown[] {
