@@ -20,7 +20,8 @@ export function sourceLines({ source = '', cause }: HandlerCall, mode: Mode): st
   const indentOf = (text = ''): number => text.search(/\S/)
   const isEnd = (text: string, at: number): boolean =>
     at > first && indentOf(text) >= 0 && indentOf(text) <= indentOf(lines[first]) && !/[{(]$/.test(text)
-  const last = Math.min(first + MAX_LINES, lines.findIndex(isEnd) >>> 0)
+  const end = lines.findIndex(isEnd)
+  const last = Math.min(first + MAX_LINES, end === -1 ? lines.length : end)
   const from = Math.max(0, first - LINES_BEFORE)
   const numbered = lines
     .slice(from, last + 1)

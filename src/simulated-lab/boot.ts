@@ -47,10 +47,19 @@ const platform: Platform = {
   realNowMs: () => performance.now(),
   residentBytes,
   process: {
-    ...{ env: process.env, arch: process.arch, version: process.version, versions: process.versions, execPath: process.execPath },
-    ...{ execArgv: [], features: { inspector: false }, cwd: () => process.cwd(), geteuid: process.geteuid },
+    env: process.env,
+    arch: process.arch,
+    version: process.version,
+    versions: process.versions,
+    execPath: process.execPath,
+    execArgv: [],
+    features: { inspector: false },
+    cwd: () => process.cwd(),
+    geteuid: process.geteuid,
     // The loader of users' protocols takes the real modules, and makes them deterministic by its own means.
-    ...{ getBuiltinModule: process.getBuiltinModule, emitWarning: process.emitWarning, resourceUsage: process.resourceUsage },
+    getBuiltinModule: process.getBuiltinModule,
+    emitWarning: process.emitWarning,
+    resourceUsage: process.resourceUsage,
   },
   writeOutput: (text) => process.stderr.write(text),
 }

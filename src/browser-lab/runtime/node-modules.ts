@@ -14,7 +14,14 @@ import { createMemoryFiles } from './memory-files.ts'
 const { fs, usedBytes } = createMemoryFiles(PACKAGE_FOLDER, ['events.jsonl'])
 
 export const workerProcess = Object.assign(new EventEmitter(), {
-  ...{ env: {}, argv: [], pid: 1, platform: 'browser', arch: 'none', version: 'none', versions: {}, execPath: '/node' },
+  env: {},
+  argv: [],
+  pid: 1,
+  platform: 'browser',
+  arch: 'none',
+  version: 'none',
+  versions: {},
+  execPath: '/node',
   cwd: () => PACKAGE_FOLDER,
   kill: () => true,
   stderr: { write: (text: string) => console.error(text) },

@@ -31,10 +31,22 @@ describe.runIf(process.platform === 'linux').concurrent('writes over HTTP', () =
   it('count as recovered only if all succeed, through every copy', async () => {
     const { code, out, dir } = await runLab(APP, [
       '> load start rate=100/s timeout=10s',
-      ...[bug('broken-a2'), '> expect recovered within 1s', 'fail expected: *a2 answers 500 (*read-only transaction*'],
-      ...[bug('pool'), '> expect not recovered within 1s'],
-      ...[bug('hang'), '> sleep a2', '> wait 300ms', '> expect recovered within 500ms', 'fail expected: *a1 *'],
-      ...[bug('none'), '> kill a1,a2', '> write', 'fail unreachable*', '> restart a1', '> expect recovered within 20s'],
+      bug('broken-a2'),
+      '> expect recovered within 1s',
+      'fail expected: *a2 answers 500 (*read-only transaction*',
+      bug('pool'),
+      '> expect not recovered within 1s',
+      bug('hang'),
+      '> sleep a2',
+      '> wait 300ms',
+      '> expect recovered within 500ms',
+      'fail expected: *a1 *',
+      bug('none'),
+      '> kill a1,a2',
+      '> write',
+      'fail unreachable*',
+      '> restart a1',
+      '> expect recovered within 20s',
     ])
     expect(code, out).toBe(0)
     expect(out).toMatch(/nothing-lost: valid.*no-duplicates: valid.*users saw an outage of .*found the database/s)
@@ -43,9 +55,18 @@ describe.runIf(process.platform === 'linux').concurrent('writes over HTTP', () =
 
   it('may arrive late, but not twice or never', async () => {
     const { code, out } = await runLab(APP, [
-      ...['> expect nothing-lost', 'unknown expected: *no write was acknowledged*'],
-      ...[bug('late'), '> write timeout=20s', '> expect nothing-lost', '> expect no-duplicates', '> read', '1'],
-      ...[bug('twice'), '> write via=a2 timeout=20s', 'unknown http-503*', '> expect not no-duplicates'],
+      '> expect nothing-lost',
+      'unknown expected: *no write was acknowledged*',
+      bug('late'),
+      '> write timeout=20s',
+      '> expect nothing-lost',
+      '> expect no-duplicates',
+      '> read',
+      '1',
+      bug('twice'),
+      '> write via=a2 timeout=20s',
+      'unknown http-503*',
+      '> expect not no-duplicates',
       ...[
         bug('forget'),
         '> write timeout=20s',
@@ -53,7 +74,8 @@ describe.runIf(process.platform === 'linux').concurrent('writes over HTTP', () =
         '> expect nothing-lost',
         'unknown expected: *missing from a read, but may still arrive*',
       ],
-      ...['> recover', '> expect not nothing-lost'],
+      '> recover',
+      '> expect not nothing-lost',
     ])
     expect(code, out).toBe(0)
     expect(out).toMatch(/nothing-lost: invalid.*no-duplicates: invalid/s)
@@ -65,7 +87,9 @@ describe.runIf(process.platform === 'linux').concurrent('writes over HTTP', () =
   ])('are lost if only the memory has them, as %s shows', async (_, read) => {
     const service = APP.replace('copies: 2', 'copies: 1').replace(/read: .*/, `read: { ${read}, within: 300ms }`)
     const { code, out } = await runLab(service, [
-      ...['> write timeout=20s', '> write timeout=20s', '> exec cp orders.txt lost.txt; head -1 lost.txt > orders.txt'],
+      '> write timeout=20s',
+      '> write timeout=20s',
+      '> exec cp orders.txt lost.txt; head -1 lost.txt > orders.txt',
       '> expect nothing-lost',
     ])
     expect(code, out).toBe(1)
@@ -74,9 +98,15 @@ describe.runIf(process.platform === 'linux').concurrent('writes over HTTP', () =
 
   it('go to a service without a client program, whose read may take one id', async () => {
     const { code, out } = await runLab(`${SERVICE}write: POST /orders/{id}\nread: { request: "GET /orders/{id}", within: 500ms }\n`, [
-      ...['> load start rate=50/s', '> expect acked >= 5 within 20s', '> load stop', '> expect nothing-lost'],
-      ...['> expect no-duplicates', 'unknown expected: *the read fetches only one id*'],
-      ...[bug('forget'), '> write timeout=20s', '> expect not nothing-lost'],
+      '> load start rate=50/s',
+      '> expect acked >= 5 within 20s',
+      '> load stop',
+      '> expect nothing-lost',
+      '> expect no-duplicates',
+      'unknown expected: *the read fetches only one id*',
+      bug('forget'),
+      '> write timeout=20s',
+      '> expect not nothing-lost',
     ])
     expect(code, out).toBe(0)
     expect(out).toMatch(/not checked: writes that were applied twice/)
