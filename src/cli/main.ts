@@ -6,6 +6,7 @@ import { isSchedulePath } from '../events/saved-steps.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { modeWithSynonym, namesMode } from '../modes/mode-table.ts'
+import { packagePath } from '../package.ts'
 import { NEEDS_REAL_SERVERS } from '../protocol/application/app-spec.ts'
 import { maskedError } from '../protocol/application/credentials.ts'
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
@@ -40,7 +41,15 @@ const SETTING_FLAG_COMMANDS = new Set(['sim', 'debug', 'explore'])
 const THREADED_COMMANDS = new Set(['run', 'chaos', 'minimise', 'play', 'mark', 'sim'])
 
 /** Runs the CLI and returns the exit code. Never rejects: every error becomes one line on standard error. */
-export async function main(argv: readonly string[], baseContext: CliContext): Promise<number> {
+export async function main(argv: readonly string[], context: CliContext): Promise<number> {
+  const code = await runCommand(argv, context)
+  // The message of a wrong flag or a failed lab names its own cure. Scripts get no further line.
+  if ((code === exit.environment || code === exit.unknown) && context.isInteractive === true)
+    printLine(context.stderr, `For common causes, see ${packagePath('docs/guides/troubleshooting.md')}`)
+  return code
+}
+
+async function runCommand(argv: readonly string[], baseContext: CliContext): Promise<number> {
   let context = withWorkflowGuard(baseContext)
   let pending: PendingResults | null = null
   try {
