@@ -36,6 +36,24 @@ export function withHealthTermsOf020(line: string): string {
     .replace(/\bwrites should fail:/, 'writes fail:')
 }
 
+const DYNAMO_SUSPICIONS = ['fallback nodes for', 'no fallback node for', 'strict quorum without']
+
+/** Version 0.5.0 did not put the known failure before the reason of the health, and Dynamo's reason named the kind of its quorum. */
+export function withHealthReasonsOf050(line: string): readonly string[] {
+  const [, head, reason] = /^(.*\b(?:degraded|unhealthy): )(.+)$/.exec(line) ?? []
+  if (head === undefined || reason === undefined) return []
+  const withoutFailure = reason.replace(/^[^;]+; /, '')
+  const suspected = /^nodes have marked (.+?) as down|^(.+?) (?:is|are) (?:down|cut off[^;]*)/
+  const ofDynamo = DYNAMO_SUSPICIONS.flatMap((phrase) => [
+    reason.replace(suspected, `${phrase} $1$2`),
+    withoutFailure.replace(suspected, `${phrase} $1$2`),
+    reason.replace(/^.+ cut off from [^;]*/, `${phrase} the other side`),
+  ])
+  const ofProbe = reason.replace(/writes (?:should )?fail: (?:\d+ of \d+ up|no majority).*/, 'no answer to the probe in 2 s')
+  const reasons = [withoutFailure, ...ofDynamo, ofProbe.replace(/^[^;]+; /, '')]
+  return [...new Set(reasons)].filter((text) => text !== reason).map((text) => `${head}${text}`)
+}
+
 /** The help of version 0.4.0 defined the health by the probe alone. */
 const HEALTH_DEFINITIONS: readonly (readonly [now: string, before: string])[] = [
   [

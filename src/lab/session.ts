@@ -57,6 +57,10 @@ export class Session {
   /** Where the session tested less than it seems to. The list outlives a `reset`. */
   readonly warnings: LabWarning[] = []
   readonly notes: LabNote[] = []
+  /** For each line of a lab file, the milliseconds that its `expect` waited although the claim held. */
+  readonly addedWaits = new Map<number, number>()
+  /** The rules that broke on the current cluster, each with its reason. */
+  readonly brokenRules = new Map<string, string>()
   /** Set while a student plays the lab as a lesson. */
   isPlayed = false
   /** Set while the `check` block of an exercise or challenge runs. */
@@ -116,6 +120,10 @@ export class Session {
     if (!this.warnings.some(isRepeated)) this.warnings.push(warning)
   }
 
+  noteAddedWait(line: number | undefined, ns: number): void {
+    if (line !== undefined) this.addedWaits.set(line, (this.addedWaits.get(line) ?? 0) + ns / 1e6)
+  }
+
   /** Warns about background work that has not succeeded, unused names and faults without effect. Call it when the cluster's history ends. */
   async warnOfUntested({ history, faultWatch }: EndingRun): Promise<void> {
     for (const warning of [...this.background.takeWarnings(), ...this.unusedNames.takeWarnings(history.events())]) this.warn(warning)
@@ -138,9 +146,10 @@ export class Session {
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: this.mark.used }
   }
 
-  /** Counts faults and elections. `elected` is the event type with which the mode's nodes announce leadership. */
+  /** Counts faults and elections, and remembers broken rules. `elected` is the event type with which the mode's nodes announce leadership. */
   onEvent(event: LabEvent, elected = DEFAULT_LEADER_LABELS.event): void {
     if (event.type === 'fault') this.faults += 1
+    if (event.type === 'broken') this.brokenRules.set(String(event.rule), String(event.why))
     if (event.type !== 'node' || typeOfNodeEvent(event) !== elected) return
     this.elections += 1
     this.lastElectionNs = event.time
@@ -185,6 +194,7 @@ export class Session {
     for (const [name, value] of this.measured) this.variables.set(name, value)
     this.transcript = []
     this.commitTimestamps.clear()
+    this.brokenRules.clear()
     this.blockNs = 0
     this.markNs = 0
     this.lastElectionNs = Number.NEGATIVE_INFINITY
@@ -200,6 +210,7 @@ export class Session {
     this.#blockMarks.length = 0
     this.warnings.length = 0
     this.notes.length = 0
+    this.addedWaits.clear()
     this.elections = 0
     this.faults = 0
     this.mark = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }

@@ -120,6 +120,8 @@ export type HealthConcern =
       readonly kind: 'degraded' | 'unclear'
       readonly why: string
       readonly nodes?: readonly EndpointId[]
+      /** Set if `why` says only that failure detectors suspect some nodes. The lab prefers to name the failure, if it knows one. */
+      readonly isSuspicion?: true
       /** The time that a known backlog needs. `recover` waits that much longer. */
       readonly endsInMs?: number
       /** Set if the user's settings are the cause, so that `recover` does not wait for its end. */

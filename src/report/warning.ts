@@ -35,7 +35,7 @@ export interface LabWarning {
 
 /** Says that a command may have done something else than its author meant. Unlike a warning, it never changes a verdict. */
 export interface LabNote extends Omit<LabWarning, 'code'> {
-  readonly code: 'sleep-number' | 'join-bridges-partition' | 'not-restarted' | 'not-watched'
+  readonly code: 'sleep-number' | 'join-bridges-partition' | 'not-restarted' | 'not-watched' | 'added-waits' | 'rule-broken'
 }
 
 /** Returns the warnings of one file in the order of their lines, each once. */

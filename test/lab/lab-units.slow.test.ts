@@ -6,7 +6,7 @@ import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { pairOperations } from '../../src/history/operation-pairing.ts'
 import { type ChaosOptions, ChaosPlanner } from '../../src/lab/commands/chaos/chaos-planner.ts'
 import { checkInThread } from '../../src/lab/expect/checks/checker-thread.ts'
-import { countOutcomes, latenciesNs, newestKeys, newestOperations } from '../../src/lab/expect/history-queries.ts'
+import { countOperations, latenciesNs, newestKeys, newestOperations } from '../../src/lab/expect/history-queries.ts'
 import { CHAOS_FAULTS } from '../../src/lab/language/command-ast.ts'
 import { parseLab } from '../../src/lab/language/lab-file/lab-file-parser.ts'
 import { makeRunFolder, releaseRunFolder } from '../../src/lab/run/recording/run-folder.ts'
@@ -46,7 +46,7 @@ test('outcome counts without pairing match counts of paired operations, for any 
       const wanted = pairs.filter(
         ({ invoke, outcome }) => invoke.time >= since && outcome === 'ok' && (client === null || invoke.client === client),
       )
-      expect(countOutcomes(kept, 'ok', { ns: since }, client)).toBe(wanted.length)
+      expect(countOperations(kept, 'acked', { ns: since }, client)).toBe(wanted.length)
     }
   }
   expect(newestOperations(kept, 5).map(({ invoke }) => invoke.time)).toEqual(pairs.slice(-5).map(({ invoke }) => invoke.time))
@@ -67,7 +67,7 @@ test("the checks' own reads are not counted as client operations", () => {
     { ...event, type: 'ok', time: 1_001 },
   ]
   const [before, after] = [columnsOf(own), columnsOf([...own, ...closing])]
-  expect(countOutcomes(after, 'ok', { ns: 0 }, null)).toBe(countOutcomes(before, 'ok', { ns: 0 }, null))
+  expect(countOperations(after, 'acked', { ns: 0 }, null)).toBe(countOperations(before, 'acked', { ns: 0 }, null))
   expect(latenciesNs(after, 0)).toEqual(latenciesNs(before, 0))
 })
 

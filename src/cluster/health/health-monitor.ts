@@ -11,7 +11,7 @@ import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import { type ClientOutlook, clientOutlookOf, isInReach } from './client-outlook.ts'
 import { canExchange, hasCutLink, type NetworkFaults, proxyHelpers } from './fault-view.ts'
 import { HealthProbe, PROBE_TIMEOUT_MS, type ProbeOptions, SERVICE, SMALL_CLUSTER_NODES } from './health-probe.ts'
-import { judgeHealth, type ObservedHealth, type ProbedHealth, worseOf } from './health-rules.ts'
+import { judgeHealth, type ObservedHealth, type ProbedHealth, withFailureFirst, worseOf } from './health-rules.ts'
 import { HealthTimeline } from './health-timeline.ts'
 import { blockedDisksOf } from './known-failure.ts'
 import { type Assumption, LimitEvidence } from './limit-evidence.ts'
@@ -172,7 +172,7 @@ export class HealthMonitor {
 
   /** The time since the latest fault or repair; infinite if there was none. */
   get sinceChangeMs(): number {
-    return this.#probe.sinceChangeMs
+    return this.#options.clock.nowMs() - this.#probe.changedMs
   }
 
   /** The longest that the probe takes to show the effect of a fault. */
@@ -198,7 +198,7 @@ export class HealthMonitor {
       atBest: worseOf({ state: withoutProbe, why: '' }, this.#limit).state,
       watched: this.#probe.watched,
       unproven: this.#probe.unproven(),
-      sinceChangeMs: this.#probe.sinceChangeMs,
+      sinceChangeMs: this.sinceChangeMs,
       windowMs: answerWindowMs(cluster.ids.length),
       isTimeStopped: clock.speed === 0,
     })
@@ -291,7 +291,7 @@ export class HealthMonitor {
     })
     const worst = limited.state === 'degraded' ? { ...limited, why: this.#whyNoClientIsServed() ?? limited.why } : limited
     const namesTimeout = worst.state !== 'healthy' && exceededTimeout !== null && (outlook.limit === null || worst.why !== this.#limit?.why)
-    const observed = namesTimeout ? { ...worst, why: `${worst.why}; ${exceededTimeout}` } : worst
+    const observed = withFailureFirst(namesTimeout ? { ...worst, why: `${worst.why}; ${exceededTimeout}` } : worst, outlook.failure)
     const time = clock.nowNs()
     // A cluster starts out `unhealthy`, which normally just means that it is starting. Report that initial state only if the active faults
     // predict an outage.
@@ -392,8 +392,7 @@ export class HealthMonitor {
     const { cluster, mode, network } = this.#options
     const { watched } = this.#probe
     const down = this.#trackStopped(nowMs)
-    this.#probe.markStopped(down)
-    const answeredMs = this.#probe.validReplies()
+    const answeredMs = this.#probe.validReplies(down)
     // Do not evaluate health until each node's first probe has succeeded or failed. A node added later is ignored until its own first probe
     // has.
     const probed = this.#probe.probedOnce()

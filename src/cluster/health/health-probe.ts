@@ -106,23 +106,14 @@ export class HealthProbe {
     this.#endpoint?.set(name, value)
   }
 
-  /** Discards the replies that these processes gave before they stopped. */
-  markStopped(ids: readonly EndpointId[]): void {
-    for (const id of ids) this.#stopped.add(id)
-  }
-
-  /** Returns `answeredMs` without the discarded replies. */
-  validReplies(): ReadonlyMap<EndpointId, number> {
+  /** Discards the replies that the processes in `down` gave before they stopped, and returns the rest of `answeredMs`. */
+  validReplies(down: readonly EndpointId[]): ReadonlyMap<EndpointId, number> {
+    for (const id of down) this.#stopped.add(id)
     return new Map([...this.answeredMs].filter(([id]) => !this.#stopped.has(id)))
   }
 
   probedOnce(): readonly EndpointId[] {
     return this.watched.filter((id) => this.answeredMs.has(id) || this.#failing.has(id))
-  }
-
-  /** The time since the latest fault or repair. */
-  get sinceChangeMs(): number {
-    return this.#options.clock.nowMs() - this.changedMs
   }
 
   /** Returns the endpoints that have not answered a probe sent after the latest fault or repair. */
@@ -169,12 +160,8 @@ export class HealthProbe {
     this.watched = ids
     this.#endpoint?.watch?.(ids)
     for (const [operation, { node }] of this.#pending) if (removed.includes(node)) this.#pending.delete(operation)
-    for (const id of removed) {
-      this.answeredMs.delete(id)
-      this.#answeredProbeSentMs.delete(id)
-      this.#lastSentMs.delete(id)
-      this.#failing.delete(id)
-    }
+    for (const state of [this.answeredMs, this.#answeredProbeSentMs, this.#lastSentMs, this.#failing])
+      for (const id of removed) state.delete(id)
     if (this.#endpoint === null) return
     this.#restartTimer()
     for (const id of added) this.#sendProbe(id)

@@ -1,8 +1,8 @@
 /**
  * The three rules of the observed health, for every mode:
  * 1. It is never `healthy` while the lab knows of a failure.
- * 2. What clients get overrules what the probe gets.
- * 3. The reason says only what was seen, so it comes from the source that decides the state.
+ * 2. What clients get can lower it, whatever the probe gets.
+ * 3. The reason names the known failure first, and then what the source that decides the state has seen.
  */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState } from '../../protocol/mode.ts'
@@ -39,9 +39,15 @@ export function judgeHealth({ failure, clients, readsSucceed, probe, previous }:
   if (clients?.state === 'unhealthy' && readsSucceed) return clients
   if (failure !== null && probe.silent?.every((id) => failure.ids.includes(id)))
     return worseOf({ state: 'degraded', why: failure.why }, clients)
-  const named = failure && [failure.why, ...(probe.note === undefined ? [] : [probe.note])].join('; ')
   const doubt = previous === 'healthy' ? undefined : probe.doubt
-  return [degraded(named), clients, degraded(doubt)].reduce(worseOf, { state: probe.state, why: probe.why })
+  return [degraded(failure && (probe.note ?? failure.why)), clients, degraded(doubt)].reduce(worseOf, {
+    state: probe.state,
+    why: probe.why,
+  })
+}
+
+export function withFailureFirst({ state, why }: ObservedHealth, failure: KnownFailure | null): ObservedHealth {
+  return { state, why: failure === null || why.includes(failure.why) ? why : `${failure.why}; ${why}` }
 }
 
 function degraded(why: string | null | undefined): ObservedHealth | null {

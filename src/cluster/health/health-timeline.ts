@@ -1,7 +1,6 @@
 /** The cluster's health over time. Times are nanoseconds since the run began. */
 import {
   type ClosedHealthInterval,
-  FLICKER_NS,
   healthIntervalsSince,
   type OpenHealthInterval,
   pushHealthInterval,
@@ -26,7 +25,7 @@ export class HealthTimeline {
     if (current !== undefined) this.#intervals = this.#intervals.with(-1, { ...current, isKept: true })
   }
 
-  since(sinceNs: number, nowNs: number, flickerNs = FLICKER_NS): ClosedHealthInterval[] {
-    return healthIntervalsSince(this.#intervals, sinceNs, nowNs, flickerNs)
+  since(sinceNs: number, nowNs: number): ClosedHealthInterval[] {
+    return healthIntervalsSince(this.#intervals, sinceNs, nowNs)
   }
 }

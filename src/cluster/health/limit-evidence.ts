@@ -52,7 +52,9 @@ export class LimitEvidence {
       latest.toNs = nowNs
       latest.isConfirmed ||= !isWorse(latest.state, probed)
     }
-    if (assumed !== null) this.#begin({ ...assumed, fromNs: nowNs, toNs: null, isConfirmed: false })
+    if (assumed === null) return health
+    const assumption: Assumption = { ...assumed, fromNs: nowNs, toNs: null, isConfirmed: false }
+    for (const list of [this.#assumptions, this.#unconfirmed]) if (list.push(assumption) > MAX_ASSUMPTIONS) list.shift()
     return health
   }
 
@@ -60,10 +62,6 @@ export class LimitEvidence {
     // A write that succeeds all the same, as with a long `timeout=`, shows that some service is left.
     if (writesSucceed) return { state: 'degraded', why: unconfirmedWhy === why ? why : `${unconfirmedWhy}, but one succeeded` }
     return { state, why: this.#isConfirmed ? why : unconfirmedWhy }
-  }
-
-  #begin(assumption: Assumption): void {
-    for (const list of [this.#assumptions, this.#unconfirmed]) if (list.push(assumption) > MAX_ASSUMPTIONS) list.shift()
   }
 }
 

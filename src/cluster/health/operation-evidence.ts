@@ -125,7 +125,8 @@ export class OperationEvidence {
       this.#hasWritten ||= error === null && isWrite
       this.#isClientServed.set(client, true)
       this.#servedMeanwhile++
-      if (this.#failingShare < MIN_FAILING_SHARE) this.#frequent = undefined
+      const failed = this.#frequent?.count ?? 0
+      if (failed / (failed + this.#servedMeanwhile) < MIN_FAILING_SHARE) this.#frequent = undefined
     } else if (isUnserved(operation) || isOfLoad === true) {
       this.#failedClients.add(client)
       if (kind !== 'writes') this.#isClientServed.set(client, false)
@@ -175,41 +176,50 @@ export class OperationEvidence {
   }
 
   /** Returns the best health that the failures allow; null if they allow any. */
-  limit({ nowMs, hasFaults, hasLoad, hasProbe, areExpected }: FailureContext): ObservedHealth | null {
-    // While all clients of a load wait, its next failure comes only after a whole timeout.
-    const isRecent = ({ latest }: FailureRun): boolean => nowMs - latest.endMs < EXPIRY_MS + (hasLoad ? latest.endMs - latest.startMs : 0)
-    const lasts = ({ startMs, latest }: FailureRun): boolean => latest.endMs - startMs >= MIN_FAILING_MS
-    const all = this.#consecutive
-    const isLong = ({ startMs, count, latest }: FailureRun): boolean => count >= MIN_REPEATS && latest.endMs - startMs >= OUTAGE_MS
-    const isCurrent = (run: FailureRun): boolean =>
-      hasLoad ? isRecent(run) : run.latest.startMs >= this.#sinceMs && nowMs - run.latest.endMs < (hasFaults ? OUTAGE_MS : EXPIRY_MS)
-    const isOutage = (run: FailureRun): boolean =>
-      isCurrent(run) && (isLong(run) || (hasLoad && run.count >= (hasProbe ? OUTAGE_FAILURES : MIN_REPEATS) && lasts(run)))
-    if (all !== undefined && isOutage(all)) return { state: 'unhealthy', why: `all of the latest requests failed (${all.latest.error})` }
-    const writes = this.#writes
-    if (writes !== undefined && isOutage(writes))
-      return { state: 'unhealthy', why: `all of the latest writes failed (${writes.latest.error})` }
-    const lasting = [...this.#failures].filter(([kind, run]) => {
-      const isOwn = run.latest.f !== 'get' && kind !== 'writes'
-      const needed = !isOutageCode(run.latest.error) ? MIN_REPEATS : isOwn && !hasFaults ? MIN_TIMEOUTS : 1
-      const isRepeated = run.latest.isOfLoad !== true && run.count >= MIN_REPEATS
-      const keepsFailing = isRepeated || (lasts(run) && Math.max(run.count, all?.count ?? 0) >= needed)
-      // A mode's own operation may be refused by design, but a `put` or `get` is not.
-      return (areExpected || keepsFailing) && (hasFaults || isRecent(run) || (isRepeated && !isOwn))
-    })
-    const [first] = lasting
-    if (first !== undefined)
-      return { state: 'degraded', why: `the latest ${lasting.map(([kind]) => kind).join(' and ')} failed (${first[1].latest.error})` }
+  limit(context: FailureContext): ObservedHealth | null {
+    for (const [kind, run] of [
+      ['requests', this.#consecutive],
+      ['writes', this.#writes],
+    ] as const)
+      if (run !== undefined && this.#isOutage(run, context))
+        return { state: 'unhealthy', why: `all of the latest ${kind} failed (${run.latest.error})` }
+    const lasting = [...this.#failures].filter(([kind, run]) => this.#isLasting(kind, run, context))
+    const kinds = lasting.map(([kind]) => kind).join(' and ')
+    if (lasting[0] !== undefined) return { state: 'degraded', why: `the latest ${kinds} failed (${lasting[0][1].latest.error})` }
     const some = this.#frequent
-    if (some === undefined || some.count < MIN_REPEATS || some.latest.endMs - some.firstEndMs < MIN_FAILING_MS || !isRecent(some))
-      return null
-    return { state: 'degraded', why: `some requests fail (${some.latest.error})` }
+    if (some === undefined || some.count < MIN_REPEATS || !isRecent(some, context)) return null
+    return some.latest.endMs - some.firstEndMs < MIN_FAILING_MS
+      ? null
+      : { state: 'degraded', why: `some requests fail (${some.latest.error})` }
   }
 
-  get #failingShare(): number {
-    const failed = this.#frequent?.count ?? 0
-    return failed / (failed + this.#servedMeanwhile)
+  #isOutage(run: FailureRun, context: FailureContext): boolean {
+    const { nowMs, hasFaults, hasLoad, hasProbe } = context
+    const isLong = run.count >= MIN_REPEATS && durationMs(run) >= OUTAGE_MS
+    const isDense = run.count >= (hasProbe ? OUTAGE_FAILURES : MIN_REPEATS) && durationMs(run) >= MIN_FAILING_MS
+    if (hasLoad) return (isLong || isDense) && isRecent(run, context)
+    return isLong && run.latest.startMs >= this.#sinceMs && nowMs - run.latest.endMs < (hasFaults ? OUTAGE_MS : EXPIRY_MS)
   }
+
+  #isLasting(kind: OperationKind, run: FailureRun, context: FailureContext): boolean {
+    // A mode's own operation may be refused by design, but a `put` or `get` is not.
+    const isOwn = run.latest.f !== 'get' && kind !== 'writes'
+    const isRepeated = run.latest.isOfLoad !== true && run.count >= MIN_REPEATS
+    if (isRepeated) return context.hasFaults || isRecent(run, context) || !isOwn
+    if (!context.hasFaults && !isRecent(run, context)) return false
+    const neededTimeouts = isOwn && !context.hasFaults ? MIN_TIMEOUTS : 1
+    const needed = isOutageCode(run.latest.error) ? neededTimeouts : MIN_REPEATS
+    return context.areExpected || (durationMs(run) >= MIN_FAILING_MS && Math.max(run.count, this.#consecutive?.count ?? 0) >= needed)
+  }
+}
+
+function durationMs({ startMs, latest }: FailureRun): number {
+  return latest.endMs - startMs
+}
+
+/** While all clients of a load wait, its next failure comes only after a whole timeout. */
+function isRecent({ latest }: FailureRun, { nowMs, hasLoad }: FailureContext): boolean {
+  return nowMs - latest.endMs < EXPIRY_MS + (hasLoad ? latest.endMs - latest.startMs : 0)
 }
 
 /** With `endsAtPause`, a failure that began long after the previous one starts a new run. A person may pause for any time. */

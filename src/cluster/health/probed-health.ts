@@ -65,6 +65,7 @@ export function classifyNodes(view: ProbeView): ProbedHealth {
     if (unreachable.length < helpers.length) return { state: 'degraded', why }
     return { state: 'unhealthy', why: `${why}: no node is reachable` }
   }
+  if (concern.kind === 'degraded' && concern.isSuspicion) return { state: 'degraded', why: concern.why, silent }
   if (silent.length > 0) {
     const cause = causeOfSilence(silent, concern)
     return cause === undefined

@@ -15,19 +15,15 @@ export async function judgeGoal(scope: CommandScope, { steps }: LabBlock): Promi
   for (const { command, says, line } of steps) {
     if (command.name !== 'expect') continue
     const mayWait = conditions.every(({ holds }) => holds === true)
-    const { holds, undecided, isVacant, counterexample, actual, wanted, violated } = await evaluate(
-      { ...scope, line },
-      command.expectation,
-      mayWait,
-    )
+    const { holds, undecided, isVacant, actual, wanted, violated } = await evaluate({ ...scope, line }, command.expectation, mayWait)
     const verdict = violated === undefined ? undefined : scope.run.checked.get(violated)?.verdict
     const { claim, text } = command.expectation
     // The observation names only the first node of a set, although the claim holds on all.
     const holdsOnSet = holds && claim.kind === 'comparison' && 'nodes' in claim.fact && claim.fact.nodes !== null
     conditions.push({
       text: says ?? text,
-      holds: undecided && !isVacant && counterexample === undefined ? null : holds,
-      actual: holdsOnSet ? text : (wanted ?? counterexample ?? actual),
+      holds: undecided && !isVacant ? null : holds,
+      actual: holdsOnSet ? text : (wanted ?? actual),
       isSelfEvident: holds && says !== undefined && claim.kind === 'comparison',
       witness: verdict === undefined ? [] : verdict.cycle === undefined ? witnessTable(verdict.witness) : formatCycle(verdict),
     })

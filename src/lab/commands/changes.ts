@@ -47,12 +47,13 @@ export function hasRequestSince({ history, clientIds }: Run, sinceNs: number): b
 
 function stateBefore({ run, session }: Scope): EarlierState {
   const { last } = run.changes
-  if (last !== null && isUnnoticed(run, last)) return last.before
+  const health = run.health.observed.state
+  if (last !== null && isUnnoticed(run, last)) return { ...last.before, health: [...new Set([...last.before.health, health])] }
   return {
     atNs: run.clock.nowNs(),
     nodes: run.views(),
     helpers: run.cluster.helperViews(),
-    health: run.health.observed.state,
+    health: [health],
     elections: session.elections,
   }
 }

@@ -12,7 +12,7 @@ import { type JsonObject, parseExact } from '../../util/exact-json.ts'
 import { formatDuration } from '../../util/units.ts'
 import { UPDATE_COMMANDS } from '../language/answers/answer-format.ts'
 import { displayedReason, displayedValue, quotesUserCode, type ReplySource } from '../language/answers/failure-reason-rewording.ts'
-import type { DataCommand, DataOptions } from '../language/command-ast.ts'
+import type { DataCommand, DataOptions, ParsedCommand } from '../language/command-ast.ts'
 import { typedNameOf } from '../language/command-classification.ts'
 import { toKeyAndValue } from '../language/commands/mode-command-syntax.ts'
 import { isTimestamp } from '../language/commands/transaction-syntax.ts'
@@ -23,11 +23,15 @@ import type { Run } from '../run/run.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
 import { type CommandScope, resolveArguments, resolveOneNode } from './command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
+import { clientOfCommand } from './transactions/open-transactions.ts'
 
 /** The operations whose `facts.timestamp` is the time of a read, not of a commit. */
 const READS_AND_BEGIN: readonly string[] = ['get', 'total', 'begin']
 
-export async function executeData(scope: CommandScope, command: DataCommand): Promise<CommandOutcome> {
+export async function executeData(
+  scope: CommandScope,
+  command: DataCommand & Pick<ParsedCommand, 'text' | 'effect'>,
+): Promise<CommandOutcome> {
   const { mode } = scope.run
   const typed = command.name === 'mode-data' ? command.typed : undefined
   const spec = findModeCommand(mode, 'operation', typedNameOf(command))
@@ -39,6 +43,7 @@ export async function executeData(scope: CommandScope, command: DataCommand): Pr
   const { own } = command.options
   const at = mode.data?.transactions === undefined || own?.at === undefined ? undefined : resolveTimestamp(scope, own.at)
   const options = at === undefined ? command.options : { ...command.options, own: { ...own, at } }
+  const sentNs = scope.run.clock.nowNs()
   // A read of the past is marked `own`, so that the checkers do not take it for a stale read.
   const { result, timeoutMs } = await invokeOperation(scope, options, at === undefined ? operation : { ...operation, about: 'own' })
   const outcome = {
@@ -46,6 +51,12 @@ export async function executeData(scope: CommandScope, command: DataCommand): Pr
     ...(typed !== undefined && UPDATE_COMMANDS.includes(operation.f) && { verbatim: true }),
   }
   if (result.outcome !== 'ok') return outcome
+  if (command.name === 'mode-data' && command.effect === 'write') {
+    // A later write of the same client to the key, such as `renew` or `unlock`, replaces the lease.
+    const lease = `${clientOfCommand(scope.run, command)} ${command.key}`
+    if (command.leaseMs === undefined) scope.run.timers.delete(lease)
+    else scope.run.timers.set(lease, { text: command.text, endNs: sentNs + command.leaseMs * 1e6 })
+  }
   const formatted = mode.data?.formatResult?.(operation, result.value ?? null)
   if (formatted !== undefined) return { ...outcome, value: formatted }
   // Show `ok` instead of `none` for a protocol-defined write that returns no value.

@@ -7,6 +7,7 @@ import type { BackgroundTask } from '../exercised/background-work.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
 import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
+import { hasEffect } from '../language/command-effect.ts'
 import { builtInName } from '../language/commands/command-table.ts'
 import type { Run } from '../run/run.ts'
 import { changeKindOf, scheduleChange } from './changes.ts'
@@ -119,7 +120,10 @@ async function after(scope: CommandScope, { ms, command, text }: AfterCommand, r
   const fault = makesFaults(command) ? session.schedule('fault') : null
   const linkedSignal = new LinkedAbortSignal(run.ending, fault?.signal)
   const unschedule = announce(scope, text, command)
+  // Like `for=`, a scheduled repair or end of the load limits the time for the commands that follow.
+  if (hasEffect(command, 'repair', 'load', 'chaos')) run.timers.set(command, { text, endNs: run.clock.nowNs() + ms * 1e6 })
   await run.clock.delay(ms, linkedSignal.signal)
+  run.timers.delete(command)
   unschedule()
   if (!linkedSignal.signal.aborted) await runAndReport(scope, command, linkedSignal.signal, runInner)
   linkedSignal.release()

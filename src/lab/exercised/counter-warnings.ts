@@ -2,7 +2,7 @@
 import type { LabWarning } from '../../report/warning.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { type CounterClaim, counterClaimOf, FAILURE_COUNTERS, OPERATION_COUNTERS } from '../expect/counter-claims.ts'
-import { countLoadConflicts, countOutcomes, hasInvocation, oldestOpenNs } from '../expect/history-queries.ts'
+import { countLoadConflicts, countOperations, hasInvocation, oldestOpenNs } from '../expect/history-queries.ts'
 import type { Expectation } from '../language/command-ast.ts'
 
 /** A request that has waited for this long is not just on its way. */
@@ -46,7 +46,7 @@ function conflictWarning({ run, session }: CommandScope, claim: CounterClaim): L
   if (claim.counter !== 'failed-ops') return null
   const history = run.history.events()
   const conflicts = countLoadConflicts(history, session.mark)
-  if (conflicts === 0 || claim.holdsFor(countOutcomes(history, 'fail', session.mark, null) - conflicts)) return null
+  if (conflicts === 0 || claim.holdsFor(countOperations(history, 'failed-ops', session.mark, null) - conflicts)) return null
   const message = 'holds only through the conflicts of the load, which were answered. For requests that were not served, use unserved-ops'
   return { code: 'conflicts-as-failures', message }
 }

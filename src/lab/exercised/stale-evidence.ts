@@ -5,9 +5,9 @@ import { coverageOf } from '../../checkers/evidence.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import type { CommandScope } from '../commands/command-context.ts'
-import { counterClaimOf, countSince, holdsForCount, OPERATION_COUNTERS } from '../expect/counter-claims.ts'
+import { counterClaimOf, countSince, holdsForCount, OPERATION_COUNTERS, SUCCESS_COUNTERS } from '../expect/counter-claims.ts'
 import { latencyMs } from '../expect/fact-reader.ts'
-import { latenciesNs, observedOperations } from '../expect/history-queries.ts'
+import { countOperations, latenciesNs, observedOperations } from '../expect/history-queries.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Change } from '../run/change-log.ts'
 
@@ -79,6 +79,9 @@ function holdsOnlyThroughEarlier(scope: CommandScope, expectation: Expectation, 
   }
   const counted = counterClaimOf(session, expectation)
   if (counted === null || counted.isUpperLimit) return false
+  // A minimum of activity is about the whole lab. It needs only some evidence that the cluster served after the change.
+  const hasLaterSuccess = (): boolean => countOperations(run.history.events(), 'acked', { ns: change.atNs }, counted.client) > 0
+  if (SUCCESS_COUNTERS.includes(counted.counter) && hasLaterSuccess()) return false
   const count = countSince(scope, counted, change.before)
   return count !== null && holdsFor(count.earlier) && !holdsFor(count.later)
 }

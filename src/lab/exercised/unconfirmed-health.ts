@@ -1,18 +1,21 @@
 /** Warns about a claim on health that has held only by what the lab derives from the faults, and by nothing that the cluster did. */
+
 import type { Assumption } from '../../cluster/health/limit-evidence.ts'
 import { FLICKER_NS } from '../../events/health-intervals.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
 import type { Expectation } from '../language/command-ast.ts'
+import { mayAddWait } from '../run/lab-timers.ts'
 
 const POLL_MS = 20
 
 /** Call after the expectation has passed. Waits while the probe may still confirm it, since the next command may end the fault. */
 export async function warnIfOnlyPredicted(scope: CommandScope, expectation: Expectation): Promise<void> {
-  const { run, signal } = scope
+  const { run, session, signal, line } = scope
   const startNs = run.clock.nowNs()
   const isInTime = (): boolean => run.clock.speed > 0 && run.clock.nowNs() - startNs < run.health.detectionMs * 1e6
-  while (!signal.aborted && mayProbeConfirm(scope, expectation) && isInTime()) await abortableDelay(POLL_MS, signal)
+  while (!signal.aborted && mayProbeConfirm(scope, expectation) && isInTime() && mayAddWait(run)) await abortableDelay(POLL_MS, signal)
+  session.noteAddedWait(line, run.clock.nowNs() - startNs)
   awaitConfirmation(scope, expectation)
   warnIfUnprobed(scope, expectation)
 }

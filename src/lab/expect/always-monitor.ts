@@ -9,23 +9,22 @@ import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
+import { excuseOfClaim } from '../commands/stall-excuse.ts'
 import { warnIfNoOperation, warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
 import type { CountBaseline } from '../session.ts'
+import { awaitLoadReports } from './checks/mode-checks.ts'
 import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
 import { FAULT_SETTLE_MS } from './claim-wait.ts'
 import { EffectWatch } from './effect-watch.ts'
 import { createEvaluator } from './expectation-evaluator.ts'
-import { excuseOfClaim } from './stall-excuse.ts'
 
 const POLL_MS = 100
 /** The interval while a fault command runs. The `restart` of a running node may be over in less than `POLL_MS`. */
 const FAULT_POLL_MS = 10
 /** The longest that a command waits for the rules, in the host's time. A node that does not answer must not hold up the lab. */
 const COMMAND_WAIT_MS = 1_000
-/** The longest wait for the load's thread to report its operations, in dilated time. */
-const LOAD_REPORT_WAIT_MS = 2_000
 
 export interface AlwaysResult {
   readonly text: string
@@ -115,7 +114,7 @@ export class AlwaysMonitor {
   /** Evaluates the rules on all that has happened so far, which includes waiting for the effect of a recent fault. `patient` is as in `finish`. */
   async catchUp({ patient } = { patient: false }): Promise<void> {
     if (this.#stateRules.length === 0) return
-    await this.#awaitLoadReports()
+    await awaitLoadReports(this.#scope().run, this.#scope().signal)
     await Promise.all(this.#stateRules.map((rule) => this.#pollUntilSettled(rule, { patient })))
   }
 
@@ -136,7 +135,7 @@ export class AlwaysMonitor {
    */
   async finish({ patient }: { readonly patient: boolean }): Promise<readonly AlwaysResult[]> {
     clearInterval(this.#timer)
-    if (this.#stateRules.length > 0) await this.#awaitLoadReports()
+    if (this.#stateRules.length > 0) await awaitLoadReports(this.#scope().run, this.#scope().signal)
     const judgements: AlwaysResult[] = []
     for (const rule of this.#rules) judgements.push(await this.#finalResult(rule, patient))
     this.#rules = []
@@ -191,17 +190,6 @@ export class AlwaysMonitor {
 
   #scopeOf(rule: ArmedRule): CommandScope {
     return { ...this.#scope(), line: rule.line, ruleBaseline: () => rule.baseline }
-  }
-
-  /** While a load runs, the history lags behind by the interval of its reports. */
-  async #awaitLoadReports(): Promise<void> {
-    const { run, signal } = this.#scope()
-    const nowNs = run.clock.nowNs()
-    const endMs = run.clock.steadyMs() + LOAD_REPORT_WAIT_MS
-    while (run.load.running && run.history.recorder.completeUpToNs < nowNs && run.clock.steadyMs() < endMs && !signal.aborted) {
-      await abortableDelay(FAULT_POLL_MS, signal)
-      run.history.events()
-    }
   }
 
   async #pollUntilSettled(rule: ArmedRule, { patient }: { readonly patient: boolean }): Promise<void> {
@@ -298,9 +286,7 @@ export class AlwaysMonitor {
       rule.members = members
       rule.evaluate ??= await this.#createEvaluator(rule)
       warnIfLeaderChanged(scope, rule)
-      const evaluation = await rule.evaluate()
-      // A node that is down must not hide a violation on the others.
-      return evaluation.counterexample === undefined ? evaluation : { holds: false, undecided: false, actual: evaluation.counterexample }
+      return await rule.evaluate()
     } catch (error) {
       return { holds: false, undecided: true, actual: messageOf(error) }
     }

@@ -15,8 +15,6 @@ export interface ClaimEvaluation {
   /** Set if the claim holds only through a failure that the nodes have yet to notice. Labs use such a claim to wait until they have. */
   readonly isFailureUnnoticed?: boolean
   readonly actual: string
-  /** Set if the claim is undecided for some nodes of its set, but false for another one. Describes that node's state. */
-  readonly counterexample?: string
   /** The violation that a check found. It is shown to the user when `expect not …` asked for a violation. */
   readonly wanted?: string
   /** The check that found it. */

@@ -8,6 +8,7 @@ import { warnOfScheduledChange } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
 import type { Change } from '../run/change-log.ts'
+import { mayAddWait } from '../run/lab-timers.ts'
 import { judgeUnrecorded, judgeWithoutReads } from './checks/check-runner.ts'
 import { findModeCheck, LIVE_POLL_MS } from './checks/mode-checks.ts'
 import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
@@ -32,39 +33,48 @@ interface Poll {
   readonly expectation: Expectation
   readonly evaluate: ClaimEvaluator
   readonly pollMs: number
+  /** The time in which the claim must become true. */
+  readonly withinMs: number
   /** The time since the command began. */
   elapsedMs(): number
 }
 
 export async function executeExpect(scope: CommandScope, expectation: Expectation): Promise<CommandOutcome> {
-  const { run, session, signal } = scope
+  const { run, signal } = scope
   const { claim } = expectation
   // A fault that runs with `&` is the change that the claim is about.
   while (run.changes.underWay.some(({ kind }) => kind === 'fault') && !signal.aborted) await abortableDelay(POLL_MS, signal)
   if (claim.kind === 'statement' && claim.statement.kind === 'recovered') return expectRecovered(scope, expectation)
   const plain = await createEvaluator(scope, expectation)
   const startNs = run.clock.nowNs()
+  const time = timeBoundOf(scope, expectation)
   const poll: Poll = {
     scope,
     expectation,
     evaluate: async (earlier) => debounceHealth(scope, expectation, await plain(earlier)),
     pollMs: queriesEveryNode(scope, expectation) ? LIVE_POLL_MS : POLL_MS,
+    withinMs: (time?.ms ?? 0) * scope.session.patience,
     elapsedMs: () => (run.clock.nowNs() - startNs) / 1e6,
   }
-  const time = timeBoundOf(scope, expectation)
+  const outcome = await judge(poll, time)
+  return signal.aborted ? unknown('interrupted', `${expectation.text}: the wait was cancelled`) : outcome
+}
+
+/** The outcome does not count if the signal has aborted. */
+function judge(poll: Poll, time: Expectation['time']): Promise<CommandOutcome> {
+  const { claim } = poll.expectation
   if (time === null) return expectOnce(poll)
   if (claim.kind === 'statement' && claim.statement.kind === 'verdict') return watchCheck(poll, claim.statement.checker, time.ms)
   if (time.kind === 'for') return expectThroughout(poll, time.ms)
-  const withinMs = time.ms * session.patience
-  return time.steadyMs === undefined ? expectWithin(poll, withinMs) : expectSteady(poll, withinMs, time.steadyMs)
+  return time.steadyMs === undefined ? expectWithin(poll) : expectSteady(poll, time.steadyMs)
 }
 
 /** A check runs only once, so the change must have its effect first. */
 async function expectOnce({ scope, expectation, evaluate }: Poll): Promise<CommandOutcome> {
-  const watch = EffectWatch.of(scope, expectation)
+  const watch = EffectWatch.of(scope, expectation)?.sparingTimers() ?? null
   const scheduled = changeAheadOf(scope, expectation, watch)
   await watch?.waitUntilClosed()
-  if (scope.signal.aborted) return cancelled(expectation)
+  if (scope.signal.aborted) return ok()
   const outcome = outcomeOf(expectation, await evaluate(), null)
   if (outcome.status !== 'ok') return outcome
   if (scheduled !== null) warnOfScheduledChange(scope, expectation, scheduled)
@@ -88,89 +98,95 @@ async function watchCheck(poll: Poll, check: string, forMs: number): Promise<Com
 }
 
 /** A claim passes as soon as it holds, unless it already held before the last change. */
-async function expectWithin(poll: Poll, withinMs: number): Promise<CommandOutcome> {
-  const { scope, expectation, evaluate, pollMs, elapsedMs } = poll
-  const { run, session, signal } = scope
-  const watch = EffectWatch.of(scope, expectation)
-  const heldBeforeWatch = watch === null ? null : heldBefore(scope, expectation, watch.change)
-  const warnIfPremature = prematureWarning(scope, expectation, changeAheadOf(scope, expectation, watch))
-  /** Undefined until the first evaluation that decides the claim. */
-  let isUnchanged: boolean | undefined
-  let lastHeld: { readonly evaluation: ClaimEvaluation; readonly atMs: number } | null = null
-  let heldLastTime = false
-  for (;;) {
-    // The watch is asked first, since the effect may come while the claim is evaluated.
-    const isEffectDue = watch?.isOpen === true
-    const evaluation = await evaluateOnceNoticed(poll, withinMs)
-    if (signal.aborted) return cancelled(expectation)
-    if (lastHeld !== null && heldLastTime && watch?.isOvertaken) return watch.explain(outcomeOf(expectation, lastHeld.evaluation, null))
-    if (isUnchanged === undefined && !evaluation.undecided) {
-      isUnchanged = evaluation.holds && (await heldBeforeWatch?.(evaluate)) === true
-      if (evaluation.holds) await warnIfPremature(evaluate)
-    }
-    heldLastTime = evaluation.holds
-    if (evaluation.holds) {
-      const outcome = outcomeOf(expectation, evaluation, null)
-      if (watch === null || !(isUnchanged || watch.isEffectPartial)) return outcome
-      if (!isEffectDue) return watch.explain(outcome)
-      lastHeld = { evaluation, atMs: elapsedMs() }
-    }
-    // A watched claim that stops holding gets its time from that moment. A failover may well take longer than the default time.
-    const failoverMs = evaluation.isVacant && expectation.isUntimed ? (effectTimeMs(run) + FAULT_SETTLE_MS) * session.patience : 0
-    const leftMs = (lastHeld?.atMs ?? 0) + Math.max(withinMs, failoverMs) - elapsedMs()
-    if (!evaluation.holds && leftMs <= 0) {
-      const outcome = outcomeOf(expectation, evaluation, elapsedMs())
-      return watch === null || lastHeld === null ? outcome : watch.explainRefutation(outcome)
-    }
-    await abortableDelay(evaluation.holds ? pollMs : Math.min(pollMs, Math.max(1, leftMs)), signal)
+async function expectWithin(poll: Poll): Promise<CommandOutcome> {
+  const { scope, expectation, evaluate, elapsedMs } = poll
+  const watch = EffectWatch.of(scope, expectation)?.sparingTimers() ?? null
+  const testEarlierState = watch && heldBefore(scope, expectation, watch.change)
+  const warnIfPremature = prematureWarning(poll, changeAheadOf(scope, expectation, watch))
+  const first = await evaluateOnceNoticed(poll)
+  // The test reads the nodes' present state for what was not cached, so it must not wait until the claim is decided.
+  const heldEarlier = first.holds || first.undecided ? await testEarlierState?.(evaluate) : false
+  const decided = await pollUntil(poll, first, 'decided')
+  if (decided.holds) await warnIfPremature()
+  const evaluation = await pollUntil(poll, decided, 'true')
+  const outcome = outcomeOf(expectation, evaluation, elapsedMs())
+  if (watch === null || !evaluation.holds) return outcome
+  const isUnchanged = decided.holds && heldEarlier
+  if (isUnchanged === null) return watch.explainHaste(outcome, 'the lab does not know whether it already held before')
+  return watchEffect(poll, watch, outcome, () => isUnchanged || watch.isEffectPartial)
+}
+
+/** Polls a claim that holds until the change has had its effect. If the claim stops holding, it gets its time again from that moment. */
+async function watchEffect(poll: Poll, watch: EffectWatch, outcome: CommandOutcome, isWatched: () => boolean): Promise<CommandOutcome> {
+  const { scope, expectation, pollMs, elapsedMs } = poll
+  // The watch is asked before each evaluation, since the effect may come while the claim is evaluated.
+  let isEffectDue = watch.isOpen
+  while (isWatched() && isEffectDue && !scope.signal.aborted) {
+    const heldAtMs = elapsedMs()
+    await abortableDelay(pollMs, scope.signal)
+    isEffectDue = watch.isOpen
+    const next = await evaluateOnceNoticed(poll)
+    if (watch.isOvertaken) break
+    const evaluation = await pollUntil(poll, next, 'true', heldAtMs)
+    if (!evaluation.holds) return watch.explainRefutation(outcomeOf(expectation, evaluation, elapsedMs()))
+  }
+  return isWatched() ? watch.explain(outcome) : outcome
+}
+
+/** Returns the first evaluation that meets the goal, or the last one when the time is over. The time counts from `fromMs`. */
+async function pollUntil(poll: Poll, first: ClaimEvaluation, goal: 'decided' | 'true', fromMs = 0): Promise<ClaimEvaluation> {
+  const { run, session, signal } = poll.scope
+  for (let evaluation = first; ; evaluation = await evaluateOnceNoticed(poll)) {
+    // A failover may well take longer than the default time.
+    const failoverMs = evaluation.isVacant && poll.expectation.isUntimed ? (effectTimeMs(run) + FAULT_SETTLE_MS) * session.patience : 0
+    const leftMs = fromMs + Math.max(poll.withinMs, failoverMs) - poll.elapsedMs()
+    const isMet = goal === 'true' ? evaluation.holds : !evaluation.undecided
+    if (isMet || leftMs <= 0 || signal.aborted) return evaluation
+    await abortableDelay(Math.min(poll.pollMs, Math.max(1, leftMs)), signal)
   }
 }
 
 /** Repeats an evaluation that is ahead of the nodes, until they have noticed the failure, the time is over, or the next change begins. */
-async function evaluateOnceNoticed({ scope, evaluate, pollMs, elapsedMs }: Poll, withinMs: number): Promise<ClaimEvaluation> {
-  const { run, signal } = scope
+async function evaluateOnceNoticed({ scope, evaluate, pollMs, withinMs, elapsedMs }: Poll): Promise<ClaimEvaluation> {
+  const { run, session, signal, line } = scope
   let evaluation = await evaluate()
   const { last } = run.changes
-  while (evaluation.isFailureUnnoticed === true && elapsedMs() < withinMs && run.clock.speed >= 1 && !signal.aborted) {
+  const startNs = run.clock.nowNs()
+  while (evaluation.isFailureUnnoticed && elapsedMs() < withinMs && run.clock.speed >= 1 && mayAddWait(run) && !signal.aborted) {
     await abortableDelay(Math.min(pollMs, Math.max(1, withinMs - elapsedMs())), signal)
     if (last !== null && run.changes.after(last).length > 0) break
     evaluation = await evaluate()
   }
+  if (evaluation.holds) session.noteAddedWait(line, run.clock.nowNs() - startNs)
   return evaluation
 }
 
 /** Returns a function to call if the claim holds at once. It warns if the claim is no effect of a change, while one is still to come. */
-function prematureWarning(
-  scope: CommandScope,
-  expectation: Expectation,
-  scheduled: Change | null,
-): (evaluate: ClaimEvaluator) => Promise<void> {
+function prematureWarning({ scope, expectation, evaluate }: Poll, scheduled: Change | null): () => Promise<void> {
   const { last } = scope.run.changes
   if (scheduled === null) return async () => {}
   const held = heldBefore(scope, expectation, last !== null && last.atNs > scheduled.atNs ? last : scheduled)
-  return async (evaluate) => {
+  return async () => {
     if (await held(evaluate)) warnOfScheduledChange(scope, expectation, scheduled)
   }
 }
 
 /** Implements `for T`. An evaluation that came too early to decide the claim extends the time. */
-async function expectThroughout(
-  { scope: { signal }, expectation, evaluate, pollMs, elapsedMs }: Poll,
-  forMs: number,
-): Promise<CommandOutcome> {
+async function expectThroughout({ scope, expectation, evaluate, pollMs, elapsedMs }: Poll, forMs: number): Promise<CommandOutcome> {
+  const { signal } = scope
   for (;;) {
     const evaluation = await evaluate()
-    if (signal.aborted) return cancelled(expectation)
     const isEarly = evaluation.early === true
     const leftMs = forMs + (isEarly ? FAULT_SETTLE_MS : 0) - elapsedMs()
-    if (leftMs <= 0 || !(evaluation.holds || isEarly)) return outcomeOf(expectation, evaluation, forMs > 0 ? elapsedMs() : null)
+    if (leftMs <= 0 || signal.aborted || !(evaluation.holds || isEarly))
+      return outcomeOf(expectation, evaluation, forMs > 0 ? elapsedMs() : null)
     await abortableDelay(Math.min(pollMs, Math.max(1, leftMs)), signal)
   }
 }
 
-/** Implements `within T for D`: the claim must start to hold by `byMs`, and then hold for `forMs` without interruption. */
-async function expectSteady(poll: Poll, byMs: number, forMs: number): Promise<CommandOutcome> {
-  const { scope, expectation } = poll
+/** Implements `within T for D`: the claim must start to hold by `withinMs`, and then hold for `forMs` without interruption. */
+async function expectSteady(poll: Poll, forMs: number): Promise<CommandOutcome> {
+  const { scope, expectation, withinMs } = poll
   let lastMs: number | null = null
   let heldMs = 0
   let longestMs = 0
@@ -182,21 +198,18 @@ async function expectSteady(poll: Poll, byMs: number, forMs: number): Promise<Co
       lastMs = elapsedMs
       longestMs = Math.max(longestMs, heldMs)
       if (heldMs >= forMs) return ok()
-    } else if (evaluation.early === true && !evaluation.isVacant && elapsedMs < byMs + forMs + FAULT_SETTLE_MS) {
+    } else if (evaluation.early === true && !evaluation.isVacant && elapsedMs < withinMs + forMs + FAULT_SETTLE_MS) {
       // This evaluation came too soon after a fault, so neither its result nor its time counts.
       lastMs = null
     } else {
       lastMs = null
       heldMs = 0
-      const actual =
-        longestMs === 0
-          ? evaluation.actual
-          : `${evaluation.actual}; the condition was never true for longer than ${formatSeconds(longestMs)}`
-      if (elapsedMs >= byMs) return outcomeOf(expectation, { ...evaluation, actual }, elapsedMs)
+      const longest = longestMs === 0 ? '' : `; the condition was never true for longer than ${formatSeconds(longestMs)}`
+      if (elapsedMs >= withinMs) return outcomeOf(expectation, { ...evaluation, actual: evaluation.actual + longest }, elapsedMs)
     }
     await abortableDelay(poll.pollMs, scope.signal)
   }
-  return cancelled(expectation)
+  return ok()
 }
 
 /**
@@ -212,10 +225,6 @@ function timeBoundOf({ run }: CommandScope, { time, claim, not }: Expectation): 
 function queriesEveryNode({ run }: CommandScope, { claim }: Expectation): boolean {
   if (claim.kind === 'statement') return claim.statement.kind === 'live'
   return claim.fact.kind === 'mode' && !findSubject(run.mode, claim.fact.name, claim.fact.nodes !== null).readsStatuses
-}
-
-function cancelled({ text }: Expectation): CommandOutcome {
-  return unknown('interrupted', `${text}: the wait was cancelled`)
 }
 
 function outcomeOf({ text }: Expectation, evaluation: ClaimEvaluation, elapsedMs: number | null): CommandOutcome {

@@ -1,7 +1,7 @@
 /** Classifies the comparisons of counters, which start from zero in each block and after `mark`. */
 import type { CommandScope } from '../commands/command-context.ts'
 import { variableValue } from '../commands/subject-reader.ts'
-import type { Expectation } from '../language/command-ast.ts'
+import type { Expectation, Operand } from '../language/command-ast.ts'
 import { compareValues } from '../language/value-comparison.ts'
 import type { EarlierState } from '../run/change-log.ts'
 import type { Session } from '../session.ts'
@@ -24,10 +24,13 @@ export const OPERATION_COUNTERS: readonly string[] = [...FAILURE_COUNTERS, ...SU
 
 /** Whether the expectation is a comparison that, with its `not`, would hold for this value. */
 export function holdsForCount(session: Session, { not, claim }: Expectation, count: number): boolean {
-  if (claim.kind !== 'comparison') return false
-  const { op, operand } = claim
-  const wanted = operand.kind === 'variable' ? variableValue(session, operand.name) : operand.kind === 'text' ? operand.text : null
-  return compareValues(count, op, wanted) !== not
+  return claim.kind === 'comparison' && compareValues(count, claim.op, operandValue(session, claim.operand)) !== not
+}
+
+export function operandValue(session: Session, operand: Operand): string | number | null {
+  if (operand.kind === 'variable') return variableValue(session, operand.name)
+  if (operand.kind === 'ribbon') return operand.states.join(' ')
+  return operand.kind === 'text' ? operand.text : null
 }
 
 /** Returns null if the expectation is not about a counter. */

@@ -1,4 +1,5 @@
 /** Says how long a change may take to have its effect. */
+import type { ProtocolTimeout } from '../../protocol/mode.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { parseDuration } from '../../util/units.ts'
 import type { Run } from '../run/run.ts'
@@ -8,14 +9,15 @@ const LONGEST_AWAITED_MS = 10_000
 /** Labs set a timeout to this or more in order to switch it off. */
 const SWITCHED_OFF_MS = 600_000
 
-export interface Timeout {
-  readonly setting: string
-  readonly ms: number
+type Timeout = Pick<ProtocolTimeout, 'setting' | 'ms'>
+
+export function longestTimeoutMs(run: Run): number {
+  return Math.max(0, ...timeoutsOf(run).flatMap(({ ms }) => (ms <= LONGEST_AWAITED_MS ? ms : [])))
 }
 
 export function effectTimeMs(run: Run): number {
   const { health, cluster } = run
-  const timeoutMs = Math.max(0, ...timeoutsOf(run).flatMap(({ ms }) => (ms <= LONGEST_AWAITED_MS ? ms : [])))
+  const timeoutMs = longestTimeoutMs(run)
   // A slow disk shows only once a write has stopped waiting for it.
   const diskMs = Math.min(DEFAULT_OPERATION_TIMEOUT_MS, Math.max(0, ...cluster.ids.map((id) => cluster.diskOf(id).slowMs)))
   // One timeout detects a failure. Then a second one may pass, such as a lease or a split vote, or the probe needs its time.

@@ -1,4 +1,5 @@
 /** The one rule of `expect` after a change: a claim that already held before it is watched until the change has had its effect. */
+
 import { isWorse } from '../../cluster/health/health-rules.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
@@ -11,8 +12,9 @@ import { withReportedNote } from '../commands/reported-note.ts'
 import { warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { type Change, isDisturbance } from '../run/change-log.ts'
+import { addedWaitLimitOf, type WaitLimit } from '../run/lab-timers.ts'
 import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
-import { effectTimeMs, unawaitedTimeoutOf } from './effect-time.ts'
+import { effectTimeMs, longestTimeoutMs, unawaitedTimeoutOf } from './effect-time.ts'
 import { healthStatesSinceMark } from './fact-reader.ts'
 import { holdsIn } from './health-expectation.ts'
 
@@ -30,6 +32,7 @@ export class EffectWatch {
   readonly #startNs: number
   /** Why the lab must not wait; null if it may. */
   readonly #hurry: string | null
+  #limit: WaitLimit | null = null
 
   /** Returns null if no change can still refute the claim. */
   static of(scope: CommandScope, expectation: Expectation): EffectWatch | null {
@@ -48,10 +51,30 @@ export class EffectWatch {
     this.#hurry = whyHurried(scope, expectation)
   }
 
+  /** Ends the watch early enough for the lab's next lines to meet a running `for=`. A new leader needs one timeout to show. */
+  sparingTimers(): this {
+    const limit = addedWaitLimitOf(this.#scope.run)
+    const needsTimeout = this.#expectation.claim.kind === 'comparison' && isAboutService(this.#scope, this.#expectation)
+    const earliestNs = needsTimeout ? this.change.atNs + longestTimeoutMs(this.#scope.run) * 1e6 : 0
+    this.#limit = limit && { ...limit, endNs: Math.max(limit.endNs, earliestNs) }
+    return this
+  }
+
   get isOpen(): boolean {
+    return this.#isEffectDue && !this.#isCutShort
+  }
+
+  get #isEffectDue(): boolean {
     const { clock } = this.#scope.run
     const endNs = this.endNs + (this.#awaitsLoad ? DEFAULT_OPERATION_TIMEOUT_MS * 1e6 : 0)
     return this.#hurry === null && clock.speed >= 1 && clock.nowNs() < endNs && !this.isOvertaken
+  }
+
+  /** No timer ends the watch of a counter while requests are stuck, since they count only at their timeout. */
+  get #isCutShort(): boolean {
+    const { run, session } = this.#scope
+    if (this.#limit === null || run.clock.nowNs() < this.#limit.endNs) return false
+    return !this.#awaitsLoad || counterClaimOf(session, this.#expectation) === null
   }
 
   /** A request that the change has hit fails only at its timeout. The health does not follow the requests to an application. */
@@ -90,24 +113,29 @@ export class EffectWatch {
 
   /** Call when a watched claim has passed. Adds to its answer what the lab waited for, and reports what it did not wait for. */
   explain(outcome: CommandOutcome): CommandOutcome {
-    const { run } = this.#scope
+    const { run, session, line } = this.#scope
     const { text } = this.change
-    const claim = `"${this.#expectation.text}"`
-    if (this.#hurry === PLAYED) return outcome
-    if (this.#hurry !== null) {
-      const message = `${claim} did not wait for the effect of "${text}", because ${this.#hurry}. With "for", you choose the time`
-      return withReportedNote(this.#scope, outcome, { code: 'not-watched', message })
-    }
+    if (this.#hurry !== null) return this.explainHaste(outcome, this.#hurry)
     // No long timeout passes under a fault that is already over, such as a restart.
     const isLasting = this.change.kind === 'fault' && !this.isOvertaken && run.faults().length > 0
     const unawaited = isLasting ? unawaitedTimeoutOf(run) : undefined
     if (unawaited !== undefined) {
-      const timeout = `${unawaited.setting}=${formatDuration(unawaited.ms)}`
-      warnOfStaleEvidence(this.#scope, `${claim} was judged before ${timeout} had passed since "${text}". Add a "wait", or use "for"`)
+      const when = `before ${unawaited.setting}=${formatDuration(unawaited.ms)} had passed since "${text}"`
+      warnOfStaleEvidence(this.#scope, `"${this.#expectation.text}" was judged ${when}. Add a "wait", or use "for"`)
     }
     const waitedMs = Math.round((run.clock.nowNs() - this.#startNs) / 1e6)
-    const note = `waited ${(waitedMs / 1000).toFixed(1)}s for the effect of "${text}"${this.isOvertaken ? ', until the next change' : ''}`
-    return { ...withNote(outcome, note), facts: { waitedFor: text, waitedMs } }
+    session.noteAddedWait(line, waitedMs * 1e6)
+    const waited = { ...outcome, facts: { waitedFor: text, waitedMs } }
+    if (this.#isEffectDue && this.#isCutShort) return this.explainHaste(waited, `the wait would use up the time of "${this.#limit?.timer}"`)
+    const until = this.isOvertaken ? ', until the next change' : ''
+    return withNote(waited, `waited ${(waitedMs / 1000).toFixed(1)}s for the effect of "${text}"${until}`)
+  }
+
+  /** Reports that a claim has passed although the change may still refute it. */
+  explainHaste(outcome: CommandOutcome, reason: string): CommandOutcome {
+    if (this.#hurry === PLAYED) return outcome
+    const message = `"${this.#expectation.text}" did not wait for the full effect of "${this.change.text}", because ${reason}. With "for", you choose the time`
+    return withReportedNote(this.#scope, outcome, { code: 'not-watched', message })
   }
 
   /** Adds to the answer of a claim that held at first, and has failed, why the lab went on watching it. */

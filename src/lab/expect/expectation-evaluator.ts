@@ -8,16 +8,17 @@ import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { plural } from '../../util/plural.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
-import { type FactObservation, findSubject, variableValue } from '../commands/subject-reader.ts'
+import { type FactObservation, findSubject } from '../commands/subject-reader.ts'
 import { warnIfConstant } from '../exercised/comparison-warning.ts'
 import { warnIfVerdictStale } from '../exercised/stale-evidence.ts'
 import { noteAssumptions } from '../exercised/unconfirmed-health.ts'
-import type { Claim, Expectation, Operand, Statement } from '../language/command-ast.ts'
+import type { Claim, Expectation, Statement } from '../language/command-ast.ts'
 import { type ComparisonRules, compareValues } from '../language/value-comparison.ts'
 import { readAnomalies } from './anomaly-subject.ts'
 import { runCheck } from './checks/check-runner.ts'
 import { findModeCheck, judgeLiveCheck } from './checks/mode-checks.ts'
 import type { ClaimEvaluator } from './claim-evaluation.ts'
+import { operandValue } from './counter-claims.ts'
 import { createFactReader, loadConflictsIn } from './fact-reader.ts'
 import { evaluateHealth } from './health-expectation.ts'
 
@@ -40,7 +41,7 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
   const { fact, op, operand } = comparison
   const { not } = expectation
   const reading = await createFactReader(scope, fact)
-  const wanted = operandValue(scope, operand)
+  const wanted = operandValue(scope.session, operand)
   const rules = comparisonRulesOf(scope, comparison)
   // The absence of a leader is no evidence that the leader is another node.
   const needsValue = wanted !== null && fact.kind === 'mode' && isLeaderSubject(scope.run.mode, fact.name)
@@ -57,10 +58,9 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
     const observations = (await reading(earlier)).map(decide)
     const wrong = observations.find(({ value, silent }) => silent === undefined && compareValues(value, op, wanted, rules) === not)
     const silent = observations.find((each) => each.silent !== undefined)
-    if (silent !== undefined) {
-      const actual = `${silent.of} cannot be determined: ${silent.silent}`
-      return { holds: false, undecided: true, actual, ...(wrong !== undefined && { counterexample: describe(wrong) }) }
-    }
+    // A node that is down does not hide a violation on another one.
+    if (silent !== undefined && wrong === undefined)
+      return { holds: false, undecided: true, actual: `${silent.of} cannot be determined: ${silent.silent}` }
     const vacant = needsValue && wrong === undefined ? observations.find(({ value }) => value === null) : undefined
     if (vacant !== undefined) return { holds: false, undecided: true, early: true, isVacant: true, actual: describe(vacant) }
     if (wrong === undefined && earlier === undefined)
@@ -89,19 +89,6 @@ function anomalyEvaluator({ run }: CommandScope, { op, operand }: Comparison, no
     if (names.length === 0) return { holds, undecided: false, actual: 'anomaly = none' }
     const found = names.length === 1 ? why : `${names.join(', ')}; the worst is ${why}`
     return { holds, undecided: false, actual: `anomaly = ${found}`, ...(isEqual && { wanted: found }) }
-  }
-}
-
-function operandValue({ session }: CommandScope, operand: Operand): string | number | null {
-  switch (operand.kind) {
-    case 'none':
-      return null
-    case 'text':
-      return operand.text
-    case 'ribbon':
-      return operand.states.join(' ')
-    case 'variable':
-      return variableValue(session, operand.name)
   }
 }
 

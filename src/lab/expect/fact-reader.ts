@@ -51,7 +51,7 @@ async function observe(
     }
     case 'acked':
     case 'unknown':
-      return { of: `${fact.kind}(${fact.client ?? 'all'})`, value: operations(scope, fact.kind, fact.client) }
+      return { of: `${fact.kind}(${fact.client ?? 'all'})`, value: await count(scope, fact.kind, fact.client) }
     case 'count':
       return { of: fact.name, value: await count(scope, fact.name) }
     case 'metric': {
@@ -138,38 +138,30 @@ function baselineOf({ session, ruleBaseline }: CommandScope): CountBaseline {
   return ruleBaseline?.() ?? session.mark
 }
 
-function operations(scope: CommandScope, counter: string, client: string | null): number {
-  return countOperations(scope.run.history.events(), counter, baselineOf(scope), client)
-}
-
 /** Returns how much of the fact's value comes from the conflicts of a load. Only `failed-ops` includes them. */
 export function loadConflictsIn(scope: CommandScope, fact: Fact): number {
   return fact.kind === 'count' && fact.name === 'failed-ops' ? countLoadConflicts(scope.run.history.events(), baselineOf(scope)) : 0
 }
 
-async function count(scope: CommandScope, name: CountName): Promise<number> {
+async function count(scope: CommandScope, name: CountName | 'acked' | 'unknown', client: string | null = null): Promise<number> {
   const { run, session } = scope
   switch (name) {
     case 'elections':
       return session.elections - baselineOf(scope).elections
     case 'faults':
       return session.faults - baselineOf(scope).faults
-    case 'failed-ops':
-    case 'unserved-ops':
-    case 'ended-ops':
-      return operations(scope, name, null)
     case 'messages':
       return (await run.passedMessages()) - baselineOf(scope).messages
+    default:
+      return countOperations(run.history.events(), name, baselineOf(scope), client)
   }
 }
 
 /** Sums a counter over all nodes (since each one's start) or over all links (since the run's start). */
 async function metric({ run }: CommandScope, name: string): Promise<number | null> {
   if (name.startsWith('links-')) return sumCounter([linkCounters(await run.network.report())], name)
-  return sumCounter(
-    (await allCounters(run)).map(({ counters }) => counters),
-    name,
-  )
+  const ofNodes = (await allCounters(run)).map(({ counters }) => counters)
+  return sumCounter(ofNodes, name)
 }
 
 function latency({ run, session }: CommandScope, of: LatencyName): FactObservation {

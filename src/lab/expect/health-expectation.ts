@@ -45,10 +45,5 @@ export function debounceHealth({ run }: CommandScope, expectation: Expectation, 
   const { observed, predicted } = run.health
   if (predicted.uncertain || holdsIn(expectation, predicted.state) === holdsIn(expectation, observed.state)) return evaluation
   if (run.clock.nowNs() - observed.since >= MIN_HEALTH_STATE_MS * 1e6) return evaluation
-  return {
-    holds: false,
-    undecided: true,
-    early: true,
-    actual: `${evaluation.actual}, but only briefly; the state expected with these faults is ${predicted.state}`,
-  }
+  return { ...NOT_KNOWN_YET, actual: `${evaluation.actual}, but only briefly; the state expected with these faults is ${predicted.state}` }
 }

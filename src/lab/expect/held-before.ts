@@ -14,23 +14,28 @@ import { holdsIn } from './health-expectation.ts'
 const STATUS_LAG_NS = 500e6
 
 /**
- * Returns a test of whether the claim, if it holds now, is known to have held before the change. Call this function when the claim is made,
- * since the nodes' data stands for the earlier data only as long as the change is unnoticed.
+ * Returns a test of whether the claim, if it holds now, held before the change; null if that is not known. Call this function when the
+ * claim is made, since the nodes' data stands for the earlier data only as long as the change is unnoticed.
  */
-export function heldBefore(scope: CommandScope, expectation: Expectation, change: Change): (evaluate: ClaimEvaluator) => Promise<boolean> {
+export function heldBefore(
+  scope: CommandScope,
+  expectation: Expectation,
+  change: Change,
+): (evaluate: ClaimEvaluator) => Promise<boolean | null> {
   const { run, session } = scope
   const { claim, not } = expectation
   const { before } = change
   const isDataUnchanged = isUnnoticed(run, change)
   return async (evaluate) => {
-    if (claim.kind === 'statement') return claim.statement.kind === 'health' ? holdsIn(expectation, before.health) : !not || isDataUnchanged
+    if (claim.kind === 'statement' && claim.statement.kind === 'health') return before.health.every((state) => holdsIn(expectation, state))
+    if (claim.kind === 'statement') return !not || isDataUnchanged ? true : null
     switch (claim.fact.kind) {
       case 'mode':
       case 'failed':
         return holdsOnEarlierViews(run, change, isDataUnchanged, evaluate)
       case 'local':
         // A node that returns has the copies that it had before, unless it has lost its disk.
-        return isDataUnchanged && !run.cluster.ids.some((id) => run.cluster.lostDisk(id))
+        return isDataUnchanged && !run.cluster.ids.some((id) => run.cluster.lostDisk(id)) ? true : null
       case 'predicted':
         return run.changes.last === null || run.changes.last.atNs < before.atNs
       case 'ribbon':
@@ -44,7 +49,7 @@ export function heldBefore(scope: CommandScope, expectation: Expectation, change
   }
 }
 
-async function holdsOnEarlierViews(run: Run, change: Change, isDataUnchanged: boolean, evaluate: ClaimEvaluator): Promise<boolean> {
+async function holdsOnEarlierViews(run: Run, change: Change, isDataUnchanged: boolean, evaluate: ClaimEvaluator): Promise<boolean | null> {
   const present = clusterPortOf(run)
   const presentView = (id: string): NodeView | undefined => run.processViews().find((view) => view.id === id)
   // A cached status may lack the effect of the last requests before the change.
@@ -66,5 +71,6 @@ async function holdsOnEarlierViews(run: Run, change: Change, isDataUnchanged: bo
       return isKnown && isAsBefore ? present.inspect(id, query) : null
     },
   }
-  return (await evaluate(earlier)).holds && isKnown
+  const { holds } = await evaluate(earlier)
+  return isKnown ? holds : null
 }

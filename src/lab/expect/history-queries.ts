@@ -13,31 +13,45 @@ import type { CountBaseline } from '../session.ts'
 
 type Baseline = Pick<CountBaseline, 'ns' | 'endedNs'>
 
-/** Counts operations invoked at or after `ns` that ended with `outcome`, at or after `endedNs`. A null `client` means all clients. */
-export function countOutcomes(history: EventColumns, outcome: 'ok' | 'fail' | 'info', baseline: Baseline, client: string | null): number {
-  return countCompletions(history, baseline, client, (at) => history.typeAt(at) === outcome)
+/**
+ * Visits the completion of each operation that was invoked at or after `sinceNs`. A null `client` means all clients. Returns the start times
+ * of the operations that are still open.
+ */
+function scanOperations(
+  history: EventColumns,
+  sinceNs: number,
+  client: string | null,
+  visit?: (at: number, startNs: number) => void,
+): number[] {
+  const open = new Map<number, number>()
+  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
+    if (client !== null && history.clientAt(at) !== client) continue
+    const process = history.processAt(at)
+    if (history.typeAt(at) !== 'invoke') {
+      const startNs = open.get(process)
+      open.delete(process)
+      if (startNs !== undefined) visit?.(at, startNs)
+    } else if (!isSyntheticAt(history, at)) open.set(process, history.timeAt(at))
+  }
+  return [...open.values()]
 }
 
 /** Returns the value of a counter of operations, such as `acked` or `unserved-ops`. */
 export function countOperations(history: EventColumns, counter: string, baseline: Baseline, client: string | null): number {
   if (counter === 'unserved-ops') return countCompletions(history, baseline, client, (at) => !isServedAt(history, at))
   const outcome = COUNTED_OUTCOMES[counter]
-  return outcome === undefined ? countCompletions(history, baseline, client, () => true) : countOutcomes(history, outcome, baseline, client)
+  return countCompletions(history, baseline, client, (at) => outcome === undefined || history.typeAt(at) === outcome)
 }
 
 const COUNTED_OUTCOMES: Readonly<Record<string, 'ok' | 'fail' | 'info'>> = { acked: 'ok', 'failed-ops': 'fail', unknown: 'info' }
 
 /** Returns the operations invoked at or after `sinceNs`, each at the time of its end. One that is still open is observed now. */
 export function observedOperations(history: EventColumns, sinceNs: number, client: string | null, nowNs: number): Evidence {
-  const open = new Set<number>()
   let evidence = NO_EVIDENCE
-  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
-    if (client !== null && history.clientAt(at) !== client) continue
-    if (history.typeAt(at) !== 'invoke') {
-      if (open.delete(history.processAt(at))) evidence = withObservation(evidence, history.timeAt(at))
-    } else if (!isSyntheticAt(history, at)) open.add(history.processAt(at))
-  }
-  return open.size === 0 ? evidence : { observations: evidence.observations + open.size, lastNs: nowNs }
+  const open = scanOperations(history, sinceNs, client, (at) => {
+    evidence = withObservation(evidence, history.timeAt(at))
+  })
+  return open.length === 0 ? evidence : { observations: evidence.observations + open.length, lastNs: nowNs }
 }
 
 /** Counts the operations of a load that failed although they were served, such as a `cas` that found another value. */
@@ -50,20 +64,11 @@ function isServedAt(history: EventColumns, at: number): boolean {
   return isServedBy({ type: history.typeAt(at), error: history.errorAt(at), served: history.isMarkedServedAt(at) })
 }
 
-function countCompletions(
-  history: EventColumns,
-  { ns, endedNs = 0 }: Baseline,
-  client: string | null,
-  counts: (at: number) => boolean,
-): number {
-  const pending = new Set<number>()
+function countCompletions(history: EventColumns, baseline: Baseline, client: string | null, counts: (at: number) => boolean): number {
   let count = 0
-  for (let at = firstIndexSince(history, ns); at < history.length; at++) {
-    if (client !== null && history.clientAt(at) !== client) continue
-    const [type, process] = [history.typeAt(at), history.processAt(at)]
-    if (type !== 'invoke') count += pending.delete(process) && counts(at) && history.timeAt(at) >= endedNs ? 1 : 0
-    else if (!isSyntheticAt(history, at)) pending.add(process)
-  }
+  scanOperations(history, baseline.ns, client, (at) => {
+    if (counts(at) && history.timeAt(at) >= (baseline.endedNs ?? 0)) count++
+  })
   return count
 }
 
@@ -76,25 +81,15 @@ export function hasInvocation(history: EventColumns, sinceNs: number, client: st
 
 /** Returns when the oldest operation began that was invoked at or after `sinceNs` and has not ended; infinity if there is none. */
 export function oldestOpenNs(history: EventColumns, sinceNs: number): number {
-  const open = new Map<number, number>()
-  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
-    if (history.typeAt(at) !== 'invoke') open.delete(history.processAt(at))
-    else if (!isSyntheticAt(history, at)) open.set(history.processAt(at), history.timeAt(at))
-  }
-  return Math.min(...open.values())
+  return Math.min(...scanOperations(history, sinceNs, null))
 }
 
 /** Returns the latencies of the successful operations that were invoked in this span of time. */
 export function latenciesNs(history: EventColumns, sinceNs: number, untilNs = Number.POSITIVE_INFINITY): number[] {
-  const pending = new Map<number, number>()
   const latencies: number[] = []
-  for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
-    const [type, process, time] = [history.typeAt(at), history.processAt(at), history.timeAt(at)]
-    const startNs = pending.get(process)
-    if (type === 'invoke') {
-      if (time < untilNs && !isSyntheticAt(history, at)) pending.set(process, time)
-    } else if (pending.delete(process) && type === 'ok' && startNs !== undefined) latencies.push(time - startNs)
-  }
+  scanOperations(history, sinceNs, null, (at, startNs) => {
+    if (startNs < untilNs && history.typeAt(at) === 'ok') latencies.push(history.timeAt(at) - startNs)
+  })
   return latencies
 }
 

@@ -13,11 +13,8 @@ export type MetricCounters = ReadonlyMap<string, number>
  */
 export function nodeCounters(host: HostStatus | null, protocolCounters: Readonly<Record<string, number>> = {}): MetricCounters {
   const counters = flattenCounters('', { ...protocolCounters, ...host })
-  if (host !== null)
-    counters.set(
-      'dropped',
-      Object.values(host.dropped).reduce((sum, count) => sum + count, 0),
-    )
+  const drops = Object.values(host?.dropped ?? {}).reduce((sum, count) => sum + count, 0)
+  if (host !== null) counters.set('dropped', drops)
   return counters
 }
 

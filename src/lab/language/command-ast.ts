@@ -177,6 +177,8 @@ export type DataCommand =
       readonly name: 'mode-data'
       /** Set if the protocol declares the arguments. `key` and `value` then lack those that name processes. */
       readonly typed?: TypedArguments
+      /** The operation's own `for=`, such as the lease of a lock. */
+      readonly leaseMs?: number
       readonly word: string
       readonly key: string
       readonly value: string | null

@@ -10,7 +10,8 @@ export interface EarlierState {
   readonly atNs: number
   readonly nodes: readonly NodeView[]
   readonly helpers: readonly NodeView[]
-  readonly health: HealthState
+  /** For changes that follow each other at once, the health before each of them. The lab knows of a failure at once. */
+  readonly health: readonly HealthState[]
   /** The session's count of elections. */
   readonly elections: number
 }

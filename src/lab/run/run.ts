@@ -48,6 +48,7 @@ import { ElectionExplainer } from './host/stall-election-explainer.ts'
 import { StallLog } from './host/stall-log.ts'
 import { StallReporter } from './host/stall-reporter.ts'
 import { TimeDilation } from './host/time-dilation.ts'
+import type { LabTimer } from './lab-timers.ts'
 import { LeaveTracker } from './membership/leave-tracker.ts'
 import { MembershipClient } from './membership/membership-client.ts'
 import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './recording/event-emitters.ts'
@@ -108,6 +109,8 @@ export class Run implements RunPort {
   readonly undoStack = new UndoStack(this.plan)
   /** In the order of their injection. */
   readonly timedFaults = new Set<TimedFault>()
+  /** The other timers: of a load or chaos, of a scheduled repair, and of a lease. The key is what a later command replaces one by. */
+  readonly timers = new Map<unknown, LabTimer>()
   readonly faultPairing = new FaultPairing()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)

@@ -6,7 +6,7 @@ import { EnvironmentFailure, isEnvironmentFailure } from '../../util/io/environm
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import type { Answer } from '../answer-types.ts'
 import type { CommandScope } from '../commands/command-context.ts'
-import { excuseOfRequest } from '../expect/stall-excuse.ts'
+import { excuseOfRequest } from '../commands/stall-excuse.ts'
 import type { Lab } from '../lab.ts'
 import { demandsRecovery } from '../language/command-ast-queries.ts'
 import { innermostCommand } from '../language/command-classification.ts'

@@ -7,8 +7,8 @@ import type { RunClock } from '../../util/io/run-clock.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
 import { warnIfChecksStale } from '../exercised/stale-evidence.ts'
 import { alwaysResultToCheck } from '../expect/always-monitor.ts'
-import { checksInUse, hasHttpWrites } from '../expect/checks/check-runner.ts'
-import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
+import { checksInUse, hasHttpWrites, hasNoRequest } from '../expect/checks/check-runner.ts'
+import { findModeCheck, liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
 import { withStallCheck } from '../expect/checks/stalled-work.ts'
 import { checkStuckKeys, RECOVERS_CHECK } from '../expect/checks/stuck-keys.ts'
@@ -17,6 +17,7 @@ import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
+import { noteBrokenRules } from './result-notes.ts'
 import { allowStatedDivergence, statedDivergenceOf } from './stated-divergence.ts'
 
 /** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
@@ -73,8 +74,10 @@ export async function runFinalChecks(
         // timing.
         const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && hasExcusedBug
         if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
-        const isEmpty = verdict.verdict === 'unknown' && !isExcused && !hasAcknowledgedOperation(run.history.events())
-        if (isEmpty && !hasHttpWrites(run.history.events()))
+        const history = run.history.events()
+        // A lab that sends no request is not about data. Its result says so through `outOfScopeOf`.
+        if (verdict.verdict === 'unknown' && hasNoRequest(run) && !isOwnCheck(run, name) && !addedChecks.includes(name)) return []
+        if (verdict.verdict === 'unknown' && !isExcused && !hasAcknowledgedOperation(history) && !hasHttpWrites(history))
           return [{ name, ...verdict, why: `${verdict.why}. ${NO_DATA_HINT}`, passed: false }]
         const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
         return [await allowStatedDivergence(run, divergence, { name, ...verdict, why, passed: isExcused || verdict.verdict === wanted })]
@@ -86,9 +89,15 @@ export async function runFinalChecks(
   }
   await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
   await lab.session.warnOfUntested(run)
+  noteBrokenRules(run, lab.session)
   // The report needs the messages of the lab's last operations, which no periodic sample has yet.
   if (!signal.aborted) await run.sceneTracker.catchUp()
   return results
+}
+
+/** Whether the check judges rules that a user has written for the states of their protocol. */
+function isOwnCheck(run: Run, name: string): boolean {
+  return run.mode.source !== undefined && (name === INVARIANTS_CHECK || findModeCheck(run, name)?.reads === 'states')
 }
 
 /** Lets the periodic samples of the invariants see the effect of the lab's last change, as `expect invariants` would. */

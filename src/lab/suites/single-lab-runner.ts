@@ -26,6 +26,7 @@ import type { LabSource } from './lab-loader.ts'
 import { requestSummaryOf } from './request-summary.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
 import { credentialsOfLab, writeLabText } from './result-files.ts'
+import { noteBrokenRules } from './result-notes.ts'
 import { type ServerResult, serverResultOf } from './server-result.ts'
 import {
   type ApplicationResult,
@@ -168,7 +169,10 @@ class SuiteRunner {
     let checks: readonly CheckResult[] = []
     let healthTimeline: readonly HealthSpan[] = []
     this.#incidents.subscribe(lab)
-    if (this.#options.source.lab.checks) lab.beforeReset = (scope) => this.#judgeBeforeReset(scope)
+    lab.beforeReset = async (scope) => {
+      if (this.#options.source.lab.checks) await this.#judgeBeforeReset(scope)
+      noteBrokenRules(scope.run, scope.session)
+    }
     try {
       await waitUntilReady(lab, this.#stopping.signal)
       this.#readyNs = this.#clock.nowNs()
@@ -324,7 +328,7 @@ class SuiteRunner {
       checks,
       outOfScope: this.#outOfScope,
       warnings: lab?.session.warnings ?? [],
-      notes: lab?.session.notes,
+      session: lab?.session,
       exercised: lab?.exercised,
       servers: this.#servers,
       application: this.#application,

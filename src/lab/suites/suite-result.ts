@@ -24,6 +24,7 @@ import type { RunOptions } from '../run/run-options.ts'
 import type { BlockState } from './block-state.ts'
 import type { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
+import { notesOfResult, type SessionNotes } from './result-notes.ts'
 import type { ServerResult } from './server-result.ts'
 
 export type ApplicationResult = Pick<SuiteResult, 'outage' | 'writeCounts' | 'crashes'>
@@ -42,7 +43,7 @@ export interface SuiteResultInput {
   readonly outOfScope?: readonly string[]
   /** The session's warnings. Those of the blocks are added to them. */
   readonly warnings: readonly LabWarning[]
-  readonly notes?: SuiteResult['notes']
+  readonly session?: SessionNotes | undefined
   /** Whether the caller demands strictness. The lab's front matter can demand it too. */
   readonly strict?: boolean | undefined
   readonly appFlags?: string | undefined
@@ -74,8 +75,8 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...input.warnings,
     ...blocks.flatMap((block) => block.warnings),
   ])
-  const notes = (input.notes ?? []).map((note) => ({ ...note, file }))
   const cases = blocks.map((block) => block.result(witness.stalls))
+  const notes = input.session === undefined ? [] : notesOfResult(input.session, cases, checks).map((note) => ({ ...note, file }))
   const unprepared = unpreparedReason(cases)
   const isAboutApplication = unprepared !== undefined && hasApp(labRun.settings)
   const strictFlag = input.strict === true && warnings.length > 0 ? ' --strict' : ''

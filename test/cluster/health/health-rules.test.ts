@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { judgeHealth } from '../../../src/cluster/health/health-rules.ts'
+import { judgeHealth, withFailureFirst } from '../../../src/cluster/health/health-rules.ts'
 
 const STATES = ['healthy', 'degraded', 'unhealthy']
 const CALM = { failure: null, clients: null, readsSucceed: false, probe: { state: 'healthy', why: 'probe' }, previous: 'healthy' }
@@ -8,7 +8,7 @@ test.each(STATES)('a known failure rules out healthy after %s', (previous) => {
   expect(judgeHealth({ ...CALM, previous, failure: { why: 'failure', ids: ['n1'] } })).toEqual({ state: 'degraded', why: 'failure' })
 })
 
-test.each(['degraded', 'unhealthy'])('clients that are %s overrule an answered probe', (state) => {
+test.each(['degraded', 'unhealthy'])('clients that are %s lower the health of an answered probe', (state) => {
   expect(judgeHealth({ ...CALM, clients: { state, why: 'clients' } })).toEqual({ state, why: 'clients' })
 })
 
@@ -26,4 +26,9 @@ test('a failure is the reason for silent nodes only if it explains them all', ()
   const whyWith = (silent) =>
     judgeHealth({ ...CALM, failure: { why: 'failure', ids: ['n1'] }, probe: { state: 'degraded', why: 'probe', silent } }).why
   expect([['n1'], ['n1', 'n2']].map(whyWith)).toEqual(['failure', 'probe'])
+})
+
+test('a reason names the known failure first, and only once', () => {
+  const whyOf = (why) => withFailureFirst({ state: 'degraded', why }, { why: 'n1 is down', ids: ['n1'] }).why
+  expect(['there is no leader now', 'n1 is down'].map(whyOf)).toEqual(['n1 is down; there is no leader now', 'n1 is down'])
 })

@@ -44,7 +44,7 @@ export async function runLessonChecks(
     checks,
     outOfScope,
     warnings: lab.session.warnings,
-    notes: lab.session.notes,
+    session: lab.session,
     exercised: lab.exercised,
     verdicts,
     operations,

@@ -94,7 +94,7 @@ function stallsAfterReady({ readyNs, result }: SuiteOutcome): readonly Stall[] {
 /**
  * Returns why a run must not count towards the mark, or null if it counts. It does not count after an environment failure, or after a
  * process stalled for `silenceMs` or more, since the resulting leader change can let a wrong solution pass. A shorter stall invalidates the
- * run only if it left a block or check without a verdict (`lab/expect/stall-excuse.ts`).
+ * run only if it left a block or check without a verdict (`lab/commands/stall-excuse.ts`).
  */
 function spoiledReason(suite: SuiteResult, stalls: readonly Stall[], silenceMs: number): string | null {
   if (suite.cut === 'interrupted') return 'the marking was interrupted'

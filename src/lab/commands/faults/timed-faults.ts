@@ -26,6 +26,7 @@ export async function withTimeLimit(
     const kind = isFault ? 'repair' : (changeKindOf(scope.run, begun.stop) ?? 'repair')
     const unschedule = scheduleChange(scope, kind, `the end of ${text}`)
     const unlist = isFault ? listTimedFault(scope, text, begun, forMs) : null
+    if (!isFault) scope.run.timers.set(begun.stop.name, { text, endNs: scope.run.clock.nowNs() + forMs * 1e6, isRunning: begun.isRunning })
     void scope.run.clock.delay(forMs, scope.run.ending).then(async () => {
       unschedule()
       unlist?.()

@@ -57,12 +57,18 @@ export function checksInUse(run: Run): readonly string[] {
   return judgeScope(run.mode, history) === null ? names : [...names, SCOPE_CHECK]
 }
 
+export function hasNoRequest({ history }: Run): boolean {
+  return history.events().length === 0
+}
+
 export function hasHttpWrites(history: EventColumns): boolean {
   return history.count('invoke', (at) => history.fAt(at) === WRITE) > 0
 }
 
 /** Describes what the final checks do not cover by design, one clause each. A lab's result shows them, whatever its verdicts. */
-export function outOfScopeOf({ mode, history }: Run): readonly string[] {
+export function outOfScopeOf(run: Run): readonly string[] {
+  const { mode, history } = run
+  if (hasNoRequest(run)) return ['the history: the lab sent no request, so there is nothing to check']
   return [
     ...describeOutOfScope(mode, history.events()),
     ...(mode.data?.http?.read?.hasId === true

@@ -1,16 +1,18 @@
 /** Runs a mode's own checks: the safety part at once, and the liveness part by polling, since convergence takes time. */
 
 import type { Verdict } from '../../../checkers/checker.ts'
-import { type Evidence, evidenceOf } from '../../../checkers/evidence.ts'
+import { evidenceOf } from '../../../checkers/evidence.ts'
 import { nothingJudged } from '../../../checkers/scope.ts'
 import { type Judge, type Judgement, liveChecksOf, type ModeCheck, type ModeOperation, ownChecksOf } from '../../../protocol/mode-checks.ts'
+import { abortableDelay } from '../../commands/command-context.ts'
 import { clusterPortOf } from '../../run/cluster-inspector.ts'
 import type { Run } from '../../run/run.ts'
 import { modeOperationsOf } from './mode-operations.ts'
 
 /** Each poll queries every node, so checks are polled less often than statuses. */
 export const LIVE_POLL_MS = 200
-/** The longest wait for the load's clients to report the operations that they began before a sample. */
+const LOAD_POLL_MS = 10
+/** The longest wait for the load's clients to report their operations, in dilated time. */
 const LOAD_REPORT_WAIT_MS = 2_000
 /** How often the processes are sampled while one of them does not answer, as when it is restarting. */
 const MAX_SAMPLES = 10
@@ -96,31 +98,28 @@ async function judgeSample(run: Run, judge: Judge, readsStates = true): Promise<
     const known = run.history.settle().length
     let operations: readonly ModeOperation[] = []
     const { holds, why, isRetryable } = await judge(clusterPortOf(run), async () => {
-      await awaitLoadReports(run)
+      await awaitLoadReports(run, run.ending)
       operations = modeOperationsOf(run.history.settle(), known)
       return operations
     })
     const verdict = holds === null ? 'unknown' : holds ? 'valid' : 'invalid'
     const open = operations.filter(({ outcome }) => outcome === 'info').length
-    const evidence = readsStates ? { observations: 1, lastNs: run.clock.nowNs() } : evidenceOfOperations(run, operations)
+    const events = run.history.events()
+    const endNsOf = ({ begin, completedAt = begin }: ModeOperation): number => events.timeAt(completedAt)
+    const evidence = evidenceOf(readsStates ? [run.clock.nowNs()] : operations.map(endNsOf))
     if (isRetryable !== true || samples === MAX_SAMPLES || run.ending.aborted)
       return { verdict, why, witness: [], operations: operations.length, open, evidence }
     await run.clock.delay(LIVE_POLL_MS, run.ending)
   }
 }
 
-function evidenceOfOperations({ history }: Run, operations: readonly ModeOperation[]): Evidence {
-  const events = history.events()
-  return evidenceOf(operations.map(({ begin, completedAt = begin }) => events.timeAt(completedAt)))
-}
-
 /** Waits until the history reaches the present. The load's clients report their operations in batches. */
-async function awaitLoadReports(run: Run): Promise<void> {
-  const nowNs = run.clock.nowNs()
-  while (run.load.running && !run.ending.aborted && run.clock.nowNs() - nowNs < LOAD_REPORT_WAIT_MS * 1e6) {
-    const history = run.history.settle()
-    if (history.length > 0 && history.eventAt(history.length - 1).time >= nowNs) return
-    await run.clock.delay(LIVE_POLL_MS, run.ending)
+export async function awaitLoadReports({ clock, load, history }: Run, signal: AbortSignal): Promise<void> {
+  const nowNs = clock.nowNs()
+  const endMs = clock.steadyMs() + LOAD_REPORT_WAIT_MS
+  while (load.running && history.recorder.completeUpToNs < nowNs && clock.steadyMs() < endMs && !signal.aborted) {
+    await abortableDelay(LOAD_POLL_MS, signal)
+    history.events()
   }
 }
 

@@ -7,14 +7,12 @@ import type { ModeOperation, ModeRequest } from '../../../protocol/mode.ts'
 export function modeOperationsOf(history: EventColumns, outcomesBefore = history.length): readonly ModeOperation[] {
   const events = Array.from({ length: history.length }, (_, at) => history.eventAt(at))
   const positions = new Map(events.map((event, at) => [event, at]))
-  return pairOperations(events)
-    .map((operation) => toModeOperation(operation, operation.completion === null ? undefined : positions.get(operation.completion)))
-    .map((operation) => {
-      const { request, client, begin, completedAt = Number.POSITIVE_INFINITY } = operation
-      return completedAt < outcomesBefore
-        ? operation
-        : { request, client, outcome: 'info', result: undefined, begin, end: Number.POSITIVE_INFINITY }
-    })
+  return pairOperations(events).map((paired) => {
+    const operation = toModeOperation(paired, paired.completion === null ? undefined : positions.get(paired.completion))
+    const { request, client, begin, completedAt = Number.POSITIVE_INFINITY } = operation
+    if (completedAt < outcomesBefore) return operation
+    return { request, client, outcome: 'info', result: undefined, begin, end: Number.POSITIVE_INFINITY }
+  })
 }
 
 function toModeOperation({ f, key, invoke, completion, outcome, begin, end }: HistoryOperation, completedAt?: number): ModeOperation {

@@ -66,8 +66,5 @@ function storesOf(f: string): string[] {
 
 /** Whether a `pay A B N` has succeeded. */
 export function hasTransfer(history: EventColumns): boolean {
-  for (let at = 0; at < history.length; at++)
-    if (history.fAt(at) === 'pay' && history.typeAt(at) === 'ok' && keysWrittenByWhole('pay', history.eventAt(at).value).length > 0)
-      return true
-  return false
+  return history.count('ok', (at) => history.fAt(at) === 'pay' && keysWrittenByWhole('pay', history.eventAt(at).value).length > 0) > 0
 }

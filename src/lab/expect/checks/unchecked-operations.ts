@@ -39,14 +39,11 @@ export function verdictCoverageOf(checked: ReadonlyMap<string, TimedVerdict>, hi
 export function sessionChecks(checked: ReadonlyMap<string, TimedVerdict>, history: EventColumns): readonly CheckResult[] {
   return [...checked].map(([name, { verdict, atNs }]): CheckResult => {
     const since = operationsSince(history, atNs, name)
-    const leftOut = since === 0 ? [] : [`the check last ran at ${Math.round(atNs / 1e9)} s, and ${uncheckedText(since)}`]
+    const unchecked = since === 1 ? '1 operation since then was' : `${since} operations since then were`
+    const leftOut = since === 0 ? [] : [`the check last ran at ${Math.round(atNs / 1e9)} s, and ${unchecked} not checked`]
     const latest = withLeftOut(verdict, leftOut)
     return { ...latest, name, passed: latest.verdict === 'valid' }
   })
-}
-
-function uncheckedText(since: number): string {
-  return since === 1 ? '1 operation since then was not checked' : `${since} operations since then were not checked`
 }
 
 /** Counts operations invoked or completed after `atNs`, excluding the final reads of checks and indeterminate completions. */

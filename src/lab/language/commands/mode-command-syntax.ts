@@ -96,7 +96,7 @@ function parseModeCommand(spec: ModeCommandSpec, cursor: ArgumentCursor, tokens:
   if (spec.hasNamedArguments) return { ...operation, ...toKeyAndValue(typed.values), typed }
   const [key = '', value = spec.duration?.defaultValue ?? null] = Object.values(typed.values).map(String)
   const forMs = cursor.number('for')
-  return { ...operation, key, value: forMs === undefined ? value : formatDuration(forMs) }
+  return { ...operation, key, ...(forMs === undefined ? { value } : { value: formatDuration(forMs), leaseMs: forMs }) }
 }
 
 /** Reads all arguments, and gives every option a value. `tokens` are the command's tokens, which place an option's error in the line. */

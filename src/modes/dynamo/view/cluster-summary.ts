@@ -15,7 +15,6 @@ import { clusterSubject, keySubject } from '../../../protocol/mode-subjects.ts'
 import { MAX_STATUS_AGE_MS, nodeSubjectBuilder } from '../../shared/node-status-readers.ts'
 import { repairCausesOf } from '../commands/repairs-command.ts'
 import { ringMembersOf } from '../ring/membership-history.ts'
-import { parseDynamoOptions } from '../settings.ts'
 import type { KeyPeek } from './inspect-node.ts'
 import { affectedQuorumLabel, asDynamoStatus, type DynamoStatus, mergedHistoryOf } from './inspect-reply-types.ts'
 import { cachedRingViewOf } from './per-node-ring-views.ts'
@@ -169,15 +168,9 @@ function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly Endp
   const uncounted = refillingNodesOf(statuses)
   const counting = affectedQuorumLabel(settings ?? {})
   if (unavailable.length > 0) {
-    const also = uncounted.length > 0 ? `; ${counting} do not count ${abbreviateIds(uncounted)}` : ''
-    // A ring of at most N nodes has none left that could be a fallback.
-    const hasFallback = settings === undefined || statuses.some(({ members }) => members.length > parseDynamoOptions(settings).n)
-    const isStrict = settings !== undefined && parseDynamoOptions(settings).quorum === 'strict'
-    const quorum = isStrict ? 'strict quorum without' : 'fallback nodes for'
-    return {
-      kind: 'degraded',
-      why: `${hasFallback ? quorum : 'no fallback node for'} ${describeDownNodes(statuses, unavailable)}${also}`,
-    }
+    const why = `nodes have marked ${describeDownNodes(statuses, unavailable)} as down`
+    if (uncounted.length === 0) return { kind: 'degraded', why, isSuspicion: true }
+    return { kind: 'degraded', why: `${why}; ${counting} do not count ${abbreviateIds(uncounted)}` }
   }
   for (const status of statuses) {
     const peers = unreachedBy(status)

@@ -23,7 +23,8 @@ export function predictRaftHealth(view: FaultView): PredictedHealth {
   const canServe: CanServe = (nodes) => nodes.some((a) => membership.hasQuorum((b) => nodes.includes(b) && linked(a, b)))
   const voters = ids.filter((id) => membership.isVoter(id))
   const up = voters.filter((id) => view.isUp(id))
-  if (!canServe(up)) return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why: noQuorumReason(membership, up) }
+  if (!canServe(up))
+    return { state: 'unhealthy', uncertain: view.isImpaired, spare: 0, why: noQuorumReason(membership, up), writes: 'none' }
   const options = parseRaftOptions(view.settings)
   const isolated = findIsolatedLeader(view, up, options, canServe)
   if (isolated !== null) {

@@ -13,16 +13,16 @@ import { describeStall } from '../../report/formats/reporter-phrases.ts'
 import type { Stall } from '../../report/result.ts'
 import { SIGNIFICANT_STALL_MS, stalledMs, stallLongerThan } from '../../report/stalls.ts'
 import type { Answer } from '../answer-types.ts'
-import { abortableDelay, type CommandScope, resolveOneNode } from '../commands/command-context.ts'
-import { type CommandOutcome, outcomeOfError } from '../commands/command-outcome.ts'
-import { variableValue } from '../commands/subject-reader.ts'
+import { executeExpect, FAULT_SETTLE_MS } from '../expect/claim-wait.ts'
+import { operandValue } from '../expect/counter-claims.ts'
+import { effectTimeMs } from '../expect/effect-time.ts'
+import { holdsIn } from '../expect/health-expectation.ts'
 import type { Claim, Expectation, ParsedCommand } from '../language/command-ast.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { STALL_REPORT_DELAY_MS } from '../run/host/stall-detector.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
-import { executeExpect, FAULT_SETTLE_MS } from './claim-wait.ts'
-import { effectTimeMs } from './effect-time.ts'
-import { holdsIn } from './health-expectation.ts'
+import { abortableDelay, type CommandScope, resolveOneNode } from './command-context.ts'
+import { type CommandOutcome, outcomeOfError } from './command-outcome.ts'
 
 const POLL_MS = 50
 /** Stalls that took this share of a wait can explain its timeout. The work between them was probably short of CPU time too. */
@@ -183,7 +183,7 @@ function withRaisedBound({ session }: CommandScope, expectation: Expectation, ms
   const { claim } = expectation
   if (claim.kind !== 'comparison') return expectation
   const { op, operand } = claim
-  const bound = operand.kind === 'variable' ? variableValue(session, operand.name) : operand.kind === 'text' ? operand.text : null
+  const bound = operandValue(session, operand)
   if (bound === null || (op === '=' && Number(bound) !== 0)) return expectation
   const raised = { kind: 'text', text: String(Number(bound) + Math.ceil(ms)), exact: false } as const
   return op === '!=' ? expectation : { ...expectation, claim: { ...claim, op: op === '=' ? '<=' : op, operand: raised } }

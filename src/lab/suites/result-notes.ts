@@ -1,0 +1,40 @@
+/** The notes of a lab's result: those of its commands, and those that only the whole run can give. */
+import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
+import { failedCommand } from '../../report/formats/reporter-phrases.ts'
+import type { CaseResult, CheckResult } from '../../report/result.ts'
+import type { LabNote } from '../../report/warning.ts'
+import type { Run } from '../run/run.ts'
+import type { Session } from '../session.ts'
+
+export type SessionNotes = Pick<Session, 'notes' | 'addedWaits'>
+
+/** A shorter wait would be shown as 0.0s. */
+const SHORTEST_NAMED_MS = 50
+
+export function notesOfResult(session: SessionNotes, cases: readonly CaseResult[], checks: readonly CheckResult[]): readonly LabNote[] {
+  return [...session.notes, ...addedWaitsNote(session, cases, checks)]
+}
+
+/** Names the rules that broke on this cluster, unless a check has reported the violation. Call it after the cluster's last check. */
+export function noteBrokenRules({ checked, sceneTracker }: Run, { brokenRules, notes }: Session): void {
+  const violated = [...checked].flatMap(([name, { verdict }]) => (verdict.verdict === 'invalid' ? name : []))
+  for (const [rule, why] of brokenRules) {
+    // The other rules are checks of the history.
+    const isInvariant = sceneTracker.modeInvariants.some(({ name }) => name === rule)
+    const isReported = violated.some((name) => (name === INVARIANTS_CHECK) === isInvariant)
+    if (!isReported) notes.push({ code: 'rule-broken', message: `the rule "${rule}" was broken, but no check asked for it: ${why}` })
+  }
+}
+
+/** A wait that the author did not write may be the reason for a failure. */
+function addedWaitsNote({ addedWaits }: SessionNotes, cases: readonly CaseResult[], checks: readonly CheckResult[]): LabNote[] {
+  const failedCase = cases.find(({ status }) => status === 'failed')
+  if (failedCase === undefined && checks.every(({ passed }) => passed)) return []
+  const line = failedCase && failedCommand(failedCase)?.line
+  const waits = [...addedWaits].flatMap(([at, ms]) =>
+    at === line || ms < SHORTEST_NAMED_MS ? [] : `${(ms / 1000).toFixed(1)}s in line ${at}`,
+  )
+  if (waits.length === 0) return []
+  const message = `before the failure, "expect" waited for the effect of a change: ${waits.join(', ')}. With "for", you choose the time`
+  return [{ code: 'added-waits', message, ...(line !== undefined && { line }) }]
+}

@@ -1,0 +1,104 @@
+/** Runs whole labs about the waits of `expect`, the rules of health, and the notes of a result, on the simulated computer. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { everyNth, SLOW } from '../../../quick-tier.ts'
+import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+
+const FOLDER = join(ROOT, 'test/fixtures/core-lab')
+const RUNS = readFileSync(join(FOLDER, 'runs.tsv'), 'utf8')
+  .trim()
+  .split('\n')
+  .map((line) => line.split('\t').toReversed())
+
+async function runFile(file, ...flags) {
+  const dir = freshFolder()
+  const { code, out } = await runBuilt(['run', file, '--simulated', '--strict', '--seed', '1', '--json', '-', ...flags], '', dir)
+  const [suite] = JSON.parse(out).suites
+  const commands = suite.cases.flatMap((block) => block.commands)
+  const failed = commands.find(({ passed }) => !passed)?.command
+  return { code, dir, suite, commands, failed, notes: (suite.notes ?? []).map((note) => note.code) }
+}
+
+/** A step that starts with `=` is an expected answer. */
+function runSteps(front, steps) {
+  const file = join(freshFolder(), 'lab.md')
+  const lines = steps.split('; ').map((step) => (step.startsWith('=') ? step.slice(1) : `> ${step}`))
+  writeFileSync(file, ['---', ...front, '---', '# Lab', '```lab', ...lines, '```', ''].join('\n'))
+  return runFile(file)
+}
+
+const RAFT = ['mode: raft', 'nodes: 3']
+const DYNAMO = ['mode: dynamo', 'nodes: 3', 'quorum: strict']
+const LONE_READ = 'get k via=n3; =fail no-quorum'
+
+test.each(everyNth(6, RUNS))('%s exits with %s', async (line, exitCode) => {
+  const [command, file, ...flags] = line.split(' ')
+  const { code, out } = await runBuilt([command, join(FOLDER, file), ...flags])
+  expect(code, out).toBe(Number(exitCode))
+})
+
+describe('a wait that expect adds leaves time for', () => {
+  const cases = [
+    ['a short fault', DYNAMO, `put k old w=3; partition n1 n2 | n3 for=1500ms; expect not unhealthy; ${LONE_READ}`],
+    ['several claims', DYNAMO, `put k old w=3; partition n1 n2 | n3 for=2s; ${'expect not unhealthy; '.repeat(5)}${LONE_READ}`],
+    ['a scheduled repair', DYNAMO, `put k old w=3; partition n1 n2 | n3; after 2s heal; expect not unhealthy; ${LONE_READ}; wait 2s`],
+    ['a renewed lease', RAFT, 'lock d for=1s as=c1; renew d for=2s as=c1; kill follower; expect leaders = 1; lock d as=c2; =fail held'],
+    ['a load', RAFT, 'load start for=3s; kill follower; expect leaders = 1; mark; wait 500ms; expect acked > 0'],
+  ]
+  test.each(everyNth(5, cases))('%s', async (_, front, steps) => {
+    const { code, failed, notes } = await runSteps(front, steps)
+    expect([code, failed, notes.includes('not-watched')]).toEqual([0, undefined, true])
+  })
+})
+
+describe('a claim is still refuted', () => {
+  const cases = [
+    ['under a fault that ends before a timeout', 'put a 1; mark; kill leader for=400ms', 'expect elections = 0'],
+    ['under a short pause', 'put a 1; let old = leader; sleep leader for=900ms', 'expect leader = $old'],
+    ['by requests that time out late', 'load start; wait 1s; mark; isolate all for=4s', 'expect unserved-ops = 0'],
+    ['after a lease was given back', 'lock d for=500ms; unlock d; disk all slow=4s; load start', 'expect unserved-ops = 0'],
+  ]
+  test.each(everyNth(4, cases))('%s', async (_, steps, claim) => {
+    const { code, failed } = await runSteps(RAFT, `${steps}; ${claim}`)
+    expect([code, failed]).toEqual([1, claim])
+  })
+})
+
+describe('results', () => {
+  test('name a broken rule that no check asked for, also on the report', async () => {
+    const { code, dir, notes } = await runFile(join(FOLDER, 'two-leaders-one-term.md'), '--report', 'r')
+    expect([code, notes]).toEqual([0, ['rule-broken']])
+    const page = readdirSync(join(dir, 'r')).find((name) => name.endsWith('.html'))
+    const [aboveSections] = readFileSync(join(dir, 'r', page), 'utf8').split('<nav')
+    expect(aboveSections).toContain('at most one leader in each term')
+  })
+
+  test('name the waits before a failure, at the line that failed', SLOW, async () => {
+    const { suite } = await runFile(join(FOLDER, 'a1-wait-outlasts-partition-passes.md'))
+    expect(suite.notes).toContainEqual(
+      expect.objectContaining({ code: 'added-waits', line: 12, message: expect.stringContaining('line 11') }),
+    )
+  })
+
+  test.skipIf(SLOW.skip).each(['c1-request-ends-the-watch.md', 'c2-stale-after-restart.md'])('say that %s is not watched', async (file) => {
+    expect(await runFile(join(FOLDER, file))).toMatchObject({ code: 0, notes: ['not-watched'] })
+  })
+
+  test.skipIf(SLOW.skip).each([
+    ['is unknown if it asks for a check but sends no request', [...RAFT, 'checks: linearizable'], 'kill leader', 4],
+    ['is unknown if no request succeeded', RAFT, 'kill all; put a 1; =fail no-leader', 4],
+    ['gets a warning if nothing succeeded after its fault', RAFT, 'load start; wait 1s; kill n1 n2; expect acked >= 5', 4],
+    [
+      'needs no wait for a repair that ends a known failure',
+      [...RAFT, 'limit: 2s'],
+      'put a 1; kill follower; restart last; expect healthy',
+      0,
+    ],
+    ['finds Raft unhealthy at once without a majority', RAFT, 'put a 1; isolate all; expect unhealthy for 3s', 0],
+    ['may quote the reason of 0.5.0', DYNAMO, 'put a 1; isolate n3; wait 3s; status; =observed  degraded: no fallback node for n3; =*', 0],
+  ])('a lab %s', async (_, front, steps, exitCode) => {
+    const { code, failed } = await runSteps(front, steps)
+    expect([code, failed]).toEqual([exitCode, undefined])
+  })
+})
