@@ -20,6 +20,8 @@ export interface Answer {
   readonly isReport?: true
   /** The user's data inside `text`: the value that a `cas` found, a program's output, a reason that a user's protocol gave. */
   readonly quotes?: readonly string[]
+  /** For a `refused` answer, the line that was probably meant. The prompt suggests it next. */
+  readonly correction?: string
   /** The verdicts of `check`, worst first, or the violation that failed an `expect`. */
   readonly verdicts?: readonly NamedVerdict[]
   /** Set if `value` is printed as it is, because the command is a protocol's own `add`, `mul` or `append`. */

@@ -186,7 +186,7 @@ export class Lab implements LabPort {
 
   parse(line: string): ParsedCommand {
     const parsed = parseLine(line, this.language)
-    if (!parsed.ok) throw new UsageError(describeProblem(parsed.error), describeProblemWithoutColumn(parsed.error))
+    if (!parsed.ok) throw new UsageError(describeProblem(parsed.error), describeProblemWithoutColumn(parsed.error), parsed.error.correction)
     return parsed.command
   }
 

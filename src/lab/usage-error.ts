@@ -4,9 +4,12 @@ export class UsageError extends Error {
   readonly code = 'usage'
   /** A shorter message, shown next to the line that the user entered. */
   readonly beside: string
+  /** The line that was probably meant, which the prompt suggests next. */
+  readonly correction: string | undefined
 
-  constructor(message: string, beside = message) {
+  constructor(message: string, beside = message, correction?: string) {
     super(message)
     this.beside = beside
+    this.correction = correction
   }
 }

@@ -2,6 +2,7 @@
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { Answer } from '../../lab/answer-types.ts'
 import { lessonNames } from '../../lab/suites/lesson-index.ts'
+import { UsageError } from '../../lab/usage-error.ts'
 import { LessonGuide, type PlayerPort } from '../../tui/lesson/lesson-pane.ts'
 import { recordedTranscript } from '../../tui/replay/recorded-transcript.ts'
 import { LabScreen } from '../../tui/screen/lab-screen-controller.ts'
@@ -57,7 +58,8 @@ export class PageScreen {
       locals: new Map([['labs', async () => listLessons().map(({ name, title }) => `${name}  ${title}`)]]),
       guide: run.player === null ? null : new LessonGuide(this.#playerPort(run.player)),
       lessons: {
-        whyNot: async (name) => (lessonNames().includes(name) ? null : `this page has no lesson ${name}; "learn all" lists its lessons`),
+        whyNot: async (name) =>
+          lessonNames().includes(name) ? null : new UsageError(`this page has no lesson ${name}; "learn all" lists its lessons`),
         next: async () => lessonToContinue(menuLessons())?.name ?? null,
       },
       offers: pageOffers,

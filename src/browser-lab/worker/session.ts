@@ -40,6 +40,11 @@ const REPORT_REPLAY_MS = 100
 const MEASURE_FILES_MS = 1_000
 const NO_QUIT = 'the page does not quit. Close its tab, or use "Start again"'
 
+interface Mistake {
+  readonly why: string
+  readonly correction?: string | undefined
+}
+
 export class Session {
   readonly #run: RecordedRun
   readonly #build: string
@@ -243,12 +248,17 @@ export class Session {
     const [first] = 'lines' in next ? next.lines : []
     if (first !== undefined && commandNameOfLine(first) === 'play') return false
     const quits = 'lines' in next && next.lines.some(isQuitCommand)
-    const mistake = quits ? NO_QUIT : first !== undefined && this.#playhead.isInPast ? this.#mistakeIn(first) : null
-    if (mistake !== null) this.#post({ type: 'declined', why: mistake })
+    const mistake = quits ? { why: NO_QUIT } : first !== undefined && this.#playhead.isInPast ? this.#mistakeIn(first) : null
+    if (mistake !== null) this.#decline(mistake)
     else if (this.#playhead.isInPast) this.#continueFromPast(next)
     else if (this.#state === 'stopped') this.#post({ type: 'declined', why: 'this run has stopped. Move back in time, or start again' })
     else return this.#pacer.motion !== 'flowing' && this.#deferInLesson(next)
     return true
+  }
+
+  #decline({ why, correction }: Mistake): void {
+    this.#post({ type: 'declined', why })
+    this.#page.screen.suggestCorrection(correction ?? null)
   }
 
   /** An input during a step takes effect at the step's end, however much of the step the student has watched. */
@@ -267,10 +277,12 @@ export class Session {
   }
 
   /** A mistyped line must not discard the rest of the run. A lesson takes single letters, and variables depend on the run. */
-  #mistakeIn(line: string): string | null {
+  #mistakeIn(line: string): Mistake | null {
     if (line.length === 1 || line.includes('$') || (this.#run.game !== undefined && parseGameLine(line) !== null)) return null
     const parsed = parseLine(line, { ...labContext, mode: this.#playhead.frame.session.mode })
-    return parsed.ok ? whyNotCommand(parsed.command) : describeProblemWithoutColumn(parsed.error)
+    if (!parsed.ok) return { why: describeProblemWithoutColumn(parsed.error), correction: parsed.error.correction }
+    const why = whyNotCommand(parsed.command)
+    return why === null ? null : { why }
   }
 
   get #still(): Still | undefined {

@@ -112,11 +112,8 @@ export function suggestLesson(name: string): string | undefined {
 export async function readLesson(file: string): Promise<LabSource> {
   if (!existsSync(resolveLabPath(file))) {
     const suggestion = suggestLesson(file)
-    throw new UsageError(
-      suggestion === undefined
-        ? `there is no lesson ${file}; ${commandHint('splitbrain learn all')} lists them`
-        : `there is no ${file}. Did you mean ${suggestion}?`,
-    )
+    if (suggestion === undefined) throw new UsageError(`there is no lesson ${file}; ${commandHint('splitbrain learn all')} lists them`)
+    throw new UsageError(`there is no ${file}. Did you mean ${suggestion}?`, undefined, `play ${suggestion}`)
   }
   const sources = await loadLabs({ paths: [file], stdin: null, tags: [] })
   const [source] = sources
@@ -128,12 +125,13 @@ export async function readLesson(file: string): Promise<LabSource> {
 }
 
 /** Returns why the lesson cannot be played, or null. Lets a caller check before it closes the current lab. */
-export async function lessonLoadError(file: string): Promise<string | null> {
+export async function lessonLoadError(file: string): Promise<UsageError | null> {
   try {
     await checkServersOf(await readLesson(file))
     return null
   } catch (error) {
-    if (error instanceof UsageError || error instanceof EnvironmentFailure) return error.message
+    if (error instanceof UsageError) return error
+    if (error instanceof EnvironmentFailure) return new UsageError(error.message)
     throw error
   }
 }

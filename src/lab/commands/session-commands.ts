@@ -33,7 +33,8 @@ export function executeHelp(lab: LabPort, topic: string | null): CommandOutcome 
   const help = helpFor(topic, lab.language)
   const dashboardLines = topic === ALL_COMMANDS && lab.dashboard !== null ? ['', ...dashboardHelpLines(lab.dashboard)] : []
   if (help.ok) return report([...help.lines, ...dashboardLines])
-  return refused(`${help.message}${help.nearest === undefined ? '' : `. Did you mean ${help.nearest}?`}`)
+  if (help.nearest === undefined) return refused(help.message)
+  return { ...refused(`${help.message}. Did you mean ${help.nearest}?`), correction: `help ${help.nearest}` }
 }
 
 /** Returns the help text on opening the dashboard. The shell command is on its own line, so that it is easy to copy. */

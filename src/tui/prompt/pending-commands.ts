@@ -8,7 +8,7 @@ import { tryParse } from '../../lab/language/parser/parse-errors.ts'
 import { tokenize } from '../../lab/language/parser/tokenizer.ts'
 import { plural } from '../../util/plural.ts'
 import type { SessionCounts } from '../session/exit-summary.ts'
-import type { LabPort } from '../session/lab-interface.ts'
+import { isUsageError, type LabPort } from '../session/lab-interface.ts'
 import { isQuitCommand } from './input-conventions.ts'
 
 export const MAX_PENDING = 1000
@@ -48,6 +48,12 @@ export interface PendingCommandsOptions {
   quit(): void
   /** Leaves the lab to start a lesson, unless `signal` aborts first. Rejects with a usage error if there is no such lesson. */
   play(lesson: string, signal: AbortSignal): Promise<void>
+}
+
+/** Returns the line that a refused command was probably meant to be. */
+export function correctionOf(outcome: CommandOutcome): string | null {
+  if (outcome.type === 'answer') return outcome.answer.correction ?? null
+  return outcome.type === 'error' && isUsageError(outcome.error) ? (outcome.error.correction ?? null) : null
 }
 
 export class PendingCommands {

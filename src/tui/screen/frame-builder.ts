@@ -34,6 +34,8 @@ export interface ScreenModel {
   readonly state: ScreenState
   readonly items: readonly TranscriptItem[]
   readonly done: TourProgress
+  /** What the last line was probably meant to be, if it was refused. */
+  readonly correction?: string | null
   readonly views: readonly BodyView[]
   readonly guide: Guide | null
   /** The current monotonic time in milliseconds. */
@@ -45,8 +47,15 @@ export interface ScreenFrame {
   readonly cursor: CursorPosition | null
 }
 
-export function promptSuggestion({ scene, state, done, guide }: Pick<ScreenModel, 'scene' | 'state' | 'done' | 'guide'>): string | null {
-  return state.focus === 'prompt' ? ghostText(state.editor, guide === null ? nextTourStep(scene, done) : guide.ghost) : null
+export function promptSuggestion({
+  scene,
+  state,
+  done,
+  guide,
+  correction,
+}: Pick<ScreenModel, 'scene' | 'state' | 'done' | 'guide' | 'correction'>): string | null {
+  if (state.focus !== 'prompt') return null
+  return ghostText(state.editor, correction ?? (guide === null ? nextTourStep(scene, done) : guide.ghost))
 }
 
 /** What the area between header and prompt is drawn from, in the live lab and in a replay. */

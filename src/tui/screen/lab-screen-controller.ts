@@ -1,11 +1,10 @@
 /** Controls the full-screen lab. Commands never block the prompt. Keys repaint at once, while cluster updates are throttled. */
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
-import { UsageError } from '../../lab/usage-error.ts'
 import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
 import { DOUBLE_INTERRUPT_MS } from '../prompt/input-conventions.ts'
 import { type EditorEffect, takeEffects } from '../prompt/line-editor.ts'
-import { MAX_PENDING, PendingCommands } from '../prompt/pending-commands.ts'
+import { correctionOf, MAX_PENDING, type PendingCommand, PendingCommands } from '../prompt/pending-commands.ts'
 import { tourSteps } from '../prompt/suggestions.ts'
 import { TourTracker } from '../prompt/tour-tracker.ts'
 import { ScreenHost, type ScreenHostOptions } from '../render/screen-host.ts'
@@ -59,6 +58,8 @@ export class LabScreen extends ScreenHost {
   /** The lesson to play next, if the user left with `play`. */
   lesson: string | null = null
   #state: ScreenState
+  #newestCommand: PendingCommand | null = null
+  #correction: string | null = null
   #frozenScene: Scene | null = null
   /** The time of the last drawn cluster state, in nanoseconds since the start of the run. */
   #renderedNs = 0
@@ -88,9 +89,15 @@ export class LabScreen extends ScreenHost {
       counts: this.counts,
       now: options.now,
       remember: options.remember,
-      started: (operation) => this.#transcript.started(operation),
+      started: (operation) => {
+        this.#newestCommand = operation
+        this.#transcript.started(operation)
+      },
       begun: (operation) => this.#transcript.begun(operation),
-      ended: (operation, outcome) => this.#showAnswer(this.#transcript.ended(operation, outcome)),
+      ended: (operation, outcome) => {
+        if (operation === this.#newestCommand) this.#correction = correctionOf(outcome)
+        this.#showAnswer(this.#transcript.ended(operation, outcome))
+      },
       note: (text) => this.#transcript.note(text),
       quit: () => this.leave(0),
       play: (lesson, signal) => this.#play(lesson, signal),
@@ -101,6 +108,12 @@ export class LabScreen extends ScreenHost {
   /** Runs lines as if they were pasted at the prompt. */
   submit(lines: readonly string[]): void {
     this.#perform(lines.map((line) => ({ type: 'submit', line, follows: false })))
+    this.scheduleDraw()
+  }
+
+  /** Suggests what a line was meant to be, if `divert` has refused it. */
+  suggestCorrection(line: string | null): void {
+    this.#correction = line
     this.scheduleDraw()
   }
 
@@ -160,7 +173,7 @@ export class LabScreen extends ScreenHost {
   async #play(lesson: string, signal: AbortSignal): Promise<void> {
     const why = await this.#options.lessons.whyNot(lesson)
     if (signal.aborted) return
-    if (why !== null) throw new UsageError(why)
+    if (why !== null) throw why
     this.lesson = lesson
     this.leave(0)
   }
@@ -197,8 +210,16 @@ export class LabScreen extends ScreenHost {
   }
 
   #press(key: Key): void {
-    if (isPromptIdle(this.#state) && this.#state.answer === null && this.#options.guide?.key(key) === true) return
+    if (this.#guideTakes(key)) {
+      this.#correction = null
+      return
+    }
     this.#state = reduceScreen(this.#state, key, this.#keyContext())
+  }
+
+  #guideTakes(key: Key): boolean {
+    if (this.#correction !== null && 'name' in key && key.name === 'right') return false
+    return isPromptIdle(this.#state) && this.#state.answer === null && this.#options.guide?.key(key) === true
   }
 
   #keyContext(): KeyContext {
@@ -234,6 +255,7 @@ export class LabScreen extends ScreenHost {
       views,
       nowMs: this.#options.now(),
       done: this.#tour.progress,
+      correction: this.#correction,
       guide,
     }
   }
@@ -272,6 +294,7 @@ export class LabScreen extends ScreenHost {
     const lines: string[] = []
     const submitted = effects.filter((effect) => effect.type === 'submit')
     const [first] = submitted
+    if (first !== undefined) this.#correction = null
     if (first !== undefined && this.#options.divert?.(submitted.map(({ line }) => line)) === true) return
     for (const effect of effects) {
       switch (effect.type) {

@@ -71,8 +71,8 @@ export interface Guide {
 }
 
 export interface LessonCatalog {
-  /** Returns an error message if there is no such lesson, or else null. */
-  whyNot(name: string): Promise<string | null>
+  /** Returns a usage error if there is no such lesson, or else null. */
+  whyNot(name: string): Promise<Error | null>
   next(): Promise<string | null>
 }
 

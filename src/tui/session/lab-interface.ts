@@ -63,6 +63,6 @@ export interface LabDashboard {
 }
 
 /** Whether the error is a syntax or argument error. These are reported with exit code 2 and without a stack trace. */
-export function isUsageError(error: unknown): error is Error & { readonly beside?: string } {
+export function isUsageError(error: unknown): error is Error & { readonly beside?: string; readonly correction?: string | undefined } {
   return error instanceof Error && 'code' in error && error.code === 'usage'
 }

@@ -165,9 +165,12 @@ test('a heading is found by its text or a unique prefix; otherwise the nearest i
 test('lessonLoadError reports a theme or an unparsable file before the current lab is closed', async () => {
   const folder = papers({ 'slip.md': '---\nmode: raft\n---\n# Slip\n```lab\n> kil n1\n```\n' })
   expect(await lessonLoadError('election/split-vote')).toBeNull()
-  expect(await lessonLoadError('soak')).toBe('play takes one lab, but soak contains 3: soak/long, soak/short, soak/transactions')
-  expect(await lessonLoadError(join(folder, 'slip.md'))).toMatch(/slip\.md:6: .*kil/)
-  expect(await lessonLoadError('split-vote')).toBe('there is no split-vote. Did you mean election/split-vote?')
+  expect((await lessonLoadError('soak'))?.message).toBe('play takes one lab, but soak contains 3: soak/long, soak/short, soak/transactions')
+  expect((await lessonLoadError(join(folder, 'slip.md')))?.message).toMatch(/slip\.md:6: .*kil/)
+  expect(await lessonLoadError('split-vote')).toMatchObject({
+    message: 'there is no split-vote. Did you mean election/split-vote?',
+    correction: 'play election/split-vote',
+  })
 })
 
 test('printed commands shell-quote file names', () => {

@@ -119,6 +119,7 @@ describeInChromium('the page', (visit) => {
         const { session } = await stateOf(page)
         await type(page, 'kil n4')
         await shows(page, '.notice')
+        await expect.poll(() => page.locator('.xterm').textContent(), POLL).toMatch(/❯\skill\sn4/)
         expect((await stateOf(page)).session).toBe(session)
         await command(page, '[data-node=n4]', 'sleep n4')
         await shows(page, 'main[data-time=present] [data-node=n4][data-state=paused]')

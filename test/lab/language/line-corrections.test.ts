@@ -119,3 +119,34 @@ test('a suggested partition parses, and has "rest" only if a node is left', () =
     }),
   )
 })
+
+function problemOf(line: string) {
+  const result = parseLine(line, five)
+  if (result.ok) throw new Error(`${line} parses`)
+  return result.error
+}
+
+test.each([
+  ['stop n2', 'kill n2'],
+  ['split', 'partition halves'],
+  ['netsplit for=5s', 'partition halves for=5s'],
+  ['partition', 'partition n1 n2 | rest'],
+  ['cut for=5s', 'cut n1 | n2 n3 for=5s'],
+  ['kill leader; get city', 'kill leader'],
+  ['stop n1 && get city', 'kill n1'],
+  ['put a "x; get b"; get a', 'put a "x; get b"'],
+  ['kill n1 n2, and then get a', 'kill n1 n2'],
+  ['status;nodes', 'status'],
+  ['kill n1;', 'kill n1'],
+  ['kil n9', 'kill n9'],
+  ['kill n9', undefined],
+])('after "%s", the prompt suggests %s', (line, correction) => {
+  expect(problemOf(line).correction).toBe(correction)
+})
+
+test.each(['n1', 'show n1', 'describe n1', 'status leader', 'look at node-2', 'kubectl describe pod n1'])(
+  '"%s" names the keys of the node view',
+  (line) => {
+    expect(problemOf(line)).toMatchObject({ message: expect.stringContaining('Esc'), correction: 'nodes' })
+  },
+)

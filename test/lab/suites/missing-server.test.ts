@@ -62,5 +62,5 @@ test('a wrong path in bin is an error, not a skip', async () => {
 })
 
 test('play names the missing program before it opens a lab', async () => {
-  expect(await lessonLoadError(absent)).toContain(MESSAGE)
+  expect((await lessonLoadError(absent))?.message).toContain(MESSAGE)
 })

@@ -31,7 +31,7 @@ const cases = SIZES.flatMap((size) => names.map((name) => [name, size] as const)
 
 describeWith('node-pty', 'lesson playthrough', () => {
   test.concurrent.for(cases)('%s at %s', async ([name, size], context) => {
-    const whyNot = await lessonLoadError(name)
+    const whyNot = (await lessonLoadError(name))?.message ?? null
     if (whyNot?.startsWith('cannot find ') === true) needs(programOfMode((await load(name)).lab.runs[0].mode), context)
     await play(name, size)
   })

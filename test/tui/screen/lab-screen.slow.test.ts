@@ -2,6 +2,7 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Scene } from '../../../src/events/scene/scene.ts'
+import { UsageError } from '../../../src/lab/usage-error.ts'
 import { LabScreen } from '../../../src/tui/screen/lab-screen-controller.ts'
 import { LiveSceneSource } from '../../../src/tui/screen/live-scene-source.ts'
 import type { Area, Guide } from '../../../src/tui/screen/types.ts'
@@ -29,7 +30,7 @@ function start(size: Area = { columns: 100, rows: 26 }, guide: Guide | null = nu
     views,
     guide,
     lessons: {
-      whyNot: async (name) => (['election/first-leader', 'my lab.md'].includes(name) ? null : `there is no ${name}`),
+      whyNot: async (name) => (['election/first-leader', 'my lab.md'].includes(name) ? null : new UsageError(`there is no ${name}`)),
       next: async () => 'election/first-leader',
     },
     remember: (line) => void remembered.push(line),
@@ -202,6 +203,21 @@ describe('the lab on a screen of 100 by 26', () => {
     terminal.type('\x1b[C\r')
     await vi.waitFor(() => expect(lab.asked).toEqual(['put city Oslo']))
     await sees(/❯ kill leader\n/)
+  })
+
+  it('suggests the correction of a refused line, until the next line', async () => {
+    const { lab, terminal, sees } = start()
+    terminal.type('stop n2\r')
+    await vi.waitFor(() => expect(lab.asked).toEqual(['stop n2']))
+    lab.waiting.pop()?.reject(new UsageError('unknown command', undefined, 'kill n2'))
+    await sees(/❯ kill n2\n/)
+    terminal.type('\x1b[C\r')
+    await vi.waitFor(() => expect(lab.asked).toEqual(['stop n2', 'kill n2']))
+    await sees(/❯ put city Oslo\n/)
+    terminal.type('help kil\r')
+    await vi.waitFor(() => expect(lab.asked).toContain('help kil'))
+    lab.answer('help kil', { status: 'refused', correction: 'help kill', ms: 0 })
+    await sees(/❯ help kill\n/)
   })
 
   it('lines of one burst run one after the other; the next waits for the answer', async () => {

@@ -4,6 +4,7 @@ import { SYNONYM_ARGUMENTS, synonymOf } from '../command-synonyms.ts'
 import type { CommandSpec } from '../commands/command-spec.ts'
 import type { LanguageContext } from '../parse-context.ts'
 import { type Guess, isNodeWord, isOptionWord } from './guess.ts'
+import type { ParseProblem } from './parse-errors.ts'
 
 /** Programs whose subcommands resemble the lab's commands. */
 const TOOLS = [
@@ -12,21 +13,44 @@ const TOOLS = [
 ]
 const LONGEST_SYNONYM = 3
 const HELP_FLAGS = ['--help', '-h']
+/** The words with which people ask to see a node, as in `show n1` or `kubectl describe pod n1`. */
+const VIEWING_WORDS = [
+  ...['show', 'describe', 'inspect', 'view', 'open', 'look', 'see', 'display', 'examine', 'select', 'details', 'info'],
+  ...['status', 'state', 'nodes', 'node', 'pod', 'server', 'at', 'inside', 'of', 'kubectl', 'docker'],
+]
+const NODE_VIEW_ADVICE = 'to look inside a node on the full screen, press Esc, then Enter'
 
-export function commandGuesses(words: readonly string[], commands: readonly CommandSpec[], context: LanguageContext): readonly Guess[] {
+export function commandGuesses(
+  words: readonly string[],
+  commands: readonly CommandSpec[],
+  context: LanguageContext,
+  { later }: ParseProblem,
+): readonly Guess[] {
   const [first = '', second = '', ...more] = words
   const isCommand = (word: string): boolean => commands.some(({ name }) => name === word)
   // `stop load` and `n1 kill` have their command second.
   const isReversed = isCommand(second) && (isNodeWord(first, context) || takesKeyword(commands, second, first))
   const asksForHelp = isCommand(first) && words.some((word) => HELP_FLAGS.includes(word))
+  // Another mode has a command `split`, but with nothing or only nodes after it, the word means a partition.
+  const isSynonymHere = later === true && words.slice(1).every((word) => word === '|' || isOptionWord(word) || isNodeWord(word, context))
+  const wording = isSynonymHere && { message: `${context.mode.name} mode has no command "${first}"` }
   return [
+    ...(asksToSeeNode(words, context) ? [{ words: ['nodes'], message: NODE_VIEW_ADVICE }] : []),
     ...(asksForHelp ? [{ words: ['help', first], message: 'commands take no flags here' }] : []),
     ...(isReversed ? [{ words: [second, first, ...more] }] : []),
-    ...synonymGuesses(words, isCommand(first) ? 2 : 1, context),
+    ...synonymGuesses(words, isCommand(first) ? 2 : 1, context).map((guess) => ({ ...wording, ...guess })),
     ...(TOOLS.includes(first) && second !== '' && !isCommand(first) ? toolGuesses(words.slice(1), context) : []),
     ...modeGuesses(words, context),
     ...(['nodes', 'reset'].includes(first) && /^\d+$/.test(second) ? [{ words: ['reset', `nodes=${second}`] }] : []),
   ]
+}
+
+function asksToSeeNode(words: readonly string[], context: LanguageContext): boolean {
+  const node = words.at(-1) ?? ''
+  const verbs = words.slice(0, -1)
+  // Alone, a word such as `leader` asks which node that is.
+  if (verbs.length === 0) return /^(?!c\d)[a-z]+[-_]?\d+$/i.test(node) && isNodeWord(node, context)
+  return verbs.every((word) => VIEWING_WORDS.includes(word.toLowerCase())) && isNodeWord(node, context)
 }
 
 function takesKeyword(commands: readonly CommandSpec[], name: string, word: string): boolean {
@@ -62,6 +86,7 @@ function synonymGuesses(words: readonly string[], fewestWords: number, context: 
   const nodes = args.filter((word) => isNodeWord(word, context))
   // `delete n1` is about a node, and not about a key of that name.
   if (head[0] === 'del' && nodes.length > 0) return [{ words: ['kill', ...nodes] }]
+  if (head.join() === 'partition' && args.every(isOptionWord)) return [{ words: ['partition', 'halves', ...args] }]
   // The parser's message for `add node` is about the addition of numbers.
   if (head[0] === 'join') return [{ words: [...head, ...args], message: '"join" adds a node to the cluster' }]
   // Another tool's command has words that mean nothing here, such as the name of a network.

@@ -12,7 +12,7 @@ import { allSettings } from '../setting-parser.ts'
 import { nearestCommand } from '../spelling-suggestions.ts'
 import { ArgumentCursor, abbreviate } from './argument-cursor.ts'
 import { normalizeKeywords } from './keywords-to-ascii.ts'
-import { findCorrection } from './line-corrections.ts'
+import { adviceFor } from './line-corrections.ts'
 import {
   describeProblemWithoutColumn,
   LanguageError,
@@ -45,8 +45,8 @@ export function parseLine(source: string, context: LanguageContext): ParseResult
     const guessed = parseNormalized(line, context)
     return guessed.ok ? null : guessed.error
   }
-  const correction = findCorrection(text, result.error, { context, commands: commandsOf(context.mode), problemOf })
-  return { ok: false, error: { ...result.error, ...correction, column: columnOf(result.error.column) } }
+  const advice = adviceFor(text, result.error, { context, commands: commandsOf(context.mode), problemOf })
+  return { ok: false, error: { ...result.error, ...advice, column: columnOf(result.error.column) } }
 }
 
 function parseNormalized(text: string, context: LanguageContext): ParseOutcome<ParsedCommand> {

@@ -1,13 +1,14 @@
 /** Finds the whole line that a refused line was meant to be. It applies guesses one after the other, until the parser accepts the line. */
-import type { CommandSpec } from '../commands/command-spec.ts'
+import { type CommandSpec, TIME_LIMIT_OPTION } from '../commands/command-spec.ts'
 import type { LanguageContext } from '../parse-context.ts'
 import { argumentGuesses } from './argument-guesses.ts'
 import { commandGuesses } from './command-guesses.ts'
 import type { Guess } from './guess.ts'
 import { type ParseProblem, tryParse } from './parse-errors.ts'
+import { firstOfSeveralCommands } from './several-commands.ts'
 import { type TokenizedLine, tokenize } from './tokenizer.ts'
 
-export interface Correction {
+interface Correction {
   readonly message: string
   /** The whole corrected line. */
   readonly nearest: string
@@ -28,7 +29,32 @@ const MAX_GUESSES_IN_A_ROW = 8
 const MAX_LINES_TRIED = 60
 const TIMERS = ['at', 'after', 'every']
 
-export function findCorrection(text: string, problem: ParseProblem, grammar: Grammar): Correction | undefined {
+/** Returns what to change in the parser's problem, so that it tells the user what to type. */
+export function adviceFor(text: string, problem: ParseProblem, grammar: Grammar): Partial<ParseProblem> {
+  const found = findCorrection(text, problem, grammar)
+  if (found !== undefined) return { ...found, correction: found.nearest }
+  const correction = withNearestWord(text, problem)
+  return correction === undefined ? exampleAdvice(text, grammar) : { correction }
+}
+
+/** For a command without its arguments. The parser names only the first one, which is enough if that is all that the command takes. */
+function exampleAdvice(text: string, { commands, problemOf }: Grammar): Partial<ParseProblem> {
+  const [name, ...args] = text.trim().split(/\s+/)
+  const spec = commands.find((command) => command.name === name)
+  if (spec === undefined || !args.every((word) => word.startsWith(`${TIME_LIMIT_OPTION}=`))) return {}
+  const needsExample = spec.args[0]?.kind === 'groups' || (spec.args[0]?.kind === 'nodes' && spec.args.length > 1)
+  const examples = needsExample ? spec.examples.map((line) => [line, ...args].join(' ')) : []
+  const example = examples.find((line) => problemOf(line) === null)
+  return example === undefined ? {} : { message: `"${name}" needs more words, for example: ${example}`, correction: example }
+}
+
+/** Applies the parser's own suggestion to a line that has further mistakes. */
+function withNearestWord(text: string, problem: ParseProblem): string | undefined {
+  const tokenized = tryParse(() => tokenize(text))
+  return tokenized.ok ? parserGuesses(tokenized.value, 0, problem)[0]?.words.join(' ') : undefined
+}
+
+function findCorrection(text: string, problem: ParseProblem, grammar: Grammar): Correction | undefined {
   const tried = new Set([text])
   const search = (line: string, refusal: ParseProblem, guessesLeft: number): Correction | undefined => {
     if (guessesLeft === 0) return undefined
@@ -54,6 +80,8 @@ function withResetWarning(text: string, { message, nearest }: Correction): Corre
 
 /** Returns the lines that one guess makes of a refused line, the most likely first. They need not parse. */
 function guessedLines(text: string, problem: ParseProblem, { context, commands }: Grammar): readonly Correction[] {
+  const first = firstOfSeveralCommands(text, commands)
+  if (first !== undefined && first.length <= MAX_COMMAND_LENGTH) return [{ message: 'write one command on each line', nearest: first }]
   const tokenized = tryParse(() => tokenize(text))
   if (!tokenized.ok || tokenized.value.end > MAX_COMMAND_LENGTH) return []
   const line = tokenized.value
@@ -66,7 +94,7 @@ function guessedLines(text: string, problem: ParseProblem, { context, commands }
   if (problem.later && spec !== undefined) return []
   const comment = problem.column > line.end ? text.slice(line.end) : ''
   const guesses: readonly Guess[] = [
-    ...commandGuesses(command, commands, context),
+    ...commandGuesses(command, commands, context, problem),
     ...(spec === undefined ? [] : argumentGuesses({ spec, args: command.slice(1), comment, context })),
     ...parserGuesses(line, at, problem),
   ]

@@ -8,6 +8,8 @@ export interface ParseProblem {
   readonly column: number
   /** A suggested correction: one word, or a short command. */
   readonly nearest?: string
+  /** The whole line that the prompt suggests next. It may need more words. */
+  readonly correction?: string
   /** Set if the word is valid, but only in another mode or a later version. */
   readonly later?: true
   /** Set if no continuation of the line can make it valid. */
