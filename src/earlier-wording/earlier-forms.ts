@@ -6,7 +6,7 @@
 import { dataGuard, type Rewrite } from '../util/data-guard.ts'
 import { rewritePhrases } from '../util/phrase-rewriter.ts'
 import { withLegacyHelpLayout, withoutAdditions, withoutSettingOfCheck, withoutTimeLimitOption } from './help-layout.ts'
-import { legacyCheckOutputs, rewrapped, toLegacyLine, withLegacyThemeList } from './layouts.ts'
+import { legacyCheckOutputs, rewrapped, toLegacyLine, withLegacyThemeList, withoutTimers } from './layouts.ts'
 import { ANSWER_PHRASES, legacyWordingsOf, TRANSCRIPT_PHRASES } from './line-rules.ts'
 import { withLegacyTerms, withReportTermsOf030 } from './terms.ts'
 
@@ -27,7 +27,7 @@ export interface Output {
 
 /** Yields the forms one by one, since the first usually matches. */
 export function* earlierForms({ kind, lines: printed, data }: Output): Generator<EarlierForm> {
-  const lines = kind === 'answer' ? withoutSettingOfCheck(withoutTimeLimitOption(printed)) : printed
+  const lines = kind === 'answer' ? withoutSettingOfCheck(withoutTimeLimitOption(withoutTimers(printed))) : printed
   const sparingData = dataGuard(lines.join('\n'), data)
   if (kind === 'transcript') {
     yield { lines: lines.map(sparingData((row) => rewritePhrases(row, TRANSCRIPT_PHRASES))), ignoresSpacing: false }

@@ -7,6 +7,7 @@ const LEGACY_LINE_WIDTH = 80
 /** The width at which `learn` wrapped its list of themes when it had no commas. */
 const LEGACY_THEMES_WIDTH = 76
 const THEME_LIST = /^Type "learn 2" .*(?:\n {2}\S.*)*/m
+const TIMER_ROW = /^timer {5}.* ends in .* s$/
 const STATUS = /^(?:(?:fail|unknown) check: )?/
 
 /**
@@ -20,6 +21,12 @@ export function rewrapped(lines: readonly string[], rewrite: (text: string) => s
     return before === text ? null : text.includes('  ') ? [before] : wrapAsBefore(before)
   })
   return rewritten.every((rows) => rows === null) ? null : paragraphs.flatMap((paragraph, at) => rewritten[at] ?? paragraph.split('\n'))
+}
+
+/** `status` did not say when a fault ends. */
+export function withoutTimers(lines: readonly string[]): readonly string[] {
+  const others = lines.filter((line) => !TIMER_ROW.test(line))
+  return others.length === lines.length ? lines : others
 }
 
 export function withLegacyThemeList(lines: readonly string[]): readonly string[] {
@@ -42,6 +49,7 @@ function wrapAsBefore(text: string, width = LEGACY_LINE_WIDTH): string[] {
 
 const REWORDED: readonly (readonly [today: RegExp, before: string])[] = [
   [/\bfallback nodes for /, 'stand-ins for '],
+  [/\bin "status", (?=the key range with)/, 'in the header, '],
   [/ lack copies; /, ' lack homes; '],
   [/\b(n\d+) thinks (n\d+) is down$/, '$1 takes $2 to be down'],
   [/^1 hint waits\b/, '1 hint wait'],

@@ -23,7 +23,7 @@ const MAX_NODES = 1_000
 const MAX_ENTRIES = 100_000
 
 const health = oneOf('healthy', 'degraded', 'unhealthy')
-const fact = fields({ name: text, value: text })
+const fact = fields({ name: text, value: text, phrase: optional(text) })
 const strip = fields({
   from: number,
   last: number,
@@ -104,6 +104,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     predicted: fields({ state: health, uncertain: boolean, spare: number, why: text }),
     why: optional(text),
     faults: list(text),
+    timers: optional(list(fields({ fault: text, endNs: number }))),
     remedy: optional(text),
     answering: optional(list(text)),
   }),

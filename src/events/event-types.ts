@@ -17,6 +17,7 @@ import type { DisplayLabels } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protocol/mode.ts'
 import type { NodeProgress } from '../protocol/node-progress.ts'
+import type { FaultTimer } from './fault-timers.ts'
 import type { VerdictRow } from './history-verdicts.ts'
 import type { CheckedPicture } from './picture-check.ts'
 import type { StyledRange } from './view-styles.ts'
@@ -172,6 +173,8 @@ export type SampleEvent =
       readonly unconfirmed?: boolean
       /** The active faults, one line each. */
       readonly faults: readonly string[]
+      /** The timers of those that `for=` will end, the next one first. Absent if there are none. */
+      readonly timers?: readonly FaultTimer[]
       /** The command to suggest if lost disks keep `recover` from working. */
       readonly remedy?: string
       /** The endpoints that serve clients. Absent in runs of older versions. */

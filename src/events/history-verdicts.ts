@@ -1,6 +1,9 @@
 /** The verdicts on a run's history that screens show, and their summary for a header. */
 import type { InvariantRow } from '../protocol/display-types.ts'
 
+/** The one checker that can run on an unfinished history, without first reading every key. */
+export const LIVE_CHECK = 'linearizable'
+
 /** The latest verdict of one check: from the live check, or from a command such as `check`. */
 export interface VerdictRow {
   readonly check: string

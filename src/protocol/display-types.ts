@@ -22,6 +22,8 @@ export interface LogStrip {
 export interface StatusFact {
   readonly name: string
   readonly value: string
+  /** Words for a newcomer, which the header shows instead of the name and the value. If empty, it leaves the fact out. */
+  readonly phrase?: string
   /** Whether to highlight the value as a warning. */
   readonly warn?: true
 }

@@ -34,7 +34,7 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       const { leader, term, facts, predicted, faults, why, tolerates = scene.tolerates, answering = null } = event
       const observed =
         scene.observed === null || why === undefined ? scene.observed : { ...scene.observed, why, unconfirmed: event.unconfirmed }
-      return { leader, term, facts, tolerates, predicted, faults, remedy: event.remedy, observed, answering }
+      return { leader, term, facts, tolerates, predicted, faults, timers: event.timers, remedy: event.remedy, observed, answering }
     }
     case 'tempo': {
       const { time: atNs, ms, ok, fail, info, p50Ms, p99Ms, sent } = event

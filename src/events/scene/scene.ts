@@ -14,6 +14,7 @@ import type {
   SampledStatusRow,
   SampleEvent,
 } from '../event-types.ts'
+import type { FaultTimer } from '../fault-timers.ts'
 import type { OpenHealthInterval } from '../health-intervals.ts'
 import type { VerdictScene } from '../history-verdicts.ts'
 import type { CheckedPicture } from '../picture-check.ts'
@@ -84,6 +85,7 @@ export interface Scene extends VerdictScene {
   } | null
   readonly predicted: Extract<SampleEvent, { type: 'cluster' }>['predicted'] | null
   readonly faults: readonly string[]
+  readonly timers?: readonly FaultTimer[] | undefined
   /** The command to suggest if lost disks keep `recover` from working. */
   readonly remedy?: string | undefined
   /** The endpoints that serve clients; null if not reported. */

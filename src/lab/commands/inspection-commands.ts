@@ -5,6 +5,7 @@ import { checkCatalog } from '../../checkers/catalog.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import { formatVerdict, witnessTable } from '../../checkers/explain/verdict-format.ts'
 import { TRANSACTIONS } from '../../checkers/transactions/recorded/check-specs.ts'
+import { describeTimer } from '../../events/fault-timers.ts'
 import { isAppCopy } from '../../protocol/application/app-spec.ts'
 import { compareIds, PROBE } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
@@ -26,6 +27,7 @@ import { orderOfEvents } from '../expect/happened-before-queries.ts'
 import { newestOperations } from '../expect/history-queries.ts'
 import { linkCounters } from '../expect/metric-counters.ts'
 import type { InspectionCommand } from '../language/command-ast.ts'
+import { activeTimers } from '../run/active-faults.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
@@ -77,6 +79,7 @@ async function status({ run }: CommandScope): Promise<string[]> {
     `failed    ${failed} of ${run.cluster.ids.length}`,
     ...(run.options.bug === 'none' ? [] : [`BUG       ${run.options.bug}, on purpose`]),
     ...(faults.length === 0 ? ['faults    none'] : faults.map((fault, i) => `${i === 0 ? 'faults   ' : '         '} ${fault}`)),
+    ...activeTimers(run.timedFaults).map((timer) => `timer     ${describeTimer(timer, run.clock.nowNs())}`),
     ...(await accessLines(run)),
   ]
 }

@@ -1,14 +1,24 @@
 /** Describes the active faults, one per line, for `status` and the TUI. */
 import type { Cluster } from '../../cluster/cluster.ts'
+import type { FaultTimer } from '../../events/fault-timers.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import type { ClockFault, DiskFault } from '../../runtime/process/ipc-messages.ts'
+import type { TimedFault } from './undo-stack.ts'
 
 /** Returns one line per active fault. The callback `lost` tells whether a node cannot vote because it lost its disk. */
 export function describeActiveFaults(cluster: Cluster, plan: NetworkPlan, lost: (id: EndpointId) => boolean): string[] {
   const views = [...cluster.views(), ...cluster.helperViews()]
   return [...views.flatMap((view) => faultsOf(cluster, view, lost)), ...plan.describe()]
+}
+
+/** Returns the timers of the faults that are still in force, the next one first. */
+export function activeTimers(timedFaults: Iterable<TimedFault>): FaultTimer[] {
+  return [...timedFaults]
+    .filter(({ fault }) => fault.isActive())
+    .map(({ fault, endNs }) => ({ fault: fault.text, endNs }))
+    .sort((a, b) => a.endNs - b.endNs)
 }
 
 function faultsOf(cluster: Cluster, { id, state, lie }: NodeView, lost: (id: EndpointId) => boolean): string[] {

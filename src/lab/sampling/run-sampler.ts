@@ -26,6 +26,7 @@ import { RingSampler } from './ring-sampler.ts'
 import { SentMessageCounter } from './sent-message-counter.ts'
 import { StatusRowSampler } from './status-row-sampler.ts'
 import { ThroughputMeter } from './throughput-meter.ts'
+import { TimerSampler } from './timer-sampler.ts'
 import { TrafficMeter } from './traffic-meter.ts'
 import { VerdictSampler } from './verdict-sampler.ts'
 
@@ -61,6 +62,7 @@ export class RunSampler {
   readonly picture: PictureSampler | undefined
   readonly departures: DepartureSampler
   readonly #unlisten: readonly (() => void)[]
+  readonly #timers = new TimerSampler()
   readonly #changes = new ChangeDetector()
   readonly #queries: PacedTask
   readonly #drawn = new ChangeDetector({ type: 'drawn', lines: [], belowShards: true })
@@ -205,6 +207,7 @@ export class RunSampler {
     const { state, uncertain, spare, why } = this.#run.health.lastPredicted
     const { answering, observed, healthy } = this.#run.health
     const faults = this.#run.faults()
+    const timers = this.#timers.sample(this.#run, faults)
     const remedy = faults.length === 0 ? undefined : deadEndOf(this.#run)?.remedy
     const sample = {
       type: 'cluster',
@@ -216,6 +219,7 @@ export class RunSampler {
       why: observed.why,
       ...(observed.state === 'healthy' && !healthy && { unconfirmed: true }),
       faults,
+      ...(timers.length > 0 && { timers }),
       ...(remedy !== undefined && { remedy }),
       ...(answering !== null && { answering }),
     } as const

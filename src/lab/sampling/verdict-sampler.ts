@@ -4,7 +4,7 @@ import { checkCatalog } from '../../checkers/catalog.ts'
 import type { Verdict } from '../../checkers/checker.ts'
 import { formatVerdict } from '../../checkers/explain/verdict-format.ts'
 import type { SampleEvent } from '../../events/event-types.ts'
-import type { VerdictRow } from '../../events/history-verdicts.ts'
+import { LIVE_CHECK, type VerdictRow } from '../../events/history-verdicts.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { READ_RECOVERS } from '../../models/id-workload.ts'
 import type { Mode } from '../../protocol/mode.ts'
@@ -17,8 +17,6 @@ import { ChangeDetector } from './change-detector.ts'
 import { type CheckFunction, IncrementalChecker } from './incremental-checker.ts'
 import { LatestOperations } from './latest-operations.ts'
 
-/** The one checker that can run on an unfinished history, without first reading every key. */
-const LIVE_CHECK = 'linearizable'
 const MAX_PROOF_LINES = 60
 
 type SampledRun = Pick<RunPort, 'mode' | 'options' | 'checked' | 'timeline' | 'history'>

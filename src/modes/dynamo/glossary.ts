@@ -7,7 +7,7 @@ export const glossary: readonly GlossaryEntry[] = [
     word: 'key-range',
     means: 'a part of the ring. The paper, the setting partitions and the command ring call it a partition',
   },
-  { word: 'worst', means: 'in the header, the key range with the fewest replicas that some node can reach' },
+  { word: 'worst', means: 'in "status", the key range with the fewest replicas that some node can reach' },
   { word: 'replica', means: 'one of the N nodes that keep a key: the first N on its preference list' },
   { word: 'home', means: 'another word for a replica of a key' },
   {

@@ -6,16 +6,16 @@ export function opsPerSecond({ ms, ok, fail, info }: Pick<ThroughputPoint, 'ms' 
   return ms <= 0 ? 0 : roundToTwoDigits(((ok + fail + info) * 1000) / ms)
 }
 
-/** The goodput is shown if more than this fraction of the recent operations did not succeed. A healthy load has a few conflicts. */
+/** The share of successes is shown if more than this fraction of the recent operations did not succeed. A healthy load has a few conflicts. */
 const NOTABLE_LOSS = 0.1
-/** The number of recent samples that are averaged, so that the goodput does not come and go with each sample. */
+/** The number of recent samples that are averaged, so that this share does not come and go with each sample. */
 const GOODPUT_SAMPLES = 4
 
 export interface OperationRates {
   /** Operations per second that have ended, with any outcome. */
   readonly ended: number
-  /** Operations per second that have succeeded; null if nearly all have. */
-  readonly goodput: number | null
+  /** The share of them that have succeeded; 0 only if none has, and null if nearly all have. */
+  readonly successPercent: number | null
 }
 
 export function recentRates(throughput: readonly ThroughputPoint[]): OperationRates | null {
@@ -26,8 +26,8 @@ export function recentRates(throughput: readonly ThroughputPoint[]): OperationRa
   const all = { ms: sum('ms'), ok: sum('ok'), fail: sum('fail'), info: sum('info') }
   const lost = all.fail + all.info
   const ended = opsPerSecond(all)
-  if (ended === 0 || lost <= NOTABLE_LOSS * (all.ok + lost)) return { ended: opsPerSecond(newest), goodput: null }
-  return { ended, goodput: opsPerSecond({ ...all, fail: 0, info: 0 }) }
+  if (ended === 0 || lost <= NOTABLE_LOSS * (all.ok + lost)) return { ended: opsPerSecond(newest), successPercent: null }
+  return { ended, successPercent: Math.ceil((100 * all.ok) / (all.ok + lost)) }
 }
 
 function roundToTwoDigits(value: number): number {

@@ -1,8 +1,10 @@
 /** The screen's two header rows. The first shows health and the verdict on the history; the second shows leader, throughput and faults. */
 
+import { describeTimer, formatTimeLeft } from '../../events/fault-timers.ts'
 import { isStarting } from '../../events/health-intervals.ts'
-import { summariseVerdicts } from '../../events/history-verdicts.ts'
+import { LIVE_CHECK, summariseVerdicts } from '../../events/history-verdicts.ts'
 import type { Scene, ThroughputPoint } from '../../events/scene/scene.ts'
+import type { StatusFact } from '../../protocol/display-types.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { formatSpeed } from '../../util/lab-time.ts'
 import { plural } from '../../util/plural.ts'
@@ -62,17 +64,19 @@ export function headerRows(input: HeaderInput, columns: number, style: Style): r
 function fittingVerdict({ scene, isWon, proofKeys = INVARIANTS_VIEW }: HeaderInput, columns: number, style: Style): StyledRow {
   if (isWon) return [span(`${glyphFor('holds', style)} goal met`, 'good')]
   const summary = summariseVerdicts(scene)
-  if (summary.state === 'unjudged' && !hasHistory(scene)) return []
+  if (summary.state === 'unjudged' && !awaitsCheckCommand(scene)) return []
   const badges = verdictBadges(summary, proofKeys, style)
   const healthCells = Math.min(RESERVED_HEALTH_CELLS, rowWidth(healthSpans(scene, false, columns, style).row) + 1)
   return badges.find((badge) => rowWidth(badge) + healthCells <= columns) ?? badges.at(-1) ?? []
 }
 
-/** A check is required only once it has an operation to judge. The throughput covers the operations that no check judges. */
-function hasHistory({ throughput, verdicts, commands }: Scene): boolean {
+/** Whether there are operations that the live check will not judge. It needs no notice, since its verdict follows the first read. */
+function awaitsCheckCommand({ throughput, verdicts, commands }: Scene): boolean {
+  const required = verdicts?.filter(({ isRequired }) => isRequired) ?? []
+  if (required.length > 0) return required.some(({ check }) => check !== LIVE_CHECK)
   // Older recordings have no verdicts. Any of their commands may have been an operation.
-  const hasOperations = verdicts?.some(({ isRequired }) => isRequired) ?? commands.length > 0
-  return hasOperations || throughput.some((point) => opsPerSecond(point) > 0)
+  if (verdicts === undefined && commands.length > 0) return true
+  return !verdicts?.some(({ check }) => check === LIVE_CHECK) && throughput.some((point) => opsPerSecond(point) > 0)
 }
 
 /**
@@ -152,22 +156,34 @@ function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
   return fitting?.row ?? fitRow(joinParts([shortestFaults, leaderPart]), columns)
 }
 
-function faultParts({ faults }: Scene, style: Style): readonly StyledRow[] {
-  if (faults.length === 0) return [[]]
-  const labels = [faults.map(printable).join(` ${glyphFor('dot', style)} `), plural(faults.length, 'fault')]
-  return labels.map((label) => [span(`${glyphFor('fault', style)} ${label}`, 'warn')])
+function faultParts(scene: Scene, style: Style): readonly StyledRow[] {
+  if (scene.faults.length === 0) return [[]]
+  return faultLabels(scene, ` ${glyphFor('dot', style)} `).map((label) => [span(`${glyphFor('fault', style)} ${printable(label)}`, 'warn')])
+}
+
+/** Returns the wordings of the faults, longest first. Each has the countdown of the next fault to end. */
+function faultLabels({ faults, timers = [], nowNs }: Scene, dot: string): readonly string[] {
+  const count = plural(faults.length, 'fault')
+  const [next] = timers
+  if (next === undefined) return [faults.join(dot), count]
+  const left = formatTimeLeft(next, nowNs)
+  if (faults.length === 1 && timers.length === 1) return [`${faults[0]}, ends in ${left}`, `${count}, ends in ${left}`]
+  const all = [...faults, ...timers.map((timer) => describeTimer(timer, nowNs))]
+  return [all.join(dot), `${count}${dot}${describeTimer(next, nowNs)}`, `${count}, next ends in ${left}`]
 }
 
 /** Renders the leader and its term, or the mode's cluster-wide status values if the mode has no single leader. */
 function leaderSpans({ facts, leader, term, leaderLabels, observed }: Scene): StyledRow {
   if (facts !== null)
-    return facts.flatMap(({ name, value, warn }, at): Span[] => [
-      span(`${at === 0 ? ' ' : '  '}${printable(name)} `, 'dim'),
-      span(printable(value), warn === true ? 'warn' : 'bold'),
-    ])
+    return facts.filter(({ phrase }) => phrase !== '').flatMap((fact, at) => [span(at === 0 ? ' ' : '  '), ...factSpans(fact)])
   const terms = term === null ? [] : [span(`  ${printable(leaderLabels.term)} `, 'dim'), span(String(term), 'bold')]
   if (leader === null) return observed === null ? [] : [span(` no ${printable(leaderLabels.lead)}`, 'warn'), ...terms]
   return [span(` ${printable(leaderLabels.lead)} `, 'dim'), span(leader, 'bold'), ...terms]
+}
+
+function factSpans({ name, value, phrase, warn }: StatusFact): StyledRow {
+  if (phrase !== undefined) return [span(printable(phrase), warn === true ? 'warn' : 'dim')]
+  return [span(`${printable(name)} `, 'dim'), span(printable(value), warn === true ? 'warn' : 'bold')]
 }
 
 interface ThroughputVariant {
@@ -197,9 +213,10 @@ function throughputVariants({ throughput }: Scene, style: Style): readonly Throu
   return [...whole, { parts: [rate], spare: 0 }]
 }
 
-function rateSpans({ ended, goodput }: OperationRates): StyledRow {
+function rateSpans({ ended, successPercent }: OperationRates): StyledRow {
   const rate = [span(String(ended), 'bold'), span(' ops/s', 'dim')]
-  return goodput === null ? rate : [span('goodput ', 'dim'), span(String(goodput), 'warn'), span(' of ', 'dim'), ...rate]
+  if (successPercent === null) return rate
+  return [...rate, span(', ', 'dim'), span(`${successPercent === 0 ? 'none' : `${successPercent} %`} succeed`, 'warn')]
 }
 
 function latencySpans({ p50Ms, p99Ms }: ThroughputPoint): StyledRow {

@@ -105,7 +105,7 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, tolerates: number | nul
       [style.ascii ? '+--+' : '╭──╮', 'a box around nodes that can communicate; red: clients get no answer there'],
       ...(tolerates === null ? [] : [[`f=${tolerates}`, `this cluster tolerates ${plural(tolerates, 'node failure')}`] as const]),
       ['20 ops/s', 'operations that end in a second, even by failure or timeout'],
-      ['goodput 5', 'those of them that succeed; shown if many do not'],
+      ['25 % succeed', 'the share of them that succeed; shown if many do not'],
       ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
     ],
   }

@@ -1,8 +1,10 @@
 /** The sidebar of a wide screen: network topology, throughput and latency charts, active faults and invariants. */
+
+import { type FaultTimer, formatTimeLeft } from '../../events/fault-timers.ts'
 import { ruleRowsOf, type VerdictScene } from '../../events/history-verdicts.ts'
 import { ruleTitle } from '../../events/rule-titles.ts'
 import type { Scene } from '../../events/scene/scene.ts'
-import { printable } from '../../util/text-width.ts'
+import { ellipsize, printable } from '../../util/text-width.ts'
 import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
 import { peakValue, type SparkValue, sparkRows } from '../draw/sparkline.ts'
 import type { Area } from '../screen/types.ts'
@@ -11,7 +13,7 @@ import { fitRow, justifyRow, type Style, type StyledRow, span, type Tone } from 
 import type { TopologyScene } from './topology/partition-side-labels.ts'
 import { topologyHint, topologyRows } from './topology/topology-diagram.ts'
 
-type SidebarScene = Pick<Scene, 'throughput' | 'faults' | 'timing'> & VerdictScene
+type SidebarScene = Pick<Scene, 'throughput' | 'faults' | 'timers' | 'nowNs' | 'timing'> & VerdictScene
 
 /** The charts are hidden until this many throughput samples contain at least one operation. */
 const MIN_CHART_SAMPLES = 4
@@ -24,7 +26,7 @@ const MAX_TOPOLOGY_ROWS = 10
  * are hidden.
  */
 export function sidebarRows(scene: SidebarScene & TopologyScene, area: Area, style: Style): readonly StyledRow[] {
-  const faults = faultRows(scene.faults, area.columns, style)
+  const faults = faultRows(scene, area.columns, style)
   const invariantLines = invariantRows(scene, area.columns, style)
   const room = Math.max(2, Math.min(MAX_TOPOLOGY_ROWS, area.rows - faults.length - invariantLines.length - 1))
   const topology = topologyRows(scene, { columns: area.columns, rows: Math.min(room, area.rows - 1) }, style)
@@ -71,12 +73,20 @@ function chartRows({ throughput, timing }: SidebarScene, columns: number, height
   return [head('throughput', now, rates, 'ops'), ...chart(rates, 'hue0'), head('latency', latency, p99s, 'ms'), ...chart(p99s, 'hue1')]
 }
 
-function faultRows(faults: readonly string[], columns: number, style: Style): readonly StyledRow[] {
+function faultRows({ faults, timers = [], nowNs }: SidebarScene, columns: number, style: Style): readonly StyledRow[] {
   if (faults.length === 0) return []
   return [
     [span('active faults', 'bold'), span('  undo: recover', 'dim')],
     ...faults.map((text) => fitRow([span(`${glyphFor('fault', style)} ${printable(text)}`, 'warn')], columns)),
+    ...timers.map((timer) => timerRow(timer, nowNs, columns, style)),
   ]
+}
+
+/** Shortens the fault's name and not its time. */
+function timerRow(timer: FaultTimer, nowNs: number, columns: number, style: Style): StyledRow {
+  const end = ` ends in ${formatTimeLeft(timer, nowNs)}`
+  const name = ellipsize(`${glyphFor('undone', style)} ${printable(timer.fault)}`, Math.max(1, columns - end.length))
+  return fitRow([span(`${name}${end}`)], columns)
 }
 
 function invariantRows(scene: SidebarScene, columns: number, style: Style): readonly StyledRow[] {

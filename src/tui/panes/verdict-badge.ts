@@ -29,11 +29,11 @@ export function verdictBadges(summary: VerdictSummary, proofKeys: string | null,
     case 'behind':
       return passed('pending', formatCoveredTime(upToNs))
     case 'lagging':
-      return rows('pending', 'warn', ...(upToNs === 0 ? [] : [`check lags: judged ${formatCoveredTime(upToNs)}`]), 'check lags')
+      return rows('pending', 'warn', ...(upToNs === 0 ? [] : [`check lags: done ${formatCoveredTime(upToNs)}`]), 'check lags')
     case 'partial':
-      return rows('unknown', 'dim', 'partly judged ').flatMap((row) => [[...row, ...keys], row])
+      return rows('unknown', 'dim', 'partly checked ').flatMap((row) => [[...row, ...keys], row])
     case 'unjudged':
-      return rows('unknown', 'dim', 'history not judged', 'not judged')
+      return rows('unknown', 'dim', 'not checked yet', 'not checked')
   }
 }
 

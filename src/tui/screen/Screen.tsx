@@ -100,7 +100,15 @@ function LabPanes({ scene, layout, style, selected, moreNodesBy, transcript }: S
             <VerticalRule rows={side.rows} style={style} />
             <Pane
               draw={(area) => sidebarRows(scene, area, style)}
-              inputs={[...topologyInputs, scene.throughput, scene.faults, scene.invariants, scene.verdicts, scene.recordedChecks]}
+              inputs={[
+                ...topologyInputs,
+                scene.throughput,
+                scene.faults,
+                scene.timers && scene.nowNs,
+                scene.invariants,
+                scene.verdicts,
+                scene.recordedChecks,
+              ]}
               area={side}
               style={style}
             />

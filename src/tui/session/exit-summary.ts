@@ -142,7 +142,7 @@ function uncheckedVerdict(invariants: readonly InvariantRow[], { ok }: SessionCo
 }
 
 function leaderOrFacts({ facts, leader, term, leaderLabels }: Scene): readonly string[] {
-  if (facts !== null) return facts.map(({ name, value }) => `${name} ${value}`)
+  if (facts !== null) return facts.map(({ name, value, phrase = `${name} ${value}` }) => phrase).filter((text) => text !== '')
   return leaderAndTerm({ leader, term, leaderLabels })
 }
 

@@ -17,9 +17,22 @@ async function type(...lines: readonly string[]): Promise<void> {
 }
 
 async function faults(): Promise<readonly string[]> {
-  const listed = /^faults +(.*)/ms.exec(String((await lab.do('status')).value))?.[1] ?? 'none'
+  const listed = /^faults +(.*(?:\n .*)*)/m.exec(String((await lab.do('status')).value))?.[1] ?? 'none'
   return listed === 'none' ? [] : listed.split('\n').map((line) => line.trim())
 }
+
+async function timers(): Promise<readonly string[]> {
+  return String((await lab.do('status')).value).match(/(?<=^timer +)\S.*/gm) ?? []
+}
+
+test('status counts down to the end of each fault that is still in force', async () => {
+  await type('kill n1 for=30s', 'cut n2 -> n1 for=20s')
+  expect(await timers()).toEqual(['cut n2 -> n1 ends in 20 s', 'kill n1 ends in 30 s'])
+  await type('wait 5s', 'heal')
+  expect(await timers()).toEqual(['kill n1 ends in 25 s'])
+  await type('restart n1', 'kill n1')
+  expect(await timers()).toEqual([])
+})
 
 test.each([
   'kill n1',

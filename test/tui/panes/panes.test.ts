@@ -45,7 +45,7 @@ describe('the header', () => {
 
   it('shows health, its reason and cluster activity', () => {
     expect(header(busy, 120)).toEqual([
-      expect.stringMatching(/^ ◐ degraded {2}leader does not hear n3; it should get better +\? history not judged {3}raft · 5 nodes$/),
+      expect.stringMatching(/^ ◐ degraded {2}leader does not hear n3; it should get better +\? not checked yet {3}raft · 5 nodes$/),
       expect.stringMatching(/^ leader n4 {2}term 1 {2}│ {2}200 ops\/s .*│ {2}p50 1\.2 {2}p99 18 ms .*│ {2}▲ n3 dead/),
     ])
   })
@@ -67,11 +67,38 @@ describe('the header', () => {
     expect(header(busy).join('\n')).not.toContain('slowed')
   })
 
-  it('shows the goodput only while many operations do not succeed', () => {
+  it('shows the share of successes only while many operations do not succeed', () => {
     const activity = (ok: number, info: number): string | undefined =>
       header({ ...healthyScene, throughput: [{ atNs: 0, ms: 1000, ok, fail: 0, info, p50Ms: null, p99Ms: null, sent: {} }] }, 80)[1]
-    expect(activity(0, 20)).toMatch(/goodput 0 of 20 ops\/s/)
+    expect(activity(0, 20)).toMatch(/20 ops\/s, none succeed/)
+    expect(activity(1, 1)).toMatch(/2 ops\/s, 50 % succeed/)
     expect(activity(19, 1)).toMatch(/│ {2}20 ops\/s/)
+  })
+
+  it.each([40, 80, 140])('counts down to the end of the next fault in %i columns', (columns) => {
+    const timers = [
+      { fault: 'kill n3', endNs: 46.2e9 },
+      { fault: 'isolate n2', endNs: 320e9 },
+    ]
+    expect(header({ ...busy, timers }, columns)[1]).toContain('ends in 27 s')
+    expect(header({ ...busy, timers, nowNs: 30e9 }, columns)[1]).toContain('ends in 17 s')
+    expect(header({ ...busy, faults: ['n3 dead'], timers: timers.slice(0, 1) }, columns)[1]).toContain('ends in 27 s')
+    expect(texts(sidebarRows({ ...busy, timers }, { columns, rows: 30 }, style))).toContain('△ isolate n2 ends in 5 min 0 s')
+  })
+
+  it('asks for a check only if the live check will not judge the operations', () => {
+    const row = { verdict: 'unknown', why: '', upToNs: 0, coverage: 'behind', isRequired: true } as const
+    expect(header({ ...busy, verdicts: [{ ...row, check: 'linearizable' }] })[0]).not.toContain('?')
+    expect(header({ ...busy, verdicts: [{ ...row, check: 'locks' }] })[0]).toContain('? not checked yet')
+  })
+
+  it("prefers a fact's phrase, and leaves out a fact whose phrase is empty", () => {
+    const facts = [
+      { name: 'hints', value: '0', phrase: '' },
+      { name: 'worst', value: '3/3', phrase: '3 replicas' },
+      { name: 'up', value: '3' },
+    ]
+    expect(header({ ...healthyScene, facts })[1]).toMatch(/^ 3 replicas {2}up 3/)
   })
 
   it('omits a prediction that matches the observed health, and shows starting until a node answers', () => {
@@ -93,9 +120,9 @@ describe('the header', () => {
     const predicted = { state: 'unhealthy', uncertain: false, spare: 0, why: '7 of 64 partitions without data' } as const
     const cut = { ...busy, observed, predicted }
     expect(header(cut, 120)[0]).toMatch(
-      /^ ◐ degraded {2}nodes stand in for each other; 7 of 64 partitions without data +\? history not judged {3}raft · 5 nodes/,
+      /^ ◐ degraded {2}nodes stand in for each other; 7 of 64 partitions without data +\? not checked yet {3}raft · 5 nodes/,
     )
-    expect(header(cut, 70)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other +\? history not judged$/)
+    expect(header(cut, 67)[0]).toMatch(/^ ◐ degraded {2}nodes stand in for each other +\? not checked yet$/)
   })
 
   it('always shows faults and truncates no number: drops sparklines first, then latencies, then fault text', () => {
@@ -154,9 +181,9 @@ describe('the health reason', () => {
 
   it('is shown in full while it fits, displaces the node count, and then moves the mode to the second row', () => {
     expect(row(110)).toMatch(new RegExp(`${why} .*raft · 5 nodes\n`))
-    expect(row(95)).toMatch(new RegExp(`^ ✗ unhealthy {2}${why} .* raft\n`))
-    expect(row(85, 'ack-early')).toMatch(new RegExp(`${why} .*not judged\n.*bug=ack-early · raft$`))
-    expect(row(60, 'ack-early')).toMatch(/ no replica of the.*… .*not judged\n.*bug=ack-early · raft$/)
+    expect(row(92)).toMatch(new RegExp(`^ ✗ unhealthy {2}${why} .* raft\n`))
+    expect(row(85, 'ack-early')).toMatch(new RegExp(`${why} .*not checked yet\n.*bug=ack-early · raft$`))
+    expect(row(60, 'ack-early')).toMatch(/ no replica of the.*… .*not checked yet\n.*bug=ack-early · raft$/)
   })
 })
 

@@ -41,7 +41,7 @@ function frame(atNs: number, columns = 100, rows = 30, view = '1', ascii = false
 describe('a frame', () => {
   it('in mid-run shows the leader, the partition, and the answered and pending commands at that time', () => {
     const rows = frame(1.9e9)
-    expect(rows[0]).toMatch(/^ ● healthy {2}so far, but links cut; 0 more may fail +\? history not judged {3}bug=local-reads · raft$/)
+    expect(rows[0]).toMatch(/^ ● healthy {2}so far, but links cut; 0 more may fail +\? not checked yet {3}bug=local-reads · raft$/)
     expect(rows[1]).toMatch(/^ leader n3 {2}term 1 .*▲ partition n3 \| n1 n2$/)
     expect(rows[2]).toMatch(/^╭ ● n1 {2}● n2 ─+╮ ✗ ╭ ★ n3 ─+╮$/)
     expect(rows.slice(5, 8).map((row) => row.slice(3, 12))).toEqual(['● n1   li', '● n2   li', '★ n3   li'])

@@ -12,6 +12,7 @@ import type {
   SubjectSpec,
 } from '../../../protocol/mode.ts'
 import { clusterSubject, keySubject } from '../../../protocol/mode-subjects.ts'
+import { plural } from '../../../util/plural.ts'
 import { MAX_STATUS_AGE_MS, nodeSubjectBuilder } from '../../shared/node-status-readers.ts'
 import { repairCausesOf } from '../commands/repairs-command.ts'
 import { ringMembersOf } from '../ring/membership-history.ts'
@@ -103,11 +104,16 @@ export function summarizeDynamoCluster(nodes: readonly NodeView[], settings?: Se
     concern: concernOf(statuses, suspectedMembersOf(statuses), settings),
     facts: [
       ...(settings === undefined || statuses.length === 0 ? [] : [worstPartitionFact(nodes, statuses, settings)]),
-      { name: 'hints', value: String(waiting), ...(waiting > 0 ? { warn: true } : {}) },
+      hintsFact(waiting),
       ...(uncounted.length > 0 ? [{ name: 'refilling', value: abbreviateIds(uncounted), warn: true } as const] : []),
-      ...(maps > 1 ? [{ name: 'maps', value: String(maps), warn: true } as const] : []),
+      ...(maps > 1 ? [{ name: 'maps', value: String(maps), phrase: 'member lists differ', warn: true } as const] : []),
     ],
   }
+}
+
+function hintsFact(count: number): StatusFact {
+  const fact = { name: 'hints', value: String(count) }
+  return count === 0 ? { ...fact, phrase: '' } : { ...fact, phrase: `${plural(count, 'write')} to hand over`, warn: true }
 }
 
 /** Returns the nodes that are still fetching missing data, as after a disk loss, and so do not count towards all quorums yet. */
@@ -128,7 +134,9 @@ function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly Dynam
       if (reached < minReached) [minReached, all] = [reached, replicas.length]
     }
   }
-  return { name: 'worst', value: `key range ${minReached}/${all} replicas`, ...(minReached < all ? { warn: true } : {}) }
+  const fact = { name: 'worst', value: `key range ${minReached}/${all} replicas` }
+  if (minReached >= all) return { ...fact, phrase: `${plural(all, 'replica')} for each key` }
+  return { ...fact, phrase: `${minReached === 0 ? '' : 'only '}${minReached} of ${all} replicas reachable`, warn: true }
 }
 
 function unreachedBy({ down, indirect = [], members }: DynamoStatus): EndpointId[] {

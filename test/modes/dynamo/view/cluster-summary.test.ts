@@ -211,22 +211,22 @@ describe('cluster health summary', () => {
     cluster.node('n2').hints.n3 = 2
     cluster.node('n5').history += ' +n6.1.n5'
     expect(summarizeDynamoCluster(cluster.nodes()).facts).toEqual([
-      { name: 'hints', value: '2', warn: true },
-      { name: 'maps', value: '2', warn: true },
+      { name: 'hints', value: '2', phrase: '2 writes to hand over', warn: true },
+      { name: 'maps', value: '2', phrase: 'member lists differ', warn: true },
     ])
   })
 
   it('the worst partition is the one with the fewest replicas reachable from some node', () => {
     const cluster = new FakeCluster(5)
     const worst = () => summarizeDynamoCluster(cluster.nodes(), cluster.settings).facts?.[0]
-    expect(worst()).toEqual({ name: 'worst', value: 'key range 3/3 replicas' })
+    expect(worst()).toEqual({ name: 'worst', value: 'key range 3/3 replicas', phrase: '3 replicas for each key' })
     cluster.node('n3').state = 'dead'
-    expect(worst()).toEqual({ name: 'worst', value: 'key range 2/3 replicas', warn: true })
+    expect(worst()).toEqual({ name: 'worst', value: 'key range 2/3 replicas', phrase: 'only 2 of 3 replicas reachable', warn: true })
     cluster.node('n3').state = 'live'
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
-    expect(worst()).toEqual({ name: 'worst', value: 'key range 0/3 replicas', warn: true })
+    expect(worst()).toEqual({ name: 'worst', value: 'key range 0/3 replicas', phrase: '0 of 3 replicas reachable', warn: true })
     for (const node of cluster.all) node.state = 'dead'
-    expect(worst()).toEqual({ name: 'hints', value: '0' })
+    expect(worst()).toEqual({ name: 'hints', value: '0', phrase: '' })
   })
 
   it('the reason has at most ten words, however many nodes are down', () => {
