@@ -105,6 +105,8 @@ export interface Checker {
   readonly of?: CheckedStore
   /** The operations that this checker judges, if they are fewer than those of its store. See `operationsJudgedBy`. */
   readonly operations?: readonly string[]
+  /** Help and completion offer the check only in a mode that has one of these operations. Default: in every mode with its store. */
+  readonly needs?: readonly string[]
   /**
    * What the lab must read just before this check: every written key (once or twice), only keys not read since their last write, every queue, or every
    * object of the mode's own store.

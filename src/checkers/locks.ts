@@ -14,6 +14,7 @@ import { withLeftOut } from './scope.ts'
 export const locksChecker: Checker = {
   name: 'locks',
   of: 'locks',
+  needs: ['lock'],
   help: 'a lock has one holder at a time, its fencing tokens increase, and no write with an old token succeeds',
   check(history) {
     const { operations, counts } = dataOperations(history)

@@ -12,6 +12,7 @@ export function modeStoreChecker(store: ModeStore): Checker {
     name,
     help,
     of: name,
+    needs: names,
     wantsReads: 'every-thing',
     check(history) {
       const { operations } = dataOperations(history)

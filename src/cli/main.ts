@@ -73,8 +73,12 @@ async function runCommand(argv: readonly string[], baseContext: CliContext): Pro
   }
 }
 
+function subcommandsOf(context: CliContext): readonly Command[] {
+  return buildProgram({ context, start: null, done: () => {} }).program.commands
+}
+
 function findSubcommand(name: string, context: CliContext): Command | undefined {
-  return buildProgram({ context, start: null, done: () => {} }).program.commands.find((one) => one.name() === name)
+  return subcommandsOf(context).find((one) => one.name() === name)
 }
 
 function commandToWatch([name = '', ...words]: readonly string[], context: CliContext): Command | undefined {
@@ -100,6 +104,11 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
   if (taken !== null) throw new UsageError(taken)
   const first = argv[0] ?? ''
   const isSubcommand = first !== '' && !first.startsWith('-')
+  const labHelp = await labHelpFor(argv, context)
+  if (labHelp !== null) {
+    printLine(context.stdout, labHelp)
+    return exit.passed
+  }
   if (first === 'help') return dispatch([...argv.slice(1, 2).map((topic) => (topic === 'all' ? '--all' : topic)), '--help'], context)
   if (first === 'maelstrom') return (await import('./commands/maelstrom.ts')).maelstromCommand(context, argv.slice(1))
   const start = isSubcommand ? await subcommandStartOf(first, argv) : await labStartOf(argv)
@@ -128,6 +137,15 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
   })
   await program.parseAsync(words, { from: 'user' })
   return code
+}
+
+/** Returns the lab's help for `help kill` or `kill --help`. A subcommand of the same name, such as `check`, comes first. */
+async function labHelpFor(argv: readonly string[], context: CliContext): Promise<string | null> {
+  const [first = '', second = ''] = argv
+  const topic = first === 'help' ? second : second === '--help' || second === '-h' ? first : ''
+  if (!/^[a-z][\w -]*$/i.test(topic) || topic === 'all' || namesMode(topic) || modeWithSynonym(topic) !== undefined) return null
+  const subcommands = [...subcommandsOf(context).map((command) => command.name()), 'help']
+  return subcommands.includes(topic) ? null : (await import('./commands/lab-help.ts')).labHelpText(topic, argv, subcommands)
 }
 
 function unknownCommandMessage(word: string, subcommands: readonly string[]): string {

@@ -11,6 +11,7 @@ const BANK_OPERATIONS: ReadonlyMap<string, string> = new Map([
 
 export const labBankChecker: Checker = {
   name: bankChecker.name,
+  needs: ['balances'],
   help: 'postgres mode: the balances command always shows the same total, and no negative balance',
   check: (history, limits) => bankChecker.check(history.map(toBankEvent), limits),
 }

@@ -17,6 +17,7 @@ import { isUnusedQueue, jobQueueChecker } from './job-queue.ts'
 export const queueChecker: Checker = {
   name: 'queue',
   of: 'queues',
+  needs: ['take'],
   wantsReads: 'every-queue',
   help: 'a job is redelivered until a worker finishes it, to one worker at a time; each enqueued item is dequeued once',
   check(history, ...rest) {

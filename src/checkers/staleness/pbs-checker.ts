@@ -3,7 +3,7 @@ import { seededRandom } from '../../protocol/random.ts'
 import type { CheckContext, Checker, Verdict } from '../checker.ts'
 import { eventsOfOperations } from '../explain/value-format.ts'
 import { clientOperations, undecided, valid } from '../operation-helpers.ts'
-import { hasLineage } from '../versions/version-graph.ts'
+import { hasLineage, SIBLING_OPERATIONS } from '../versions/version-graph.ts'
 import { empiricalDelay, type FreshnessPrediction, predictFreshness, type WarsQuorum } from './pbs-wars.ts'
 import { type FreshnessSample, freshnessSamplesOf } from './staleness-report.ts'
 import { wilsonInterval } from './wilson-interval.ts'
@@ -51,6 +51,7 @@ export interface PbsComparison {
 
 export const pbsChecker: Checker = {
   name: 'pbs',
+  needs: SIBLING_OPERATIONS,
   wantsScene: true,
   help: 'network delays predict the share of fresh reads just after a write (±0.05), and the time until 90 % are fresh (±25 %)',
   check: (history, _limits, _faults, context) => {

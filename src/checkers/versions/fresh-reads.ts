@@ -14,11 +14,20 @@ import {
 import { dataOperations, invalid, undecided, valid } from '../operation-helpers.ts'
 import { withLeftOut } from '../scope.ts'
 import { MissedVersions } from './missed-versions.ts'
-import { findAncestors, hasLineage, type VersionGraph, type VersionRead, versionGraphs, type WrittenVersion } from './version-graph.ts'
+import {
+  findAncestors,
+  hasLineage,
+  SIBLING_OPERATIONS,
+  type VersionGraph,
+  type VersionRead,
+  versionGraphs,
+  type WrittenVersion,
+} from './version-graph.ts'
 
 /** This is weaker than linearizability: a write that is not acknowledged may be read, and then be missed again. */
 export const freshReadsChecker: Checker = {
   name: 'fresh-reads',
+  needs: SIBLING_OPERATIONS,
   wantsReads: 'unread-keys',
   help: 'for keys with siblings: each get shows every write that was acknowledged before it began, or a write that replaced it',
   check: checkFreshReads,

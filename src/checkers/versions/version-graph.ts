@@ -38,6 +38,9 @@ export function hasLineage(history: readonly HistoryEvent[]): boolean {
   return history.some(({ lineage }) => lineage !== undefined)
 }
 
+/** Only a mode that can resolve siblings records the versions of its values. */
+export const SIBLING_OPERATIONS: readonly string[] = ['resolve']
+
 const READS: ReadonlySet<string> = new Set(['get', 'read'])
 /** Operations that a client implements as a read, followed by a write that supersedes the versions it read. */
 const READ_FIRST: ReadonlySet<string> = new Set(['append', 'resolve'])

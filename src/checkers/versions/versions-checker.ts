@@ -12,6 +12,7 @@ import {
   findAncestors,
   hasLineage,
   pathBetween,
+  SIBLING_OPERATIONS,
   searchAncestors,
   type VersionGraph,
   type VersionRead,
@@ -27,6 +28,7 @@ import { classifyWrites, type FailedWrites, type PhantomVersion, type WriteOutco
  */
 export const versionsChecker: Checker = {
   name: 'versions',
+  needs: SIBLING_OPERATIONS,
   wantsReads: 'every-key',
   help: 'for keys with siblings: no write is lost, and no read returns a value that was deleted, replaced or never written',
   check: (history) => checkVersions(history, 'all'),

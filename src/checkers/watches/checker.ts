@@ -20,6 +20,7 @@ type KnownEvent = Pick<Delivery, 'event' | 'operation'>
 export const watchesChecker: Checker = {
   name: 'watches',
   of: 'watches',
+  needs: ['watch'],
   operations: [WATCH],
   help: 'each watch delivers the changes of its keys in order, once each and without a gap, also after it resumes',
   check(history) {

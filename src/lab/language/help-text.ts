@@ -11,6 +11,7 @@ import { type CourseTerm, findTerm, NO_LESSON } from './glossary-entry.ts'
 import { HEALTH_HELP, HEALTH_TOPIC } from './health-help.ts'
 import { OPTIONS_HEADING, SETTING_HEADING, wrapHelpLine } from './help-layout.ts'
 import { describePlaceholders, formatOption, longValueLists } from './help-placeholders.ts'
+import { offersSubject, withOfferedChecks } from './offered-subjects.ts'
 import { offeredCommands, offersAll } from './offers.ts'
 import type { LanguageContext } from './parse-context.ts'
 import { describedChecks, liveCheckNames, modesOf, otherModeHint } from './parse-context.ts'
@@ -40,11 +41,9 @@ export function offeredCommandsOf({ mode, offers }: LanguageContext): readonly C
 
 export function helpTopics(context: LanguageContext): string[] {
   const groups = groupsOf(context).map((group) => group.replaceAll(' ', '-'))
-  const words = [...glossaryTermsOf(context).map(({ word }) => word), ...describedChecks(context).map(({ name }) => name)]
-  const others = [
-    ...(context.courseTerms ?? []).flatMap(({ also = [] }) => also),
-    ...modesOf(context).flatMap(({ display: { glossary = [] } = {} }) => glossary.map(({ word }) => word)),
-  ]
+  const checks = describedChecks(withOfferedChecks(context))
+  const words = [...glossaryTermsOf(context).map(({ word }) => word), ...checks.map(({ name }) => name)]
+  const others = (context.courseTerms ?? []).flatMap(({ also = [] }) => also)
   return [...new Set([...offeredCommandsOf(context).map(({ name }) => name), ...groups, ...OTHER_TOPICS, ...words, ...others])]
 }
 
@@ -73,7 +72,7 @@ function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResu
     }
   if (word === 'settings') return { ok: true, lines: settingsHelp(allSettings(context.mode, modesOf(context))) }
   if (word === 'sets' || word === 'nodesets' || word === 'node sets') return { ok: true, lines: setsHelp(context.mode) }
-  if (spec?.name === 'expect') return { ok: true, lines: [...commandHelp(spec, context), '', ...subjectsHelp(context)] }
+  if (spec?.name === 'expect') return { ok: true, lines: expectHelp(spec, withOfferedChecks(context), offersSubject) }
   if (spec !== undefined) return { ok: true, lines: [...commandHelp(spec, context), ...glossaryLinesFor(spec, context)] }
   const group = groupsOf(context).find((item) => item === word || item.replaceAll(' ', '-') === word)
   if (group !== undefined) return { ok: true, lines: groupHelp(group, context) }
@@ -172,7 +171,8 @@ function canBeTyped(line: string, { mode, modes }: LanguageContext): boolean {
 }
 
 function unknownTopic(word: string, context: LanguageContext): HelpResult {
-  const near = commandMeantBy(word) ?? nearestWord(word, helpTopics(context))
+  const otherModes = modesOf(context).flatMap(({ display: { glossary = [] } = {} }) => glossary.map(({ word }) => word))
+  const near = commandMeantBy(word) ?? nearestWord(word, [...helpTopics(context), ...otherModes])
   const message = `no help on "${word.slice(0, 40)}". Type "help" to list the topics`
   return near === undefined || context.offers?.(near) === false ? { ok: false, message } : { ok: false, message, nearest: near }
 }
@@ -254,13 +254,20 @@ function commandHelp(spec: CommandSpec, context: LanguageContext): string[] {
   return lines
 }
 
-function subjectsHelp(context: LanguageContext): string[] {
+/** Earlier versions listed the subjects and checks of all modes. */
+export function earlierExpectHelp(context: LanguageContext): readonly string[] {
+  const spec = offeredCommandsOf(context).find(({ name }) => name === 'expect')
+  return spec === undefined ? [] : expectHelp(spec, context, () => true).flatMap(wrapHelpLine)
+}
+
+function expectHelp(spec: CommandSpec, context: LanguageContext, isListed: typeof offersSubject): string[] {
   const live = liveCheckNames(context.mode)
-  return twoColumns([
-    ...commonSubjectsOf(context.mode),
+  const subjects = twoColumns([
+    ...commonSubjectsOf(context.mode).filter(([usage]) => isListed(context.mode, usage)),
     ...context.mode.subjects.map((subject) => [subjectUsage(subject), subject.help] as const),
     ...describedChecks(context).map(({ name, help }) => [name, live.includes(name) ? `${help}; retried until it holds` : help] as const),
   ])
+  return [...commandHelp(spec, context), '', ...subjects]
 }
 
 function setsHelp(mode: Mode): string[] {

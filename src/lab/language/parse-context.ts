@@ -33,6 +33,8 @@ export interface CheckDescription {
   readonly name: string
   /** What the checker judges, such as `keys` or `transactions`. */
   readonly of?: string | undefined
+  /** The operations of which a mode must have one. */
+  readonly needs?: readonly string[] | undefined
   readonly help: string
 }
 

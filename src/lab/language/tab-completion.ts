@@ -4,6 +4,7 @@ import { isService } from '../../protocol/endpoint-ids.ts'
 import type { Settings } from '../../protocol/mode.ts'
 import type { ArgKind, CommandSpec, OptionSpec } from './commands/command-spec.ts'
 import { helpTopics, offeredCommandsOf } from './help-text.ts'
+import { offersSubject, withOfferedChecks } from './offered-subjects.ts'
 import { offersAll } from './offers.ts'
 import { checkNames, type LanguageContext, modesOf } from './parse-context.ts'
 import { commonSubjectsOf } from './parser/expectation-parser.ts'
@@ -120,7 +121,7 @@ function candidatesForKind(kind: ArgKind, before: readonly string[], context: La
     case 'setting':
       return settingsAt(context).map(({ name }) => `${name}=`)
     case 'check':
-      return checkNames(context)
+      return checkNames(withOfferedChecks(context))
     case 'topic':
       return helpTopics(context)
     case 'file':
@@ -153,8 +154,9 @@ function takesKey(head: string, { mode }: LanguageContext): boolean {
 }
 
 function subjectWords(context: LanguageContext): string[] {
-  const usages = [...commonSubjectsOf(context.mode).map(([written]) => written), ...context.mode.subjects.map(subjectUsage)]
-  return [...usages.map((usage) => usage.replace(/\(.*/, '(').replace(/ .*/, '')), ...checkNames(context)]
+  const common = commonSubjectsOf(context.mode).flatMap(([usage]) => (offersSubject(context.mode, usage) ? usage : []))
+  const usages = [...common, ...context.mode.subjects.map(subjectUsage)]
+  return [...usages.map((usage) => usage.replace(/\(.*/, '(').replace(/ .*/, '')), ...checkNames(withOfferedChecks(context))]
 }
 
 const OPERATORS = ['=', '!=', '<', '<=', '>', '>=']

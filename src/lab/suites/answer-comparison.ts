@@ -3,6 +3,7 @@
 import type { LabWarning } from '../../report/warning.ts'
 import { quotedStringsIn } from '../../util/quoted-text.ts'
 import type { Answer } from '../answer-types.ts'
+import { report } from '../commands/command-outcome.ts'
 import { executeHelp } from '../commands/session-commands.ts'
 import type { LabPort } from '../lab-interface.ts'
 import { formatAnswer, rephraseForDisplay } from '../language/answers/answer-format.ts'
@@ -12,7 +13,7 @@ import type { ParsedCommand } from '../language/command-ast.ts'
 import { answerFormatOf, innermostCommand, isDataCommandLine } from '../language/command-classification.ts'
 import { givesVerdict } from '../language/command-effect.ts'
 import { hasCommand } from '../language/commands/command-table.ts'
-import { ALL_COMMANDS } from '../language/help-text.ts'
+import { ALL_COMMANDS, earlierExpectHelp } from '../language/help-text.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
 import { parseLine } from '../language/parser/command-parser.ts'
 
@@ -49,10 +50,12 @@ export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer)
   return { ...printed, outcome: 'mismatch', why: isBareStatus ? `${why}; to accept any sentence after the status, write: ${facts}` : why }
 }
 
-/** Earlier versions answered a plain `help` with the page that `help all` shows. */
+/** Earlier versions answered a plain `help` with the page that `help all` shows, and had a longer page for `expect`. */
 function earlierPageOf(lab: LabPort, command: ParsedCommand): PrintedAnswer | null {
-  if (command.name !== 'help' || (command.topic ?? 'start') !== 'start') return null
-  const answer = executeHelp(lab, ALL_COMMANDS)
+  if (command.name !== 'help') return null
+  const topic = command.topic ?? 'start'
+  if (topic !== 'start' && topic !== 'expect') return null
+  const answer = topic === 'expect' ? report(earlierExpectHelp(lab.language)) : executeHelp(lab, ALL_COMMANDS)
   return { answer, lines: formatAnswer({ ...answer, ms: 0 }, command.name) }
 }
 

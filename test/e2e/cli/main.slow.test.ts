@@ -164,6 +164,18 @@ describe('help and version', () => {
     expect((await cli(['--help-flags'])).stdout).toMatch(/--pre-vote <on\|off>\s+\w[^(]*\(default:\s+on\)/)
     expect((await cli(['--version'])).stdout).toMatch(/^\d+\.\d+\.\d+\n$/)
   })
+
+  it("help explains the lab's commands too, but a subcommand of the same name comes first", async () => {
+    for (const argv of [
+      ['help', 'kill'],
+      ['kill', '--help'],
+    ])
+      expect(await cli(argv)).toMatchObject({ code: 0, stdout: expect.stringMatching(/^kill S\n/) })
+    expect((await cli(['help', 'ring'])).stdout).toContain('--mode dynamo')
+    expect((await cli(['help', 'check'])).stdout).toContain('--model')
+    expect(await cli(['help', 'kil'])).toMatchObject({ code: 2, stderr: expect.stringContaining('help kill') })
+    expect((await cli(['help', 'xyzzy'])).code).toBe(2)
+  })
 })
 
 describe('the lab with piped input', () => {
