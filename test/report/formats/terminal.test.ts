@@ -40,6 +40,18 @@ describe('text output of a run', () => {
     expect(eventsOf(bad).flatMap((event) => progressLines(event, 1))).toEqual(expected)
   })
 
+  it.each([
+    ['', []],
+    ['; note: 1 of 3', ['    why       note: 1 of 3']],
+  ])('prints the sentence of a failed expect once, and keeps what the reason adds: "%s"', (more, whyLines) => {
+    const sentence = 'healthy, but it is degraded'
+    const commands = [{ line: 3, command: 'expect healthy', passed: false, expected: null, actual: `fail expected: ${sentence}`, ms: 1 }]
+    const failed = block({ status: 'failed', commands, why: `expect healthy: fail: expected ${sentence}${more}` })
+    const lines = progressLines({ type: 'suite-end', result: suite({ cases: [failed] }) }, 1)
+    expect(lines.filter((line) => line.includes(sentence))).toHaveLength(1)
+    expect(lines.filter((line) => line.startsWith('    why'))).toEqual(whyLines)
+  })
+
   it('with parallel jobs, each suite prints in one piece when it ends', () => {
     const [start, ...rest] = eventsOf(bad)
     expect(start === undefined ? null : progressLines(start, 2)).toEqual([])

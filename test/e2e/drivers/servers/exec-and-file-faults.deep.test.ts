@@ -54,7 +54,7 @@ describeWith('redis', 'exec', () => {
     writeFileSync(join(dir, 'labs/a.md'), labText(block('lab', STEPS)).replace('preset', 'checks: none\npreset'))
     const { code, out } = await runBuilt(['run', 'labs/a.md'], 'a line\n', dir, env)
     // Only the last step fails: its `*` stands for output, and not for the exit code.
-    expect([code, /why +(.*)/.exec(out)?.[1]], out).toEqual([1, expect.stringMatching(/^exec echo failed.*got fail exit: code 3/)])
+    expect([code, out]).toEqual([1, expect.stringMatching(/command +exec echo failed.*actual +fail exit: code 3/s)])
     expect(await leftAfter(() => [...living().values()], 5_000)).toEqual([])
     rmSync(join(dir, 'labs/ran'))
     expect((await runBuilt(['report'], '', dir)).code).toBe(0)
