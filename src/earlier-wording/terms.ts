@@ -43,7 +43,7 @@ export function withHealthReasonsOf050(line: string): readonly string[] {
   const [, head, reason] = /^(.*\b(?:degraded|unhealthy): )(.+)$/.exec(line) ?? []
   if (head === undefined || reason === undefined) return []
   const withoutFailure = reason.replace(/^[^;]+; /, '')
-  const suspected = /^nodes have marked (.+?) as down|^(.+?) (?:is|are) (?:down|cut off[^;]*)/
+  const suspected = /^nodes get no answer from ([^;]+)|^(.+?) (?:is|are) (?:down|cut off[^;]*)/
   const ofDynamo = DYNAMO_SUSPICIONS.flatMap((phrase) => [
     reason.replace(suspected, `${phrase} $1$2`),
     withoutFailure.replace(suspected, `${phrase} $1$2`),

@@ -167,9 +167,8 @@ export function failureLines(result: CaseResult, suite: Pick<SuiteResult, 'repro
     const verdict = command.actual.includes('\n') ? undefined : failedCheck(result)?.verdict
     if (verdict !== undefined) lines.push(...formatCycle(verdict).map((line) => `        ${line}`))
   }
-  // Omit the failure reason (`why`) if it only repeats the failed command's output.
-  if (result.why !== null && (command === null || !result.why.endsWith(command.actual)))
-    lines.push(...hangingIndent('why       ', result.why))
+  const why = command === null ? result.why : whyBeyondAnswer(result.why, command)
+  if (why !== null) lines.push(...hangingIndent('why       ', why))
   const responsible = failedCheck(result)?.verdict.responsible
   if (responsible !== undefined) lines.push(`cause     ${responsible.name}. ${responsible.effect}`)
   lines.push(...stallLines(result.stalls))
@@ -177,6 +176,15 @@ export function failureLines(result: CaseResult, suite: Pick<SuiteResult, 'repro
   if (events.length > 0) lines.push('last events', ...events.map((event) => `  ${event}`))
   lines.push(`again     ${suite.reproduce}`)
   return lines
+}
+
+/** Returns what a block's reason adds to the answer that is printed above it; null if nothing. Stored results have both only as text. */
+function whyBeyondAnswer(why: string | null, { command, actual }: CommandResult): string | null {
+  if (why === null || why.endsWith(actual)) return null
+  // The reason may word the status and the code differently.
+  const [, sentence] = /^(?:fail|unknown|refused)[\w -]*: (.+)/.exec(actual) ?? []
+  if (sentence === undefined || !why.startsWith(`${command}: `) || !why.includes(sentence)) return why
+  return why.slice(why.lastIndexOf(sentence) + sentence.length).replace(/^; /, '') || null
 }
 
 function hangingIndent(label: string, text: string): readonly string[] {

@@ -17,7 +17,6 @@ import { adviceLines } from './diagnosis-phrases.ts'
 import {
   commandAtEarlyEnd,
   dilationLine,
-  failedCommand,
   failureLines,
   failureLocation,
   formatCheckVerdict,
@@ -116,7 +115,7 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
     lines.push(
       '',
       `  ${file}:${line}  ${result.heading}  ${result.status}`,
-      ...failureLines({ ...result, why: whyBeyondAnswer(result) }, { reproduce }).map((text) => `    ${text}`),
+      ...failureLines(result, { reproduce }).map((text) => `    ${text}`),
     )
   }
   for (const check of suite.checks) {
@@ -224,15 +223,4 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
     ...Array.from(skipReasons, (why) => `${STATUS_GLYPHS.skipped} skipped: ${why}`),
     `${passed} of ${run.suites.length + omitted} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${warned}${patience}${simulatedNote(run)}`,
   ]
-}
-
-/** Returns what a block's reason adds to the failed command's answer, which is printed above it; null if that is nothing. */
-function whyBeyondAnswer(result: CaseResult): string | null {
-  const { why } = result
-  const command = failedCommand(result)
-  if (why === null || command === null || !why.startsWith(`${command.command}: `)) return why
-  // The reason may word the status and the code differently.
-  const [, sentence] = /^(?:fail|unknown|refused)[\w -]*: (.+)/.exec(command.actual) ?? []
-  if (sentence === undefined || !why.includes(sentence)) return why
-  return why.slice(why.lastIndexOf(sentence) + sentence.length).replace(/^; /, '') || null
 }

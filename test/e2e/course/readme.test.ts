@@ -20,7 +20,8 @@ test('the story prints the violation, and then its cure', async () => {
 })
 
 test('each row of the table has a command', () => {
-  expect(COMMANDS).toHaveLength(README.match(/^\| /gm).length - 1)
+  const [table] = /^\| I have .*?\n\n/ms.exec(README)
+  expect(COMMANDS).toHaveLength(table.match(/^\| /gm).length - 1)
 })
 
 /** The folder has the files of a clone, and keeps the run folders out of the repository. */

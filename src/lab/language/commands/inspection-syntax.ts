@@ -1,6 +1,7 @@
 /** Syntax and help of the read-only commands, such as `status`, `log`, `peek` and `check`. */
 
 import { checkNameOf } from '../../../models/transactions.ts'
+import { withOfferedChecks } from '../offered-subjects.ts'
 import { checkNames, liveCheckNames, otherModeHint } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { parseEventReference } from '../parser/event-references.ts'
@@ -88,5 +89,5 @@ function parseCheckName(cursor: ArgumentCursor): string {
     otherModeHint(cursor.context, name, (mode) => liveCheckNames(mode).includes(name)),
     column,
   )
-  reject(`unknown check ${name}; available: ${joinWithOr(names)}`, column, nearestWord(name, names))
+  reject(`unknown check ${name}; available: ${joinWithOr(checkNames(withOfferedChecks(cursor.context)))}`, column, nearestWord(name, names))
 }

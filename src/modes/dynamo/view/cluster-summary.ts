@@ -176,7 +176,7 @@ function concernOf(statuses: readonly DynamoStatus[], unavailable: readonly Endp
   const uncounted = refillingNodesOf(statuses)
   const counting = affectedQuorumLabel(settings ?? {})
   if (unavailable.length > 0) {
-    const why = `nodes have marked ${describeDownNodes(statuses, unavailable)} as down`
+    const why = `nodes get no answer from ${describeDownNodes(statuses, unavailable)}`
     if (uncounted.length === 0) return { kind: 'degraded', why, isSuspicion: true }
     return { kind: 'degraded', why: `${why}; ${counting} do not count ${abbreviateIds(uncounted)}` }
   }

@@ -87,7 +87,7 @@ describe('results', () => {
 
   test.skipIf(SLOW.skip).each([
     ['is unknown if it asks for a check but sends no request', [...RAFT, 'checks: linearizable'], 'kill leader', 4],
-    ['is unknown if no request succeeded', RAFT, 'kill all; put a 1; =fail no-leader', 4],
+    ['is unknown if no request succeeded', RAFT, 'kill all; put a 1; =fail timeout', 4],
     ['gets a warning if nothing succeeded after its fault', RAFT, 'load start; wait 1s; kill n1 n2; expect acked >= 5', 4],
     [
       'needs no wait for a repair that ends a known failure',

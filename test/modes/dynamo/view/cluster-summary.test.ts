@@ -110,7 +110,11 @@ describe('cluster health summary', () => {
   it.each<[string, (cluster: FakeCluster) => void, object]>([
     ['nothing', () => {}, { kind: 'none' }],
     ['nobody speaks', (c) => each(c, () => ({ statusAgeMs: 9_000 })), { kind: 'unclear', why: 'no node reports its state' }],
-    ['a stand-in is in use', (c) => Object.assign(c.node('n1'), { down: ['n3'] }), { kind: 'degraded', why: 'fallback nodes for n3' }],
+    [
+      'a node is suspected',
+      (c) => Object.assign(c.node('n1'), { down: ['n3'] }),
+      { kind: 'degraded', why: 'nodes get no answer from n3', isSuspicion: true },
+    ],
     ['one hint', (c) => Object.assign(c.node('n1').hints, { n2: 1 }), { kind: 'degraded', why: '1 hint waits for n2' }],
     [
       'hints of several',
@@ -136,7 +140,7 @@ describe('cluster health summary', () => {
         Object.assign(c.node('n4'), { incoming: 3, uncounted: 2 })
         c.node('n1').down = ['n3']
       },
-      { kind: 'degraded', why: 'fallback nodes for n3; reads do not count n4' },
+      { kind: 'degraded', why: 'nodes get no answer from n3; reads do not count n4' },
     ],
     // A node that has left the cluster needs no fallback.
     [
@@ -153,25 +157,19 @@ describe('cluster health summary', () => {
     const concern = () => summarizeDynamoCluster(cluster.nodes()).concern
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = ['n1', 'n2']
-    expect(concern()).toEqual({ kind: 'degraded', why: 'fallback nodes for the other side' })
+    expect(concern()).toEqual({ kind: 'degraded', why: 'nodes get no answer from the other side', isSuspicion: true })
     for (const id of ['n3', 'n4', 'n5']) cluster.node(id).down = []
-    expect(concern()).toEqual({ kind: 'degraded', why: 'fallback nodes for n3 n4 n5' })
-  })
-
-  it('names no fallback nodes under a strict quorum', () => {
-    const cluster = new FakeCluster(5, { quorum: 'strict' })
-    cluster.node('n1').down = ['n3']
-    expect(summarizeDynamoCluster(cluster.nodes(), cluster.settings).concern).toEqual({ kind: 'degraded', why: 'strict quorum without n3' })
+    expect(concern()).toEqual({ kind: 'degraded', why: 'nodes get no answer from n3 n4 n5', isSuspicion: true })
   })
 
   it('names an isolated node, not the peers that it suspects', () => {
     const cluster = new FakeCluster(5)
     const concern = () => summarizeDynamoCluster(cluster.nodes()).concern
     cluster.node('n2').down = ['n3', 'n5']
-    expect(concern()).toEqual({ kind: 'degraded', why: 'fallback nodes for n2' })
+    expect(concern()).toEqual({ kind: 'degraded', why: 'nodes get no answer from n2', isSuspicion: true })
     cluster.node('n2').down = ['n1', 'n3', 'n4', 'n5']
     for (const id of ['n1', 'n3', 'n4', 'n5']) cluster.node(id).down = ['n2']
-    expect(concern()).toEqual({ kind: 'degraded', why: 'fallback nodes for n2' })
+    expect(concern()).toEqual({ kind: 'degraded', why: 'nodes get no answer from n2', isSuspicion: true })
   })
 
   it('a single version is not counted as a sibling', () => {
@@ -232,7 +230,11 @@ describe('cluster health summary', () => {
   it('the reason has at most ten words, however many nodes are down', () => {
     const cluster = new FakeCluster(30)
     for (const id of ['n1', 'n2']) cluster.node(id).down = cluster.all.slice(2, 20).map(({ id: away }) => away)
-    expect(summarizeDynamoCluster(cluster.nodes()).concern).toEqual({ kind: 'degraded', why: 'fallback nodes for n3 n4 and 16 more' })
+    expect(summarizeDynamoCluster(cluster.nodes()).concern).toEqual({
+      kind: 'degraded',
+      why: 'nodes get no answer from n3 n4 and 16 more',
+      isSuspicion: true,
+    })
     for (const id of ['n1', 'n2']) cluster.node(id).down = []
     for (const { id } of cluster.all) cluster.node('n1').hints[id] = 7
     const { concern } = summarizeDynamoCluster(cluster.nodes())
