@@ -278,6 +278,7 @@ export class Lab implements LabPort {
       endChange?.(null)
       throw error
     })
+    if (author === 'person') this.session.addedWaits.afterCommand(command, run.clock.nowNs())
     const newFaults = run.history.recorder.faults().slice(faults)
     const restartsLive = newFaults.some(({ kind, nodes }) => kind === 'restart' && nodes.some((id) => live.includes(id)))
     // Unlike `leave`, `remove` takes a node away without a handover.

@@ -4,6 +4,7 @@ import { DEFAULT_LEADER_LABELS } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { LabNote, LabWarning } from '../report/warning.ts'
 import type { Answer, LabEvent } from './answer-types.ts'
+import { AddedWaits } from './exercised/added-waits.ts'
 import { BackgroundWork } from './exercised/background-work.ts'
 import { UnusedNames } from './exercised/unused-names.ts'
 
@@ -57,8 +58,7 @@ export class Session {
   /** Where the session tested less than it seems to. The list outlives a `reset`. */
   readonly warnings: LabWarning[] = []
   readonly notes: LabNote[] = []
-  /** For each line of a lab file, the milliseconds that its `expect` waited although the claim held. */
-  readonly addedWaits = new Map<number, number>()
+  addedWaits = new AddedWaits()
   /** The rules that broke on the current cluster, each with its reason. */
   readonly brokenRules = new Map<string, string>()
   /** Set while a student plays the lab as a lesson. */
@@ -118,10 +118,6 @@ export class Session {
     const isRepeated = (known: LabWarning): boolean =>
       known.code === code && known.line === line && (line !== undefined || known.message === message)
     if (!this.warnings.some(isRepeated)) this.warnings.push(warning)
-  }
-
-  noteAddedWait(line: number | undefined, ns: number): void {
-    if (line !== undefined) this.addedWaits.set(line, (this.addedWaits.get(line) ?? 0) + ns / 1e6)
   }
 
   /** Warns about background work that has not succeeded, unused names and faults without effect. Call it when the cluster's history ends. */
@@ -210,7 +206,7 @@ export class Session {
     this.#blockMarks.length = 0
     this.warnings.length = 0
     this.notes.length = 0
-    this.addedWaits.clear()
+    this.addedWaits = new AddedWaits()
     this.elections = 0
     this.faults = 0
     this.mark = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }

@@ -14,6 +14,7 @@ export type WarningCode =
   | 'pending-operations'
   | 'outdated-role'
   | 'late-command'
+  | 'delayed-request'
   | 'empty-lab'
   | 'violation-before-reset'
   | 'configuration-changed'

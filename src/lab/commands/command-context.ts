@@ -10,6 +10,7 @@ import type { ParsedCommand, SetExpr, SubjectCall, TypedArguments } from '../lan
 import { resolveGroups, resolveSet, type SetContext, type SetResolution } from '../language/node-set-resolver.ts'
 import { selectorsInsteadOfLeader } from '../language/parser/node-set-parser.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
+import { addedWaitLimitOf } from '../run/lab-timers.ts'
 import type { Run } from '../run/run.ts'
 import type { ReversibleFault } from '../run/undo-stack.ts'
 import type { CountBaseline, Session } from '../session.ts'
@@ -54,6 +55,12 @@ export interface RunningGenerator {
 /** Returns the end of an answer, which says how or when the command's effect ends. */
 export function endingHint({ timeLimit }: CommandScope, undo: string): string {
   return timeLimit === undefined ? `undo: ${undo}` : `ends in ${timeLimit.ms / 1000} s`
+}
+
+/** Call when a claim has waited since `startNs` although it held. */
+export function noteAddedWait({ run, session, line }: CommandScope, startNs: number): void {
+  const ns = run.clock.nowNs() - startNs
+  if (ns > 0) session.addedWaits.add(line, ns, addedWaitLimitOf(run)?.timer)
 }
 
 /** Where a command came from. Nested commands have the origin of the top-level one. */

@@ -46,6 +46,9 @@ export async function executeData(
   const sentNs = scope.run.clock.nowNs()
   // A read of the past is marked `own`, so that the checkers do not take it for a stale read.
   const { result, timeoutMs } = await invokeOperation(scope, options, at === undefined ? operation : { ...operation, about: 'own' })
+  const { session, line } = scope
+  const delayed = session.addedWaits.warningOf({ text: command.text, sentNs, endNs: scope.run.clock.nowNs(), timeoutNs: timeoutMs * 1e6 })
+  if (delayed !== null && line !== undefined) session.warn({ ...delayed, line })
   const outcome = {
     ...outcomeOf(mode, command, result, timeoutMs, spec?.readOnly === true),
     ...(typed !== undefined && UPDATE_COMMANDS.includes(operation.f) && { verbatim: true }),

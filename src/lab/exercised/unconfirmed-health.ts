@@ -2,7 +2,7 @@
 
 import type { Assumption } from '../../cluster/health/limit-evidence.ts'
 import { FLICKER_NS } from '../../events/health-intervals.ts'
-import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
+import { abortableDelay, type CommandScope, noteAddedWait } from '../commands/command-context.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { mayAddWait } from '../run/lab-timers.ts'
@@ -11,11 +11,11 @@ const POLL_MS = 20
 
 /** Call after the expectation has passed. Waits while the probe may still confirm it, since the next command may end the fault. */
 export async function warnIfOnlyPredicted(scope: CommandScope, expectation: Expectation): Promise<void> {
-  const { run, session, signal, line } = scope
+  const { run, signal } = scope
   const startNs = run.clock.nowNs()
   const isInTime = (): boolean => run.clock.speed > 0 && run.clock.nowNs() - startNs < run.health.detectionMs * 1e6
   while (!signal.aborted && mayProbeConfirm(scope, expectation) && isInTime() && mayAddWait(run)) await abortableDelay(POLL_MS, signal)
-  session.noteAddedWait(line, run.clock.nowNs() - startNs)
+  noteAddedWait(scope, startNs)
   awaitConfirmation(scope, expectation)
   warnIfUnprobed(scope, expectation)
 }

@@ -1,7 +1,7 @@
 /** Executes `expect` by polling. With `within`, a claim must hold once; with `for`, it must hold throughout. */
 
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
-import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
+import { abortableDelay, type CommandScope, noteAddedWait } from '../commands/command-context.ts'
 import { type CommandOutcome, fail, ok, unknown } from '../commands/command-outcome.ts'
 import { findSubject } from '../commands/subject-reader.ts'
 import { warnOfScheduledChange } from '../exercised/stale-evidence.ts'
@@ -148,7 +148,7 @@ async function pollUntil(poll: Poll, first: ClaimEvaluation, goal: 'decided' | '
 
 /** Repeats an evaluation that is ahead of the nodes, until they have noticed the failure, the time is over, or the next change begins. */
 async function evaluateOnceNoticed({ scope, evaluate, pollMs, withinMs, elapsedMs }: Poll): Promise<ClaimEvaluation> {
-  const { run, session, signal, line } = scope
+  const { run, signal } = scope
   let evaluation = await evaluate()
   const { last } = run.changes
   const startNs = run.clock.nowNs()
@@ -157,7 +157,7 @@ async function evaluateOnceNoticed({ scope, evaluate, pollMs, withinMs, elapsedM
     if (last !== null && run.changes.after(last).length > 0) break
     evaluation = await evaluate()
   }
-  if (evaluation.holds) session.noteAddedWait(line, run.clock.nowNs() - startNs)
+  if (evaluation.holds) noteAddedWait(scope, startNs)
   return evaluation
 }
 

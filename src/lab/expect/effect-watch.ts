@@ -6,12 +6,12 @@ import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { formatDuration } from '../../util/units.ts'
 import { isUnnoticed } from '../commands/changes.ts'
-import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
+import { abortableDelay, type CommandScope, noteAddedWait } from '../commands/command-context.ts'
 import type { CommandOutcome } from '../commands/command-outcome.ts'
 import { withReportedNote } from '../commands/reported-note.ts'
 import { warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
-import { type Change, isDisturbance } from '../run/change-log.ts'
+import { type Change, type ChangeKind, isDisturbance } from '../run/change-log.ts'
 import { addedWaitLimitOf, type WaitLimit } from '../run/lab-timers.ts'
 import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
 import { effectTimeMs, longestTimeoutMs, unawaitedTimeoutOf } from './effect-time.ts'
@@ -51,11 +51,10 @@ export class EffectWatch {
     this.#hurry = whyHurried(scope, expectation)
   }
 
-  /** Ends the watch early enough for the lab's next lines to meet a running `for=`. A new leader needs one timeout to show. */
+  /** Ends the watch early enough for the lab's next lines to meet a running `for=`. Most states of nodes need one timeout to change. */
   sparingTimers(): this {
     const limit = addedWaitLimitOf(this.#scope.run)
-    const needsTimeout = this.#expectation.claim.kind === 'comparison' && isAboutService(this.#scope, this.#expectation)
-    const earliestNs = needsTimeout ? this.change.atNs + longestTimeoutMs(this.#scope.run) * 1e6 : 0
+    const earliestNs = this.#expectation.claim.kind === 'comparison' ? this.change.atNs + longestTimeoutMs(this.#scope.run) * 1e6 : 0
     this.#limit = limit && { ...limit, endNs: Math.max(limit.endNs, earliestNs) }
     return this
   }
@@ -91,15 +90,15 @@ export class EffectWatch {
 
   /** Whether a later change has begun, which the claim is not about. */
   get isOvertaken(): boolean {
-    const later = this.#scope.run.changes.after(this.change)
-    return later.some(({ kind }) => kind !== 'repair' || !this.#outlastsRepair)
+    return this.#scope.run.changes.after(this.change).some(({ kind }) => !this.#outlasts(kind))
   }
 
-  /** A repair does not take back what a fault has done to the service, but it is meant to end a state such as `degraded`. */
-  get #outlastsRepair(): boolean {
+  /** A repair does not take back what a fault has done to the service, but it ends a state such as `degraded`. A load elects no leader. */
+  #outlasts(kind: ChangeKind): boolean {
     const { claim } = this.#expectation
-    const isHealth = claim.kind === 'statement' && claim.statement.kind === 'health'
-    return isHealth ? holdsIn(this.#expectation, 'healthy') : isAboutService(this.#scope, this.#expectation)
+    if (claim.kind === 'statement' && claim.statement.kind === 'health') return kind === 'repair' && holdsIn(this.#expectation, 'healthy')
+    const isOfMode = claim.kind === 'comparison' && claim.fact.kind === 'mode'
+    return (kind === 'repair' || (kind === 'load' && isOfMode)) && isAboutService(this.#scope, this.#expectation)
   }
 
   /** Whether the claim is a ribbon that a worse state may still enter, so that even a new ribbon is only a part of the effect. */
@@ -113,7 +112,7 @@ export class EffectWatch {
 
   /** Call when a watched claim has passed. Adds to its answer what the lab waited for, and reports what it did not wait for. */
   explain(outcome: CommandOutcome): CommandOutcome {
-    const { run, session, line } = this.#scope
+    const { run } = this.#scope
     const { text } = this.change
     if (this.#hurry !== null) return this.explainHaste(outcome, this.#hurry)
     // No long timeout passes under a fault that is already over, such as a restart.
@@ -124,9 +123,10 @@ export class EffectWatch {
       warnOfStaleEvidence(this.#scope, `"${this.#expectation.text}" was judged ${when}. Add a "wait", or use "for"`)
     }
     const waitedMs = Math.round((run.clock.nowNs() - this.#startNs) / 1e6)
-    session.noteAddedWait(line, waitedMs * 1e6)
+    noteAddedWait(this.#scope, this.#startNs)
     const waited = { ...outcome, facts: { waitedFor: text, waitedMs } }
-    if (this.#isEffectDue && this.#isCutShort) return this.explainHaste(waited, `the wait would use up the time of "${this.#limit?.timer}"`)
+    if (this.#isEffectDue && this.#isCutShort)
+      return this.explainHaste(waited, `the wait would use up the time of "${this.#limit?.timer.text}"`)
     const until = this.isOvertaken ? ', until the next change' : ''
     return withNote(waited, `waited ${(waitedMs / 1000).toFixed(1)}s for the effect of "${text}"${until}`)
   }

@@ -17,7 +17,7 @@ interface TimedRun {
 }
 
 export interface WaitLimit {
-  readonly timer: string
+  readonly timer: LabTimer
   readonly endNs: number
 }
 
@@ -29,7 +29,7 @@ export function addedWaitLimitOf({ clock, changes, timedFaults, timers }: TimedR
   const faults = [...timedFaults].filter(({ fault }) => fault.isActive())
   const others = [...timers.values()].filter(({ isRunning }) => isRunning?.() !== false)
   const [next] = [...faults, ...others].filter(({ endNs }) => endNs > clock.nowNs()).sort((a, b) => a.endNs - b.endNs)
-  return next === undefined ? null : { timer: next.text, endNs: ((changes.last?.atNs ?? 0) + next.endNs) / 2 }
+  return next === undefined ? null : { timer: next, endNs: ((changes.last?.atNs ?? 0) + next.endNs) / 2 }
 }
 
 export function mayAddWait(run: TimedRun): boolean {

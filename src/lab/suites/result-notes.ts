@@ -22,7 +22,7 @@ export function noteBrokenRules({ checked, sceneTracker }: Run, { brokenRules, n
     // The other rules are checks of the history.
     const isInvariant = sceneTracker.modeInvariants.some(({ name }) => name === rule)
     const isReported = violated.some((name) => (name === INVARIANTS_CHECK) === isInvariant)
-    if (!isReported) notes.push({ code: 'rule-broken', message: `the rule "${rule}" was broken, but no check asked for it: ${why}` })
+    if (!isReported) notes.unshift({ code: 'rule-broken', message: `the rule "${rule}" was broken, but no check asked for it: ${why}` })
   }
 }
 
@@ -31,7 +31,7 @@ function addedWaitsNote({ addedWaits }: SessionNotes, cases: readonly CaseResult
   const failedCase = cases.find(({ status }) => status === 'failed')
   if (failedCase === undefined && checks.every(({ passed }) => passed)) return []
   const line = failedCase && failedCommand(failedCase)?.line
-  const waits = [...addedWaits].flatMap(([at, ms]) =>
+  const waits = [...addedWaits.byLine].flatMap(([at, ms]) =>
     at === line || ms < SHORTEST_NAMED_MS ? [] : `${(ms / 1000).toFixed(1)}s in line ${at}`,
   )
   if (waits.length === 0) return []

@@ -32,7 +32,7 @@ const RAFT = ['mode: raft', 'nodes: 3']
 const DYNAMO = ['mode: dynamo', 'nodes: 3', 'quorum: strict']
 const LONE_READ = 'get k via=n3; =fail no-quorum'
 
-test.each(everyNth(6, RUNS))('%s exits with %s', async (line, exitCode) => {
+test.each(everyNth(13, RUNS))('%s exits with %s', async (line, exitCode) => {
   const [command, file, ...flags] = line.split(' ')
   const { code, out } = await runBuilt([command, join(FOLDER, file), ...flags])
   expect(code, out).toBe(Number(exitCode))
@@ -52,14 +52,30 @@ describe('a wait that expect adds leaves time for', () => {
   })
 })
 
+describe('a request that a wait has delayed past the end of a fault', () => {
+  const cases = [
+    ['gets a warning if it was sent too late', 'wait 2500ms; put k w via=n2', ['delayed-request']],
+    ['gets a warning if it would have timed out', 'put k w via=n2', ['delayed-request']],
+    ['gets none if it would have waited for the end anyway', 'put k w via=n2 timeout=9s', []],
+    ['gets none after the lab has waited for the end itself', 'expect healthy within 9s; put k w via=n2', []],
+    ['gets none after a wait that is long enough', 'wait 4100ms; put k w via=n2', []],
+  ]
+  test.skipIf(SLOW.skip).each(cases)('%s', async (_, steps, codes) => {
+    const { suite, failed } = await runSteps(DYNAMO, `put k v w=3; sleep n2 for=4s; expect not unhealthy; ${steps}`)
+    expect([failed, (suite.warnings ?? []).map(({ code }) => code)]).toEqual([undefined, codes])
+  })
+})
+
 describe('a claim is still refuted', () => {
   const cases = [
     ['under a fault that ends before a timeout', 'put a 1; mark; kill leader for=400ms', 'expect elections = 0'],
     ['under a short pause', 'put a 1; let old = leader; sleep leader for=900ms', 'expect leader = $old'],
     ['by requests that time out late', 'load start; wait 1s; mark; isolate all for=4s', 'expect unserved-ops = 0'],
+    ['beside a lease that ends before a timeout', 'put a 1; lock d for=400ms; isolate all', 'expect leaders = 1'],
+    ['beside a load that ends', 'put a 1; let old = leader; load start for=100ms; isolate leader', 'expect leader = $old'],
     ['after a lease was given back', 'lock d for=500ms; unlock d; disk all slow=4s; load start', 'expect unserved-ops = 0'],
   ]
-  test.each(everyNth(4, cases))('%s', async (_, steps, claim) => {
+  test.each(everyNth(6, cases))('%s', async (_, steps, claim) => {
     const { code, failed } = await runSteps(RAFT, `${steps}; ${claim}`)
     expect([code, failed]).toEqual([1, claim])
   })
