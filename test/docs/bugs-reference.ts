@@ -12,6 +12,6 @@ export function bugsReference(modes: readonly Mode[]): string {
 }
 
 function table(bugs: readonly Bug[]): string {
-  const rows = bugs.map(({ name, breaks, caughtBy }) => `| ${code(name)} | ${text(breaks)} | ${text(caughtBy)} |`)
-  return ['| `bug=` | breaks | caught by |', '|---|---|---|', ...rows].join('\n')
+  const rows = bugs.map(({ name, breaks }) => `| ${code(name)} | ${text(breaks)} |`)
+  return ['| `bug=` | breaks |', '|---|---|', ...rows].join('\n')
 }

@@ -9,7 +9,7 @@ import { exit } from '../../src/util/exit-code-table.ts'
 import { code, list, paragraphs, sentence, text } from './markdown.ts'
 
 const EXIT_MEANINGS: Record<keyof typeof exit, string> = {
-  passed: 'passed or valid. For `mark`: marking worked, whatever the marks',
+  passed: 'passed or valid. For `mark`: marking worked, whatever the points',
   failed:
     'a lab failed, a rule was violated, or a protocol threw. For `sim` also: `--coverage` missed a situation, a deliberate bug escaped, or a transcript differs',
   usage: 'a wrong flag, or a file that cannot be read',
@@ -29,6 +29,9 @@ export function cliReference(defaultMode: Mode): string {
   program.description('opens the lab')
   const maelstrom = program.commands.find((command) => command.name() === 'maelstrom') ?? new Command()
   const maelstromTest = addMaelstromTestFlags(maelstrom.command('test').description(maelstrom.description()))
+  /** For each option with its meaning, the heading of the section that explains it. */
+  const explained = new Map<string, string>()
+  const section = (name: string, command: Command, omitted?: readonly string[]): string => sectionOf(name, command, explained, omitted)
   const exitRows = Object.entries(exit).map(([name, value]) => `| ${value} | ${EXIT_MEANINGS[name as keyof typeof exit]} |`)
   return paragraphs([
     '## Exit codes',
@@ -41,21 +44,27 @@ export function cliReference(defaultMode: Mode): string {
   ])
 }
 
-function section(name: string, command: Command, omitted: readonly string[] = []): string {
+function sectionOf(name: string, command: Command, explained: Map<string, string>, omitted: readonly string[] = []): string {
   const help = command.createHelp()
   const options = help.visibleOptions(command).filter(({ long = '' }) => long !== '--help' && !omitted.includes(long))
-  const meaningOf = (option: Option): string =>
-    command.parent?.options.some(({ description }) => description === option.description)
-      ? 'as for the lab'
-      : help.optionDescription(option)
+  const keyOf = (option: Option): string => `${option.flags} ${help.optionDescription(option)}`
+  const own = options.filter((option) => !explained.has(keyOf(option)))
+  const shared = [...new Set(explained.values())].flatMap((heading) => {
+    const flags = options.filter((option) => explained.get(keyOf(option)) === heading).map(({ long = '' }) => code(long))
+    return flags.length === 0 ? [] : `${flags.join(', ')}: as for [${heading}](#${heading.replaceAll(' ', '-')})`
+  })
+  for (const option of own) explained.set(keyOf(option), name)
   const args = command.registeredArguments.map((arg) => {
     const term = `${arg.name()}${arg.variadic ? '...' : ''}`
     return [arg.required ? `<${term}>` : `[${term}]`, help.argumentDescription(arg)] as const
   })
-  const rows = [...args, ...options.map((option) => [option.flags, meaningOf(option)] as const)]
+  const rows = [...args, ...own.map((option) => [option.flags, help.optionDescription(option)] as const)]
   return paragraphs([
     `## ${name}`,
     sentence(command.description()),
-    list(rows.map(([term, meaning]) => (meaning === '' ? code(term) : `${code(term)}: ${text(meaning.replaceAll('"', ''))}`))),
+    list([
+      ...rows.map(([term, meaning]) => (meaning === '' ? code(term) : `${code(term)}: ${text(meaning.replaceAll('"', ''))}`)),
+      ...shared,
+    ]),
   ])
 }
