@@ -61,9 +61,11 @@ test('a lab names the operations that no check covers, and judges a rule about i
 }, 180_000)
 
 test('a guarantee about the history is undecided until an operation is acknowledged', () => {
-  const safety = "({ history }) => history.every(({ result }) => result === 'pong')"
+  const safety = "({ history }) => history.every(({ result }) => (result ?? 'pong') === 'pong')"
   const protocol = store(`operations: ['ping'], guarantees: { pongs: { help: 'every ping gets a pong', safety: ${safety} } }`)
-  expect(runLab(protocol, 'wait 10ms')).toMatchObject({ status: 4, text: expect.stringContaining('no operation was acknowledged') })
+  const unanswered = runLab(protocol, 'kill all', 'ping timeout=100ms\nunknown timeout')
+  expect(unanswered).toMatchObject({ status: 4, text: expect.stringContaining('no operation was acknowledged') })
+  expect(runLab(protocol, 'wait 10ms')).toMatchObject({ status: 0, text: expect.stringContaining('the lab sent no request') })
   expect(runLab(protocol, 'ping timeout=20s').status).toBe(0)
 }, 180_000)
 
