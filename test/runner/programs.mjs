@@ -18,6 +18,7 @@ export const INSTALL = {
   ss: 'apt install iproute2',
   tmux: 'apt install tmux',
   unzip: 'apt install unzip',
+  xfs_io: 'apt install xfsprogs',
   zsh: 'apt install zsh',
   'node-pty': 'npm ci --include=optional',
   sqlalchemy: 'apt install python3-sqlalchemy python3-psycopg2',

@@ -8,8 +8,17 @@ const BLOCK_BYTES = 4096
 const ZEROS = Buffer.alloc(256 * BLOCK_BYTES)
 const OWNER_MAY_WRITE = 0o200
 
+export interface FileSystemTraits {
+  /** Whether the file system allocates space for future appends by itself, as XFS does. Allocated space then proves no length. */
+  readonly preallocatesAppends: boolean
+}
+
 /** Returns the number of bytes that were lost. `keptBytes` gives, by inode, the length of a prefix that counts as synced. */
-export async function dropUnsyncedData(folder: DataFolder, keptBytes: ReadonlyMap<number, number>): Promise<number> {
+export async function dropUnsyncedData(
+  folder: DataFolder,
+  keptBytes: ReadonlyMap<number, number>,
+  { preallocatesAppends }: FileSystemTraits,
+): Promise<number> {
   const entries = filesInside(await listEntries(folder))
   // Two hard links name one file.
   const files = [...new Map(entries.map((entry) => [entry.stats.ino, entry])).values()]
@@ -21,7 +30,8 @@ export async function dropUnsyncedData(folder: DataFolder, keptBytes: ReadonlyMa
     const extents = extentsOfFiles[at] ?? []
     const unsynced = extents.flatMap(({ start, end, isOnDisk }) => (isOnDisk ? [] : clipped({ start, end }, kept, size)))
     if (unsynced.length === 0) continue
-    const allocatedEnd = Math.max(kept, extents.findLast(({ isAllocated }) => isAllocated)?.end ?? 0)
+    const lastPlaced = extents.findLast(({ isOnDisk, isAllocated }) => (preallocatesAppends ? isOnDisk : isAllocated))
+    const allocatedEnd = Math.max(kept, lastPlaced?.end ?? 0)
     lostBytes += await withWritable(folder.dir, entry, (file) => dropRanges(file, size, unsynced, allocatedEnd))
   }
   return lostBytes

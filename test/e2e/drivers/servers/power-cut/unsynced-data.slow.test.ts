@@ -28,7 +28,8 @@ import { isOnExt4, untilNotFlushed } from './ext4.ts'
 
 const BLOCK = 4096
 const TMPFS = 0x01021994
-const cut = (dir, kept = new Map()) => dropUnsyncedData({ id: 'n1', dir, logFiles: undefined }, kept)
+const EXT4_TRAITS = { preallocatesAppends: false }
+const cut = (dir, kept = new Map()) => dropUnsyncedData({ id: 'n1', dir, logFiles: undefined }, kept, EXT4_TRAITS)
 
 /** An open file, with what it holds now, and what a sync has made durable and no later step has changed. */
 class ModelFile {
@@ -108,7 +109,7 @@ function perform(dir, files, { does, name, ...step }) {
 
 describe.runIf(isOnExt4())('a power cut on ext4', () => {
   test('is found to work', async () => {
-    expect(await probeFileSystem(freshFolder())).toBeNull()
+    expect(await probeFileSystem(freshFolder())).toEqual(EXT4_TRAITS)
   })
 
   test('never removes synced data', { timeout: 600_000 }, async () => {
