@@ -1,5 +1,7 @@
 # MariaDB Galera Cluster on three nodes. Run it with: splitbrain chaos --mode ./galera.yaml
 # With --set flush=0, a commit does not wait for InnoDB's log, so a crash of all nodes loses acknowledged commits.
+# With flush=1, ten rounds on MariaDB 10.11.19 showed no loss. That may be a miss, since Jepsen has reported lost writes in 12.1:
+# https://jepsen.io/blog/2026-03-16-mariadb-galera-cluster-12.1.2
 # Galera's own ports, and rsync during a state transfer, ask for no password. Other users of this computer can reach them while the lab runs.
 name: galera
 nodes: 3
