@@ -2,6 +2,7 @@
 import { realpathSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
+import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import { FOLDER_SCHEDULE } from '../../events/saved-steps.ts'
 import { printCommand } from '../../lab/language/command-parts.ts'
 import { type Minimised, minimise } from '../../lab/minimise/minimise.ts'
@@ -15,7 +16,6 @@ import type { TriedLab } from '../../lab/minimise/trials.ts'
 import { baseOfRun, isFindingFolder, makeReplayBase } from '../../lab/run/recording/run-folder.ts'
 import { noteProjectOfShrunkLab, SHRUNK_LAB_FILE } from '../../lab/suites/lab-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { Credentials } from '../../protocol/application/credentials.ts'
 import { isMachineMode } from '../../protocol/machine-mode.ts'
 import { exitOfRun, exitOfSuite } from '../../report/exit-codes.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
@@ -81,7 +81,7 @@ async function minimiseRun(context: CliContext, request: MinimiseRequest): Promi
     if (lab !== null) await saveAndShow(context, folder, recording, lab, `${effort}${EARLY_ENDS[result.stoppedBy ?? 'none']}`)
     if (tally.startFailure !== null)
       throw new EnvironmentFailure(`a replay did not start, so the shrinking has stopped: ${tally.startFailure}`)
-    if (lab === null) printLine(context.stdout, new Credentials(context.env, recording).mask(whyNoLab(result, effort)))
+    if (lab === null) printLine(context.stdout, credentialsOfRun(context.env, recording).mask(whyNoLab(result, effort)))
     return lab === null ? exit.unknown : exit.passed
   } finally {
     rmSync(scratch, { recursive: true, force: true })
@@ -158,7 +158,7 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   ]
   const summary = `${plural(recording.operationCount, 'request')} and ${faults} became ${commands} (${effort})`
   const lines = ['', text.trimEnd(), '', summary, ...rows.map(([name = '', value]) => `  ${name.padEnd(11)}${value}`)]
-  const credentials = new Credentials(context.env, recording)
+  const credentials = credentialsOfRun(context.env, recording)
   for (const { command } of script.steps) credentials.addFromCommand(printCommand(command))
   printLines(context.stdout, credentials.mask(lines.join('\n')).split('\n'))
 }

@@ -7,7 +7,6 @@ import type { RunAddresses } from '../../network/tcp/run-addresses.ts'
 import type { TcpRelay } from '../../network/tcp/tcp-relay.ts'
 import { isAppCopy } from '../../protocol/application/app-spec.ts'
 import { loginSecretsOf } from '../../protocol/application/credential-search.ts'
-import { Credentials } from '../../protocol/application/credentials.ts'
 import { assert } from '../../protocol/assert.ts'
 import { initialNodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
@@ -15,6 +14,7 @@ import type { Mode, Settings } from '../../protocol/mode.ts'
 import { type Deferred, deferred } from '../../util/deferred.ts'
 import { Secrets } from '../../util/secrets.ts'
 import type { DriverOptions } from '../driver.ts'
+import { credentialsOfRun } from '../run-credentials.ts'
 import type { DataFolders } from './data-folders.ts'
 import type { ProgramRunner } from './process/program-runner.ts'
 import { findProgram } from './program-lookup.ts'
@@ -58,7 +58,7 @@ export class Host implements ServerHost {
     this.nodes = initialNodeIds(mode, nodes, settings)
     this.helpers = (mode.topology?.helpers?.(settings) ?? []).filter((id) => !isAppCopy(id))
     this.settings = settings
-    this.secrets = new Secrets(this.password, loginSecretsOf(settings), new Credentials(process.env, { mode, settings }).index)
+    this.secrets = new Secrets(this.password, loginSecretsOf(settings), credentialsOfRun(process.env, { mode, settings }).index)
     this.runId = runId
     for (const id of this.members) this.#firstSpawns.set(id, deferred())
     setMaxListeners(0, this.#ending.signal)

@@ -9,11 +9,12 @@ import { isOutageCode } from '../../cluster/health/operation-evidence.ts'
 import { INSPECT_TIMEOUT_MS } from '../../cluster/read-only-cluster.ts'
 import type { Driver } from '../../drivers/driver.ts'
 import { checkServersInstalled } from '../../drivers/registry.ts'
+import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import type { Fault, OperationRequest } from '../../history/event-types.ts'
 import { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Network } from '../../network/types.ts'
 import { isAppCopy } from '../../protocol/application/app-spec.ts'
-import { Credentials } from '../../protocol/application/credentials.ts'
+import type { Credentials } from '../../protocol/application/credentials.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId, OperationResult, ProcessQuery } from '../../protocol/machine.ts'
@@ -166,7 +167,7 @@ export class Run implements RunPort {
     rmSync(this.folder.speed, { force: true })
     this.clock = new RunClock(startedAt, undefined, this.folder.speed)
     const nowNs = (): number => this.clock.nowNs()
-    this.credentials = new Credentials(process.env, options)
+    this.credentials = credentialsOfRun(process.env, options)
     this.events = new EventStream(this.folder.events, nowNs, this.credentials)
     this.dilation = waitsForMachine(options) ? new TimeDilation(this.clock, this.folder.lease, this.events) : null
     this.timeline = new RunTimeline(options.settings)

@@ -2,9 +2,10 @@
 
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import { modeArgument } from '../../modes/load-mode.ts'
 import { packageVersion } from '../../package.ts'
-import { Credentials } from '../../protocol/application/credentials.ts'
+import type { Credentials } from '../../protocol/application/credentials.ts'
 import { dilationField } from '../../report/dilation.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { RESULT_FORMAT } from '../../report/formats/json.ts'
@@ -30,7 +31,7 @@ const END_TRANSACTIONS_MS = 2_000
 
 /** Returns the credentials that the results and the stored text of a lab must not show. */
 export function credentialsOfLab({ parts }: LabRun, run: RunOptions): Credentials {
-  const credentials = new Credentials(process.env, run)
+  const credentials = credentialsOfRun(process.env, run)
   for (const { command } of parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))) credentials.addFromCommand(command.text)
   return credentials
 }

@@ -20,7 +20,10 @@ const ARGUMENT = String.raw`(?:${QUOTED}|(${BRACED}|[^\s&"';)]+))`
 const FIELD = new RegExp(String.raw`(?<![\w%[\]-])([\w%[\]-]+)\\?["']?\s*[:=]\s*(?=${VALUE})`, 'g')
 const OPTION = new RegExp(String.raw`(?<!\S)--?([\w-]+)\s+(?!-)${ARGUMENT}`, 'g')
 /** A line of a configuration file, such as Redis's `requirepass hunter2`. */
-const DIRECTIVE = new RegExp(String.raw`^[ \t]*([\w.-]+)[ \t]+${VALUE}[ \t;\r]*$`, 'gm')
+const DIRECTIVE = new RegExp(String.raw`^[ \t]*([\w.-]+)[ \t]+(?!--)${VALUE}[ \t;\r]*$`, 'gm')
+const IN_TEXTS = [FIELD, OPTION, DIRECTIVE]
+/** The first word of a list is a program, such as `valkey-server`, and no directive. */
+const IN_LISTS = [FIELD, OPTION]
 /** A setting of a configuration file, or an XML element, also if it is commented out. */
 const FILE_SETTING = /^[ \t#]*["<]?([\w.-]+)[">:= \t]+(.+)/gm
 /** What may follow the value of such a setting. */
@@ -35,6 +38,8 @@ const MAX_USER_LENGTH = 15
 /** A shorter item of a list or pair, such as the user in `admin:password`, is no secret by itself. */
 const MIN_ITEM_LENGTH = 6
 const SCHEME = /^(?:Basic|Bearer|Token) +/i
+/** A program may print the credential of `ApiKey c2hvcA` without its scheme. */
+const AFTER_ANY_SCHEME = /^[A-Za-z][\w-]* +(\S+)$/
 const PLACEHOLDER = /\{[\w.]+\}/
 /** A placeholder only names a secret. */
 const NO_SECRET = /^(\$?\{[\w.]+\}|true|false|null|none|Basic|Bearer|Token)$/i
@@ -60,7 +65,7 @@ export function secretsIn(key: string, value: unknown, isCredential: IsCredentia
   const ofFiles = key === 'files' ? members.flatMap(([, text]) => secretsOfFile(String(text), isCredential)) : []
   // In a command that is a list, a password follows its option as the next word.
   const isCommand = Array.isArray(value) && value.every((word) => typeof word === 'string')
-  const ofCommand = isCommand ? secretsOfCommand(value.map(quotedWord).join(' '), isCredential) : []
+  const ofCommand = isCommand ? secretsOfCommand(value.map(quotedWord).join(' '), isCredential, IN_LISTS) : []
   return [...ofFiles, ...ofCommand, ...members.flatMap(([name, member]) => secretsIn(name, member, isCredential))]
 }
 
@@ -83,14 +88,16 @@ function secretsOfTemplate(name: string, text: string, isCredential: IsCredentia
 }
 
 /** A shell may expand a variable here, which then only names a secret. */
-function secretsOfCommand(text: string, isCredential: IsCredential): string[] {
-  return secretsOfText(text, isCredential).filter((secret) => !ONLY_VARIABLE.test(secret))
+function secretsOfCommand(text: string, isCredential: IsCredential, patterns = IN_TEXTS): string[] {
+  return secretsOfText(text, isCredential, patterns).filter((secret) => !ONLY_VARIABLE.test(secret))
 }
 
 /** No shell expands the value of a variable or a header, so a `$` is part of it. */
 function secretsOfVariable(name: string, text: string, isCredential: IsCredential): string[] {
   const value = text.replace(SCHEME, '')
-  const named = isCredential(name, value) ? [value, ...itemsOf(value)] : []
+  const isSecret = isCredential(name, value) && !NO_SECRET.test(value)
+  const afterScheme = AFTER_ANY_SCHEME.exec(value)?.slice(1) ?? []
+  const named = isSecret ? [text, value, ...afterScheme, ...itemsOf(value)] : []
   return [...named.filter((secret) => !NO_SECRET.test(secret)), ...secretsOfText(text, isCredential)]
 }
 
@@ -102,9 +109,9 @@ function itemsOf(value: string): string[] {
   return value.split(/\s*[,;:]\s*/).filter(({ length }) => length >= MIN_ITEM_LENGTH)
 }
 
-function secretsOfText(text: string, isCredential: IsCredential): string[] {
+function secretsOfText(text: string, isCredential: IsCredential, patterns = IN_TEXTS): string[] {
   const isForm = /^[^\s={]+=\S*$/.test(text)
-  const matches = [FIELD, OPTION, DIRECTIVE].flatMap((pattern) => [...text.matchAll(pattern)])
+  const matches = patterns.flatMap((pattern) => [...text.matchAll(pattern)])
   const ofForm = isForm ? text.split('&').map((field) => field.split(/=(.*)/)) : []
   const fields = [...ofForm, ...matches.map(([, name, ...values]) => [name, values.find(Boolean)])]
   const written = fields.flatMap(([name = '', value]) => (value && isCredential(name, value) ? [value] : []))

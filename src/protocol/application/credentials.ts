@@ -6,7 +6,7 @@ import { schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
 import { SecretIndex, withMasks } from '../../util/masking/secret-index.ts'
 import type { Mode, Settings } from '../mode.ts'
 import { CREDENTIAL_NAME, loginSecretsOf, secretsIn } from './credential-search.ts'
-import { isRecord, membersOf, parseJson } from './json-path.ts'
+import { isRecord, parseJson, textsIn } from './json-path.ts'
 import { isTokenLike, secretLikePartsOf, tokensIn, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
@@ -78,6 +78,12 @@ export class Credentials {
     if (this.#isEnabled) this.#search('text', text)
   }
 
+  /** Takes the variables of an application, by name. */
+  addFromVariables(variables: unknown): void {
+    this.#search('env', variables)
+    this.#withhold(withheldVariables(variables))
+  }
+
   addFromCommand(text: string): void {
     if (!PROGRAM_COMMAND.test(text)) return
     this.addFrom(text)
@@ -99,9 +105,7 @@ export class Credentials {
 
   #addFromSetting(name: string, text: string): void {
     if (name === 'app-env') {
-      const variables = parseJson(text) ?? Object.fromEntries(text.split(/\s+/).map((pair) => pair.split(/=(.*)/)))
-      this.#search('env', variables)
-      this.#withhold(withheldVariables(variables))
+      this.addFromVariables(parseJson(text) ?? Object.fromEntries(text.split(/\s+/).map((pair) => pair.split(/=(.*)/))))
       return
     }
     this.#search(name, parseJson(text) ?? text)
@@ -150,10 +154,6 @@ export function maskedError(message: string, inherited: Variables): string {
   const credentials = new Credentials(inherited)
   credentials.addFrom(message)
   return credentials.mask(message)
-}
-
-function textsIn(data: unknown): string[] {
-  return typeof data === 'string' ? [data] : membersOf(data).flatMap(([, member]) => textsIn(member))
 }
 
 function masked(data: unknown, maskText: (text: string) => string): unknown {

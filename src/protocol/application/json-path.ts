@@ -41,3 +41,8 @@ export function parseJson(text: string): unknown {
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
+
+/** Returns all strings in plain data, at any depth. */
+export function textsIn(data: unknown): string[] {
+  return typeof data === 'string' ? [data] : membersOf(data).flatMap(([, member]) => textsIn(member))
+}

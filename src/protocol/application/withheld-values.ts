@@ -78,7 +78,7 @@ function withoutVariables(word: string): string {
   return word.replace(VARIABLES, '')
 }
 
-function wordsOf(line: string): string[] {
+export function wordsOf(line: string): string[] {
   return (line.match(WORD) ?? []).map(unquoted)
 }
 

@@ -218,3 +218,17 @@ it.each([
 ])('masks the log line %j by its name', (line, shown) => {
   expect(new Secrets().mask(line)).toBe(shown)
 })
+
+it.each(['Basic plain', 'basic training', 'Token abc', 'ApiKey hush-41'])("masks all of %s under a credential's name", (value) => {
+  expect([logOf({ AUTH: value }, {}, `got ${value}`), logOf({}, { AUTH: value }, `got ${value}`)]).toEqual(['got SECRET', 'got SECRET'])
+})
+
+it('masks what follows an unknown scheme, but no placeholder', () => {
+  const inherited = { AUTH: 'ApiKey hush-41', TOKEN: 'Bearer {password}' }
+  expect(of({}, inherited).mask(['hush-41', inherited.TOKEN])).toEqual(['SECRET', inherited.TOKEN])
+})
+
+it('takes no argument of valkey-server for its key', () => {
+  const service = { version: ['valkey-server', '--version'], start: ['valkey-server', 'valkey.conf'], install: 'valkey-server --help' }
+  expect(of({}, {}, { driver: 'service', source: { compiled: JSON.stringify(service) } }).mask(service)).toEqual(service)
+})

@@ -4,12 +4,13 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { parseDocument, visit } from 'yaml'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
+import { credentialsOfRun } from '../../../drivers/run-credentials.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
 import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
 import { packageVersion } from '../../../package.ts'
 import { APP_SETTINGS } from '../../../protocol/application/app-spec.ts'
 import { loginSecretsOf } from '../../../protocol/application/credential-search.ts'
-import { Credentials, type Variables } from '../../../protocol/application/credentials.ts'
+import type { Variables } from '../../../protocol/application/credentials.ts'
 import type { CheckResult } from '../../../report/result.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { printableOutput } from '../../../util/io/program-output.ts'
@@ -181,7 +182,7 @@ function toldEvents(events: readonly LabEvent[], { fromNs, toNs }: Period): stri
 
 /** The returned function also hides the local paths, which name the user. */
 function maskerOf({ recording, lab, project, inherited }: BugReportInput, folder: string): Mask {
-  const credentials = new Credentials(inherited, recording)
+  const credentials = credentialsOfRun(inherited, recording)
   for (const { command } of lab.failing.script.steps) credentials.addFromCommand(printCommand(command))
   const password = attempt(() => readFileSync(join(folder, 'password'), 'utf8').trim()) || null
   const secrets = new Secrets(password, loginSecretsOf(recording.settings), credentials.index)

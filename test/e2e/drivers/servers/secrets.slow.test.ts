@@ -44,7 +44,8 @@ describe.runIf(process.platform === 'linux')('secrets', () => {
       ],
     )
     expect([exitCode, leaks]).toEqual([1, []])
-    for (const planted of ['flag', 'inherited', 'header', 'query', 'named', 'service-file']) expect(raw).toContain(`hush-${planted}`)
+    for (const planted of ['flag', 'inherited', 'header', 'query', 'named', 'service-file', 'dotenv'])
+      expect(raw).toContain(`hush-${planted}`)
     const [{ cases, settings, reproduce }] = result.suites
     expect(cases[0].commands.map(({ passed }) => passed).lastIndexOf(true)).toBe(5)
     expect(JSON.parse(settings['app-env'])).toMatchObject({
