@@ -8,6 +8,7 @@ import { nothingLostChecker } from './durability/nothing-lost.ts'
 import { linearizabilityChecker } from './linearizability/checker.ts'
 import { locksChecker } from './locks.ts'
 import { modeStoreChecker } from './mode-checker-adapter.ts'
+import { atLeastOnceChecker } from './queues/at-least-once.ts'
 import { queueChecker } from './queues/queue.ts'
 import { setChecker } from './sets/final-read-set-checker.ts'
 import { setFullChecker } from './sets/set-full.ts'
@@ -34,7 +35,7 @@ export const plainCheckers: readonly Checker[] = [
     stalenessChecker,
     pbsChecker,
   ].map(keyValueOnly),
-  ...[availabilityChecker, availableChecker, locksChecker, queueChecker, watchesChecker, labBankChecker],
+  ...[availabilityChecker, availableChecker, locksChecker, queueChecker, atLeastOnceChecker, watchesChecker, labBankChecker],
   ...modeStores.map(modeStoreChecker),
 ]
 

@@ -31,7 +31,7 @@ export interface VerdictDetails {
   /** The smallest set of events found that shows the violation, in time order. Empty unless invalid. */
   readonly witness: readonly HistoryEvent[]
   /**
-   * Set if the only violation is a read that missed an acknowledged write. The write may not be lost: an unreachable replica may hold it.
+   * Set if the only finding is a read or drain that missed an acknowledged write. The write may not be lost: an unreachable replica may hold it.
    */
   readonly missed?: true
   /** The element of a set that the witness's last read lacks. */
@@ -108,10 +108,10 @@ export interface Checker {
   /** Help and completion offer the check only in a mode that has one of these operations. Default: in every mode with its store. */
   readonly needs?: readonly string[]
   /**
-   * What the lab must read just before this check: every written key (once or twice), only keys not read since their last write, every queue, or every
-   * object of the mode's own store.
+   * What the lab must read just before this check: every written key (once or twice), only keys not read since their last write, every queue,
+   * every message in a queue, or every object of the mode's own store.
    */
-  readonly wantsReads?: 'every-key' | 'every-key-twice' | 'unread-keys' | 'every-queue' | 'every-thing'
+  readonly wantsReads?: 'every-key' | 'every-key-twice' | 'unread-keys' | 'every-queue' | 'every-message' | 'every-thing'
   /** Which parts of a history file's events hold values that the checker compares. Defaults to `fixed` (none). */
   readonly values?: ValueLayout
   /** Set if `check` needs its `context` argument. */

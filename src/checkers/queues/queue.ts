@@ -90,7 +90,7 @@ function foundQueueEmpty({ outcome, completion }: HistoryOperation): boolean {
 }
 
 /** Returns how many dequeues can be matched with a distinct enqueue that was invoked before they completed. */
-function countMatched(enqueues: readonly HistoryOperation[], dequeues: readonly HistoryOperation[]): number {
+export function countMatched(enqueues: readonly HistoryOperation[], dequeues: readonly HistoryOperation[]): number {
   const begins = enqueues.map(({ begin }) => begin).sort((a, b) => a - b)
   let paired = 0
   for (const { end } of dequeues.toSorted((a, b) => a.end - b.end)) if ((begins[paired] ?? Number.POSITIVE_INFINITY) < end) paired += 1

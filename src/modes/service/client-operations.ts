@@ -26,6 +26,17 @@ const KEYS: Family = {
   defaultChecks: ['nothing-lost', 'linearizable'],
 }
 
+const QUEUES: Family = {
+  operations: operationsOf('queues'),
+  required: operationsOf('queues'),
+  why: 'the check "queue" judges leases, and counts the remaining jobs. For a broker without leases, write check: at-least-once',
+  checks: ['queue', 'at-least-once'],
+  defaultChecks: ['queue'],
+}
+
+/** Replaces QUEUES in a file that names only `at-least-once` of their checks. */
+const MESSAGES: Family = { ...QUEUES, operations: ['push', 'take'], required: ['push', 'take'], why: 'at-least-once compares them' }
+
 const FAMILIES: readonly Family[] = [
   KEYS,
   {
@@ -35,13 +46,7 @@ const FAMILIES: readonly Family[] = [
     checks: ['locks'],
     defaultChecks: ['locks'],
   },
-  {
-    operations: operationsOf('queues'),
-    required: operationsOf('queues'),
-    why: 'the queue check needs to see each job added, taken and finished, and to count the remaining jobs',
-    checks: ['queue'],
-    defaultChecks: ['queue'],
-  },
+  QUEUES,
   // A final read that misses a committed append is serializable, so only `nothing-lost` finds that loss.
   { operations: ['txn'], required: [], why: '', checks: Object.values(MODEL_OF_LEVEL), defaultChecks: ['nothing-lost', 'serializable'] },
 ]
@@ -64,18 +69,20 @@ export function readClientOffer(fields: ReadonlyMap<string, Field>): ClientOffer
   const [checkField, operationsField] = [fields.get('check'), fields.get('operations')]
   const known = (part: 'checks' | 'operations'): string[] => FAMILIES.flatMap((family) => family[part])
   const named = checkField === undefined ? null : readWords(checkField, known('checks'))
+  const hasNoLeases = named?.includes('at-least-once') === true && !named.includes('queue')
+  const families = FAMILIES.map((family) => (family === QUEUES && hasNoLeases ? MESSAGES : family))
   if (operationsField === undefined) {
     const checks = named ?? KEYS.defaultChecks
-    return { checks, operations: checks.length === 0 ? KEYS.operations : FAMILIES.flatMap((family) => impliedOperations(family, checks)) }
+    return { checks, operations: checks.length === 0 ? KEYS.operations : families.flatMap((family) => impliedOperations(family, checks)) }
   }
   const operations = readWords(operationsField, known('operations'))
-  const offered = FAMILIES.filter((family) => family.operations.some((f) => operations.includes(f)))
+  const offered = families.filter((family) => family.operations.some((f) => operations.includes(f)))
   for (const { required, why } of offered.length === 0 ? [KEYS] : offered) {
     const missing = required.filter((f) => !operations.includes(f))
     if (missing.length > 0) operationsField.fail(`operations must include ${missing.join(' and ')}, since ${why}`)
   }
   // The checkers of keys also judge the lists of `txn`.
-  for (const family of FAMILIES.filter((one) => !offered.includes(one) && !(one === KEYS && operations.includes('txn')))) {
+  for (const family of families.filter((one) => !offered.includes(one) && !(one === KEYS && operations.includes('txn')))) {
     const idle = named?.find((check) => family.checks.includes(check))
     if (idle !== undefined)
       checkField?.fail(

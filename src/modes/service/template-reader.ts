@@ -45,10 +45,10 @@ export function scopesOf({ portNames, settingNames, hasRoles, lists }: Vocabular
       refusals: new Map([['real', 'nodes would connect to each other directly, so no network fault would affect them. Use {front}']]),
     },
     client: {
-      names: [...everywhere, 'addresses'],
+      names: [...everywhere, 'addresses', 'dir'],
       refusals: new Map(
         refuse(
-          [...identity, 'real', 'pair', 'dir', ...lists.keys()],
+          [...identity, 'real', 'pair', ...lists.keys()],
           () => 'a client belongs to no node. Each request names a node and its address, and {addresses} lists them all',
         ),
       ),

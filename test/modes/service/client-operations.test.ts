@@ -10,6 +10,8 @@ test.each([
   ['operations: [txn]', 'txn', 'nothing-lost serializable'],
   ['operations: [txn]\ncheck: [snapshot-isolation, nothing-lost]', 'txn', 'snapshot-isolation nothing-lost'],
   ['operations: [get, put, lock, fence]', 'get put lock fence', 'nothing-lost linearizable locks'],
+  ['check: at-least-once', 'push take', 'at-least-once'],
+  ['check: [at-least-once, queue]', 'push take done queue', 'at-least-once queue'],
 ])('%j implies the other key', (lines, operations, checks) => {
   expect(parse(lines)).toMatchObject({ operations: operations.split(' '), checks: checks.split(' ') })
 })

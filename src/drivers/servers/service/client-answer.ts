@@ -13,6 +13,8 @@ export interface ExpectedAnswer {
   readonly data?: Json | undefined
   /** Whether an `ok` for `add` or `append` must have the key's new value. */
   readonly needsNewValue: boolean
+  /** Set if the program does not offer `done`, for which a `take` needs its receipt. */
+  readonly mayOmitReceipt?: boolean | undefined
 }
 
 const MAX_ERROR_LENGTH = 200
@@ -22,7 +24,11 @@ const ROLLBACK_WORDS = /conflict|deadlock|serializ(?:ation|e access)/i
  * Returns the outcome, or a phrase that follows "the client program" and says how the line breaks the protocol.
  * `quote` shortens the program's own words.
  */
-export function parseAnswer(line: string, { id, f, data, needsNewValue }: ExpectedAnswer, quote = excerpt): Outcome | string {
+export function parseAnswer(
+  line: string,
+  { id, f, data, needsNewValue, mayOmitReceipt }: ExpectedAnswer,
+  quote = excerpt,
+): Outcome | string {
   const answer = parseObject(line)
   if (answer === null) return `printed "${quote(line)}", which is not a JSON object. Print logs to standard error`
   const { type, error = null } = answer
@@ -44,7 +50,7 @@ export function parseAnswer(line: string, { id, f, data, needsNewValue }: Expect
     if (refusal !== undefined) return { outcome: type, code: String(error), why: refusal }
     return { outcome: type, code: 'client', why: quote(why, MAX_ERROR_LENGTH), ...(error !== null && { errorText: why }) }
   }
-  const coordination = parseCoordinationAnswer(f, answer, data)
+  const coordination = parseCoordinationAnswer(f, answer, data, mayOmitReceipt)
   if (coordination !== null) return coordination
   if (typeof answer.value === 'number' && value === undefined && (f === 'get' || (needsNewValue && f === 'add')))
     return `answered "${f}" with a JSON number that may have lost digits. Write the "value" as a string`

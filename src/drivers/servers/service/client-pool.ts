@@ -13,7 +13,7 @@ const MAX_LOG_BYTES = 4 * 1024 * 1024
 /** A broken program fails the same way for every operation of a load, so only this many different problems are reported. */
 const MAX_REPORTED_PROBLEMS = 5
 
-export interface ClientPoolOptions extends Pick<ClientProgramOptions, 'watchdog' | 'needsNewValue' | 'mask'> {
+export interface ClientPoolOptions extends Pick<ClientProgramOptions, 'watchdog' | 'needsNewValue' | 'mayOmitReceipt' | 'mask'> {
   commandOf(client: EndpointId): ClientProgramOptions['command']
   /** The operations that the program offers. Default: those on plain keys. */
   readonly operations?: readonly string[]

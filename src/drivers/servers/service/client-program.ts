@@ -18,7 +18,7 @@ const STDERR_TAIL_LENGTH = 2_000
 /** An interpreter often prints two long paths before the reason for its failure, so the quoted line must be long. */
 const MAX_ERROR_LINE_LENGTH = 400
 
-export interface ClientProgramOptions extends Pick<ExpectedAnswer, 'needsNewValue'> {
+export interface ClientProgramOptions extends Pick<ExpectedAnswer, 'needsNewValue' | 'mayOmitReceipt'> {
   readonly command: Command
   /** Kills the program's process group if the lab dies. */
   readonly watchdog: Pick<LauncherContext['watchdog'], 'addGroup' | 'removeGroup'>
@@ -83,7 +83,8 @@ export class ClientProgram {
     const { id, f, data, timeoutUs } = operation
     if (!this.isUsable) return Promise.resolve({ outcome: 'fail', code: 'client', why: 'the client program ended before the request' })
     return new Promise((resolve) => {
-      this.#pending = { id, f, data, needsNewValue: this.#options.needsNewValue, resolve }
+      const { needsNewValue, mayOmitReceipt } = this.#options
+      this.#pending = { id, f, data, needsNewValue, mayOmitReceipt, resolve }
       const request = {
         id,
         f,

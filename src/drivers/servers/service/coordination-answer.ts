@@ -14,7 +14,12 @@ export const REFUSALS: ReadonlyMap<unknown, string> = new Map([
 ])
 
 /** Reads an `ok` answer. Returns a phrase that says how it breaks the protocol, or null if `f` is none of these operations. */
-export function parseCoordinationAnswer(f: string, answer: Answer, asked: Json | undefined): Outcome | string | null {
+export function parseCoordinationAnswer(
+  f: string,
+  answer: Answer,
+  asked: Json | undefined,
+  mayOmitReceipt = false,
+): Outcome | string | null {
   const { token, value, receipt } = answer
   switch (f) {
     case 'lock':
@@ -28,6 +33,7 @@ export function parseCoordinationAnswer(f: string, answer: Answer, asked: Json |
       return { outcome: 'ok', value: value === null ? 'none' : `${value}, token ${token}`, facts: { token } }
     case 'take':
       if (value === null) return { outcome: 'ok', value: 'none' }
+      if (typeof value === 'string' && mayOmitReceipt) return { outcome: 'ok', facts: { text: value } }
       if (typeof value !== 'string' || (typeof receipt !== 'string' && !isCount(receipt)))
         return 'answered "take" without a "value" (the text of the job, or null) and its "receipt" (a string)'
       return { outcome: 'ok', facts: { text: value, receipt: String(receipt) } }

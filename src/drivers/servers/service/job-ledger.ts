@@ -44,6 +44,7 @@ export class JobLedger {
     if (outcome.facts === undefined) return { ...outcome, facts: { atMs: sentMs } }
     const [text, atMs, forMs] = [String(outcome.facts.text), Math.ceil(performance.now()), durationMsOf(operation.value)]
     const job = this.#jobOf(text)
+    if (outcome.facts.receipt === undefined) return { outcome: 'ok', value: text, facts: { job: job.id, text, atMs } }
     job.taken++
     const receipt = formatReceipt(job)
     this.#receipts.set(receipt, String(outcome.facts.receipt))

@@ -50,10 +50,10 @@ export class ServiceTemplates {
     return this.#command(template, (word) => this.text(word, id), env)
   }
 
-  /** `addresses` are the client's own addresses of `servers`. The ports are those of the first role that clients call. */
-  clientCommand(template: CommandTemplate, addresses: readonly string[]): Command {
+  /** `own` has the client's folder, and its addresses of `servers`. The ports are those of the first role that clients call. */
+  clientCommand(template: CommandTemplate, own: { readonly dir: string; readonly addresses: string }): Command {
     const [first = ''] = this.servers
-    const lookUp = (name: string): string => (name === 'addresses' ? addresses.join(',') : this.#valueOf(name, first, first))
+    const lookUp = (name: string): string => (name === 'addresses' || name === 'dir' ? own[name] : this.#valueOf(name, first, first))
     return this.#command(template, (word) => fillPlaceholders(word, lookUp), {})
   }
 

@@ -1,5 +1,6 @@
 /** Runs a user's own service, as its service file describes it, under the server driver. */
-import { dirname, join } from 'node:path'
+import { mkdir } from 'node:fs/promises'
+import { dirname, join, resolve } from 'node:path'
 import {
   type AssignedRole,
   hasOneLeader,
@@ -49,7 +50,10 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     if (!servers.includes(node)) return refusingSession(`${node} has the role ${templates.roleOf(node).name}, which does not serve clients`)
     const template = spec.client ?? []
     const listed = uses(template, 'addresses') ? servers : []
-    const command = templates.clientCommand(template, await Promise.all(listed.map((id) => addressFor(client, id))))
+    const dir = join(host.runDir, 'clients', client.id)
+    if (uses(template, 'dir')) await mkdir(dir, { recursive: true })
+    const addresses = await Promise.all(listed.map((id) => addressFor(client, id)))
+    const command = templates.clientCommand(template, { dir: resolve(dir), addresses: addresses.join(',') })
     clientCommands.set(client.id, { ...command, argv: [...(await host.clientPrefix()), ...command.argv] })
     clients ??= new ClientPool({
       commandOf: (id) => clientCommands.get(id) ?? command,
@@ -57,6 +61,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
       watchdog: host.watchdog,
       operations: spec.operations,
       needsNewValue: returnsNewValues(spec),
+      mayOmitReceipt: !spec.operations.includes('done'),
       logFile: join(host.runDir, 'client.log'),
       mask: (text) => host.secrets.mask(text),
       onProblem: (id, text) => host.emit(id, { type: 'problem', text }),

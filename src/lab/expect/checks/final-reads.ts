@@ -14,10 +14,12 @@ import { type Disagreement, describeGaps, findDisagreement } from './final-read-
 import { unreadKeys, usedObjects, usedQueues, writtenKeys } from './final-read-keys.ts'
 import { type ReadPlan, type ReadResult, readInRounds } from './final-read-rounds.ts'
 import { checkReplicasConverge, checkRetryAdvice, LIVE_POLL_MS } from './mode-checks.ts'
+import { drainQueues } from './queue-drain.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
 /** How long a node may lack a write that another has, with no fault in force, before the write counts as lost there. */
 const CATCH_UP_MS = 10_000
+const DRAIN_PAUSE_MS = 1_000
 /** A shorter wait is not announced. */
 const SILENT_WAIT_MS = 1_000
 
@@ -37,12 +39,34 @@ interface Attempt {
 export async function judgeAfterFinalReads(run: Run, wish: ReadWish, judge: Judge): Promise<TimedVerdict> {
   if (wish.wantsReads === undefined) return judge()
   const unsettled = await settle(run)
-  const first = await readAndJudge(run, wish, judge)
-  const checked =
-    first.checked.verdict.missed === true ? await judgeMiss(run, first, unsettled, () => readAndJudge(run, wish, judge)) : first.checked
+  const checked = await (wish.wantsReads === 'every-message'
+    ? drainAndJudge(run, judge, unsettled)
+    : judgeReads(run, wish, judge, unsettled))
   const leftOut =
     unsettled === null || checked.verdict.why.includes(unsettled) ? [] : [`the last reads may have come too early: the lab ${unsettled}`]
   return { ...checked, verdict: withLeftOut(checked.verdict, leftOut) }
+}
+
+async function judgeReads(run: Run, wish: ReadWish, judge: Judge, unsettled: string | null): Promise<TimedVerdict> {
+  const first = await readAndJudge(run, wish, judge)
+  return first.checked.verdict.missed === true ? judgeMiss(run, first, unsettled, () => readAndJudge(run, wish, judge)) : first.checked
+}
+
+/** A missing message may be on its way back from a consumer that has gone, so the drain is repeated for some time. */
+async function drainAndJudge(run: Run, judge: Judge, unsettled: string | null): Promise<TimedVerdict> {
+  let endNs: number | undefined
+  for (;;) {
+    const gap = run.makesFinalReads ? await drainQueues(run) : null
+    const checked = await judge()
+    if (checked.verdict.missed !== true) return checked
+    endNs ??= run.clock.nowNs() + CATCH_UP_MS * run.options.patience * 1e6
+    const advice = checkRetryAdvice(run)
+    if (advice !== null || !run.makesFinalReads || run.ending.aborted || run.clock.nowNs() >= endNs) {
+      const doubt = advice ?? gap ?? (unsettled === null ? null : `the lab ${unsettled}`)
+      return doubt === null ? checked : { ...checked, verdict: unknownUntil(`a message may still arrive: ${doubt}`, checked.verdict) }
+    }
+    await abortableDelay(DRAIN_PAUSE_MS, run.ending)
+  }
 }
 
 /** Tells the user why a check takes its time. The screen shows `waitsFor` in the row of the waiting command. */

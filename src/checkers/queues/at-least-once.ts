@@ -1,0 +1,105 @@
+import { finalReadClients } from '../../history/final-read-clients.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { groupBy } from '../../util/group-by.ts'
+import { plural } from '../../util/plural.ts'
+import type { Checker, Verdict } from '../checker.ts'
+import { formatHistoryValue } from '../explain/value-format.ts'
+import { dataOperations, elementOf, formatElementList, invalid, type Judgement, undecided, valid } from '../operation-helpers.ts'
+import { countMatched } from './queue.ts'
+
+const OPERATIONS = ['push', 'take']
+/** The least number of lost pushes that a witness shows, if there are as many. */
+const SHOWN_LOSSES = 5
+
+/**
+ * Checks what a broker without leases promises: every confirmed message is delivered, perhaps several times, and no other. A message is
+ * known by its text. It is lost only if the final drain found its queue empty, since a client's empty `take` may have met a partition.
+ * Each `take` of unknown outcome may have removed one message.
+ */
+export const atLeastOnceChecker: Checker = {
+  name: 'at-least-once',
+  of: 'queues',
+  operations: OPERATIONS,
+  needs: ['take'],
+  wantsReads: 'every-message',
+  help: 'each confirmed push is delivered, perhaps twice; empties the queues',
+  check(history): Verdict {
+    const { operations, counts } = dataOperations(history.filter(({ f }) => OPERATIONS.includes(f)))
+    const queues = [...groupBy(operations, ({ key }) => key ?? '')].map(([name, ofQueue]) => queueOf(name, ofQueue))
+    return { ...judge(queues), ...counts }
+  },
+}
+
+interface Queue {
+  readonly name: string
+  /** The deliveries of a text that no earlier push has sent. */
+  readonly invented: readonly HistoryOperation[]
+  /** The confirmed pushes that were never delivered. */
+  readonly missing: readonly HistoryOperation[]
+  /** The drain's last `take` that found nothing. */
+  readonly emptyTake: HistoryOperation | undefined
+  readonly indeterminateTakes: readonly HistoryOperation[]
+  readonly confirmed: number
+  readonly duplicates: number
+}
+
+function queueOf(name: string, operations: readonly HistoryOperation[]): Queue {
+  const pushes = operations.filter(({ f, outcome }) => f === 'push' && outcome !== 'fail')
+  const takes = operations.filter(({ f }) => f === 'take')
+  const answered = takes.filter(({ outcome }) => outcome === 'ok')
+  const pushesOf = groupBy(pushes, textOf)
+  const deliveriesOf = groupBy(answered.filter(isDelivery), textOf)
+  const confirmed = pushes.filter(({ outcome }) => outcome === 'ok')
+  return {
+    name,
+    invented: answered.filter((take) => isDelivery(take) && countMatched(pushesOf.get(textOf(take)) ?? [], [take]) === 0),
+    missing: [...groupBy(confirmed, textOf)].flatMap(([text, same]) => same.slice(deliveriesOf.get(text)?.length ?? 0)),
+    emptyTake: answered.findLast((take) => !isDelivery(take) && finalReadClients.includes(take.invoke.client ?? '')),
+    indeterminateTakes: takes.filter(({ outcome }) => outcome === 'info'),
+    confirmed: confirmed.length,
+    duplicates: sumOf([...deliveriesOf], ([text, { length }]) => Math.max(0, length - (pushesOf.get(text)?.length ?? 0))),
+  }
+}
+
+function judge(queues: readonly Queue[]): Judgement & Pick<Verdict, 'key' | 'missed'> {
+  const [invented] = queues.flatMap((queue) => queue.invented)
+  if (invented !== undefined)
+    return invalid(`${formatHistoryValue(textOf(invented))} was delivered from ${invented.key}, but nobody had pushed it`, [invented])
+  const confirmed = sumOf(queues, (queue) => queue.confirmed)
+  if (confirmed === 0) return undecided('no push was confirmed, so no message could be lost')
+  const losing = queues.filter((queue) => overdueIn(queue).length > queue.indeterminateTakes.length)
+  const [first] = losing
+  if (first !== undefined) {
+    const lost = losing.flatMap(overdueIn)
+    const why = `${lost.length} of ${plural(confirmed, 'confirmed message')} never arrived: ${formatElementList(lost.map(textOf))}`
+    const shown = overdueIn(first).slice(0, Math.max(SHOWN_LOSSES, first.indeterminateTakes.length + 1))
+    const unsure = sumOf(losing, (queue) => queue.indeterminateTakes.length)
+    const caveat = unsure === 0 ? '' : `; takes of unknown outcome explain at most ${unsure}`
+    const witness = [...shown, ...first.indeterminateTakes, first.emptyTake].filter((operation) => operation !== undefined)
+    return { ...invalid(why + caveat, witness), key: first.name, missed: true }
+  }
+  const open = queues.find(({ missing }) => missing.length > 0)
+  if (open !== undefined) {
+    const reason = overdueIn(open).length > 0 ? 'a take of unknown outcome may explain that' : 'the queue was not emptied afterwards'
+    return { ...undecided(`${formatElementList(open.missing.map(textOf))} never left ${open.name}, but ${reason}`), missed: true }
+  }
+  const duplicates = sumOf(queues, (queue) => queue.duplicates)
+  return valid(`${plural(confirmed, 'confirmed message')} delivered, with ${plural(duplicates, 'duplicate')}`)
+}
+
+/** Returns the missing pushes that were confirmed before the drain found the queue empty. */
+function overdueIn({ missing, emptyTake }: Queue): HistoryOperation[] {
+  return missing.filter(({ end }) => emptyTake !== undefined && end < emptyTake.begin)
+}
+
+function isDelivery({ completion }: HistoryOperation): boolean {
+  return completion?.facts?.text !== undefined
+}
+
+function textOf({ f, invoke, completion }: HistoryOperation): string {
+  return elementOf(f === 'push' ? invoke.value : completion?.facts?.text)
+}
+
+function sumOf<T>(items: readonly T[], count: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + count(item), 0)
+}
