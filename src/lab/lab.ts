@@ -133,7 +133,7 @@ export class Lab implements LabPort {
 
   /** The latest verdict of each check, with the number of operations that it does not cover. */
   get judged(): readonly VerdictCoverage[] {
-    return verdictCoverageOf(this.#run.checked, this.#run.history.events())
+    return verdictCoverageOf(this.#run.checked, this.#run.history.events(), this.#run.mode)
   }
 
   /** The faults and successful operations so far, on all clusters of this lab. */

@@ -98,11 +98,12 @@ describe('an invalid definition', () => {
   })
 
   it('the list of built-in checks matches the general checkers', () => {
-    // These checkers read the commands of postgres mode and of etcd mode, so they are not general.
+    // These checkers read the commands of postgres mode and of etcd mode, so they are not general. The simulator makes no drain for
+    // at-least-once, and a protocol may have a guarantee of that name.
     const general = plainCheckers
       .slice(0, -modeStores.length)
       .map(({ name }) => name)
-      .filter((name) => name !== 'bank' && name !== 'watches')
+      .filter((name) => !['bank', 'watches', 'at-least-once'].includes(name))
     expect(BUILT_IN_CHECKS.toSorted()).toEqual(general.toSorted())
   })
 })

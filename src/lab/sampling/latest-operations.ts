@@ -1,5 +1,5 @@
 /** Tracks when the latest operation of each kind ended, so that a verdict's coverage is known without a scan of the history. */
-import { checkCatalog } from '../../checkers/catalog.ts'
+import type { CheckSpec } from '../../checkers/checker.ts'
 import { operationsJudgedBy } from '../../checkers/subhistory-check.ts'
 import { TRANSACTIONS } from '../../checkers/transactions/recorded/check-specs.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -22,9 +22,8 @@ export class LatestOperations {
     return true
   }
 
-  /** Returns when the latest operation that this check judges ended, or null if there was none. A mode's own check judges all. */
-  endNsFor(check: string): number | null {
-    const spec = checkCatalog.get(check)
+  /** Returns when the latest operation that this check judges ended, or null if there was none. A mode's own check has no `spec`, and judges all. */
+  endNsFor(spec: CheckSpec | undefined): number | null {
     if (spec?.of === undefined) return this.#anyNs
     const times = operationsJudgedBy(spec).flatMap((f) => this.#builtInNs.get(f) ?? [])
     if (spec.of !== TRANSACTIONS) return times.length === 0 ? null : Math.max(...times)

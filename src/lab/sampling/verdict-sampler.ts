@@ -10,6 +10,7 @@ import { READ_RECOVERS } from '../../models/id-workload.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { finalChecksOf, INVARIANTS_CHECK, liveChecksOf, WORKLOAD_CHECK } from '../../protocol/mode-checks.ts'
 import { isOwnOperation } from '../../protocol/mode-commands.ts'
+import { builtInCheckOf } from '../expect/checks/built-in-check.ts'
 import { checkInThread } from '../expect/checks/checker-thread.ts'
 import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
 import type { RunPort } from '../run/run-interface.ts'
@@ -71,14 +72,14 @@ export class VerdictSampler {
     const ofStates = liveChecksOf(mode).flatMap(({ name, appliesTo }) => (appliesTo === undefined || checked.has(name) ? name : []))
     const promised = ofHistory.length > 0 ? ofHistory : ofStates
     const checks = this.#live === null ? promised : [LIVE_CHECK, ...ofHistory.filter((check) => checkCatalog.get(check)?.of !== 'keys')]
-    return checks.filter((check) => this.#operations.endNsFor(check) !== null)
+    return checks.filter((check) => this.#operations.endNsFor(builtInCheckOf(mode, check)) !== null)
   }
 
   #rowOf(check: string, isRequired: boolean): VerdictRow {
     const live = check === LIVE_CHECK ? this.#live : null
     const latest = decisiveOf(live?.latest ?? null, this.#run.checked.get(check) ?? null)
     const upToNs = latest?.atNs ?? 0
-    const isWhole = (this.#operations.endNsFor(check) ?? -1) < upToNs
+    const isWhole = (this.#operations.endNsFor(builtInCheckOf(this.#run.mode, check)) ?? -1) < upToNs
     const notPromised = this.#whyNotPromised(check, latest?.verdict)
     return {
       check,

@@ -22,7 +22,9 @@ export async function judgeWholeHistory(
   run: Run,
   { finalChecks, addsLinearizable, signal }: HistoryJudgement,
 ): Promise<readonly NamedVerdict[]> {
-  const latest = sessionChecks(run.checked, run.history.settle()).filter(({ name }) => findModeCheck(run, name)?.reads !== 'states')
+  const latest = sessionChecks(run.checked, run.history.settle(), run.mode).filter(
+    ({ name }) => findModeCheck(run, name)?.reads !== 'states',
+  )
   const verdicts = new Map(latest.map(({ name, verdict }) => [name, verdict]))
   const judgesKeys = checksInUse(run).some((name) => checkCatalog.get(name)?.of === 'keys')
   for (const name of new Set([...verdicts.keys(), ...(addsLinearizable && judgesKeys ? [LINEARIZABLE] : [])])) {

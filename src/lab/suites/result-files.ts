@@ -84,7 +84,7 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
     settings,
     round: 1,
     cases: [],
-    checks: [...sessionChecks(run.checked, run.history.events()), ...alwaysResults.map(alwaysResultToCheck)],
+    checks: [...sessionChecks(run.checked, run.history.events(), run.mode), ...alwaysResults.map(alwaysResultToCheck)],
     ...(warnings.length > 0 && { warnings }),
     exercised,
     verdicts: [],

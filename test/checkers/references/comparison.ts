@@ -14,7 +14,7 @@ import { answeredInTime, answeredShare } from './availability.ts'
 import { bank, counter, eventualCounter, finalSet, fullSet } from './collections.ts'
 import { historyOf, withOneEdit } from './generated-histories.ts'
 import { echo, kafka, uniqueIds } from './maelstrom.ts'
-import { fencedLock, jobQueue, unorderedQueue } from './queues.ts'
+import { fencedLock, jobQueue, messageQueue, unorderedQueue } from './queues.ts'
 import type { Reference } from './reference.ts'
 import { lastReadShowsWrites, linearizable, mutex } from './registers.ts'
 import { splitRow } from './tables.ts'
@@ -57,6 +57,7 @@ const LAB: Cases = {
   linearizable: [{ ...keyValue('get', 'put', 'cas', 'cas'), effort: 16 }, keyValue('get', 'put', 'del', 'add', 'append')],
   bank: [bank('pay', 'balances')],
   'fresh-reads': [freshReads],
+  'at-least-once': [messageQueue],
   ...Object.fromEntries(
     (['read-committed', 'snapshot-isolation', 'serializable', 'strict-serializable'] as const).map((model) => [
       model,

@@ -1,4 +1,4 @@
-/** References for a queue, for the job queue, and for a lock service. The last two have leases on the service's own clock. */
+/** References for two queues, for the job queue, and for a lock service. The last two have leases on the service's own clock. */
 import type { HistoryOperation } from '../../../src/history/operation-pairing.ts'
 import { attempted, factOf, possible, type Reference, resultOf, somePair, succeeded } from './reference.ts'
 
@@ -36,6 +36,42 @@ export const unorderedQueue: Reference = {
     const dequeues = succeeded(operations, 'dequeue')
     const isDrained = dequeues.length > 0 && possible([...attempted(operations, 'enqueue'), ...dequeues], [], effect, without(acknowledged))
     return isDrained ? 'valid' : 'unknown'
+  },
+}
+
+/** Each message comes out at least once, and none stays behind if the final drain, by c90, found the queue empty after its push. */
+export const messageQueue: Reference = {
+  name: 'push take',
+  store(random) {
+    const [key, texts] = ['mail', [] as unknown[]]
+    let pushes = 0
+    return {
+      last: Array.from({ length: random.pick([0, 4, 4, 4]) }, () => ({ f: 'take', key, client: 'c90' })),
+      ask: () => (random.chance(0.6) ? { f: 'push', key, value: `m${++pushes}` } : { f: 'take', key }),
+      apply({ f, value }) {
+        if (f === 'push') texts.push(...(random.chance(0.2) ? [value, value] : [value]))
+        return f === 'push' ? {} : { facts: texts.length === 0 ? {} : { text: texts.shift() } }
+      },
+      spoil: ({ f }) => (f === 'take' ? { facts: random.chance(0.5) ? {} : { text: `m${random.between(1, 4)}` } } : undefined),
+    }
+  },
+  judge(operations) {
+    const textOf = ({ completion }: HistoryOperation): unknown => completion?.facts?.text
+    const effect = ({ pushed, left }: { pushed: unknown[]; left: unknown[] }, operation: HistoryOperation) => {
+      const { f, outcome, invoke } = operation
+      if (f === 'push') return [{ pushed: [...pushed, invoke.value], left: [...left, invoke.value] }]
+      const taken = outcome === 'info' ? left : pushed.filter((text) => text === textOf(operation))
+      return taken.map((text) => ({ pushed, left: left.filter((other) => other !== text) }))
+    }
+    const explains = (some: readonly HistoryOperation[], due: readonly HistoryOperation[]): boolean =>
+      possible(some, { pushed: [], left: [] }, effect, ({ left }) => !due.some(({ invoke }) => left.includes(invoke.value)))
+    const confirmed = succeeded(operations, 'push')
+    const drained = succeeded(operations, 'take').filter((take) => take.invoke.client === 'c90' && textOf(take) === undefined)
+    const lookedFor = confirmed.filter(({ end }) => drained.some(({ begin }) => end < begin))
+    const certain = [...attempted(operations, 'push'), ...succeeded(operations, 'take').filter((take) => textOf(take) !== undefined)]
+    const unsure = attempted(operations, 'take').filter(({ outcome }) => outcome === 'info')
+    if (!explains([...certain, ...unsure], lookedFor)) return 'invalid'
+    return confirmed.length > 0 && explains(certain, confirmed) ? 'valid' : 'unknown'
   },
 }
 

@@ -69,6 +69,15 @@ test('a guarantee about the history is undecided until an operation is acknowled
   expect(runLab(protocol, 'ping timeout=20s').status).toBe(0)
 }, 180_000)
 
+test("a protocol's guarantee replaces a check of services that has its name", () => {
+  const protocol = store(`${KEYS}, guarantees: { 'at-least-once': { help: 'never holds', safety: () => false } }`)
+  expect(runLab(protocol, 'put a 1 timeout=20s', 'expect at-least-once')).toMatchObject({
+    status: 1,
+    text: expect.stringContaining('never holds'),
+  })
+  expect(splitbrain(protocol, ['sim', '--mode', './store.ts', '--seeds', '1..3']).status).toBe(1)
+}, 180_000)
+
 test('sim is undecided about a store that answers no read', () => {
   const sim = (refused: string) =>
     splitbrain(store(`${KEYS}, recovers: false`, refused), ['sim', '--mode', './store.ts', '--seeds', '1..40'])

@@ -13,11 +13,12 @@ function event(time: number, process: number, type: HistoryEvent['type'], more: 
 
 const before = [event(1, 0, 'invoke'), event(2, 0, 'ok')]
 const read = { f: 'get', client: 'c90' }
+const mode = { checks: [] }
 const checked = new Map([
   ['linearizable', { verdict: fine, atNs: 42e9 }],
   ['nothing-lost', { verdict: wrong, atNs: 42e9 }],
 ])
-const since = (...history: readonly HistoryEvent[]) => verdictCoverageOf(checked, columnsOf(history)).map((one) => one.since)
+const since = (...history: readonly HistoryEvent[]) => verdictCoverageOf(checked, columnsOf(history), mode).map((one) => one.since)
 
 test('operations invoked or completed after a check are unchecked, except check reads and late unknown outcomes', () => {
   expect(since(...before)).toEqual([0, 0])
@@ -28,15 +29,22 @@ test('operations invoked or completed after a check are unchecked, except check 
 })
 
 test('a check does not pass for a session with later operations; a violation stands regardless', () => {
-  expect(sessionChecks(checked, columnsOf(before))).toEqual([
+  expect(sessionChecks(checked, columnsOf(before), mode)).toEqual([
     { ...fine, name: 'linearizable', passed: true },
     { ...wrong, name: 'nothing-lost', passed: false },
   ])
-  const [late, lost] = sessionChecks(checked, columnsOf([...before, event(43, 0, 'invoke')]))
+  const [late, lost] = sessionChecks(checked, columnsOf([...before, event(43, 0, 'invoke')]), mode)
   expect(late).toMatchObject({
     verdict: 'unknown',
     passed: false,
     why: 'the check last ran at 42 s, and 1 operation since then was not checked. The rest of the check passed: 1 operation fits',
   })
   expect(lost).toMatchObject({ verdict: 'invalid', why: 'x was lost' })
+})
+
+test("a protocol's guarantee with the name of a built-in check also covers the protocol's own operations", () => {
+  const history = columnsOf([...before, event(43, 0, 'invoke', { f: 'send', about: 'own' })])
+  const verdicts = new Map([['at-least-once', { verdict: fine, atNs: 42e9 }]])
+  const sinceIn = (checks) => verdictCoverageOf(verdicts, history, { checks })[0].since
+  expect([sinceIn([]), sinceIn([{ name: 'at-least-once' }])]).toEqual([0, 1])
 })
