@@ -31,6 +31,6 @@ describeWith('etcd', 'a connect timeout in a cut', () => {
     writeFileSync(join(dir, 'perl'), '#!/bin/sh\n', { mode: 0o755 })
     const { code, out } = await runIn(dir)
     expect(code, out).toBe(1)
-    expect(out).toMatch(/exec node connect.mjs: .*note: a cut drops no packets on this system \(the socket option IP_MINTTL has no effect/)
+    expect(out).toMatch(/why +note: a cut drops no packets on this system \(the socket option IP_MINTTL has no effect/)
   })
 })
