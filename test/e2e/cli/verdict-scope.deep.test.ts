@@ -76,6 +76,9 @@ test("a protocol's guarantee replaces a check of services that has its name", ()
     text: expect.stringContaining('never holds'),
   })
   expect(splitbrain(protocol, ['sim', '--mode', './store.ts', '--seeds', '1..3']).status).toBe(1)
+  // The built-in check would be unknown here, since nothing was pushed.
+  const holding = protocol.replace('() => false', '() => true')
+  expect(runLab(holding, 'put a 1 timeout=20s', 'expect at-least-once', 'check at-least-once').status).toBe(0)
 }, 180_000)
 
 test('sim is undecided about a store that answers no read', () => {
