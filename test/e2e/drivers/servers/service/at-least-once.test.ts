@@ -18,10 +18,10 @@ async function play(flaw, ...commands) {
 
 describe.runIf(process.platform === 'linux')('at-least-once', () => {
   const cases = [
+    ['invents', 1, ['take']],
     ['repeats', 0, []],
     ['none', 0, []],
     ['loses', 1, ['push b', 'take']],
-    ['invents', 1, ['take']],
     ['endless', 0, []],
   ]
   test.each(everyNth(5, cases))('of a broker with the flaw %s exits with %i', async (flaw, exitCode, proof) => {
@@ -31,7 +31,7 @@ describe.runIf(process.platform === 'linux')('at-least-once', () => {
     expect(readFileSync(join(folder, 'clients/c0/operations'), 'utf8')).toBe('push\npush\npush\n')
   })
 
-  test.skipIf(SLOW.skip)('has no verdict while a node that may hold a message is cut off', async () => {
+  test.skipIf(SLOW.skip)('has no verdict while a node that may hold a message is paused', async () => {
     const { suite, check } = await play('none', 'sleep n2', 'check at-least-once')
     expect([suite.cases[0].commands.at(-1).verdicts[0].verdict, check.verdict]).toEqual(['unknown', 'valid'])
   })
