@@ -26,7 +26,7 @@ function envFilesOf(settings: Settings): Set<string> {
   return new Set([...listed, ...envFilesNamedIn(settings)].map((name) => resolve(dir, name)))
 }
 
-/** `.env` may also be a folder of Python, or a named pipe that a password manager serves, whose reading would block. */
+/** `.env` may also be a Python virtual environment, or a named pipe that a password manager serves, whose reading would block. */
 function readEnvFile(path: string): Variables {
   const stats = statSync(path)
   if (!stats.isFile() || stats.size > MAX_ENV_FILE_BYTES) return {}

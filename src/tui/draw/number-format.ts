@@ -9,7 +9,7 @@ export function opsPerSecond({ ms, ok, fail, info }: Pick<ThroughputPoint, 'ms' 
 /** The share of successes is shown if more than this fraction of the recent operations did not succeed. A healthy load has a few conflicts. */
 const NOTABLE_LOSS = 0.1
 /** The number of recent samples that are averaged, so that this share does not come and go with each sample. */
-const GOODPUT_SAMPLES = 4
+const AVERAGED_SAMPLES = 4
 
 export interface OperationRates {
   /** Operations per second that have ended, with any outcome. */
@@ -21,7 +21,7 @@ export interface OperationRates {
 export function recentRates(throughput: readonly ThroughputPoint[]): OperationRates | null {
   const newest = throughput.at(-1)
   if (newest === undefined) return null
-  const recent = throughput.slice(-GOODPUT_SAMPLES)
+  const recent = throughput.slice(-AVERAGED_SAMPLES)
   const sum = (field: 'ms' | 'ok' | 'fail' | 'info'): number => recent.reduce((total, point) => total + point[field], 0)
   const all = { ms: sum('ms'), ok: sum('ok'), fail: sum('fail'), info: sum('info') }
   const lost = all.fail + all.info
