@@ -47,6 +47,7 @@ export class DirectServers {
         clientSource: addresses.clientSource,
       },
       setProcess: ignore,
+      lastSenderTo: () => null,
       setClientProcess: ignore,
       addClientProcess: () => ignore,
       isLinked: () => true,

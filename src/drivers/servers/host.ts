@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import type { LauncherContext } from '../../cluster/node-handle.ts'
 import type { RunAddresses } from '../../network/tcp/run-addresses.ts'
-import type { TcpRelay } from '../../network/tcp/tcp-relay.ts'
+import type { LastSender, TcpRelay } from '../../network/tcp/tcp-relay.ts'
 import { isAppCopy } from '../../protocol/application/app-spec.ts'
 import { loginSecretsOf } from '../../protocol/application/credential-search.ts'
 import { assert } from '../../protocol/assert.ts'
@@ -26,7 +26,7 @@ export type HostOptions = Pick<DriverOptions, 'mode' | 'nodes' | 'settings' | 'r
 
 /** The parts of a run that exist only once its system has been described. */
 export interface HostResources {
-  readonly relay: Pick<TcpRelay, 'setClientProcess' | 'isLinked'> & {
+  readonly relay: Pick<TcpRelay, 'setClientProcess' | 'isLinked' | 'lastSenderTo'> & {
     readonly addresses: Pick<RunAddresses, 'real' | 'front' | 'pair' | 'memberAt' | 'clientSource'>
   }
   /** The port numbers of each member, by name. */
@@ -100,6 +100,10 @@ export class Host implements ServerHost {
 
   setClientProcess(client: EndpointId, pid: number | null): void {
     this.#resources.relay.setClientProcess(client, pid)
+  }
+
+  lastSenderTo(client: EndpointId): LastSender | null {
+    return this.#resources.relay.lastSenderTo(client)
   }
 
   connect(resources: HostResources): void {

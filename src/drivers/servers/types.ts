@@ -6,6 +6,7 @@
 import type { LauncherContext } from '../../cluster/node-handle.ts'
 import type { ServerStatus } from '../../modes/servers/server-status.ts'
 import type { ConnectionObserver, ServerSide } from '../../network/tcp/relayed-connection.ts'
+import type { LastSender } from '../../network/tcp/tcp-relay.ts'
 import type { EndpointId, MachineEvent, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { Secrets } from '../../util/secrets.ts'
@@ -88,6 +89,8 @@ export interface ServerHost {
   clientPrefix(): Promise<readonly string[]>
   /** Tells the relay a client program's process, so that its calls to a front count as the client's; null once it has ended. */
   setClientProcess(client: EndpointId, pid: number | null): void
+  /** Returns the member whose bytes have last reached the client. */
+  lastSenderTo(client: EndpointId): LastSender | null
   /** Returns the program's absolute path. Throws ProgramNotInstalled with the install command if it is missing. */
   findProgram(spec: ProgramSpec): string
   /** The address on which a member listens. Only the lab's own queries may dial it, since no fault applies there. */

@@ -64,6 +64,11 @@ export interface Role {
   choose(): Target
 }
 
+export interface LastSender {
+  readonly id: EndpointId
+  readonly atMs: number
+}
+
 interface Member {
   readonly ports: readonly number[]
   isOpen: boolean
@@ -215,6 +220,16 @@ export class TcpRelay implements Network {
   /** Whether no cut separates the two endpoints, in either direction. */
   isLinked(a: EndpointId, b: EndpointId): boolean {
     return [`${a}>${b}`, `${b}>${a}`].every((name) => this.#links.get(name)?.rules.cut !== true)
+  }
+
+  /** Returns the member whose bytes have last reached the client, and their time. Null if none has sent any. */
+  lastSenderTo(client: EndpointId): LastSender | null {
+    let last: LastSender | null = null
+    for (const id of this.#members.keys()) {
+      const atMs = this.#links.get(`${id}>${client}`)?.lastPassedMs.data ?? 0
+      if (atMs > (last?.atMs ?? 0)) last = { id, atMs }
+    }
+    return last
   }
 
   /** Describes the callers' traffic with a member. An unidentified caller may be one of them. */

@@ -2,7 +2,7 @@
 import { SERVER_OPERATIONS } from '../../../modes/servers/server-mode.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import { BoundedLog } from '../../../util/io/bounded-log.ts'
-import type { Session } from '../types.ts'
+import type { ServerHost, Session } from '../types.ts'
 import { ClientProgram, type ClientProgramOptions, TIMEOUT_SHARE } from './client-program.ts'
 import { OperationAdapter } from './operation-adapter.ts'
 import { StartupEstimate } from './startup-estimate.ts'
@@ -22,6 +22,7 @@ export interface ClientPoolOptions extends Pick<ClientProgramOptions, 'watchdog'
   /** Called with the pid of a client's new program, and with null once it is stopped. */
   onClientProcess?(client: EndpointId, pid: number | null): void
   onProblem(node: EndpointId, why: string): void
+  lastSenderTo?: ServerHost['lastSenderTo']
 }
 
 export class ClientPool {
@@ -56,10 +57,13 @@ export class ClientPool {
       perform: (asked) =>
         this.#adapter.perform(asked, async (operation) => {
           unanswered = operation
+          const before = this.#options.lastSenderTo?.(client)
           const outcome = await program.request(operation, client, node, address)
           unanswered = null
           if (program.isUsable) this.#noteAnswer(program)
-          return outcome
+          // A program may follow a redirect, or choose the node itself, so only its traffic tells which one has answered.
+          const sender = this.#options.lastSenderTo?.(client)
+          return outcome.outcome === 'ok' && sender != null && sender.atMs !== before?.atMs ? { ...outcome, node: sender.id } : outcome
         }),
       get startupMs() {
         return startupMs()
@@ -98,14 +102,14 @@ export class ClientPool {
     // An operation that was interrupted before its answer was due is no fault of the program.
     if (silentMs < (timeoutUs / 1000) * TIMEOUT_SHARE) return
     const advice =
-      this.#startup.allowanceMs > 0
+      this.#startup.allowanceMs(this.#programs.size) > 0
         ? 'The program may be slow to start, so the lab will wait longer next time'
         : 'Make sure that it starts within a minute, and flushes each answer'
     this.#report(node, `the client program timed out before its first answer. ${advice}`)
   }
 
   #startupMsOf(program: ClientProgram): number {
-    return this.#starting.has(program) ? this.#startup.allowanceMs : 0
+    return this.#starting.has(program) ? this.#startup.allowanceMs(this.#programs.size) : 0
   }
 
   #replace(old: ClientProgram | undefined, client: EndpointId, node: EndpointId): ClientProgram {

@@ -1,6 +1,6 @@
 /** Estimates how long a client program needs to start. A program does not announce that it is ready, so its first answer must tell. */
 
-/** Several programs may start at once and share the processors, so a start may take this many times as long as an earlier one. */
+/** A start may take this many times as long as the fastest one, or once as long for each program, since they share the processors. */
 const STARTUP_FACTOR = 4
 const MAX_STARTUP_MS = 60_000
 
@@ -12,11 +12,12 @@ export class StartupEstimate {
     return this.#fastestAnswerMs !== null
   }
 
-  /** The time that a new process gets on top of its first timeout. */
-  get allowanceMs(): number {
+  /** Returns the time that a new process gets on top of its first timeout, if this many run. */
+  allowanceMs(programs: number): number {
     // A program that was silent for the longest allowance is broken, and waiting again would only delay the run.
     if (!this.hasAnswer && this.#longestSilenceMs >= MAX_STARTUP_MS) return 0
-    return Math.min(STARTUP_FACTOR * (this.#fastestAnswerMs ?? this.#longestSilenceMs), MAX_STARTUP_MS)
+    if (this.#fastestAnswerMs === null) return Math.min(STARTUP_FACTOR * this.#longestSilenceMs, MAX_STARTUP_MS)
+    return Math.min(Math.max(STARTUP_FACTOR, programs) * this.#fastestAnswerMs, MAX_STARTUP_MS)
   }
 
   /** Records the time from a process's start to its first answer. */

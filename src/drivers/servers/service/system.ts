@@ -58,6 +58,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     clients ??= new ClientPool({
       commandOf: (id) => clientCommands.get(id) ?? command,
       onClientProcess: (id, pid) => host.setClientProcess(id, pid),
+      lastSenderTo: (id) => host.lastSenderTo(id),
       watchdog: host.watchdog,
       operations: spec.operations,
       needsNewValue: returnsNewValues(spec),
