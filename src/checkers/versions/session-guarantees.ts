@@ -2,6 +2,7 @@
  * Checks the four session guarantees (Terry et al., 1994) per client and key. Reports violation rates, as highly available stores promise
  * none.
  */
+
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isFinalRead } from '../../history/final-reads.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
@@ -18,6 +19,7 @@ import { linearizabilityChecker } from '../linearizability/checker.ts'
 import { clientOperations } from '../operation-helpers.ts'
 import { type SessionStep, sessionStepsOf } from './client-session-replay.ts'
 import { MissedVersions } from './missed-versions.ts'
+import { checkByUniqueValues } from './session-order.ts'
 import { findAncestors, hasLineage, type VersionGraph, type VersionRead, versionGraphs } from './version-graph.ts'
 import { withLogIndexLineage } from './versions-from-log-index.ts'
 
@@ -56,7 +58,8 @@ function checkSessions(history: readonly HistoryEvent[], limits: CheckLimits): V
   if (hasLineage(history)) return checkWithLineage(history)
   const verdict = checkViaLinearizability(history, limits)
   const withLineage = verdict.verdict === 'valid' ? history : withLogIndexLineage(history)
-  return hasLineage(withLineage) ? checkWithLineage(withLineage) : verdict
+  if (hasLineage(withLineage)) return checkWithLineage(withLineage)
+  return verdict.verdict === 'valid' ? verdict : checkByUniqueValues(history)
 }
 
 function checkWithLineage(history: readonly HistoryEvent[]): Verdict {
@@ -77,15 +80,13 @@ function checkWithLineage(history: readonly HistoryEvent[]): Verdict {
   return { verdict: 'valid', why: rates(() => true), witness: [], rows, ...counts }
 }
 
-/** Fallback for a history without version ancestry: a linearizable one meets all session guarantees; any other gives `unknown`. */
+/** A linearizable history meets all session guarantees. */
 function checkViaLinearizability(history: readonly HistoryEvent[], limits: CheckLimits): Verdict {
   const verdict = linearizabilityChecker.check(
     history.filter((event) => !isFinalRead(event)),
     limits,
   )
-  if (verdict.verdict === 'valid') return { ...verdict, why: `${verdict.why}, so the session guarantees hold for every client` }
-  const why = 'the history has no version information, and was not shown to be linearizable, so the session guarantees cannot be decided'
-  return { ...verdict, verdict: 'unknown', why, witness: [] }
+  return { ...verdict, why: `${verdict.why}, so the session guarantees hold for every client` }
 }
 
 export function sessionReportOf(operations: readonly HistoryOperation[]): SessionReport {

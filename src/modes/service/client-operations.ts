@@ -22,7 +22,7 @@ const KEYS: Family = {
   operations: SERVER_OPERATIONS,
   required: ['get'],
   why: 'every check reads the data',
-  checks: ['linearizable', 'nothing-lost', 'set', 'set-full', 'counter'],
+  checks: ['linearizable', 'nothing-lost', 'sessions', 'set', 'set-full', 'counter'],
   defaultChecks: ['nothing-lost', 'linearizable'],
 }
 
@@ -53,6 +53,7 @@ const FAMILIES: readonly Family[] = [
 
 /** The operations that a check implies if the file lists none, where they are fewer than those of its family. */
 const DEFAULT_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
+  sessions: ['get', 'put'],
   set: ['get', 'append'],
   'set-full': ['get', 'append'],
   counter: ['get', 'add'],
@@ -93,7 +94,9 @@ export function readClientOffer(fields: ReadonlyMap<string, Field>): ClientOffer
 }
 
 function impliedOperations(family: Family, checks: readonly string[]): readonly string[] {
-  const first = checks.find((check) => family.checks.includes(check))
+  const named = checks.filter((check) => family.checks.includes(check))
+  // Beside `nothing-lost`, `sessions` still needs the operations that it can judge.
+  const first = named.includes('sessions') ? 'sessions' : named[0]
   return first === undefined ? [] : (DEFAULT_OPERATIONS[first] ?? family.operations)
 }
 

@@ -83,11 +83,10 @@ test('unknown when no client makes a second operation', () => {
   expect(judge(`${A}\nc2 get -> A = c1.1 @ 20-30`).verdict).toBe('unknown')
 })
 
-test('without versions, a linearizable history is valid and a non-linearizable one is unknown', () => {
+test('without versions, a linearizable history is valid and one that misses an own write is not', () => {
   expect(sessionsChecker.check(script('c1 put A @ 0-10\nc1 get -> A @ 20-30'), LIMITS)).toMatchObject({ verdict: 'valid' })
   expect(sessionsChecker.check(script('c1 put A @ 0-10\nc1 get -> none @ 20-30'), LIMITS)).toMatchObject({
-    verdict: 'unknown',
-    witness: [],
+    verdict: 'invalid',
   })
 })
 

@@ -1,0 +1,145 @@
+/**
+ * Checks the session guarantees for a store that tells no versions, if each value of a key is written once. They hold if the writes of
+ * each key have one order in which no client ever goes back: Terry's WriteOrder. So the order that the clients saw must have no cycle.
+ */
+import type { HistoryEvent } from '../../history/event-types.ts'
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { groupBy } from '../../util/group-by.ts'
+import { plural } from '../../util/plural.ts'
+import type { Verdict } from '../checker.ts'
+import { clientNameOf } from '../explain/value-format.ts'
+import { describeRegisterValue, operationTimeFormatter, titledViolation } from '../explain/violation-phrases.ts'
+import { clientOperations, formatElementList, textsOf, undecided, valid, witnessOf } from '../operation-helpers.ts'
+
+/** Null is the absent key, which precedes every write. */
+type Value = string | null
+
+/** A value that a client has read or written. */
+interface Sighting {
+  readonly value: Value
+  readonly isWrite: boolean
+  readonly operation: HistoryOperation
+}
+
+/** One client saw these two in this order. */
+interface Edge {
+  readonly from: Sighting
+  readonly to: Sighting
+}
+
+const MAX_TOLD_EDGES = 4
+
+export function checkByUniqueValues(history: readonly HistoryEvent[]): Verdict {
+  const { operations, counts } = clientOperations(history)
+  const unjudged: string[] = []
+  let judged = 0
+  for (const [key, ofKey] of groupBy(operations, ({ key }) => key ?? '')) {
+    const effective = ofKey.filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && f !== 'get'))
+    if (!hasUniqueWrites(effective)) {
+      unjudged.push(key)
+      continue
+    }
+    const edges = edgesOf(effective)
+    judged += edges.length
+    const cycle = findCycle(edges.filter(({ from, to }) => from.value !== to.value))
+    if (cycle !== null) return { ...explain(key, cycle), ...counts }
+  }
+  const needs = 'Without version information, the check needs a key to have only get, put and cas, and each value to be written once'
+  if (unjudged.length > 0) return { ...undecided(`these keys were not judged: ${formatElementList(unjudged)}. ${needs}`), ...counts }
+  if (judged === 0) return { ...undecided('no client used a key again after reading or writing it'), ...counts }
+  return { ...valid(`no client went back to an older value of a key, in ${plural(judged, 'step')}`), ...counts }
+}
+
+function sightingsOf(operation: HistoryOperation): Sighting[] {
+  const { f, invoke, completion } = operation
+  const values = textsOf(f === 'get' ? completion?.value : invoke.value)
+  return values.map((value, at) => ({ value, operation, isWrite: f !== 'get' && at === values.length - 1 }))
+}
+
+/** Whether each read names the one write that it returns. */
+function hasUniqueWrites(operations: readonly HistoryOperation[]): boolean {
+  const isPlain = ({ f, invoke, completion }: HistoryOperation): boolean =>
+    invoke.about === undefined && invoke.txn === undefined && (f === 'get' ? !Array.isArray(completion?.value) : f === 'put' || f === 'cas')
+  if (!operations.every(isPlain)) return false
+  const sightings = operations.flatMap(sightingsOf)
+  const writes = sightings.filter(({ isWrite }) => isWrite)
+  const written = new Set([null, ...writes.map(({ value }) => value)])
+  return written.size === writes.length + 1 && sightings.every(({ value, operation }) => operation.outcome !== 'ok' || written.has(value))
+}
+
+/** An operation of unknown outcome may take effect after its client's later ones, so it precedes nothing. It counts if its value was read. */
+function edgesOf(operations: readonly HistoryOperation[]): Edge[] {
+  const answered = operations.filter(({ outcome }) => outcome === 'ok')
+  const seen = new Set(answered.flatMap(sightingsOf).map(({ value }) => value))
+  const lastOf = new Map<string, Sighting>()
+  const edges: Edge[] = []
+  for (const operation of operations) {
+    const sightings = sightingsOf(operation)
+    if (!seen.has(sightings.at(-1)?.value ?? null)) continue
+    const client = clientNameOf(operation.invoke)
+    let from = lastOf.get(client)
+    for (const to of sightings) {
+      if (from !== undefined) edges.push({ from, to })
+      from = to
+    }
+    if (from !== undefined && operation.outcome === 'ok') lastOf.set(client, from)
+  }
+  return edges
+}
+
+function findCycle(edges: readonly Edge[]): Edge[] | null {
+  const toAbsent = edges.find(({ to }) => to.value === null)
+  if (toAbsent !== undefined) return [toAbsent]
+  const leaving = groupBy(edges, ({ from }) => from.value)
+  const entering = groupBy(edges, ({ to }) => to.value)
+  // Kahn's algorithm removes every value that no cycle leads to.
+  const unordered = new Map([...entering].map(([value, { length }]) => [value, length]))
+  const ordered = [...leaving.keys()].filter((value) => !unordered.has(value))
+  for (const value of ordered) {
+    for (const { to } of leaving.get(value) ?? []) {
+      const left = (unordered.get(to.value) ?? 0) - 1
+      if (left > 0) unordered.set(to.value, left)
+      else if (unordered.delete(to.value)) ordered.push(to.value)
+    }
+  }
+  if (unordered.size === 0) return null
+  // Each remaining value has a remaining predecessor, so a walk backwards ends on a cycle.
+  const visited = new Set<Value>()
+  let [value = null] = unordered.keys()
+  while (!visited.has(value)) {
+    visited.add(value)
+    value = entering.get(value)?.find(({ from }) => unordered.has(from.value))?.from.value ?? null
+  }
+  return shortestCycleThrough(value, leaving)
+}
+
+function shortestCycleThrough(start: Value, leaving: ReadonlyMap<Value, readonly Edge[]>): Edge[] {
+  const reachedBy = new Map<Value, Edge>()
+  const queue = [start]
+  for (const value of queue) {
+    for (const edge of leaving.get(value) ?? []) {
+      if (reachedBy.has(edge.to.value)) continue
+      reachedBy.set(edge.to.value, edge)
+      queue.push(edge.to.value)
+    }
+  }
+  const cycle: Edge[] = []
+  for (let edge = reachedBy.get(start); edge !== undefined; edge = edge.from.value === start ? undefined : reachedBy.get(edge.from.value))
+    cycle.push(edge)
+  return cycle.reverse()
+}
+
+function explain(key: string, cycle: readonly Edge[]): Pick<Verdict, 'verdict' | 'kind' | 'why' | 'witness' | 'key'> {
+  const operations = cycle.flatMap(({ from, to }) => [from.operation, to.operation])
+  const at = operationTimeFormatter(operations)
+  const tell = ({ value, isWrite, operation }: Sighting): string =>
+    `${isWrite ? 'wrote' : 'read'} ${describeRegisterValue(value)} at ${at(operation)}`
+  const told = cycle.map(({ from, to }) => `${clientNameOf(from.operation.invoke)} ${tell(from)}, and then ${tell(to)}`)
+  const more = told.length > MAX_TOLD_EDGES ? ['and so on'] : []
+  const steps = [...told.slice(0, MAX_TOLD_EDGES), ...more].join('; ')
+  const isOneClient = new Set(operations.map(({ invoke }) => clientNameOf(invoke))).size === 1
+  const violation = isOneClient
+    ? titledViolation('older', key, steps)
+    : titledViolation('order', key, `${steps}. No order of the writes fits`)
+  return { verdict: 'invalid', ...violation, witness: witnessOf([...new Set(operations)]), key }
+}
