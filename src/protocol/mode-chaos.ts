@@ -33,6 +33,9 @@ export const BACKGROUND_KINDS: readonly FaultKind[] = ['loss', 'delay', 'dup', '
 /** The kinds that can stop all processes at once. */
 export const CRASH_KINDS: readonly FaultKind[] = ['kill', 'powercut']
 
+/** The kinds that keep a node from its peers for any length of time, and so can cause a failover. */
+export const HELD_KINDS: readonly FaultKind[] = ['partition', 'sleep', 'kill', 'powercut', 'disconnect']
+
 /** `all` processes at once, or `each` node in turn. */
 export const VICTIM_CHOICES = ['all', 'each'] as const
 export type VictimChoice = (typeof VICTIM_CHOICES)[number]
@@ -45,6 +48,8 @@ export interface AutoFaultOptions {
   readonly alongside?: readonly FaultKind[] | undefined
   /** Default: the planner aims at leaders. */
   readonly victims?: VictimChoice | undefined
+  /** How long each fault lasts. It then strikes one node, a leader if one is known, and no other fault joins it. */
+  readonly holdMs?: number | undefined
 }
 
 /** What flags or a service file can choose of the rounds of `splitbrain chaos`. Each value holds for all parts of a round. */
@@ -57,10 +62,13 @@ export interface RoundChoices {
   readonly keys?: number | undefined
   /** How long the faults of the first part last. */
   readonly lengthMs?: number | undefined
+  /** How long the system takes to react to a silent node. With it, a round has faults that last longer. */
+  readonly failoverMs?: number | undefined
 }
 
 /** Below the least rate, too few requests meet a fault or show a recovery. A round keeps its history in memory, so its length is bounded. */
 export const ROUND_LIMITS = { minRate: 5, maxClients: 64, maxKeys: 10_000, minLengthMs: 2_000, maxLengthMs: 600_000 } as const
+export const FAILOVER_TIME_MS = { min: 100, max: 600_000 } as const
 
 /** Returns null unless a round can have this rate. A bare number counts per second. */
 export function parseRoundRate(text: string): number | null {
@@ -113,6 +121,8 @@ export interface ChaosProfile {
   readonly usesHighestRate?: boolean
   /** The commands that every round runs before it crashes all nodes, so that the restart meets their effect. */
   readonly beforeCrash?: readonly string[]
+  /** Set if the lab knows nothing of the system's timeouts. It then measures the failover time, unless that is among the choices. */
+  readonly needsFailoverTime?: boolean
   /** The system's own choices for its rounds, which flags replace. */
   readonly choices?: RoundChoices | undefined
 }

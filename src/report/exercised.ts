@@ -18,17 +18,37 @@ export interface ChaosCoverage {
   readonly onRequest?: readonly string[]
   /** How often a kind had no effect of its own, as when a power cut lost nothing. `struck` does not count those. */
   readonly idle?: Readonly<Record<string, number>>
+  /** The duration of the longest fault of each kind. */
+  readonly longestMs?: Readonly<Record<string, number>>
+  /** How many faults ended with a new leader, or with service that had returned without the victim. */
+  readonly failovers?: number
+  /** How many faults struck with `victims=each`. */
+  readonly turns?: number
 }
 
 /** Returns the coverage of two labs together. */
 export function joinCoverage(a: ChaosCoverage, b: ChaosCoverage): ChaosCoverage {
   const excluded = Object.fromEntries(Object.entries(a.excluded).filter(([kind]) => kind in b.excluded))
   const onRequest = [...new Set([...(a.onRequest ?? []), ...(b.onRequest ?? [])])].filter((kind) => kind in excluded)
-  return { struck: sumOf(a.struck, b.struck), excluded, onRequest, idle: sumOf(a.idle, b.idle) }
+  return {
+    struck: joinByKind(sum, a.struck, b.struck),
+    excluded,
+    onRequest,
+    idle: joinByKind(sum, a.idle, b.idle),
+    longestMs: joinByKind(Math.max, a.longestMs, b.longestMs),
+    failovers: sum(a.failovers, b.failovers),
+    turns: sum(a.turns, b.turns),
+  }
 }
 
-function sumOf(a: ChaosCoverage['struck'] = {}, b: ChaosCoverage['struck'] = {}): ChaosCoverage['struck'] {
-  return Object.fromEntries(Object.keys({ ...a, ...b }).map((kind) => [kind, (a[kind] ?? 0) + (b[kind] ?? 0)]))
+type ByKind = ChaosCoverage['struck']
+
+export function joinByKind(join: (a: number, b: number) => number, a: ByKind = {}, b: ByKind = {}): ByKind {
+  return Object.fromEntries(Object.keys({ ...a, ...b }).map((kind) => [kind, join(a[kind] ?? 0, b[kind] ?? 0)]))
+}
+
+function sum(a = 0, b = 0): number {
+  return a + b
 }
 
 export interface Exercised {

@@ -1,4 +1,5 @@
 /** `splitbrain chaos`: searches in the simulator, and then hands a lab for each round to `run`. */
+
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
@@ -15,12 +16,14 @@ import type { RoundChoices } from '../../protocol/mode-chaos.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { formatCiSlice } from '../../util/ci-slice.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { formatDuration, formatOpsRate } from '../../util/units.ts'
 import type { CliContext } from '../context.ts'
 import { type ChaosFlags, ROUND_FLAGS } from '../flags/chaos-flags.ts'
 import { readAssignment } from '../flags/configuration-flags.ts'
 import { modeFromFlag } from '../flags/mode-flag.ts'
+import { failoverTimeFor } from './chaos-failover-time.ts'
 import { type RunCommandOptions, runCommand } from './run.ts'
 
 /** With `--for`, each job gets this many simulated rounds at a time, so that it seldom waits for the others. */
@@ -44,10 +47,15 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   const roundJobs = Math.max(1, Math.min(length, jobs ?? (flags.simulated === true ? availableParallelism() : 1)))
   const batchSize = flags.for === undefined ? length : roundJobs * (flags.simulated === true ? SIMULATED_ROUNDS_PER_JOB : 1)
   const baseDir = flags.folder ?? '.'
+  const spec = { mode, settings, checks, survives, choices: choicesOf(flags), seed: first }
+  const failoverTime = length === 0 ? undefined : await failoverTimeFor(context, spec, flags)
+  if (failoverTime === 'interrupted') return exit.interrupted
+  // With the time among its flags, the command that repeats a round does not measure again.
+  const roundFlags = { ...flags, ...(failoverTime !== undefined && { failoverTime }) }
   let written = 0
   const writeBatch = (): string[] => {
     const seeds = Array.from({ length: Math.min(batchSize, length - written) }, () => first + written++)
-    const specs = seeds.map((one) => ({ mode, settings, checks, survives, choices: choicesOf(flags), seed: one }))
+    const specs = seeds.map((one) => ({ ...spec, choices: choicesOf(roundFlags), seed: one }))
     return writeRounds(specs, baseDir)
   }
   const files = writeBatch()
@@ -73,7 +81,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
       recordsFailures: false,
       inOrder: true,
       stopsAtViolation: keepGoing !== true,
-      reproduce: (result) => repeatCommand(flags, result, 1),
+      reproduce: (result) => repeatCommand(roundFlags, result, 1),
       testNameOf: (result) => `chaos.round-${Number(result.seed) - first + 1}`,
     },
   )
@@ -87,8 +95,9 @@ function settingsOf(mode: Mode, { set = [], nodes, bin }: ChaosFlags): SettingCh
 }
 
 /** Leaves out what no flag gives, so that the system's own choice stays. */
-function choicesOf({ faults, rate, clients, keys, length }: ChaosFlags): RoundChoices {
-  return Object.fromEntries(Object.entries({ faults, rate, clients, keys, lengthMs: length }).filter(([, value]) => value !== undefined))
+function choicesOf({ faults, rate, clients, keys, length, failoverTime }: ChaosFlags): RoundChoices {
+  const choices = { faults, rate, clients, keys, lengthMs: length, failoverMs: failoverTime }
+  return Object.fromEntries(Object.entries(choices).filter(([, value]) => value !== undefined))
 }
 
 /** Throws UsageError if the flags ask for a search that is impossible, or for nothing at all. */
@@ -97,7 +106,8 @@ function includesSearch(mode: Mode, flags: ChaosFlags): boolean {
   const ofRounds = ROUND_FLAGS.find((name) => flags[name] !== undefined)
   if (search === false && rounds === 0) throw new UsageError('--rounds 0 and --no-search leave nothing to run. Leave out one of them')
   if (check !== undefined && rounds === 0) throw new UsageError('only rounds run the checks of --check. Leave out --rounds 0')
-  if (ofRounds !== undefined && rounds === 0) throw new UsageError(`--${ofRounds} applies only to rounds. Leave out --rounds 0`)
+  if (ofRounds !== undefined && rounds === 0)
+    throw new UsageError(`--${ofRounds === 'failoverTime' ? 'failover-time' : ofRounds} applies only to rounds. Leave out --rounds 0`)
   const isAskedFor = search === true || rounds === 0
   if (isAskedFor && !isMachineMode(mode))
     throw new UsageError(`${needsMachinesMessage(mode, 'the search')}. Leave out ${search === true ? '--search' : '--rounds 0'}`)
@@ -141,7 +151,15 @@ function repeatCommand(flags: ChaosFlags, { seed, simulated }: Pick<SuiteResult,
   return `splitbrain chaos ${words.join(' ')}${realTime ? ' --real-time' : ''}${strict ? ' --strict' : ''}${simulationFlags(simulated ?? null)}`
 }
 
-function choiceFlags({ faults, survives, rate, clients, keys, length }: ChaosFlags): Record<string, string | number | undefined> {
+function choiceFlags({
+  faults,
+  survives,
+  rate,
+  clients,
+  keys,
+  length,
+  failoverTime,
+}: ChaosFlags): Record<string, string | number | undefined> {
   return {
     faults: faults?.join(','),
     survives: survives?.join(','),
@@ -149,6 +167,7 @@ function choiceFlags({ faults, survives, rate, clients, keys, length }: ChaosFla
     clients,
     keys,
     length: length === undefined ? undefined : formatDuration(length),
+    'failover-time': failoverTime === undefined ? undefined : formatDuration(failoverTime),
   }
 }
 

@@ -1,7 +1,7 @@
 /** Flags of `splitbrain chaos`. */
 import { Command, InvalidArgumentError } from 'commander'
 import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
-import { FAULT_KINDS, type FaultKind, parseRoundRate, ROUND_LIMITS } from '../../protocol/mode-chaos.ts'
+import { FAILOVER_TIME_MS, FAULT_KINDS, type FaultKind, parseRoundRate, ROUND_LIMITS } from '../../protocol/mode-chaos.ts'
 import { formatDuration, parseDuration } from '../../util/units.ts'
 import { integerParser, parseJobCount, parseNodeCount, parseSeedFlag } from './number-parsers.ts'
 import { addRunFlags, collect, type RunFlags } from './run-flags.ts'
@@ -25,7 +25,7 @@ const OF_RUN = [
 ] as const
 
 /** The flags that say how rounds are played. The search cannot follow them, so with one of them it runs only on request. */
-export const ROUND_FLAGS = ['for', 'faults', 'survives', 'rate', 'clients', 'keys', 'length'] as const
+export const ROUND_FLAGS = ['for', 'faults', 'survives', 'rate', 'clients', 'keys', 'length', 'failoverTime'] as const
 
 const MAX_ROUNDS = 1000
 const HUNT_MS = { min: 1_000, max: 24 * 3_600_000 }
@@ -36,7 +36,7 @@ export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mo
   readonly jobs?: number
   readonly check?: readonly string[]
   readonly keepGoing?: true
-  /** In milliseconds, as `length` is. */
+  /** In milliseconds, as `length` and `failoverTime` are. */
   readonly for?: number
   readonly faults?: readonly FaultKind[]
   readonly survives?: readonly FaultKind[]
@@ -44,6 +44,7 @@ export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mo
   readonly clients?: number
   readonly keys?: number
   readonly length?: number
+  readonly failoverTime?: number
 }
 
 export function addChaosFlags(command: Command): void {
@@ -67,6 +68,11 @@ export function addChaosFlags(command: Command): void {
       '--length <duration>',
       "how long the faults of a round's first part last; 20s by default",
       durationParser(ROUND_LIMITS.minLengthMs, ROUND_LIMITS.maxLengthMs),
+    )
+    .option(
+      '--failover-time <duration>',
+      "the system's time to react to a silent node; a service's is measured by default",
+      durationParser(FAILOVER_TIME_MS.min, FAILOVER_TIME_MS.max),
     )
     .option('--search', 'search in the simulator first, also with --rounds')
     .option('--no-search', 'play only the rounds')

@@ -1,18 +1,34 @@
 /** Writes a round of `splitbrain chaos` as the text of an ordinary lab. */
+
 import { stringify } from 'yaml'
 import type { Settings } from '../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { attempt } from '../../util/attempt.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
-import { hasExternalNodes, type RoundSpec, roundOf } from './round.ts'
-import { crashPart, damagePart, firstPart, inTurnPart, secondPart } from './round-parts.ts'
+import { hasExternalNodes, type Round, type RoundSpec, roundOf } from './round.ts'
+import {
+  crashPart,
+  damagePart,
+  firstPart,
+  inTurnPart,
+  longFaultParts,
+  longFaults,
+  missingLongFaultPart,
+  secondPart,
+} from './round-parts.ts'
+import { recoverySeconds } from './round-recovery.ts'
 
+const PARTS = [firstPart, secondPart, inTurnPart, longFaultParts, crashPart, damagePart, missingLongFaultPart]
 /** A lab's time limit, in lengths of its first part. */
 const LIMIT_FACTOR = 15
 const MIN_LIMIT_SECONDS = 300
 /** Other people's servers may need a minute for each start, and their rounds have several more. */
 const EXTERNAL_LIMIT_SECONDS = 600
+/** Each part of a round waits for a recovery, and so does each long fault and each crash. */
+const MAX_RECOVERIES = 9
+/** The faults of the other parts, in lengths of the first. */
+const SHORT_PARTS = 2
 
 /** Throws UsageError if the user's settings or choices are invalid. */
 export function roundLab(spec: RoundSpec): string {
@@ -21,7 +37,8 @@ export function roundLab(spec: RoundSpec): string {
   const { mode, given, bug } = options
   const round = roundOf(spec, options, random)
   const checks = [...new Set([...(round.limits.profile.checks ?? []), ...spec.checks])]
-  const limitSeconds = Math.max(MIN_LIMIT_SECONDS, LIMIT_FACTOR * round.seconds) + (hasExternalNodes(round) ? EXTERNAL_LIMIT_SECONDS : 0)
+  const usualSeconds = Math.max(MIN_LIMIT_SECONDS, LIMIT_FACTOR * round.seconds) + (hasExternalNodes(round) ? EXTERNAL_LIMIT_SECONDS : 0)
+  const limitSeconds = usualSeconds + (round.holdMs === undefined ? 0 : longFaultSeconds(round) + MAX_RECOVERIES * recoverySeconds(round))
   const front = {
     mode: mode.source?.path ?? mode.name,
     seed: String(spec.seed),
@@ -30,9 +47,19 @@ export function roundLab(spec: RoundSpec): string {
     ...(checks.length > 0 && { checks: checks.join(', ') }),
     limit: `${limitSeconds}s`,
   }
-  const commands = [firstPart, secondPart, inTurnPart, crashPart, damagePart].flatMap((part) => part(round))
+  const commands = PARTS.flatMap((part) => part(round))
   const header = stringify(front, { schema: 'failsafe', lineWidth: 0 })
   return `---\n${header}---\n# Chaos, seed ${spec.seed}\n\n## Faults under load, then recovery\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
+}
+
+/** Returns about how long a round takes if the system starts and recovers at once. */
+export function estimatedSeconds(round: Round): number {
+  return SHORT_PARTS * round.seconds + longFaultSeconds(round)
+}
+
+function longFaultSeconds(round: Round): number {
+  const turns = longFaults(round).reduce((sum, fault) => sum + fault.turns, 0)
+  return Math.ceil((turns * (round.holdMs ?? 0)) / 1000)
 }
 
 /** Adds a draw of the mode's harmless settings. It leaves out one that touches the user's settings or preset, or conflicts with them. */

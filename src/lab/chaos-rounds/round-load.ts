@@ -23,10 +23,18 @@ const PERIOD_OF_HIGHEST_RATE = 3
 export type LoadShape = 'contended' | 'quiet'
 
 const KEYS = { first: 3, contended: 1, quiet: 60, inTurn: 3 }
+/** No message overwrites another, and a broker may keep a replicated log for each queue. */
+const MAX_QUEUES = 3
 /** The positions of the later loads in a round. There are three crashes. */
 const IN_TURN = 2
 const FIRST_CRASH = 3
 const DAMAGE = 6
+const LONG_FAULTS = 7
+/** A long fault gets the keys of one position for each such time, in which the usual load writes about as many. */
+const MS_PER_QUIET_KEYS = 4_000
+const MAX_LONG_POSITIONS = 10
+/** A client of a node that does not answer gives up at most this often during a long fault, which bounds the writes of unknown outcome. */
+const MAX_TIMEOUTS_PER_FAULT = 20
 
 /** The clients' timeouts, in failovers. */
 const TIMEOUTS = {
@@ -88,6 +96,23 @@ export function damageLoad(round: Round): string {
   return loadCommand(round, { keys: KEYS.quiet, position: DAMAGE, mix: laterMix(round, MIXES.first) })
 }
 
+/**
+ * Returns the load during the long fault with this number, from 0. It has so many keys that most writes which a failover discards are not
+ * overwritten before the final reads. A client with the usual timeout would send little to a deposed leader.
+ */
+export function longFaultLoad(round: Round, holdMs: number, turn: number): string {
+  const timeout = Math.max(1, holdMs / MAX_TIMEOUTS_PER_FAULT / round.limits.failoverMs)
+  const positions = round.choices.keys === undefined ? Math.min(MAX_LONG_POSITIONS, Math.ceil(holdMs / MS_PER_QUIET_KEYS)) : 1
+  const position = LONG_FAULTS + turn * positions
+  return loadCommand(round, { keys: positions * KEYS.quiet, position, mix: laterMix(round, MIXES.first), timeout })
+}
+
+/** Returns the load under which the failover time is measured. Its many keys reach every shard. */
+export function measurementLoad(round: Round, timeoutMs: number): string {
+  const timeout = timeoutMs / round.limits.failoverMs
+  return loadCommand(round, { keys: KEYS.quiet, position: 0, mix: laterMix(round, MIXES.first), timeout })
+}
+
 /** Whether one load runs through the whole round. New clients might wait for ever for what the old ones hold, such as a lock. */
 export function keepsLoad({ mode, limits }: Round): boolean {
   return mode.driver === undefined && hasOwnRequests(mode) && (limits.profile.answers === 'some' || !mustRecover(mode))
@@ -113,7 +138,9 @@ function loadCommand({ mode, limits, choices }: Round, part: PartLoad): string {
   // Transactions take new lists in each load by themselves.
   const hasOnlyTransactions = limits.profile.offered?.every((f) => f === 'txn') === true
   const firstKey = position === 0 || hasOnlyTransactions ? '' : ` first-key=${firstKeyOf(position, choices.keys)}`
-  return `${timed} keys=${choices.keys ?? keys}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}`
+  const hasOnlyMessages = limits.profile.offered?.every((f) => f === 'push' || f === 'take') === true
+  const usualKeys = hasOnlyMessages ? Math.min(keys, MAX_QUEUES) : keys
+  return `${timed} keys=${choices.keys ?? usualKeys}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}`
 }
 
 /** Each part takes new keys, so as not to overwrite what an earlier one has lost. */

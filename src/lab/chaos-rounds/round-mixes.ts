@@ -15,6 +15,8 @@ export const MIXES = {
 } satisfies Record<string, Mix>
 
 const COORDINATION: Mix = { lock: 20, renew: 3, unlock: 5, push: 10, take: 10, done: 8, watch: 10 }
+/** A message can be lost only while it waits in its queue, so a broker gets more than it gives. The final drain takes the rest. */
+const MESSAGES: Mix = { push: 20, take: 10 }
 const COUNTER: Mix = { add: 40 }
 const TRANSACTIONS = 'txn:90'
 
@@ -24,7 +26,7 @@ export function firstMix(round: Round): string | undefined {
   const { mixes, offered } = limits.profile
   if (mixes !== undefined || (offered === undefined && hasOwnRequests(mode))) return mixInTurn(mixes ?? [], seed)
   const keys = keyWeights(round, MIXES.first)
-  const all = [...keys, ...offeredWeights(round, COORDINATION), ...transactionWeights(round)].join(',')
+  const all = [...keys, ...coordinationWeights(round), ...transactionWeights(round)].join(',')
   if (offered !== undefined) return all
   return mixInTurn([...new Set([keys.join(','), all])].filter(Boolean), seed)
 }
@@ -33,14 +35,14 @@ export function firstMix(round: Round): string | undefined {
 export function secondMix(round: Round, shape: 'contended' | 'quiet'): string | undefined {
   if (hasOwnRequests(round.mode)) return ownMix(round)
   const keys = keyWeights(round, MIXES[shape])
-  const others = shape === 'contended' || keys.length === 0 ? offeredWeights(round, COORDINATION) : []
+  const others = shape === 'contended' || keys.length === 0 ? coordinationWeights(round) : []
   return [...keys, ...others].join(',') || undefined
 }
 
 /** Returns the mix of one of the later parts. A client program gets all its operations there, since each may keep its data differently. */
 export function laterMix(round: Round, mix: Mix): string | undefined {
   if (hasOwnRequests(round.mode)) return ownMix(round)
-  const others = round.limits.profile.offered === undefined ? [] : offeredWeights(round, COORDINATION)
+  const others = round.limits.profile.offered === undefined ? [] : coordinationWeights(round)
   const weights = [...keyWeights(round, mix), ...others, ...transactionWeights(round)]
   // A store may write only with `cas`.
   return weights.join(',') || firstMix(round)
@@ -60,6 +62,11 @@ function keyWeights(round: Round, mix: Mix): string[] {
   const hasWrites = Object.keys(mix).some((f) => f !== 'get' && isOffered(round, f))
   const isCounter = !hasWrites || round.limits.profile.checks?.includes('counter') === true
   return offeredWeights(round, isCounter ? { ...mix, ...COUNTER } : mix)
+}
+
+function coordinationWeights(round: Round): string[] {
+  const isBroker = round.limits.profile.checks?.includes('at-least-once') === true
+  return offeredWeights(round, isBroker ? { ...COORDINATION, ...MESSAGES } : COORDINATION)
 }
 
 function offeredWeights(round: Round, mix: Mix): string[] {

@@ -1,8 +1,22 @@
 /** The parts of a round of `splitbrain chaos`. Each starts a load and faults, ends the faults, and waits for the system to recover. */
-import { CRASH_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
+
+import { CRASH_KINDS, type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
+import { formatDuration } from '../../util/units.ts'
+import { FAILOVERS } from '../commands/chaos/auto/tuning.ts'
 import { allows, hasExternalNodes, type Round } from './round.ts'
 import { firstFaultCommand, hasOnlyDamage, secondFaultCommands } from './round-faults.ts'
-import { burstLoad, damageLoad, firstLoad, impatientLoad, keepsLoad, patientLoad, quietLoad, secondLoad, USUAL_RATE } from './round-load.ts'
+import {
+  burstLoad,
+  damageLoad,
+  firstLoad,
+  impatientLoad,
+  keepsLoad,
+  longFaultLoad,
+  patientLoad,
+  quietLoad,
+  secondLoad,
+  USUAL_RATE,
+} from './round-load.ts'
 import { hasOwnRequests, labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
 
 /** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
@@ -15,9 +29,11 @@ const MIN_SERVED_SHARE = 1 / 8
 const BURST_SECONDS = 1
 /** Real servers that all start at once may replay their logs, and split several votes. */
 const COLD_START_SECONDS = 90
-/** The time of one node's turn, in failovers: its fault, and the calm period after it. */
-const TURN_FAILOVERS = 2.2
+/** The most that a turn takes beyond its fault, in failovers: the end of its episode, and a calm period without service. */
+const FAILOVERS_BETWEEN_TURNS = 4
 const MAX_TURNS = 9
+/** Where the lab cannot aim at a leader, further nodes get a long fault as long as all these faults together take no more than this. */
+const LONG_TURNS_MS = 60_000
 
 /** A change to a seed's first part would keep the commands that were printed for earlier failures from finding them. */
 export function firstPart(round: Round): string[] {
@@ -58,11 +74,67 @@ export function inTurnPart(round: Round): string[] {
   return [
     '# Each node is cut off in turn, since any of them may lead.',
     ...changeOfLoad(round, impatientLoad),
-    'chaos start faults=auto kinds=partition victims=each',
-    `wait ${Math.ceil(Math.min(nodes, MAX_TURNS) * TURN_FAILOVERS * limits.failoverMs)}ms`,
-    'chaos stop',
+    ...untilServed(round, 'before the turns'),
+    ...turnCommands(round, 'kinds=partition victims=each', Math.min(nodes, MAX_TURNS), FAILOVERS.faultInTurn[1] * limits.failoverMs),
     ...changeToPatientLoad(round, 'inTurn'),
     ...recoveryCommands(round),
+  ]
+}
+
+/** The other parts are written for the timeouts that the mode states, or for a guess. Their faults are the short ones of a slow system. */
+export function longFaultParts(round: Round): string[] {
+  const { holdMs, choices } = round
+  if (holdMs === undefined) return []
+  return longFaults(round).flatMap(({ kind, turns }, at) => [
+    `# The failover time is ${formatDuration(choices.failoverMs ?? 0)}, and this fault lasts longer.`,
+    ...changeOfLoad(round, () => longFaultLoad(round, holdMs, at)),
+    ...(kind === 'powercut' ? writeBack(round) : []),
+    ...untilServed(round, 'before a long fault'),
+    ...turnCommands(round, `kinds=${kind} hold=${formatDuration(holdMs)}`, turns, holdMs),
+    ...changeToPatientLoad(round, 'inTurn'),
+    ...recoveryCommands(round),
+  ])
+}
+
+/** Returns a partition and a pause, or else one other kind that the round allows. A single node has no failover. */
+export function longFaults(round: Round): { readonly kind: FaultKind; readonly turns: number }[] {
+  const { mode, nodes, limits, choices, holdMs = 0 } = round
+  const allowed = nodes === 1 ? [] : HELD_KINDS.filter((kind) => allows(round, kind))
+  const usual = allowed.filter((kind) => kind === 'partition' || kind === 'sleep')
+  // The faults of `inTurnPart` outlast a failover that is no slower than the guess.
+  const needsTurns = mode.topology?.leaderLabels === undefined && (choices.failoverMs ?? 0) > limits.failoverMs
+  const turns = needsTurns ? Math.max(1, Math.min(nodes, Math.floor(LONG_TURNS_MS / holdMs))) : 1
+  return (usual.length > 0 ? usual : allowed.slice(0, 1)).map((kind) => ({ kind, turns: kind === 'partition' ? turns : 1 }))
+}
+
+/** Comes last, so that the other parts can still find a violation. No fault follows the mark, so the claim fails. */
+export function missingLongFaultPart(round: Round): string[] {
+  if (!lacksLongFaults(round)) return []
+  return [
+    'mark',
+    `# no verdict if this fails: no fault outlasted the failover time. Add one of ${HELD_KINDS.join(', ')} to the chosen faults`,
+    `expect ${labSubject(round.mode, 'faults')} >= 1 within 1s`,
+  ]
+}
+
+/** Whether the round has a failover time, but no kind of fault that can outlast it. */
+export function lacksLongFaults(round: Round): boolean {
+  return round.holdMs !== undefined && round.nodes > 1 && longFaults(round).length === 0
+}
+
+/** Plays this many faults of one command each, and lets the last one run to its end. */
+function turnCommands(round: Round, options: string, turns: number, faultMs: number): string[] {
+  const earlierMs = (turns - 1) * (faultMs + FAILOVERS_BETWEEN_TURNS * round.limits.failoverMs)
+  const seconds = RECOVERY_SECONDS + Math.ceil(earlierMs / 1000)
+  return ['mark', ...strikeCommands(round, options, turns, seconds), `wait ${formatDuration(faultMs)}`, 'chaos stop']
+}
+
+/** New clients may need several seconds to start and connect. */
+function untilServed(round: Round, when: string): string[] {
+  return [
+    'mark',
+    `# no verdict if this fails: the system served too few requests ${when}`,
+    `expect ${labSubject(round.mode, 'acked')} >= ${servedWithin(round, RECOVERY_SECONDS)} within ${RECOVERY_SECONDS}s`,
   ]
 }
 
@@ -103,9 +175,7 @@ function crashInBurst(round: Round, kind: FaultKind, turn: number): string[] {
     'load stop',
     ...writeBack(round),
     burstLoad(round, turn),
-    'mark',
-    '# no verdict if this fails: the system served too few requests before the crash',
-    `expect ${labSubject(round.mode, 'acked')} >= ${servedWithin(round, RECOVERY_SECONDS)} within ${RECOVERY_SECONDS}s`,
+    ...untilServed(round, 'before the crash'),
     `wait ${BURST_SECONDS}s`,
     ...strikeCommands(round, `kinds=${kind} victims=all`, 1),
     'load stop',
@@ -138,11 +208,11 @@ export function damagePart(round: Round): string[] {
 }
 
 /** Starts chaos with these options, and waits until it has injected this many faults since the last `mark`. */
-function strikeCommands({ mode }: Round, options: string, faults: number): string[] {
+function strikeCommands({ mode }: Round, options: string, faults: number, seconds = RECOVERY_SECONDS): string[] {
   return [
     `chaos start faults=auto ${options}`,
     '# no verdict if this fails: the fault did not strike',
-    `expect ${labSubject(mode, 'faults')} >= ${faults} within ${RECOVERY_SECONDS}s`,
+    `expect ${labSubject(mode, 'faults')} >= ${faults} within ${seconds}s`,
   ]
 }
 

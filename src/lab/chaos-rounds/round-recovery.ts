@@ -5,14 +5,17 @@ import { LAB_PREFIX, modeSubjectOf } from '../language/parser/expectation-parser
 import type { Round } from './round.ts'
 
 export const RECOVERY_SECONDS = 30
+/** After a fault, one timeout may end its dead connections, and two more may pass in an election with a split vote. */
+const RECOVERY_FAILOVERS = 3
 /** So many successes of clients that never give up show that no kind of request is left without an answer. */
 const MIN_ANSWERED = 50
 const MAX_TIMEOUT = '10m'
 
 /** The final check `termination` only probes with reads, so the round also demands that the load is served again. */
-export function recoveryCommands({ mode, limits, seconds: faultSeconds }: Round, leastSeconds = RECOVERY_SECONDS): string[] {
+export function recoveryCommands(round: Round, leastSeconds = RECOVERY_SECONDS): string[] {
+  const { mode, limits } = round
   const { answers = 'all' } = limits.profile
-  const seconds = Math.max(leastSeconds, faultSeconds)
+  const seconds = Math.max(leastSeconds, recoverySeconds(round))
   if (!mustRecover(mode)) return []
   if (!hasOwnRequests(mode)) return [`expect ${labSubject(mode, 'recovered')} within ${seconds}s`]
   const acked = labSubject(mode, 'acked')
@@ -30,6 +33,10 @@ export function recoveryCommands({ mode, limits, seconds: faultSeconds }: Round,
     ...(answers === 'unstated' ? [unstated] : []),
     `expect ${acked} >= ${MIN_ANSWERED} within ${2 * seconds}s`,
   ]
+}
+
+export function recoverySeconds({ seconds, choices: { failoverMs = 0 } }: Round): number {
+  return Math.max(RECOVERY_SECONDS, seconds, Math.ceil((RECOVERY_FAILOVERS * failoverMs) / 1000))
 }
 
 /** Returns the name by which a lab reads its own subject in this mode. */

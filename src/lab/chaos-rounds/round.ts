@@ -1,15 +1,22 @@
 /** What the parts of a round of `splitbrain chaos` are written from. */
+
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { FaultKind, RoundChoices } from '../../protocol/mode-chaos.ts'
-import type { Random } from '../../protocol/random.ts'
+import { type Random, seededRandom } from '../../protocol/random.ts'
+import { formatDuration } from '../../util/units.ts'
 import { isBackground } from '../commands/chaos/auto/swarm.ts'
 import { defaultKindsOf, limitedTo, type SystemLimits, systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
 import type { SettingChange } from '../language/command-ast.ts'
+import { optionsFromSettings } from '../run/options-from-settings.ts'
 import { UsageError } from '../usage-error.ts'
 
 const FAULT_SECONDS = 20
 /** A system with long timeouts gets a longer round, which has room for this many failovers. */
 const MIN_FAILOVERS = 6
+/** A failure detector may take a multiple of its usual time: that of Erlang needs between 45 and 75 s. */
+const HELD_FAILOVERS = 2
+/** After even a quick failover, the clients need this time to find the new leader and write there. */
+const AFTER_FAILOVER_MS = 2000
 
 export interface RoundSpec {
   readonly mode: Mode
@@ -36,6 +43,8 @@ export interface Round {
   readonly unlistedLimits: SystemLimits
   /** How long the faults of the first part last. */
   readonly seconds: number
+  /** How long a fault must last to outlast the failover time. Undefined if that time is not given. */
+  readonly holdMs: number | undefined
 }
 
 interface ClusterSetup {
@@ -51,7 +60,7 @@ export function roundOf(
   random: Random,
 ): Round {
   const choices = { ...mode.chaos?.(settings, nodes).choices, ...given }
-  const { faults, lengthMs } = choices
+  const { faults, lengthMs, failoverMs } = choices
   const requested = [...survives, ...(faults ?? [])]
   const ofSystem = systemLimitsOf(mode, settings, nodes, requested)
   const unfit = requested.find((kind) => ofSystem.excluded[kind] !== undefined)
@@ -59,6 +68,12 @@ export function roundOf(
   if (faults?.every(isBackground)) throw new UsageError(`the faults ${faults.join(', ')} only accompany another. Add one, such as kill`)
   if (choices.keys !== undefined && mode.load?.hasOwnWorkload === true)
     throw new UsageError(`the number of keys cannot be chosen: the workload of ${mode.name} chooses the requests`)
+  const holdMs = failoverMs === undefined ? undefined : Math.ceil(HELD_FAILOVERS * failoverMs) + AFTER_FAILOVER_MS
+  const { longestFaultMs = Number.POSITIVE_INFINITY } = ofSystem.profile
+  if (holdMs !== undefined && holdMs > longestFaultMs)
+    throw new UsageError(
+      `this failover time needs faults of ${formatDuration(holdMs)}, but ${mode.name} allows only ${formatDuration(longestFaultMs)}. Give a shorter time`,
+    )
   const byDefault = defaultKindsOf(mode)
   const usualSeconds = Math.max(FAULT_SECONDS, Math.ceil((MIN_FAILOVERS * ofSystem.failoverMs) / 1000))
   return {
@@ -70,7 +85,13 @@ export function roundOf(
     limits: faults === undefined ? ofSystem : limitedTo(ofSystem, requested),
     unlistedLimits: limitedTo(systemLimitsOf(mode, settings, nodes, byDefault), byDefault),
     seconds: lengthMs === undefined ? usualSeconds : Math.ceil(lengthMs / 1000),
+    holdMs,
   }
+}
+
+/** Returns a round without the settings that its seed draws. */
+export function roundAsGiven(spec: RoundSpec): Round {
+  return roundOf(spec, optionsFromSettings(spec.mode, spec.settings), seededRandom(`${spec.seed}/round`))
 }
 
 export function allows({ limits }: Round, kind: FaultKind): boolean {

@@ -1,27 +1,41 @@
 /** Reduces the events of `chaos start faults=auto` to the kinds of fault that it has tried. */
-import type { ChaosCoverage } from '../../report/exercised.ts'
+import { type ChaosCoverage, joinByKind } from '../../report/exercised.ts'
 import type { LabEvent } from '../answer-types.ts'
 
-/** An event has one of the fields: `excluded` begins a `chaos start`, `struck` counts a fault, and `idle` says that the next had no effect. */
+/** An event of the type `chaos` has one of these fields, with its companion. */
+interface ChaosEvent extends Partial<Pick<ChaosCoverage, 'excluded' | 'onRequest'>> {
+  /** The kind of a fault that begins. */
+  readonly struck?: string
+  readonly isTurn?: true
+  /** The kind of a fault that ends, after `ms`. */
+  readonly ended?: string
+  readonly ms?: number
+  /** The kind of the next fault, which has no effect. */
+  readonly idle?: string
+  readonly isFailover?: true
+}
+
 export function coverageAfter(before: ChaosCoverage | undefined, event: LabEvent): ChaosCoverage | undefined {
-  const { excluded, onRequest = [], struck, idle } = event as Partial<Pick<ChaosCoverage, 'excluded' | 'onRequest'>> & LabEvent
+  const { excluded, onRequest = [], struck, isTurn, ended, ms = 0, idle, isFailover } = event as ChaosEvent & LabEvent
   if (excluded !== undefined) return withExcluded(before, excluded, onRequest)
   // The other form of `chaos start` has no coverage.
   if (before === undefined) return undefined
-  if (typeof struck === 'string') return { ...before, struck: added(before.struck, struck, 1) }
-  if (typeof idle === 'string') return { ...before, struck: added(before.struck, idle, -1), idle: added(before.idle, idle, 1) }
-  return before
+  const { turns = 0, failovers = 0 } = before
+  if (struck !== undefined) return { ...before, struck: added(before.struck, struck, 1), ...(isTurn && { turns: turns + 1 }) }
+  if (ended !== undefined) return { ...before, longestMs: joinByKind(Math.max, before.longestMs, { [ended]: ms }) }
+  if (idle !== undefined) return { ...before, struck: added(before.struck, idle, -1), idle: added(before.idle, idle, 1) }
+  return isFailover ? { ...before, failovers: failovers + 1 } : before
 }
 
 /** A kind counts as excluded only if no `chaos start` of the lab could use it. */
 function withExcluded(before: ChaosCoverage | undefined, excluded: ChaosCoverage['excluded'], onRequest: readonly string[]): ChaosCoverage {
   const stays = (kind: string): boolean => before === undefined || kind in before.excluded
   const unasked = onRequest.filter(stays)
+  const { onRequest: _replaced, ...counts } = before ?? { struck: {}, failovers: 0 }
   return {
-    struck: before?.struck ?? {},
+    ...counts,
     excluded: Object.fromEntries(Object.entries(excluded).filter(([kind]) => stays(kind))),
     ...(unasked.length > 0 && { onRequest: unasked }),
-    ...(before?.idle !== undefined && { idle: before.idle }),
   }
 }
 

@@ -1,5 +1,12 @@
-/** Reads the keys `survives` and `chaos` of a service file: which further faults the system gets, and how its rounds are shaped. */
-import { FAULT_KINDS, type FaultKind, parseRoundRate, ROUND_LIMITS, type RoundChoices } from '../../protocol/mode-chaos.ts'
+/** Reads the keys of a service file that shape the rounds of `splitbrain chaos`: `survives`, `failover-time` and `chaos`. */
+import {
+  FAILOVER_TIME_MS,
+  FAULT_KINDS,
+  type FaultKind,
+  parseRoundRate,
+  ROUND_LIMITS,
+  type RoundChoices,
+} from '../../protocol/mode-chaos.ts'
 import { formatDuration, parseDuration } from '../../util/units.ts'
 import type { Field } from '../../util/yaml-reader.ts'
 import { OPTIONAL_FAULTS, type ServiceChaos } from './service-spec.ts'
@@ -11,6 +18,10 @@ export function readSurvives(field: Field): FaultKind[] {
   return readWords(field, OPTIONAL_FAULTS) as FaultKind[]
 }
 
+export function readFailoverTime(field: Field): number {
+  return readDuration(field, FAILOVER_TIME_MS.min, FAILOVER_TIME_MS.max)
+}
+
 export function readChaos(field: Field): ServiceChaos {
   const optional = optionalKeys(field.map('keys such as { faults: [partition, kill], rate: 500/s }', CHAOS_KEYS))
   const choices: RoundChoices = {
@@ -18,7 +29,7 @@ export function readChaos(field: Field): ServiceChaos {
     rate: optional('rate', readRate) ?? undefined,
     clients: optional('clients', (count) => readInteger(count, 1, ROUND_LIMITS.maxClients)) ?? undefined,
     keys: optional('keys', (count) => readInteger(count, 1, ROUND_LIMITS.maxKeys)) ?? undefined,
-    lengthMs: optional('length', readLength) ?? undefined,
+    lengthMs: optional('length', (length) => readDuration(length, ROUND_LIMITS.minLengthMs, ROUND_LIMITS.maxLengthMs)) ?? undefined,
   }
   return { choices, damagedFiles: optional('damaged-files', readPattern) ?? undefined }
 }
@@ -33,11 +44,10 @@ function readRate(field: Field): number {
   return parseRoundRate(field.text(expected)) ?? field.fail(`${field.label} takes ${expected}`)
 }
 
-function readLength(field: Field): number {
-  const { minLengthMs, maxLengthMs } = ROUND_LIMITS
-  const expected = `a duration from ${formatDuration(minLengthMs)} to ${formatDuration(maxLengthMs)}`
+function readDuration(field: Field, minMs: number, maxMs: number): number {
+  const expected = `a duration from ${formatDuration(minMs)} to ${formatDuration(maxMs)}`
   const ms = parseDuration(field.text(expected)) ?? 0
-  return ms >= minLengthMs && ms <= maxLengthMs ? ms : field.fail(`${field.label} takes ${expected}`)
+  return ms >= minMs && ms <= maxMs ? ms : field.fail(`${field.label} takes ${expected}`)
 }
 
 function readPattern(field: Field): string {

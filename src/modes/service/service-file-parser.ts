@@ -2,7 +2,7 @@
 
 import { readApp } from '../../protocol/application/app-yaml.ts'
 import { excerpt, type Field, readYaml, spellingHint } from '../../util/yaml-reader.ts'
-import { readChaos, readSurvives } from './chaos-reader.ts'
+import { readChaos, readFailoverTime, readSurvives } from './chaos-reader.ts'
 import { readClientOffer } from './client-operations.ts'
 import { readHttpWorkload } from './http-workload-reader.ts'
 import { NODE_KEYS, readNodes } from './role-reader.ts'
@@ -12,7 +12,7 @@ import { NAME, NAME_RULE, optionalKeys } from './value-reader.ts'
 
 export const SERVICE_KEYS = [
   ...['name', ...NODE_KEYS, 'roles', 'client-role', 'settings', 'app', 'version'],
-  ...['client', 'operations', 'check', 'final-reads', 'write', 'read', 'survives', 'chaos'],
+  ...['client', 'operations', 'check', 'final-reads', 'write', 'read', 'survives', 'failover-time', 'chaos'],
 ]
 const MAX_SETTINGS = 8
 /** The settings of every service, and the keys of a lab's front matter. */
@@ -41,6 +41,7 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
   const { operations, checks } = readClientOffer(fields)
   const http = readHttpWorkload(fields)
   const survives = optional('survives', readSurvives)
+  const failoverMs = optional('failover-time', readFailoverTime)
   const chaos = optional('chaos', readChaos)
   return {
     name: optional('name', (field) => readName(field, naming)) ?? nameFromFile(naming),
@@ -53,6 +54,7 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
     checks: http === undefined ? checks : [],
     ...(http !== undefined && { http }),
     ...(survives !== null && { survives }),
+    ...(failoverMs !== null && { failoverMs }),
     ...(chaos !== null && { chaos }),
     ...(fields.has('app') && { app: optional('app', readApp) ?? {} }),
   }

@@ -80,10 +80,12 @@ export function serviceMode(source: ModeSource): Mode {
 }
 
 function chaosProfileOf(spec: ServiceSpec, canPromote: boolean): ChaosProfile {
-  const { survives = [], chaos, operations, checks, client } = spec
+  const { survives = [], failoverMs, chaos, operations, checks, client } = spec
   const unpromised = OPTIONAL_FAULTS.filter((kind) => !survives.includes(kind))
   return {
     ...chaos,
+    needsFailoverTime: true,
+    choices: { ...chaos?.choices, failoverMs },
     ...(client !== null && { offered: operations, checks }),
     onRequest: Object.fromEntries(unpromised.map((kind) => [kind, 'the key "survives" of the service file does not list it'])),
     manualFailover: canPromote && hasOneLeader(spec) ? { promote: 'promote follower' } : undefined,

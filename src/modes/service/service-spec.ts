@@ -104,6 +104,7 @@ export interface ServiceSpec extends ServiceNodes {
   /** The names of the checkers that judge a run. */
   readonly checks: readonly string[]
   readonly survives?: readonly FaultKind[]
+  readonly failoverMs?: number
   readonly chaos?: ServiceChaos
   /** The settings of the user's application. Its folder is relative to the service file. */
   readonly app?: Settings

@@ -10,6 +10,7 @@ import type { LabNote, LabWarning } from '../warning.ts'
 /** Chaos strikes with dozens of different commands. The JSON result lists them all. */
 const MAX_NAMED_FAULTS = 3
 const MAX_NAMED_LINES = 5
+const NO_FAILOVER = 'none; no fault ended with a new leader, or with service that had returned'
 
 export const NO_VERDICT_WHEN_STRICT = 'a strict run gives no verdict if there is a warning'
 
@@ -43,13 +44,18 @@ export function describeExercised({ faults, chaos, succeeded: { before, during, 
 export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites' | 'omitted'>): readonly string[] {
   const all = [...suites.map(({ exercised }) => exercised?.chaos), omitted?.chaos].filter((one) => one !== undefined)
   if (all.length === 0) return []
-  const { struck, idle = {}, excluded, onRequest = [] } = all.reduce(joinCoverage)
+  const { struck, idle = {}, excluded, onRequest = [], longestMs = {}, failovers = 0, turns = 0 } = all.reduce(joinCoverage)
   const counted = (counts: ChaosCoverage['struck']): string[] =>
     FAULT_KINDS.flatMap((kind) => (kind in counts ? `${kind} ${counts[kind]}` : []))
+  const longest = FAULT_KINDS.flatMap((kind) => (kind in longestMs ? `${kind} ${((longestMs[kind] ?? 0) / 1000).toFixed(1)} s` : []))
   const untried = FAULT_KINDS.filter((kind) => !(kind in struck || kind in idle))
   const unasked = untried.filter((kind) => onRequest.includes(kind))
   const rows = {
     'faults that struck': counted(struck),
+    'the longest of each kind': longest,
+    // Results of earlier versions have neither durations nor failovers.
+    'failovers seen': longest.length === 0 ? [] : [failovers === 0 ? NO_FAILOVER : String(failovers)],
+    'turns in which one node after another was the victim': turns === 0 ? [] : [String(turns)],
     'faults that found no unsynced data to drop, as is usual if each write is synced': counted(idle),
     'not tried, but possible with other seeds or flags': untried.filter((kind) => !(kind in excluded)),
     'not tried, since the lab or the system rules them out': untried.filter((kind) => kind in excluded && !unasked.includes(kind)),

@@ -92,6 +92,9 @@ export const isChaosCoverage = fields<ChaosCoverage>({
   excluded: recordOf(text),
   onRequest: optional(list(text)),
   idle: optional(recordOf(number)),
+  longestMs: optional(recordOf(number)),
+  failovers: optional(number),
+  turns: optional(number),
 })
 
 const exercised = fields<Exercised>({

@@ -93,6 +93,8 @@ test.each([
   '--rate 1/s',
   '--length 11m',
   '--for 5',
+  '--failover-time 60',
+  '--failover-time 5s --rounds 0',
   '--for 1m --rounds 0',
   '--for 1m --shard 1/2 --seed 1',
   '--mode maelstrom --bin a --keys 3',

@@ -198,6 +198,23 @@ test("flags replace the service file's choices, in every part", async () => {
   expect(commandsOf(round).flatMap(({ name, ms }) => (name === 'wait' ? ms : []))).toEqual([5000, 2000, 1000, 1000, 1000])
 })
 
+const heldOf = (round) => startsOf(round, 'chaos').flatMap(({ kinds, holdMs }) => (holdMs === undefined ? [] : `${kinds} ${holdMs}`))
+
+test.each([
+  ['failover-time: 60s', {}, ['partition 122000', 'sleep 122000']],
+  ['failover-time: 60s', { failoverMs: 4000 }, ['partition 10000', 'sleep 10000']],
+  ['failover-time: 4s', { faults: ['kill', 'disconnect'] }, ['kill 10000']],
+  ['failover-time: 4s\nnodes: 1', {}, []],
+])('a round of a service with %j and the choices %j has the long faults %j', async (lines, choices, expected) => {
+  expect(heldOf((await rounds(serviceFile(lines), {}, 1, { choices }))[0])).toEqual(expected)
+})
+
+test('a failover time changes no other fault of a round, and lengthens its time for recovery', async () => {
+  const [[plain], [timed]] = await Promise.all(['', 'failover-time: 60s'].map((lines) => rounds(serviceFile(lines), {}, 1)))
+  expect(startsOf(timed, 'chaos').filter(({ holdMs }) => holdMs === undefined)).toEqual(startsOf(plain, 'chaos'))
+  expect(new Set(timed.text.match(/expect recovered.*/g))).toEqual(new Set(['expect recovered within 180s']))
+})
+
 test('each node is cut off in turn only where the leader is unknown', async () => {
   const turns = async (name, settings) => startsOf((await rounds(name, settings, 1))[0], 'chaos').some(({ victims }) => victims === 'each')
   const modes = [['maelstrom', { bin: 'node' }], [serviceFile('')], [serviceFile('leader: { tcp: client }')], ['etcd'], ['dynamo']]

@@ -75,6 +75,8 @@ describe('the parser of service files', () => {
     ['chaos: { lenght: 5s }', /^3: .*Did you mean length\?/],
     ['chaos: { rate: 4/s }', /^3: chaos\.rate takes/],
     ['chaos: { length: 1h }', /^3: chaos\.length takes/],
+    ['failover-time: 60', /^3: .*failover-time/],
+    ['failover-time: 1h', /^3: .*failover-time/],
     ['chaos: { faults: [] }', /^3: chaos\.faults/],
     ['chaos: { damaged-files: ../a }', /^3: chaos\.damaged-files takes/],
     ['check: sets', /^3: .*Did you mean set\?/],
@@ -128,7 +130,10 @@ describe('the parser of service files', () => {
   it.each([
     ['NATS', NATS],
     ['roles', ROLES],
-    ['chaos', `${MINIMAL}survives: [damage]\nchaos: { faults: [kill], rate: max, clients: 2, keys: 9, length: 5s, damaged-files: a }\n`],
+    [
+      'chaos',
+      `${MINIMAL}survives: [damage]\nfailover-time: 5s\nchaos: { faults: [kill], rate: max, clients: 2, keys: 9, length: 5s, damaged-files: a }\n`,
+    ],
   ])('accepts a damaged file (%s) or names one of its lines, and never crashes', (_name, sample) => {
     const piece = fc.constantFrom(...'[]{}:,-#"\'|>*&!?%\t\n '.split(''), '', '{x}', '\n---\n', ...SERVICE_KEYS)
     const edits = fc.array(fc.tuple(fc.nat(sample.length), fc.nat(20), piece), { minLength: 1, maxLength: 4 })

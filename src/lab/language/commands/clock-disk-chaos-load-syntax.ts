@@ -3,7 +3,7 @@
 import { MAX_TRANSACTION_KEYS, WHOLE_TRANSACTIONS } from '../../../models/transactions.ts'
 import { namesMode } from '../../../modes/mode-table.ts'
 import type { Mode } from '../../../protocol/mode.ts'
-import { BACKGROUND_KINDS, CRASH_KINDS, FAULT_KINDS, type FaultKind, VICTIM_CHOICES } from '../../../protocol/mode-chaos.ts'
+import { BACKGROUND_KINDS, CRASH_KINDS, FAULT_KINDS, type FaultKind, HELD_KINDS, VICTIM_CHOICES } from '../../../protocol/mode-chaos.ts'
 import { CHAOS_FAULTS, type CommandBody, DEFAULT_CHAOS_FAULTS } from '../command-ast.ts'
 import { modesOf } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
@@ -125,7 +125,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
         name: 'chaos',
         effect: 'chaos',
         usage: [
-          'chaos start faults=auto [kinds=kill,sleep] [with=delay] [victims=all|each]',
+          'chaos start faults=auto [kinds=kill,sleep] [with=delay] [victims=all|each] [hold=30s]',
           'chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]',
           'chaos stop',
         ],
@@ -149,7 +149,12 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
             help: 'for kinds=: all processes crash at once, or each node gets the fault in turn',
           },
           { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
-          { name: 'hold', kind: 'duration', min: 50, help: 'duration of a fault; 3s by default' },
+          {
+            name: 'hold',
+            kind: 'duration',
+            min: 50,
+            help: 'duration of a fault; 3s by default, or drawn with faults=auto',
+          },
           {
             name: 'keep',
             kind: 'choice',
@@ -263,10 +268,10 @@ function parseChaos(cursor: ArgumentCursor): CommandBody {
 }
 
 function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): CommandBody {
-  const others = optionsBesidesTimeLimit(cursor).filter((name) => name !== 'faults' && !AUTO_OPTIONS.includes(name))
+  const others = optionsBesidesTimeLimit(cursor).filter((name) => !['faults', 'hold', ...AUTO_OPTIONS].includes(name))
   if (faults.length > 1 || others.length > 0)
     reject(
-      'faults=auto chooses the faults and their times itself, and takes only kinds=, with=, victims= and for=',
+      'faults=auto chooses the faults and their times itself, and takes only kinds=, with=, victims=, hold= and for=',
       1,
       'chaos start faults=auto',
     )
@@ -279,7 +284,10 @@ function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): Comm
   if (victims !== undefined && kinds === undefined) reject('victims= needs kinds=, as in "kinds=kill victims=all"', 1)
   if (victims === 'all' && !kinds?.every((kind) => CRASH_KINDS.includes(kind)))
     reject(`victims=all works only with the kinds ${CRASH_KINDS.join(' and ')}`, 1)
-  const chosen = { ...(kinds && { kinds }), ...(alongside && { alongside }), ...(victims && { victims }) }
+  const holdMs = cursor.number('hold')
+  if (holdMs !== undefined && (kinds?.every((kind) => HELD_KINDS.includes(kind)) !== true || (victims ?? alongside) !== undefined))
+    reject(`with faults=auto, hold= needs kinds= from ${HELD_KINDS.join(', ')}, and takes neither with= nor victims=`, 1)
+  const chosen = { ...(kinds && { kinds }), ...(alongside && { alongside }), ...(victims && { victims }), ...(holdMs && { holdMs }) }
   return { name: 'chaos', change: { kind: 'start', faults: 'auto', ...chosen } }
 }
 

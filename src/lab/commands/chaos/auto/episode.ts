@@ -1,4 +1,5 @@
 /** One episode of `faults=auto`: a main fault, background faults that last as long, and follow-up faults at the moments that it causes. */
+
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { FaultKind, VictimChoice } from '../../../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../../../protocol/random.ts'
@@ -9,6 +10,7 @@ import type { FaultScope, FaultScript } from './fault-scope.ts'
 import * as network from './network-faults.ts'
 import * as node from './node-faults.ts'
 import * as operator from './operator-actions.ts'
+import { OtherSideWatch } from './other-side-watch.ts'
 import type { SystemLimits } from './system-limits.ts'
 import { CHANCE, FAILOVERS, type Range } from './tuning.ts'
 
@@ -36,6 +38,8 @@ const SCRIPTS: Readonly<Record<FaultKind, FaultScript>> = {
 
 /** How many failovers a fault waits for a new leader. A system that states no timeouts may take much longer than the guess. */
 const MAX_FAILOVERS = { stated: 3, guessed: 8 }
+/** Service counts as returned if no request has failed in this share of a held fault, at its end. */
+const SERVED_SHARE = 1 / 4
 
 export interface EpisodePlan {
   readonly seed: string
@@ -45,6 +49,8 @@ export interface EpisodePlan {
   readonly isPlain: boolean
   /** `short` ends before the system reacts, `failover` after it, and `long` outlasts longer timeouts too. */
   readonly length: 'short' | 'failover' | 'long'
+  /** Replaces `length`. */
+  readonly holdMs?: number
   readonly background: readonly FaultKind[]
   /** How long the episode goes on after its main fault, in failovers. */
   readonly tail: Range
@@ -74,7 +80,7 @@ export class Episode {
 
   /** Resolves when every fault of the episode is undone. */
   async play(): Promise<void> {
-    const { seed, main, victim, length, background, tail } = this.#plan
+    const { seed, main, victim, background, tail } = this.#plan
     const { longestFaultMs } = this.#limits.profile
     const cancel = longestFaultMs === undefined ? null : this.#runner.run.clock.after(longestFaultMs, () => this.#overdue.abort())
     const random = seededRandom(`${seed}/main`)
@@ -82,7 +88,7 @@ export class Episode {
       if (background.length > 0) await this.#wait(random, FAILOVERS.beforeMainFault)
       const mainEnded = new AbortController()
       const followUps = this.#followUp(mainEnded.signal)
-      await this.#strike(main, victim, random, () => this.#hold(length, random))
+      await this.#strike(main, victim, random, () => this.#holdMainFault(random))
       await this.#wait(random, tail)
       mainEnded.abort()
       await followUps
@@ -113,7 +119,8 @@ export class Episode {
     const { run } = this.#runner
     if (this.#ending.signal.aborted || !run.plan.endpoints.includes(victim)) return
     const undos: Undo[] = []
-    const struck = new Set<FaultKind>()
+    /** When each kind began to strike. */
+    const struck = new Map<FaultKind, number>()
     const scope: FaultScope = {
       run,
       random,
@@ -121,6 +128,7 @@ export class Episode {
       hold,
       victims: this.#plan.victims,
       isPlain: this.#plan.isPlain,
+      isHeld: this.#plan.holdMs !== undefined,
       limits: this.#limits,
       spared: this.#spared,
       wait: (failovers) => this.#wait(random, failovers),
@@ -128,8 +136,9 @@ export class Episode {
         const injected = this.#ending.signal.aborted ? null : await this.#runner.inject(command, undo)
         if (injected === null) return false
         undos.push(injected)
-        if (!struck.has(countsAs)) run.events.emit('chaos', undefined, { struck: countsAs })
-        struck.add(countsAs)
+        if (struck.has(countsAs)) return true
+        run.events.emit('chaos', undefined, { struck: countsAs, ...(this.#plan.victims === 'each' && { isTurn: true }) })
+        struck.set(countsAs, run.clock.nowMs())
         return true
       },
       addFault: (...kinds) => {
@@ -138,18 +147,36 @@ export class Episode {
       },
     }
     await SCRIPTS[kind](scope)
+    for (const [ended, sinceMs] of struck) run.events.emit('chaos', undefined, { ended, ms: Math.round(run.clock.nowMs() - sinceMs) })
     for (const undo of undos) await undo()
   }
 
-  async #hold(length: EpisodePlan['length'], random: Random): Promise<void> {
+  /** Reports a failover that the fault has caused by its end. */
+  async #holdMainFault(random: Random): Promise<void> {
+    const { run } = this.#runner
+    const { holdMs, victim } = this.#plan
+    const otherSide = new OtherSideWatch(run, victim)
+    await (holdMs === undefined ? this.#holdDrawnLength(random) : run.clock.delay(holdMs, this.#ending.signal))
+    otherSide.close()
+    // Only a long fault leaves the time to tell a return of service from a pause between failures.
+    const hasReturned = holdMs !== undefined && this.#leaders.length === 0 && otherSide.returnedAfterMs(holdMs * SERVED_SHARE) !== null
+    const isReplaced = this.#leaders.length > 0 && this.#hasSuccessor()
+    if (isReplaced || hasReturned) run.events.emit('chaos', undefined, { isFailover: true })
+  }
+
+  #hasSuccessor(): boolean {
+    return leadersOf(this.#runner.run).some((id) => !this.#leaders.includes(id))
+  }
+
+  async #holdDrawnLength(random: Random): Promise<void> {
+    const { length } = this.#plan
     if (this.#plan.victims === 'each') return this.#wait(random, FAILOVERS.faultInTurn)
     if (length === 'short') return this.#wait(random, FAILOVERS.shortFault)
     if (length === 'long') return this.#wait(random, FAILOVERS.longFault)
     const { run } = this.#runner
     const { failoverMs, knowsTimeouts, profile } = this.#limits
     if (!this.#leaders.includes(this.#plan.victim) || profile.manualFailover !== undefined) return this.#wait(random, FAILOVERS.usualFault)
-    const hasSuccessor = (): boolean => leadersOf(run).some((id) => !this.#leaders.includes(id))
-    await waitUntil(run, hasSuccessor, failoverMs * MAX_FAILOVERS[knowsTimeouts ? 'stated' : 'guessed'], this.#ending.signal)
+    await waitUntil(run, () => this.#hasSuccessor(), failoverMs * MAX_FAILOVERS[knowsTimeouts ? 'stated' : 'guessed'], this.#ending.signal)
     await this.#wait(random, FAILOVERS.afterSuccessor)
   }
 

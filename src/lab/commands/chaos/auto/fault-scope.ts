@@ -15,6 +15,8 @@ export interface FaultScope {
   readonly victim: EndpointId
   /** Whether the fault must take its basic form, which for a partition is a minority against a majority. */
   readonly isPlain: boolean
+  /** Whether the fault must strike the victim alone, for the whole of `hold`. */
+  readonly isHeld: boolean
   /** Set if the user has chosen the victims. */
   readonly victims: VictimChoice | undefined
   /** The processes that no fault of this episode may stop. */

@@ -58,6 +58,8 @@ export async function partition(scope: FaultScope): Promise<void> {
   if (scope.victims === 'each') {
     // The clients reach both sides. Each keeps to its node, so the victim gets requests wherever they are.
     await block(scope, 'partition', sidesOf([victim], '|', otherServers(scope)))
+  } else if (scope.isHeld) {
+    await separate(scope, [victim])
   } else if (peers.length >= 2 && !scope.isPlain && random.chance(CHANCE.sidesOverlap)) {
     const { cuts } = (peers.length >= 3 && random.chance(CHANCE.ring) ? ring : bridge)([victim, ...peers])
     const links = cuts.flatMap(([from, to]) => [
@@ -85,7 +87,7 @@ export async function cutOneWay(scope: FaultScope): Promise<void> {
 }
 
 export async function disconnect(scope: FaultScope): Promise<void> {
-  const others = scope.random.pick([otherServers(scope), clientsOf(scope.run)])
+  const others = scope.isHeld ? otherServers(scope) : scope.random.pick([otherServers(scope), clientsOf(scope.run)])
   if (others.length > 0 && (await block(scope, 'disconnect', sidesOf([scope.victim], '|', others)))) await scope.hold()
 }
 

@@ -9,9 +9,9 @@ import { separate } from './network-faults.ts'
 import { AMOUNT, CHANCE, FAILOVERS } from './tuning.ts'
 
 /** Returns the victim, alone or with a minority, a majority or all of its group, or with every process. */
-function drawVictims({ run, random, victim, victims }: FaultScope, shareAlone: number): readonly EndpointId[] {
+function drawVictims({ run, random, victim, victims, isHeld }: FaultScope, shareAlone: number): readonly EndpointId[] {
   if (victims === 'all') return liveProcesses(run)
-  if (victims === 'each' || random.chance(shareAlone)) return [victim]
+  if (victims === 'each' || isHeld || random.chance(shareAlone)) return [victim]
   const group = [victim, ...random.shuffle(peersOf(run, victim))]
   const half = Math.floor(group.length / 2)
   return random.pick([group.slice(0, Math.max(1, half)), group.slice(0, half + 1), group, group, liveProcesses(run)])

@@ -52,7 +52,9 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string, option
     if (options.kinds !== undefined && turn.swarm.every(isBackground)) continue
     const beganMs = run.clock.nowMs()
     const swarm = turn.swarm.map((kind) => (kind === 'powercut' && options.whyNoPowerCut !== null ? 'kill' : kind))
-    await new Episode(runner, limits, { seed: `${seed}/${count}`, ...planEpisode(run, limits, { ...turn, swarm }, random) }).play()
+    const plan = planEpisode(run, limits, { ...turn, swarm }, random)
+    const held = options.holdMs === undefined ? {} : heldFault(run, options.holdMs, count)
+    await new Episode(runner, limits, { seed: `${seed}/${count}`, ...plan, ...held }).play()
     // Two episodes in close succession would act as one fault that is too long.
     if (limits.profile.longestFaultMs !== undefined) await run.clock.delay(run.clock.nowMs() - beganMs, stopping)
   }
@@ -114,8 +116,15 @@ function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random)
     tail: main === 'wipe' && alongside.length > 0 ? FAILOVERS.afterAccompaniedWipe : FAILOVERS.afterMainFault,
     followUps: hasFollowUps ? followUps : [],
     moments: [...COMMON_MOMENTS, ...(limits.profile.moments ?? [])].filter(() => random.chance(CHANCE.watchesMoment)),
-    victim: victims === 'each' ? nodeInTurn(run, index) : drawVictim(run, isPlain ? 1 : CHANCE.victimLeads, random),
+    victim: victims === 'each' ? nodeInTurn(run, run.cluster.ids, index) : drawVictim(run, isPlain ? 1 : CHANCE.victimLeads, random),
   }
+}
+
+/** Returns what `hold=` changes in an episode. The leaders take turns, or all nodes if none is known. */
+function heldFault(run: Run, holdMs: number, index: number): Partial<EpisodePlan> {
+  const leaders = leadersOf(run)
+  const victim = nodeInTurn(run, leaders.length > 0 ? leaders : run.cluster.ids, index)
+  return { holdMs, victim, background: [], followUps: [] }
 }
 
 function drawLength({ knowsTimeouts }: SystemLimits, random: Random): EpisodePlan['length'] {
@@ -124,7 +133,7 @@ function drawLength({ knowsTimeouts }: SystemLimits, random: Random): EpisodePla
 }
 
 /** The seed chooses the first node, since a series may be too short for all of them. */
-function nodeInTurn({ cluster: { ids }, options }: Run, index: number): EndpointId {
+function nodeInTurn({ options }: Run, ids: readonly EndpointId[], index: number): EndpointId {
   return ids[(Math.abs(options.seed) + index) % ids.length] ?? ''
 }
 

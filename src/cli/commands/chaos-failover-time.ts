@@ -1,0 +1,71 @@
+/** Settles the failover time before the rounds of `splitbrain chaos`, and tells the user how long a round will take. */
+import type { Reaction } from '../../lab/chaos-rounds/failover-measurement.ts'
+import { type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
+import { estimatedSeconds } from '../../lab/chaos-rounds/round-lab.ts'
+import { measurementLoad } from '../../lab/chaos-rounds/round-load.ts'
+import { lacksLongFaults, longFaults } from '../../lab/chaos-rounds/round-parts.ts'
+import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
+import { formatDuration } from '../../util/units.ts'
+import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../context.ts'
+import type { ChaosFlags } from '../flags/chaos-flags.ts'
+import { checkWritable } from '../output/output-files.ts'
+
+type Print = (...lines: string[]) => void
+
+const REACTIONS: Readonly<Record<Reaction['kind'], string>> = {
+  leader: 'another node became a leader',
+  service: 'the other nodes served again',
+  probe: 'a probe changed its answer',
+}
+
+/** Resolves to the time in milliseconds if it was given by the flag or had to be measured. Throws UsageError for an invalid round. */
+export async function failoverTimeFor(
+  context: CliContext,
+  spec: RoundSpec,
+  flags: ChaosFlags,
+): Promise<number | undefined | 'interrupted'> {
+  const output = context[flags.json === '-' || flags.junit === '-' ? 'stderr' : 'stdout']
+  const print: Print = (...lines) => printLines(output, fitToTerminal(context, lines))
+  const given = roundAsGiven(spec)
+  if (lacksLongFaults(given)) print('None of the chosen kinds of fault can outlast the failover time, so a round can fail, but not pass.')
+  const mustMeasure = given.limits.profile.needsFailoverTime === true && given.holdMs === undefined
+  if (longFaults(given).length === 0 || (!mustMeasure && given.holdMs === undefined)) return flags.failoverTime
+  const measuredMs = mustMeasure ? await withStopSignal(context, (signal) => measure(spec, flags, print, signal)) : undefined
+  if (measuredMs === 'interrupted') return measuredMs
+  const round = measuredMs === undefined ? given : roundAsGiven({ ...spec, choices: { ...spec.choices, failoverMs: measuredMs } })
+  const minutes = Math.ceil(estimatedSeconds(round) / 60)
+  print(`The long faults last ${formatDuration(round.holdMs ?? 0)}. A round takes about ${minutes} min, plus the starts of the nodes.`)
+  return measuredMs ?? flags.failoverTime
+}
+
+async function measure(spec: RoundSpec, flags: ChaosFlags, print: Print, signal: AbortSignal): Promise<number | 'interrupted'> {
+  const { CLIENT_TIMEOUT_MS, MEASUREMENT_LIMIT_MS, measureFailover } = await import('../../lab/chaos-rounds/failover-measurement.ts')
+  const { json, junit, bin, folder = process.cwd(), patience, realTime } = flags
+  checkWritable([json, junit].filter((file) => file !== undefined))
+  const settings = [
+    ...spec.settings,
+    { name: 'seed', value: String(spec.seed) },
+    ...(bin === undefined ? [] : [{ name: 'bin', value: bin }]),
+  ]
+  const options = { ...optionsFromSettings(spec.mode, settings), baseDir: folder, patience, realTime, attach: false }
+  const limit = formatDuration(MEASUREMENT_LIMIT_MS)
+  print(`Measuring the failover time: one node is cut off until something reacts, for up to ${limit}.`)
+  const load = measurementLoad(roundAsGiven(spec), CLIENT_TIMEOUT_MS)
+  const reaction = await measureFailover(options, load, signal).catch(() => 'failed' as const)
+  if (signal.aborted) return 'interrupted'
+  if (reaction === 'failed') {
+    // The first round meets the same problem, and reports it with its logs and exit code.
+    print(`The service did not start or serve, so the rounds assume ${limit}.`)
+    return MEASUREMENT_LIMIT_MS
+  }
+  if (reaction === null) {
+    print(`Nothing reacted, so the rounds assume ${limit}. If the service's longest timeout is another, write that in its file:`)
+    print(`  failover-time: ${limit}`)
+    return MEASUREMENT_LIMIT_MS
+  }
+  const { kind, victim, afterMs } = reaction
+  const failoverMs = Math.max(1, Math.ceil(afterMs / 1000)) * 1000
+  print(`${(afterMs / 1000).toFixed(1)} s after ${victim} was cut off, ${REACTIONS[kind]}. To skip this step, add to the service file:`)
+  print(`  failover-time: ${formatDuration(failoverMs)}`)
+  return failoverMs
+}

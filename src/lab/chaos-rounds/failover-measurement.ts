@@ -1,0 +1,79 @@
+/** Finds out how long a service takes to react to a silent node, on a cluster of its own. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import { waitUntilReady } from '../cluster-readiness.ts'
+import { leadersOf, waitUntil } from '../commands/chaos/auto/cluster-roles.ts'
+import { OtherSideWatch } from '../commands/chaos/auto/other-side-watch.ts'
+import { Lab } from '../lab.ts'
+import { commandParts, printCommand } from '../language/command-parts.ts'
+import type { Run } from '../run/run.ts'
+import type { RunOptions } from '../run/run-options.ts'
+import { labSubject, RECOVERY_SECONDS } from './round-recovery.ts'
+
+/** Longer than the slowest common default, which is Erlang's failure detector with up to 75 s. */
+export const MEASUREMENT_LIMIT_MS = 90_000
+export const CLIENT_TIMEOUT_MS = 2_000
+/** In this time a blocked client times out twice. A state of the clients or of a probe counts once it has lasted as long. */
+const STEADY_MS = 2.5 * CLIENT_TIMEOUT_MS
+const FIRST_SUCCESSES = 20
+
+export interface Reaction {
+  readonly kind: 'leader' | 'service' | 'probe'
+  readonly victim: EndpointId
+  readonly afterMs: number
+}
+
+/** Resolves to null if nothing has reacted within the limit. Rejects if the service does not start or serve. */
+export async function measureFailover(options: RunOptions, load: string, signal: AbortSignal): Promise<Reaction | null> {
+  const lab = await Lab.open(options, undefined, signal)
+  const execute = async (line: string): Promise<void> => {
+    const { status, text } = await lab.do(line, { signal })
+    if (status !== 'ok') throw new Error(`"${line}" answered: ${text}`)
+  }
+  try {
+    const { run } = lab
+    await waitUntilReady(lab, signal)
+    await execute(load)
+    await execute(`expect ${labSubject(run.mode, 'acked')} >= ${FIRST_SUCCESSES} within ${RECOVERY_SECONDS}s`)
+    const [leader] = leadersOf(run)
+    const victims = leader === undefined ? run.cluster.ids : [leader]
+    for (const victim of victims) {
+      const others = run.plan.endpoints.filter((id) => id !== victim && !run.cluster.helperIds.includes(id))
+      await execute(printCommand(commandParts('partition', { sides: [[victim], others] })))
+      const reaction = await awaitReaction(run, victim, victim === victims.at(-1), signal)
+      if (reaction !== 'unneeded') return reaction
+      await execute('heal')
+    }
+    return null
+  } finally {
+    await lab.close()
+  }
+}
+
+/**
+ * A probe that needs a quorum may fail long before the service reacts, so a change of a probe ends the wait only if neither a successor nor
+ * the return of service is due. Unless the victim is the last candidate, it is `unneeded` if the others serve without it.
+ */
+async function awaitReaction(run: Run, victim: EndpointId, isLast: boolean, signal: AbortSignal): Promise<Reaction | 'unneeded' | null> {
+  const beganMs = run.clock.nowMs()
+  const elapsedMs = (): number => run.clock.nowMs() - beganMs
+  const leaders = leadersOf(run)
+  const probes = (): string => `${leadersOf(run)}/${run.health.answering}`
+  const probesBefore = probes()
+  const otherSide = new OtherSideWatch(run, victim)
+  let probeChangeMs: number | null = null
+  const probeReaction = (): Reaction | null =>
+    probeChangeMs === null || elapsedMs() - probeChangeMs < STEADY_MS || otherSide.isDisturbed
+      ? null
+      : { kind: 'probe', victim, afterMs: probeChangeMs }
+  const look = (): Reaction | 'unneeded' | null => {
+    probeChangeMs = probes() === probesBefore ? null : (probeChangeMs ?? elapsedMs())
+    if (leadersOf(run).some((id) => !leaders.includes(id))) return { kind: 'leader', victim, afterMs: elapsedMs() }
+    const returnedMs = otherSide.returnedAfterMs(STEADY_MS)
+    if (returnedMs !== null) return { kind: 'service', victim, afterMs: returnedMs }
+    if (!isLast) return elapsedMs() >= STEADY_MS && !otherSide.isDisturbed ? 'unneeded' : null
+    return leaders.length === 0 ? probeReaction() : null
+  }
+  await waitUntil(run, () => look() !== null, MEASUREMENT_LIMIT_MS, signal)
+  otherSide.close()
+  return look() ?? probeReaction()
+}
