@@ -8,7 +8,7 @@ import { describeMissing, type INSTALL, isRequired } from './runner/programs.mjs
 
 export type Program = keyof typeof INSTALL
 
-const SERVERS = ['etcd', 'redis', 'postgres', 'nats', 'galera'] as const
+const SERVERS = ['etcd', 'redis', 'postgres', 'nats', 'galera', 'rabbitmq', 'zookeeper'] as const
 export type ServerName = (typeof SERVERS)[number]
 export const isServerName = (name: string): name is ServerName => SERVERS.includes(name as ServerName)
 
@@ -36,6 +36,8 @@ const FINDERS: Partial<Record<Program, () => boolean>> = {
   nats: () => isOnPath('nats-server'),
   galera: () => isOnPath('mariadbd') && isOnPath('rsync') && existsSync('/usr/lib/galera/libgalera_smm.so'),
   mongodb: () => isOnPath('mongod'),
+  rabbitmq: () => isOnPath('rabbitmq-server') && existsSync(join(import.meta.dirname, '../examples/rabbitmq/node_modules')),
+  zookeeper: () => existsSync('/usr/share/java/zookeeper.jar') && isOnPath('javac') && isOnPath('cc'),
   chromium: () => findChromium() !== undefined,
   'node-pty': canLoadPty,
   sqlalchemy: () => ['sqlalchemy', 'psycopg2'].every((name) => existsSync(`/usr/lib/python3/dist-packages/${name}`)),

@@ -8,6 +8,8 @@ export const INSTALL = {
   nats: 'apt install nats-server',
   galera: 'apt install mariadb-server',
   mongodb: 'PATH="$PATH:$(bash .ci/install-mongodb)"',
+  rabbitmq: 'apt install rabbitmq-server && npm ci --prefix examples/rabbitmq',
+  zookeeper: 'apt install libzookeeper-java default-jdk-headless gcc libc6-dev',
   chromium: 'apt install chromium',
   bash: 'apt install bash',
   fish: 'apt install fish',
