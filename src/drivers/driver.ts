@@ -4,6 +4,7 @@
  */
 
 import type { LauncherContext, NodeLauncher } from '../cluster/node-handle.ts'
+import type { MemberHosts } from '../events/event-types.ts'
 import type { LinkUsage } from '../network/tcp/link-usage.ts'
 import type { Network, TransitReport } from '../network/types.ts'
 import type { ClientAnswer } from '../protocol/cluster-view.ts'
@@ -186,6 +187,8 @@ export interface Driver {
   repair?(): Promise<readonly string[]>
   /** What the servers' program gave as its version, without secrets. Set once the cluster has started, if the program told it. */
   readonly serverVersion?: string | undefined
+  /** The IP addresses of real servers and their helpers. */
+  readonly hosts?: Readonly<Record<EndpointId, MemberHosts>>
   /** The password that the nodes of this run require. The prompt shows it, and recorded events and results do not. */
   readonly password?: string
   /** That password, and the secrets of an application's login. */

@@ -77,6 +77,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     bug: text,
     source: optional(text),
     serverVersion: optional(text),
+    hosts: optional(recordOf(fields({ real: text, front: text }))),
     timing: optional(number),
     ids: optional(list(text)),
     operations: optional(list(text)),

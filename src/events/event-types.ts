@@ -22,6 +22,12 @@ import type { VerdictRow } from './history-verdicts.ts'
 import type { CheckedPicture } from './picture-check.ts'
 import type { StyledRange } from './view-styles.ts'
 
+/** A server listens on `real`, and the others reach it at `front`. */
+export interface MemberHosts {
+  readonly real: string
+  readonly front: string
+}
+
 /** One line of events.jsonl. `time` is in nanoseconds since the run began. */
 export interface LabEvent {
   readonly time: number
@@ -128,6 +134,8 @@ export type SampleEvent =
       readonly driver?: string
       /** What the program of real servers gave as its version. Absent if it gave none. */
       readonly serverVersion?: string
+      /** The IP addresses of real servers and their helpers, by id. */
+      readonly hosts?: Readonly<Record<string, MemberHosts>>
       /** Set if the lab ran on a simulated computer: the seed of its delays. */
       readonly timing?: number
       /** The absolute path of the user-written protocol file, if any. Only `--resume` loads the file from this path. */

@@ -12,15 +12,24 @@ const MAX_SHOWN_STEPS = 12
 const MAX_SHOWN_ELEMENTS = 8
 const CONTROL_RESULTS: Readonly<Record<string, string>> = { commit: 'committed', go: 'committed', abort: 'aborted' }
 
-export function formatVerdict(verdict: Verdict): string[] {
+export function formatVerdict(verdict: Verdict, { namesNodes = false } = {}): string[] {
   // The cycle of a lab's transactions lists their commands, so a table of the same commands would add nothing.
   const witness = verdict.anomalies !== undefined && verdict.cycle !== undefined ? [] : verdict.witness
-  return [`${verdict.verdict}: ${verdict.why}`, ...formatMeasurements(verdict), ...formatCycle(verdict), ...witnessTable(witness)]
+  return [
+    `${verdict.verdict}: ${verdict.why}`,
+    ...formatMeasurements(verdict),
+    ...formatCycle(verdict),
+    ...witnessTable(witness, namesNodes),
+  ]
 }
 
-export function witnessTable(witness: readonly HistoryEvent[]): string[] {
+export function witnessTable(witness: readonly HistoryEvent[], namesNodes = false): string[] {
   if (witness.length === 0) return []
-  const rows = [['who', 'asked', 'from ms', 'to ms', 'answer'], ...pairOperations(witness, true).map(witnessRow)]
+  const withNode = (row: readonly string[], node: string): readonly string[] => (namesNodes ? row.toSpliced(-1, 0, node) : row)
+  const rows = [
+    withNode(['who', 'asked', 'from ms', 'to ms', 'answer'], 'node'),
+    ...pairOperations(witness, true).map((operation) => withNode(witnessRow(operation), operation.completion?.node ?? '?')),
+  ]
   return alignColumns(rows, (column) => column === 2 || column === 3).map((line) => `  ${line}`)
 }
 

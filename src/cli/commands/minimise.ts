@@ -1,4 +1,5 @@
 /** `splitbrain minimise [RUN]`, and the flag `--minimise`: shrinks a failed run to a short lab, shows it, and saves it in the run folder. */
+
 import { realpathSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
@@ -11,6 +12,7 @@ import { linesOf } from '../../lab/minimise/printing/script-lines.ts'
 import { type Recording, readRecording } from '../../lab/minimise/recording/recording.ts'
 import type { LabRunner } from '../../lab/minimise/replayer.ts'
 import { bugReport } from '../../lab/minimise/report/bug-report.ts'
+import { REPORT_FOLDER, reportFolderOf, writeReportFolder } from '../../lab/minimise/report/report-folder.ts'
 import { runFlagsOf, trialRows } from '../../lab/minimise/report/trial-phrases.ts'
 import type { TriedLab } from '../../lab/minimise/trials.ts'
 import { baseOfRun, isFindingFolder, makeReplayBase } from '../../lab/run/recording/run-folder.ts'
@@ -33,6 +35,9 @@ import { checkWritable, writeOutput } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
 const DEFAULT_LIMIT_MS = { simulated: 60_000, real: 300_000 }
+/** A replay waits for the servers' timeouts as the run did, so a long run gets this many times its length. */
+const RUN_LENGTHS = 3
+const MINUTE_MS = 60_000
 /** Only the first failing candidate of a batch counts, so further threads would cost memory and save little. */
 const JOBS = Math.min(8, availableParallelism())
 const NO_VIOLATION = 'no check was violated, and no process crashed'
@@ -100,7 +105,7 @@ async function shrinkableRecording(folder: string): Promise<Recording> {
 }
 
 function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, recording: Recording, scratch: string): Promise<Minimised> {
-  const limitMs = request.limitMs ?? DEFAULT_LIMIT_MS[isMachineMode(recording.mode) ? 'simulated' : 'real']
+  const limitMs = request.limitMs ?? defaultLimitMs(recording)
   const progress = new ProgressLine(baseContext, false)
   const { context } = progress
   const check = recording.violations[0]?.check
@@ -116,6 +121,12 @@ function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, r
         void progress.show(`${plural(replays, 'replay')}${commands === null ? '' : `, ${plural(commands, 'command')}`}: ${label}`),
     }),
   ).finally(() => progress.end())
+}
+
+function defaultLimitMs({ mode, steps }: Recording): number {
+  if (isMachineMode(mode)) return DEFAULT_LIMIT_MS.simulated
+  const runMs = steps.at(-1)?.endMs ?? 0
+  return Math.max(DEFAULT_LIMIT_MS.real, Math.ceil((RUN_LENGTHS * runMs) / MINUTE_MS) * MINUTE_MS)
 }
 
 function labRunner({ modules }: CliContext, baseDir: string, { patience = 1, realTime }: MinimiseRequest): LabRunner {
@@ -146,7 +157,10 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   const reportFile = join(folder, REPORT_FILE)
   writeOutput(labFile, text)
   noteProjectOfShrunkLab(folder, project)
-  writeOutput(reportFile, await bugReport({ recording, lab, labText: text, project, inherited: context.env }))
+  const input = { recording, lab, labText: text, project, inherited: context.env }
+  const attached = reportFolderOf(input)
+  if (attached !== null) writeReportFolder(join(folder, REPORT_FOLDER), attached)
+  writeOutput(reportFile, await bugReport(input, attached))
 
   const faults = plural(recording.steps.filter(({ role }) => role === 'fault').length, 'fault')
   const commands = plural(linesOf(script, recording)?.length ?? 0, 'command')
@@ -154,7 +168,7 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
     ['breaks', `${violation.check}: ${violation.why}`],
     ...trialRows(lab),
     ['again', commandHint(`splitbrain run ${shellQuote(displayPath(labFile))}`) + runFlagsOf(lab)],
-    ['to share', displayPath(reportFile)],
+    ['to share', `${displayPath(reportFile)}${attached === null ? '' : `, and the folder ${REPORT_FOLDER} beside it`}`],
   ]
   const summary = `${plural(recording.operationCount, 'request')} and ${faults} became ${commands} (${effort})`
   const lines = ['', text.trimEnd(), '', summary, ...rows.map(([name = '', value]) => `  ${name.padEnd(11)}${value}`)]

@@ -8,9 +8,10 @@ export interface MinimiseFlags {
 }
 
 export function minimiseTimeOption(): Option {
-  return new Option('--minimise-time <limit>', 'stop shrinking after this time; 1m by default, and 5m with real servers').argParser(
-    parseTime,
-  )
+  return new Option(
+    '--minimise-time <limit>',
+    'stop shrinking after this time; 1m by default, and at least 5m with real servers',
+  ).argParser(parseTime)
 }
 
 export function addMinimiseFlags(command: Command): void {

@@ -4,6 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import type { DataFolder } from '../../cluster/data-files.ts'
 import type { LauncherContext, NodeLauncher } from '../../cluster/node-handle.ts'
+import type { MemberHosts } from '../../events/event-types.ts'
 import { keepsData } from '../../modes/servers/settings.ts'
 import type { PacketLoss } from '../../network/tcp/packet-loss.ts'
 import type { ConnectionObserver, ServerSide } from '../../network/tcp/relayed-connection.ts'
@@ -84,6 +85,7 @@ export async function openServerDriver(options: DriverOptions, createSystem: Cre
 
 export class ServerDriver implements Driver {
   readonly network: TcpRelay
+  readonly hosts: Readonly<Record<EndpointId, MemberHosts>>
   readonly application: Application
   readonly otherStores: readonly OtherStore[]
   readonly createOperationSources?: (plan: LoadPlan) => readonly OperationSource[]
@@ -112,6 +114,7 @@ export class ServerDriver implements Driver {
     otherStores: readonly OtherStore[],
   ) {
     this.network = relay
+    this.hosts = Object.fromEntries(host.members.map((id) => [id, { real: relay.addresses.real(id), front: relay.addresses.front(id) }]))
     this.otherStores = otherStores
     this.#options = options
     this.#host = host

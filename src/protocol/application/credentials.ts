@@ -7,7 +7,15 @@ import { SecretIndex, withMasks } from '../../util/masking/secret-index.ts'
 import type { Mode, Settings } from '../mode.ts'
 import { CREDENTIAL_NAME, loginSecretsOf, secretsIn } from './credential-search.ts'
 import { isRecord, parseJson, textsIn } from './json-path.ts'
-import { isTokenLike, secretLikePartsOf, tokensIn, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
+import {
+  isTokenLike,
+  privateKeyLinesIn,
+  secretLikePartsOf,
+  tokensIn,
+  type WithheldValue,
+  withheldArguments,
+  withheldVariables,
+} from './withheld-values.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
@@ -42,6 +50,11 @@ const CODE_FIELDS = new Set([
 /** The commands that hand text to a program. */
 const PROGRAM_COMMAND = /\b(?:exec|reset) /
 
+/** A string literal, and the name to which it is assigned, if it has one. */
+const NAMED_LITERAL =
+  /(?:(?<![\w-])([\w-]{1,80})["']?\]?[ \t]*(?::=|=>|[:=])[ \t]*)?(["'`])((?:(?!\2)[^\\\n]|\\.){1,2000})\2(?![ \t]*:[ \t]*["'])/g
+const INTERPOLATION = /[$#]?\{|%s/
+
 /** What may stand between a name and its value: in a command, JSON, YAML or a line of a log. */
 const SEPARATOR = String.raw`(?: is)?[\s\\"':=,+>|-]{1,40}$`
 
@@ -69,7 +82,7 @@ export class Credentials {
     this.#add(loginSecretsOf(settings))
     for (const [name, text] of Object.entries(settings)) if (name.startsWith('app')) this.#addFromSetting(name, text)
     if (mode.driver !== 'service') return
-    const service = parseJson(mode.source?.compiled ?? '')
+    const service = JSON.parse(mode.source?.compiled ?? 'null', withoutHexProbes)
     this.#search('service', service)
     this.#add(textsIn(service).flatMap(secretLikePartsOf))
   }
@@ -82,6 +95,19 @@ export class Credentials {
   addFromVariables(variables: unknown): void {
     this.#search('env', variables)
     this.#withhold(withheldVariables(variables))
+  }
+
+  /** Takes a configuration file or a shell script, like one of the `files` of a service file. */
+  addFromConfiguration(text: string): void {
+    this.#search('files', { text })
+    this.#add(privateKeyLinesIn(text))
+  }
+
+  /** Takes a program. Only its string literals can be secrets: in `password: process.env.PW`, the value is code. */
+  addFromSource(text: string): void {
+    const literals = [...text.matchAll(NAMED_LITERAL)].map(([, name = '', , value = '']) => ({ name, value }))
+    for (const { name, value } of literals) if (!INTERPOLATION.test(value)) this.#search('env', { [name]: value })
+    this.#add(privateKeyLinesIn(text))
   }
 
   addFromCommand(text: string): void {
@@ -154,6 +180,11 @@ export function maskedError(message: string, inherited: Variables): string {
   const credentials = new Credentials(inherited)
   credentials.addFrom(message)
   return credentials.mask(message)
+}
+
+/** The bytes of a probe read like a token, and a bug report needs them to run. */
+function withoutHexProbes(key: string, value: unknown): unknown {
+  return (key === 'send' || key === 'contains') && isRecord(value) && 'hex' in value ? undefined : value
 }
 
 function masked(data: unknown, maskText: (text: string) => string): unknown {

@@ -14,6 +14,10 @@ export function isEnvFileName(path: string): boolean {
 /** Returns the paths as the application's commands and variables give them. */
 export function envFilesNamedIn(settings: Settings): string[] {
   const texts = ['app', 'app-setup', 'app-env'].flatMap((name) => textsIn(parseJson(settings[name] ?? '') ?? settings[name]))
+  return envFilesNamedBy(texts)
+}
+
+export function envFilesNamedBy(texts: readonly string[]): string[] {
   // A text is either a word of a list, or a line for the shell.
   return [texts, texts.flatMap(wordsOf)].flatMap(envFilesAmong)
 }

@@ -31,6 +31,8 @@ const WORD = /(?:"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']|["'])+/g
 const MIN_TOKEN_LENGTH = 12
 /** A run of at least ten characters that no usual syntax uses as a separator. It does not begin with the dash of an option. */
 const PASSWORD_WORD = /\w[\w!#%*+?@^~-]{9,}/g
+/** Such as `java.net.preferIPv4Stack=`, which only reads like a password. */
+const PROPERTY_NAME = /(?<![\w.])\w+(?:\.\w+)+=(?=\w)/g
 /** The body of a PEM block (RFC 7468). */
 const PRIVATE_KEY = /PRIVATE KEY-----([^-]+)/g
 
@@ -62,11 +64,15 @@ export function tokensIn(text: string): string[] {
  * Returns what reads like a key or a password in a text of unknown syntax, such as a configuration file. Most rules for passwords demand
  * a capital, a small letter and a digit, which few other words have.
  */
-export function secretLikePartsOf(text: string): string[] {
+export function secretLikePartsOf(whole: string): string[] {
+  const text = whole.replace(PROPERTY_NAME, ' ')
   const words = text.match(PASSWORD_WORD) ?? []
   const passwords = words.filter((word) => [/[A-Z]/, /[a-z]/, /\d/].every((kind) => kind.test(word)))
-  const keyLines = [...text.matchAll(PRIVATE_KEY)].flatMap(([, body = '']) => body.match(/\S+/g) ?? [])
-  return [...tokensIn(text), ...passwords, ...keyLines]
+  return [...tokensIn(text), ...passwords, ...privateKeyLinesIn(text)]
+}
+
+export function privateKeyLinesIn(text: string): string[] {
+  return [...text.matchAll(PRIVATE_KEY)].flatMap(([, body = '']) => body.match(/\S+/g) ?? [])
 }
 
 function isHarmless(value: string): boolean {

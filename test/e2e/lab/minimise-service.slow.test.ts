@@ -40,17 +40,38 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
       readFileSync(join(folder, 'minimal.md'), 'utf8'),
       '<b>Oslo',
       'env: { ADMIN_TOKEN: SECRET }',
-      'for SECRET\n```\n# heading',
+      'for SECRET\n',
+      'n1   ```\n',
+      'n1   # heading',
     ])
       expect(quoted).toContain(text)
     expect(prose).not.toMatch(/Oslo|heading/)
     expect([report.includes('hush'), report.includes(realpathSync(dir))]).toEqual([false, false])
+
+    expect(quoted).toMatch(/^n1 +127\.[\d.]+ +127\.[\d.]+$/m)
+    expect(quoted).toMatch(/put city .* n1 +ok$/m)
+    const lines = [...quoted.matchAll(/^ *([\d.]+) ms {2}(\w+) /gm)]
+    const times = lines.map(([, ms]) => Number(ms))
+    expect(times).toEqual(times.toSorted((a, b) => a - b))
+    expect(lines.map(([, , source]) => source)).toEqual(expect.arrayContaining(['lab', 'c1', 'n1']))
+
+    const elsewhere = freshFolder()
+    cpSync(join(folder, 'bug-report'), elsewhere, { recursive: true })
+    for (const name of readdirSync(elsewhere)) expect(readFileSync(join(elsewhere, name), 'utf8'), name).not.toContain('hush')
+    expect((await run(elsewhere, 'run minimal.md')).code).toBe(1)
 
     const copy = freshFolder()
     cpSync(dir, copy, { recursive: true, verbatimSymlinks: true })
     rmSync(join(dir, 'service.yaml'))
     cpSync(join(folder, 'minimal.md'), join(copy, 'kept.md'))
     for (const lab of ['.splitbrain/latest/minimal.md', 'kept.md']) expect((await run(copy, `run ${lab}`)).code, lab).toBe(1)
+  })
+
+  test('is called a lost write if the final reads miss the write too', async () => {
+    const { dir, folder } = await failedRun(LAB.replace('n1\n', 'n1\n> get city timeout=30s\n*\n'))
+    expect((await run(dir, 'minimise')).code).toBe(0)
+    const report = readFileSync(join(folder, 'bug-report.md'), 'utf8')
+    expect([report.includes('nothing-lost: Lost write'), report.includes('Stale read')]).toEqual([true, false])
   })
 
   test('of an application is shrunk with the real value of a masked variable', { tags: 'deep' }, async () => {

@@ -54,7 +54,7 @@ export function startedFields(
 ) {
   const { mode, nodes, seed, settings, bug, bugNodes, sync } = options
   const { boundMs, readyMs } = cluster.start
-  const { serverVersion } = driver
+  const { serverVersion, hosts } = driver
   const { display: { banner } = {}, topology: { leaderLabels } = {} } = mode
   const tolerates = mode.health.faultTolerance?.(nodes) ?? null
   const simulation = labComputer().simulation()
@@ -76,6 +76,7 @@ export function startedFields(
     ...(mode.faults?.refused && { refusedFaults: Object.keys(mode.faults?.refused) }),
     ...(mode.driver !== undefined && { driver: mode.driver, maskedSettings }),
     ...(serverVersion !== undefined && { serverVersion }),
+    ...(hosts !== undefined && { hosts }),
     ...(simulation !== null && { timing: simulation.timing }),
     ...(mode.source && { source: mode.source.path }),
   }

@@ -6,7 +6,7 @@ import { maskedLogName } from '../../../util/io/program-output.ts'
 import type { RunFolder } from './run-folder.ts'
 
 export const LOG_SIZES_FILE = 'log-sizes.jsonl'
-const SAMPLE_MS = 200
+export const LOG_SAMPLE_MS = 50
 
 export interface LogSizes {
   readonly time: number
@@ -16,13 +16,16 @@ export interface LogSizes {
 
 /** Returns the function that ends the recording. */
 export function recordLogSizes({ path, nodes }: RunFolder, nowNs: () => number): () => void {
+  let written = ''
   const sample = (): void => {
     const logs = readdirSync(nodes).filter((name) => name.endsWith('.log') && !name.endsWith(maskedLogName('')))
     const sizes = Object.fromEntries(logs.map((name) => [basename(name, '.log'), statSync(join(nodes, name)).size]))
+    if (JSON.stringify(sizes) === written) return
+    written = JSON.stringify(sizes)
     appendFileSync(join(path, LOG_SIZES_FILE), `${JSON.stringify({ time: nowNs(), sizes })}\n`)
   }
   attempt(sample)
-  const timer = setInterval(() => attempt(sample), SAMPLE_MS).unref()
+  const timer = setInterval(() => attempt(sample), LOG_SAMPLE_MS).unref()
   return () => {
     clearInterval(timer)
     attempt(sample)

@@ -1,0 +1,98 @@
+/** Finds the files that a service needs, by following the names in its service file, and in each file that this leads to. */
+import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path'
+import { envFilesNamedBy, isEnvFileName } from '../../../protocol/application/env-file-names.ts'
+import { attempt } from '../../../util/attempt.ts'
+import { isInside } from '../printing/lab-text.ts'
+
+export const MAX_FILES = 100
+const MAX_FILE_BYTES = 1024 * 1024
+const PATH_WORD = /[\w.@/-]+/g
+/** An import or a command may leave out these extensions, and a compiled file such as `rebind.so` has its source beside it. */
+export const PROGRAM_EXTENSIONS = '.js .mjs .cjs .ts .mts .py .rb .pl .php .lua .java .class .c .cc .cpp .go .rs .exs'.split(' ')
+/** Such a file may consist of a secret alone, which no mask would recognise. */
+const CREDENTIAL_FILE = /secret|passw|credential|token|^id_|^\.(?:npmrc|netrc|pgpass)$|key(?:file)?$|\.(?:pem|p12|pfx|jks|keystore)$/i
+const FOREIGN_FOLDERS = ['node_modules', '.git', '.splitbrain']
+
+export interface NamedFile {
+  readonly path: string
+  readonly bytes: Buffer
+  /** Null for a binary file. */
+  readonly text: string | null
+}
+
+export interface LeftOutFile {
+  readonly path: string
+  readonly why: string
+}
+
+export interface NamedFiles {
+  readonly files: readonly NamedFile[]
+  readonly leftOut: readonly LeftOutFile[]
+}
+
+/** `texts` are the strings of the service file. Only files within `roots` count: any other belongs to the computer, like the server. */
+export function filesNamedBy(serviceFile: string, texts: readonly string[], roots: readonly string[]): NamedFiles {
+  const serviceDir = dirname(serviceFile)
+  const realRoots = roots.map((root) => realpathSync(root))
+  const seen = new Set([serviceFile])
+  const envFiles = new Set<string>()
+  const files: NamedFile[] = []
+  const leftOut: LeftOutFile[] = []
+  const pending = [{ dir: serviceDir, texts }]
+  for (const { dir, texts } of pending) {
+    // An import starts at the folder of its file, and any other path at that of the service file, where all commands run.
+    const pathsOf = (word: string): string[] => [resolve(dir, word), resolve(serviceDir, word)]
+    for (const path of envFilesNamedBy(texts).flatMap(pathsOf)) envFiles.add(path)
+    const words = new Set(texts.flatMap((text) => text.match(PATH_WORD) ?? []))
+    const candidates = [...new Set([...words].flatMap(pathsOf))].filter((path) => isWithin(roots, path))
+    for (const path of existingFiles(candidates)) {
+      if (seen.has(path)) continue
+      seen.add(path)
+      const why = files.length < MAX_FILES ? whyLeftOut(path, realRoots, envFiles) : `the limit is ${MAX_FILES} files`
+      const file = why === null ? attempt(() => readNamedFile(path)) : undefined
+      if (file === undefined) leftOut.push({ path, why: why ?? 'it cannot be read' })
+      else files.push(file)
+      if (file?.text != null) pending.push({ dir: dirname(path), texts: file.text.split('\n') })
+    }
+  }
+  // A later file may have named an earlier one as its `.env` file.
+  const late = files.filter(({ path }) => envFiles.has(path)).map(({ path }) => ({ path, why: MAY_HOLD_SECRETS }))
+  return { files: files.filter(({ path }) => !envFiles.has(path)), leftOut: [...leftOut, ...late] }
+}
+
+const MAY_HOLD_SECRETS = 'it may hold secrets'
+
+function isWithin(roots: readonly string[], path: string): boolean {
+  const isForeign = (root: string): boolean => FOREIGN_FOLDERS.some((name) => relative(root, path).split(sep).includes(name))
+  return roots.some((root) => isInside(root, path) && !isForeign(root))
+}
+
+/** Returns the files at these paths, and the programs of the same name. Each folder is listed once. */
+function existingFiles(paths: readonly string[]): string[] {
+  const listings = new Map([...new Set(paths.map(dirname))].map((dir) => [dir, new Set(attempt(() => readdirSync(dir)))]))
+  return paths.flatMap((path) => {
+    const stem = basename(path, extname(path))
+    const names = [basename(path), ...PROGRAM_EXTENSIONS.map((extension) => stem + extension)]
+    const listed = names.filter((name) => listings.get(dirname(path))?.has(name)).map((name) => join(dirname(path), name))
+    return listed.filter((file) => attempt(() => statSync(file).isFile()))
+  })
+}
+
+function whyLeftOut(path: string, realRoots: readonly string[], envFiles: ReadonlySet<string>): string | null {
+  const real = realpathSync(path)
+  const isSecret = (one: string): boolean => isEnvFileName(one) || (CREDENTIAL_FILE.test(basename(one)) && !isProgram(one))
+  if (envFiles.has(path) || [path, real].some(isSecret)) return MAY_HOLD_SECRETS
+  if (!isWithin(realRoots, real)) return 'it is a link to a file outside the project'
+  return statSync(path).size > MAX_FILE_BYTES ? 'it is larger than 1 MiB' : null
+}
+
+export function isProgram(path: string): boolean {
+  return PROGRAM_EXTENSIONS.includes(extname(path))
+}
+
+function readNamedFile(path: string): NamedFile {
+  const bytes = readFileSync(path)
+  const text = bytes.includes(0) ? undefined : attempt(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes))
+  return { path, bytes, text: text ?? null }
+}

@@ -1,0 +1,59 @@
+/** Puts what others wrote into a bug report: masked, and in code blocks. */
+import { readFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { credentialsOfRun } from '../../../drivers/run-credentials.ts'
+import { loginSecretsOf } from '../../../protocol/application/credential-search.ts'
+import type { Credentials, Variables } from '../../../protocol/application/credentials.ts'
+import { attempt } from '../../../util/attempt.ts'
+import { printableOutput } from '../../../util/io/program-output.ts'
+import { Secrets } from '../../../util/secrets.ts'
+import { printCommand } from '../../language/command-parts.ts'
+import type { Recording } from '../recording/recording.ts'
+import type { TriedLab } from '../trials.ts'
+
+export interface BugReportInput {
+  readonly recording: Recording
+  readonly lab: TriedLab
+  readonly labText: string
+  readonly project: string
+  readonly inherited: Variables
+}
+
+export type Mask = (text: string) => string
+
+export function credentialsOfReport({ recording, lab, inherited }: BugReportInput): Credentials {
+  const credentials = credentialsOfRun(inherited, recording)
+  for (const { command } of lab.failing.script.steps) credentials.addFromCommand(printCommand(command))
+  return credentials
+}
+
+/** The returned function also hides the local paths, which name the user. */
+export function maskerOf(input: BugReportInput, folder: string, credentials = credentialsOfReport(input)): Mask {
+  const password = attempt(() => readFileSync(join(folder, 'password'), 'utf8').trim()) || null
+  const secrets = new Secrets(password, loginSecretsOf(input.recording.settings), credentials.index)
+  return (text) => withoutPaths(printableOutput(text, secrets), { [folder]: 'RUN', [input.project]: '.' })
+}
+
+/** Replaces each path with its name, and then the home folder. */
+export function withoutPaths(text: string, names: Readonly<Record<string, string>>): string {
+  const named = Object.entries({ ...names, [homedir()]: names[homedir()] ?? '~' }).filter(([path]) => path.length > 1)
+  return named.reduce((masked, [path, name]) => withoutPath(masked, path, name), text)
+}
+
+/** Replaces the path where it is whole: `/app` is no part of `/application`. */
+function withoutPath(text: string, path: string, name: string): string {
+  const isInName = (at: number): boolean => /\w/.test(text[at] ?? '')
+  return text.replaceAll(path, (found, at: number) => (isInName(at - 1) || isInName(at + found.length) ? found : name))
+}
+
+export function block(lines: readonly string[], mask: Mask, language = 'text'): string {
+  return codeBlock(mask(lines.join('\n')), language)
+}
+
+/** The fence is longer than any run of backticks in the text, so the text cannot end its block (CommonMark, section 4.5). */
+export function codeBlock(text: string, language = 'text'): string {
+  const longest = (text.match(/`+/g) ?? []).reduce((most, { length }) => Math.max(most, length), 2)
+  const fence = '`'.repeat(longest + 1)
+  return `${fence}${language}\n${text}\n${fence}`
+}
