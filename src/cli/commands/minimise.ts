@@ -12,6 +12,7 @@ import { linesOf } from '../../lab/minimise/printing/script-lines.ts'
 import { type Recording, readRecording } from '../../lab/minimise/recording/recording.ts'
 import type { LabRunner } from '../../lab/minimise/replayer.ts'
 import { bugReport } from '../../lab/minimise/report/bug-report.ts'
+import { findingOf } from '../../lab/minimise/report/finding.ts'
 import { REPORT_FOLDER, reportFolderOf, writeReportFolder } from '../../lab/minimise/report/report-folder.ts'
 import { runFlagsOf, trialRows } from '../../lab/minimise/report/trial-phrases.ts'
 import type { TriedLab } from '../../lab/minimise/trials.ts'
@@ -158,14 +159,15 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   writeOutput(labFile, text)
   noteProjectOfShrunkLab(folder, project)
   const input = { recording, lab, labText: text, project, inherited: context.env }
+  const finding = await findingOf(lab.example)
   const attached = reportFolderOf(input)
   if (attached !== null) writeReportFolder(join(folder, REPORT_FOLDER), attached)
-  writeOutput(reportFile, await bugReport(input, attached))
+  writeOutput(reportFile, await bugReport(input, finding, attached))
 
   const faults = plural(recording.steps.filter(({ role }) => role === 'fault').length, 'fault')
   const commands = plural(linesOf(script, recording)?.length ?? 0, 'command')
   const rows = [
-    ['breaks', `${violation.check}: ${violation.why}`],
+    ['breaks', `${finding.check}: ${finding.why}`],
     ...trialRows(lab),
     ['again', commandHint(`splitbrain run ${shellQuote(displayPath(labFile))}`) + runFlagsOf(lab)],
     ['to share', `${displayPath(reportFile)}${attached === null ? '' : `, and the folder ${REPORT_FOLDER} beside it`}`],

@@ -3,7 +3,7 @@ import { linesOf } from '../../../src/lab/minimise/printing/script-lines.ts'
 import { recordedSteps } from '../../../src/lab/minimise/recording/recorded-steps.ts'
 import { scriptsWithLaggingReplica } from '../../../src/lab/minimise/search/lagging-replica.ts'
 import { removableSteps } from '../../../src/lab/minimise/search/reducing-edits.ts'
-import { scriptsAsRecorded, scriptsWithoutFaults } from '../../../src/lab/minimise/search/starting-scripts.ts'
+import { scriptsAsRecorded, scriptsWithoutFaults, withEarlyWrites } from '../../../src/lab/minimise/search/starting-scripts.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { findMode } from '../../../src/modes/core-modes.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
@@ -64,4 +64,14 @@ it.each([
   const steps = recordedSteps([{ type: 'fault', command, author: 'chaos', time: 0 }], cluster.mode, () => 'n2')
   const [script] = scriptsWithLaggingReplica({ ...cluster, steps, violations }, { check: 'linearizable', kind })
   expect(script && linesOf(script, cluster).map(({ text }) => text.replace(/^(every|wait) .*/, '$1'))).toEqual(commands)
+})
+
+it('a write that came long after its fault moves to its beginning, and the later steps keep their times', () => {
+  const scriptOf = (...pauses) => ({
+    tailMs: 0,
+    steps: ['fault', 'request', 'request'].map((role, id) => ({ id, role, pauseMs: pauses[id] })),
+  })
+  expect(withEarlyWrites(scriptOf(0, 16_000, 18_000), new Set([1]))).toEqual([scriptOf(0, 500, 33_500)])
+  expect(withEarlyWrites(scriptOf(0, 16_000, 10), new Set([1, 2]))).toEqual([{ ...scriptOf(0, 500, 10), tailMs: 15_500 }])
+  expect(withEarlyWrites(scriptOf(0, 2_000, 18_000), new Set([1]))).toEqual([])
 })

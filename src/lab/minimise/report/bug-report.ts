@@ -10,7 +10,7 @@ import { SHRUNK_LAB_FILE } from '../../suites/lab-folder.ts'
 import { type Recording, readLines } from '../recording/recording.ts'
 import type { FailedReplay } from '../replayer.ts'
 import type { TriedLab } from '../trials.ts'
-import { type Finding, findingOf } from './finding.ts'
+import type { Finding } from './finding.ts'
 import { REPORT_FOLDER, type ReportFolder } from './report-folder.ts'
 import { type BugReportInput, block, type Mask, maskerOf } from './report-text.ts'
 import { TOLD_EVENTS, timeLineSections } from './time-line.ts'
@@ -27,13 +27,12 @@ const COMMAND_MEANINGS = {
 }
 
 /** Call it while the folder of the lab's example still exists. */
-export async function bugReport(input: BugReportInput, attached: ReportFolder | null): Promise<string> {
+export async function bugReport(input: BugReportInput, finding: Finding, attached: ReportFolder | null): Promise<string> {
   const { recording, lab } = input
   const { result } = lab.example
   const folder = result.folder ?? ''
   const mask = maskerOf(input, folder, attached?.credentials)
   const events = await readLines<LabEvent>(join(folder, 'events.jsonl'), ({ type }) => type === 'started' || TOLD_EVENTS.includes(type))
-  const finding = await findingOf(lab.example)
   const paragraphs = [
     ...introduction(finding, lab, mask),
     '## System',

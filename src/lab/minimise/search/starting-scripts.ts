@@ -15,6 +15,8 @@ const NEAREST_EPISODES = 3
 /** How long requests are sent before the first fault, and after the violation. */
 const MARGIN_MS = 500
 const MAX_TAIL_MS = 3_000
+/** Only the long faults of a round have writes that come this late. */
+const LATE_WRITE_MS = 5_000
 /** The most requests that stand in for a load: a sample of those of the witness's keys, and all of a short run. */
 const SAMPLE_SIZE = 40
 const MAX_REQUESTS = 150
@@ -66,7 +68,22 @@ export function scriptsWithRequests(recording: Recording, violation: Violation):
       return scriptOf(recording, violation, steps, needsTail ? Math.round(Math.min(MAX_TAIL_MS, restMs)) : 0)
     })
   })
-  return withRolesFirst(recording, scripts)
+  const writeIds = new Set(scene.witness.flatMap(({ id, isWrite }) => (isWrite ? id : [])))
+  return withRolesFirst(recording, [...scripts.slice(0, 1).flatMap((script) => withEarlyWrites(script, writeIds)), ...scripts])
+}
+
+/**
+ * A leader that is cut off takes writes only until its timeout, and the witness often has the last of them. So writes that came long
+ * after their fault move to its beginning. All other steps keep their times.
+ */
+export function withEarlyWrites(script: Script, writeIds: ReadonlySet<number>): Script[] {
+  const { steps } = script
+  const first = steps.find(({ id, pauseMs }, at) => writeIds.has(id) && pauseMs > LATE_WRITE_MS && steps[at - 1]?.role === 'fault')
+  if (first === undefined) return []
+  const next = steps.slice(steps.indexOf(first)).find(({ id }) => !writeIds.has(id))
+  const gainedMs = first.pauseMs - MARGIN_MS
+  const pauseOf = (step: Step): number => (step === first ? MARGIN_MS : step.pauseMs + (step === next ? gainedMs : 0))
+  return [{ ...mapSteps(script, (step) => ({ pauseMs: pauseOf(step) })), tailMs: script.tailMs + (next === undefined ? gainedMs : 0) }]
 }
 
 /** Returns the script of the load alone, if no fault was in force from the witness's first event to its last. */
