@@ -11,6 +11,8 @@ import { hasOwnRequests, mustRecover } from './round-recovery.ts'
 const CLIENTS = 8
 /** Where the lab cannot aim at a leader, each node needs clients of its own that read, and others that write. */
 const CLIENTS_PER_NODE = 4
+/** Each is a process, and more would starve the servers of a small computer. */
+const MAX_CLIENT_PROGRAMS = 12
 /** Operations per second. */
 export const USUAL_RATE = 60
 /** A wiped node is empty only briefly, and must get writes in that time. Elsewhere this rate overwrites too much. */
@@ -23,8 +25,8 @@ const PERIOD_OF_HIGHEST_RATE = 3
 export type LoadShape = 'contended' | 'quiet'
 
 const KEYS = { first: 3, contended: 1, quiet: 60, inTurn: 3 }
-/** No message overwrites another, and a broker may keep a replicated log for each queue. */
-const MAX_QUEUES = 3
+/** No message overwrites another, so all parts share these queues. A client then declares none while a fault is under way. */
+const QUEUES = 3
 /** The positions of the later loads in a round. There are three crashes. */
 const IN_TURN = 2
 const FIRST_CRASH = 3
@@ -44,6 +46,8 @@ const TIMEOUTS = {
   usual: 2.5,
   /** A client of a node that is cut off must give up its write while the fault lasts, or it never reads there. */
   impatient: 1 / 3,
+  /** A client program that misses its timeout is started again, which makes the others miss theirs. */
+  impatientProgram: 2 / 3,
 }
 
 interface PartLoad {
@@ -71,9 +75,11 @@ export function secondLoad(round: Round): string {
 }
 
 export function impatientLoad(round: Round): string {
-  const clients = Math.min(ROUND_LIMITS.maxClients, Math.max(CLIENTS, CLIENTS_PER_NODE * round.nodes))
-  const mix = laterMix(round, MIXES.first)
-  return loadCommand(round, { keys: KEYS.inTurn, position: IN_TURN, mix, clients, timeout: TIMEOUTS.impatient })
+  const hasPrograms = round.limits.profile.offered !== undefined
+  const perNode = CLIENTS_PER_NODE * round.nodes
+  const clients = Math.max(CLIENTS, Math.min(hasPrograms ? MAX_CLIENT_PROGRAMS : ROUND_LIMITS.maxClients, perNode))
+  const timeout = hasPrograms ? TIMEOUTS.impatientProgram : TIMEOUTS.impatient
+  return loadCommand(round, { keys: KEYS.inTurn, position: IN_TURN, mix: laterMix(round, MIXES.first), clients, timeout })
 }
 
 /** Returns a load on the keys of the first part or of the turns, with the usual timeout. */
@@ -135,12 +141,11 @@ function loadCommand({ mode, limits, choices }: Round, part: PartLoad): string {
   if (mode.data?.http !== undefined) return start
   const timed = `${start} timeout=${Math.round(limits.failoverMs * timeout)}ms`
   if (mode.load?.hasOwnWorkload === true) return timed
+  const offersOnly = (...operations: string[]): boolean => limits.profile.offered?.every((f) => operations.includes(f)) === true
+  const isBroker = offersOnly('push', 'take')
   // Transactions take new lists in each load by themselves.
-  const hasOnlyTransactions = limits.profile.offered?.every((f) => f === 'txn') === true
-  const firstKey = position === 0 || hasOnlyTransactions ? '' : ` first-key=${firstKeyOf(position, choices.keys)}`
-  const hasOnlyMessages = limits.profile.offered?.every((f) => f === 'push' || f === 'take') === true
-  const usualKeys = hasOnlyMessages ? Math.min(keys, MAX_QUEUES) : keys
-  return `${timed} keys=${choices.keys ?? usualKeys}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}`
+  const firstKey = position === 0 || offersOnly('txn') || isBroker ? '' : ` first-key=${firstKeyOf(position, choices.keys)}`
+  return `${timed} keys=${choices.keys ?? (isBroker ? QUEUES : keys)}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}`
 }
 
 /** Each part takes new keys, so as not to overwrite what an earlier one has lost. */

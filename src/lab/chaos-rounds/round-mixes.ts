@@ -16,7 +16,7 @@ export const MIXES = {
 
 const COORDINATION: Mix = { lock: 20, renew: 3, unlock: 5, push: 10, take: 10, done: 8, watch: 10 }
 /** A message can be lost only while it waits in its queue, so a broker gets more than it gives. The final drain takes the rest. */
-const MESSAGES: Mix = { push: 20, take: 10 }
+const MESSAGES: Mix = { push: 20, take: 15 }
 const COUNTER: Mix = { add: 40 }
 const TRANSACTIONS = 'txn:90'
 

@@ -16,7 +16,8 @@ export async function drainQueues(run: Run): Promise<string | null> {
   const maxTakes = history.length + 1
   let gap: string | null = null
   for (const via of await nodesToAsk(run)) {
-    const pending = [...queues]
+    // A take may wait for a commit, so readers without a queue of their own share one.
+    const pending = Array.from({ length: Math.ceil(finalReadClients.length / Math.max(1, queues.length)) }, () => queues).flat()
     const work = async (client: EndpointId): Promise<void> => {
       for (let key = pending.pop(); key !== undefined; key = pending.pop()) {
         const problem = await drainQueue(run, client, { key, via, maxTakes })
