@@ -1,6 +1,11 @@
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
+import { commandParts, printCommand } from '../../../src/lab/language/command-parts.ts'
 import { linesOf } from '../../../src/lab/minimise/printing/script-lines.ts'
 import { recordedSteps } from '../../../src/lab/minimise/recording/recorded-steps.ts'
+import { withConnectedClients } from '../../../src/lab/minimise/search/connected-clients.ts'
 import { scriptsWithLaggingReplica } from '../../../src/lab/minimise/search/lagging-replica.ts'
 import { removableSteps } from '../../../src/lab/minimise/search/reducing-edits.ts'
 import { scriptsAsRecorded, scriptsWithoutFaults, withEarlyWrites } from '../../../src/lab/minimise/search/starting-scripts.ts'
@@ -74,4 +79,15 @@ it('a write that came long after its fault moves to its beginning, and the later
   expect(withEarlyWrites(scriptOf(0, 16_000, 18_000), new Set([1]))).toEqual([scriptOf(0, 500, 33_500)])
   expect(withEarlyWrites(scriptOf(0, 16_000, 10), new Set([1, 2]))).toEqual([{ ...scriptOf(0, 500, 10), tailMs: 15_500 }])
   expect(withEarlyWrites(scriptOf(0, 2_000, 18_000), new Set([1]))).toEqual([])
+})
+
+it.each([
+  ['"{addresses}"', ['put k as=c1', 'get k as=c2', 'kill', 'put k as=c2', 'put k as=c1', 'put k as=c2']],
+  ['plain', ['put k as=c1', 'kill', 'put k as=c2', 'put k as=c1', 'put k as=c2']],
+])('a client with the argument %s connects before the first fault only if it chooses its nodes', async (argument, commands) => {
+  const file = join(mkdtempSync(join(tmpdir(), 'service-')), 'store.yaml')
+  writeFileSync(file, `ports: { client: 7001 }\nstart: [store]\nclient: [client, ${argument}]\n`)
+  const put = (as) => ({ role: 'request', command: commandParts('put', { words: ['k'], options: { as } }) })
+  const steps = [put('c1'), { role: 'fault', command: commandParts('kill') }, put('c2'), put('c1'), put('c2')]
+  expect(withConnectedClients({ steps }, await loadMode(file)).steps.map(({ command }) => printCommand(command))).toEqual(commands)
 })

@@ -1,4 +1,5 @@
 /** Proposes the scripts from which the shrinking may begin, the most promising first. Each ends soon after its violation. */
+
 import { initialNodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { withNames, withOptions } from '../../language/command-parts.ts'
@@ -8,6 +9,7 @@ import { hasRoles } from '../printing/node-names.ts'
 import type { Recording } from '../recording/recording.ts'
 import { faultsInForce, mapSteps, type RecordedStep, type Script, type Step, startsLoad, withPauses } from '../script.ts'
 import type { Violation } from '../violation.ts'
+import { withConnectedClients } from './connected-clients.ts'
 
 /** The commands of chaos that follow each other this closely belong to one episode. */
 const EPISODE_GAP_MS = 20
@@ -65,7 +67,8 @@ export function scriptsWithRequests(recording: Recording, violation: Violation):
       // A rule may break some time after the last step.
       const restMs = Math.max(0, scene.endMs - Math.max(...steps.map(({ beginMs }) => beginMs))) + MARGIN_MS
       const needsTail = violation.witness.length === 0 || steps.at(-1)?.isBackground === true
-      return scriptOf(recording, violation, steps, needsTail ? Math.round(Math.min(MAX_TAIL_MS, restMs)) : 0)
+      const script = scriptOf(recording, violation, steps, needsTail ? Math.round(Math.min(MAX_TAIL_MS, restMs)) : 0)
+      return withConnectedClients(script, recording.mode)
     })
   })
   const writeIds = new Set(scene.witness.flatMap(({ id, isWrite }) => (isWrite ? id : [])))
