@@ -8,7 +8,7 @@ import type { RunAddresses } from './run-addresses.ts'
 import type { ShortConnections } from './short-connections.ts'
 import { type ProcessOf, readSocketOwners, type SocketOwners, socketInodes, type UnreadableMember } from './socket-owners.ts'
 import { connectionKey, formatAddress, readSocketTable, readTcpTraces, type SocketRow } from './socket-table.ts'
-import { findUdpReceivers, lastingUdpSockets } from './udp-sockets.ts'
+import { findUdpReceivers } from './udp-sockets.ts'
 import { findUnixConnections, type NamedUnixSocket, readNamedUnixSockets } from './unix-sockets.ts'
 
 /** `reason` is a sentence for the user, without a final period. */
@@ -58,8 +58,7 @@ export async function checkBypass(
     const short = shortConnections?.find({ startMs, open: [...first, ...open], closed, unix, byInode: members.byInode, pids }) ?? []
     if (tcp.kind === 'leak') return tcp
     const { leaks, doubt } = await findUnixConnections(unix, members.byInode)
-    const lasting = suspectsDatagrams ? await lastingUdpSockets(udp, members.byInode, addresses) : []
-    const all = [...leaks, ...(suspectsDatagrams ? findDatagramReceivers(lasting, unix, members.byInode, addresses) : []), ...short]
+    const all = [...leaks, ...(suspectsDatagrams ? findDatagramReceivers(udp, unix, members.byInode, addresses) : []), ...short]
     return resultOf(all, tcp.kind === 'clean' ? doubt : tcp.reason)
   } catch (error) {
     return { kind: 'cannot-look', reason: `the list of connections in /proc cannot be read: ${systemReasonOf(error)}` }

@@ -1,13 +1,10 @@
 /** Finds the members that listen for datagrams. The relay carries only TCP, so a datagram to a front address reaches nobody. */
-import { setTimeout as pause } from 'node:timers/promises'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { RunAddresses } from './run-addresses.ts'
 import { readSocketOwners, type SocketOwners } from './socket-owners.ts'
 import { formatAddress, readSocketTable, type SocketRow } from './socket-table.ts'
 
 type Addresses = Pick<RunAddresses, 'memberAt'>
-
-const LASTING_MS = 300
 
 /**
  * Returns a phrase for each UDP socket at which a member can receive another's datagrams. One with a fixed peer outside the members
@@ -23,25 +20,9 @@ export function findUdpReceivers(udp: readonly SocketRow[], byInode: SocketOwner
   })
 }
 
-/**
- * Returns the rows whose sockets are still open a little later, if any of them receives for a member. Erlang opens a UDP socket for a
- * moment whenever it asks for the host's name.
- */
-export async function lastingUdpSockets(
-  udp: readonly SocketRow[],
-  byInode: SocketOwners['byInode'],
-  addresses: Addresses,
-): Promise<readonly SocketRow[]> {
-  if (findUdpReceivers(udp, byInode, addresses).length === 0) return udp
-  await pause(LASTING_MS)
-  const stillOpen = new Set((await readSocketTable('udp')).map(({ inode }) => inode))
-  return udp.filter(({ inode }) => stillOpen.has(inode))
-}
-
 /** Returns why the members may be unable to work together, or null. `pids` holds the main process of each running member. */
 export async function findLostDatagrams(addresses: Addresses, pids: ReadonlyMap<EndpointId, number>): Promise<string | null> {
   const udp = await readSocketTable('udp').catch(() => [])
-  const { byInode } = readSocketOwners(pids)
-  const [receiver] = findUdpReceivers(await lastingUdpSockets(udp, byInode, addresses), byInode, addresses).sort()
+  const [receiver] = findUdpReceivers(udp, readSocketOwners(pids).byInode, addresses).sort()
   return receiver === undefined ? null : `${receiver}, but the lab carries only TCP between nodes: datagrams to {front} addresses are lost`
 }

@@ -1,10 +1,6 @@
-import { createSocket } from 'node:dgram'
-import { once } from 'node:events'
 import { expect, test } from 'vitest'
 import { findDatagramReceivers } from '../../../src/network/tcp/bypass-check.ts'
 import type { SocketRow } from '../../../src/network/tcp/socket-table.ts'
-import { readSocketTable } from '../../../src/network/tcp/socket-table.ts'
-import { lastingUdpSockets } from '../../../src/network/tcp/udp-sockets.ts'
 
 const addresses = { prefix: '127.20.', memberAt: (host: string) => /^127\.20\.[12]\.\d$/.exec(host)?.[0].replace(/.*\./, 'n') }
 const byInode = new Map([[1, 'n1']])
@@ -31,15 +27,4 @@ test.each([
   ['@4d65c', 0],
 ])('the abstract Unix datagram socket %s', (name, leaks) => {
   expect(findDatagramReceivers([], [{ role: 'datagram', inode: 1, name }], byInode, addresses)).toHaveLength(leaks)
-})
-
-test.runIf(process.platform === 'linux')('a UDP socket counts only if it stays open', async () => {
-  const sockets = [createSocket('udp4'), createSocket('udp4')]
-  await Promise.all(sockets.map((socket) => once(socket.bind(0, '127.0.0.1'), 'listening')))
-  const ports = sockets.map((socket) => socket.address().port)
-  const rows = (await readSocketTable('udp')).filter(({ local }) => local.host === '127.0.0.1' && ports.includes(local.port))
-  await once(sockets[0].close(), 'close')
-  const lasting = await lastingUdpSockets(rows, new Map(rows.map(({ inode }) => [inode, 'n1'])), { memberAt: () => undefined })
-  sockets[1].close()
-  expect([rows.length, lasting.map(({ local }) => local.port)]).toEqual([2, [ports[1]]])
 })
