@@ -130,7 +130,7 @@ export class ServerDriver implements Driver {
     this.#folders = new DataFolders(options.runDir, host.members, system.refusesRoot === true ? unprivilegedUser() : null)
     this.#cleaner = new RunCleaner(this.#folders, keepsData(options.settings))
     this.#bypasses = new BypassWatch(
-      (options) => relay.checkBypass(options),
+      (options) => relay.checkBypass({ ...options, starting: host.members.filter((id) => host.isStarting(id)) }),
       (text) => warn(host, text),
     )
     if (system.mayBypassRelay === true) this.#bypasses.watchFaults(relay)

@@ -183,6 +183,10 @@ export class Host implements ServerHost {
     return this.#processes.get(id)?.state === 'live'
   }
 
+  isStarting(id: EndpointId): boolean {
+    return this.#processes.get(id)?.state === 'starting'
+  }
+
   isLinked(a: EndpointId, b: EndpointId): boolean {
     return this.#resources.relay.isLinked(a, b)
   }

@@ -25,6 +25,8 @@ export interface BypassOptions {
   readonly clients?: Iterable<ProcessOf>
   /** Whether a socket that receives datagrams counts as a leak. The kernel does not tell who sends to it. */
   readonly suspectsDatagrams?: boolean
+  /** The members that are not ready yet. Their UDP sockets do not count: RabbitMQ, for one, has an unused one while it starts. */
+  readonly starting?: readonly EndpointId[]
   readonly shortConnections?: ShortConnections
 }
 
@@ -39,7 +41,7 @@ const IPV6_LOOPBACK = '0:0:0:0:0:0:0:1'
 export async function checkBypass(
   addresses: Addresses,
   pids: ReadonlyMap<EndpointId, number>,
-  { clients = new Map(), suspectsDatagrams = false, shortConnections }: BypassOptions = {},
+  { clients = new Map(), suspectsDatagrams = false, starting = [], shortConnections }: BypassOptions = {},
 ): Promise<BypassResult> {
   try {
     const startMs = Date.now()
@@ -58,7 +60,8 @@ export async function checkBypass(
     const short = shortConnections?.find({ startMs, open: [...first, ...open], closed, unix, byInode: members.byInode, pids }) ?? []
     if (tcp.kind === 'leak') return tcp
     const { leaks, doubt } = await findUnixConnections(unix, members.byInode)
-    const all = [...leaks, ...(suspectsDatagrams ? findDatagramReceivers(udp, unix, members.byInode, addresses) : []), ...short]
+    const ofReady = udp.filter(({ inode }) => !starting.some((id) => members.byInode.get(inode) === id))
+    const all = [...leaks, ...(suspectsDatagrams ? findDatagramReceivers(ofReady, unix, members.byInode, addresses) : []), ...short]
     return resultOf(all, tcp.kind === 'clean' ? doubt : tcp.reason)
   } catch (error) {
     return { kind: 'cannot-look', reason: `the list of connections in /proc cannot be read: ${systemReasonOf(error)}` }

@@ -242,8 +242,9 @@ export class TcpRelay implements Network {
   }
 
   /** Looks for traffic that does not pass the relay, and for members that listen outside 127.0.0.0/8. Calls must not overlap. */
-  checkBypass({ findsShortConnections = false } = {}): Promise<BypassResult> {
+  checkBypass({ findsShortConnections = false, starting = [] as readonly EndpointId[] } = {}): Promise<BypassResult> {
     return checkBypass(this.addresses, this.#pids, {
+      starting,
       clients: this.#clientPids,
       suspectsDatagrams: this.#hasHadFault && this.#members.size > 1,
       ...(findsShortConnections && { shortConnections: this.shortConnections }),

@@ -1,5 +1,7 @@
+import { once } from 'node:events'
+import { execa } from 'execa'
 import { expect, test } from 'vitest'
-import { findDatagramReceivers } from '../../../src/network/tcp/bypass-check.ts'
+import { checkBypass, findDatagramReceivers } from '../../../src/network/tcp/bypass-check.ts'
 import type { SocketRow } from '../../../src/network/tcp/socket-table.ts'
 
 const addresses = { prefix: '127.20.', memberAt: (host: string) => /^127\.20\.[12]\.\d$/.exec(host)?.[0].replace(/.*\./, 'n') }
@@ -27,4 +29,13 @@ test.each([
   ['@4d65c', 0],
 ])('the abstract Unix datagram socket %s', (name, leaks) => {
   expect(findDatagramReceivers([], [{ role: 'datagram', inode: 1, name }], byInode, addresses)).toHaveLength(leaks)
+})
+
+test.runIf(process.platform === 'linux')('a UDP socket counts only once its member is ready', async ({ onTestFinished }) => {
+  const member = execa(process.execPath, ['-e', "dgram.createSocket('udp4').bind(0, '127.0.0.1', () => console.log())"], { reject: false })
+  onTestFinished(() => void member.kill())
+  await once(member.stdout, 'data')
+  const kindOf = async (starting) =>
+    (await checkBypass(addresses, new Map([['n1', member.pid]]), { suspectsDatagrams: true, starting })).kind
+  expect([await kindOf(['n1']), await kindOf(['n2'])]).toEqual(['clean', 'leak'])
 })
