@@ -15,8 +15,12 @@ const MAX_ENV_FILE_BYTES = 2 * 1024 * 1024
 export function credentialsOfRun(inherited: Variables, run: { readonly mode: Mode; readonly settings: Settings }): Credentials {
   const credentials = new Credentials(inherited, run)
   if (run.mode.driver === undefined || !hasApp(run.settings)) return credentials
-  for (const path of envFilesOf(run.settings)) credentials.addFromVariables(attempt(() => readEnvFile(path)) ?? {})
+  addEnvFiles(credentials, envFilesOf(run.settings))
   return credentials
+}
+
+export function addEnvFiles(credentials: Credentials, paths: Iterable<string>): void {
+  for (const path of paths) credentials.addFromVariables(attempt(() => readEnvFile(path)) ?? {})
 }
 
 function envFilesOf(settings: Settings): Set<string> {

@@ -1,9 +1,9 @@
 /** Settles the failover time before the rounds of `splitbrain chaos`, and tells the user how long a round will take. */
 import type { Reaction } from '../../lab/chaos-rounds/failover-measurement.ts'
-import { type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
+import { knowsLeaders, type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
 import { estimatedSeconds } from '../../lab/chaos-rounds/round-lab.ts'
 import { measurementLoad } from '../../lab/chaos-rounds/round-load.ts'
-import { lacksLongFaults, longFaults } from '../../lab/chaos-rounds/round-parts.ts'
+import { LONG_TURNS_MS, lacksLongFaults, longFaults } from '../../lab/chaos-rounds/round-parts.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
 import { formatDuration } from '../../util/units.ts'
 import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../context.ts'
@@ -13,7 +13,7 @@ import { checkWritable } from '../output/output-files.ts'
 type Print = (...lines: string[]) => void
 
 const REACTIONS: Readonly<Record<Reaction['kind'], string>> = {
-  leader: 'another node became a leader',
+  leader: 'another node had taken over',
   service: 'the other nodes served again',
   probe: 'a probe changed its answer',
 }
@@ -35,6 +35,8 @@ export async function failoverTimeFor(
   const round = measuredMs === undefined ? given : roundAsGiven({ ...spec, choices: { ...spec.choices, failoverMs: measuredMs } })
   const minutes = Math.ceil(estimatedSeconds(round) / 60)
   print(`The long faults last ${formatDuration(round.holdMs ?? 0)}. A round takes about ${minutes} min, plus the starts of the nodes.`)
+  if (!knowsLeaders(round.mode) && (round.holdMs ?? 0) * round.nodes > LONG_TURNS_MS)
+    print('Without a leader probe, the long faults of one round may miss the leader. Each round takes other nodes.')
   return measuredMs ?? flags.failoverTime
 }
 

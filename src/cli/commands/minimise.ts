@@ -159,7 +159,7 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   writeOutput(labFile, text)
   noteProjectOfShrunkLab(folder, project)
   const input = { recording, lab, labText: text, project, inherited: context.env }
-  const finding = await findingOf(lab.example)
+  const finding = findingOf(lab.example)
   const attached = reportFolderOf(input)
   if (attached !== null) writeReportFolder(join(folder, REPORT_FOLDER), attached)
   writeOutput(reportFile, await bugReport(input, finding, attached))

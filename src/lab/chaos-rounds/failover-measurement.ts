@@ -1,4 +1,5 @@
 /** Finds out how long a service takes to react to a silent node, on a cluster of its own. */
+
 import type { EndpointId } from '../../protocol/machine.ts'
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { leadersOf, waitUntil } from '../commands/chaos/auto/cluster-roles.ts'
@@ -7,6 +8,7 @@ import { Lab } from '../lab.ts'
 import { commandParts, printCommand } from '../language/command-parts.ts'
 import type { Run } from '../run/run.ts'
 import type { RunOptions } from '../run/run-options.ts'
+import { knowsLeaders } from './round.ts'
 import { labSubject, RECOVERY_SECONDS } from './round-recovery.ts'
 
 /** Longer than the slowest common default, which is Erlang's failure detector with up to 75 s. */
@@ -34,7 +36,7 @@ export async function measureFailover(options: RunOptions, load: string, signal:
     await waitUntilReady(lab, signal)
     await execute(load)
     await execute(`expect ${labSubject(run.mode, 'acked')} >= ${FIRST_SUCCESSES} within ${RECOVERY_SECONDS}s`)
-    const [leader] = leadersOf(run)
+    const [leader] = await steadyLeaders(run, signal)
     const victims = leader === undefined ? run.cluster.ids : [leader]
     for (const victim of victims) {
       const others = run.plan.endpoints.filter((id) => id !== victim && !run.cluster.helperIds.includes(id))
@@ -49,9 +51,22 @@ export async function measureFailover(options: RunOptions, load: string, signal:
   }
 }
 
+/** A leader that the lab learns of only after the cut would pass for a successor. */
+async function steadyLeaders(run: Run, signal: AbortSignal): Promise<EndpointId[]> {
+  let last = { leaders: '', sinceMs: 0 }
+  const isSteady = (): boolean => {
+    const leaders = leadersOf(run).join()
+    if (leaders !== last.leaders) last = { leaders, sinceMs: run.clock.nowMs() }
+    return leaders !== '' && run.clock.nowMs() - last.sinceMs >= CLIENT_TIMEOUT_MS
+  }
+  if (knowsLeaders(run.mode)) await waitUntil(run, isSteady, RECOVERY_SECONDS * 1000, signal)
+  return leadersOf(run)
+}
+
 /**
- * A probe that needs a quorum may fail long before the service reacts, so a change of a probe ends the wait only if neither a successor nor
- * the return of service is due. Unless the victim is the last candidate, it is `unneeded` if the others serve without it.
+ * A probe that needs a quorum may fail long before the service reacts, and a new leader may serve only long after its election, as
+ * MongoDB's does. So the wait goes on while a later reaction is due. Unless the victim is the last candidate, it is `unneeded` if the
+ * others serve without it.
  */
 async function awaitReaction(run: Run, victim: EndpointId, isLast: boolean, signal: AbortSignal): Promise<Reaction | 'unneeded' | null> {
   const beganMs = run.clock.nowMs()
@@ -61,19 +76,20 @@ async function awaitReaction(run: Run, victim: EndpointId, isLast: boolean, sign
   const probesBefore = probes()
   const otherSide = new OtherSideWatch(run, victim)
   let probeChangeMs: number | null = null
-  const probeReaction = (): Reaction | null =>
-    probeChangeMs === null || elapsedMs() - probeChangeMs < STEADY_MS || otherSide.isDisturbed
-      ? null
-      : { kind: 'probe', victim, afterMs: probeChangeMs }
-  const look = (): Reaction | 'unneeded' | null => {
+  let successorMs: number | null = null
+  const isSteadySince = (ms: number | null): boolean => ms !== null && elapsedMs() - ms >= STEADY_MS && !otherSide.isDisturbed
+  const isSettled = (): boolean => {
     probeChangeMs = probes() === probesBefore ? null : (probeChangeMs ?? elapsedMs())
-    if (leadersOf(run).some((id) => !leaders.includes(id))) return { kind: 'leader', victim, afterMs: elapsedMs() }
-    const returnedMs = otherSide.returnedAfterMs(STEADY_MS)
-    if (returnedMs !== null) return { kind: 'service', victim, afterMs: returnedMs }
-    if (!isLast) return elapsedMs() >= STEADY_MS && !otherSide.isDisturbed ? 'unneeded' : null
-    return leaders.length === 0 ? probeReaction() : null
+    if (leadersOf(run).some((id) => !leaders.includes(id))) successorMs ??= elapsedMs()
+    if (otherSide.returnedAfterMs(STEADY_MS) !== null) return true
+    if (!isLast) return isSteadySince(0)
+    return isSteadySince(leaders.length > 0 ? successorMs : probeChangeMs)
   }
-  await waitUntil(run, () => look() !== null, MEASUREMENT_LIMIT_MS, signal)
+  await waitUntil(run, isSettled, MEASUREMENT_LIMIT_MS, signal)
   otherSide.close()
-  return look() ?? probeReaction()
+  const returnedMs = otherSide.returnedAfterMs(STEADY_MS)
+  if (successorMs !== null) return { kind: 'leader', victim, afterMs: Math.max(successorMs, returnedMs ?? 0) }
+  if (returnedMs !== null) return { kind: 'service', victim, afterMs: returnedMs }
+  if (!isLast && !otherSide.isDisturbed) return 'unneeded'
+  return isSteadySince(probeChangeMs) ? { kind: 'probe', victim, afterMs: probeChangeMs ?? 0 } : null
 }

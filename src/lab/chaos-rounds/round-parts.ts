@@ -3,7 +3,7 @@
 import { CRASH_KINDS, type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
 import { formatDuration } from '../../util/units.ts'
 import { FAILOVERS } from '../commands/chaos/auto/tuning.ts'
-import { allows, hasExternalNodes, type Round } from './round.ts'
+import { allows, hasExternalNodes, knowsLeaders, type Round } from './round.ts'
 import { firstFaultCommand, hasOnlyDamage, secondFaultCommands } from './round-faults.ts'
 import {
   burstLoad,
@@ -33,7 +33,9 @@ const COLD_START_SECONDS = 90
 const FAILOVERS_BETWEEN_TURNS = 4
 const MAX_TURNS = 9
 /** Where the lab cannot aim at a leader, further nodes get a long fault as long as all these faults together take no more than this. */
-const LONG_TURNS_MS = 60_000
+export const LONG_TURNS_MS = 180_000
+/** No timeout of the system has a part in these kinds, so a round of them needs no long fault. */
+const UNTIMED_KINDS: readonly FaultKind[] = ['damage', 'maintenance', 'promote']
 
 /** A change to a seed's first part would keep the commands that were printed for earlier failures from finding them. */
 export function firstPart(round: Round): string[] {
@@ -102,7 +104,7 @@ export function longFaults(round: Round): { readonly kind: FaultKind; readonly t
   const allowed = nodes === 1 ? [] : HELD_KINDS.filter((kind) => allows(round, kind))
   const usual = allowed.filter((kind) => kind === 'partition' || kind === 'sleep')
   // The faults of `inTurnPart` outlast a failover that is no slower than the guess.
-  const needsTurns = mode.topology?.leaderLabels === undefined && (choices.failoverMs ?? 0) > limits.failoverMs
+  const needsTurns = !knowsLeaders(mode) && (choices.failoverMs ?? 0) > limits.failoverMs
   const turns = needsTurns ? Math.max(1, Math.min(nodes, Math.floor(LONG_TURNS_MS / holdMs))) : 1
   return (usual.length > 0 ? usual : allowed.slice(0, 1)).map((kind) => ({ kind, turns: kind === 'partition' ? turns : 1 }))
 }
@@ -117,9 +119,11 @@ export function missingLongFaultPart(round: Round): string[] {
   ]
 }
 
-/** Whether the round has a failover time, but no kind of fault that can outlast it. */
+/** Whether the round must outlast a failover time, but has no kind of fault that can. */
 export function lacksLongFaults(round: Round): boolean {
-  return round.holdMs !== undefined && round.nodes > 1 && longFaults(round).length === 0
+  const { holdMs, limits, nodes } = round
+  const needsThem = (holdMs !== undefined || limits.profile.needsFailoverTime === true) && nodes > 1
+  return needsThem && longFaults(round).length === 0 && !UNTIMED_KINDS.some((kind) => allows(round, kind))
 }
 
 /** Plays this many faults of one command each, and lets the last one run to its end. */

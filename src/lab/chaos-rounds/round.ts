@@ -98,6 +98,11 @@ export function allows({ limits }: Round, kind: FaultKind): boolean {
   return limits.excluded[kind] === undefined
 }
 
+/** Whether the lab can tell which nodes lead, be it one or several. */
+export function knowsLeaders({ topology }: Mode): boolean {
+  return topology?.leaderLabels !== undefined || topology?.roleWords?.includes('leader') === true
+}
+
 /** Whether the nodes are other people's programs, for which rounds are the only test. */
 export function hasExternalNodes({ mode }: Round): boolean {
   return mode.driver !== undefined

@@ -2,20 +2,14 @@
  * The credentials that the user has given to a run of external programs. Whatever leaves the run as an event, a result or a report passes
  * `mask`. The programs themselves, and the comparison of a lab's answers, get the real values.
  */
+
 import { schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
 import { SecretIndex, withMasks } from '../../util/masking/secret-index.ts'
 import type { Mode, Settings } from '../mode.ts'
 import { CREDENTIAL_NAME, loginSecretsOf, secretsIn } from './credential-search.ts'
+import { credentialsInFile, type FileSyntax } from './file-credentials.ts'
 import { isRecord, parseJson, textsIn } from './json-path.ts'
-import {
-  isTokenLike,
-  privateKeyLinesIn,
-  secretLikePartsOf,
-  tokensIn,
-  type WithheldValue,
-  withheldArguments,
-  withheldVariables,
-} from './withheld-values.ts'
+import { isTokenLike, secretLikePartsOf, tokensIn, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
@@ -49,11 +43,6 @@ const CODE_FIELDS = new Set([
 ])
 /** The commands that hand text to a program. */
 const PROGRAM_COMMAND = /\b(?:exec|reset) /
-
-/** A string literal, and the name to which it is assigned, if it has one. */
-const NAMED_LITERAL =
-  /(?:(?<![\w-])([\w-]{1,80})["']?\]?[ \t]*(?::=|=>|[:=])[ \t]*)?(["'`])((?:(?!\2)[^\\\n]|\\.){1,2000})\2(?![ \t]*:[ \t]*["'])/g
-const INTERPOLATION = /[$#]?\{|%s/
 
 /** What may stand between a name and its value: in a command, JSON, YAML or a line of a log. */
 const SEPARATOR = String.raw`(?: is)?[\s\\"':=,+>|-]{1,40}$`
@@ -97,17 +86,8 @@ export class Credentials {
     this.#withhold(withheldVariables(variables))
   }
 
-  /** Takes a configuration file or a shell script, like one of the `files` of a service file. */
-  addFromConfiguration(text: string): void {
-    this.#search('files', { text })
-    this.#add(privateKeyLinesIn(text))
-  }
-
-  /** Takes a program. Only its string literals can be secrets: in `password: process.env.PW`, the value is code. */
-  addFromSource(text: string): void {
-    const literals = [...text.matchAll(NAMED_LITERAL)].map(([, name = '', , value = '']) => ({ name, value }))
-    for (const { name, value } of literals) if (!INTERPOLATION.test(value)) this.#search('env', { [name]: value })
-    this.#add(privateKeyLinesIn(text))
+  addFromFile(text: string, syntax: FileSyntax): void {
+    this.#add(credentialsInFile(text, syntax))
   }
 
   addFromCommand(text: string): void {

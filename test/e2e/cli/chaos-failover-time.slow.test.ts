@@ -44,7 +44,7 @@ describe.runIf(process.platform === 'linux')('a service with a long timeout', { 
   })
 
   test('has no verdict if no fault outlasts the time', async () => {
-    const { code, err, suite } = await chaos('', '--faults late-answers --failover-time 1m --set promotion=never')
+    const { code, err, suite } = await chaos('', '--faults late-answers --set promotion=never')
     expect([code, suite.checks.filter(({ verdict }) => verdict === 'invalid')], err).toEqual([4, []])
     expect(err).toContain('no fault outlasted')
   })

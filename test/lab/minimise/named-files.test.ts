@@ -23,25 +23,35 @@ function project(files) {
 
 test('follows names from file to file, also without an extension, and takes no other file', () => {
   const { find, names } = project({
-    'db/client.py': 'import helper\nopen("conf/db.toml")',
+    'db/client.py': 'import helper\nfrom lib.pool import get\nopen("conf/db.toml")',
     'db/helper.py': 'run("../tools/wait.sh")',
     'db/conf/db.toml': '',
     'db/rebind.so': Buffer.from([0, 1]),
     'db/rebind.c': '',
     'db/client.log': '',
     'db/notes.md': '',
+    'db/lib/pool.py': 'import util',
+    'db/util/__init__.py': '',
     'tools/wait.sh': 'python3 client.py',
   })
-  const expected = ['db/client.py', 'db/conf/db.toml', 'db/helper.py', 'db/rebind.c', 'db/rebind.so', 'tools/wait.sh']
-  expect(names(find('./client.py', 'LD_PRELOAD=./rebind.so /bin/sh').files)).toEqual(expected)
+  const expected = ['db/client.py', 'db/conf/db.toml', 'db/helper.py', 'db/lib/pool.py', 'db/rebind.c', 'db/rebind.so']
+  expect(names(find('./client.py', 'LD_PRELOAD=./rebind.so /bin/sh').files)).toEqual([...expected, 'db/util/__init__.py', 'tools/wait.sh'])
 })
 
 test('leaves out files of secrets, links to the outside and large files', () => {
-  const withheld = { 'db/.env': 'A=1', 'db/prod': 'A=1', 'db/tls.key': '', 'db/password.txt': '', 'db/server': Buffer.alloc(2 ** 20 + 1) }
+  const withheld = {
+    'db/.env': 'A=1',
+    'db/prod': 'A=1',
+    'db/tls.key': '',
+    'db/password.txt': '',
+    'db/secrets/db': '',
+    'db/.erlang.cookie': '',
+    'db/server': Buffer.alloc(2 ** 20 + 1),
+  }
   const { root, find, names } = project({ ...withheld, 'db/run.sh': 'node --env-file prod' })
   symlinkSync('.env', join(root, 'db/settings'))
   symlinkSync(process.execPath, join(root, 'db/outside'))
-  const { files, leftOut } = find('.env prod tls.key password.txt ./server settings outside run.sh')
+  const { files, leftOut } = find('.env prod tls.key password.txt secrets/db .erlang.cookie ./server settings outside run.sh')
   expect([names(files), names(leftOut)]).toEqual([['db/run.sh'], [...Object.keys(withheld), 'db/outside', 'db/settings'].sort()])
 })
 
@@ -58,6 +68,12 @@ test('masks the literals of a program and the values of a configuration, and lea
   const { files, leftOut } = withoutUnmaskable(find('a.conf'), credentials)
   expect(files.map(({ text }) => credentials.mask(text))).toEqual(['requirepass SECRET\nport 1', code.replace(/hush-\w+/g, 'SECRET')])
   expect(names(leftOut)).toEqual(['db/a.class'])
+})
+
+test("masks the values of a client's .env file", () => {
+  const credentials = new Credentials({})
+  withoutUnmaskable(project({ 'db/.env': 'DB_PASSWORD=plainhorsebattery' }).find(), credentials)
+  expect(credentials.mask('login with plainhorsebattery failed')).toBe('login with SECRET failed')
 })
 
 test('lists the imported packages with their installed versions', () => {

@@ -54,17 +54,19 @@ export class ClientPool {
     const startupMs = (): number => this.#startupMsOf(program)
     let unanswered: Operation | null = null
     return {
-      perform: (asked) =>
-        this.#adapter.perform(asked, async (operation) => {
+      perform: async (asked) => {
+        const before = this.#options.lastSenderTo?.(client)
+        const result = await this.#adapter.perform(asked, async (operation) => {
           unanswered = operation
-          const before = this.#options.lastSenderTo?.(client)
           const outcome = await program.request(operation, client, node, address)
           unanswered = null
           if (program.isUsable) this.#noteAnswer(program)
-          // A program may follow a redirect, or choose the node itself, so only its traffic tells which one has answered.
-          const sender = this.#options.lastSenderTo?.(client)
-          return outcome.outcome === 'ok' && sender != null && sender.atMs !== before?.atMs ? { ...outcome, node: sender.id } : outcome
-        }),
+          return outcome
+        })
+        // A program may follow a redirect, or choose the node itself, so only its traffic tells which one has answered.
+        const sender = this.#options.lastSenderTo?.(client)
+        return result.outcome === 'ok' && sender != null && sender.atMs !== before?.atMs ? { ...result, node: sender.id } : result
+      },
       get startupMs() {
         return startupMs()
       },

@@ -5,7 +5,7 @@ import { attempt } from '../../../util/attempt.ts'
 import type { NamedFile } from './named-files.ts'
 
 const SCRIPT_EXTENSIONS = ['.js', '.mjs', '.cjs', '.ts', '.mts']
-const IMPORTED_PACKAGE = /\b(?:from|import|require)\s*\(?\s*["']((?:@[\w.-]+\/)?\w[\w.-]*)[/"']/g
+const IMPORTED_PACKAGE = /\b(?:from|import|require)[\s(]{0,20}["']((?:@[\w.-]+\/)?\w[\w.-]*)[/"']/g
 
 /**
  * Returns a package.json with the imported packages, in their installed versions, or null if the scripts need none. The project's own may

@@ -1,13 +1,7 @@
 /** Chooses the violation that a bug report leads with. */
-import { join } from 'node:path'
-import type { CheckLimits, Verdict } from '../../../checkers/checker.ts'
-import { nothingLostChecker } from '../../../checkers/durability/nothing-lost.ts'
+import type { Verdict } from '../../../checkers/checker.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
-import { isFinalRead } from '../../../history/final-reads.ts'
-import { readLines } from '../recording/recording.ts'
 import type { FailedReplay } from '../replayer.ts'
-
-const LIMITS: CheckLimits = { timeMs: 2_000, configurations: 200_000 }
 
 export interface Finding {
   readonly check: string
@@ -18,13 +12,11 @@ export interface Finding {
   readonly verdict: Verdict | undefined
 }
 
-/** The first read that misses a lost write looks stale. If the final reads miss a write to that key too, the finding is the loss. */
-export async function findingOf({ result, violation }: FailedReplay): Promise<Finding> {
-  const verdict = result.checks.find(({ name }) => name === violation.check)
-  const found = { ...violation, cause: verdict?.responsible?.effect, verdict }
-  if (violation.kind !== 'stale' || result.folder === null) return found
-  const isOfKey = ({ process, key }: HistoryEvent): boolean => process !== undefined && key === verdict?.key
-  const history = await readLines(join(result.folder, 'history.jsonl'), isOfKey)
-  const loss = history.some(isFinalRead) ? nothingLostChecker.check(history, LIMITS) : null
-  return loss?.kind === 'lost' ? { ...found, check: nothingLostChecker.name, why: loss.why, witness: loss.witness, verdict: loss } : found
+/** The first read that misses a lost write looks stale. If another check has found a loss in that key, the finding is the loss. */
+export function findingOf({ result: { checks }, violation }: FailedReplay): Finding {
+  const verdict = checks.find(({ name }) => name === violation.check)
+  const cause = verdict?.responsible?.effect
+  const loss = checks.find((other) => other.verdict === 'invalid' && other.kind === 'lost' && other.key === verdict?.key)
+  if (violation.kind !== 'stale' || loss === undefined) return { ...violation, cause, verdict }
+  return { check: loss.name, why: loss.why, witness: loss.witness, cause, verdict: loss }
 }

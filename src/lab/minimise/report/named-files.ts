@@ -7,11 +7,15 @@ import { isInside } from '../printing/lab-text.ts'
 
 export const MAX_FILES = 100
 const MAX_FILE_BYTES = 1024 * 1024
-const PATH_WORD = /[\w.@/-]+/g
+const PATH_WORD = /[\w.@/-]{1,255}/g
 /** An import or a command may leave out these extensions, and a compiled file such as `rebind.so` has its source beside it. */
 export const PROGRAM_EXTENSIONS = '.js .mjs .cjs .ts .mts .py .rb .pl .php .lua .java .class .c .cc .cpp .go .rs .exs'.split(' ')
 /** Such a file may consist of a secret alone, which no mask would recognise. */
-const CREDENTIAL_FILE = /secret|passw|credential|token|^id_|^\.(?:npmrc|netrc|pgpass)$|key(?:file)?$|\.(?:pem|p12|pfx|jks|keystore)$/i
+const CREDENTIAL_FILE =
+  /secret|passw|credential|token|cookie|keyfile|(?:^|\/)(?:id_|\.(?:envrc|npmrc|netrc|pgpass)$)|(?<![a-z])key$|\.(?:pem|der|p12|pfx|jks|keystore)$/i
+/** The files that an import of their folder loads. */
+const PACKAGE_FILES = ['index.js', '__init__.py']
+const MAY_HOLD_SECRETS = 'it may hold secrets'
 const FOREIGN_FOLDERS = ['node_modules', '.git', '.splitbrain']
 
 export interface NamedFile {
@@ -29,6 +33,8 @@ export interface LeftOutFile {
 export interface NamedFiles {
   readonly files: readonly NamedFile[]
   readonly leftOut: readonly LeftOutFile[]
+  /** Those of the files left out that hold variables. */
+  readonly envFiles: readonly string[]
 }
 
 /** `texts` are the strings of the service file. Only files within `roots` count: any other belongs to the computer, like the server. */
@@ -44,7 +50,7 @@ export function filesNamedBy(serviceFile: string, texts: readonly string[], root
     // An import starts at the folder of its file, and any other path at that of the service file, where all commands run.
     const pathsOf = (word: string): string[] => [resolve(dir, word), resolve(serviceDir, word)]
     for (const path of envFilesNamedBy(texts).flatMap(pathsOf)) envFiles.add(path)
-    const words = new Set(texts.flatMap((text) => text.match(PATH_WORD) ?? []))
+    const words = new Set(texts.flatMap((text) => text.match(PATH_WORD) ?? []).flatMap(withImportedPaths))
     const candidates = [...new Set([...words].flatMap(pathsOf))].filter((path) => isWithin(roots, path))
     for (const path of existingFiles(candidates)) {
       if (seen.has(path)) continue
@@ -58,10 +64,19 @@ export function filesNamedBy(serviceFile: string, texts: readonly string[], root
   }
   // A later file may have named an earlier one as its `.env` file.
   const late = files.filter(({ path }) => envFiles.has(path)).map(({ path }) => ({ path, why: MAY_HOLD_SECRETS }))
-  return { files: files.filter(({ path }) => !envFiles.has(path)), leftOut: [...leftOut, ...late] }
+  return {
+    files: files.filter(({ path }) => !envFiles.has(path)),
+    leftOut: [...leftOut, ...late],
+    // A library such as dotenv loads `.env` although no file names it.
+    envFiles: [...envFiles, ...[...seen, join(serviceDir, '.env')].filter(isEnvFileName)],
+  }
 }
 
-const MAY_HOLD_SECRETS = 'it may hold secrets'
+/** Python and Java write the path of a module with dots. */
+function withImportedPaths(word: string): string[] {
+  const paths = /^\.?\w+(?:\.\w+){0,9}$/.test(word) ? [word, word.replace(/^\./, '').replaceAll('.', '/')] : [word]
+  return paths.flatMap((path) => [path, ...PACKAGE_FILES.map((name) => `${path}/${name}`)])
+}
 
 function isWithin(roots: readonly string[], path: string): boolean {
   const isForeign = (root: string): boolean => FOREIGN_FOLDERS.some((name) => relative(root, path).split(sep).includes(name))
@@ -74,16 +89,19 @@ function existingFiles(paths: readonly string[]): string[] {
   return paths.flatMap((path) => {
     const stem = basename(path, extname(path))
     const names = [basename(path), ...PROGRAM_EXTENSIONS.map((extension) => stem + extension)]
-    const listed = names.filter((name) => listings.get(dirname(path))?.has(name)).map((name) => join(dirname(path), name))
+    const listing = listings.get(dirname(path)) ?? new Set()
+    const innerClasses = listing.has(`${stem}.class`) ? [...listing].filter((name) => name.startsWith(`${stem}$`)) : []
+    const listed = [...names.filter((name) => listing.has(name)), ...innerClasses].map((name) => join(dirname(path), name))
     return listed.filter((file) => attempt(() => statSync(file).isFile()))
   })
 }
 
 function whyLeftOut(path: string, realRoots: readonly string[], envFiles: ReadonlySet<string>): string | null {
   const real = realpathSync(path)
-  const isSecret = (one: string): boolean => isEnvFileName(one) || (CREDENTIAL_FILE.test(basename(one)) && !isProgram(one))
-  if (envFiles.has(path) || [path, real].some(isSecret)) return MAY_HOLD_SECRETS
-  if (!isWithin(realRoots, real)) return 'it is a link to a file outside the project'
+  const root = realRoots.find((one) => isWithin([one], real))
+  if (root === undefined) return 'it is a link to a file outside the project'
+  const isSecret = (name: string): boolean => isEnvFileName(name) || (CREDENTIAL_FILE.test(name) && !isProgram(name))
+  if (envFiles.has(path) || [basename(path), relative(root, real)].some(isSecret)) return MAY_HOLD_SECRETS
   return statSync(path).size > MAX_FILE_BYTES ? 'it is larger than 1 MiB' : null
 }
 

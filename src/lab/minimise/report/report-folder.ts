@@ -1,8 +1,11 @@
 /** Makes the folder beside a bug report, in which a maintainer runs the lab: it has the service file and the files that this names. */
+
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { parseDocument, visit } from 'yaml'
+import { addEnvFiles } from '../../../drivers/run-credentials.ts'
 import type { Credentials } from '../../../protocol/application/credentials.ts'
+import type { FileSyntax } from '../../../protocol/application/file-credentials.ts'
 import { textsIn } from '../../../protocol/application/json-path.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
@@ -70,19 +73,21 @@ export function reportFolderOf(input: BugReportInput): ReportFolder | null {
   }
 }
 
-/** Adds the credentials of the text files, and then leaves out each binary file that has one. */
-export function withoutUnmaskable({ files, leftOut }: NamedFiles, credentials: Credentials): NamedFiles {
-  for (const { path, text } of files) {
-    if (text === null) continue
-    if (isProgram(path)) credentials.addFromSource(text)
-    else credentials.addFromConfiguration(text)
-  }
+/** Adds the credentials of the text files and `.env` files, and then leaves out each binary file that has one. */
+export function withoutUnmaskable({ files, leftOut, envFiles }: NamedFiles, credentials: Credentials): Omit<NamedFiles, 'envFiles'> {
+  addEnvFiles(credentials, envFiles)
+  for (const { path, text } of files) if (text !== null) credentials.addFromFile(text, syntaxOf(path, text))
   const hasCredential = (text: string): boolean => credentials.mask(text) !== text
   const unmaskable = files.filter(({ text, bytes }) => text === null && hasCredential(bytes.toString('latin1')))
   return {
     files: files.filter((file) => !unmaskable.includes(file)),
     leftOut: [...leftOut, ...unmaskable.map(({ path }) => ({ path, why: 'it is binary, and holds a credential' }))],
   }
+}
+
+function syntaxOf(path: string, text: string): FileSyntax {
+  if (path.endsWith('.sh') || /^#!.{0,80}\b(?:ba|da|z)?sh\b/.test(text)) return 'shell'
+  return isProgram(path) || text.startsWith('#!') ? 'program' : 'configuration'
 }
 
 function commonFolder(folder: string, path: string): string {

@@ -120,10 +120,10 @@ function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random)
   }
 }
 
-/** Returns what `hold=` changes in an episode. The leaders take turns, or all nodes if none is known. */
+/** Returns what `hold=` changes in an episode. The leaders take turns, or all nodes if none is known; a later series begins with the next. */
 function heldFault(run: Run, holdMs: number, index: number): Partial<EpisodePlan> {
   const leaders = leadersOf(run)
-  const victim = nodeInTurn(run, leaders.length > 0 ? leaders : run.cluster.ids, index)
+  const victim = nodeInTurn(run, leaders.length > 0 ? leaders : run.cluster.ids, run.chaosStarts + index)
   return { holdMs, victim, background: [], followUps: [] }
 }
 
