@@ -134,7 +134,8 @@ function explain(key: string, cycle: readonly Edge[]): Pick<Verdict, 'verdict' |
   const at = operationTimeFormatter(operations)
   const tell = ({ value, isWrite, operation }: Sighting): string =>
     `${isWrite ? 'wrote' : 'read'} ${describeRegisterValue(value)} at ${at(operation)}`
-  const told = cycle.map(({ from, to }) => `${clientNameOf(from.operation.invoke)} ${tell(from)}, and then ${tell(to)}`)
+  const inTime = cycle.toSorted((a, b) => a.to.operation.begin - b.to.operation.begin)
+  const told = inTime.map(({ from, to }) => `${clientNameOf(from.operation.invoke)} ${tell(from)}, and then ${tell(to)}`)
   const more = told.length > MAX_TOLD_EDGES ? ['and so on'] : []
   const steps = [...told.slice(0, MAX_TOLD_EDGES), ...more].join('; ')
   const isOneClient = new Set(operations.map(({ invoke }) => clientNameOf(invoke))).size === 1

@@ -150,17 +150,16 @@ function whyNoLab({ hasComeBack, tally, stoppedBy }: Minimised, effort: string):
 }
 
 async function saveAndShow(context: CliContext, folder: string, recording: Recording, lab: TriedLab, effort: string): Promise<void> {
-  const { script, replays } = lab.failing
-  const { violation } = replays[0]
+  const { script } = lab.failing
+  const finding = findingOf(lab.example)
   const project = projectOf(folder, recording)
-  const text = labText(script, recording, { check: violation.check, project }) ?? ''
+  const text = labText(script, recording, { check: finding.check, project }) ?? ''
   const labFile = join(folder, SHRUNK_LAB_FILE)
   const reportFile = join(folder, REPORT_FILE)
   writeOutput(labFile, text)
   noteProjectOfShrunkLab(folder, project)
   const input = { recording, lab, labText: text, project, inherited: context.env }
-  const finding = findingOf(lab.example)
-  const attached = reportFolderOf(input)
+  const attached = reportFolderOf(input, finding.check)
   if (attached !== null) writeReportFolder(join(folder, REPORT_FOLDER), attached)
   writeOutput(reportFile, await bugReport(input, finding, attached))
 
@@ -170,7 +169,10 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
     ['breaks', `${finding.check}: ${finding.why}`],
     ...trialRows(lab),
     ['again', commandHint(`splitbrain run ${shellQuote(displayPath(labFile))}`) + runFlagsOf(lab)],
-    ['to share', `${displayPath(reportFile)}${attached === null ? '' : `, and the folder ${REPORT_FOLDER} beside it`}`],
+    [
+      'to share',
+      `${displayPath(reportFile)}${attached === null ? '' : `, and the folder ${REPORT_FOLDER} beside it. Read them for secrets first`}`,
+    ],
   ]
   const summary = `${plural(recording.operationCount, 'request')} and ${faults} became ${commands} (${effort})`
   const lines = ['', text.trimEnd(), '', summary, ...rows.map(([name = '', value]) => `  ${name.padEnd(11)}${value}`)]

@@ -69,12 +69,16 @@ export function secondPart(round: Round): string[] {
   ]
 }
 
-/** The other parts aim at the leader, which they cannot do if the lab does not know it. */
+/**
+ * The other parts aim at the leader, which they cannot do if the lab does not know it. They also keep each client on one side of a
+ * partition, where it cannot go back to an older replica.
+ */
 export function inTurnPart(round: Round): string[] {
   const { mode, nodes, limits } = round
-  if (!hasExternalNodes(round) || mode.topology?.leaderLabels !== undefined || !allows(round, 'partition')) return []
+  const isNeeded = mode.topology?.leaderLabels === undefined || limits.profile.checks?.includes('sessions') === true
+  if (!hasExternalNodes(round) || !isNeeded || !allows(round, 'partition')) return []
   return [
-    '# Each node is cut off in turn, since any of them may lead.',
+    '# Each node is cut off in turn, and the clients reach both sides.',
     ...changeOfLoad(round, impatientLoad),
     ...untilServed(round, 'before the turns'),
     ...turnCommands(round, 'kinds=partition victims=each', Math.min(nodes, MAX_TURNS), FAILOVERS.faultInTurn[1] * limits.failoverMs),

@@ -18,7 +18,7 @@ const IN_ALL = patterns(
   // The second argument, as in get("PASSWORD", "default"), or the last one of auth().
   String.raw`(?:${NAME}["'], ?|auth ?[=(]{1,2}(?:["'][^"'\n]{0,80}["'], ?)?|identified by )(?:${LITERAL})`,
   String.raw`://[^\s:/]{0,80}:(?<word>[^\s/@]{1,500})@`,
-  String.raw`(?:#|//)[ \t]{0,9}[\w-]{0,40}${NAME} ?[:=] ?${WORD}[ \t]{0,9}$`,
+  String.raw`(?:#|//)[\w \t-]{0,40}${NAME} ?[:=] ?${WORD}[ \t]{0,9}$`,
 )
 const IN_WORDS = patterns(`${NAME}=${WORD}`, String.raw`--[\w-]{0,40}${NAME} +(?!-)(?:${LITERAL}|${WORD})`)
 const IN_SETTINGS = patterns(String.raw`^[ \t#"]{0,40}[\w.-]{0,80}${NAME}"?[ \t:=]{1,40}(?:${LITERAL}|${WORD})`)

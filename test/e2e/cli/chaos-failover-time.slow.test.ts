@@ -49,6 +49,12 @@ describe.runIf(process.platform === 'linux')('a service with a long timeout', { 
     expect(err).toContain('no fault outlasted')
   })
 
+  test('breaks the session guarantees if its nodes do not replicate, although each node alone keeps them', async () => {
+    const lines = `${probe('leader', 'leader')}check: sessions\nfailover-time: 100ms\n`
+    const { code, err, suite } = await chaos(lines, '--faults partition --set replication=none')
+    expect([code, suite.checks.find(({ name }) => name === 'sessions').verdict], err).toEqual([1, 'invalid'])
+  })
+
   async function reactionOf(lines, settings) {
     const baseDir = serviceWith(lines)
     const options = optionsFromSettings(await loadMode(join(baseDir, 'service.yaml')), settings)

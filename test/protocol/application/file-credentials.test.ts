@@ -15,7 +15,7 @@ test.each([
   ['program', "client.auth('hush-hush')"],
   ['program', 'auth=("admin", "hush-hush")'],
   ['program', 'getConnection(url, "root", "Hush7hush9X")'],
-  ['program', '# password = hush-hush'],
+  ['program', '# old password: hush-hush'],
   ['program', '{ "apiKey": "hush{hush" }'],
   ['shell', 'mysql -p Hush7hush9X'],
   ['shell', 'export PGPASSWORD=hush-hush'],

@@ -24,6 +24,8 @@ import { ServiceTemplates } from './service-templates.ts'
 
 /** How long the start waits for a first leader. It then goes on without one, since some services have none until `promote`. */
 const FIRST_LEADER_WAIT_MS = 5_000
+/** Each move of a client may cost it a new connection. */
+const REQUESTS_PER_NODE = 4
 
 export function createServiceSystem(host: ServerHost): ServerSystem {
   const { source } = host.mode
@@ -168,7 +170,14 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
       return holds ? { outcome: 'ok', node: id } : { outcome: 'fail', code: 'unhealthy', why: `the health probe fails on ${id}` }
     },
 
-    route: (client) => routeToLeader(host, { id: client.id, reachable: client.reachable.filter((id) => servers.includes(id)) }),
+    route({ id, reachable }, operation, previous) {
+      const usable = reachable.filter((node) => servers.includes(node) && host.isLive(node))
+      if (isUserClient(id)) return newestLeader(host, usable)
+      // The clients of a load spread over the nodes, so that a follower that answers wrongly is noticed. One that stayed with its node
+      // would never test a session guarantee.
+      const moves = spec.checks.includes('sessions') && previous != null && operation.id % REQUESTS_PER_NODE === 0
+      return moves ? usable[(usable.indexOf(previous) + 1) % usable.length] : undefined
+    },
     ...(spec.client !== null && { connect }),
     commands: {
       ...(roles.some(({ promote }) => promote !== null) && { promote: ({ key }) => runPromote(key) }),
@@ -195,17 +204,9 @@ function refusingSession(why: string): Session {
   return { perform: async () => ({ outcome: 'fail', code: 'unsupported', why }), close: () => {} }
 }
 
-/**
- * Chooses the node for an operation that names none.
- * Returns the newest leader that the client can reach, or undefined for the driver's default. The clients of a load always get the
- * default, which spreads them over the nodes, so that a follower that answers wrongly is noticed.
- */
-function routeToLeader(
-  host: Pick<ServerHost, 'isLive' | 'statusOf'>,
-  client: Pick<ClientContext, 'id' | 'reachable'>,
-): EndpointId | undefined {
-  if (!isUserClient(client.id)) return undefined
+/** Returns undefined, for the driver's default routing, if none of these nodes leads. */
+function newestLeader(host: Pick<ServerHost, 'statusOf'>, nodes: readonly EndpointId[]): EndpointId | undefined {
   const rankOf = (id: EndpointId): number => (host.statusOf(id)?.deposed === true ? -1 : (host.statusOf(id)?.term ?? 0))
-  const leaders = client.reachable.filter((id) => host.isLive(id) && host.statusOf(id)?.isLeader === true)
+  const leaders = nodes.filter((id) => host.statusOf(id)?.isLeader === true)
   return leaders.sort((a, b) => rankOf(b) - rankOf(a))[0]
 }

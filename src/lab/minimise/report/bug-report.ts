@@ -1,6 +1,8 @@
 /** Writes the Markdown text about a shrunk lab that a user pastes into an issue tracker. All that others wrote stands in code blocks. */
+
 import { join } from 'node:path'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
+import { checkers } from '../../../checkers/registry.ts'
 import type { LabEvent, MemberHosts } from '../../../events/event-types.ts'
 import { packageVersion } from '../../../package.ts'
 import { APP_SETTINGS } from '../../../protocol/application/app-spec.ts'
@@ -21,6 +23,7 @@ const LAB_SETTINGS = ['bin', 'keep-data', ...APP_SETTINGS.map(({ name }) => name
 /** What a reader who does not know the tool must be told about a command of the lab. */
 const COMMAND_MEANINGS = {
   partition: 'Its `partition` holds back all bytes between the two sides, and closes no connection. `heal` ends it.',
+  cut: 'Its `cut` holds back all bytes on the named links, until `heal`.',
   kill: 'Its `kill` is a SIGKILL.',
   sleep: 'Its `sleep` is a SIGSTOP, and `wake` a SIGCONT.',
   powercut: "Its `powercut` is a SIGKILL, after which it removes from the server's files data that were not synced to the disk.",
@@ -48,10 +51,12 @@ export async function bugReport(input: BugReportInput, finding: Finding, attache
 }
 
 function introduction({ check, why, cause }: Finding, { failing }: TriedLab, mask: Mask): string[] {
+  const demand = checkers.get(check)?.help
   return [
     '# A failure that Splitbrain found',
     block([`${check}: ${why}`, ...(cause === undefined ? [] : [`Cause: ${cause}`])], mask),
     'Splitbrain is a test tool. It starts a cluster, sends it requests, injects faults, and checks the answers.',
+    ...(demand === undefined ? [] : [`What this check expects: ${demand}.`]),
     ...Object.entries(COMMAND_MEANINGS).flatMap(([name, text]) =>
       failing.script.steps.some(({ command }) => command.name === name) ? text : [],
     ),
@@ -67,7 +72,8 @@ function repeatSection({ recording, lab, labText }: BugReportInput, attached: Re
   return [
     '## How to repeat it',
     ...howTo,
-    'In the lab, a `*` accepts any answer; the checks at the end decide. The exit code is 1 if one of them fails.',
+    'In the lab, `n1` is a node and `c1` a client. `as=` names the client that sends a request, and `via=` the node that it asks. A `*` accepts any answer; the checks at the end decide.',
+    `A run takes about ${Math.ceil(lab.example.result.ms / 1000)} s, and exits with 1 if a check fails.`,
     block([(attached?.labText ?? labText).trimEnd()], mask, 'markdown'),
     ...(recording.reproduce === null
       ? []
@@ -81,7 +87,7 @@ function repeatSection({ recording, lab, labText }: BugReportInput, attached: Re
 function folderParagraphs({ files, leftOut, setup }: ReportFolder, command: string, mask: Mask): string[] {
   const rows = [...files.map(({ path, note = '' }) => [path, note]), ...leftOut.map(({ path, why }) => [path, `not included: ${why}`])]
   return [
-    `Install the server and Splitbrain, and run this command in the folder \`${REPORT_FOLDER}\`, which comes with this text. Splitbrain is not in npm's registry: in a clone of it, run \`npm ci\`, and then write \`node CLONE/bin/splitbrain.js\` for \`splitbrain\`.`,
+    `Install the server, Node and Splitbrain, and run this command in the folder \`${REPORT_FOLDER}\`, which comes with this text. Splitbrain is not in npm's registry: in a clone of it, run \`npm ci\`, and then write \`node CLONE/bin/splitbrain.js\` for \`splitbrain\`.`,
     block([[...setup, command].join(' && ')], mask, 'sh'),
     'The folder has the files that the service file names, and those that they name.',
     block(

@@ -40,7 +40,7 @@ export interface ReportFolder {
 }
 
 /** Returns null unless the lab runs a service file that can still be read. */
-export function reportFolderOf(input: BugReportInput): ReportFolder | null {
+export function reportFolderOf(input: BugReportInput, check: string): ReportFolder | null {
   const { recording, lab, project } = input
   const serviceFile = recording.mode.driver === 'service' ? recording.mode.source?.path : undefined
   const service = serviceFile === undefined ? undefined : attempt(() => withoutComments(readTextFile(serviceFile).text))
@@ -53,13 +53,13 @@ export function reportFolderOf(input: BugReportInput): ReportFolder | null {
   const masked = (path: string, text: string): ReportFile & { readonly content: string } => {
     const shown = credentials.mask(text)
     const content = withoutPaths(shown, { [root]: relative(serviceDir, root) || '.' })
-    return { path: relative(root, path), content, note: shown === text ? undefined : 'SECRET stands for a credential' }
+    return { path: relative(root, path), content, note: shown === text ? undefined : 'SECRET replaces what looked like a credential' }
   }
   const copyOf = ({ path, bytes, text }: NamedFile): ReportFile => ({
     ...(text === null ? { path: relative(root, path), content: bytes, note: 'binary, and not masked' } : masked(path, text)),
     isExecutable: (statSync(path).mode & 0o100) !== 0,
   })
-  const text = labText(lab.failing.script, recording, { check: lab.failing.replays[0].violation.check, project: root }) ?? ''
+  const text = labText(lab.failing.script, recording, { check, project: root }) ?? ''
   const [ofLab, ofService] = [masked(join(root, SHRUNK_LAB_FILE), text), masked(serviceFile, service.text)]
   const manifest = manifestOf(files)
   const own = [ofLab, ofService, ...(manifest === null ? [] : [{ path: MANIFEST, content: manifest.text }])]

@@ -1,10 +1,13 @@
 /** Merges the events, the operations of the proof and the lines of the logs into the time line of a bug report. */
+import { join } from 'node:path'
 import { clientNameOf } from '../../../checkers/explain/value-format.ts'
 import { formatCompletion, formatInvocation } from '../../../checkers/explain/verdict-format.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
+import { isFinalRead } from '../../../history/final-reads.ts'
 import { pairOperations } from '../../../history/operation-pairing.ts'
-import { LOG_SAMPLE_MS } from '../../run/recording/log-sizes.ts'
+import { isUserClient } from '../../../protocol/endpoint-ids.ts'
+import { readLines } from '../recording/recording.ts'
 import { type LogExcerpt, logExcerpts, type Period } from './log-excerpts.ts'
 import { codeBlock, type Mask } from './report-text.ts'
 
@@ -37,10 +40,11 @@ export async function timeLineSections(
   const timed = logs.filter(({ timesNs }) => timesNs !== undefined)
   const entries = [
     ...shortened(eventEntries(events, period, witness.length > 0, mask), MAX_LAB_LINES),
-    ...shortened(operationEntries(witness, mask), MAX_LAB_LINES),
+    ...shortened(operationEntries(await withTypedRequests(folder, witness), mask), MAX_LAB_LINES),
     ...timed.flatMap(linesOf),
   ]
-  const about = `The source of a line is the lab, a client, or the log of a node. The lab notices a line of a log up to ${LOG_SAMPLE_MS} ms late.`
+  const about =
+    'The source of a line is the lab, a client, or the log of a node. A command stands at its beginning, and a request at its answer. A line of a log stands where the lab noticed it, which is later on a busy machine.'
   const untimed = logs.filter((log) => !timed.includes(log))
   return [
     ...(entries.length === 0 ? [] : ['## Time line', about, codeBlock(formatEntries(entries))]),
@@ -61,15 +65,22 @@ function periodOf(witness: readonly HistoryEvent[], events: readonly LabEvent[])
 
 /** The live check knows only a part of the history, so its text is left out where the proof has the whole. */
 function eventEntries(events: readonly LabEvent[], { fromNs, toNs }: Period, hasProof: boolean, mask: Mask): Entry[] {
-  return events.flatMap(({ time, type, text, command }) => {
+  return events.flatMap(({ time, beganNs = time, type, text, command }) => {
     const told = text ?? command
     const isLeftOut = type === 'started' || (type === 'broken' && hasProof) || time < fromNs || time > toNs
-    return isLeftOut || told === undefined ? [] : { timeNs: time, source: 'lab', text: mask(String(told)) }
+    return isLeftOut || told === undefined ? [] : { timeNs: Number(beganNs), source: 'lab', text: mask(String(told)) }
   })
 }
 
-function operationEntries(witness: readonly HistoryEvent[], mask: Mask): Entry[] {
-  return pairOperations(witness, true).map(({ invoke, completion }) => {
+/** Adds the requests that the lab's own commands sent. Those of a load would drown the rest. */
+async function withTypedRequests(folder: string, witness: readonly HistoryEvent[]): Promise<HistoryEvent[]> {
+  const isTyped = (event: HistoryEvent): boolean => isUserClient(event.client ?? '') && !isFinalRead(event)
+  const typed = await readLines(join(folder, 'history.jsonl'), isTyped)
+  return [...typed, ...witness.filter((event) => !isTyped(event))]
+}
+
+function operationEntries(history: readonly HistoryEvent[], mask: Mask): Entry[] {
+  return pairOperations(history, true).map(({ invoke, completion }) => {
     const from = completion?.node === undefined ? '' : ` (${completion.node})`
     const answer = completion === null ? 'no answer' : `${formatCompletion(completion)}${from}`
     return { timeNs: (completion ?? invoke).time, source: clientNameOf(invoke), text: mask(`${formatInvocation(invoke)}: ${answer}`) }

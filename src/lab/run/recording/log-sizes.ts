@@ -6,7 +6,7 @@ import { maskedLogName } from '../../../util/io/program-output.ts'
 import type { RunFolder } from './run-folder.ts'
 
 export const LOG_SIZES_FILE = 'log-sizes.jsonl'
-export const LOG_SAMPLE_MS = 50
+const SAMPLE_MS = 50
 
 export interface LogSizes {
   readonly time: number
@@ -25,7 +25,7 @@ export function recordLogSizes({ path, nodes }: RunFolder, nowNs: () => number):
     appendFileSync(join(path, LOG_SIZES_FILE), `${JSON.stringify({ time: nowNs(), sizes })}\n`)
   }
   attempt(sample)
-  const timer = setInterval(() => attempt(sample), LOG_SAMPLE_MS).unref()
+  const timer = setInterval(() => attempt(sample), SAMPLE_MS).unref()
   return () => {
     clearInterval(timer)
     attempt(sample)
