@@ -319,6 +319,8 @@ export interface ModeData {
   readSource?(settings: Settings): ReadSource
   /** Where the final reads go. Omitted if the mode's client finds the right node by itself, as Raft's finds the leader. */
   readonly finalReads?: FinalReadScope
+  /** Set if a user's client program gets the addresses of all nodes, and finds the right one itself. */
+  readonly clientsChooseNodes?: boolean
   /** Returns why the named check cannot judge a run of this mode, which makes its verdict `unknown`; null if it can. */
   whyUncheckable?(check: string): string | null
   /**

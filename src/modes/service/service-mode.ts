@@ -3,6 +3,7 @@
 import { fenceOptions, lockQueueCommands } from '../../models/lock-queue-syntax.ts'
 import type { Mode, ModeBanner, ModeCommandSpec, ModeSource, SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
+import { placeholdersIn } from '../../util/placeholders.ts'
 import { withHttpWorkload } from '../servers/http-mode.ts'
 import { SERVER_OPERATIONS, serverMode } from '../servers/server-mode.ts'
 import { switchoverCommand } from '../servers/switchover-command.ts'
@@ -69,6 +70,7 @@ export function serviceMode(source: ModeSource): Mode {
       ...(spec.client === null && { unsupported: refusalsWithoutClient(SERVER_OPERATIONS) }),
       ...(spec.operations.includes(FENCE) && { options: fenceOptions }),
       ...(spec.operations.includes('txn') && { transactions: ONLY_TXN }),
+      clientsChooseNodes: (spec.client ?? []).flatMap(placeholdersIn).some(({ name }) => name === 'addresses'),
       finalReads: { nodes: spec.finalReads ?? 'all' },
       whyUncheckable: (check) => whyUncheckable(spec, check),
     },

@@ -61,6 +61,13 @@ describe("Maelstrom's nodes", LONG, () => {
   })
 })
 
+test('--failover-time gives any system a long partition and a long pause of its leader', LONG, async () => {
+  const { code, err, coverage } = await chaos('--simulated --rounds 1 --seed 1 --length 2s --failover-time 10s')
+  expect(code, err).toBe(0)
+  expect(Math.min(coverage.longestMs.partition, coverage.longestMs.sleep)).toBeGreaterThan(20_000)
+  expect(coverage.failovers).toBeGreaterThanOrEqual(2)
+})
+
 describe('--for', LONG, () => {
   const SHORT = '--simulated --nodes 1 --faults sleep --length 2s --rate 20/s --clients 1 --seed 1 --jobs 2'
 

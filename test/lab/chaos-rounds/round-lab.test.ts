@@ -209,6 +209,10 @@ test.each([
   expect(heldOf((await rounds(serviceFile(lines), {}, 1, { choices }))[0])).toEqual(expected)
 })
 
+test.each(['', 'kinds=loss,kill', 'kinds=kill victims=all', 'kinds=kill with=delay'])('hold= is refused beside %j', async (options) => {
+  expect(parseLine(`chaos start faults=auto hold=9s ${options}`, { mode: await loadMode('raft') }).ok).toBe(false)
+})
+
 test('a failover time changes no other fault of a round, and lengthens its time for recovery', async () => {
   const [[plain], [timed]] = await Promise.all(['', 'failover-time: 60s'].map((lines) => rounds(serviceFile(lines), {}, 1)))
   expect(startsOf(timed, 'chaos').filter(({ holdMs }) => holdMs === undefined)).toEqual(startsOf(plain, 'chaos'))

@@ -1,7 +1,5 @@
 /** Lets the clients of a service connect before a script's first fault, as those of the load had. */
-import { serviceSpecOf } from '../../../modes/service/service-spec.ts'
 import type { Mode } from '../../../protocol/mode.ts'
-import { placeholdersIn } from '../../../util/placeholders.ts'
 import { commandParts } from '../../language/command-parts.ts'
 import { pinnedStep, type Script, type Step } from '../script.ts'
 
@@ -12,7 +10,7 @@ import { pinnedStep, type Script, type Step } from '../script.ts'
 export function withConnectedClients(script: Script, mode: Mode): Script {
   const { steps } = script
   const firstFault = steps.findIndex(({ role }) => role === 'fault')
-  if (firstFault < 0 || !choosesNodes(mode) || !mode.operations.includes('get')) return script
+  if (firstFault < 0 || mode.data?.clientsChooseNodes !== true || !mode.operations.includes('get')) return script
   const [before, after] = [steps.slice(0, firstFault), steps.slice(firstFault)]
   const connected = new Set(before.map(({ command }) => command.options.as))
   const reads: Step[] = []
@@ -23,9 +21,4 @@ export function withConnectedClients(script: Script, mode: Mode): Script {
     reads.push(pinnedStep('request', commandParts('get', { words: command.words.slice(0, 1), options: { as } })))
   }
   return { ...script, steps: [...before, ...reads, ...after] }
-}
-
-function choosesNodes({ driver, source }: Mode): boolean {
-  const client = driver === 'service' && source !== undefined ? serviceSpecOf(source).client : null
-  return (client ?? []).flatMap(placeholdersIn).some(({ name }) => name === 'addresses')
 }
