@@ -53,7 +53,7 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     const lines = [...quoted.matchAll(/^ *([\d.]+) ms {2}(\w+) /gm)]
     const times = lines.map(([, ms]) => Number(ms))
     expect(times).toEqual(times.toSorted((a, b) => a - b))
-    expect(lines.map(([, , source]) => source)).toEqual(expect.arrayContaining(['lab', 'c1', 'n1']))
+    expect(lines.map(([, , source]) => source)).toEqual(expect.arrayContaining(['lab', 'c0', 'n1']))
 
     const elsewhere = freshFolder()
     cpSync(join(folder, 'bug-report'), elsewhere, { recursive: true })
