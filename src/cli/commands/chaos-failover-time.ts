@@ -42,14 +42,14 @@ export async function failoverTimeFor(
 
 async function measure(spec: RoundSpec, flags: ChaosFlags, print: Print, signal: AbortSignal): Promise<number | 'interrupted'> {
   const { CLIENT_TIMEOUT_MS, MEASUREMENT_LIMIT_MS, measureFailover } = await import('../../lab/chaos-rounds/failover-measurement.ts')
-  const { json, junit, bin, folder = process.cwd(), patience, realTime } = flags
+  const { json, junit, bin, folder = process.cwd(), patience } = flags
   checkWritable([json, junit].filter((file) => file !== undefined))
   const settings = [
     ...spec.settings,
     { name: 'seed', value: String(spec.seed) },
     ...(bin === undefined ? [] : [{ name: 'bin', value: bin }]),
   ]
-  const options = { ...optionsFromSettings(spec.mode, settings), baseDir: folder, patience, realTime, attach: false }
+  const options = { ...optionsFromSettings(spec.mode, settings), baseDir: folder, patience, attach: false }
   const limit = formatDuration(MEASUREMENT_LIMIT_MS)
   print(`Measuring the failover time: one node is cut off until something reacts, for up to ${limit}.`)
   const load = measurementLoad(roundAsGiven(spec), CLIENT_TIMEOUT_MS)

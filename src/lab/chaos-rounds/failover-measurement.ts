@@ -26,7 +26,7 @@ export interface Reaction {
 
 /** Resolves to null if nothing has reacted within the limit. Rejects if the service does not start or serve. */
 export async function measureFailover(options: RunOptions, load: string, signal: AbortSignal): Promise<Reaction | null> {
-  const lab = await Lab.open(options, undefined, signal)
+  const lab = await Lab.open({ ...options, realTime: true }, undefined, signal)
   const execute = async (line: string): Promise<void> => {
     const { status, text } = await lab.do(line, { signal })
     if (status !== 'ok') throw new Error(`"${line}" answered: ${text}`)
@@ -44,6 +44,9 @@ export async function measureFailover(options: RunOptions, load: string, signal:
       const reaction = await awaitReaction(run, victim, victim === victims.at(-1), signal)
       if (reaction !== 'unneeded') return reaction
       await execute('heal')
+      // A probe that recovers from this cut would pass for a reaction to the next.
+      await run.clock.delay(CLIENT_TIMEOUT_MS, signal)
+      await waitUntil(run, () => run.health.healthy, RECOVERY_SECONDS * 1000, signal)
     }
     return null
   } finally {

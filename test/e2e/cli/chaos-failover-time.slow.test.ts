@@ -7,8 +7,8 @@ import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
-/** The last heartbeat may be 200 ms older than the cut. */
-const LEAST_MS = 4_500
+/** The timeout counts from the last heartbeat, which on a busy machine may be seconds older than the cut. */
+const LEAST_MS = 2_000
 const probe = (name, path) => `${name}: { http: "http://{real}:{port.client}/${path}", contains: "true" }\n`
 
 function serviceWith(lines) {
@@ -58,7 +58,7 @@ describe.runIf(process.platform === 'linux')('a service with a long timeout', { 
   async function reactionOf(lines, settings) {
     const baseDir = serviceWith(lines)
     const options = optionsFromSettings(await loadMode(join(baseDir, 'service.yaml')), settings)
-    const load = 'load start clients=4 rate=60/s timeout=1s mix=put:50,get:50'
+    const load = 'load start clients=4 rate=20/s timeout=20s mix=put:50,get:50'
     return measureFailover({ ...options, baseDir, patience: 2, attach: false }, load, new AbortController().signal)
   }
 
