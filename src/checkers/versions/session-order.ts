@@ -15,16 +15,16 @@ import { clientOperations, formatElementList, textsOf, undecided, valid, witness
 type Value = string | null
 
 /** A value that a client has read or written. */
-interface Sighting {
+interface Observation {
   readonly value: Value
   readonly isWrite: boolean
   readonly operation: HistoryOperation
 }
 
-/** One client saw these two in this order. */
+/** Two consecutive observations of one client, which order their values. */
 interface Edge {
-  readonly from: Sighting
-  readonly to: Sighting
+  readonly from: Observation
+  readonly to: Observation
 }
 
 const MAX_TOLD_EDGES = 4
@@ -50,7 +50,7 @@ export function checkByUniqueValues(history: readonly HistoryEvent[]): Verdict {
   return { ...valid(`no client went back to an older value of a key, in ${plural(judged, 'step')}`), ...counts }
 }
 
-function sightingsOf(operation: HistoryOperation): Sighting[] {
+function observationsOf(operation: HistoryOperation): Observation[] {
   const { f, invoke, completion } = operation
   const values = textsOf(f === 'get' ? completion?.value : invoke.value)
   return values.map((value, at) => ({ value, operation, isWrite: f !== 'get' && at === values.length - 1 }))
@@ -61,24 +61,26 @@ function hasUniqueWrites(operations: readonly HistoryOperation[]): boolean {
   const isPlain = ({ f, invoke, completion }: HistoryOperation): boolean =>
     invoke.about === undefined && invoke.txn === undefined && (f === 'get' ? !Array.isArray(completion?.value) : f === 'put' || f === 'cas')
   if (!operations.every(isPlain)) return false
-  const sightings = operations.flatMap(sightingsOf)
-  const writes = sightings.filter(({ isWrite }) => isWrite)
+  const observations = operations.flatMap(observationsOf)
+  const writes = observations.filter(({ isWrite }) => isWrite)
   const written = new Set([null, ...writes.map(({ value }) => value)])
-  return written.size === writes.length + 1 && sightings.every(({ value, operation }) => operation.outcome !== 'ok' || written.has(value))
+  return (
+    written.size === writes.length + 1 && observations.every(({ value, operation }) => operation.outcome !== 'ok' || written.has(value))
+  )
 }
 
 /** An operation of unknown outcome may take effect after its client's later ones, so it precedes nothing. It counts if its value was read. */
 function edgesOf(operations: readonly HistoryOperation[]): Edge[] {
   const answered = operations.filter(({ outcome }) => outcome === 'ok')
-  const seen = new Set(answered.flatMap(sightingsOf).map(({ value }) => value))
-  const lastOf = new Map<string, Sighting>()
+  const seen = new Set(answered.flatMap(observationsOf).map(({ value }) => value))
+  const lastOf = new Map<string, Observation>()
   const edges: Edge[] = []
   for (const operation of operations) {
-    const sightings = sightingsOf(operation)
-    if (!seen.has(sightings.at(-1)?.value ?? null)) continue
+    const observations = observationsOf(operation)
+    if (!seen.has(observations.at(-1)?.value ?? null)) continue
     const client = clientNameOf(operation.invoke)
     let from = lastOf.get(client)
-    for (const to of sightings) {
+    for (const to of observations) {
       if (from !== undefined) edges.push({ from, to })
       from = to
     }
@@ -132,7 +134,7 @@ function shortestCycleThrough(start: Value, leaving: ReadonlyMap<Value, readonly
 function explain(key: string, cycle: readonly Edge[]): Pick<Verdict, 'verdict' | 'kind' | 'why' | 'witness' | 'key'> {
   const operations = cycle.flatMap(({ from, to }) => [from.operation, to.operation])
   const at = operationTimeFormatter(operations)
-  const tell = ({ value, isWrite, operation }: Sighting): string =>
+  const tell = ({ value, isWrite, operation }: Observation): string =>
     `${isWrite ? 'wrote' : 'read'} ${describeRegisterValue(value)} at ${at(operation)}`
   const inTime = cycle.toSorted((a, b) => a.to.operation.begin - b.to.operation.begin)
   const told = inTime.map(({ from, to }) => `${clientNameOf(from.operation.invoke)} ${tell(from)}, and then ${tell(to)}`)

@@ -1,6 +1,6 @@
 /** Estimates how long a client program needs to start. A program does not announce that it is ready, so its first answer must tell. */
 
-/** A start may take this many times as long as the fastest one, or once as long for each program, since they share the processors. */
+/** The least factor by which a start may exceed the fastest one. The number of programs counts if it is higher: they share the processors. */
 const STARTUP_FACTOR = 4
 const MAX_STARTUP_MS = 60_000
 

@@ -8,8 +8,8 @@ const SCRIPT_EXTENSIONS = ['.js', '.mjs', '.cjs', '.ts', '.mts']
 const IMPORTED_PACKAGE = /\b(?:from|import|require)[\s(]{0,20}["']((?:@[\w.-]+\/)?\w[\w.-]*)[/"']/g
 
 /**
- * Returns a package.json with the imported packages, in their installed versions, or null if the scripts need none. The project's own may
- * name private packages and registries.
+ * Returns a package.json with the imported packages, in their installed versions, or null if no file is a Node script. The project's
+ * own may name private packages and registries.
  */
 export function manifestOf(files: readonly NamedFile[]): { readonly text: string; readonly hasDependencies: boolean } | null {
   const scripts = files.filter(({ path }) => SCRIPT_EXTENSIONS.includes(extname(path)))

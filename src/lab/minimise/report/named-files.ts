@@ -9,8 +9,8 @@ export const MAX_FILES = 100
 const MAX_FILE_BYTES = 1024 * 1024
 const PATH_WORD = /[\w.@/-]{1,255}/g
 /** An import or a command may leave out these extensions, and a compiled file such as `rebind.so` has its source beside it. */
-export const PROGRAM_EXTENSIONS = '.js .mjs .cjs .ts .mts .py .rb .pl .php .lua .java .class .c .cc .cpp .go .rs .exs'.split(' ')
-/** Such a file may consist of a secret alone, which no mask would recognise. */
+const PROGRAM_EXTENSIONS = '.js .mjs .cjs .ts .mts .py .rb .pl .php .lua .java .class .c .cc .cpp .go .rs .exs'.split(' ')
+/** Matches the name of a file that may consist of a secret alone, which no mask would recognise. */
 const CREDENTIAL_FILE =
   /secret|passw|credential|token|cookie|keyfile|(?:^|\/)(?:id_|\.(?:envrc|npmrc|netrc|pgpass)$)|(?<![a-z])key$|\.(?:pem|der|p12|pfx|jks|keystore)$/i
 /** The files that an import of their folder loads. */
@@ -33,7 +33,7 @@ export interface LeftOutFile {
 export interface NamedFiles {
   readonly files: readonly NamedFile[]
   readonly leftOut: readonly LeftOutFile[]
-  /** Those of the files left out that hold variables. */
+  /** The paths of the `.env` files, which are never copied, but whose values must be masked. */
   readonly envFiles: readonly string[]
 }
 

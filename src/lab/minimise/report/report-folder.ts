@@ -19,7 +19,7 @@ import { type BugReportInput, credentialsOfReport, withoutPaths } from './report
 export const REPORT_FOLDER = 'bug-report'
 const MANIFEST = 'package.json'
 
-/** Its path is relative to the report's folder. */
+/** A file of the report's folder, to which `path` is relative. */
 interface ReportFile {
   readonly path: string
   readonly content: string | Buffer
@@ -35,7 +35,7 @@ export interface ReportFolder {
   readonly setup: readonly string[]
   readonly labText: string
   readonly serviceText: string
-  /** Includes those that only the copied files have, which a log may repeat. */
+  /** The run's credentials, and those found in the copied files, which a log may repeat. */
   readonly credentials: Credentials
 }
 

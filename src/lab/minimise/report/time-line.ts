@@ -20,7 +20,7 @@ const MIN_LINES_OF_LOG = 10
 const MAX_LAB_LINES = 40
 const MAX_LINE_CHARACTERS = 300
 
-/** Its text is masked. */
+/** One line of the time line, whose `text` is already masked. */
 interface Entry {
   readonly timeNs: number
   readonly source: string
