@@ -122,14 +122,19 @@ function defaultRounds({ simulated }: ChaosFlags, searches: boolean): number {
 function refuseUnfit(mode: Mode, { simulated, check = [] }: ChaosFlags): void {
   const whyReal = simulated === true ? whyNotSimulated(mode) : null
   if (whyReal !== null) throw new UsageError(`${whyReal}. Leave out --simulated`)
-  const whyNoLoad = mode.data?.unsupported?.load
-  if (whyNoLoad !== undefined) throw new UsageError(`chaos needs a load, but ${whyNoLoad}`)
-  if (mode.checks.length + check.length === 0)
-    throw new UsageError(`${mode.name} has no check or rule, so a round could show nothing. Add one to its file, or name one with --check`)
+  // A protocol can fail without a load or a check: by an assertion, by an exception, or by not recovering.
+  if (!isMachineMode(mode)) refuseUnjudged(mode, check)
   for (const name of check) {
     const why = whyUnknownCheck(name, mode, labContext.checkers ?? [])
     if (why !== null) throw new UsageError(`--check: ${why}`)
   }
+}
+
+function refuseUnjudged({ name, data, checks }: Mode, added: readonly string[]): void {
+  const whyNoLoad = data?.unsupported?.load
+  if (whyNoLoad !== undefined) throw new UsageError(`chaos needs a load, but ${whyNoLoad}`)
+  if (checks.length + added.length === 0)
+    throw new UsageError(`${name} has no check or rule, so a round could show nothing. Add one to its file, or name one with --check`)
 }
 
 /** The command names no lab file, so that it also works away from the machine on which the round failed. */

@@ -6,7 +6,7 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { attempt } from '../../util/attempt.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
-import { hasExternalNodes, type Round, type RoundSpec, roundOf } from './round.ts'
+import { hasExternalNodes, hasLoad, type Round, type RoundSpec, roundOf } from './round.ts'
 import {
   crashPart,
   damagePart,
@@ -18,6 +18,7 @@ import {
   secondPart,
 } from './round-parts.ts'
 import { recoverySeconds } from './round-recovery.ts'
+import { commandsWithoutLoad } from './round-without-load.ts'
 
 const PARTS = [firstPart, secondPart, inTurnPart, longFaultParts, crashPart, damagePart, missingLongFaultPart]
 /** A lab's time limit, in lengths of its first part. */
@@ -47,9 +48,9 @@ export function roundLab(spec: RoundSpec): string {
     ...(checks.length > 0 && { checks: checks.join(', ') }),
     limit: `${limitSeconds}s`,
   }
-  const commands = PARTS.flatMap((part) => part(round))
+  const commands = hasLoad(mode) ? PARTS.flatMap((part) => part(round)) : commandsWithoutLoad(round)
   const header = stringify(front, { schema: 'failsafe', lineWidth: 0 })
-  return `---\n${header}---\n# Chaos, seed ${spec.seed}\n\n## Faults under load, then recovery\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
+  return `---\n${header}---\n# Chaos, seed ${spec.seed}\n\n## Faults${hasLoad(mode) ? ' under load' : ''}, then recovery\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
 }
 
 /** Returns about how long a round takes if the system starts and recovers at once. */

@@ -20,7 +20,7 @@ import {
 import { hasOwnRequests, labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
 
 /** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
-const SECOND_PART_SHARE = 0.4
+export const SECOND_PART_SHARE = 0.4
 /** With fewer successful operations during the faults, a pass would show too little. */
 const MIN_SERVED = 50
 /** A load that the user has made slow must get this share of its requests served. */
@@ -131,7 +131,7 @@ export function lacksLongFaults(round: Round): boolean {
 }
 
 /** Plays this many faults of one command each, and lets the last one run to its end. */
-function turnCommands(round: Round, options: string, turns: number, faultMs: number): string[] {
+export function turnCommands(round: Round, options: string, turns: number, faultMs: number): string[] {
   const earlierMs = (turns - 1) * (faultMs + FAILOVERS_BETWEEN_TURNS * round.limits.failoverMs)
   const seconds = RECOVERY_SECONDS + Math.ceil(earlierMs / 1000)
   return ['mark', ...strikeCommands(round, options, turns, seconds), `wait ${formatDuration(faultMs)}`, 'chaos stop']
@@ -157,7 +157,7 @@ export function crashPart(round: Round): string[] {
   ]
 }
 
-function crashKinds(round: Round): FaultKind[] {
+export function crashKinds(round: Round): FaultKind[] {
   const [mildest, harshest = mildest] = CRASH_KINDS.filter((kind) => allows(round, kind))
   if (mildest === undefined || harshest === undefined) return []
   // What a crash loses depends on its moment, so other people's programs get several.
@@ -216,7 +216,7 @@ export function damagePart(round: Round): string[] {
 }
 
 /** Starts chaos with these options, and waits until it has injected this many faults since the last `mark`. */
-function strikeCommands({ mode }: Round, options: string, faults: number, seconds = RECOVERY_SECONDS): string[] {
+export function strikeCommands({ mode }: Round, options: string, faults: number, seconds = RECOVERY_SECONDS): string[] {
   return [
     `chaos start faults=auto ${options}`,
     '# no verdict if this fails: the fault did not strike',

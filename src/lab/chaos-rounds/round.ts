@@ -17,6 +17,7 @@ const MIN_FAILOVERS = 6
 const HELD_FAILOVERS = 2
 /** After even a quick failover, the clients need this time to find the new leader and write there. */
 const AFTER_FAILOVER_MS = 2000
+const LOAD_CHOICES = ['rate', 'clients', 'keys'] as const
 
 export interface RoundSpec {
   readonly mode: Mode
@@ -66,6 +67,9 @@ export function roundOf(
   const unfit = requested.find((kind) => ofSystem.excluded[kind] !== undefined)
   if (unfit !== undefined) throw new UsageError(`chaos cannot use the kind "${unfit}" here: ${ofSystem.excluded[unfit]}`)
   if (faults?.every(isBackground)) throw new UsageError(`the faults ${faults.join(', ')} only accompany another. Add one, such as kill`)
+  const whyNoLoad = mode.data?.unsupported?.load
+  const ofLoad = LOAD_CHOICES.find((name) => given?.[name] !== undefined)
+  if (whyNoLoad !== undefined && ofLoad !== undefined) throw new UsageError(`${whyNoLoad}. Leave out --${ofLoad}`)
   if (choices.keys !== undefined && mode.load?.hasOwnWorkload === true)
     throw new UsageError(`the number of keys cannot be chosen: the workload of ${mode.name} chooses the requests`)
   const holdMs = failoverMs === undefined ? undefined : Math.ceil(HELD_FAILOVERS * failoverMs) + AFTER_FAILOVER_MS
@@ -96,6 +100,10 @@ export function roundAsGiven(spec: RoundSpec): Round {
 
 export function allows({ limits }: Round, kind: FaultKind): boolean {
   return limits.excluded[kind] === undefined
+}
+
+export function hasLoad({ data }: Mode): boolean {
+  return data?.unsupported?.load === undefined
 }
 
 /** Whether the lab can tell which nodes lead, be it one or several. */

@@ -68,6 +68,9 @@ export function dataOf(program: Program): ModeData {
   const { operations } = program
   const { answerCodes, recovers } = program.definition
   return {
+    ...(Object.keys(operations).length === 0 && {
+      unsupported: { load: `${program.name} has no operations, so a load has nothing to send` },
+    }),
     answerCodes,
     mayWait: typeof recovers === 'object' ? recovers.mayWait : undefined,
     validateRequest: (request, cluster) => validate(program, operations[request.f], requestArguments(program, request), cluster),

@@ -1,0 +1,38 @@
+/** The round of a protocol without operations, such as an election or gossip. Only its rules judge it. */
+import { formatDuration } from '../../util/units.ts'
+import type { Round } from './round.ts'
+import { firstFaultCommand, secondFaultCommands } from './round-faults.ts'
+import { crashKinds, longFaults, missingLongFaultPart, SECOND_PART_SHARE, strikeCommands, turnCommands } from './round-parts.ts'
+import { labSubject } from './round-recovery.ts'
+
+/** No request shows when the system has formed or recovered, so it gets this many failovers for that. */
+const SETTLING_FAILOVERS = 2
+
+export function commandsWithoutLoad(round: Round): string[] {
+  const { holdMs = 0 } = round
+  const settle = `wait ${formatDuration(SETTLING_FAILOVERS * round.limits.failoverMs)}`
+  return [
+    settle,
+    firstFaultCommand(round),
+    `wait ${round.seconds}s`,
+    'chaos stop',
+    '# no verdict if this fails: no fault struck',
+    `expect ${labSubject(round.mode, 'faults')} >= 1`,
+    settle,
+    '# The second part has other faults.',
+    ...secondFaultCommands(round, Math.ceil(SECOND_PART_SHARE * round.seconds)),
+    settle,
+    ...(holdMs === 0 ? [] : longFaults(round)).flatMap(({ kind, turns }) => [
+      ...turnCommands(round, `kinds=${kind} hold=${formatDuration(holdMs)}`, turns, holdMs),
+      settle,
+    ]),
+    ...crashKinds(round).flatMap((kind) => [
+      '# All nodes crash at once.',
+      'mark',
+      ...strikeCommands(round, `kinds=${kind} victims=all`, 1),
+      'chaos stop',
+      settle,
+    ]),
+    ...missingLongFaultPart(round),
+  ]
+}
