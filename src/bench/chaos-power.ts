@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os'
 import { DEFAULT_ROUNDS } from '../lab/chaos-rounds/default-rounds.ts'
 import { roundLab } from '../lab/chaos-rounds/round-lab.ts'
 import { searchSubjectOf } from '../lab/chaos-search/kept-settings.ts'
-import { searchSeeds } from '../lab/chaos-search/seed-search.ts'
+import { searchSeedsAndGuided } from '../lab/chaos-search/whole-search.ts'
 import type { SettingChange } from '../lab/language/command-ast.ts'
 import { optionsFromSettings } from '../lab/run/options-from-settings.ts'
 import { runLabs } from '../lab/suites/run-labs.ts'
@@ -13,6 +13,7 @@ import { CLOCK_BUGS } from '../protocol/add-clock-bugs-to-mode.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
 import { exitOfRun } from '../report/exit-codes.ts'
 import { runSeedList } from '../sim/runner/seed-worker-pool.ts'
+import { ScheduleRun } from '../sim/schedule/schedule-run.ts'
 import { runSimulatedLab } from '../simulated-lab/thread-pool.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { inScratchFolder } from './measurement/scratch-folder.ts'
@@ -87,13 +88,19 @@ async function tryBugs(mode: Mode, fails: FailureTest): Promise<Trial[]> {
   return trials
 }
 
-/** A bug counts as found if a seed fails with it, but not without it. */
+/** A bug counts as found if a run fails with it, but not without it. */
 async function searchFinds(mode: Mode, settings: readonly SettingChange[], bug: string): Promise<boolean> {
   const subject = await searchSubjectOf(mode, optionsFromSettings(mode, settings))
   const { signal } = new AbortController()
-  const { results, end } = await searchSeeds({ ...subject, bug, seed: SEED, jobs: 1, signal, onProgress: () => {} })
-  const seed = results.at(-1)?.seed
-  if (end !== 'violation' || seed === undefined) return false
+  const { results, end, guided } = await searchSeedsAndGuided({ ...subject, bug, seed: SEED, jobs: 1, signal, onProgress: () => {} })
+  const schedule = guided?.found?.schedule
+  if (schedule !== undefined) {
+    const control = new ScheduleRun({ mode: subject.mode, ...schedule })
+    control.apply(schedule.choices)
+    return control.judge() === null
+  }
+  const seed = end === 'violation' ? results.at(-1)?.seed : guided?.found?.seed
+  if (seed === undefined) return false
   const [control] = await runSeedList({ ...subject, firstSeed: seed }, [seed])
   return control?.verdict !== 'invalid'
 }

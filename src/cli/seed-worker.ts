@@ -8,7 +8,7 @@ import { isSampledSeed } from '../sim/invariants/replay-check.ts'
 import type { SeedJob } from '../sim/runner/seed-worker-pool.ts'
 import { limitHeapGrowth, tuneV8ForSeeds } from '../sim/runner/v8-settings.ts'
 import { Search } from '../sim/search/search.ts'
-import type { Finding } from '../sim/search/search-types.ts'
+import { type Finding, totalWork } from '../sim/search/search-types.ts'
 import type { SearchJob, SearchReply } from '../sim/search/search-workers.ts'
 import { simulate } from '../sim/simulate.ts'
 
@@ -27,11 +27,12 @@ port.on('message', async (job: SeedJob | SearchJob) => {
   const mode = await loaded
   if ('searchSeed' in job) {
     if (search === undefined) limitHeapGrowth()
-    search ??= new Search(mode, bug, job.searchSeed, { repeatAll: job.repeatAll })
-    const endMs = performance.now() + job.forMs
+    if (search?.seed !== job.searchSeed) search = new Search(mode, bug, job.searchSeed, { repeatAll: job.repeatAll })
+    const { forMs, untilWork = Number.POSITIVE_INFINITY } = job
+    const endMs = performance.now() + forMs
     let finding: Finding | null
     do finding = search.next()
-    while (finding === null && performance.now() < endMs)
+    while (finding === null && performance.now() < endMs && totalWork(search.counts) < untilWork)
     return port.postMessage({ counts: search.counts, finding } satisfies SearchReply)
   }
   const results = job.seeds.map((seed) => {

@@ -1,9 +1,10 @@
 /** Splits a process's state into fields that fit on a line, and narrows it to the processes and paths that the user chose. */
-import { childPath } from '../events/state-changes.ts'
+
 import type { StateChange } from '../events/step-types.ts'
 import { isClient } from '../protocol/endpoint-ids.ts'
 import { formatValue } from '../user-protocol/step-text.ts'
 import type { Json } from '../util/exact-json.ts'
+import { childPath } from '../util/field-path.ts'
 import { plural } from '../util/plural.ts'
 import type { ProcessView } from './branch.ts'
 import type { Moment } from './moment.ts'

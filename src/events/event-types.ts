@@ -10,6 +10,7 @@ import type {
   LoggedWrite,
   NodeStatusRow,
   RingLayout,
+  RuleStateRow,
   ShardLayout,
   StoredVersion,
 } from '../protocol/display-types.ts'
@@ -272,7 +273,13 @@ type NoticeEvent =
   /** A fault was injected or undone. `command` names the actual nodes: `kill n3` for `kill leader`. `restartsLive` marks the restart of a running node. */
   | { readonly type: 'fault' | 'undone'; readonly command?: string; readonly beganNs?: number; readonly restartsLive?: boolean }
   /** A rule was seen to be broken. Older recordings have only the text. */
-  | { readonly type: 'broken'; readonly rule?: string; readonly why?: string; readonly writes?: readonly LoggedWrite[] }
+  | {
+      readonly type: 'broken'
+      readonly rule?: string
+      readonly why?: string
+      readonly writes?: readonly LoggedWrite[]
+      readonly state?: readonly RuleStateRow[]
+    }
   /** A command was issued. `scripted` is set if it came from a lab file instead of the user. */
   | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean }
   /** A command was answered. `sinceNs` is the time at which the command was issued. */

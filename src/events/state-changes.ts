@@ -1,6 +1,8 @@
 /** Compares two states of a process. */
+
 import { isOp } from '../user-protocol/step-text.ts'
 import type { Json } from '../util/exact-json.ts'
+import { childPath } from '../util/field-path.ts'
 import { describeBytes, isBytes } from '../util/io/bytes.ts'
 import type { StateChange } from './step-types.ts'
 
@@ -25,11 +27,6 @@ export function stateChanges(before: Json | undefined, after: Json | undefined, 
   const own = (value: Record<string, Json>, name: string): Json | undefined => (Object.hasOwn(value, name) ? value[name] : undefined)
   const names = new Set([...Object.keys(before), ...Object.keys(after)])
   return [...names].flatMap((name) => stateChanges(own(before, name), own(after, name), childPath(path, name)))
-}
-
-/** Returns the path of a field or item. A number stands in brackets, so that the path is an expression that the debugger takes. */
-export function childPath(path: string, name: string): string {
-  return /^\d+$/.test(name) ? `${path}[${name}]` : path === '' ? name : `${path}.${name}`
 }
 
 function isNested(value: unknown): value is Record<string, Json> {

@@ -46,6 +46,8 @@ export interface HandlerCall {
 export interface ObservedCall extends HandlerCall {
   /** The name of the timer, if a timer is the cause. */
   readonly timer?: string
+  /** In a user's protocol: the sender, if a message is the cause. */
+  readonly sender?: EndpointId
   /** In a user's protocol. It is complete once the handler has returned. */
   readonly effects?: CallEffects | undefined
 }

@@ -123,10 +123,19 @@ export interface LoggedWrite {
   readonly value: unknown
 }
 
+/** A field of a process, or an event that it emitted, which a broken rule has read. */
+export interface RuleStateRow {
+  readonly process: EndpointId
+  /** Such as `disk.term`, or `emitted`. */
+  readonly what: string
+  readonly value: string
+}
+
 /** What a rule knows about its violation, besides a sentence. */
 export interface ViolationDetails {
   /** Some or all of the writes that the violation concerns. */
   readonly writes?: readonly LoggedWrite[]
+  readonly state?: readonly RuleStateRow[]
   /** The setting that explains the violation by the value with which the run began, and one sentence on what it did. */
   readonly blamed?: { readonly setting: string; readonly effect: string }
 }

@@ -241,8 +241,12 @@ export interface Simulation {
 export interface SearchCoverage {
   readonly seeds: number
   readonly faults: number
-  /** The first seed of the simulator that broke a rule. Absent if none did. */
-  readonly finding?: { readonly seed: number; readonly rule: string }
+  /** The runs of the guided search. Absent if the mode has none, or a seed failed first. */
+  readonly guidedRuns?: number
+  /** The command for a longer search. Set if this one passed. */
+  readonly longer?: string
+  /** The first run that broke a rule. A guided run takes only its cluster from the seed. `report` is the path of the bug report. */
+  readonly finding?: { readonly seed: number; readonly rule: string; readonly report?: string }
 }
 
 export interface SuiteResult {

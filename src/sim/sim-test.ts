@@ -5,8 +5,8 @@ import type { HistoryEvent } from '../history/event-types.ts'
 import type { EndpointId, MachineTimer, OperationResult, Send } from '../protocol/machine.ts'
 import type { MachineMode } from '../protocol/machine-mode.ts'
 import type { FaultView } from '../protocol/mode.ts'
-import type { TraceEvent } from '../protocol/public/types.ts'
 import type { Random } from '../protocol/random.ts'
+import type { RuleWitness } from '../protocol/rule-witness.ts'
 import type { FaultModel } from './fault-model.ts'
 import type { HistoryCheckResult } from './invariants/history-checks.ts'
 import type { InvariantChecker, SimNodeView } from './invariants/invariant-checker.ts'
@@ -102,15 +102,6 @@ export interface ProcessViews {
 
 export interface OutgoingMessage extends Send {
   readonly isHeld: boolean
-}
-
-/** The parts of a run that a broken rule needs in order to fail with the same message. */
-export interface RuleWitness {
-  /** Positions among the run's operations, in the order of invocation. */
-  readonly operations: readonly number[]
-  readonly events: readonly TraceEvent[]
-  /** The fields that the rule read, with paths as in a `StateChange`. */
-  readonly fields: readonly { readonly process: EndpointId; readonly path: string }[]
 }
 
 /** The simulator test for one seed. It is stateful, so it can run only once. It supplies the views if its simulation `showsSteps`. */

@@ -12,7 +12,7 @@ import type { RemarkedSeed } from './runner/seed-remarks.ts'
 import { SimRun, type SimStats } from './runner/sim-run.ts'
 import type { SimTest } from './sim-test.ts'
 import type { SimulatedMode } from './simulation.ts'
-import { drawSimTest } from './simulation.ts'
+import { changesOfSeed, drawSimTest } from './simulation.ts'
 import { SimTrace } from './world/trace.ts'
 import type { WorldObserver } from './world/world.ts'
 
@@ -106,7 +106,7 @@ function repeatSeed(options: SimOptions, stepDigests: readonly StepDigest[], fir
 }
 
 function drawTest({ mode, seed, changes }: SimOptions): SimTest {
-  return drawSimTest(mode, seed, changes)
+  return drawSimTest(mode, seed, changesOfSeed(mode, seed, changes))
 }
 
 function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTest(options)): SimResult {

@@ -5,7 +5,7 @@ import type { MachineMode } from '../protocol/machine-mode.ts'
 import type { Settings } from '../protocol/mode.ts'
 import type { Situation } from '../protocol/situations.ts'
 import { Violation } from './invariants/invariant-checker.ts'
-import type { Scenario, ScenarioChanges } from './runner/scenario.ts'
+import { isStaleSeed, type Scenario, type ScenarioChanges } from './runner/scenario.ts'
 import type { Schedule } from './schedule/schedule.ts'
 import type { GuidedSearch, SearchCounts } from './search/search-types.ts'
 import type { ShrinkEngine } from './shrinking/shrink-engine.ts'
@@ -53,6 +53,13 @@ export interface Simulation {
   readonly scenarios?: readonly string[]
   /** The rule that must catch a deliberate bug, by the bug's name. Any rule may catch a bug that is not listed. */
   readonly expectedRules?: ReadonlyMap<string, string | undefined>
+  /**
+   * Whether the seeds with stale messages run the calm form of their scenario. A schedule has that form only if its `changes` say so, so
+   * that one which was saved before there were calm seeds keeps its result.
+   */
+  readonly hasCalmSeeds?: boolean
+  /** Whether the mode has rules for the end of a run which `Scenario.idleRecovery` can judge without requests. */
+  readonly hasEndRules?: boolean
   readonly drawTest: SimTestFactory
   /** Absent if the mode's state cannot be copied. `sim --for` then runs only plain seeds. */
   createGuidedSearch?(mode: SimulatedMode, bug: string, seed: number, counts: SearchCounts): GuidedSearch
@@ -78,6 +85,11 @@ export interface SimulatedMode extends MachineMode {
 
 export function drawSimTest(mode: SimulatedMode, seed: number, changes: ScenarioChanges = {}): SimTest {
   return mode.simulation.drawTest(mode, seed, changes)
+}
+
+/** Returns the changes with which a seed drives its own run. */
+export function changesOfSeed({ simulation }: SimulatedMode, seed: number, changes?: ScenarioChanges): ScenarioChanges | undefined {
+  return simulation.hasCalmSeeds === true && isStaleSeed(seed) ? { calm: true, ...changes } : changes
 }
 
 export function hasDirectedScenario({ simulation }: SimulatedMode, bug: string): boolean {

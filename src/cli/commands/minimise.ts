@@ -14,6 +14,7 @@ import type { LabRunner } from '../../lab/minimise/replayer.ts'
 import { bugReport } from '../../lab/minimise/report/bug-report.ts'
 import { findingOf } from '../../lab/minimise/report/finding.ts'
 import { REPORT_FOLDER, reportFolderOf, writeReportFolder } from '../../lab/minimise/report/report-folder.ts'
+import { BUG_REPORT_FILE } from '../../lab/minimise/report/report-text.ts'
 import { runFlagsOf, trialRows } from '../../lab/minimise/report/trial-phrases.ts'
 import type { TriedLab } from '../../lab/minimise/trials.ts'
 import { baseOfRun, isFindingFolder, makeReplayBase } from '../../lab/run/recording/run-folder.ts'
@@ -42,7 +43,6 @@ const MINUTE_MS = 60_000
 /** Only the first failing candidate of a batch counts, so further threads would cost memory and save little. */
 const JOBS = Math.min(8, availableParallelism())
 const NO_VIOLATION = 'no check was violated, and no process crashed'
-const REPORT_FILE = 'bug-report.md'
 const EARLY_ENDS = { 'time-limit': '; stopped at the time limit', interrupt: '; interrupted', 'start-failure': '; stopped', none: '' }
 
 interface MinimiseRequest {
@@ -67,7 +67,7 @@ export async function minimiseAfterRun(
   printLine(context.stdout, '')
   const onlySearchFailed = run.suites.every((suite) => suite.search !== undefined || exitOfSuite(suite) !== exit.failed)
   if (onlySearchFailed)
-    return printLine(context.stdout, 'no lab is written, since no round failed. The command "again" shrinks what the search found')
+    return printLine(context.stdout, 'no lab is written, since no round failed. The search shrinks its own finding, to a schedule')
   if (failed?.folder == null) return printLine(context.stdout, `nothing to shrink: ${NO_VIOLATION}`)
   const request = { folder: failed.folder, limitMs: flags.minimiseTime, patience: flags.patience, realTime: flags.realTime }
   await minimiseRun(context, request).catch((error: unknown) => printLine(context.stderr, `splitbrain: ${messageOf(error)}`))
@@ -155,7 +155,7 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   const project = projectOf(folder, recording)
   const text = labText(script, recording, { check: finding.check, project }) ?? ''
   const labFile = join(folder, SHRUNK_LAB_FILE)
-  const reportFile = join(folder, REPORT_FILE)
+  const reportFile = join(folder, BUG_REPORT_FILE)
   writeOutput(labFile, text)
   noteProjectOfShrunkLab(folder, project)
   const input = { recording, lab, labText: text, project, inherited: context.env }

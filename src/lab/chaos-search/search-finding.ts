@@ -1,73 +1,97 @@
-/** Shrinks, explains and saves a failed seed of the search, with the functions of `splitbrain sim --minimise`. */
-import { dirname } from 'node:path'
+/** Shrinks, explains and saves a finding of the search, with the functions of `splitbrain sim --minimise`. */
+import { writeFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
 import { writeRunFiles } from '../../report/recording/simulated-run-writer.ts'
-import { printSummary } from '../../sim/cli/print-summary.ts'
-import { type SaveArgs, saveSeed } from '../../sim/cli/save-run.ts'
+import { type SaveArgs, saveScheduleRun } from '../../sim/cli/save-run.ts'
 import { explainStall } from '../../sim/liveness/stall-explanation.ts'
 import { runWithPauses } from '../../sim/runner/interruptible.ts'
+import type { Schedule } from '../../sim/schedule/schedule.ts'
 import { recordSeed } from '../../sim/schedule/seed-schedule.ts'
+import type { Finding } from '../../sim/search/search-types.ts'
 import { type ShrunkSchedule, shrinkSchedule } from '../../sim/shrinking/schedule-shrinker.ts'
-import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
-import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
+import { summariseTrace, type TraceSummary } from '../../sim/summary/trace-summary.ts'
+import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { plural } from '../../util/plural.ts'
+import { BUG_REPORT_FILE } from '../minimise/report/report-text.ts'
 import { openFindingFolder } from '../run/recording/run-folder.ts'
+import { findingReport } from './finding-report.ts'
 
-/** The rounds are waiting, and the command that repeats the finding takes as long as it needs. */
-const SHRINK_LIMIT_MS = 5_000
+/** The rounds are waiting, and the command that repeats the finding shrinks for longer. This many steps take about 12 s. */
+const SHRINK_WORK = 120_000
+/** Ends the shrinking of a protocol whose steps are very slow. `--patience` multiplies it. */
+const SHRINK_LIMIT_MS = 60_000
 /** Describing a longer run can take minutes, and cannot be interrupted. */
 const MAX_SAVED_STEPS = 2_000
-/** The summary replays the run many times. */
-const SUMMARY_LIMIT_MS = 10_000
 
-/** Prints the summary of the shrunk run. Returns the run folder that holds it, or null if nothing was saved. */
-export async function reportFinding(args: SaveArgs, seed: number, baseDir: string): Promise<string | null> {
-  const { mode, bug = 'none', signal, print } = args
-  const recorded = await runWithPauses(recordSeed({ mode, seed, bug }), signal)
-  if (recorded === null) return null
-  const { schedule, repeats, violation } = recorded
-  const shrunk = repeats && violation !== null ? await shrinkSchedule({ mode, bug, schedule, signal, limitMs: SHRINK_LIMIT_MS }) : null
+export interface FindingArgs extends SaveArgs {
+  readonly baseDir: string
+  readonly patience: number
+  /** The command that finds the failure again. */
+  readonly again: string
+}
+
+/** Prints the summary of the shrunk run. Returns the run folder that holds it and its bug report, or null if nothing was saved. */
+export async function reportFinding(args: FindingArgs, finding: Finding): Promise<string | null> {
+  const { mode, bug, patience, signal, print } = args
+  const schedule = finding.schedule ?? (await scheduleOf(args, finding.seed))
+  const limits = { limitWork: SHRINK_WORK, limitMs: SHRINK_LIMIT_MS * patience }
+  const shrunk = schedule && (await shrinkSchedule({ mode, bug, schedule, signal, ...limits }))
+  if (signal?.aborted) return null
   if (shrunk === null) {
     print('The run was not shrunk, because a replay of its steps does not break the rule')
     return null
   }
+  print(describeShrinking(shrunk))
   if (shrunk.steps > MAX_SAVED_STEPS) {
-    print(
-      `The run still has ${plural(shrunk.steps, 'step')}, and was not saved. To shrink it further, add --minimise-time 10m to this command`,
-    )
+    print('The run is too long to be explained or saved')
     return null
   }
-  const explaining = new LinkedAbortSignal(signal, AbortSignal.timeout(SUMMARY_LIMIT_MS))
-  const limited = { ...args, signal: explaining.signal }
+  const failing = { mode, bug, schedule: shrunk.schedule }
+  const stall = shrunk.violation.isStall ? await runWithPauses(explainStall(failing), signal) : null
+  const summary = await runWithPauses(summariseTrace(failing, { stall }), signal)
+  if (signal?.aborted) return null
+  for (const line of ['', ...(summary?.lines ?? []), '']) print(line)
   try {
-    await printShrunk(limited, shrunk)
-    return signal?.aborted === true ? null : await save(limited, seed, shrunk, baseDir)
+    return await save(args, shrunk, summary)
   } catch (error) {
     // The exit code must still report the finding.
     if (!(error instanceof EnvironmentFailure)) throw error
     print(`The run was not saved: ${error.message}`)
     return null
-  } finally {
-    explaining.release()
   }
 }
 
-async function printShrunk(args: SaveArgs, { schedule, violation, steps, stepsBefore, ended }: ShrunkSchedule): Promise<void> {
-  const { mode, bug, signal, print } = args
-  print(
-    `${plural(stepsBefore, 'step')} became ${steps} that break the same rule${ended === 'finished' ? '' : '. More time may remove others'}`,
-  )
-  print('')
-  const stall = violation.isStall ? await runWithPauses(explainStall({ mode, bug, schedule }), signal) : null
-  await printSummary(args, schedule, [], stall)
+/** Returns null if no schedule repeats the seed's violation, or after ctrl-c. */
+async function scheduleOf({ mode, bug = 'none', signal }: SaveArgs, seed: number): Promise<Schedule | null> {
+  const recorded = await runWithPauses(recordSeed({ mode, seed, bug }), signal)
+  return recorded?.repeats === true && recorded.violation !== null ? recorded.schedule : null
 }
 
-async function save(args: SaveArgs, seed: number, shrunk: ShrunkSchedule, baseDir: string): Promise<string> {
+function describeShrinking({ steps, stepsBefore, ended, isOutOfWork }: ShrunkSchedule): string {
+  const result = `${plural(stepsBefore, 'step')} became ${steps} that break the same rule`
+  if (ended === 'finished') return result
+  return `${result}. The shrinking was cut short at its limit of ${isOutOfWork ? 'work' : 'time'}. To go on, add --minimise-time 10m to the command "again"`
+}
+
+async function save(args: FindingArgs, shrunk: ShrunkSchedule, summary: TraceSummary | null): Promise<string> {
+  const { mode, bug, baseDir, again } = args
   const { schedule, close } = openFindingFolder(baseDir)
   const folder = dirname(schedule)
   try {
-    await saveSeed({ ...args, print: () => {}, out: { folder, save: (run) => writeRunFiles(folder, run) } }, seed, shrunk)
+    const quiet = { ...args, print: () => {} }
+    await saveScheduleRun({ ...quiet, out: { folder, save: (run) => writeRunFiles(folder, run) } }, shrunk.schedule, again, shrunk)
+    const failing = { mode, bug, schedule: shrunk.schedule, shrinkingStopped: shrunk.ended !== 'finished' }
+    writeReport(join(folder, BUG_REPORT_FILE), findingReport({ failing, summary, project: resolve(baseDir), again }))
   } finally {
     close()
   }
   return folder
+}
+
+function writeReport(file: string, text: string): void {
+  try {
+    writeFileSync(file, text)
+  } catch (cause) {
+    throw new EnvironmentFailure(`cannot write ${file}: ${systemReasonOf(cause)}`, cause)
+  }
 }

@@ -1,29 +1,32 @@
 /** Runs the search of `splitbrain chaos`, and gives its result the form of a lab's, so that one summary covers it and the rounds. */
 
+import { join } from 'node:path'
 import type { Mode } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { describeSearch, findingCommandLines } from '../../report/formats/search-phrases.ts'
-import type { CaseResult, SuiteResult } from '../../report/result.ts'
+import type { CaseResult, SearchCoverage, SuiteResult } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
-import { replayCommandLine } from '../../sim/cli/replay-command-line.ts'
-import type { SaveArgs } from '../../sim/cli/save-run.ts'
+import { replayCommandLine, subjectCommandLine } from '../../sim/cli/replay-command-line.ts'
 import { formatUnknownShare, simExitCode } from '../../sim/cli/sim-command.ts'
 import { describeFailure, explainRule } from '../../sim/invariants/rule-meanings.ts'
-import type { SimViolation } from '../../sim/runner/run-violation.ts'
 import { formatRefusals } from '../../sim/runner/seed-remarks.ts'
 import { formatScope } from '../../sim/runner/seed-scope.ts'
 import { type SeedRangeSummary, summarizeSeeds } from '../../sim/runner/seed-worker-pool.ts'
+import type { Finding } from '../../sim/search/search-types.ts'
 import type { SimulatedMode } from '../../sim/simulation.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { plural } from '../../util/plural.ts'
-import { type ChosenOptions, formatKeptSettings, keptSettingsOf, searchSubjectOf } from './kept-settings.ts'
+import { BUG_REPORT_FILE } from '../minimise/report/report-text.ts'
+import type { GuidedShare } from './guided-share.ts'
+import { type ChosenOptions, formatKeptSettings, keptSettingsOf, type SearchSubject, searchSubjectOf } from './kept-settings.ts'
 import { reportFinding } from './search-finding.ts'
-import { searchSeeds } from './seed-search.ts'
+import { type SearchOutcome, searchSeedsAndGuided } from './whole-search.ts'
 
 /** Ends the search of a protocol whose steps are very slow, or on a very busy machine. `--patience` multiplies it. */
-const TIME_LIMIT_MS = 45_000
+const TIME_LIMIT_MS = 60_000
+const LONGER_SEARCH = '10m'
 const HEADING = 'Random seeds, with all rules at every step'
 
 export interface SearchRequest {
@@ -56,30 +59,51 @@ export async function runSearchSuite(request: SearchRequest): Promise<SuiteResul
 }
 
 async function search(request: SearchRequest, empty: SuiteResult): Promise<SuiteResult> {
-  const { options, seed, jobs, shard, signal, showProgress } = request
-  const kept = keptSettingsOf(request.mode, options)
+  const kept = keptSettingsOf(request.mode, request.options)
   if (kept.unsupported.length > 0) return skippedSuite(empty, `the search, since the simulator lacks ${kept.unsupported.join(' ')}`)
-  const subject = await searchSubjectOf(request.mode, options)
+  const subject = await searchSubjectOf(request.mode, request.options)
   const startedMs = performance.now()
   const limitMs = Math.ceil(TIME_LIMIT_MS * request.patience)
-  const stop = new LinkedAbortSignal(signal, AbortSignal.timeout(limitMs))
-  const { results, end } = await searchSeeds({
-    ...{ ...subject, seed, shard, signal: stop.signal },
-    ...(jobs !== undefined && { jobs }),
-    onProgress: (seeds) => showProgress(`searching: ${plural(seeds, 'seed')}`),
-  }).finally(() => stop.release())
+  const { results, end, guided } = await searchWithin(limitMs, request, subject)
   if (results.length === 0 && end === 'no-fit-seeds')
     return skippedSuite(empty, `the search, since the simulator's seeds do not draw ${formatKeptSettings(kept)}`)
   const summary = summarizeSeeds(results, (performance.now() - startedMs) / 1000)
   const { opsOk, opsFail, opsInfo, faults } = summary.totals
-  const counted = { ...empty, search: { seeds: summary.done, faults }, operations: { ok: opsOk, fail: opsFail, info: opsInfo } }
-  const [failed] = summary.invalid
-  if (failed?.violation !== undefined) return failedSuite(request, counted, subject, { ...failed, violation: failed.violation })
-  if (signal.aborted) return withCase(counted, 'skipped', 'interrupted')
+  const coverage = { seeds: summary.done, faults, ...(guided && { guidedRuns: guided.counts.runs }) }
+  const counted = { ...empty, search: coverage, operations: { ok: opsOk, fail: opsFail, info: opsInfo } }
+  const failed = failureOf(subject, summary, guided)
+  if (failed !== null) return failedSuite(request, counted, subject, failed)
+  if (request.signal.aborted) return withCase(counted, 'skipped', 'interrupted')
   const outOfScope = leftOutOf(request, subject.mode, summary)
-  if (end === 'aborted') outOfScope.push(`further seeds, since the search reached its limit of ${formatReportDuration(limitMs)}`)
+  if (guided?.counts.mistake !== undefined) outOfScope.push(`some guided runs, which ended with an error ${guided.counts.mistake}`)
+  if (end === 'aborted') outOfScope.push(`further runs, since the search reached its limit of ${formatReportDuration(limitMs)}`)
   if (end === 'no-fit-seeds') outOfScope.push(`further seeds, since few of them draw ${formatKeptSettings(kept)}`)
-  return suiteWithoutFinding(request, { ...counted, outOfScope }, summary)
+  const longer = subjectCommandLine(subject, 'sim', [`--for ${LONGER_SEARCH}`])
+  return suiteWithoutFinding(request, { ...counted, search: { ...coverage, longer }, outOfScope }, summary, guided)
+}
+
+async function searchWithin(limitMs: number, request: SearchRequest, subject: SearchSubject): Promise<SearchOutcome> {
+  const { seed, jobs, shard, signal, showProgress } = request
+  const stop = new LinkedAbortSignal(signal, AbortSignal.timeout(limitMs))
+  const options = { ...subject, seed, shard, signal: stop.signal, ...(jobs !== undefined && { jobs }) }
+  return searchSeedsAndGuided({ ...options, onProgress: (text) => showProgress(`searching: ${text}`) }).finally(() => stop.release())
+}
+
+interface Failure extends Finding {
+  /** Names the run, as the subject of a sentence. */
+  readonly run: string
+  readonly again: string
+}
+
+function failureOf(subject: SearchSubject, { invalid: [failed] }: SeedRangeSummary, guided: GuidedShare | null): Failure | null {
+  const ofSeed = (seed: number): string => `${replayCommandLine(subject, seed)} --minimise`
+  if (failed?.violation !== undefined)
+    return { seed: failed.seed, violation: failed.violation, run: `seed ${failed.seed} (${failed.scenario})`, again: ofSeed(failed.seed) }
+  const found = guided?.found ?? null
+  if (found === null) return null
+  if (found.schedule === undefined) return { ...found, run: `seed ${found.seed}`, again: ofSeed(found.seed) }
+  // The search ends at its finding, so a generous limit costs nothing.
+  return { ...found, run: 'a guided run', again: `${replayCommandLine(subject, found.searchSeed)} --for ${LONGER_SEARCH} --jobs 1` }
 }
 
 function leftOutOf({ checks }: SearchRequest, mode: SimulatedMode, { remarks, totals }: SeedRangeSummary): string[] {
@@ -94,49 +118,48 @@ function leftOutOf({ checks }: SearchRequest, mode: SimulatedMode, { remarks, to
  * Undecided seeds are a warning, because the rounds may still judge code that the simulator cannot run. A search in which no seed was
  * decided does not pass.
  */
-function suiteWithoutFinding({ strict, print }: SearchRequest, counted: SuiteResult, summary: SeedRangeSummary): SuiteResult {
-  const isDecided = summary.valid > 0 && simExitCode(summary) === exit.passed
-  const warned = isDecided ? counted : { ...counted, warnings: [undecidedWarning(summary)], ...(strict === true && { strict }) }
+function suiteWithoutFinding(
+  { strict, print }: SearchRequest,
+  counted: SuiteResult & { readonly search: SearchCoverage },
+  summary: SeedRangeSummary,
+  guided: GuidedShare | null,
+): SuiteResult {
+  const moreUndecided = guided?.counts.undecided.length ?? 0
+  const isDecided = summary.valid > 0 && simExitCode(summary) === exit.passed && moreUndecided === 0
+  const warned = isDecided
+    ? counted
+    : { ...counted, warnings: [undecidedWarning(summary, moreUndecided)], ...(strict === true && { strict }) }
   if (summary.valid === 0) return skippedSuite(warned, 'the search, since none of its seeds has a verdict')
-  const coverage = describeSearch(counted, { seeds: summary.done, faults: summary.totals.faults })
+  const coverage = describeSearch(counted, counted.search)
   print([`  ✓ ${HEADING}  ${formatReportDuration(summary.seconds * 1000)}`, `  no rule is broken in ${coverage}`])
   return withCase(warned, 'passed', null)
 }
 
-function undecidedWarning({ done, valid, thin, remarks }: SeedRangeSummary): LabWarning {
+function undecidedWarning({ done, valid, thin, remarks }: SeedRangeSummary, moreUndecided: number): LabWarning {
   const reasons = formatRefusals(remarks).slice(0, 1)
   if (thin.length > 0) reasons.push(`in ${thin.length} of them too few operations succeeded, as in seed ${thin[0]}`)
+  if (moreUndecided > 0) reasons.push(`the guided search has ${plural(moreUndecided, 'run')} without one`)
   const count =
     done === 0 ? 'no seed of the search ended in time' : `${done - valid} of the search's ${plural(done, 'seed')} have no verdict`
   return { code: 'undecided-seeds', message: [count, ...reasons].join('; ') }
 }
 
-interface FailedSeed {
-  readonly seed: number
-  readonly scenario: string
-  readonly violation: SimViolation
-}
-
-async function failedSuite(
-  request: SearchRequest,
-  counted: SuiteResult,
-  args: Omit<SaveArgs, 'print'>,
-  failed: FailedSeed,
-): Promise<SuiteResult> {
-  const { seed, scenario, violation } = failed
+async function failedSuite(request: SearchRequest, counted: SuiteResult, subject: SearchSubject, failed: Failure): Promise<SuiteResult> {
+  const { signal, baseDir, patience } = request
+  const { seed, run, violation, again } = failed
   const lines: string[] = []
   const print = (line: string): void => {
     lines.push(line)
     request.print([line && `    ${line}`])
   }
   request.print([`  ✗ ${HEADING}`])
-  print(`seed ${seed} (${scenario}) ${describeFailure(violation.invariant)}: ${violation.why}`)
-  const meaning = explainRule(args.mode, violation.invariant)
+  print(`${run} ${describeFailure(violation.invariant)}: ${violation.why}`)
+  const meaning = explainRule(subject.mode, violation.invariant)
   if (meaning !== null) print(meaning.trim())
-  request.showProgress(`shrinking seed ${seed}`)
-  const folder = await reportFinding({ ...args, print, signal: request.signal }, seed, request.baseDir)
-  const search = { seeds: 0, faults: 0, ...counted.search, finding: { seed, rule: violation.invariant } }
-  const suite = { ...counted, search, folder, reproduce: `${replayCommandLine(args, seed)} --minimise` }
+  request.showProgress('shrinking the run')
+  const folder = await reportFinding({ ...subject, print, signal, baseDir, patience, again }, failed)
+  const finding = { seed, rule: violation.invariant, ...(folder !== null && { report: join(folder, BUG_REPORT_FILE) }) }
+  const suite = { ...counted, search: { seeds: 0, faults: 0, ...counted.search, finding }, folder, reproduce: again }
   request.print(findingCommandLines(suite))
   return withCase(suite, 'failed', lines.join('\n').trim())
 }

@@ -3,10 +3,9 @@
  * time, so that a search covers the same seeds on every machine and with any number of threads.
  */
 import { setImmediate as nextTask } from 'node:timers/promises'
-import type { Worker } from 'node:worker_threads'
 import { usesProtocolApi } from '../../protocol/machine-mode.ts'
 import { seededRandom } from '../../protocol/random.ts'
-import type { Scenario } from '../../sim/runner/scenario.ts'
+import { isStaleSeed, type Scenario } from '../../sim/runner/scenario.ts'
 import { runSeedList, type SeedPoolOptions } from '../../sim/runner/seed-worker-pool.ts'
 import type { SimResult } from '../../sim/simulate.ts'
 import { drawSimTest, type SimulatedMode } from '../../sim/simulation.ts'
@@ -16,6 +15,8 @@ import type { CiSlice } from '../../util/ci-slice.ts'
 const CORE_MODE_WORK = 500_000
 /** A step of the public API takes about twice as long, since the simulator guards the protocol's state. */
 const PROTOCOL_WORK = 250_000
+/** Its calm seeds get this much more. */
+const CALM_WORK = 200_000
 /** The cost of starting and checking a run, in the same unit. */
 const WORK_PER_SEED = 200
 /** Seeds run in batches, whose size follows from the work of the earlier ones. It has a limit, since a few seeds tell little. */
@@ -25,7 +26,7 @@ const MAX_BATCH_GROWTH = 3
 const MIN_REST_SHARE = 0.1
 /** The search ends when it has passed over this many seeds. Each costs under a millisecond. */
 const MAX_UNFIT_SEEDS = 5_000
-const MAX_FIRST_SEED = 1_000_000_000
+export const MAX_FIRST_SEED = 1_000_000_000
 
 export interface SeedSearchOptions extends Omit<SeedPoolOptions, 'mode' | 'onProgress' | 'signal'> {
   readonly mode: SimulatedMode
@@ -38,42 +39,59 @@ export interface SeedSearchOptions extends Omit<SeedPoolOptions, 'mode' | 'onPro
 }
 
 export interface SeedSearchResult {
-  /** In the order of their seeds. Only the last can be a violation. */
+  /** In the order in which they began. Only the last can be a violation. */
   readonly results: readonly SimResult[]
   readonly end: 'violation' | 'work-done' | 'no-fit-seeds' | 'all-refused' | 'aborted'
 }
 
+/** The seeds of one kind, and their share of the work. */
+interface SeedSeries {
+  readonly seeds: AsyncIterator<number>
+  readonly totalWork: number
+  readonly results: SimResult[]
+}
+
+/** The series take turns, so that a search which is ended early has had all kinds of seed. */
 export async function searchSeeds(options: SeedSearchOptions): Promise<SeedSearchResult> {
   // Neighbouring seeds of `chaos` must not search the same range.
   const firstSeed = seededRandom(`${options.seed}/search`).between(1, MAX_FIRST_SEED)
-  const seeds = fittingSeeds(options, firstSeed)
-  const totalWork = usesProtocolApi(options.mode) ? PROTOCOL_WORK : CORE_MODE_WORK
+  const queue = seriesOf(options, firstSeed)
   const results: SimResult[] = []
-  const idleWorkers: Worker[] = []
   const onProgress = (done: number): void => options.onProgress(results.length + done)
-  try {
-    for (let size = FIRST_BATCH; size > 0; size = nextBatchSize(results, totalWork)) {
-      const batch = await take(seeds, size)
-      for (const result of await runSeedList({ ...options, firstSeed, idleWorkers, maxInvalid: 1, onProgress }, batch)) {
-        results.push(result)
-        if (result.verdict === 'invalid') return { results, end: 'violation' }
-      }
-      if (options.signal.aborted) return { results, end: 'aborted' }
-      if (batch.length < size) return { results, end: 'no-fit-seeds' }
-      if (results.every(({ refusal }) => refusal !== undefined)) return { results, end: 'all-refused' }
+  for (const series of queue) {
+    const size = nextBatchSize(series)
+    if (size === 0) continue
+    const batch = await take(series.seeds, size)
+    for (const result of await runSeedList({ ...options, firstSeed, maxInvalid: 1, onProgress }, batch)) {
+      results.push(result)
+      series.results.push(result)
+      if (result.verdict === 'invalid') return { results, end: 'violation' }
     }
-    return { results, end: 'work-done' }
-  } finally {
-    await Promise.all(idleWorkers.map((worker) => worker.terminate()))
+    if (options.signal.aborted) return { results, end: 'aborted' }
+    if (batch.length < size) return { results, end: 'no-fit-seeds' }
+    if (results.every(({ refusal }) => refusal !== undefined)) return { results, end: 'all-refused' }
+    queue.push(series)
   }
+  return { results, end: 'work-done' }
+}
+
+function seriesOf(options: SeedSearchOptions, firstSeed: number): SeedSeries[] {
+  const series = (totalWork: number, isOfKind: (seed: number) => boolean): SeedSeries => ({
+    seeds: fittingSeeds(options, firstSeed, isOfKind),
+    totalWork,
+    results: [],
+  })
+  if (!usesProtocolApi(options.mode)) return [series(CORE_MODE_WORK, () => true)]
+  return [series(PROTOCOL_WORK, (seed) => !isStaleSeed(seed)), series(CALM_WORK, isStaleSeed)]
 }
 
 /** A seed that plays a scripted scenario is unfit, since the scenario was written for a known bug. */
-async function* fittingSeeds(options: SeedSearchOptions, firstSeed: number): AsyncGenerator<number> {
+async function* fittingSeeds(options: SeedSearchOptions, firstSeed: number, isOfKind: (seed: number) => boolean): AsyncGenerator<number> {
   const { mode, shard = { part: 1, of: 1 }, accepts, signal } = options
   let unfit = 0
   let fit = 0
   for (let seed = firstSeed; unfit < MAX_UNFIT_SEEDS && !signal.aborted; seed++) {
+    if (!isOfKind(seed)) continue
     const { scenario } = drawSimTest(mode, seed)
     if (scenario.directed !== undefined || !accepts(scenario)) unfit++
     else if (fit++ % shard.of === shard.part - 1) yield seed
@@ -82,7 +100,8 @@ async function* fittingSeeds(options: SeedSearchOptions, firstSeed: number): Asy
   }
 }
 
-function nextBatchSize(results: readonly SimResult[], totalWork: number): number {
+function nextBatchSize({ results, totalWork }: SeedSeries): number {
+  if (results.length === 0) return FIRST_BATCH
   const work = results.reduce((sum, { stats }) => sum + stats.steps + stats.messages + WORK_PER_SEED, 0)
   const rest = totalWork - work
   if (rest < MIN_REST_SHARE * totalWork) return 0

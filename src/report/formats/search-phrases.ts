@@ -6,9 +6,10 @@ import { plural } from '../../util/plural.ts'
 import { exitOfSuite } from '../exit-codes.ts'
 import type { SearchCoverage, SuiteResult } from '../result.ts'
 
-export function describeSearch({ operations }: Pick<SuiteResult, 'operations'>, { seeds, faults }: SearchCoverage): string {
+export function describeSearch({ operations }: Pick<SuiteResult, 'operations'>, { seeds, faults, guidedRuns = 0 }: SearchCoverage): string {
   const count = operations.ok + operations.fail + operations.info
-  return `${plural(seeds, 'seed')} of the simulator, with ${plural(faults, 'fault')} and ${plural(count, 'operation')}`
+  const guided = guidedRuns === 0 ? '' : `, and ${plural(guidedRuns, 'guided run')}`
+  return `${plural(seeds, 'seed')} of the simulator, with ${plural(faults, 'fault')} and ${plural(count, 'operation')}${guided}`
 }
 
 /** Says what the searches of a run covered and left out. A split CI run has one for each part. */
@@ -21,9 +22,18 @@ export function searchCoverageLines(suites: readonly SuiteResult[]): readonly st
     fail: sum((one) => one.operations.fail),
     info: sum((one) => one.operations.info),
   }
-  const coverage = { seeds: sum((one) => one.search?.seeds), faults: sum((one) => one.search?.faults) }
+  const coverage = {
+    seeds: sum((one) => one.search?.seeds),
+    faults: sum((one) => one.search?.faults),
+    guidedRuns: sum((one) => one.search?.guidedRuns),
+  }
   const leftOut = new Set(searches.flatMap(({ outOfScope = [] }) => outOfScope))
-  return [`searched: ${describeSearch({ operations }, coverage)}`, ...Array.from(leftOut, (clause) => `left out of the search: ${clause}`)]
+  const longer = searches.every(({ search }) => search?.finding === undefined) ? searches[0]?.search?.longer : undefined
+  return [
+    `searched: ${describeSearch({ operations }, coverage)}`,
+    ...Array.from(leftOut, (clause) => `left out of the search: ${clause}`),
+    ...(longer === undefined ? [] : [`to search longer: ${commandHint(longer)}`]),
+  ]
 }
 
 /** The same for one suite, on one line. Empty for a lab. */
@@ -42,7 +52,11 @@ export function searchFindingLines(suites: readonly SuiteResult[]): readonly str
   })
 }
 
-export function findingCommandLines({ reproduce, folder }: Pick<SuiteResult, 'reproduce' | 'folder'>): readonly string[] {
-  const again = `    again     ${commandHint(reproduce)}`
-  return folder === null ? [again] : [again, `    debug     ${commandHint(`splitbrain debug ${shellQuote(displayPath(folder))}`)}`]
+export function findingCommandLines({ reproduce, folder, search }: SuiteResult): readonly string[] {
+  const report = search?.finding?.report
+  return [
+    `    again     ${commandHint(reproduce)}`,
+    ...(folder === null ? [] : [`    debug     ${commandHint(`splitbrain debug ${shellQuote(displayPath(folder))}`)}`]),
+    ...(report === undefined ? [] : [`    to share  ${displayPath(report)}`]),
+  ]
 }

@@ -114,7 +114,15 @@ export const isSavedResult = fields<SavedResult>({
   file: text,
   title: text,
   testName: optional(text),
-  search: optional(fields<SearchCoverage>({ seeds: number, faults: number, finding: optional(fields({ seed: number, rule: text })) })),
+  search: optional(
+    fields<SearchCoverage>({
+      seeds: number,
+      faults: number,
+      guidedRuns: optional(number),
+      longer: optional(text),
+      finding: optional(fields({ seed: number, rule: text, report: optional(text) })),
+    }),
+  ),
   mode: text,
   configuration: optional(text),
   configurationIndex: optional(number),

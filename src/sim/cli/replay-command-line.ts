@@ -10,16 +10,21 @@ export interface SeedChoice extends SimOverrides {
   readonly bug?: string | undefined
 }
 
-export function replayCommandLine(
+export function replayCommandLine(choice: SeedChoice, seed: number, command: 'sim' | 'debug' = 'sim'): string {
+  return subjectCommandLine(choice, command, [`${command === 'sim' ? '--seeds' : '--seed'} ${seed}`])
+}
+
+/** Returns a command that names the mode, its configuration and its bug, with these other flags before the bug. */
+export function subjectCommandLine(
   { mode, bug, nodes, settings, scenario }: SeedChoice,
-  seed: number,
-  command: 'sim' | 'debug' = 'sim',
+  command: 'sim' | 'debug',
+  flags: readonly string[],
 ): string {
   const words = [`splitbrain ${command} --mode`, mode.source === undefined ? mode.name : shellQuote(shortPath(mode.source.path))]
   if (nodes !== undefined) words.push(`--nodes ${nodes}`)
   for (const [name, value] of Object.entries(settings ?? {})) words.push(setFlag(name, value))
   if (scenario !== undefined) words.push(`--scenario ${shellQuote(scenario)}`)
-  words.push(`${command === 'sim' ? '--seeds' : '--seed'} ${seed}`)
+  words.push(...flags)
   if (bug !== undefined) words.push(`--bug ${shellQuote(bug)}`)
   return words.join(' ')
 }

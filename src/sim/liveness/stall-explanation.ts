@@ -1,9 +1,11 @@
 /** Explains a violation of liveness: which operation waits, what each process repeats, and the step after which no future recovers. */
+
 import type { StallExplanation } from '../../events/saved-steps.ts'
 import { SECOND } from '../../protocol/time.ts'
 import { plural } from '../../util/plural.ts'
 import type { Interruptible } from '../runner/interruptible.ts'
 import { DescribedRun } from '../schedule/described-run.ts'
+import { withoutFinalRequests } from '../schedule/idle-recovery.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { ScheduleRun } from '../schedule/schedule-run.ts'
 import { recordSeed } from '../schedule/seed-schedule.ts'
@@ -16,7 +18,8 @@ const LIMIT_MS = 10_000
 const NOBODY_WAITS = 'no operation is waiting, but the nodes never reach the state that the rule requires'
 
 /** Returns null unless the schedule ends with `recover`, and violates liveness there. */
-export function* explainStall(given: ScheduleInMode, limitMs = LIMIT_MS): Interruptible<StallExplanation | null> {
+export function* explainStall(failing: ScheduleInMode, limitMs = LIMIT_MS): Interruptible<StallExplanation | null> {
+  const given = withoutFinalRequests(failing)
   const { mode, bug } = given
   if (given.schedule.choices.at(-1)?.does !== 'recover') return null
   const run = new ScheduleRun({ mode, bug, ...given.schedule })

@@ -6,7 +6,7 @@ import { type SimResult, simulate } from '../simulate.ts'
 import type { SimOverrides, SimulatedMode } from '../simulation.ts'
 import { hasDirectedScenario, runDirectedScenario } from '../simulation.ts'
 import type { SeedRefusal } from './seed-remarks.ts'
-import { runSeeds, type SeedRange } from './seed-worker-pool.ts'
+import { runSeeds, type SeedRange, withIdleWorkers } from './seed-worker-pool.ts'
 
 export interface BugRunOptions extends Pick<SeedRange, 'from' | 'to' | keyof SimOverrides | 'jobs' | 'repeatAll' | 'workerFile'> {
   readonly mode: SimulatedMode
@@ -36,18 +36,15 @@ const MAX_OTHER_VIOLATIONS = 50
 
 /** Runs the mode's deliberate bugs, and returns whether and how each was caught, in the order of `Mode.bugs`. */
 export async function runBugs(options: BugRunOptions): Promise<readonly BugResult[]> {
-  const results: BugResult[] = []
-  const idleWorkers: Worker[] = []
-  try {
+  return withIdleWorkers(async (idleWorkers) => {
+    const results: BugResult[] = []
     for (const { name } of ciSliceOf(options.mode.bugs, options.shard)) {
       const result = await runBug(options, name, idleWorkers)
       results.push(result)
       options.onBug?.(result)
     }
-  } finally {
-    await Promise.all(idleWorkers.map((worker) => worker.terminate()))
-  }
-  return results
+    return results
+  })
 }
 
 async function runBug(options: BugRunOptions, name: string, idleWorkers: Worker[]): Promise<BugResult> {

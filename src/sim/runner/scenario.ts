@@ -6,6 +6,7 @@ import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { Random } from '../../protocol/random.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import type { NetworkProfile } from '../world/network.ts'
+import type { StaleProfile } from '../world/stale-messages.ts'
 
 const COMMON_FAULTS = [
   'kill',
@@ -56,7 +57,11 @@ export interface Scenario {
   readonly preset: string
   /** The name of the protocol's directed scenario that replaces the random faults and requests. */
   readonly directed?: string
+  /** Whether this is the calm form of the seed's scenario. See `Simulation.hasCalmSeeds`. */
+  readonly calm?: boolean
   readonly network: NetworkProfile
+  /** Replaces the profile that `staleProfileOf` derives from the network. */
+  readonly staleMessages?: StaleProfile
   /** Whether socket buffers are unlimited, for a protocol that assumes that no message is lost. */
   readonly lossless?: boolean
   readonly syncUs: readonly [number, number]
@@ -98,12 +103,32 @@ export interface Scenario {
    * waits for long timers, and judges each operation. 3: it also judges each key. 4: and each refusal that lasts.
    */
   readonly livenessRules?: 1 | 2 | 3 | 4
+  /**
+   * Only for a schedule: at `recover` the clients give up, and the cluster runs without requests. If the rules for the end come true then,
+   * they are not judged again. Otherwise the usual recovery follows with `first`, since a protocol may need a write to converge. `only` ends
+   * the run there, so its violation proves nothing, and it is never saved.
+   */
+  readonly idleRecovery?: 'first' | 'only'
+  /** Chooses other random requests for the recovery phase. Default: 0. */
+  readonly finalDraw?: number
   readonly timerLateUs: number
   readonly thinkUs: number
   readonly timeoutUs: number
 }
 
 export type ScenarioChanges = Partial<Omit<Scenario, 'seed'>>
+
+/** The seeds 8, 14, 20, and so on have stale messages. None of them has long faults. */
+const STALE_SEEDS = { first: 8, period: 6 }
+
+export function isStaleSeed(seed: number): boolean {
+  return seed >= STALE_SEEDS.first && (seed - STALE_SEEDS.first) % STALE_SEEDS.period === 0
+}
+
+/** By default a stale message is no older than the seed's late ones, since the checks of a mode may assume that bound. */
+export function staleProfileOf({ seed, staleMessages, network }: Scenario): StaleProfile | null {
+  return staleMessages ?? (isStaleSeed(seed) ? { hold: 0.03, repeat: 0.15, overtake: 0.1, maxAgeUs: network.lateUs } : null)
+}
 
 export function defaultSettings(mode: MachineMode): Record<string, string> {
   return Object.fromEntries(mode.settings.map((spec) => [spec.name, spec.defaultValue]))

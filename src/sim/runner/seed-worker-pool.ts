@@ -124,6 +124,16 @@ export async function runSeedList(range: SeedPoolOptions & { readonly firstSeed:
   return results.sort((a, b) => a.seed - b.seed)
 }
 
+/** Runs `work` with a list for `idleWorkers`, and then ends the workers in it. */
+export async function withIdleWorkers<T>(work: (idleWorkers: Worker[]) => Promise<T>): Promise<T> {
+  const idleWorkers: Worker[] = []
+  try {
+    return await work(idleWorkers)
+  } finally {
+    await Promise.all(idleWorkers.map((worker) => worker.terminate()))
+  }
+}
+
 /** Gives a worker one job after another, until there is none. The signal ends the worker at once, even within a job. */
 export function runWorker<Reply>(
   { workerFile, idleWorkers, signal }: Pick<SeedPoolOptions, 'workerFile' | 'idleWorkers' | 'signal'>,

@@ -28,7 +28,7 @@ import { MAX_WAKE_US, type SimEndpoint } from '../world/endpoint.ts'
 import type { HeldDatagram } from '../world/network.ts'
 import type { SimTrace } from '../world/trace.ts'
 import { World, type WorldObserver } from '../world/world.ts'
-import type { MemberChange } from './scenario.ts'
+import { type MemberChange, staleProfileOf } from './scenario.ts'
 
 const POLL_US = 20 * MS
 /** How long clients keep sending requests after the last fault. */
@@ -206,6 +206,7 @@ export class SimRun implements RecoveryPhase {
   /** Runs the recovery phase after a schedule. */
   recover(inFlight: readonly HeldDatagram[], lasting: LastingFaults | null = null): void {
     this.#world.endManual(inFlight)
+    if (this.#test.scenario.idleRecovery !== undefined) for (const id of this.#clients.keys()) if (this.isBusy(id)) this.giveUp(id)
     this.#runRecoveryPhase(lasting)
   }
 
@@ -289,6 +290,8 @@ export class SimRun implements RecoveryPhase {
       this.#world.runUntil(0)
       return
     }
+    const stale = staleProfileOf(scenario)
+    if (stale !== null) this.#world.aimStaleMessages(stale)
     for (const id of scenario.clients) this.#scheduleRequest(this.#client(id))
     this.#nemesis.start()
     this.#world.runUntil(scenario.faultPhaseUs)

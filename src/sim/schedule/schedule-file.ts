@@ -127,6 +127,9 @@ const START: Readonly<Record<string, Rule>> = {
   exploredAfter: CHOICE_FIELDS.nth,
   sendsToSelf: [is.boolean, 'true or false'],
   lossless: [is.boolean, 'true or false'],
+  calm: [is.boolean, 'true or false'],
+  idleRecovery: [is.oneOf('first'), 'the word "first"'],
+  finalDraw: [is.upTo(1e9), 'a whole number'],
 }
 
 const BARE_WORD = /^(?!(?:true|false|null)$)[A-Za-z_./][\w./:+-]*$/

@@ -1,10 +1,13 @@
 /** Turns the run of a seed into a schedule. */
+
 import { type Interruptible, runAtOnce } from '../runner/interruptible.ts'
 import type { RunRefusal } from '../runner/refusal-log.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import { FRESH_CLIENT } from '../sim-test.ts'
 import { type SimOptions, simulate } from '../simulate.ts'
+import { changesOfSeed } from '../simulation.ts'
 import { ChoiceRecorder } from './choice-recorder.ts'
+import { untilLastAnswer, withFinalRequests } from './idle-recovery.ts'
 import type { Choice, Schedule } from './schedule.ts'
 import { ScheduleRun } from './schedule-run.ts'
 
@@ -35,7 +38,8 @@ export function* recordSeed(options: SimOptions): Interruptible<SeedSchedule> {
   const recorder = new ChoiceRecorder()
   const { violation = null, refusal = null } = simulate({ ...options, observer: recorder })
   const { choices, recoveryAt } = recorder
-  const { mode, seed, bug, changes } = options
+  const { mode, seed, bug } = options
+  const changes = changesOfSeed(mode, seed, options.changes)
   const attempt = (candidate: readonly Choice[]): SeedSchedule => {
     const start = { seed, ...(changes !== undefined && { changes }) }
     const run = new ScheduleRun({ mode, bug, ...start })
@@ -50,7 +54,11 @@ export function* recordSeed(options: SimOptions): Interruptible<SeedSchedule> {
     const recovered = attempt(candidate)
     if (recovered.repeats) return recovered
   }
-  return whole
+  if (violation?.isStall !== true || mode.simulation.hasEndRules !== true) return whole
+  yield
+  const ended = attempt([...untilLastAnswer(choices), { does: 'recover' }])
+  const schedule = withFinalRequests({ mode, bug, schedule: ended.schedule }, violation.invariant)
+  return schedule === null ? whole : { ...ended, schedule, repeats: true }
 }
 
 /**

@@ -15,6 +15,8 @@ export interface SearchJob extends Omit<SeedJob, 'seeds' | 'repeatsBelow'> {
   readonly repeatAll: boolean
   readonly searchSeed: number
   readonly forMs: number
+  /** It also answers after the first run that brings the search's total work to this amount. */
+  readonly untilWork?: number
 }
 
 export interface SearchReply {
@@ -40,7 +42,7 @@ export interface SearchSummary {
   readonly found: (Finding & { readonly searchSeed: number }) | null
 }
 
-const SLICE_MS = 250
+export const SLICE_MS = 250
 
 export async function runSearch(options: SearchOptions): Promise<SearchSummary> {
   const { mode, bug = 'none', nodes, settings, seed, limitMs, signal, repeatAll = false, jobs = availableParallelism() } = options
@@ -66,7 +68,7 @@ export async function runSearch(options: SearchOptions): Promise<SearchSummary> 
           }
     return runWorker({ ...options, signal: stop.signal }, nextJob, ({ counts: own, finding }: SearchReply) => {
       counts.set(searchSeed, own)
-      if (finding === null) return options.onProgress?.(sumOf(counts.values()), elapsedMs() / 1000)
+      if (finding === null) return options.onProgress?.(sumOfCounts(counts.values()), elapsedMs() / 1000)
       found ??= { ...finding, searchSeed }
       stop.abort()
     })
@@ -76,10 +78,10 @@ export async function runSearch(options: SearchOptions): Promise<SearchSummary> 
   await Promise.all(Array.from({ length: jobs }, (_, worker) => search(seedAfter(seed, worker * of + part - 1)))).finally(() =>
     stop.abort(),
   )
-  return { counts: sumOf(counts.values()), seconds: elapsedMs() / 1000, jobs, found }
+  return { counts: sumOfCounts(counts.values()), seconds: elapsedMs() / 1000, jobs, found }
 }
 
-function sumOf(parts: Iterable<SearchCounts>): SearchCounts {
+export function sumOfCounts(parts: Iterable<SearchCounts>): SearchCounts {
   const sum = emptyCounts()
   for (const { undecided, remarks, mistake, ...numbers } of parts) {
     for (const name of Object.keys(numbers) as (keyof typeof numbers)[]) sum[name] += numbers[name]

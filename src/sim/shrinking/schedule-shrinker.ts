@@ -3,6 +3,7 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { runWithPauses } from '../runner/interruptible.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { ScenarioChanges } from '../runner/scenario.ts'
+import { idleFormOf, withFinalRequests } from '../schedule/idle-recovery.ts'
 import type { Schedule } from '../schedule/schedule.ts'
 import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
 import type { SimulatedMode } from '../simulation.ts'
@@ -55,12 +56,25 @@ export interface ShrunkSchedule extends ShrinkProgress {
   /** Its `changes` may differ from those of the first schedule, as when it has fewer nodes. */
   readonly schedule: Schedule
   readonly violation: SimViolation
-  /** Why the search ended. Only a `finished` search gives the same schedule every time. */
+  /** Why the search ended. It gives the same schedule every time only if it has `finished`, or `isOutOfWork`. */
   readonly ended: 'finished' | 'limit' | 'aborted'
+  readonly isOutOfWork: boolean
 }
 
-/** Returns null if the schedule violates no rule. */
-export async function shrinkSchedule(options: ScheduleShrinkOptions & { readonly schedule: Schedule }): Promise<ShrunkSchedule | null> {
+type Shrinking = ScheduleShrinkOptions & { readonly schedule: Schedule }
+
+/** Returns null if the schedule violates no rule. A failure to converge is shrunk in its idle form, unless the result is no violation. */
+export async function shrinkSchedule(options: Shrinking): Promise<ShrunkSchedule | null> {
+  const { mode, bug, schedule, limitMs = DEFAULT_LIMIT_MS } = options
+  const endMs = performance.now() + limitMs
+  const idle = idleFormOf({ mode, bug, schedule })
+  const shrunk = idle && (await shrinkAsGiven({ ...options, schedule: idle }))
+  const whole = shrunk && withFinalRequests({ mode, bug, schedule: shrunk.schedule }, shrunk.violation.invariant)
+  if (shrunk !== null && whole !== null) return { ...shrunk, schedule: whole }
+  return shrinkAsGiven({ ...options, limitMs: endMs - performance.now() })
+}
+
+async function shrinkAsGiven(options: Shrinking): Promise<ShrunkSchedule | null> {
   const { mode, bug = 'none', schedule, limitMs = DEFAULT_LIMIT_MS, limitWork = Number.POSITIVE_INFINITY, signal, onProgress } = options
   const endMs = performance.now() + limitMs
   const runner = PlanRunner.of(mode, bug, schedule)
@@ -68,18 +82,19 @@ export async function shrinkSchedule(options: ScheduleShrinkOptions & { readonly
   const state = new ShrinkState(mode, runner)
   const progress = (): ShrinkProgress => ({ steps: state.best.steps.length, stepsBefore: state.original.steps.length, runs: state.runs })
   function* withinLimits(search: Pass): Pass<ShrunkSchedule['ended']> {
-    while (performance.now() < endMs && state.work < limitWork) {
+    while (performance.now() < endMs && state.cost < limitWork) {
       if (search.next().done === true) return 'finished'
       yield
     }
     return 'limit'
   }
   const ended = (await runWithPauses(withinLimits(reduce(state)), signal, () => onProgress?.(progress()))) ?? 'aborted'
+  const isOutOfWork = state.cost >= limitWork
   state.confirmBest()
   if (ended === 'finished' || state.steps.at(-1)?.choice.does !== 'recover') await runWithPauses(orderCausally(state))
   const { steps, changes, violation } = state.confirmed
   const start = { seed: schedule.seed, ...(Object.keys(changes).length > 0 && { changes }) }
-  return { schedule: { ...start, choices: steps.map(({ choice }) => choice) }, violation, ...progress(), ended }
+  return { schedule: { ...start, choices: steps.map(({ choice }) => choice) }, violation, ...progress(), ended, isOutOfWork }
 }
 
 /** Runs the passes: first that for faults, and then those that remove much in few runs, since a run costs as much as the trace is long. */

@@ -10,6 +10,8 @@ export type Pass<Result = void> = Interruptible<Result>
 
 /** Starting a cluster costs about as much as this many steps. */
 const START_WORK = 20
+/** The time of a step on the engine, relative to one in the simulator. */
+const ENGINE_COST = 0.25
 
 /** Which of the candidates that fail on the engine the simulator repeats at once. */
 type Confirms = 'none' | 'shorter' | 'all'
@@ -23,6 +25,8 @@ export class ShrinkState {
   runs = 1
   /** The cost of all runs so far, in steps. Budgets count it instead of time, so that they give the same result on every machine. */
   work = 0
+  /** Like `work`, but the steps on the engine count less. */
+  cost = 0
   readonly original: Trace
   readonly mode: SimulatedMode
   readonly model: FaultModel
@@ -68,6 +72,7 @@ export class ShrinkState {
     const { trace, work } = this.#run(candidate)
     this.runs++
     this.work += START_WORK + work
+    this.cost += (START_WORK + work) * (this.#isReproduced ? ENGINE_COST : 1)
     if (trace !== null) this.#keep(trace, candidate)
     yield
     return trace !== null

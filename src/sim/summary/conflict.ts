@@ -1,16 +1,18 @@
 /** Finds what conflicts in a failing run: the operations, events and fields that the broken rule rests on, and the values in them. */
-import { stateChanges } from '../../events/state-changes.ts'
+import { stateChanges, toPlainData } from '../../events/state-changes.ts'
 import type { StateChange, Step } from '../../events/step-types.ts'
 import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'
+import type { RuleStateRow } from '../../protocol/display-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { TraceEvent } from '../../protocol/public/types.ts'
+import type { RuleWitness } from '../../protocol/rule-witness.ts'
 import { MS } from '../../protocol/time.ts'
+import { ruleStateOf } from '../../user-protocol/rule-state.ts'
 import { isObject } from '../../util/schema.ts'
 import { waitingClients } from '../liveness/waiting-clients.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { DescribedRun } from '../schedule/described-run.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
-import type { RuleWitness } from '../sim-test.ts'
 import { ReplayedRun } from './replayed-run.ts'
 import { findTimeouts, type Timeout } from './timeouts.ts'
 import { overlap, stringsIn, wordsOf } from './values.ts'
@@ -36,6 +38,10 @@ export interface Conflict {
   readonly events: readonly { readonly event: TraceEvent; readonly step: number }[]
   /** The fields that the rule read. For a built-in rule, those that its message names. */
   readonly fields: RuleWitness['fields']
+  readonly ruleState: readonly RuleStateRow[]
+  /** Whether the recovery phase has no requests, so that all it does follows from the steps. */
+  readonly isIdle: boolean
+  readonly ignored: ReplayedRun['ignored']
   /** For each process, how the fields that the rule read differ from its first state. */
   readonly states: readonly { readonly process: EndpointId; readonly changes: readonly StateChange[] }[]
   /** The ids and the arguments of the operations that the violation is about. They are followed through states and messages. */
@@ -46,7 +52,7 @@ export interface Conflict {
 
 /** Replays the schedule. Returns null if it violates no rule. */
 export function findConflict(failing: ScheduleInMode): Conflict | null {
-  const { described, stepOfEvent, recovery } = new ReplayedRun(failing)
+  const { described, stepOfEvent, recovery, ignored } = new ReplayedRun(failing)
   const { run, steps } = described
   const violation = run.judge()
   if (violation === null) return null
@@ -59,9 +65,16 @@ export function findConflict(failing: ScheduleInMode): Conflict | null {
     ...waiting.flatMap(({ client }) => all.findLast(({ invoke }) => invoke.client === client) ?? []),
   ].slice(-MAX_WITNESSES)
   const events = (witness?.events ?? []).toSorted((a, b) => a.atMs - b.atMs).slice(-MAX_WITNESSES)
+  const isIdle = run.scenario.idleRecovery === 'only'
+  const fields = witness?.fields ?? fieldsNamedIn(violation.why, described)
   const states = described.starts.flatMap(({ process, state }) => {
-    const paths = (witness?.fields ?? []).flatMap((field) => (field.process === process ? [field.path] : []))
-    const changes = stateChanges(state, described.stateOf(process ?? '')).filter(({ path }) => paths.some((read) => overlap(read, path)))
+    const read = (witness?.fields ?? []).filter((field) => field.process === process)
+    const changed = stateChanges(state, described.stateOf(process ?? '')).filter(({ path }) =>
+      read.some((field) => overlap(field.path, path)),
+    )
+    // Of two replicas that differ, one may still have its first state.
+    const changes =
+      isIdle && changed.length === 0 ? read.filter(isOfState).map(({ path, value }) => ({ path, after: toPlainData(value) })) : changed
     const named = changes.filter((change) => isNamedIn(violation, change))
     return process === null || changes.length === 0 ? [] : [{ process, changes: [...new Set([...named, ...changes])] }]
   })
@@ -76,7 +89,7 @@ export function findConflict(failing: ScheduleInMode): Conflict | null {
     return operations.includes(operation) || own.some((text) => named.has(text)) ? own : []
   })
   return {
-    ...{ violation, steps, recovery, states },
+    ...{ violation, steps, recovery, states, isIdle, ignored },
     timeouts: findTimeouts([...described.starts, ...steps, ...recovery]),
     operations: operations.map((operation) => ({
       ...operation,
@@ -84,7 +97,12 @@ export function findConflict(failing: ScheduleInMode): Conflict | null {
       steps: [operation.invoke, operation.completion].flatMap((event) => stepOfEvent.get(event) ?? []),
     })),
     events: events.map((event) => ({ event, step: stepOfEmitted(event, steps) })),
-    fields: witness?.fields ?? fieldsNamedIn(violation.why, described),
+    fields,
+    ruleState: ruleStateOf(
+      { fields, events },
+      violation.why,
+      run.world.servers.map(({ id }) => [id, described.stateOf(id)]),
+    ),
     values: new Set(values),
     giveUps: new Set(history.flatMap((event) => (event.type === 'info' ? (stepOfEvent.get(event) ?? []) : []))),
   }
@@ -100,6 +118,10 @@ export function isNamedIn({ why }: SimViolation, { path }: StateChange): boolean
   return why.split(/[^\w-]+/).includes(/([\w-]+)(\[\d+\])*$/.exec(path)?.[1] ?? '')
 }
 
+function isOfState({ path }: RuleWitness['fields'][number]): boolean {
+  return /^(disk|memory)\b/.test(path)
+}
+
 function isCheckersWitness({ invoke }: HistoryOperation, { witness = [] }: SimViolation): boolean {
   return witness.some(({ type, process, time }) => type === 'invoke' && process === invoke.process && time === invoke.time)
 }
@@ -108,7 +130,9 @@ function fieldsNamedIn(why: string, described: DescribedRun): RuleWitness['field
   const words = new Set(why.match(/\w+/g))
   return [...words].flatMap((process) => {
     const state = described.stateOf(process)
-    return Object.keys(isObject(state) ? state : {}).flatMap((path) => (words.has(path) ? [{ process, path }] : []))
+    return Object.entries(isObject(state) ? state : {}).flatMap(([name, value]) =>
+      words.has(name) ? [{ process, path: name, name, value }] : [],
+    )
   })
 }
 

@@ -1,7 +1,9 @@
 /** Replays a schedule for its summary. The recovery phase is one step, so what its handlers change is recorded separately. */
+
 import { stateChanges } from '../../events/state-changes.ts'
 import type { ObservedCall, Step } from '../../events/step-types.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { formatOutput } from '../../user-protocol/step-text.ts'
 import type { Json } from '../../util/exact-json.ts'
@@ -20,6 +22,8 @@ export class ReplayedRun {
    * of that phase. Their messages are notes, since it is not known which of them arrive.
    */
   readonly recovery: Step[] = []
+  /** The handlers of the recovery phase that got a message from another server, and changed nothing. */
+  readonly ignored: { readonly sender: EndpointId; readonly step: Step }[] = []
   #callsLeft = 0
   /** For each process, the names of its timers that were set before the recovery phase and have not fired. */
   readonly #earlierTimers = new Map<EndpointId, Set<string | undefined>>()
@@ -57,7 +61,9 @@ export class ReplayedRun {
     const step = { number: choices.length, atUs: nowUs, kind: 'recover', process: id, text: `${id} ${call.cause}` } as const
     const isEarlierTimer = this.#earlierTimers.get(id)?.delete(call.timer) === true
     const notes = isEarlierTimer ? formatOutput({ events: [], sends: call.effects?.sends ?? [], ended: null }) : []
-    if (changes.length === 0 && !isEarlierTimer) return
-    this.recovery.push({ ...step, handlers: [call], changes, sent: [], notes, state, timers: this.described.timersOf(id) })
+    const made = { ...step, handlers: [call], changes, sent: [], notes, state, timers: this.described.timersOf(id) }
+    const { sender = id } = call
+    if (changes.length > 0 || isEarlierTimer) this.recovery.push(made)
+    else if (sender !== id && !isClient(sender) && !isClient(id)) this.ignored.push({ sender, step: { ...made, notes: ['no change'] } })
   }
 }

@@ -1,13 +1,16 @@
 /** Formats the steps of a summary. A step gets one to three rows, and keeps the details that say most about the conflict. */
+
 import { TEXT_WIDTH } from '../../events/step-text.ts'
 import type { Step, StepMessage } from '../../events/step-types.ts'
+import { isClient } from '../../protocol/endpoint-ids.ts'
 import { formatNamedMessage, isOp } from '../../user-protocol/step-text.ts'
 import { isObject } from '../../util/schema.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
 import { type Conflict, isNamedIn, isRead } from './conflict.ts'
-import { compact, type Detail, detailsOf, withoutInnerNames } from './step-details.ts'
+import { changeText, compact, type Detail, detailsOf, withoutInnerNames } from './step-details.ts'
 import { loses, type RankedStep } from './step-ranking.ts'
 import { INDENT, wrap } from './summary-text.ts'
+import { overlap } from './values.ts'
 
 /** A detail of this weight is worth a third row. */
 const THIRD_ROW_WEIGHT = 4.5
@@ -29,7 +32,7 @@ export function formatEntries(chosen: readonly RankedStep[], conflict: Conflict,
 }
 
 /** Returns the handlers of the recovery phase that touch the conflict, and as far as there is room, the timeouts of the chosen steps. */
-function tellingHandlers(conflict: Conflict, chosen: readonly RankedStep[]): Step[] {
+export function tellingHandlers(conflict: Conflict, chosen: readonly RankedStep[]): Step[] {
   const timeouts = chosen.flatMap(({ step }) =>
     conflict.timeouts.flatMap(({ setIn, firedIn }) => (setIn === step && firedIn.kind === 'recover' ? [firedIn] : [])),
   )
@@ -37,7 +40,38 @@ function tellingHandlers(conflict: Conflict, chosen: readonly RankedStep[]): Ste
   // In a stuck run, a timeout that does nothing may be the fault.
   const shown = acting.length > 0 || conflict.violation.isStall !== true ? acting : timeouts.slice(0, 1)
   const telling = [...new Set([...conflictingHandlers(conflict), ...shown])].slice(0, MAX_RECOVERY_HANDLERS)
-  return conflict.recovery.filter((step) => telling.includes(step))
+  if (telling.length > 0 || !conflict.isIdle) return conflict.recovery.filter((step) => telling.includes(step))
+  const undoing = undoingHandlers(conflict, chosen)
+  return (undoing.length > 0 ? undoing : failedMerges(conflict)).slice(0, MAX_RECOVERY_HANDLERS)
+}
+
+/** Returns the handlers of the recovery phase that remove what a chosen step has stored. */
+function undoingHandlers({ recovery }: Conflict, chosen: readonly RankedStep[]): Step[] {
+  const wasStored = (id: Step['process'], path: string): boolean =>
+    chosen.some(({ step }) => step.process === id && step.changes.some((change) => overlap(change.path, path)))
+  return recovery.flatMap((step) => {
+    const removals = step.changes.filter(({ path, after }) => after === undefined && wasStored(step.process, path))
+    // A summary leaves out most removals as bookkeeping, but no note.
+    return removals.length === 0 ? [] : { ...step, changes: [], state: null, notes: removals.map(changeText) }
+  })
+}
+
+/**
+ * Returns a message that changed nothing for each replica that the rule read. It is from the server that changed last, whose news the others
+ * should have taken, or else from another of those replicas. Of its messages the longest is taken, since that carries the state.
+ */
+function failedMerges({ ignored, fields, steps }: Conflict): Step[] {
+  const replicas = [...new Set(fields.map(({ process }) => process))]
+  const newest = steps.findLast(({ process, changes }) => changes.length > 0 && !isClient(process ?? 'c1'))?.process
+  const senders = [newest, ...replicas]
+  return replicas.flatMap((replica) => {
+    const received = ignored.filter(({ step }) => step.process === replica)
+    const from = senders.find((id) => received.some(({ sender }) => sender === id))
+    const lastOfHandlers = new Map(
+      received.flatMap(({ sender, step }) => (sender === from ? [[step.handlers[0]?.source, step] as const] : [])),
+    )
+    return [...lastOfHandlers.values()].sort((a, b) => b.text.length - a.text.length).slice(0, 1)
+  })
 }
 
 /** Returns the first handlers of the recovery phase that lose a value of the conflict, or else the last that write a field which the rule read and names. */

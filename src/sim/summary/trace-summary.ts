@@ -2,10 +2,11 @@
 import type { StallExplanation } from '../../events/saved-steps.ts'
 import type { Step } from '../../events/step-types.ts'
 import type { Interruptible } from '../runner/interruptible.ts'
+import { withoutFinalRequests } from '../schedule/idle-recovery.ts'
 import { MAX_OUTCOMES, type ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { type ConflictingOperation, findConflict } from './conflict.ts'
 import { Counterfactuals } from './counterfactuals.ts'
-import { formatEntries } from './step-entries.ts'
+import { formatEntries, tellingHandlers } from './step-entries.ts'
 import { isOvertaken, type RankedStep, rankSteps } from './step-ranking.ts'
 import { formatConflict, formatFooter, SUMMARY_ROWS } from './summary-text.ts'
 
@@ -21,6 +22,8 @@ export interface TraceSummary {
   readonly steps: readonly number[]
   /** Those of the steps whose message must be late for the rule to break. */
   readonly late: readonly number[]
+  /** The handlers of the recovery phase that the lines name. */
+  readonly recovery: readonly Step[]
 }
 
 export interface SummaryOptions {
@@ -30,9 +33,11 @@ export interface SummaryOptions {
 }
 
 /** The schedule must hold only choices that can be made. Returns null if it violates no rule. */
-export function* summariseTrace(failing: ScheduleInMode, { stall, maxWork }: SummaryOptions = {}): Interruptible<TraceSummary | null> {
-  const { length } = failing.schedule.choices
-  if (length > MAX_OUTCOMES) return { lines: [`No summary: this trace has more than ${MAX_OUTCOMES} steps.`], steps: [], late: [] }
+export function* summariseTrace(given: ScheduleInMode, { stall, maxWork }: SummaryOptions = {}): Interruptible<TraceSummary | null> {
+  const { length } = given.schedule.choices
+  if (length > MAX_OUTCOMES)
+    return { lines: [`No summary: this trace has more than ${MAX_OUTCOMES} steps.`], steps: [], late: [], recovery: [] }
+  const failing = withoutFinalRequests(given)
   const conflict = findConflict(failing)
   yield
   const replays = conflict && Counterfactuals.of(failing, conflict.steps, maxWork)
@@ -62,7 +67,8 @@ export function* summariseTrace(failing: ScheduleInMode, { stall, maxWork }: Sum
     ...chosen.map(({ step }) => step.number),
     ...late.flatMap(({ message }) => message?.sentIn ?? []),
   ]
-  return { lines: layOut(chosen, longEntries), steps: inOrder(named), late: inOrder(late.map(({ number }) => number)) }
+  const recovery = chosen.some(({ step }) => step.kind === 'recover') ? tellingHandlers(conflict, chosen) : []
+  return { lines: layOut(chosen, longEntries), steps: inOrder(named), late: inOrder(late.map(({ number }) => number)), recovery }
 }
 
 /** The last steps are tested first, since the work may not suffice for all. */

@@ -1,5 +1,5 @@
 /** Finds the ids and the arguments of operations in states, messages and sentences. They are recognised by their text alone. */
-import { childPath } from '../../events/state-changes.ts'
+import { childPath } from '../../util/field-path.ts'
 
 /** Returns each text in some data, and its parts: its words, and the pieces of a value that `append` has built. */
 export function stringsIn(data: unknown): string[] {

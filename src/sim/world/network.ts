@@ -118,6 +118,10 @@ export class SimNetwork {
     return this.#held.splice(0)
   }
 
+  get profile(): NetworkProfile {
+    return this.#profile
+  }
+
   setProfile(profile: NetworkProfile): void {
     this.#profile = profile
   }

@@ -16,6 +16,7 @@ import type { SurvivingBytes } from './disk.ts'
 import { type ReceivedDatagram, SimEndpoint, type SimEnvironment } from './endpoint.ts'
 import { ObservedMachine } from './machine-step-observer.ts'
 import { type HeldDatagram, SimNetwork } from './network.ts'
+import { StaleMessages, type StaleProfile } from './stale-messages.ts'
 import type { SimTrace } from './trace.ts'
 import { TraceWriter } from './trace-writer.ts'
 
@@ -118,6 +119,7 @@ export class World implements SimEnvironment {
   readonly #nodeIds: ReadonlySet<EndpointId>
   /** Takes the datagrams that are sent, in place of the network, while a schedule drives the run. */
   #capture: ((from: EndpointId, to: EndpointId, bytes: Uint8Array) => void) | null = null
+  #stale: StaleMessages | null = null
   isManual = false
   #nowUs = 0
   #events = 0
@@ -199,6 +201,7 @@ export class World implements SimEnvironment {
     // Like the real relay, drop a datagram whose link was blocked while it was in flight.
     const isCut = this.network.isCut(from, to)
     const delivered = !isCut && (this.#endpoints.get(to)?.deliver(from, bytes, decoded) ?? false)
+    if (delivered) this.#stale?.onArrival(datagram)
     this.#traceWriter.hashEvent(delivered ? 'deliver' : 'drop', to, null)
     this.#options.observer?.onDatagram?.(datagram, sentUs, delivered ? this.#nowUs : isCut ? 'cut' : 'down')
   }
@@ -337,6 +340,18 @@ export class World implements SimEnvironment {
 
   healNetwork(): void {
     this.#deliverHeld(this.network.heal())
+    this.#stale?.releaseAll()
+  }
+
+  /** From now on, the network aims some of its late and duplicated datagrams at the moments when they can mislead. */
+  aimStaleMessages(profile: StaleProfile): void {
+    this.#stale = new StaleMessages(profile, seededRandom(`${this.#options.scenario.seed}/stale`), {
+      profile: () => this.network.profile,
+      incarnationOf: (id) => this.#endpoint(id).incarnation,
+      now: () => this.#nowUs,
+      at: (atUs, run) => this.at(atUs, run),
+      arrive: (datagram, sentUs) => this.arrive(datagram, sentUs),
+    })
   }
 
   leader(): SimEndpoint | null {
@@ -516,6 +531,7 @@ export class World implements SimEnvironment {
   #sendOverNetwork(from: EndpointId, to: EndpointId, bytes: Uint8Array, decoded: readonly unknown[] | undefined): void {
     const datagram = { from, to, bytes }
     const copies = this.network.send(this.#nowUs, from, to, bytes)
+    if (this.#stale?.onSend(datagram, copies.length === 0) === true) return
     // The receiver takes over the messages that were decoded for the checker. Duplicated and corrupted datagrams are decoded on arrival,
     // so that no two deliveries share an object.
     for (const { atUs, bytes: copy } of copies)

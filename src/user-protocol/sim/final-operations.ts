@@ -45,6 +45,7 @@ export class FinalOperations {
   readonly #judgesEach: boolean
   readonly #judgesKeys: boolean
   readonly #judgesRefusals: boolean
+  readonly #clientsGiveUp: boolean
   /** The operations that were in flight when the faults ended, and that must be answered. */
   #inFlight: readonly Op[] = []
   /** The length of the history when the fault phase ended, and when the last lasting fault did. */
@@ -53,17 +54,19 @@ export class FinalOperations {
 
   constructor(program: Program, workload: CustomWorkload, cluster: OperationsInFlight, scenario: Scenario, limits: WaitLimits) {
     this.#program = program
-    this.#requests = new FinalRequests(program, workload, scenario.seed, limits)
+    this.#requests = new FinalRequests(program, workload, scenario.seed + (scenario.finalDraw ?? 0), limits)
     this.#cluster = cluster
     this.#judgesEach = scenario.livenessRules !== 1
     this.#judgesKeys = this.#judgesEach && scenario.livenessRules !== 2
     this.#judgesRefusals = this.#judgesKeys && scenario.livenessRules !== 3
+    this.#clientsGiveUp = scenario.idleRecovery !== undefined
   }
 
   /** Only `at-least-once` promises an answer to each operation. An `at-most-once` write is lost for good if its node crashes. */
   onFaultsEnd(): void {
     const { client = {}, recovers } = this.#program.definition
     this.#earlierEntries = this.#requests.entries.length
+    if (this.#clientsGiveUp) return
     if (recovers !== false && !('kind' in client) && client.delivery === 'at-least-once') this.#inFlight = this.#cluster.removeDeadlines()
   }
 

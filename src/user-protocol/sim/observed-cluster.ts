@@ -261,6 +261,7 @@ export class ObservedCluster {
           {
             cause: formatCause(event),
             ...(event.kind === 'timer' && { timer: timerName(event.name) }),
+            ...(event.kind === 'message' && { sender: event.from }),
             ...sourceOfHandler(this.#program, id, event),
             effects: call,
           },

@@ -28,17 +28,19 @@ export function drawScriptedFaults(scenario: Scenario, allowed: AllowedFaults): 
     const chance = random.pick(chances)
     return isAllowed && chance > 0 ? [{ on, chance, play: (script) => (aimed++ < MAX_AIMED_FAULTS ? play(script) : undefined) }] : []
   }
+  const isCalm = scenario.calm === true
+  const partitions = allowed.partition && !isCalm
   return [
     // Every protocol must tolerate delay, so slow links are always included and the list of faults is never empty.
     { weight: random.between(1, 4), play: faults.slowLinks },
-    ...sometimes(true, faults.storm),
-    ...sometimes(allowed.partition, faults.splitWithClients),
-    ...sometimes(allowed.partition, faults.cutClients),
+    ...sometimes(!isCalm, faults.storm),
+    ...sometimes(partitions, faults.splitWithClients),
+    ...sometimes(partitions, faults.cutClients),
     ...sometimes(allowed.crash, faults.bounce),
     ...aim(MOMENTS.rare, [0, 0, 0.05, 0.3], allowed.crash, faults.bounce),
-    ...aim(MOMENTS.rare, [0, 0, 0.03, 0.15], allowed.partition, faults.cutOff),
+    ...aim(MOMENTS.rare, [0, 0, 0.03, 0.15], partitions, faults.cutOff),
     ...aim(MOMENTS.unsynced, [0, 0, 0.02, 0.1], allowed.crash, faults.bounce),
-    ...aim(MOMENTS.unsynced, [0, 0, 0.02, 0.1], allowed.partition, faults.cutOff),
+    ...aim(MOMENTS.unsynced, [0, 0, 0.02, 0.1], partitions, faults.cutOff),
   ]
 }
 

@@ -5,6 +5,7 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { MachineTimer } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
+import type { RuleWitness } from '../../protocol/rule-witness.ts'
 import { reached } from '../../protocol/situations.ts'
 import { MS } from '../../protocol/time.ts'
 import type { FaultModel } from '../../sim/fault-model.ts'
@@ -15,7 +16,7 @@ import type { ScriptedFault } from '../../sim/nemesis/scripted-fault.ts'
 import type { RefusalLog } from '../../sim/runner/refusal-log.ts'
 import { defaultSettings, type ScenarioChanges } from '../../sim/runner/scenario.ts'
 import { mergeScopes, type SeedScope } from '../../sim/runner/seed-scope.ts'
-import type { DirectedPhase, OutgoingMessage, ProgressCheck, RecoveryPhase, RuleWitness, RunAccess, SimTest } from '../../sim/sim-test.ts'
+import type { DirectedPhase, OutgoingMessage, ProgressCheck, RecoveryPhase, RunAccess, SimTest } from '../../sim/sim-test.ts'
 import { FRESH_CLIENT } from '../../sim/sim-test.ts'
 import { type SimResult, simulate } from '../../sim/simulate.ts'
 import type { SimOverrides, Simulation } from '../../sim/simulation.ts'
@@ -27,7 +28,9 @@ import { evaluateGuarantee, type GuaranteePart } from '../guarantees.ts'
 import { programOf } from '../mode.ts'
 import { isLimit, outsideVariable, ProtocolMistake } from '../protocol-errors.ts'
 import { hasObjectRole, ownInstance, type Program } from '../resolved-definition.ts'
+import { witnessOfRule } from '../rule-witness.ts'
 import { firstBrokenRule } from '../rules-and-workload.ts'
+import { calmScenario } from './calm-scenario.ts'
 import { configureSeed } from './configuration.ts'
 import { runScenario, type ScriptFailure } from './directed-script.ts'
 import { FinalOperations } from './final-operations.ts'
@@ -41,7 +44,6 @@ import { mayWait, recoveryUs } from './operation-rules.ts'
 import { progressLimits } from './progress-limits.ts'
 import { type IdleTimes, NEVER_IDLE, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
 import { evaluateRules } from './rule-statuses.ts'
-import { witnessOfRule } from './rule-witness.ts'
 import {
   allowedFaults,
   type CustomScenario,
@@ -70,6 +72,8 @@ export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): S
   return {
     situations: situationsOf(program),
     showsSteps: true,
+    hasCalmSeeds: overrides.scenario === undefined,
+    hasEndRules: Object.keys(program.operations).length > 0 && hasEndRules(program),
     rulesOf: ({ clients }) => ({
       always: [],
       atEnd:
@@ -93,6 +97,10 @@ export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): S
 export function clusterOf(test: SimTest): ObservedCluster {
   assert(test instanceof CustomSimTest, "the test is that of a user's protocol")
   return test.cluster
+}
+
+function hasEndRules({ definition: { atEnd = {}, guarantees = {} } }: Program): boolean {
+  return Object.keys(atEnd).length > 0 || Object.values(guarantees).some(({ liveness }) => liveness !== undefined)
 }
 
 function adviceOnAnswering({ client, definition }: Program): string {
@@ -151,7 +159,9 @@ class CustomSimTest implements SimTest {
     }
     const plain = { size: user.nodes, settings: defaultSettings(mode) }
     try {
-      this.scenario = { ...drawScenario(mode, program, seed, isControl ? plain : configureSeed(mode, program, seed, user)), ...changes }
+      const drawn = drawScenario(mode, program, seed, isControl ? plain : configureSeed(mode, program, seed, user))
+      const isCalm = changes.calm === true && drawn.directed === undefined
+      this.scenario = { ...(isCalm ? calmScenario(program, drawn) : drawn), ...changes, calm: isCalm }
       this.scriptedFaults = isControl
         ? []
         : [...drawScriptedFaults(this.scenario, allowedFaults(program)), ...drawLiarFaults(program, this.scenario)]
@@ -309,13 +319,23 @@ class CustomSimTest implements SimTest {
       this.#control.script(new FinalRequests(this.#program, this.workload, this.scenario.seed, this.#waitLimits), phase)
       return
     }
+    const { idleRecovery } = this.scenario
+    const unmetWhenIdle = idleRecovery === undefined ? undefined : this.#awaitEndRules(phase)
+    if (idleRecovery === 'only') {
+      this.#deferred = unmetWhenIdle ?? null
+      return
+    }
+    const awaitEndRules = (): Violation | null => {
+      const unmet = unmetWhenIdle === null ? null : this.#awaitEndRules(phase)
+      return unmet !== null && unmet.invariant === unmetWhenIdle?.invariant ? unmetWhenIdle : unmet
+    }
     const stalled = this.scenario.clients.length === 0 ? null : this.#finalOperations.check(phase)
     this.#stalled = stalled
     // If no operation ever succeeded, check the `atEnd` rules first: a broken rule explains more than a report of missing answers.
-    const unmet = stalled !== null && !this.#hasSucceeded ? this.#awaitEndRules(phase) : null
+    const unmet = stalled !== null && !this.#hasSucceeded ? awaitEndRules() : null
     if (unmet !== null) throw this.#brokenGuarantee('safety') ?? unmet
     if (this.scenario.clients.length > 0 && !this.#hasSucceeded) this.#requireAnswersWithoutFaults()
-    const stall = stalled === null ? this.#awaitEndRules(phase) : (this.#brokenGuarantee('liveness') ?? new Stall('recovers', stalled))
+    const stall = stalled === null ? awaitEndRules() : (this.#brokenGuarantee('liveness') ?? new Stall('recovers', stalled))
     this.#deferred = this.#brokenGuarantee('safety') ?? stall ?? this.#checkEachOperation(phase) ?? this.#noProgress
   }
 

@@ -14,6 +14,8 @@ import type { CustomScenario } from './scenario.ts'
 /** Matches the `unique` of a request, such as `c1-7`, with its client and its serial number. */
 export const UNIQUE_VALUE = /\b(c\d+)-([1-9]\d{0,8})/g
 
+const MAX_KEY_DRAWS = 5
+
 export class CustomWorkload implements Workload {
   /** The history of operations, in order of invocation. Times are in milliseconds. */
   readonly entries: HistoryEntry[] = []
@@ -25,6 +27,7 @@ export class CustomWorkload implements Workload {
   readonly #serials = new Map<EndpointId, number>()
   readonly #results = new Map<EndpointId, Result>()
   readonly #lastSeen = new Map<string, string | null>()
+  #firstKey = ''
 
   constructor(program: Program, scenario: CustomScenario, nowUs: () => number) {
     this.#program = program
@@ -33,9 +36,20 @@ export class CustomWorkload implements Workload {
   }
 
   next(client: EndpointId, random: Random): ClientRequest {
-    const { pinned, nodes } = this.#scenario
-    const request = this.draw(client, random)
-    return { ...(random.chance(pinned) && { via: random.pick(nodes) }), ...request }
+    const { pinned, nodes, clients, calm } = this.#scenario
+    const request = calm === true ? this.#drawForOneKey(client, random) : this.draw(client, random)
+    if (!random.chance(pinned)) return request
+    const ownNode = calm === true ? nodes[clients.indexOf(client) % nodes.length] : undefined
+    return { via: ownNode ?? random.pick(nodes), ...request }
+  }
+
+  /** Prefers the key of the run's first request. A user's workload chooses its own keys, and may never give this client that one. */
+  #drawForOneKey(client: EndpointId, random: Random): ClientRequest {
+    for (let draws = 1; ; draws++) {
+      const request = this.draw(client, random)
+      this.#firstKey ||= request.key
+      if (request.key === '' || request.key === this.#firstKey || draws === MAX_KEY_DRAWS) return request
+    }
   }
 
   /** Generates a random request that may go to any node. */

@@ -1,12 +1,14 @@
 /** Judges a protocol's `always` rules on snapshots of a live run. Only `sim` and `explore` see a violation between two snapshots. */
 
-import type { InvariantRow, InvariantWatch, SkipReason } from '../../protocol/display-types.ts'
+import type { InvariantRow, InvariantWatch, RuleStateRow, SkipReason } from '../../protocol/display-types.ts'
 import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { ClusterInspector } from '../../protocol/mode.ts'
-import type { Role, Rule, World } from '../../protocol/public/types.ts'
+import type { Role, Rule, Run, World } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { isLimit } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
+import { ruleStateOf } from '../rule-state.ts'
+import { witnessOfRule } from '../rule-witness.ts'
 import { evaluateRule } from '../rules-and-workload.ts'
 import { MAX_STATE_CHARS } from './inspected-machine.ts'
 import { worldOf } from './sampled-world.ts'
@@ -75,7 +77,7 @@ export class RuleWatch implements InvariantWatch {
     const caveat = [...read.caveats].find(({ hasSubstitute }) => !hasSubstitute) ?? (failure === null ? undefined : [...read.caveats][0])
     if (caveat !== undefined) invariant.markSkipped({ code: caveat.code, why: caveat.why })
     else if (failure === null) invariant.markHeld(`held in ${invariant.observations + 1} samples; "sim" checks every step`)
-    else if (typeof failure === 'string') invariant.markViolated(failure)
+    else if (typeof failure === 'string') invariant.markViolated(failure, { state: stateThatBreaks(this.#program, name, world, failure) })
     else invariant.markSkipped(failure)
     return 'done'
   }
@@ -88,6 +90,15 @@ function tryRule(name: string, rule: Rule<World>, world: World): string | SkipRe
   } catch (error) {
     return isLimit(error) ? { code: 'rule-too-slow', why: messageOf(error) } : `the rule failed: ${messageOf(error)}`
   }
+}
+
+function stateThatBreaks({ definition }: Program, name: string, world: World, why: string): RuleStateRow[] {
+  // A snapshot has each event once, without its time.
+  const trace: Run['trace'] = (...types) =>
+    types.flatMap((type) => world.events(type)).map((event) => ({ ...event, incarnation: 0, atMs: 0 }))
+  const witness = witnessOfRule(definition, name, { history: [], world, trace })
+  const states = world.all().map(({ id, disk, memory }) => [id, { disk, memory }] as const)
+  return witness === null ? [] : ruleStateOf(witness, why, states)
 }
 
 /** Returns a world that notes what a rule reads, since a caveat matters only to a rule that reads its data. */

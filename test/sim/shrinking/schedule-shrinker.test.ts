@@ -162,8 +162,60 @@ describe('a long run that cannot become much shorter', () => {
 
   test('has only its needed fault when shrinking is stopped after the work of 20 runs', SLOW, async () => {
     const mode = await simulated({ roles: { n: node }, operations: [] })
-    const shrunk = await shrinkSchedule({ ...NO_TIME_LIMIT, mode, schedule: { seed: 1, choices }, limitWork: 20 * choices.length })
-    expect(shrunk?.ended).toBe('limit')
+    // A step on the engine counts a quarter.
+    const shrunk = await shrinkSchedule({ ...NO_TIME_LIMIT, mode, schedule: { seed: 1, choices }, limitWork: (20 * choices.length) / 4 })
+    expect([shrunk?.ended, shrunk?.isOutOfWork]).toEqual(['limit', true])
     expect(shrunk?.schedule.choices.filter(({ does }) => does !== 'timer' && does !== 'restart')).toEqual([{ does: 'kill', node: 'n1' }])
+  })
+})
+
+describe('a failure to converge', () => {
+  /** n1 copies its count to n2 at each write, so only a further write repairs a lost copy. With `sticks`, n2 ignores all after a gap. */
+  function counter(sticks: boolean): Promise<SimulatedMode> {
+    const q = protocol<{ type: 'copy'; count: number }>()
+    const replica = q.role(
+      { memory: { count: 0, gaps: 0 } },
+      {
+        request(me, op) {
+          me.send('n2', { type: 'copy', count: ++me.memory.count })
+          me.ok(op)
+        },
+        copy(me, { count }) {
+          if (count > me.memory.count + 1) me.memory.gaps++
+          if (!sticks || me.memory.gaps < 2) me.memory.count = Math.max(count, me.memory.count)
+        },
+      },
+    )
+    return simulated({
+      roles: { n1: replica, n2: replica },
+      client: { route: () => 'n1' },
+      operations: { bump: {} },
+      faults: { ...NO_FAULTS, loss: true },
+      atEnd: { equal: (world) => new Set(world.all(replica).map(({ memory }) => memory.count)).size === 1 },
+    })
+  }
+  const bump = (nth: number): Choice[] => [
+    { does: 'invoke', client: 'c1', request: { f: 'bump', key: '', value: null }, timeoutUs: 1e6 },
+    { does: 'deliver', from: 'c1', to: 'n1', type: 'request', nth },
+    { does: 'deliver', from: 'n1', to: 'c1', type: 'reply', nth },
+  ]
+
+  test('is not shrunk to a lost message that the next write would repair', SLOW, async () => {
+    const [mode, correct] = [await counter(true), await counter(false)]
+    const choices: Choice[] = [
+      ...bump(1),
+      ...bump(2),
+      { does: 'deliver', from: 'n1', to: 'n2', type: 'copy', nth: 2 },
+      ...bump(3),
+      { does: 'recover' },
+    ]
+    const { schedule } = await shrinkSchedule({ ...NO_TIME_LIMIT, mode, schedule: { seed: 1, choices } })
+    const rules = [mode, correct].map((each) => {
+      const run = new ScheduleRun({ mode: each, ...schedule })
+      run.apply(schedule.choices)
+      return run.judge()?.invariant
+    })
+    expect(rules).toEqual(['equal', undefined])
+    expect(schedule.choices.length).toBeLessThan(choices.length)
   })
 })

@@ -4,8 +4,10 @@ import { join } from 'node:path'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
 import { checkers } from '../../../checkers/registry.ts'
 import type { LabEvent, MemberHosts } from '../../../events/event-types.ts'
+import { formatRuleState } from '../../../events/rule-state.ts'
 import { packageVersion } from '../../../package.ts'
 import { APP_SETTINGS } from '../../../protocol/application/app-spec.ts'
+import type { RuleStateRow } from '../../../protocol/display-types.ts'
 import { alignColumns } from '../../../util/aligned-columns.ts'
 import { plural } from '../../../util/plural.ts'
 import { SHRUNK_LAB_FILE } from '../../suites/lab-folder.ts'
@@ -43,6 +45,7 @@ export async function bugReport(input: BugReportInput, finding: Finding, attache
     ...repeatSection(input, attached, mask),
     ...trialsSection(lab),
     ...proofSection(finding, mask),
+    ...stateSection(events, mask),
     ...errorsSection(lab.example, mask),
     ...addressSection(events, mask),
     ...(await timeLineSections(folder, finding.witness, events, mask)),
@@ -110,6 +113,13 @@ function proofSection({ verdict }: Finding, mask: Mask): string[] {
     'The node is the one that answered, or else the one that was asked.',
     block(formatVerdict(verdict, { namesNodes: true }).slice(1), mask),
   ]
+}
+
+function stateSection(events: readonly LabEvent[], mask: Mask): string[] {
+  const broken = events.find(({ type, state }) => type === 'broken' && Array.isArray(state) && state.length > 0)
+  if (broken === undefined) return []
+  const rows = formatRuleState(broken.state as readonly RuleStateRow[])
+  return ['## The state that broke the rule', block([`${broken.rule}: ${broken.why}`, '', ...rows], mask)]
 }
 
 function addressSection(events: readonly LabEvent[], mask: Mask): string[] {

@@ -12,6 +12,8 @@ import { printCommand } from '../../language/command-parts.ts'
 import type { Recording } from '../recording/recording.ts'
 import type { TriedLab } from '../trials.ts'
 
+export const BUG_REPORT_FILE = 'bug-report.md'
+
 export interface BugReportInput {
   readonly recording: Recording
   readonly lab: TriedLab

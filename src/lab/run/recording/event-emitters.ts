@@ -19,7 +19,8 @@ export function emitSample(events: EventStream, { type, ...fields }: SampleEvent
 
 /** Emits an event for a violated invariant. The event alone does not fail a lab, which runs its own checks and may expect the violation. */
 export function emitViolation(events: EventStream, { name, why, details }: InvariantRow): void {
-  events.emit('broken', `BROKEN ${name}: ${why}`, { rule: name, why, ...(details?.writes !== undefined && { writes: details.writes }) })
+  const { writes, state } = details ?? {}
+  events.emit('broken', `BROKEN ${name}: ${why}`, { rule: name, why, ...(writes && { writes }), ...(state && { state }) })
 }
 
 export function emitClusterEvent(

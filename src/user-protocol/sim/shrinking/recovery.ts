@@ -13,11 +13,16 @@ export function recover(cluster: TrialCluster, inFlight: readonly Packet[], last
   const { engine, rules, scenario } = cluster
   const phase = new EnginePhase(cluster, inFlight)
   const final = new FinalOperations(engine.setup.program, phase.workload, phase, scenario, fixedLimits(waitUs))
+  const isIdleFirst = scenario.idleRecovery !== undefined
+  if (isIdleFirst) for (const id of phase.oldClients) if (phase.isBusy(id)) phase.giveUp(id)
   final.onFaultsEnd()
   phase.endFaults(lasting)
   phase.advance(TRAILING_LOAD_US)
   const lacksProgress = lasting !== null && final.checkProgress(phase, lasting) !== null
   if (lasting !== null) phase.endFaults(null)
+  const unmetWhenIdle = isIdleFirst ? awaitEndRules(cluster, phase, waitUs) : undefined
+  // Only a schedule that breaks a rule of the end has `idleRecovery`, so the other rules need not be judged.
+  if (unmetWhenIdle === null || scenario.idleRecovery === 'only') return unmetWhenIdle ?? null
   const isStalled = scenario.clients.length > 0 && final.check(phase) !== null
   const hasSucceeded = phase.workload.entries.some(({ outcome }) => outcome === 'ok')
   const unmet = isStalled && hasSucceeded ? rules.brokenGuarantee('liveness') : awaitEndRules(cluster, phase, waitUs)

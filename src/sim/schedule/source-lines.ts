@@ -1,9 +1,9 @@
 /** Shows the source of a handler. */
 import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import type { HandlerCall } from '../events/step-types.ts'
-import { packagePath } from '../package.ts'
-import type { Mode } from '../protocol/mode.ts'
+import type { HandlerCall } from '../../events/step-types.ts'
+import { packagePath } from '../../package.ts'
+import type { Mode } from '../../protocol/mode.ts'
 
 const LINES_BEFORE = 2
 const MAX_LINES = 60
@@ -20,13 +20,18 @@ export function sourceLines({ source = '', cause }: HandlerCall, mode: Mode): st
   const indentOf = (text = ''): number => text.search(/\S/)
   const isEnd = (text: string, at: number): boolean =>
     at > first && indentOf(text) >= 0 && indentOf(text) <= indentOf(lines[first]) && !/[{(]$/.test(text)
-  const end = lines.findIndex(isEnd)
+  const end = isComplete(lines[first] ?? '') ? first : lines.findIndex(isEnd)
   const last = Math.min(first + MAX_LINES, end === -1 ? lines.length : end)
   const from = Math.max(0, first - LINES_BEFORE)
   const numbered = lines
     .slice(from, last + 1)
     .map((text, at) => `${from + at === first ? '>' : ' '}${String(from + at + 1).padStart(4)}  ${text}`.trimEnd())
   return [source, ...numbered]
+}
+
+/** Whether a line closes all brackets that it opens, and no arrow continues it. */
+function isComplete(line: string): boolean {
+  return line.match(/[{(]/g)?.length === line.match(/[})]/g)?.length && /[,}]\s*$/.test(line)
 }
 
 function readLines(path: string): string[] | null {

@@ -1,17 +1,22 @@
 /** Finds what a broken rule of a protocol rests on, by hiding parts of the run from it for as long as its message stays the same. */
-import { childPath } from '../../events/state-changes.ts'
-import type { Definition, Run, World } from '../../protocol/public/types.ts'
-import type { RuleWitness } from '../../sim/sim-test.ts'
-import { evaluateGuarantee, GUARANTEE_PARTS } from '../guarantees.ts'
-import { evaluateRule, type ObservedProcess } from '../rules-and-workload.ts'
+
+import type { Definition, Run, World } from '../protocol/public/types.ts'
+import type { RuleWitness } from '../protocol/rule-witness.ts'
+import { childPath } from '../util/field-path.ts'
+import { evaluateGuarantee, GUARANTEE_PARTS } from './guarantees.ts'
+import { evaluateRule, type ObservedProcess } from './rules-and-workload.ts'
 
 /** The limit on evaluations of the rule. When it is reached, the witness is larger than it need be. */
 const MAX_EVALUATIONS = 1_000
+/** The limit on the items that all evaluations are shown. A live run has up to 200,000 events. */
+const MAX_SHOWN_ITEMS = 2_000_000
 /** Up to so many items are removed one at a time. */
 const FIRST_PIECES = 200
 
 /** What a rule is shown of an operation, an event or a process: the item, a stand-in, or nothing. */
 type Filter = <T extends object>(kind: 'operation' | 'event' | 'process', item: T) => T[]
+
+type ReadField = Pick<RuleWitness['fields'][number], 'name' | 'value'>
 
 /** Returns null unless the protocol has a rule of this name, which the run breaks now. */
 export function witnessOfRule(definition: Definition, name: string, run: Run): RuleWitness | null {
@@ -25,12 +30,12 @@ export function witnessOfRule(definition: Definition, name: string, run: Run): R
   const needed = minimise([...kinds.keys()], (kept) => complaint((_, item) => (kept.has(item) ? [item] : [])) === why)
   // A rule that misses something in the processes also fails without any process. All of them are then its witness.
   const needsAllProcesses = ![...needed].some((item) => kinds.get(item) === 'process')
-  const fields = new Map<string, Set<string>>()
+  const fields = new Map<string, Map<string, ReadField>>()
   complaint((kind, item) => {
     if (kind !== 'process') return needed.has(item) ? [item] : []
     if (!needed.has(item) && !needsAllProcesses) return []
     const { id } = item as ObservedProcess
-    const paths = fields.get(id) ?? new Set()
+    const paths = fields.get(id) ?? new Map()
     fields.set(id, paths)
     return [recordingReads(item, '', paths)]
   })
@@ -38,7 +43,7 @@ export function witnessOfRule(definition: Definition, name: string, run: Run): R
   return {
     operations: run.history.flatMap((entry, at) => (needed.has(entry) ? [at] : [])),
     events: events.flatMap((event) => ('atMs' in event ? [event] : firstTraced(run, event))),
-    fields: [...fields].flatMap(([process, paths]) => [...paths].map((path) => ({ process, path }))),
+    fields: [...fields].flatMap(([process, paths]) => [...paths].map(([path, read]) => ({ process, path, ...read }))),
   }
 }
 
@@ -68,9 +73,9 @@ function filtered({ history, world, trace }: Run, filter: Filter): Run {
 /** Removes ever smaller runs of items. It begins at the end, so that the first of several equal items stays. */
 function minimise(items: readonly object[], suffices: (kept: ReadonlySet<object>) => boolean): Set<object> {
   let kept = items
-  let evaluations = 0
+  let evaluationsLeft = Math.min(MAX_EVALUATIONS, MAX_SHOWN_ITEMS / items.length)
   for (let size = Math.ceil(items.length / FIRST_PIECES); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let end = kept.length; end > 0 && evaluations++ < MAX_EVALUATIONS; end -= size) {
+    for (let end = kept.length; end > 0 && evaluationsLeft-- > 0; end -= size) {
       const fewer = [...kept.slice(0, Math.max(0, end - size)), ...kept.slice(end)]
       if (suffices(new Set(fewer))) kept = fewer
     }
@@ -79,7 +84,7 @@ function minimise(items: readonly object[], suffices: (kept: ReadonlySet<object>
 }
 
 /** Returns a copy that keeps the innermost paths that were read in `paths`. A copy is needed because a proxy cannot wrap frozen data. */
-function recordingReads<T>(value: T, path: string, paths: Set<string>): T {
+function recordingReads<T>(value: T, path: string, paths: Map<string, ReadField>): T {
   const isPlain = Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]'
   if (!isPlain) return value
   return new Proxy((Array.isArray(value) ? [...value] : { ...value }) as T & object, {
@@ -88,7 +93,8 @@ function recordingReads<T>(value: T, path: string, paths: Set<string>): T {
       if (typeof name === 'symbol' || typeof item === 'function' || (Array.isArray(target) && name === 'length')) return item
       const child = childPath(path, name)
       paths.delete(path)
-      if (![...paths].some((other) => other.startsWith(`${child}.`) || other.startsWith(`${child}[`))) paths.add(child)
+      if (![...paths.keys()].some((other) => other.startsWith(`${child}.`) || other.startsWith(`${child}[`)))
+        paths.set(child, { name, value: item })
       return recordingReads(item, child, paths)
     },
   })
