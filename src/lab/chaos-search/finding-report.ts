@@ -67,7 +67,7 @@ function sourceSection({ mode }: ScheduleInMode, { steps }: Conflict, summary: T
   const excerpts = [...distinct.values()].slice(0, MAX_HANDLERS).map((call) => block(sourceLines(call, mode), mask))
   return excerpts.length === 0
     ? []
-    : ['## Source', 'These handlers ran in the steps of the summary. The last one comes first.', ...excerpts]
+    : ['## Source', 'These handlers ran, the last one first. The mistake may also be in a function that they call.', ...excerpts]
 }
 
 function repeatSection(failing: ScheduleInMode, project: string, mask: Mask): string[] {
@@ -81,7 +81,7 @@ function repeatSection(failing: ScheduleInMode, project: string, mask: Mask): st
     ]
   return [
     '## How to repeat it',
-    `Save this schedule as \`${SCHEDULE_NAME}\` in the project's folder. ${commands} A line with \`>\` says what the step above it did.`,
+    `Save this schedule as \`${SCHEDULE_NAME}\` in the project's folder, which must have the protocol's files. ${commands} A line with \`>\` says what the step above it did.`,
     block([text.trimEnd()], mask),
   ]
 }

@@ -30,15 +30,17 @@ export interface FindingArgs extends SaveArgs {
   readonly again: string
 }
 
-/** Prints the summary of the shrunk run. Returns the run folder that holds it and its bug report, or null if nothing was saved. */
+/**
+ * Prints the summary of the shrunk run. Returns the run folder that holds it and its bug report, or null if nothing was saved. After ctrl-c
+ * the shortest run so far is saved without a summary.
+ */
 export async function reportFinding(args: FindingArgs, finding: Finding): Promise<string | null> {
   const { mode, bug, patience, signal, print } = args
   const schedule = finding.schedule ?? (await scheduleOf(args, finding.seed))
   const limits = { limitWork: SHRINK_WORK, limitMs: SHRINK_LIMIT_MS * patience }
   const shrunk = schedule && (await shrinkSchedule({ mode, bug, schedule, signal, ...limits }))
-  if (signal?.aborted) return null
   if (shrunk === null) {
-    print('The run was not shrunk, because a replay of its steps does not break the rule')
+    if (signal?.aborted !== true) print('The run was not shrunk, because a replay of its steps does not break the rule')
     return null
   }
   print(describeShrinking(shrunk))
@@ -49,8 +51,7 @@ export async function reportFinding(args: FindingArgs, finding: Finding): Promis
   const failing = { mode, bug, schedule: shrunk.schedule }
   const stall = shrunk.violation.isStall ? await runWithPauses(explainStall(failing), signal) : null
   const summary = await runWithPauses(summariseTrace(failing, { stall }), signal)
-  if (signal?.aborted) return null
-  for (const line of ['', ...(summary?.lines ?? []), '']) print(line)
+  for (const line of summary === null ? [] : ['', ...summary.lines, '']) print(line)
   try {
     return await save(args, shrunk, summary)
   } catch (error) {
@@ -70,7 +71,8 @@ async function scheduleOf({ mode, bug = 'none', signal }: SaveArgs, seed: number
 function describeShrinking({ steps, stepsBefore, ended, isOutOfWork }: ShrunkSchedule): string {
   const result = `${plural(stepsBefore, 'step')} became ${steps} that break the same rule`
   if (ended === 'finished') return result
-  return `${result}. The shrinking was cut short at its limit of ${isOutOfWork ? 'work' : 'time'}. To go on, add --minimise-time 10m to the command "again"`
+  if (ended === 'aborted') return `${result}. The shrinking was interrupted`
+  return `${result}. The shrinking was cut short at its limit of ${isOutOfWork ? 'work' : 'time'}. To shrink for longer, add --minimise-time 10m to the command "again"`
 }
 
 async function save(args: FindingArgs, shrunk: ShrunkSchedule, summary: TraceSummary | null): Promise<string> {
