@@ -245,7 +245,7 @@ export interface SearchCoverage {
   readonly guidedRuns?: number
   /** The command for a longer search. Set if this one passed. */
   readonly longer?: string
-  /** The first run that broke a rule. A guided run takes only its cluster from the seed. `report` is the path of the bug report. */
+  /** The first run that broke a rule. A guided run takes only its cluster from the seed. `report` names a file in the suite's folder. */
   readonly finding?: { readonly seed: number; readonly rule: string; readonly report?: string }
 }
 

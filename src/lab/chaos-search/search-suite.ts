@@ -1,6 +1,5 @@
 /** Runs the search of `splitbrain chaos`, and gives its result the form of a lab's, so that one summary covers it and the rounds. */
 
-import { join } from 'node:path'
 import type { Mode } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { describeSearch, findingCommandLines } from '../../report/formats/search-phrases.ts'
@@ -158,7 +157,7 @@ async function failedSuite(request: SearchRequest, counted: SuiteResult, subject
   if (meaning !== null) print(meaning.trim())
   request.showProgress('shrinking the run')
   const folder = await reportFinding({ ...subject, print, signal, baseDir, patience, again }, failed)
-  const finding = { seed, rule: violation.invariant, ...(folder !== null && { report: join(folder, BUG_REPORT_FILE) }) }
+  const finding = { seed, rule: violation.invariant, ...(folder !== null && { report: BUG_REPORT_FILE }) }
   const suite = { ...counted, search: { seeds: 0, faults: 0, ...counted.search, finding }, folder, reproduce: again }
   request.print(findingCommandLines(suite))
   return withCase(suite, 'failed', lines.join('\n').trim())

@@ -1,4 +1,5 @@
 /** The sentences about the search of `splitbrain chaos`, which all reporters share. */
+import { join } from 'node:path'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
@@ -57,6 +58,6 @@ export function findingCommandLines({ reproduce, folder, search }: SuiteResult):
   return [
     `    again     ${commandHint(reproduce)}`,
     ...(folder === null ? [] : [`    debug     ${commandHint(`splitbrain debug ${shellQuote(displayPath(folder))}`)}`]),
-    ...(report === undefined ? [] : [`    to share  ${displayPath(report)}`]),
+    ...(folder === null || report === undefined ? [] : [`    to share  ${displayPath(join(folder, report))}`]),
   ]
 }

@@ -8,6 +8,8 @@ import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 const LONG = { timeout: 600_000 }
 /** These adapters show real bugs of their libraries, which only CI installs. */
 const FAILING = ['examples/libraries/liferaft.js', 'examples/libraries/yjs.js']
+/** This protocol serves too few requests in a short round to be judged. */
+const NEEDS_FULL_ROUND = 'examples/published-bugs/raft/protocol.ts'
 const HAS_LIBRARIES = existsSync(join(ROOT, 'examples/libraries/node_modules'))
 
 const isProtocol = (source) => /^export default .*\.define\(/m.test(source) && !source.includes('...base')
@@ -43,12 +45,13 @@ test('there are protocols of each kind', () => {
 })
 
 describe.each([
-  ['a round', '--simulated --seed 1 --rounds 1 --length 4s', []],
-  ['the search', '--seed 1 --rounds 0 --patience 4', ['deep']],
-])('%s', (_, flags, tags) => {
-  for (const file of FILES)
+  ['a round', '--simulated --seed 1 --rounds 1 --length 4s', FILES, []],
+  // The files have tests of their own in the simulator.
+  ['the search', '--seed 1 --rounds 0 --patience 4', [], ['deep']],
+])('%s', (_, flags, files, tags) => {
+  for (const file of files)
     test(`takes ${file}`, { ...LONG, tags, skip: FAILING.includes(file) && !HAS_LIBRARIES }, async () => {
-      const { chaos, text } = await exitCodes(file, null, flags)
+      const { chaos, text } = await exitCodes(file, null, file === NEEDS_FULL_ROUND ? flags.replace(' --length 4s', '') : flags)
       expect(FAILING.includes(file) ? [0, 1] : [0], text).toContain(chaos)
     })
 

@@ -13,7 +13,7 @@ async function chaos(dir, flags) {
   return { code, err, suites, search }
 }
 
-const reportOf = (dir, { search }) => readFileSync(resolve(dir, search.finding.report), 'utf8')
+const reportOf = (dir, { folder, search }) => readFileSync(resolve(dir, folder, search.finding.report), 'utf8')
 const sectionOf = (report, heading) => report.split('\n## ').find((section) => section.startsWith(heading)) ?? ''
 const failedChecks = ({ checks }) => checks.filter(({ passed }) => !passed).map(({ name }) => name)
 
@@ -65,9 +65,9 @@ describe('the search', LONG, () => {
   test('finds with a guided run what its seeds miss, and the same on any number of threads', async () => {
     const dir = folderWith('commit', 'gives-up-after-yes')
     const [one, three] = [await chaos(dir, '--seed 1 --rounds 0 --jobs 1'), await chaos(dir, '--seed 1 --rounds 0 --jobs 3')]
-    const { finding, ...counts } = one.search.search
-    expect([one.code, finding.rule, counts.guidedRuns > 0], one.err).toEqual([1, 'same outcome', true])
-    expect(three.search.search).toEqual({ ...counts, finding: { ...finding, report: expect.any(String) } })
+    const { finding, guidedRuns } = one.search.search
+    expect([one.code, finding.rule, guidedRuns > 0], one.err).toEqual([1, 'same outcome', true])
+    expect(three.search.search).toEqual(one.search.search)
     expect(sectionOf(reportOf(dir, one.search), 'The state')).toMatch(/n2 +disk\.ended\.c\d\.\d +(true|false)/)
     expect((await runBuilt(one.search.reproduce.split(' ').slice(1), '', dir)).code).toBe(1)
   })

@@ -47,9 +47,9 @@ describe('the summary of sim', LONG, () => {
   })
 
   test('gives the reason of an undecided seed', async () => {
-    const { code, unknown, whyUnknown, text } = await report('sim --mode sharded --seeds 898716548')
-    expect([code, unknown]).toEqual([4, [898716548]])
-    expect(whyUnknown).toEqual([{ seed: 898716548, why: expect.stringMatching(/\w/), isRefusal: false }])
+    const { code, unknown, whyUnknown, text } = await report('sim --mode ./many-orders.js --seeds 1')
+    expect([code, unknown]).toEqual([4, [1]])
+    expect(whyUnknown).toEqual([{ seed: 1, why: expect.stringMatching(/\w/), isRefusal: false }])
     expect(text).toContain(whyUnknown[0].why)
   })
 })
