@@ -16,7 +16,12 @@ const FIRST_PIECES = 200
 /** What a rule is shown of an operation, an event or a process: the item, a stand-in, or nothing. */
 type Filter = <T extends object>(kind: 'operation' | 'event' | 'process', item: T) => T[]
 
-type ReadField = Pick<RuleWitness['fields'][number], 'name' | 'value'>
+/** The paths that a rule has read in one process. */
+interface Reads {
+  readonly innermost: Map<string, Pick<RuleWitness['fields'][number], 'name' | 'value'>>
+  /** Those of which it has read a part. */
+  readonly outer: Set<string>
+}
 
 /** Returns null unless the protocol has a rule of this name, which the run breaks now. */
 export function witnessOfRule(definition: Definition, name: string, run: Run): RuleWitness | null {
@@ -30,20 +35,24 @@ export function witnessOfRule(definition: Definition, name: string, run: Run): R
   const needed = minimise([...kinds.keys()], (kept) => complaint((_, item) => (kept.has(item) ? [item] : [])) === why)
   // A rule that misses something in the processes also fails without any process. All of them are then its witness.
   const needsAllProcesses = ![...needed].some((item) => kinds.get(item) === 'process')
-  const fields = new Map<string, Map<string, ReadField>>()
+  const fields = new Map<string, Reads>()
+  const copies = new Map<object, object>()
   complaint((kind, item) => {
     if (kind !== 'process') return needed.has(item) ? [item] : []
     if (!needed.has(item) && !needsAllProcesses) return []
     const { id } = item as ObservedProcess
-    const paths = fields.get(id) ?? new Map()
-    fields.set(id, paths)
-    return [recordingReads(item, '', paths)]
+    if (copies.has(item)) return [copies.get(item) as typeof item]
+    const reads = fields.get(id) ?? { innermost: new Map(), outer: new Set() }
+    fields.set(id, reads)
+    const copy = recordingReads(item, '', reads)
+    copies.set(item, copy)
+    return [copy]
   })
   const events = [...needed].filter((item) => kinds.get(item) === 'event') as RuleWitness['events']
   return {
     operations: run.history.flatMap((entry, at) => (needed.has(entry) ? [at] : [])),
     events: events.flatMap((event) => ('atMs' in event ? [event] : firstTraced(run, event))),
-    fields: [...fields].flatMap(([process, paths]) => [...paths].map(([path, read]) => ({ process, path, ...read }))),
+    fields: [...fields].flatMap(([process, { innermost }]) => [...innermost].map(([path, read]) => ({ process, path, ...read }))),
   }
 }
 
@@ -83,19 +92,22 @@ function minimise(items: readonly object[], suffices: (kept: ReadonlySet<object>
   return new Set(kept)
 }
 
-/** Returns a copy that keeps the innermost paths that were read in `paths`. A copy is needed because a proxy cannot wrap frozen data. */
-function recordingReads<T>(value: T, path: string, paths: Map<string, ReadField>): T {
+/** Returns a copy that records in `reads` what is read of it. A copy is needed because a proxy cannot wrap frozen data. */
+function recordingReads<T>(value: T, path: string, reads: Reads): T {
   const isPlain = Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]'
   if (!isPlain) return value
+  // A rule may read a large table once for each of its entries, so each part is copied only once.
+  const parts = new Map<string, unknown>()
   return new Proxy((Array.isArray(value) ? [...value] : { ...value }) as T & object, {
     get(target, name) {
       const item = Reflect.get(target, name)
       if (typeof name === 'symbol' || typeof item === 'function' || (Array.isArray(target) && name === 'length')) return item
       const child = childPath(path, name)
-      paths.delete(path)
-      if (![...paths.keys()].some((other) => other.startsWith(`${child}.`) || other.startsWith(`${child}[`)))
-        paths.set(child, { name, value: item })
-      return recordingReads(item, child, paths)
+      reads.innermost.delete(path)
+      reads.outer.add(path)
+      if (!reads.outer.has(child)) reads.innermost.set(child, { name, value: item })
+      if (!parts.has(name)) parts.set(name, recordingReads(item, child, reads))
+      return parts.get(name)
     },
   })
 }

@@ -45,7 +45,10 @@ export class CustomWorkload implements Workload {
 
   /** Prefers the key of the run's first request. A user's workload chooses its own keys, and may never give this client that one. */
   #drawForOneKey(client: EndpointId, random: Random): ClientRequest {
+    const serial = this.#serials.get(client) ?? 0
     for (let draws = 1; ; draws++) {
+      // A workload may follow the serial numbers, as when it alternates two operations, so a new draw must skip none.
+      this.#serials.set(client, serial)
       const request = this.draw(client, random)
       this.#firstKey ||= request.key
       if (request.key === '' || request.key === this.#firstKey || draws === MAX_KEY_DRAWS) return request
