@@ -26,7 +26,7 @@ export function ruleStateOf(
   const named = fields.filter(({ name }) => words.has(name) && /\d/.test(name))
   const read = withoutOtherEntries(fields, named).filter(({ path }) => path !== 'id')
   const lastRead = [...groupBy(read, ({ process }) => process).values()].flatMap((own) => own.slice(-MAX_FIELDS_OF_PROCESS))
-  // A number may be an index of any list, and a process has entries in many tables.
+  // Numbers and process ids are left out of this search, since unrelated lists and tables have such keys too.
   const ids = new Set(named.map(({ name }) => name).filter((name) => !/^[a-z]?\d+$/.test(name)))
   const related =
     ids.size === 0 ? [] : states.flatMap(([process, state]) => entriesNamed(ids, { process, path: '', name: '', value: state }))

@@ -19,7 +19,7 @@ type Filter = <T extends object>(kind: 'operation' | 'event' | 'process', item: 
 /** The paths that a rule has read in one process. */
 interface Reads {
   readonly innermost: Map<string, Pick<RuleWitness['fields'][number], 'name' | 'value'>>
-  /** Those of which it has read a part. */
+  /** The paths of the objects and lists in which the rule has read a member. */
   readonly outer: Set<string>
 }
 

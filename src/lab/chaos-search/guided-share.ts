@@ -9,7 +9,7 @@ import { MAX_FIRST_SEED, type SeedSearchOptions } from './seed-search.ts'
 
 /** The number of searches does not follow the number of threads, or the result would. */
 const SEARCHES = 2
-/** The work of each, in the unit of `simulatorWork`. It takes about 6 s of processor time. */
+/** The work of each search, in the unit of `simulatorWork`. It takes about 6 s of processor time. */
 const SEARCH_WORK = 3_000_000
 
 export interface GuidedShare {

@@ -15,7 +15,7 @@ import type { CiSlice } from '../../util/ci-slice.ts'
 const CORE_MODE_WORK = 500_000
 /** A step of the public API takes about twice as long, since the simulator guards the protocol's state. */
 const PROTOCOL_WORK = 250_000
-/** Its calm seeds get this much more. */
+/** The further work for the calm seeds of a protocol of the public API. */
 const CALM_WORK = 200_000
 /** The cost of starting and checking a run, in the same unit. */
 const WORK_PER_SEED = 200

@@ -9,7 +9,7 @@ import type { ScheduleInMode } from './saved-schedule.ts'
 import type { Choice, Schedule } from './schedule.ts'
 import { ScheduleRun } from './schedule-run.ts'
 
-/** How many draws of the final requests may repair the damage before it counts as one that any write repairs. */
+/** The number of random sequences of final requests that are tried. If each makes the replicas converge, the schedule is no violation. */
 const FINAL_DRAWS = 12
 
 /** Returns a schedule that breaks the same rule without the recovery's requests, or null. If they did the damage, they become its steps. */

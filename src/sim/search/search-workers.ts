@@ -15,7 +15,7 @@ export interface SearchJob extends Omit<SeedJob, 'seeds' | 'repeatsBelow'> {
   readonly repeatAll: boolean
   readonly searchSeed: number
   readonly forMs: number
-  /** It also answers after the first run that brings the search's total work to this amount. */
+  /** The worker also answers after the first run that brings the search's total work to this amount. */
   readonly untilWork?: number
 }
 

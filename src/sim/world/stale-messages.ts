@@ -11,9 +11,9 @@ import type { HeldDatagram, NetworkProfile } from './network.ts'
 export interface StaleProfile {
   /** The probability that a datagram is held back. */
   readonly hold: number
-  /** The probability that an occasion, such as a new request, delivers a copy of an earlier datagram. */
+  /** The probability that a new request, or a message that overtakes, is accompanied by a copy of an earlier datagram. */
   readonly repeat: number
-  /** The probability that a message is an occasion for the earlier ones of its own type to its receiver, which it then overtakes. */
+  /** The probability that earlier messages of the same type and receiver arrive around a new one. */
   readonly overtake: number
   /** No datagram arrives later than this after it was sent. */
   readonly maxAgeUs: number
@@ -42,11 +42,11 @@ interface Sent extends Position {
   readonly answers: Position | undefined
 }
 
-/** The probability that an occasion releases a held datagram. The others stay, and so outlast several retries or a restart. */
+/** The probability that a matching send releases a held datagram. The others stay, and so outlast several retries or a restart. */
 const RELEASE_CHANCE = 0.4
 /** The probability that a restarted process gets the answer to the request that had the same position before its crash. */
 const REUSED_ID_CHANCE = 0.8
-/** Bounds the cost of an occasion at a busy process. */
+/** Bounds the datagrams that each send must search at a busy process. */
 const MAX_KEPT_PER_RECEIVER = 200
 
 export class StaleMessages {

@@ -170,7 +170,7 @@ describe('a long run that cannot become much shorter', () => {
 })
 
 describe('a failure to converge', () => {
-  /** n1 copies its count to n2 at each write, so only a further write repairs a lost copy. With `sticks`, n2 ignores all after a gap. */
+  /** n1 copies its count to n2 at each write, so only a further write repairs a lost copy. With `sticks`, n2 stops at its second gap. */
   function counter(sticks: boolean): Promise<SimulatedMode> {
     const q = protocol<{ type: 'copy'; count: number }>()
     const replica = q.role(

@@ -30,7 +30,7 @@ function watchNetwork(mode, seeds, changes = undefined) {
   return seen
 }
 
-test('find a promise that counts for a later ballot, as a schedule that the correct form passes', async () => {
+test('find a promise that counts for a later ballot, in a seed that the correct form passes', async () => {
   const [mode, correct] = [await paxos('stale-promise'), await paxos('none')]
   const seed = calmSeeds(60).find((seed) => simulate({ mode, seed, rowsOnDemand: true }).violation?.invariant === 'linearizable')
   const { schedule, repeats } = scheduleOfSeed({ mode, seed })
