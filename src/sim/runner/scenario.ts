@@ -118,8 +118,8 @@ export interface Scenario {
 
 export type ScenarioChanges = Partial<Omit<Scenario, 'seed'>>
 
-/** The seeds 8, 14, 20, and so on have stale messages. None of them has long faults. */
-const STALE_SEEDS = { first: 8, period: 6 }
+/** The seeds 20, 26, 32, and so on have stale messages. None has long faults, and lower seeds keep the runs that scripts may name. */
+const STALE_SEEDS = { first: 20, period: 6 }
 
 export function isStaleSeed(seed: number): boolean {
   return seed >= STALE_SEEDS.first && (seed - STALE_SEEDS.first) % STALE_SEEDS.period === 0

@@ -8,7 +8,7 @@ import { simulate } from '../../../src/sim/simulate.ts'
 import { folderWith } from '../../own-code.ts'
 import { raft } from '../../sim/simulated-modes.ts'
 
-const calmSeeds = (count) => Array.from({ length: count }, (_, at) => 8 + 6 * at)
+const calmSeeds = (count) => Array.from({ length: count }, (_, at) => 20 + 6 * at)
 const paxos = (bug, faults = '{}') =>
   loadSimulatedMode(
     './mine.ts',
