@@ -1,13 +1,15 @@
 /** Directs the page for a lesson's card: which of its parts are in sight, and what the picture highlights. */
 import type { Card } from './cards.ts'
 import type { RichText } from './rich-text.ts'
-import { hasShowComment, PAGE_PARTS, type PagePart, shownBy } from './show-comment.ts'
+import { hasShowComment, PAGE_PARTS, type PagePart, shownBy, VIEWS, type View } from './show-comment.ts'
 
 const ENDPOINT = /\b[a-z]\d{1,2}\b/g
 
 export interface Direction {
   /** The parts that the lesson has not introduced yet. */
   readonly hidden: readonly PagePart[]
+  /** The views that the latest `show:` comment has chosen. */
+  readonly views: readonly View[]
   /** The ids in the card's text, and its bold words in the singular, some of which are roles. */
   readonly named: readonly string[]
   /** Whether the text is about the panel with the nodes' data. */
@@ -23,6 +25,11 @@ export function hiddenParts(cards: readonly Card[], index: number): readonly Pag
   if (!cards.some(({ passage }) => hasShowComment(passage))) return []
   const shown = cards.slice(0, index + 1).flatMap(({ kind, passage }) => [...shownBy(passage), ...(kind === 'end' ? ['controls'] : [])])
   return PAGE_PARTS.filter((part) => !shown.includes(part))
+}
+
+export function viewsOf(cards: readonly Card[], index: number): readonly View[] {
+  const words = shownBy(cards.slice(0, index + 1).findLast(({ passage }) => hasShowComment(passage))?.passage ?? '')
+  return VIEWS.filter((view) => words.includes(view))
 }
 
 /** Whether the card's own comment names the nodes' data, or a part of them. */

@@ -5,11 +5,18 @@ import { splitLines } from '../../util/markdown/front-matter.ts'
 export const PAGE_PARTS = ['health', 'verdict', 'data', 'terms', 'timers', 'messages', 'clocks', 'controls', 'details'] as const
 export type PagePart = (typeof PAGE_PARTS)[number]
 
+/** The views that the same comment can choose. They hold until the next comment. */
+export const DIAGRAM_VIEWS = ['diagram', 'lamport', 'vectors', 'chain', 'replies'] as const
+export const VIEWS = ['cluster', 'quorums', ...DIAGRAM_VIEWS] as const
+export type View = (typeof VIEWS)[number]
+
+export const SHOW_WORDS: readonly string[] = [...PAGE_PARTS, ...VIEWS]
+
 const SHOW_COMMENT = /<!--\s*show:([^<>]*)-->/gi
 
 /** Returns the words of a lab's `show:` comments that name no part. */
 export function unknownParts(labText: string): readonly { readonly line: number; readonly word: string }[] {
-  const known: readonly string[] = ['', ...PAGE_PARTS]
+  const known: readonly string[] = ['', ...SHOW_WORDS]
   return splitLines(labText).flatMap((text, at) => shownBy(text).flatMap((word) => (known.includes(word) ? [] : { line: at + 1, word })))
 }
 

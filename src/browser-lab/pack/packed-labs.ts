@@ -10,7 +10,7 @@ import { type CourseWeek, formatIndex, INDEX_FILE, type ListedLesson, readCourse
 import { modeTable } from '../../modes/mode-table.ts'
 import { packageVersion } from '../../package.ts'
 import { isFolder } from '../../util/io/make-folder.ts'
-import { PAGE_PARTS, unknownParts } from '../lesson/show-comment.ts'
+import { SHOW_WORDS, unknownParts } from '../lesson/show-comment.ts'
 import { whyNotCommand, whyNotMode, whyNotNodes } from '../run/page-rules.ts'
 import { LIMITS } from '../run/recording.ts'
 import { formatFigureWarning, type PackedFigures, packFigures } from './packed-figures.ts'
@@ -49,7 +49,7 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
     note(`${source.file}: anyone can read its solutions and hidden checks in the page. For students, add --blank`)
   for (const { source } of packed)
     for (const { line, word } of unknownParts(source.text))
-      note(`${source.file}:${line}: this "show:" comment names "${word}", which is no part of the page. Use ${PAGE_PARTS.join(', ')}`)
+      note(`${source.file}:${line}: this "show:" comment names "${word}", which is no part of the page. Use ${SHOW_WORDS.join(', ')}`)
   const textOf = (source: LabSource): string => (isBlank && todoFences(source.text).length > 0 ? makeHandout(source.text) : source.text)
   const texts = packed.map(({ lesson, source }) => ({ lesson: lesson.name, file: source.file, text: textOf(source) }))
   const { figures, warnings } = packFigures(texts, paths.filter(isFolder))

@@ -11,7 +11,7 @@ import { briefAnswerOf } from '../lesson/brief-steps.ts'
 import { contentOf } from '../lesson/card-content.ts'
 import { type Card, cardsOf, frontierOf, latestActionOf } from '../lesson/cards.ts'
 import { challengeButtons, showsEffect } from '../lesson/challenge-card.ts'
-import { hiddenParts, namesData, namesIn } from '../lesson/direction.ts'
+import { hiddenParts, namesData, namesIn, viewsOf } from '../lesson/direction.ts'
 import { AFTER_STEP_MS } from '../lesson/lesson-clock.ts'
 import type { LessonButton, LessonMotion, LessonView, LineId, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
 import { playerButtons } from '../lesson/player-buttons.ts'
@@ -153,6 +153,7 @@ export class LessonReader {
       motion: isInPast && !isPlaying ? 'still' : motion,
       direction: {
         hidden: hiddenParts(this.#cards, this.#index),
+        views: viewsOf(this.#cards, this.#index),
         named: state.game === undefined ? namesIn(content.text) : [],
         namesData: namesData(card),
         wantsModeView,
