@@ -139,12 +139,12 @@ describe('a block without a text', () => {
   const passages = (...parts: string[]) =>
     cardsOf(startPlay(lessonOf(...parts))).flatMap(({ kind, passage }) => (kind === 'block' ? [passage] : []))
 
-  it('keeps the passage before its question', () => {
-    expect(passages('Before.', QUESTION, '## Step', block('heal'))).toEqual(['Before.'])
+  it('does not repeat the passage before its question', () => {
+    expect(passages('Before.', QUESTION, '## Step', block('heal'))).toEqual([''])
   })
 
-  it("keeps the question, and not an earlier block's text", () => {
-    expect(passages('First.', block('heal'), QUESTION, block('heal'), 'Own.', block('heal'))).toEqual(['First.', 'Which?', 'Own.'])
+  it("repeats neither the question nor an earlier block's text", () => {
+    expect(passages('First.', block('heal'), QUESTION, block('heal'), 'Own.', block('heal'))).toEqual(['First.', '', 'Own.'])
   })
 })
 

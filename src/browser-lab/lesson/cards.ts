@@ -1,7 +1,6 @@
 /** Divides a lesson into cards, of which the page shows one at a time, and finds the player's place among them. */
 import { currentPartIndex } from '../../course/lessons/player/position.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
-import type { Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
 import { passagesOf } from './rich-text.ts'
 
 export interface Card {
@@ -10,7 +9,7 @@ export interface Card {
   /** The index of its part of the lesson. */
   readonly at: number
   readonly heading: string
-  /** The Markdown of its text. A block and the end take the passage before them. A block without one repeats what led up to it. */
+  /** The Markdown of its text. A block and the end take the passage directly before them, if there is one. */
   readonly passage: string
 }
 
@@ -23,12 +22,6 @@ export function cardsOf({ lesson: { parts, title }, game }: PlayState): readonly
   const add = (kind: Card['kind'], at: number, passage = ''): void => void cards.push({ kind, at, heading, passage })
   const takePassage = (at: number): string =>
     cards.at(-1)?.kind === 'text' && cards.at(-1)?.at === at - 1 ? (cards.pop()?.passage ?? '') : ''
-  const recallPassage = (): string => {
-    const before = cards.findLast(({ kind }) => kind !== 'question')
-    if (before?.kind === 'text') return before.passage
-    const last = cards.at(-1)
-    return last?.kind === 'question' ? (parts[last.at] as Prediction).question : ''
-  }
   const reveal = (): void => {
     for (const at of unrevealed.splice(0)) add('feedback', at)
   }
@@ -41,7 +34,7 @@ export function cardsOf({ lesson: { parts, title }, game }: PlayState): readonly
       add('question', at)
       unrevealed.push(at)
     } else {
-      add('block', at, takePassage(at) || recallPassage())
+      add('block', at, takePassage(at))
       reveal()
     }
   }
