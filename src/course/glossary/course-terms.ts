@@ -120,6 +120,13 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     lesson: 'sharded/one-group-more',
   },
   {
+    word: 'two-generals',
+    also: ['two-generals-problem'],
+    means: 'if any message may be lost, no number of acknowledgements makes two processes certain that they agree',
+    example: 'a client gets no answer, and cannot tell whether its request or the answer was lost',
+    lesson: 'clients/ask-again',
+  },
+  {
     word: 'at-least-once',
     means: 'a request that gets no answer is sent again, so it may be applied more than once',
     example: '"add visits 1" is sent three times, and the value grows by two or three',
@@ -384,6 +391,18 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     means: 'how long a follower waits for a message from the leader before it starts an election',
     example: 'each server picks a random time between 300 and 600 ms',
     lesson: 'election/split-vote',
+  },
+  {
+    word: 'request-vote',
+    means: 'the Raft paper’s name for the message with which a candidate asks for a vote',
+    example: 'n2 begins term 4, and sends it to all other servers',
+    lesson: 'election/split-a-vote-by-hand',
+  },
+  {
+    word: 'append-entries',
+    means: 'the Raft paper’s name for the message with which a leader sends log entries to a follower',
+    example: 'the leader sends entry 7, and names entry 6, which the follower must have already',
+    lesson: 'log/snapshot-straggler',
   },
   {
     word: 'split-vote',

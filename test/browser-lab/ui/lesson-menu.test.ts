@@ -38,6 +38,14 @@ describe('the search', () => {
   })
 
   it.each([
+    ['Paxos', 'log/four-properties'],
+    ['two generals', 'clients/ask-again'],
+    ['hot spot', 'sharded/hot-key'],
+    ['AppendEntries', 'log/snapshot-straggler'],
+    ['RequestVote', 'election/split-a-vote-by-hand'],
+  ])('finds "%s" in %s', (query, name) => expect(search(query)[0]).toBe(name))
+
+  it.each([
     ['linearisability', 'linearizability'],
     ['neighbours', 'neighbor'],
     ['Vector-Clocks', 'vector clock'],
