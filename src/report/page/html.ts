@@ -1,5 +1,7 @@
 /** A tagged template for HTML that escapes every interpolated value unless it is already `Html`. The output is also well-formed XML. */
+
 import { escapeJsonControls } from '../../util/control-characters.ts'
+import type { CreateElement } from '../diagram/space-time-diagram.ts'
 import { escapeMarkup } from '../markup-escaping.ts'
 
 export class Html {
@@ -19,6 +21,12 @@ export function escapeHtml(text: string): string {
 
 export function html(literals: TemplateStringsArray, ...parts: readonly HtmlPart[]): Html {
   return new Html(literals.map((literal, at) => literal + serialise(parts[at] ?? null)).join(''))
+}
+
+/** Creates an element for code that also builds elements in a browser. An undefined attribute is left out. */
+export const element: CreateElement<Html> = (tag, attributes, ...children) => {
+  const written = Object.entries(attributes).map(([name, value]) => (value === undefined ? null : html` ${name}="${value}"`))
+  return html`<${tag}${written}>${children}</${tag}>`
 }
 
 function serialise(part: HtmlPart): string {

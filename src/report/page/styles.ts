@@ -1,6 +1,8 @@
 /** The page's CSS for light, dark and print. Every colour is a variable, and no information is conveyed by colour alone. */
-import { Html } from './html.ts'
-import { ARROWHEADS, TRACE_STYLES } from './trace/trace-styles.ts'
+import { DIAGRAM_STYLES } from '../diagram/diagram-styles.ts'
+import { arrowheads } from '../diagram/space-time-diagram.ts'
+import { element, Html, html } from './html.ts'
+import { TRACE_STYLES } from './trace/trace-styles.ts'
 
 const LIGHT = `--ground:#fff;--text:#1c2128;--faint:#5a6472;--line:#d5dae1;--stripe:#f5f7f9;--panel:#f5f7f9;--link:#0b57d0;--focus:#0b57d0;
 --healthy:#8fd19e;--degraded:#f3cf6b;--unhealthy:#ee9186;--on-health:#16210f;--ok:#6aa9e0;--ok-line:#1565b5;--fail:#d9822b;--info:#9b7fd1;--lit:#c2185b;--lit-fill:#fde3ee;
@@ -54,10 +56,8 @@ svg text{font:11px system-ui,sans-serif;fill:var(--text)}svg .tick-label{fill:va
 const PRINT = `@media print{body{max-width:none;padding:0;font-size:10.5pt}nav,#watch,.watch,.tools,.skip,.again button{display:none}.scroll{overflow:visible}.picture,.plot{min-width:0}section{break-inside:auto}svg,table,.block,.command{break-inside:avoid}details::details-content{content-visibility:visible;display:block;height:auto}*{print-color-adjust:exact;-webkit-print-color-adjust:exact}}`
 
 export const PAGE_STYLES = new Html(
-  `:root{${LIGHT}}@media (prefers-color-scheme:dark){:root{${DARK}}}@media print{:root{${LIGHT}}}\n${TEXT}\n${CHARTS}\n${TRACE_STYLES}\n${PRINT}`,
+  `:root{${LIGHT}}@media (prefers-color-scheme:dark){:root{${DARK}}}@media print{:root{${LIGHT}}}\n${TEXT}\n${CHARTS}\n${DIAGRAM_STYLES}\n${TRACE_STYLES}\n${PRINT}`,
 )
 
 /** SVG hatch patterns that make health states distinguishable without colour, and arrowheads, defined once for all charts. */
-export const HATCH_PATTERNS = new Html(
-  `<svg width="0" height="0" style="position:absolute" aria-hidden="true" xmlns="http://www.w3.org/2000/svg"><defs><pattern id="hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0,0V7" stroke="#000" stroke-opacity=".3" stroke-width="2"/></pattern><pattern id="crossed" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0,0V7M0,0H7" stroke="#000" stroke-opacity=".35" stroke-width="1.6"/></pattern>${ARROWHEADS.source}</defs></svg>`,
-)
+export const HATCH_PATTERNS = html`<svg width="0" height="0" style="position:absolute" aria-hidden="true" xmlns="http://www.w3.org/2000/svg"><defs><pattern id="hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0,0V7" stroke="#000" stroke-opacity=".3" stroke-width="2"/></pattern><pattern id="crossed" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0,0V7M0,0H7" stroke="#000" stroke-opacity=".35" stroke-width="1.6"/></pattern>${arrowheads(element)}</defs></svg>`

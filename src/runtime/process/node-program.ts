@@ -22,7 +22,7 @@ import { HALT_CODE, type HostCounters, type HostStatus, type NodeConfig, type To
 import { toWatchedKey } from './key-value-preview.ts'
 import { OrphanGuard } from './orphan-guard.ts'
 import { ParentChannel } from './parent-channel.ts'
-import { observation } from './run-observer.ts'
+import { type ObservedNode, observation } from './run-observer.ts'
 import { SkewedClock } from './skewed-clock.ts'
 import { type Addresses, UdpEndpoint } from './udp/udp-event-loop.ts'
 
@@ -83,17 +83,19 @@ export class NodeProgram {
     this.#runsUserCode = mode.source !== undefined
     try {
       const core = this.#openCore(mode)
+      const observe = (): ObservedNode => ({
+        status: core.inspect({ what: 'status' }),
+        progress: core.progress(),
+        copy: this.#watchedCopy(core),
+        inspect: (query) => core.inspect(query),
+      })
       const options = {
         core,
         clock: this.#clock,
         onTurn: (turn: Turn) => {
-          this.#onTurn(turn, leaderLabelsOf(mode).event)
-          observation.observer?.onTurn(core.id, () => ({
-            status: core.inspect({ what: 'status' }),
-            progress: core.progress(),
-            copy: this.#watchedCopy(core),
-            inspect: (query) => core.inspect(query),
-          }))
+          const isElected = turn.events.some(({ type }) => type === leaderLabelsOf(mode).event)
+          this.#onTurn(turn, isElected)
+          observation.observer?.onTurn(core.id, observe, isElected)
         },
         onFailure: (error: unknown) => this.#halt(error),
       }
@@ -230,8 +232,8 @@ export class NodeProgram {
     this.#statusTimer = setInterval(() => this.#sendStatus(), statusEveryMs)
   }
 
-  /** Handles the output of one step (turn) of the node. `leaderEvent` is the event type that announces a new leader. */
-  #onTurn({ writes, drops, events, hostTasks }: Turn, leaderEvent: string): void {
+  /** Handles the output of one step (turn) of the node. */
+  #onTurn({ writes, drops, events, hostTasks }: Turn, isElected: boolean): void {
     // The events go first, so that a kill cannot leave a step on the disk whose events the lab never gets.
     this.#eventCount += events.length
     if (events.length > 0) this.#parent.sendEvents(events)
@@ -244,7 +246,7 @@ export class NodeProgram {
     if (this.#replayedBytes > 0) this.#stalls?.excuse()
     this.#replayedBytes = 0
     // Send the status at once on becoming leader, or the lab could see this node's first reply while still showing it as a follower.
-    if (this.#statusCount === 0 || events.some(({ type }) => type === leaderEvent)) this.#sendStatus()
+    if (this.#statusCount === 0 || isElected) this.#sendStatus()
     if (this.#earlyRequests === null) return
     for (const request of this.#earlyRequests) this.#answerInspect(request)
     this.#earlyRequests = null

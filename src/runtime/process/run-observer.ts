@@ -25,9 +25,13 @@ export interface ObservedDatagram {
 }
 
 export interface RunObserver {
+  /** The datagram has entered its link. One that the link holds back is not reported. */
   onDatagram(datagram: ObservedDatagram): void
-  /** `read` computes the node's state after the turn. */
-  onTurn(id: EndpointId, read: () => ObservedNode): void
+  /** A process has sent a datagram, or has read a valid one. The bytes are valid only during the call. */
+  onSend?(from: EndpointId, to: EndpointId, bytes: Uint8Array): void
+  onReceive?(from: EndpointId, to: EndpointId, bytes: Uint8Array): void
+  /** `read` computes the node's state after the turn. `isElected` is set if the turn has made the node a leader. */
+  onTurn(id: EndpointId, read: () => ObservedNode, isElected: boolean): void
 }
 
 export const observation: { observer: RunObserver | null } = { observer: null }

@@ -4,8 +4,8 @@ import type { Trace } from '../../recording/trace-model.ts'
 import { formatRunTime, roundPx } from '../charts/time-axis.ts'
 import { type Html, html } from '../html.ts'
 import type { TraceData } from '../script-data.ts'
-import { hiddenSteps, isHiddenMessage, isTimed, spaceTimeDiagram } from './space-time-diagram.ts'
 import { stateHistoryOf, statePanel } from './state-panel.ts'
+import { hiddenSteps, isHiddenMessage, isTimed, traceDiagram } from './trace-diagram.ts'
 
 const MAX_TIMELINE_HEIGHT = 81
 const RULES: Readonly<Record<string, string>> = { fault: 'rule-fault', recover: 'rule-undone' }
@@ -29,7 +29,7 @@ export function traceView(trace: Trace, id: string): Html {
   return html`<div class="trace" id="${id}" data-trace="${JSON.stringify(data)}">
 ${timeline(trace, positions, hidden, opensAt)}
 <div class="trace-tools">${routine > 0 || hidden.includes(true) ? toggle : null}</div>
-<div class="panes">${spaceTimeDiagram(trace, id, hidden)}${history.initial.length === 0 ? null : statePanel(trace, history, opensAt)}</div>
+<div class="panes">${traceDiagram(trace, id, hidden)}${history.initial.length === 0 ? null : statePanel(trace, history, opensAt)}</div>
 <p class="note caption">${trace.caption}</p></div>`
 }
 

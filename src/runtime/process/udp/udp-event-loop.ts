@@ -2,11 +2,13 @@
  * The event loop of a node or client on a UDP socket. It passes received datagrams to the state machine, runs one step (a turn), sends the
  * output, and sleeps until the next deadline.
  */
+
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { Control, EndpointId } from '../../../protocol/machine.ts'
 import { DrainPolicy } from '../../node/drain-socket-before-timers.ts'
 import type { Datagram, Turn } from '../../node/host-interface.ts'
 import type { NodeCore } from '../../node/node-core.ts'
+import { observation } from '../run-observer.ts'
 import type { HostClock } from '../skewed-clock.ts'
 import { type DatagramReceiver, RelaySocket } from './relay-socket.ts'
 
@@ -125,7 +127,7 @@ export class UdpEndpoint {
       this.#socket.dropped.add('unknown-sender')
       return
     }
-    this.#core.receive(from, bytes)
+    if (this.#core.receive(from, bytes)) observation.observer?.onReceive?.(from, this.#core.id, bytes)
     this.wake()
   }
 
@@ -164,6 +166,7 @@ export class UdpEndpoint {
   #send({ to, bytes }: Datagram): void {
     // `onTurn` may have closed the endpoint, and a halted node must not send.
     if (this.#state === 'stopped') return
+    observation.observer?.onSend?.(this.#core.id, to, bytes)
     const port = this.#ports.get(to)
     if (port === undefined || this.#virtualPort === null) this.#socket.dropped.add('unmapped')
     else this.#socket.send(this.#virtualPort, port, bytes, isNode(to))
