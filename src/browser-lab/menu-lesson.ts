@@ -1,4 +1,5 @@
-/** A lesson as the page lists it. */
+/** A lesson as the page lists it, and the one to continue. */
+import { suggestedOrder } from '../course/lessons/paths.ts'
 import type { TermNames } from '../lab/language/glossary-entry.ts'
 
 export interface MenuLesson {
@@ -18,4 +19,14 @@ export interface MenuLesson {
   readonly playedAtMs: number
   /** `run`: played to its end. `learnt`: and every question was answered correctly. */
   readonly status: 'new' | 'begun' | 'run' | 'learnt'
+}
+
+export function isUnfinished({ status }: MenuLesson): boolean {
+  return status === 'new' || status === 'begun'
+}
+
+/** Returns the unfinished lesson that was played last, or else the first unfinished one of the paths, and then of the course. */
+export function lessonToContinue(lessons: readonly MenuLesson[]): MenuLesson | undefined {
+  const [latest] = lessons.filter(({ status }) => status === 'begun').sort((a, b) => b.playedAtMs - a.playedAtMs)
+  return latest ?? suggestedOrder(lessons, null).find(isUnfinished)
 }

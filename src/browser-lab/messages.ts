@@ -4,6 +4,7 @@ import type { MessageRecord } from '../events/event-types.ts'
 import type { Scene } from '../events/scene/scene.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Area } from '../tui/screen/types.ts'
+import type { RunEvent } from './diagram/run-event.ts'
 import type { AllowedMoves, LessonInput, LessonView } from './lesson/lesson-view.ts'
 import type { MenuLesson } from './menu-lesson.ts'
 import type { PageContent } from './pack/page-content.ts'
@@ -20,6 +21,8 @@ export interface SessionRequest {
   readonly waits?: boolean
   /** The index of the lesson's card to show. */
   readonly card?: number
+  /** The index of a card to jump to, once the run is open. */
+  readonly jump?: number | undefined
   /** Whether the run began as another person's link, and so must not add to the user's progress. */
   readonly isShared?: boolean
   /** Set if the lesson's text has changed since the recording, or an exact replay has given another run. */
@@ -79,8 +82,11 @@ export type ToWorker =
   | { readonly type: 'view'; readonly size: Area; readonly scheme: ColourScheme }
   /** Runs lines as if they were pasted at the prompt. */
   | { readonly type: 'submit'; readonly lines: readonly string[] }
-  /** Shows the latest stored moment that is not after `atMs`, and holds it. The end of the run is the present, and is not held. */
-  | { readonly type: 'seek'; readonly atMs: number }
+  /**
+   * Shows the latest stored moment that is not after `atMs`, or with `isExact` that very time, and holds it. The end of the run is the
+   * present, and is not held.
+   */
+  | { readonly type: 'seek'; readonly atMs: number; readonly isExact?: true }
   /** Shows the next or the previous stored moment at which something happened. */
   | { readonly type: 'skip'; readonly direction: 1 | -1 }
   /** Holds the shown moment, or lets it move on: through the past, and then into the present. */
@@ -98,6 +104,8 @@ export type FromWorker =
   | { readonly type: 'ready'; readonly differs: boolean }
   | { readonly type: 'moment'; readonly moment: Moment }
   | { readonly type: 'lesson'; readonly view: LessonView }
+  /** The events since the last message of this type. */
+  | { readonly type: 'events'; readonly events: readonly RunEvent[] }
   | { readonly type: 'marks'; readonly marks: readonly TimelineMark[] }
   | { readonly type: 'lessons'; readonly lessons: readonly MenuLesson[] }
   | { readonly type: 'progress'; readonly files: Readonly<Record<string, string>> }

@@ -33,11 +33,15 @@ export function contentOf(card: Card, state: PlayState, name: string, mode: Mode
   if (state.game !== undefined) return challengeContent(state, state.game, context)
   const { lines = [], ...body } = bodyOf(card, state, context)
   return {
-    heading: richInline(card.heading, context, WITHOUT_CONTROLS),
+    heading: richInline(headingOf(card), context, WITHOUT_CONTROLS),
     text: richBlocks(card.passage, context),
     remarks: lines.map(([tone, markdown]) => ({ tone, text: richInline(markdown, context, { hasControls: tone === 'plain' }) })),
     ...body,
   }
+}
+
+export function headingOf({ kind, heading }: Card): string {
+  return kind === 'question' ? 'What do you expect?' : kind === 'feedback' ? 'Your guess' : heading
 }
 
 /** A text may name a variable before the block that sets it. Until then it reads as a placeholder. */
@@ -61,13 +65,11 @@ function bodyOf({ kind, at, passage }: Card, state: PlayState, context: TextCont
       return { ...blockBody(at, state, context), ...(passage === '' && { text: richBlocks('Now see it in the cluster.', context) }) }
     case 'question':
       return {
-        heading: richInline('What do you expect?', context, WITHOUT_CONTROLS),
         ...questionBody(at, chosen, false, state, context),
         lines: chosen === undefined ? [] : [['dim', 'Your guess is noted. Go on to see what happens.']],
       }
     case 'feedback':
       return {
-        heading: richInline('Your guess', context, WITHOUT_CONTROLS),
         lines: feedbackLines(state.lesson.parts[at] as Prediction, chosen),
       }
     case 'end':
@@ -130,10 +132,12 @@ function feedbackLines({ question, choices, because }: Prediction, chosen: numbe
   const picked = choices[chosen ?? -1]
   const right = choices.filter((choice) => choice.right).map(({ text }) => text)
   const reason = (text: string | undefined): readonly Line[] => (text ? [['plain', capitalise(text)]] : [])
-  const said = `You said: ${picked?.text ?? 'nothing'}`
+  const answer: Line = ['good', `Right answer: ${right.join('; ')}`]
+  if (picked === undefined) return [['dim', question], ...(right.length === 0 ? [] : [answer]), ...reason(because)]
+  const said = `You said: ${picked.text}`
   if (right.length === 0) return [['dim', question], ['plain', said], ...reason(because)]
-  if (picked?.right === true) return [['dim', question], ['good', `You were right: ${picked.text}`], ...reason(because)]
-  return [['dim', question], ['bad', said], ...reason(picked?.why), ['good', `Right answer: ${right.join('; ')}`], ...reason(because)]
+  if (picked.right) return [['dim', question], ['good', `You were right: ${picked.text}`], ...reason(because)]
+  return [['dim', question], ['bad', said], ...reason(picked.why), answer, ...reason(because)]
 }
 
 function endBody(state: PlayState, context: TextContext): Body {

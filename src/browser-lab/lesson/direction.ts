@@ -1,7 +1,7 @@
 /** Directs the page for a lesson's card: which of its parts are in sight, and what the picture highlights. */
 import type { Card } from './cards.ts'
 import type { RichText } from './rich-text.ts'
-import { hasShowComment, PAGE_PARTS, type PagePart, shownBy, VIEWS, type View } from './show-comment.ts'
+import { hasShowComment, isDiagram, PAGE_PARTS, type PagePart, shownBy, VIEWS, type View } from './show-comment.ts'
 
 const ENDPOINT = /\b[a-z]\d{1,2}\b/g
 
@@ -30,6 +30,17 @@ export function hiddenParts(cards: readonly Card[], index: number): readonly Pag
 export function viewsOf(cards: readonly Card[], index: number): readonly View[] {
   const words = shownBy(cards.slice(0, index + 1).findLast(({ passage }) => hasShowComment(passage))?.passage ?? '')
   return VIEWS.filter((view) => words.includes(view))
+}
+
+/**
+ * Returns the index of the block with which the card's diagram begins, or -1. That is the card's latest block, unless the lesson has
+ * chosen the diagram earlier. The word `diagram` begins a new one, and an annotation alone continues it.
+ */
+export function diagramStartOf(cards: readonly Card[], index: number): number {
+  const begins = (at: number): boolean =>
+    shownBy(cards[at]?.passage ?? '').includes('diagram') || !isDiagram(viewsOf(cards, at)) || !isDiagram(viewsOf(cards, at - 1))
+  const first = cards.findLastIndex((_, at) => at <= index && begins(at))
+  return cards.findLastIndex(({ kind }, at) => at <= first && kind === 'block')
 }
 
 /** Whether the card's own comment names the nodes' data, or a part of them. */

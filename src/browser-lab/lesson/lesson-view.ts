@@ -1,7 +1,9 @@
 /** What the page shows of a lesson: one card, and what the student can do there. */
+
 import type { StepProgress } from '../../course/lessons/player/state.ts'
 import type { Condition } from '../../lab/challenge/result-types.ts'
 import type { MovePattern } from '../../lab/language/challenge/move-pattern.ts'
+import type { Period } from '../diagram/drawn-run.ts'
 import type { NextInput } from '../run/next-input.ts'
 import type { Card } from './cards.ts'
 import type { Direction } from './direction.ts'
@@ -16,8 +18,8 @@ export type LessonMotion = 'still' | 'playing' | 'flowing'
 /** Names an event of a block: the step in this line of the lab file, or the arrival of that step's late answer. */
 export type LineId = `${number}` | `${number} answer`
 
-/** `show` takes the picture to the moment of a line of the card. */
-export type LessonInput = NextInput | { readonly move: ReaderMove } | { readonly show: LineId }
+/** `show` takes the picture to the moment of a line of the card. `jump` goes to the card with that index, and runs the steps up to it. */
+export type LessonInput = NextInput | { readonly move: ReaderMove } | { readonly show: LineId } | { readonly jump: number }
 export type LessonAction = LessonInput | { readonly open: string }
 
 export interface LessonButton {
@@ -119,6 +121,11 @@ export interface LessonView extends CardContent {
   /** The card's position, from 0. */
   readonly index: number
   readonly count: number
+  /** The heading of each card. */
+  readonly headings: readonly string[]
+  /** The mode in which the lesson is played, and those in which it could be. */
+  readonly mode: string
+  readonly otherModes: readonly string[]
   /** The main action comes last. */
   readonly buttons: readonly LessonButton[]
   readonly ownCommand: OwnCommand | null
@@ -126,4 +133,6 @@ export interface LessonView extends CardContent {
   readonly shownLine: LineId | null
   readonly motion: LessonMotion
   readonly direction: Direction
+  /** The part of the run that the card's space-time diagram shows. */
+  readonly period: Period
 }

@@ -42,6 +42,8 @@ export interface TextContext {
 }
 
 const LINK_TARGET = /^(?:https?:\/\/|#(?:lesson|mode)=)/i
+/** A short formula such as `R + W > N` stays on one line. */
+const OPERATOR = /(?<=\w) ([=+<>≤≥×−]) (?=\w)/g
 
 export function richBlocks(markdown: string, context: TextContext): RichText {
   return new PassageConverter(context).blocks(readBlocks(splitLines(markdown)))
@@ -116,7 +118,7 @@ class PassageConverter {
     const context = this.#context
     switch (node.kind) {
       case 'text': {
-        const text = context.substitute(node.text.replaceAll('\n', ' '))
+        const text = context.substitute(node.text.replaceAll('\n', ' ')).replace(OPERATOR, '\u00a0$1\u00a0')
         return hasControls ? this.#markTerms(text) : text
       }
       case 'code':

@@ -6,13 +6,17 @@ export const PAGE_PARTS = ['health', 'verdict', 'data', 'terms', 'timers', 'mess
 export type PagePart = (typeof PAGE_PARTS)[number]
 
 /** The views that the same comment can choose. They hold until the next comment. */
-export const DIAGRAM_VIEWS = ['diagram', 'lamport', 'vectors', 'chain', 'replies'] as const
+const DIAGRAM_VIEWS = ['diagram', 'lamport', 'vectors', 'chain', 'replies'] as const
 export const VIEWS = ['cluster', 'quorums', ...DIAGRAM_VIEWS] as const
 export type View = (typeof VIEWS)[number]
 
 export const SHOW_WORDS: readonly string[] = [...PAGE_PARTS, ...VIEWS]
 
 const SHOW_COMMENT = /<!--\s*show:([^<>]*)-->/gi
+
+export function isDiagram(views: readonly string[]): boolean {
+  return DIAGRAM_VIEWS.some((view) => views.includes(view))
+}
 
 /** Returns the words of a lab's `show:` comments that name no part. */
 export function unknownParts(labText: string): readonly { readonly line: number; readonly word: string }[] {

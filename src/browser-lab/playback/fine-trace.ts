@@ -60,9 +60,9 @@ export class FineTrace implements RunObserver {
     return this.#points[index - this.#discarded]
   }
 
-  /** Returns the index of the end of the last tick that is not after `atMs`, or null if that has been discarded. */
+  /** Returns the index of the last point that is not after `atMs`, or null if that has been discarded. */
   indexAt(atMs: number): number | null {
-    const at = this.#points.findLastIndex((point) => point.actor === null && point.atMs <= atMs)
+    const at = this.#points.findLastIndex((point) => point.atMs <= atMs)
     return at < 0 ? null : at + this.#discarded
   }
 

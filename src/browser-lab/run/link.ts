@@ -1,7 +1,7 @@
 /**
  * A recording as the fragment of a URL: `mode=raft&do=1200:kill+n1&until=5000&build=…&hash=…`. A browser never sends a fragment to the
  * server. The settings follow `until`, and the hash comes last, so a link that was cut short is recognised.
- * A handwritten link has no run, and its fields may have any order: `mode=dynamo&nodes=3&view=picture`.
+ * A handwritten link has no run, and its fields may have any order: `mode=dynamo&nodes=3&view=picture`, or `lesson=dynamo/cap&mode=dynamo&card=5`.
  */
 import {
   LIMITS,
@@ -32,7 +32,9 @@ const LESSON_RUN_FIELDS: readonly string[] = [...RUN_FIELDS, ...LINE_INPUTS, ...
 type Field = readonly [name: string, value: string]
 
 export function linkOf({ setup, inputs, untilMs, origin }: Recording): string {
-  const fields = new URLSearchParams('mode' in setup ? { mode: setup.mode } : { lesson: setup.lesson })
+  const fields = new URLSearchParams(
+    'mode' in setup ? { mode: setup.mode } : { lesson: setup.lesson, ...(setup.inMode && { mode: setup.inMode }) },
+  )
   for (const input of inputs) {
     const argument = 'line' in input ? `:${input.line}` : 'index' in input ? `:${input.index}` : ''
     fields.append(input.type, `${input.atMs}${argument}`)
@@ -53,13 +55,22 @@ export function namesPictureAlone(fragment: string): boolean {
   return fragment.split('&').includes(PICTURE_ALONE)
 }
 
+/** Returns the index of the card that a lesson's link names. Like the view, it is no part of a recording. */
+export function cardOf(fragment: string): number | undefined {
+  const fields = new URLSearchParams(fragment)
+  const [card, ...others] = fields.has('lesson') ? fields.getAll('card') : []
+  if (card === undefined) return undefined
+  if (others.length > 0 || !/^[1-9]\d{0,3}$/.test(card)) throw new Refused('The link must name one card, by its number. Example: card=5')
+  return Number(card) - 1
+}
+
 /** Throws Refused if the text is no link, or passes a limit. It does not look at what the settings and the commands do. */
 export function parseLink(fragment: string): Recording {
   if (fragment.length > LIMITS.linkLength) throw new Refused(`The link has over ${LIMITS.linkLength} characters, which is the page's limit`)
   const all = [...new URLSearchParams(withView(fragment, false))]
   if (all.some(([name]) => name === 'view')) throw new Refused(`The link names an unknown view. Write ${PICTURE_ALONE}, or leave it out`)
   const lab = labOf(all.filter(([name]) => LAB_FIELDS.includes(name)))
-  const fields = all.filter(([name]) => !LAB_FIELDS.includes(name))
+  const fields = all.filter(([name]) => !LAB_FIELDS.includes(name) && !('lesson' in lab && name === 'card'))
   const runFields = 'mode' in lab ? RUN_FIELDS : LESSON_RUN_FIELDS
   if (!fields.some(([name]) => runFields.includes(name))) return newRecording(withSettings(lab, fields))
   const { build = '', hash = '' } = Object.fromEntries(fields.splice(-2))
@@ -75,10 +86,12 @@ export function parseLink(fragment: string): Recording {
 }
 
 function labOf(fields: readonly Field[]): Setup {
-  if (fields.length > 1) throw new Refused('The link names more than one mode or lesson. Keep only one')
-  const [kind, name] = fields[0] ?? ['', '']
-  if (kind === 'mode' && MODE.test(name)) return { mode: name }
-  if (kind === 'lesson' && isLine(name)) return { lesson: name }
+  const named = Object.fromEntries(fields)
+  if (fields.length > Object.keys(named).length) throw new Refused('The link names more than one mode or lesson. Keep only one')
+  const { mode, lesson } = named
+  const isMode = mode !== undefined && MODE.test(mode)
+  if (isMode && lesson === undefined) return { mode }
+  if (lesson !== undefined && isLine(lesson) && (isMode || mode === undefined)) return { lesson, ...(isMode && { inMode: mode }) }
   throw new Refused('The link names no mode and no lesson. Examples: #mode=dynamo, #lesson=election/split-vote')
 }
 

@@ -70,7 +70,8 @@ export const pageOffers: Offers = (input) => {
 
 /** Throws Refused unless the page has the mode or the lesson. */
 export function checkSetup(setup: Setup): void {
-  const why =
-    'mode' in setup ? whyNotMode(setup.mode) : lessonNames().includes(setup.lesson) ? null : `this page has no lesson ${setup.lesson}`
+  if ('lesson' in setup && !lessonNames().includes(setup.lesson)) throw new Refused(`this page has no lesson ${setup.lesson}`)
+  const mode = 'mode' in setup ? setup.mode : setup.inMode
+  const why = mode === undefined ? null : whyNotMode(mode)
   if (why !== null) throw new Refused(why)
 }

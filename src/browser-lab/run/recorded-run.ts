@@ -46,6 +46,7 @@ export class RecordedRun {
   /** The lab time at the end of the last tick. It is read once a tick, because each reading advances the clock by a nanosecond. */
   labNs = 0
   readonly #booted: SimulatedLab
+  readonly #observers: RunObserver[] = []
   readonly #unanswered = new Map<number, AbortController>()
 
   static async open(setup: Setup, options: RunOptions): Promise<RecordedRun> {
@@ -102,7 +103,14 @@ export class RecordedRun {
   }
 
   observe(observer: RunObserver): void {
-    this.#booted.guest.observation.observer = observer
+    const observers = this.#observers
+    observers.push(observer)
+    this.#booted.guest.observation.observer = {
+      onDatagram: (datagram) => observers.forEach((one) => void one.onDatagram(datagram)),
+      onSend: (...sent) => observers.forEach((one) => void one.onSend?.(...sent)),
+      onReceive: (...received) => observers.forEach((one) => void one.onReceive?.(...received)),
+      onTurn: (...turn) => observers.forEach((one) => void one.onTurn(...turn)),
+    }
   }
 
   /** Returns the recording up to an earlier tick, at which the computer had this hash. */
@@ -180,7 +188,7 @@ async function openOn({ guest }: SimulatedLab, setup: Setup, { saver = NO_SAVER,
     const settings = { seed: String(DEFAULT_TIMING), ...setup.settings }
     return { lab: await guest.openLab({ mode: setup.mode, settings, baseDir }), player: null }
   }
-  const request = { file: setup.lesson, mode: null, until: undefined, seed: null, patience: 1, baseDir, saver }
+  const request = { file: setup.lesson, mode: setup.inMode ?? null, until: undefined, seed: null, patience: 1, baseDir, saver }
   const { open, player } = await guest.prepareLesson(request)
   return { lab: await open(), player }
 }

@@ -18,14 +18,15 @@ export const LIMITS = {
 /** Settings as a link spells them, such as `{ nodes: '3' }`. */
 export type Settings = Readonly<Record<string, string>>
 
-export type Setup = { readonly mode: string; readonly settings?: Settings } | { readonly lesson: string }
+/** `inMode` chooses among the modes of a lesson. Without it, the lesson is played in its first. */
+export type Setup = { readonly mode: string; readonly settings?: Settings } | { readonly lesson: string; readonly inMode?: string }
 
 /** `do` gives a line to the lab, and `try` offers it to the lesson as the command that it asked for. */
 export const LINE_INPUTS = ['do', 'try'] as const
 /** `cancel` names an earlier `do` by its index among the inputs. `choose` answers a lesson's question. */
 export const NUMBER_INPUTS = ['cancel', 'choose'] as const
 /** The other keys of a lesson. */
-export const PLAIN_INPUTS = ['advance', 'as-it-is', 'retry', 'explain', 'stop'] as const
+export const PLAIN_INPUTS = ['advance', 'as-it-is', 'retry', 'explain', 'stop', 'pass'] as const
 
 export type Input =
   | { readonly type: (typeof LINE_INPUTS)[number]; readonly line: string }

@@ -20,6 +20,8 @@ const PATHS = {
   terminal: 'M4 6l4 4-4 4M10 15h6',
   controls: 'M3 6h14M3 14h14M7 3.5v5M13 11.5v5',
   picture: 'M3 4h14v12H3zM3 13.5l4-4 4 4 2-2 4 4M13 7.5v.1',
+  diagram: 'M4 3v14M16 3v14M4 5l12 4.5L4 14',
+  cluster: 'M10 3a2 2 0 1 0 .1 0M4.5 12.5a2 2 0 1 0 .1 0M15.5 12.5a2 2 0 1 0 .1 0M9 7l-3.5 5.5M11 7l3.5 5.5M6.5 14.5h7',
   menu: 'M3 5h14M3 10h14M3 15h14',
   close: 'M5 5l10 10M15 5L5 15',
 } as const

@@ -1,10 +1,12 @@
 /** The page's end of the worker: it starts sessions, sends the user's actions, and holds what the worker has reported. */
 
 import { messageOf } from '../../util/error-message.ts'
+import { MAX_RUN_EVENTS } from '../diagram/run-event.ts'
 import type { LessonView } from '../lesson/lesson-view.ts'
+import type { View } from '../lesson/show-comment.ts'
 import type { ColourScheme, FromWorker, Moment, SessionRequest, ToWorker } from '../messages.ts'
 import type { PageContent } from '../pack/page-content.ts'
-import { linkOf, namesPictureAlone, parseLink, withView } from '../run/link.ts'
+import { cardOf, linkOf, namesPictureAlone, parseLink, withView } from '../run/link.ts'
 import { newRecording, type Recording, type Setup } from '../run/recording.ts'
 import type { LabState } from './lab-state.ts'
 import { LessonRuns } from './lesson-runs.ts'
@@ -25,6 +27,7 @@ const NO_RUN = {
   scene: null,
   moment: null,
   lesson: null,
+  log: [],
   marks: [],
   differsFrom: null,
   link: null,
@@ -48,6 +51,7 @@ export class LabClient {
     historyEntry: 0,
     isPictureAlone: false,
     showsAll: false,
+    chosenViews: null,
   }
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
@@ -81,8 +85,9 @@ export class LabClient {
     try {
       const recording = withView(fragment, false) === '' ? newRecording(this.#firstSetup) : parseLink(fragment)
       const { setup, untilMs } = recording
-      if (untilMs > 0) this.#open({ recording, waits: true, isShared: true }, { ...view, link: { fragment, untilMs } })
-      else this.#resume(setup, view, saved)
+      const jump = cardOf(fragment)
+      if (untilMs > 0) this.#open({ recording, waits: true, isShared: true, jump }, { ...view, link: { fragment, untilMs } })
+      else this.#resume(setup, view, saved, jump)
     } catch (error) {
       this.#close(messageOf(error), { ...NO_RUN, ...view, session: this.state.session + 1, setup: null, link: { fragment, untilMs: 0 } })
     }
@@ -97,6 +102,12 @@ export class LabClient {
   /** Continues the user's own unfinished run of the lesson, or else starts it. */
   openLesson(lesson: string): void {
     this.#resume({ lesson }, this.#entryFor({ lesson }))
+  }
+
+  /** Opens the shown lesson in another of its modes, at the same card. */
+  switchMode(inMode: string): void {
+    const [lesson, jump] = [lessonOf(this.state), this.state.lesson?.index]
+    if (lesson !== null) this.#open({ ...newRequest({ lesson, inMode }), jump }, this.#entryFor({ lesson, inMode }))
   }
 
   /** Starts the shown mode or lesson again, or opens the page's first lab if that could not be opened. */
@@ -118,6 +129,11 @@ export class LabClient {
 
   setPictureAlone(isPictureAlone: boolean): void {
     this.#update({ isPictureAlone })
+  }
+
+  /** Null returns to the lesson's choice. */
+  chooseViews(chosenViews: readonly View[] | null): void {
+    this.#update({ chosenViews })
   }
 
   showAll(): void {
@@ -143,34 +159,42 @@ export class LabClient {
   #entryFor(next: Setup): Partial<LabState> {
     const { setup, isShared, historyEntry } = this.state
     const isSame = setup !== null && !isShared && linkOf(newRecording(setup)) === linkOf(newRecording(next))
-    return isSame ? {} : { historyEntry: historyEntry + 1 }
+    return isSame ? {} : { historyEntry: historyEntry + 1, chosenViews: null }
   }
 
   /** Opens the first of these that works: the run of the history's entry, the user's stored run of the lesson, and a new run. */
-  #resume(setup: Setup, change: Partial<LabState>, ofEntry: SavedRun | null = null): void {
-    const saved = ofEntry ?? ('lesson' in setup ? this.#lessonRuns.get(setup.lesson) : null)
+  #resume(setup: Setup, change: Partial<LabState>, ofEntry: SavedRun | null = null, jump?: number): void {
+    const saved = ofEntry ?? this.#storedRunOf(setup)
     const giveUp = (): void => {
       if ('lesson' in setup && ofEntry === null) this.#lessonRuns.set(setup.lesson, null)
-      this.#resume(setup, { ...change, hasLostRun: true })
+      this.#resume(setup, { ...change, hasLostRun: true }, null, jump)
     }
-    if (saved === null) this.#open(newRequest(setup), change)
-    else this.#continue(setup, saved, change, giveUp)
+    if (saved === null) this.#open({ ...newRequest(setup), jump }, change)
+    else this.#continue(setup, saved, change, giveUp, jump)
+  }
+
+  /** A lesson has one stored run, which may be of another mode than the one that a link asks for. */
+  #storedRunOf(setup: Setup): SavedRun | null {
+    if (!('lesson' in setup)) return null
+    const saved = this.#lessonRuns.get(setup.lesson)
+    const stored = saved && recordingOf(saved)?.setup
+    return stored && setup.inMode !== undefined && linkOf(newRecording(stored)) !== linkOf(newRecording(setup)) ? null : saved
   }
 
   /** Replays a saved run exactly. If the lesson was edited or the replay differs, it catches up with the run instead. */
-  #continue(setup: Setup, saved: SavedRun, change: Partial<LabState>, onFailure: () => void): void {
+  #continue(setup: Setup, saved: SavedRun, change: Partial<LabState>, onFailure: () => void, jump?: number): void {
     const { isShared, card = 0, labDigest, stepDigests } = saved
     const recording = recordingOf(saved)
     const catchUp = (recording: Recording): void => {
       // The saved card is left out, since an edit may have moved it.
-      this.#open({ recording, isShared, catchUp: { stepDigests } }, { ...change, saved, hasCaughtUp: true })
+      this.#open({ recording, isShared, jump, catchUp: { stepDigests } }, { ...change, saved, hasCaughtUp: true })
       this.#resuming = { onFailure }
     }
     if (recording === null) onFailure()
-    else if (recording.inputs.length === 0 && !isShared) this.#open({ ...newRequest(setup), card }, change)
+    else if (recording.inputs.length === 0 && !isShared) this.#open({ ...newRequest(setup), card, jump }, change)
     else if (labDigest !== labDigestOf(recording.setup, this.content)) catchUp(recording)
     else {
-      this.#open({ recording, isShared, card }, { ...change, saved })
+      this.#open({ recording, isShared, card, jump }, { ...change, saved })
       this.#resuming = { onFailure, onDifference: () => catchUp(recording) }
     }
   }
@@ -215,6 +239,9 @@ export class LabClient {
         break
       case 'lesson':
         this.#showLesson(message.view)
+        break
+      case 'events':
+        this.#update({ log: [...this.state.log, ...message.events].sort((a, b) => a.atMs - b.atMs).slice(-MAX_RUN_EVENTS) })
         break
       case 'marks':
         this.#update({ marks: message.marks })
@@ -281,8 +308,12 @@ export class LabClient {
   }
 
   #showLesson(lesson: LessonView): void {
-    const { saved } = this.state
-    this.#update({ lesson, ...(saved !== null && saved.card !== lesson.index && { saved: { ...saved, card: lesson.index } }) })
+    const { saved, lesson: before } = this.state
+    this.#update({
+      lesson,
+      ...(saved !== null && saved.card !== lesson.index && { saved: { ...saved, card: lesson.index } }),
+      ...(`${before?.direction.views ?? []}` !== `${lesson.direction.views}` && { chosenViews: null }),
+    })
   }
 
   #show(moment: Moment): void {

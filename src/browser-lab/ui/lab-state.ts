@@ -1,5 +1,7 @@
 /** What the page knows of the open lab. */
+import type { RunEvent } from '../diagram/run-event.ts'
 import type { LessonView } from '../lesson/lesson-view.ts'
+import type { View } from '../lesson/show-comment.ts'
 import type { MenuLesson } from '../menu-lesson.ts'
 import type { Moment, PictureScene, TimelineMark } from '../messages.ts'
 import type { Setup } from '../run/recording.ts'
@@ -20,6 +22,10 @@ export interface LabState {
   readonly scene: PictureScene | null
   readonly moment: Moment | null
   readonly lesson: LessonView | null
+  /** The recent events for the space-time diagram, in the order of time. */
+  readonly log: readonly RunEvent[]
+  /** The views that the user has chosen. They hold until the lesson chooses others. */
+  readonly chosenViews: readonly View[] | null
   readonly marks: readonly TimelineMark[]
   readonly lessons: readonly MenuLesson[]
   /** Set if the replay of a link gave another run: the build that made the link. */

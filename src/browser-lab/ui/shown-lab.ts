@@ -1,5 +1,5 @@
 /** Facts about the shown lab that several parts of the page derive from the state. */
-import type { PagePart } from '../lesson/show-comment.ts'
+import type { PagePart, View } from '../lesson/show-comment.ts'
 import { linkOf, withView } from '../run/link.ts'
 import { newRecording, type Setup } from '../run/recording.ts'
 import type { LabState } from './lab-state.ts'
@@ -21,6 +21,12 @@ export function isChallenge({ scene }: LabState): boolean {
 export function hiddenPartsOf({ lesson, showsAll, isPictureAlone, isShared }: LabState): readonly PagePart[] {
   const hidden = showsAll ? [] : (lesson?.direction.hidden ?? [])
   return isPictureAlone || isShared ? hidden.filter((part) => part !== 'controls') : hidden
+}
+
+const NO_VIEWS: readonly View[] = []
+
+export function viewsOf({ chosenViews, lesson }: LabState): readonly View[] {
+  return chosenViews ?? lesson?.direction.views ?? NO_VIEWS
 }
 
 export function isInPast({ moment }: LabState): boolean {

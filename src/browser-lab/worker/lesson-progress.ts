@@ -6,7 +6,6 @@ import { type LessonInfo, lessonList, lessonStatus, nextLesson, scoreLabel } fro
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
 import { type LessonProgress, readProgress, saveProgress } from '../../course/lessons/progress-store.ts'
 import { themeTitles } from '../../lab/suites/lesson-index.ts'
-import { nextOnPath } from '../first-path.ts'
 import type { MenuLesson } from '../menu-lesson.ts'
 import type { FromWorker } from '../messages.ts'
 import { PROGRESS } from './worker-files.ts'
@@ -51,10 +50,7 @@ export function createSaver(lesson: string, mayCount: () => boolean, post: (mess
       post({ type: 'progress', files: Object.fromEntries(files) })
       post({ type: 'lessons', lessons: menuLessons() })
     },
-    next() {
-      const next = nextOnPath(menuLessons(), lesson)
-      return next === undefined ? nextLesson(listLessons(), lesson) : { name: next.name, title: next.title }
-    },
+    next: () => nextLesson(listLessons(), lesson),
     onSaveError: () => {},
   }
 }

@@ -1,4 +1,5 @@
 /** The student's place in a lesson. Back and Next move between its cards, and take the picture to each card's moment. They run nothing. */
+
 import { requestedView } from '../../course/lessons/player/requested-view.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { Answer } from '../../lab/answer-types.ts'
@@ -8,15 +9,16 @@ import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { MODE_VIEW_KEY, viewKeyOf } from '../../lab/language/lab-file/view-directive.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { briefAnswerOf } from '../lesson/brief-steps.ts'
-import { contentOf } from '../lesson/card-content.ts'
+import { contentOf, headingOf } from '../lesson/card-content.ts'
+import { inputTowards } from '../lesson/card-jump.ts'
 import { type Card, cardsOf, frontierOf, latestActionOf } from '../lesson/cards.ts'
 import { challengeButtons, showsEffect } from '../lesson/challenge-card.ts'
-import { hiddenParts, namesData, namesIn, viewsOf } from '../lesson/direction.ts'
+import { diagramStartOf, hiddenParts, namesData, namesIn, viewsOf } from '../lesson/direction.ts'
 import { AFTER_STEP_MS } from '../lesson/lesson-clock.ts'
 import type { LessonButton, LessonMotion, LessonView, LineId, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
 import { playerButtons } from '../lesson/player-buttons.ts'
 import { restingLineOf } from '../lesson/resting-line.ts'
-import { TICK_MS } from '../run/recording.ts'
+import { type Input, TICK_MS } from '../run/recording.ts'
 import { LineMoments } from './line-moments.ts'
 import type { Playhead, Still } from './playhead.ts'
 import type { Frame } from './timeline.ts'
@@ -107,17 +109,26 @@ export class LessonReader {
     this.#index = Math.min(Math.max(0, this.#followed, index), frontierOf(this.#cards, this.#state))
   }
 
+  /** Returns the input that takes the lesson nearer to a card, or null if there is none. */
+  inputTowards(index: number): Input | null {
+    return inputTowards(this.#cards, index, this.#playhead.present.lesson as PlayState)
+  }
+
+  /** Shows this card, or else the last one that the lesson has reached. */
+  goTo(index: number): void {
+    this.#chosen = null
+    this.#turnTo(Math.max(0, Math.min(index, frontierOf(this.#cards, this.#playhead.present.lesson as PlayState))))
+    this.#playhead.seek(this.#endMs)
+    this.#followed = latestActionOf(this.#cards, this.#state)
+  }
+
   move(move: Exclude<ReaderMove, 'flow'>): void {
     const playhead = this.#playhead
-    this.#chosen = null
-    if (move === 'back') this.#turnTo(Math.max(0, this.#index - 1))
-    if (move === 'next') this.#turnTo(Math.min(this.#index + 1, frontierOf(this.#cards, playhead.present.lesson as PlayState)))
-    playhead.seek(this.#endMs)
-    if (move === 'again') {
-      playhead.playAgain(this.#startMs.get(this.#index) ?? 0, this.#endMs)
-      this.#speedBefore ??= playhead.speed
-      playhead.speed = Math.min(playhead.speed, AGAIN_SPEED)
-    }
+    this.goTo(this.#index + (move === 'next' ? 1 : move === 'back' ? -1 : 0))
+    if (move !== 'again') return
+    playhead.playAgain(this.#startMs.get(this.#index) ?? 0, this.#endMs)
+    this.#speedBefore ??= playhead.speed
+    playhead.speed = Math.min(playhead.speed, AGAIN_SPEED)
     this.#followed = latestActionOf(this.#cards, this.#state)
   }
 
@@ -147,6 +158,10 @@ export class LessonReader {
       kind: card.kind,
       index: this.#index,
       count: this.#cards.length,
+      headings: this.#cards.map(headingOf),
+      mode: state.lesson.mode,
+      otherModes: state.lesson.otherModes,
+      period: { fromMs: this.#diagramStartMs, untilMs: this.#endMs },
       buttons: this.#buttons(isPlaying),
       ownCommand: own && { line: own.line, answer },
       shownLine,
@@ -154,12 +169,19 @@ export class LessonReader {
       direction: {
         hidden: hiddenParts(this.#cards, this.#index),
         views: viewsOf(this.#cards, this.#index),
-        named: state.game === undefined ? namesIn(content.text) : [],
+        named: state.game === undefined ? namesIn([...content.text, ...(content.question?.text ?? [])]) : [],
         namesData: namesData(card),
         wantsModeView,
         wantsData: wantsModeView && !isPlaying,
       },
     }
+  }
+
+  /** Before its block has run, the diagram shows what the student has done since the block before. */
+  get #diagramStartMs(): number {
+    const first = diagramStartOf(this.#cards, this.#index)
+    const before = this.#cards.findLast(({ kind }, index) => index < first && kind === 'block')
+    return this.#state.game === undefined ? (this.#startMs.get(first) ?? (before && this.#moments.endedMs(before.at)) ?? 0) : 0
   }
 
   #followActions(): void {

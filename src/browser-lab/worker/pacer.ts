@@ -34,6 +34,8 @@ export class Pacer {
   #newsAtMs = 0
   #isSkipping = false
   #isFlowing = false
+  /** Set during a jump to a card. */
+  #giveInput: (() => boolean) | null = null
 
   constructor(session: PacedSession) {
     this.#session = session
@@ -43,7 +45,7 @@ export class Pacer {
   get motion(): LessonMotion {
     const { playhead, run, gate, canRun } = this.#session
     if (this.#isFlowing) return 'flowing'
-    if (canRun() && (gate.hasCommand || this.#deferred.length > 0)) return 'playing'
+    if (canRun() && (gate.hasCommand || this.#deferred.length > 0 || this.#giveInput !== null)) return 'playing'
     return run.inputs.length > 0 && (this.isComputing || playhead.isBehind) ? 'playing' : 'still'
   }
 
@@ -71,6 +73,13 @@ export class Pacer {
     if (then !== undefined) this.#deferred.push(then)
     this.#isSkipping = this.isComputing
     this.#session.playhead.seek(Number.POSITIVE_INFINITY)
+  }
+
+  /** Skips each step, and calls `give` between two ticks whenever the lesson waits, until that returns false. */
+  skipWhile(give: () => boolean): void {
+    this.#giveInput = give
+    this.#isFlowing = false
+    this.skip()
   }
 
   /** Returns whether the playhead has moved. */
@@ -101,7 +110,7 @@ export class Pacer {
       if (run.isRebuilding) continue
       // The answer to a question starts nothing that could be watched.
       if ((this.#isSkipping || wasRebuilding || (hasInput && !this.isComputing)) && !playhead.isInPast) playhead.toPresent()
-      this.#isSkipping &&= this.isComputing
+      this.#isSkipping = (this.#isSkipping || this.#giveInput !== null) && this.isComputing
     } while (performance.now() < untilMs)
     if (!this.#mayMove || !playhead.isBehind || run.isRebuilding) return false
     if (!playhead.isInPast && (run.inputs.length === 0 || UNWATCHED_PHASES.includes(playhead.lesson?.phase.kind))) this.skip()
@@ -117,11 +126,17 @@ export class Pacer {
     const given = run.inputs.length
     const deferred = this.isComputing ? undefined : this.#deferred.shift()
     if (deferred !== undefined) gate.pass(deferred)
+    else if (this.#giveInput !== null && !this.isComputing && canRun()) gate.pass(() => this.#continueJump())
     gate.open(() => canRun() && !playhead.isInPast)
     if (run.inputs.length === given) return false
     this.#newsAtMs = run.nowMs
     if (!playhead.isInPast) playhead.isHeld = false
     return true
+  }
+
+  #continueJump(): void {
+    this.#session.playhead.seek(Number.POSITIVE_INFINITY)
+    if (this.#giveInput?.() !== true) this.#giveInput = null
   }
 
   get #wantsTick(): boolean {

@@ -2,11 +2,13 @@
  * The moment that the screen and the picture show. In a free lab that is the present of the run, unless the user goes back. A lesson's step
  * is computed ahead, and the playhead follows at a pace that can be watched. So `atMs` ≤ `seenMs` ≤ `present.atMs`.
  */
+
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { savableSession } from '../../lab/commands/saved-session.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { EventLog } from '../diagram/event-log.ts'
 import { allowedMovesOf } from '../lesson/challenge-card.ts'
 import { clientsNamedBy } from '../lesson/command-text.ts'
 import type { Moment, PictureScene } from '../messages.ts'
@@ -29,6 +31,7 @@ export interface Still {
 
 export class Playhead {
   readonly timeline = new Timeline()
+  readonly log: EventLog
   /** The end of the last whole tick. A run that has stopped within a tick may be ahead of it. */
   present: Frame
   /** The latest stored frame that is not after `atMs`. */
@@ -50,6 +53,7 @@ export class Playhead {
     this.#run = run
     this.speed = run.game === undefined ? 1 : CHALLENGE_SPEED
     this.#trace = run.player === null ? null : new FineTrace(run)
+    this.log = new EventLog(run)
     this.present = this.capture()
     this.frame = this.present
     this.toPresent()
@@ -77,6 +81,7 @@ export class Playhead {
     this.present = { atMs, labNs, hash, scene: lab.scene, lesson: player?.state ?? null, session, isAfterReset: lab.earlier.length > 0 }
     if (!this.#run.isRebuilding) this.timeline.add(this.present)
     this.#trace?.endTick()
+    this.log.endTick()
     return this.present
   }
 
@@ -84,9 +89,9 @@ export class Playhead {
     this.#jumpTo(this.present.atMs)
   }
 
-  /** Shows the latest stored frame that is not after `atMs`, and holds it. Any time from `seenMs` on means the present. */
-  seek(atMs: number): void {
-    this.#jumpTo(atMs >= this.seenMs ? this.present.atMs : this.#frameAt(atMs).atMs)
+  /** Shows the latest stored frame that is not after `atMs`, or that very time, and holds it. Any time from `seenMs` on means the present. */
+  seek(atMs: number, isExact = false): void {
+    this.#jumpTo(atMs >= this.seenMs ? this.present.atMs : isExact ? atMs : this.#frameAt(atMs).atMs)
     this.isHeld = this.isInPast
   }
 

@@ -102,7 +102,7 @@ export class Session {
   }
 
   /** Resolves when the session is over. Rejects if the recording cannot be replayed. */
-  async run({ recording, next, waits = false, card = 0, catchUp }: SessionRequest): Promise<void> {
+  async run({ recording, next, waits = false, card = 0, jump, catchUp }: SessionRequest): Promise<void> {
     await this.#replay(recording, catchUp)
     await yogaLoaded
     const { screen } = this.#page
@@ -113,6 +113,7 @@ export class Session {
     this.#playhead.isHeld = waits
     this.#reader?.resumeAt(card)
     if (card > 0 || catchUp !== undefined) this.#pacer.skip()
+    if (jump !== undefined) this.#jumpTo(jump)
     this.#postMoment()
     this.#post({ type: 'ready', differs: recording.origin !== undefined && recording.origin.hash !== this.#run.hash })
     setTimeout(() => this.#post({ type: 'lessons', lessons: menuLessons() }))
@@ -186,7 +187,7 @@ export class Session {
         this.#page.screen.submit(message.lines)
         break
       case 'seek':
-        this.#moveSlider(() => playhead.seek(message.atMs))
+        this.#moveSlider(() => playhead.seek(message.atMs, message.isExact))
         break
       case 'skip':
         this.#moveSlider(() => playhead.skip(message.direction))
@@ -213,10 +214,23 @@ export class Session {
 
   #act(action: LessonInput): void {
     if ('show' in action) this.#reader?.showLine(action.show)
+    else if ('jump' in action) this.#jumpTo(action.jump)
     else if (!('move' in action)) this.#give(action)
     else if (action.move === 'flow') this.#pacer.toggleFlow()
     else if (action.move === 'skip' && !this.#playhead.isInPast) this.#pacer.skip()
     else this.#reader?.move(action.move)
+  }
+
+  #jumpTo(card: number): void {
+    const reader = this.#reader as LessonReader
+    if (this.#state === 'stopped') reader.goTo(card)
+    else
+      this.#pacer.skipWhile(() => {
+        const input = reader.inputTowards(card)
+        if (input === null) this.#moveInPast(() => reader.goTo(card))
+        else if (!('line' in input)) this.#run.press(input)
+        return input !== null && (!('line' in input) || this.#run.tryLine(input.line))
+      })
   }
 
   #give(input: NextInput): void {
@@ -293,6 +307,8 @@ export class Session {
     const { marks } = this.#playhead.timeline
     if (marks !== this.#postedMarks) this.#post({ type: 'marks', marks })
     this.#postedMarks = marks
+    const events = this.#playhead.log.take()
+    if (events.length > 0) this.#post({ type: 'events', events })
     this.#postedStill = this.#still
     this.#post({ type: 'moment', moment: this.#playhead.nextMoment(this.#postedStill) })
     this.#postLesson()

@@ -13,6 +13,7 @@ import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { plural } from '../../util/plural.ts'
 import { estimateLessonMs } from './duration-estimates.ts'
 import { isOfTheme, isOfWeek } from './lesson-lookup.ts'
+import { pathsOf, suggestedOrder } from './paths.ts'
 import type { NextLesson } from './player/state.ts'
 import { type LessonProgress, learntOf } from './progress-store.ts'
 
@@ -84,15 +85,14 @@ function readLessonText(name: string): string {
 }
 
 /**
- * Returns the lesson to suggest next: the first unfinished one following `after`, wrapping around. If all are finished, returns the first
+ * Returns the lesson to suggest next: the first unfinished one in the `suggestedOrder`. If all are finished, returns the first
  * with a question still unanswered, or else null. If `after` is null, a lesson in progress takes priority.
  */
 export function nextLesson(lessons: readonly LessonInfo[], after: string | null): NextLesson | null {
-  const at = lessons.findIndex(({ name }) => name === after)
-  const rotated = [...lessons.slice(at + 1), ...lessons.slice(0, Math.max(0, at))]
-  const unfinished = rotated.filter(({ progress }) => progress === null || !isFinished(progress))
+  const suggested = suggestedOrder(lessons, after)
+  const unfinished = suggested.filter(({ progress }) => progress === null || !isFinished(progress))
   const begun = after === null ? unfinished.find(({ progress }) => progress !== null) : undefined
-  const next = begun ?? unfinished[0] ?? rotated.find(({ progress }) => progress === null || !isLearnt(progress))
+  const next = begun ?? unfinished[0] ?? suggested.find(({ progress }) => progress === null || !isLearnt(progress))
   return next === undefined ? null : { name: next.name, title: next.title }
 }
 
@@ -154,7 +154,7 @@ export function lessonLines(lessons: readonly LessonInfo[], course = readCourseW
   return [...parts.flatMap((rows, index) => (index === 0 ? rows : ['', ...rows])), '', ...progressSummary(lessons, at)]
 }
 
-/** Lists the lessons of one week (by number) or one theme; by default the next lesson's week. Returns null if nothing matches. */
+/** Lists the lessons of one week (by number) or one theme; by default the paths, or the next lesson's week if it is on none. Returns null if nothing matches. */
 export function weekOrThemeLines(
   lessons: readonly LessonInfo[],
   query: string | null,
@@ -163,12 +163,16 @@ export function weekOrThemeLines(
 ): readonly string[] | null {
   const next = nextLesson(lessons, null)
   const rowsOfWeek = (title: string | undefined): readonly string[] => (title === undefined ? [] : weekRows(lessons, title, course))
+  const paths = pathsOf(lessons)
+  const isOnPath = paths.some((path) => path.lessons.some(({ name }) => name === next?.name))
   const rows =
-    query === null
-      ? rowsOfWeek(lessons.find(({ name }) => name === next?.name)?.week ?? lessons[0]?.week)
-      : /^\d+$/.test(query)
-        ? rowsOfWeek(lessons.find((lesson) => isOfWeek(lesson, query))?.week)
-        : themeRows(lessons, query)
+    query === 'paths' || (query === null && isOnPath)
+      ? paths.flatMap((path, at) => [...(at === 0 ? [] : ['']), path.title, ...rowsOf(path.lessons)])
+      : query === null
+        ? rowsOfWeek(lessons.find(({ name }) => name === next?.name)?.week ?? lessons[0]?.week)
+        : /^\d+$/.test(query)
+          ? rowsOfWeek(lessons.find((lesson) => isOfWeek(lesson, query))?.week)
+          : themeRows(lessons, query)
   if (rows.length === 0) return null
   const challenges = lessons.filter((lesson) => lesson.best !== undefined && isOfTheme(lesson, query ?? ''))
   if (nextLesson(challenges, null) !== null) return [...rows, '', ...progressSummary(challenges, at)]

@@ -17,6 +17,8 @@ export function stateWith(change: Partial<LabState> = {}): LabState {
     session: 1,
     lesson: null,
     lessons: [],
+    log: [],
+    chosenViews: null,
     differsFrom: null,
     isShared: false,
     isPictureAlone: false,

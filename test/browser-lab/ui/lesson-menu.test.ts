@@ -1,13 +1,13 @@
-/** Tests the search and the first path on the bundled lessons. */
+/** Tests the search and the paths on the bundled lessons. */
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { FIRST_PATH, firstPath, lessonToContinue, nextOnPath } from '../../../src/browser-lab/first-path.ts'
-import type { MenuLesson } from '../../../src/browser-lab/menu-lesson.ts'
+import { lessonToContinue, type MenuLesson } from '../../../src/browser-lab/menu-lesson.ts'
 import { indexLessons, searchLessons } from '../../../src/browser-lab/ui/header/lesson-search.ts'
 import { menuLessons } from '../../../src/browser-lab/worker/lesson-progress.ts'
 import { COURSE_TERMS, findCourseTerm } from '../../../src/course/glossary/course-terms.ts'
 import { isOfTheme } from '../../../src/course/lessons/lesson-lookup.ts'
+import { FIRST_PATH, pathsOf, SECOND_PATH, suggestedOrder } from '../../../src/course/lessons/paths.ts'
 import { packagePath } from '../../../src/package.ts'
 import { everyNth } from '../../quick-tier.ts'
 
@@ -65,25 +65,28 @@ describe('the search', () => {
   })
 })
 
-describe('the first path', () => {
+describe('the paths', () => {
   const withProgress = (changes: Record<string, Partial<MenuLesson>>) => LESSONS.map((lesson) => ({ ...lesson, ...changes[lesson.name] }))
-  const [first = '', second = '', third = ''] = FIRST_PATH
+  const [first = '', second = ''] = FIRST_PATH.lessons
+  const both = [...FIRST_PATH.lessons, ...SECOND_PATH.lessons]
 
-  it("has lessons of the course without an exercise or a shell command, and none in a teacher's selection", () => {
-    expect(namesOf(firstPath(LESSONS))).toEqual(FIRST_PATH)
-    for (const name of FIRST_PATH) expect(textOf(name)).not.toMatch(/todo|`splitbrain /)
-    expect(firstPath(LESSONS.map((lesson) => ({ ...lesson, week: 'Labs' })))).toEqual([])
+  it("have lessons of the course without an exercise or a shell command, and none in a teacher's selection", () => {
+    expect(pathsOf(LESSONS).flatMap(({ lessons }) => namesOf(lessons))).toEqual(both)
+    for (const name of both) expect(textOf(name)).not.toMatch(/todo|`splitbrain /)
+    expect(pathsOf(LESSONS.map((lesson) => ({ ...lesson, week: 'Labs' })))).toEqual([])
   })
 
-  it('continues with the latest unfinished lesson, or else on the path', () => {
+  it('continue with the latest unfinished lesson, or else on the path', () => {
     expect(lessonToContinue(withProgress({ [first]: { status: 'run', playedAtMs: 9 } }))?.name).toBe(second)
     const begun = withProgress({ [first]: { status: 'begun', playedAtMs: 1 }, 'chord/hops': { status: 'begun', playedAtMs: 2 } })
     expect(lessonToContinue(begun)?.name).toBe('chord/hops')
   })
 
-  it('leads to its next unfinished lesson, until all are played', () => {
-    expect(nextOnPath(withProgress({ [second]: { status: 'run' } }), first)?.name).toBe(third)
-    expect(nextOnPath(LESSONS, 'chord/hops')).toBeUndefined()
-    expect(nextOnPath(withProgress(Object.fromEntries(FIRST_PATH.map((name) => [name, { status: 'run' }]))), first)).toBeUndefined()
+  it('come first, each to its end, unless the student has chosen a lesson of the weeks', () => {
+    const names = namesOf(LESSONS)
+    expect(namesOf(suggestedOrder(LESSONS, null)).slice(0, both.length)).toEqual(both)
+    expect(namesOf(suggestedOrder(LESSONS, second)).slice(0, 10)).toEqual([...FIRST_PATH.lessons.slice(2), first, SECOND_PATH.lessons[0]])
+    expect(suggestedOrder(LESSONS, 'chord/hops')[0]?.name).toBe(names[names.indexOf('chord/hops') + 1])
+    expect(namesOf(suggestedOrder(LESSONS, first)).sort()).toEqual(names.filter((name) => name !== first).sort())
   })
 })

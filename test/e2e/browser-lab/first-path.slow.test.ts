@@ -1,7 +1,7 @@
 /** Looks at each card of the lessons for beginners, on a laptop and on a phone. */
 import { readFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
-import { FIRST_PATH } from '../../../src/browser-lab/first-path.ts'
+import { FIRST_PATH } from '../../../src/course/lessons/paths.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, writePage } from './built-page.ts'
 import { cardFaults, LAPTOP } from './card-faults.ts'
@@ -16,11 +16,11 @@ const leftOf = async (page, selector) => (await page.locator(selector).boundingB
 describeInChromium('the first path', (visit) => {
   let url: string
   beforeAll(async () => {
-    url = await writePage(FIRST_PATH)
+    url = await writePage(FIRST_PATH.lessons)
   })
   const inLesson = (name, look) => visit(`${url}#lesson=${name}`, look, { ...CALM, viewport: LAPTOP })
 
-  it.each(FIRST_PATH)('%s has no label that is cut, too small or overlapping', { timeout: TEST_MS }, (name) =>
+  it.each(FIRST_PATH.lessons)('%s has no label that is cut, too small or overlapping', { timeout: TEST_MS }, (name) =>
     inLesson(name, async (page) => {
       const faults = []
       const onCard = async (main) => {
@@ -32,7 +32,7 @@ describeInChromium('the first path', (visit) => {
   )
 
   it('is measured by a check that finds each kind of fault', { timeout: TEST_MS }, () =>
-    inLesson(FIRST_PATH[0], async (page) => {
+    inLesson(FIRST_PATH.lessons[0], async (page) => {
       await untilCard(page, 0)
       await page.evaluate(() => {
         const [first, second, third, fourth] = document.querySelectorAll('.caption text')
@@ -75,8 +75,7 @@ describeInChromium('the first path', (visit) => {
       expect(sides).toEqual([sides[0], sides[0], !sides[0], !sides[0]])
       expect(await page.locator('[data-link][data-state=cut]').count()).toBe(0)
 
-      expect(await page.locator('.step-lines code').allInnerTexts()).toEqual(await page.locator('.lesson-steps code').allInnerTexts())
-      expect(await page.locator('.step-lines').innerText()).toContain('+Dan')
+      expect(await page.locator('.step-lines').count()).toBe(0)
 
       await button(page, 'Show all controls').click()
       const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save the picture').click()])

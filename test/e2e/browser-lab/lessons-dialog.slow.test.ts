@@ -1,7 +1,7 @@
 /** Finds lessons and reads the help in Chromium. */
 import type { Page } from 'playwright-core'
 import { beforeAll, expect, it } from 'vitest'
-import { FIRST_PATH } from '../../../src/browser-lab/first-path.ts'
+import { FIRST_PATH, SECOND_PATH } from '../../../src/course/lessons/paths.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, screenText, storedProgress, writePage } from './built-page.ts'
 
@@ -40,7 +40,7 @@ describeInChromium('the lessons and the help of the page', (visit) => {
         await headerIsComplete(page)
         await lessonsButton(page).tap()
         expect(await page.locator('[data-continue]').getAttribute('data-continue')).toBe('chord/hops')
-        expect(await namesIn(page, 'dialog [data-name]:visible')).toEqual(FIRST_PATH)
+        expect(await namesIn(page, 'dialog [data-name]:visible')).toEqual([...FIRST_PATH.lessons, ...SECOND_PATH.lessons])
         const { lessons } = await opened(page)
         expect((await namesIn(page, 'dialog [data-name]')).sort()).toEqual(lessons.map(({ name }) => name).sort())
         await page.locator('dialog summary').first().tap()
@@ -64,7 +64,7 @@ describeInChromium('the lessons and the help of the page', (visit) => {
       async (page) => {
         await opened(page)
         await lessonsButton(page).press('Enter')
-        await page.locator(`[data-continue="${FIRST_PATH[0]}"]`).waitFor()
+        await page.locator(`[data-continue="${FIRST_PATH.lessons[0]}"]`).waitFor()
         await page.keyboard.press('Tab')
         await page.keyboard.type('split brain')
         await expect.poll(async () => (await namesIn(page, 'dialog [data-name]'))[0], POLL).toBe('primary/two-primaries')

@@ -1,5 +1,7 @@
 /** The bar at the top: what to open, how to share it, and how the page looks. */
+
 import { hiddenPartsOf, lessonOf } from '../shown-lab.ts'
+import { ViewSwitch } from './ViewSwitch.tsx'
 import './header.css'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
@@ -57,8 +59,9 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
       />
       {/* biome-ignore lint/a11y: the clicks come from the buttons inside, also by keyboard */}
       <div class={isMenuOpen ? 'page-tools open' : 'page-tools'} onClick={() => setMenuOpen(false)}>
+        <ViewSwitch />
         {hidesParts && <IconButton icon="controls" label="Show all controls" class="quiet show-all" onClick={() => client.showAll()} />}
-        <IconButton icon="again" label="Start again" class="quiet" onClick={() => client.startAgain()} />
+        <IconButton icon="again" label="Start again" class="quiet minor" onClick={() => client.startAgain()} />
         {link.button}
         {download.button}
         <IconButton icon="picture" label="Save the picture" class="quiet minor" onClick={() => savePicture(document)} />

@@ -1,9 +1,9 @@
-/** Lists the page's lessons with the user's progress: the one to continue, the first path and the weeks, or the results of a search. */
+/** Lists the page's lessons with the user's progress: the one to continue, the paths and the weeks, or the results of a search. */
 import type { JSX } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
+import { pathsOf } from '../../../course/lessons/paths.ts'
 import { plural } from '../../../util/plural.ts'
-import { firstPath, isUnfinished, lessonToContinue } from '../../first-path.ts'
-import type { MenuLesson } from '../../menu-lesson.ts'
+import { isUnfinished, lessonToContinue, type MenuLesson } from '../../menu-lesson.ts'
 import { Dialog } from '../Dialog.tsx'
 import { IconButton } from '../IconButton.tsx'
 import { lessonOf } from '../shown-lab.ts'
@@ -67,8 +67,8 @@ export function LessonsDialog({ list, showList, onOpen, onClose }: LessonsDialog
 }
 
 function Overview({ lessons, open }: ListProps): JSX.Element {
-  const path = firstPath(lessons)
-  if (path.length === 0) return <LessonList lessons={lessons} open={open} />
+  const paths = pathsOf(lessons)
+  if (paths.length === 0) return <LessonList lessons={lessons} open={open} />
   const next = lessonToContinue(lessons)
   return (
     <>
@@ -77,12 +77,14 @@ function Overview({ lessons, open }: ListProps): JSX.Element {
           {lessons.every(({ status }) => status === 'new') ? 'Start' : 'Continue'}: {next.title}
         </button>
       )}
-      <section class="first-path">
-        <h3>
-          For beginners <PlayedCount lessons={path} />
-        </h3>
-        <LessonList lessons={path} open={open} />
-      </section>
+      {paths.map((path) => (
+        <section key={path.title} class="lesson-path">
+          <h3>
+            {path.title} <PlayedCount lessons={path.lessons} />
+          </h3>
+          <LessonList lessons={path.lessons} open={open} />
+        </section>
+      ))}
       <h3>All lessons</h3>
       {[...new Set(lessons.map(({ week }) => week))].map((week) => {
         const ofWeek = lessons.filter((lesson) => lesson.week === week)
@@ -91,7 +93,7 @@ function Overview({ lessons, open }: ListProps): JSX.Element {
             <summary>
               {week} <PlayedCount lessons={ofWeek} />
             </summary>
-            <LessonList lessons={ofWeek} listedAbove={path} open={open} />
+            <LessonList lessons={ofWeek} listedAbove={paths.flatMap((path) => path.lessons)} open={open} />
           </details>
         )
       })}

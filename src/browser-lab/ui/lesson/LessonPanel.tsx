@@ -1,7 +1,10 @@
 /** A lesson's current card, with its progress and its buttons. */
-import { firstPath, isUnfinished } from '../../first-path.ts'
+
+import { pathsOf } from '../../../course/lessons/paths.ts'
+import { isUnfinished } from '../../menu-lesson.ts'
 import { lessonOf } from '../shown-lab.ts'
 import { verdictOf } from '../status/verdict.ts'
+import { CardMenu, ModeSwitch } from './CardChoice.tsx'
 import './lesson.css'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
@@ -59,8 +62,9 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
         <h2>
           <Rich text={heading} />
         </h2>
-        <small>{challenge?.score ?? `${index + 1} of ${count}`}</small>
+        {challenge === undefined ? <CardMenu view={view} act={act} /> : <small>{challenge.score}</small>}
       </div>
+      <ModeSwitch view={view} />
       {challenge && <Goal {...challenge} />}
       <CardBody view={view} act={act}>
         {challenge?.outcome && <Outcome {...challenge.outcome} />}
@@ -96,17 +100,18 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
 }
 
 function EndNotes(): JSX.Element {
-  const { hasPlannedViolation, endsPath } = useLab((state) => {
-    const [path, passed] = [firstPath(state.lessons), state.moment?.lessonEnd?.passed === true]
+  const { hasPlannedViolation, endedPath } = useLab((state) => {
+    const passed = state.moment?.lessonEnd?.passed === true
+    const path = pathsOf(state.lessons).find(({ lessons }) => lessons.some(({ name }) => name === lessonOf(state)))
     return {
       hasPlannedViolation: passed && state.scene !== null && verdictOf(state.scene) === 'invalid',
-      endsPath: passed && path.some(({ name }) => name === lessonOf(state)) && !path.some(isUnfinished),
+      endedPath: passed && path !== undefined && !path.lessons.some(isUnfinished) ? path.title : null,
     }
   })
   return (
     <>
       {hasPlannedViolation && <p data-tone="dim">The ✗ at the top is no mistake of yours. Click it to see what the system got wrong.</p>}
-      {endsPath && <p data-tone="task">You have played all the lessons for beginners.</p>}
+      {endedPath !== null && <p data-tone="task">{`You have played all the lessons of “${endedPath}”.`}</p>}
     </>
   )
 }

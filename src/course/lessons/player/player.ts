@@ -121,7 +121,7 @@ export class LessonPlayer {
     return typed !== 'missed' && typed !== 'no-task'
   }
 
-  handleInput(input: Extract<PlayInput, { type: 'as-it-is' | 'retry' | 'explain' | 'choose' | 'stop' }>): void {
+  handleInput(input: Extract<PlayInput, { type: 'as-it-is' | 'retry' | 'explain' | 'choose' | 'pass' | 'stop' }>): void {
     if (input.type === 'as-it-is' && this.#state.phase.kind === 'changed' && this.#stage !== null)
       this.#student.acceptKeepingVariables(this.#stage.lab)
     this.#dispatch(input)

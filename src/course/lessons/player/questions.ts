@@ -22,7 +22,7 @@ export function isCorrectChoice({ choices }: Prediction, choice: number | undefi
   return choices[choice ?? -1]?.right === true
 }
 
-/** Returns the next question to ask again at the end: one answered wrongly or skipped by `--until`. Lessons without answers have none. */
+/** Returns the next question to ask again at the end: one answered wrongly or skipped. Lessons without answers have none. */
 export function nextReviewQuestion(state: PlayState): number | null {
   const { predictions, atLast } = state
   const due = questionsOf(state).find(

@@ -59,6 +59,8 @@ export function reducePlay(state: PlayState, input: PlayInput): PlayTransition {
         : withoutEffects(state)
     case 'choose':
       return choose(state, input.choice)
+    case 'pass':
+      return phase.kind === 'asking' && phase.again === undefined ? advanceTo(withNotice(state, []), phase.at + 1) : withoutEffects(state)
     case 'turn-begun':
       return enterPhase(state, { kind: 'turn', at: input.at, line: input.line, shown: isFirstStep(state, input) })
     case 'turn-missed':

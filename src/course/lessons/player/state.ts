@@ -149,6 +149,8 @@ export type PlayInput =
   /** The student typed a command. `writes` holds its text if it changes stored data. */
   | { readonly type: 'typed'; readonly writes?: string }
   | { readonly type: 'as-it-is' }
+  /** Leaves the open question without an answer. The final review asks it. */
+  | { readonly type: 'pass' }
   | { readonly type: 'retry' }
   | { readonly type: 'explain' }
   | { readonly type: 'stop' }

@@ -6,13 +6,21 @@ import { saveFile } from '../../save-file.ts'
 import { createSvg, plainColour, styledLike, withHalo } from './svg-styles.ts'
 
 /** The controls, and the shapes that only take clicks. */
-const LEFT_OUT = '.tools, .answers, .popover, .hit, title'
+const LEFT_OUT = '.tools, .annotations, .arrowheads, .answers, .popover, .hit, title'
 const SHAPE_ATTRIBUTES = ['d', 'x', 'y', 'cx', 'cy', 'r', 'rx', 'width', 'height']
 const SIDES = ['top', 'right', 'bottom', 'left'] as const
 
 export function savePicture(within: ParentNode | null): void {
-  const picture = within?.querySelector('.picture')
-  if (picture) saveFile('splitbrain.svg', 'image/svg+xml', svgOf(picture))
+  const picture = within?.querySelector('.picture, .space-time')
+  if (!picture) return
+  // With this class, a diagram has its full height and does not scroll.
+  const diagram = picture.querySelector('.diagram')
+  const top = diagram?.scrollTop ?? 0
+  picture.classList.add('whole')
+  const svg = svgOf(picture)
+  picture.classList.remove('whole')
+  diagram?.scrollTo({ top })
+  saveFile('splitbrain.svg', 'image/svg+xml', svg)
 }
 
 function svgOf(picture: Element): string {
@@ -26,6 +34,7 @@ function shapesOf(element: Element, outerOpacity: number): SVGElement[] {
   const style = getComputedStyle(element)
   if (element.matches(LEFT_OUT) || style.display === 'none' || style.visibility === 'hidden') return []
   const opacity = outerOpacity * Number(style.opacity)
+  if (element instanceof SVGLineElement) return shapesOfArrow(element, style, opacity)
   if (element instanceof SVGGeometryElement) return [copyOfShape(element, style, opacity)]
   if (element instanceof SVGTextElement) return withHalo(copyOfShape(element, style, opacity), style)
   const inner = [...element.childNodes].flatMap((child) => {
@@ -41,6 +50,18 @@ function copyOfShape(shape: SVGGraphicsElement, style: CSSStyleDeclaration, opac
   const copy = createSvg(shape.tagName, { ...Object.fromEntries(own), transform: `matrix(${[a, b, c, d, e, f].join(' ')})`, opacity })
   if (shape instanceof SVGTextElement) copy.textContent = shape.textContent
   return styledLike(copy, style)
+}
+
+/** A line's ends may be percentages, and its head is a marker, which some programs ignore. */
+function shapesOfArrow(line: SVGLineElement, style: CSSStyleDeclaration, opacity: number): SVGElement[] {
+  const matrix = line.getScreenCTM() ?? new DOMMatrix()
+  const start = new DOMPoint(line.x1.baseVal.value, line.y1.baseVal.value).matrixTransform(matrix)
+  const end = new DOMPoint(line.x2.baseVal.value, line.y2.baseVal.value).matrixTransform(matrix)
+  const shaft = styledLike(createSvg('path', { d: `M${start.x} ${start.y}L${end.x} ${end.y}`, opacity }), style)
+  const head = document.getElementById(/#([\w-]+)/.exec(style.markerEnd)?.[1] ?? '')?.firstElementChild
+  if (!head) return [shaft]
+  const transform = `translate(${end.x} ${end.y}) rotate(${(Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI})`
+  return [shaft, styledLike(createSvg('path', { d: head.getAttribute('d') ?? '', transform, opacity }), getComputedStyle(head))]
 }
 
 /** Returns an HTML box's background and borders. */

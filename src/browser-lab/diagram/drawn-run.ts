@@ -1,0 +1,147 @@
+/** Chooses the events of a period that the space-time diagram draws, and joins them into steps. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { EventKind } from '../../report/diagram/space-time-diagram.ts'
+import { groupBy } from '../../util/group-by.ts'
+import type { RunEvent } from './run-event.ts'
+
+export const MAX_STEPS = 200
+/** Between two operations or faults, this many equal messages are drawn. Of a longer series, only the first and the last are. */
+const MAX_REPEATS = 3
+/** A process that sends within this time after an event has reacted to it. It covers a sync of the disk. */
+const REACTION_MS = 15
+
+export interface DrawnStep {
+  readonly atMs: number
+  readonly kind: EventKind
+  readonly process: EndpointId | null
+  /** Empty for a step that only sends or receives. */
+  readonly text: string
+  readonly isElected?: true
+}
+
+export interface DrawnMessage {
+  readonly from: EndpointId
+  readonly to: EndpointId
+  readonly label: string
+  /** Null if it was sent before the first step. */
+  readonly send: DrawnStep | null
+  /** Null if it has not arrived. */
+  readonly receive: DrawnStep | null
+  readonly isLost: boolean
+}
+
+export interface DrawnRun {
+  readonly steps: readonly DrawnStep[]
+  readonly messages: readonly DrawnMessage[]
+  readonly lacksRepeats: boolean
+  readonly lacksEarlierSteps: boolean
+}
+
+export interface Period {
+  readonly fromMs: number
+  readonly untilMs: number
+}
+
+type Send = Extract<RunEvent, { kind: 'send' }>
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] }
+
+/** `log` is in the order of time. A reset within the period begins it anew. */
+export function eventsIn(log: readonly RunEvent[], { fromMs, untilMs }: Period): readonly RunEvent[] {
+  const events = log.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
+  return events.slice(events.findLastIndex(({ kind }) => kind === 'reset') + 1)
+}
+
+/** A logical clock counts a receive and the send that it causes as two events. Without clocks they share a step, which saves room. */
+export function drawnRunOf(log: readonly RunEvent[], period: Period, hasClocks: boolean): DrawnRun {
+  const events = eventsIn(log, period)
+  const sends = drawnSendsIn(log)
+  const builder = new StepBuilder(hasClocks)
+  for (const event of events) {
+    if (!('message' in event)) builder.add(event)
+    else builder.addOfMessage(event, sends.get(event.message))
+  }
+  const steps = builder.steps.slice(-MAX_STEPS)
+  const kept = new Set<DrawnStep | null>(steps)
+  const messages = builder.messages
+    .filter(({ send, receive }) => kept.has(send) || kept.has(receive))
+    .map((message) => (kept.has(message.send) ? message : { ...message, send: null }))
+  const lacksRepeats = events.some((event) => event.kind === 'send' && !sends.has(event.message))
+  return { steps, messages, lacksRepeats, lacksEarlierSteps: builder.steps.length > MAX_STEPS }
+}
+
+/** Returns the messages to draw, by their numbers. The last of a series stays, since it may be the one that succeeds, and has their count. */
+function drawnSendsIn(log: readonly RunEvent[]): ReadonlyMap<number, Send> {
+  const arrived = new Set(log.flatMap((event) => (event.kind === 'receive' ? event.message : [])))
+  let phase = 0
+  const sends = log.flatMap((event) => {
+    if (!('message' in event)) phase++
+    return event.kind === 'send' ? { ...event, phase, arrives: arrived.has(event.message) } : []
+  })
+  const series = groupBy(sends, ({ phase, process, to, label, arrives }) => [phase, process, to, label, arrives].join())
+  const drawn = [...series.values()].flatMap((equal) => {
+    const last = equal.at(-1) as Send
+    return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} ×${equal.length}` }]
+  })
+  return new Map(drawn.map((send) => [send.message, send]))
+}
+
+class StepBuilder {
+  readonly steps: Mutable<DrawnStep>[] = []
+  readonly messages: Mutable<DrawnMessage>[] = []
+  readonly #hasClocks: boolean
+  readonly #byNumber = new Map<number, Mutable<DrawnMessage>>()
+  /** The latest step of each process, and whether it has sent a message. */
+  readonly #latest = new Map<EndpointId, { readonly step: Mutable<DrawnStep>; sentMs: number | null }>()
+
+  constructor(hasClocks: boolean) {
+    this.#hasClocks = hasClocks
+  }
+
+  add(event: Exclude<RunEvent, { message: number }>): void {
+    if (event.kind === 'reset') return
+    const { atMs, kind, text } = event
+    const process = 'process' in event ? event.process : null
+    const cause = kind === 'complete' || kind === 'elected' ? this.#recentReceive(event.process, atMs) : undefined
+    const fields = kind === 'elected' ? ({ kind: 'event', isElected: true } as const) : { kind: kind === 'note' ? 'event' : kind }
+    if (cause === undefined) this.#push({ atMs, process, text, ...fields } as DrawnStep)
+    else Object.assign(cause, { text, ...fields })
+  }
+
+  addOfMessage(event: Extract<RunEvent, { message: number }>, send: Send | undefined): void {
+    if (send === undefined) return
+    const known = this.#byNumber.get(event.message)
+    const unsent = { from: send.process, to: send.to, label: send.label, send: null, receive: null, isLost: false }
+    if (event.kind === 'send') this.#keep(event.message, { ...unsent, send: this.#sendingStep(event) })
+    if (event.kind === 'loss' && known !== undefined) known.isLost = true
+    if (event.kind !== 'receive') return
+    const arrival = { receive: this.#push({ atMs: event.atMs, kind: 'deliver', process: event.process, text: '' }), isLost: false }
+    // A link may deliver a message twice.
+    if (known?.receive === null) Object.assign(known, arrival)
+    else this.#keep(event.message, { ...(known ?? unsent), ...arrival })
+  }
+
+  #keep(number: number, message: DrawnMessage): void {
+    this.messages.push(message)
+    this.#byNumber.set(number, message)
+  }
+
+  #sendingStep({ process, atMs }: Send): DrawnStep {
+    const latest = this.#latest.get(process)
+    const isReaction = latest !== undefined && latest.sentMs === null && atMs - latest.step.atMs <= REACTION_MS
+    const joins = latest?.sentMs === atMs || (isReaction && (latest.step.kind === 'invoke' || !this.#hasClocks))
+    const step = joins && latest !== undefined ? latest.step : this.#push({ atMs, kind: 'deliver', process, text: '' })
+    this.#latest.set(process, { step, sentMs: atMs })
+    return step
+  }
+
+  #recentReceive(process: EndpointId, atMs: number): Mutable<DrawnStep> | undefined {
+    const { step, sentMs } = this.#latest.get(process) ?? {}
+    return step?.kind === 'deliver' && sentMs === null && atMs - step.atMs <= REACTION_MS ? step : undefined
+  }
+
+  #push(step: DrawnStep): Mutable<DrawnStep> {
+    this.steps.push(step)
+    if (step.process !== null) this.#latest.set(step.process, { step, sentMs: null })
+    return step
+  }
+}

@@ -1,0 +1,163 @@
+/** Records the events of a run that a space-time diagram shows: the messages that are not routine, the operations and the faults. */
+import { formatCompletion, formatInvocation } from '../../checkers/explain/verdict-format.ts'
+import type { FaultEvent, HistoryEvent } from '../../history/event-types.ts'
+import type { Run } from '../../lab/run/run.ts'
+import { DepartureReader } from '../../lab/sampling/departure-sampler.ts'
+import { isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { readSendTimestamp } from '../../runtime/node/wire/envelope.ts'
+import type { ObservedDatagram, RunObserver } from '../../runtime/process/run-observer.ts'
+import type { RecordedRun } from '../run/recorded-run.ts'
+import { MAX_RUN_EVENTS, type RunEvent, type RunEventBody } from './run-event.ts'
+
+/** A token bucket of datagrams. Decoding all of a busier cluster would slow the page. */
+const MAX_CREDIT = 3_000
+const CREDIT_PER_TICK = 40
+const MAX_TEXT = 80
+const OUTAGES: Readonly<Record<string, { readonly kind: 'crash' | 'sleep'; readonly text: string }>> = {
+  kill: { kind: 'crash', text: 'crashes' },
+  exit: { kind: 'crash', text: 'exits' },
+  powercut: { kind: 'crash', text: 'loses power' },
+  wipe: { kind: 'crash', text: 'loses its disk' },
+  sleep: { kind: 'sleep', text: 'falls asleep' },
+}
+const REPAIRS = ['heal', 'release', 'recover', 'undo', 'honest', 'restart', 'wake']
+
+export class EventLog implements RunObserver {
+  readonly #run: RecordedRun
+  #events: RunEvent[] = []
+  #cluster: Run
+  #reader: DepartureReader
+  #faultCount = 0
+  /** The numbers of the recent messages, by the name of their datagram. */
+  readonly #numbers = new Map<string, number>()
+  #sentCount = 0
+  /** The processes that are down or asleep, and those that have come back before the lab has recorded that. */
+  readonly #absent = new Map<EndpointId, 'crash' | 'sleep'>()
+  readonly #returned = new Set<EndpointId>()
+  #credit = MAX_CREDIT
+  #isBusy = false
+  /** The virtual time at which the run's `labNs` was read. */
+  #tickMs: number
+
+  constructor(run: RecordedRun) {
+    this.#run = run
+    this.#tickMs = run.nowMs
+    this.#cluster = run.lab.run
+    this.#reader = this.#follow(this.#cluster)
+    run.observe(this)
+  }
+
+  /** Returns the events since the last call. A fault may be earlier than the events before it. */
+  take(): readonly RunEvent[] {
+    return this.#events.splice(0).slice(-MAX_RUN_EVENTS)
+  }
+
+  endTick(): void {
+    this.#catchUp()
+    this.#tickMs = this.#run.nowMs
+    this.#credit = Math.min(MAX_CREDIT, this.#credit + CREDIT_PER_TICK)
+    const isBusy = this.#cluster.load.running || this.#credit <= (this.#isBusy ? MAX_CREDIT / 2 : CREDIT_PER_TICK)
+    if (isBusy !== this.#isBusy) this.#add({ kind: 'note', text: isBusy ? 'too many messages to draw' : 'messages are drawn again' })
+    this.#isBusy = isBusy
+    if (this.#events.length > 2 * MAX_RUN_EVENTS) this.#events = this.#events.slice(-MAX_RUN_EVENTS)
+  }
+
+  onSend(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
+    this.#onActivity(from)
+    if (this.#isBusy || from === PROBE || to === PROBE) return
+    this.#credit--
+    const messages = this.#reader.read({ from, to, bytes, sentMs: 0, dueMs: 0, isDropped: false }, [])
+    const label = messages.find(({ isRoutine }) => !isRoutine)?.label
+    if (label === undefined) return
+    const message = this.#sentCount++
+    this.#numbers.set(nameOf(from, to, bytes), message)
+    const [oldest] = this.#numbers.keys()
+    if (this.#numbers.size > MAX_RUN_EVENTS) this.#numbers.delete(oldest as string)
+    this.#add({ kind: 'send', process: from, to, message, label })
+    if (this.#absent.get(to) === 'crash') this.#add({ kind: 'loss', message })
+  }
+
+  onDatagram({ from, to, bytes, isDropped }: ObservedDatagram): void {
+    const message = isDropped ? this.#numbers.get(nameOf(from, to, bytes)) : undefined
+    if (message !== undefined) this.#add({ kind: 'loss', message })
+  }
+
+  onReceive(from: EndpointId, to: EndpointId, bytes: Uint8Array): void {
+    this.#onActivity(to)
+    const message = this.#numbers.get(nameOf(from, to, bytes))
+    if (message !== undefined) this.#add({ kind: 'receive', process: to, message })
+  }
+
+  onTurn(process: EndpointId, _: unknown, isElected: boolean): void {
+    this.#onActivity(process)
+    if (isElected) this.#add({ kind: 'elected', process, text: `becomes ${this.#run.lab.scene.leaderLabels.lead}` })
+  }
+
+  #onActivity(process: EndpointId): void {
+    this.#catchUp()
+    const outage = this.#absent.get(process)
+    if (outage === undefined) return
+    this.#absent.delete(process)
+    this.#returned.add(process)
+    this.#add({ kind: 'restart', process, text: outage === 'sleep' ? 'wakes' : 'restarts' })
+  }
+
+  /** The lab announces neither a new cluster nor a recorded fault, so the log looks for them before each event. */
+  #catchUp(): void {
+    const { run } = this.#run.lab
+    if (run !== this.#cluster) {
+      this.#cluster = run
+      this.#reader = this.#follow(run)
+      this.#faultCount = 0
+      for (const known of [this.#numbers, this.#absent, this.#returned]) known.clear()
+      this.#add({ kind: 'reset' })
+    }
+    const faults = run.history.recorder.faults()
+    while (this.#faultCount < faults.length) this.#onFault(faults[this.#faultCount++] as FaultEvent)
+  }
+
+  #follow({ history, mode }: Run): DepartureReader {
+    history.recorder.listen((event) => this.#onOperation(event))
+    return new DepartureReader(mode)
+  }
+
+  #onOperation(event: HistoryEvent): void {
+    const { client: process = '', type, error } = event
+    if (this.#isBusy || !isUserClient(process)) return
+    this.#catchUp()
+    const answer = (): string => (type === 'info' && error === 'timeout' ? 'no answer' : formatCompletion(event))
+    const text = (type === 'invoke' ? formatInvocation(event) : answer()).slice(0, MAX_TEXT)
+    this.#add({ kind: type === 'invoke' ? 'invoke' : 'complete', process, text })
+  }
+
+  #onFault({ kind, nodes, sides, text, time }: FaultEvent): void {
+    const outage = OUTAGES[kind]
+    if (outage !== undefined) {
+      for (const process of nodes) {
+        if (this.#absent.get(process) !== outage.kind) this.#add({ ...outage, process })
+        this.#absent.set(process, outage.kind)
+      }
+      return
+    }
+    const isMarkedOnLine = (kind === 'restart' || kind === 'wake') && nodes.some((id) => this.#absent.has(id) || this.#returned.delete(id))
+    if (!isMarkedOnLine) this.#add({ kind: REPAIRS.includes(kind) ? 'recover' : 'fault', text, sides }, this.#virtualMsOf(time))
+  }
+
+  /** A fault of the network is recorded after it has taken effect, with the lab time at which it did. */
+  #virtualMsOf(labNs: number): number {
+    const { nowMs, labNs: tickNs, lab } = this.#run
+    const sinceTickMs = (labNs - tickNs) / 1e6 / (lab.scene.slowMotion?.speed ?? 1)
+    return Number.isFinite(sinceTickMs) ? Math.min(nowMs, this.#tickMs + sinceTickMs) : nowMs
+  }
+
+  #add(event: RunEventBody, atMs = this.#run.nowMs): void {
+    this.#events.push({ ...event, atMs })
+  }
+}
+
+/** The sender's incarnation and its count of events identify a datagram. */
+function nameOf(from: EndpointId, to: EndpointId, bytes: Uint8Array): string {
+  const { incarnation, count } = readSendTimestamp(bytes)
+  return `${from} ${to} ${incarnation} ${count}`
+}

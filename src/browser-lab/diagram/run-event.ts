@@ -1,0 +1,23 @@
+/** What the worker reports of a run for the space-time diagram. */
+import type { EndpointId } from '../../protocol/machine.ts'
+
+/** The worker and the page keep at most this many events. */
+export const MAX_RUN_EVENTS = 4_000
+
+export type RunEventBody =
+  /** `message` numbers the messages of the session. */
+  | { readonly kind: 'send'; readonly process: EndpointId; readonly to: EndpointId; readonly message: number; readonly label: string }
+  | { readonly kind: 'receive'; readonly process: EndpointId; readonly message: number }
+  | { readonly kind: 'loss'; readonly message: number }
+  | {
+      readonly kind: 'invoke' | 'complete' | 'crash' | 'sleep' | 'restart' | 'elected'
+      readonly process: EndpointId
+      readonly text: string
+    }
+  /** An event of the whole cluster. `sides` are those of a fault of the network. */
+  | { readonly kind: 'fault' | 'recover' | 'note'; readonly text: string; readonly sides?: readonly (readonly EndpointId[])[] | undefined }
+  /** A new cluster has replaced the old one. */
+  | { readonly kind: 'reset' }
+
+/** `atMs` is virtual time. */
+export type RunEvent = RunEventBody & { readonly atMs: number }
