@@ -73,6 +73,8 @@ export interface ShownOperation {
   readonly key: string | null
   /** The value that it writes, if that is a single string or number. */
   readonly written?: string | number
+  /** Set if it changes no data. */
+  readonly isRead?: true
   /** In a witness: the key's value that a successful `get`, `put` or `del` has confirmed, as text. */
   readonly confirmed?: string
   readonly node: string | null

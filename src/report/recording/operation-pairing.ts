@@ -42,6 +42,7 @@ function shownOperation({ invoke, completion, outcome }: HistoryOperation): Show
     answered: completion === null ? 'no answer' : answerOf(completion),
     key: invoke.key,
     ...writtenValueOf(invoke),
+    ...((invoke.f === 'get' || invoke.f === 'read') && { isRead: true }),
     node: completion?.node ?? null,
   }
 }

@@ -61,5 +61,5 @@ export function statePanel({ steps, hasExactStates }: Trace, { initial, changes 
     const items = [...state].map(([path, text]) => (text === null ? null : html`<span>${path} <b>${text}</b></span> `))
     return html`<p><strong>${id}${isDown ? ' (down)' : ''}</strong> ${items}</p>`
   })
-  return html`<aside class="states" tabindex="0" aria-label="State of each process"><h3>${hasExactStates ? 'State after this step' : 'Last sampled status (may be older)'}</h3><div>${blocks}</div></aside>`
+  return html`<aside class="states" tabindex="0" aria-label="State of each process"><h3>${hasExactStates ? 'State after this step' : 'Sampled status, where still known'}</h3><div>${blocks}</div></aside>`
 }

@@ -23,7 +23,7 @@ const MAX_NODE_REPORTS = 5
 /** A status row is kept once for each process and slice of the span. */
 const STATUS_SLICES = 400
 /** The nodes' status is sampled a few times a second, so a change appears up to this much later. */
-const STATUS_LAG_NS = 500e6
+export const STATUS_LAG_NS = 500e6
 /** A failure without a witness is shown with the messages of this span before it. */
 export const BEFORE_FAILURE_NS = 500e6
 
@@ -43,6 +43,8 @@ export class FocusEvents {
   isTcp = false
   evidence: EventOf<'evidence'> | null = null
   readonly initialStates = new Map<EndpointId, StatusSample['state']>()
+  /** The incidents that the lab has learnt from a sample, and not from the node. */
+  readonly sightings = new Set<TraceStep>()
   readonly #focus: Focus
   readonly #key: string | null
   /** The spans in which every message is kept, with the room that is left in each. */
@@ -154,8 +156,10 @@ export class FocusEvents {
     const isKnown = this.#leader === null || this.#announced?.leader === leader
     this.#leader = leader
     // A real server does not announce that it leads. The lab sees it at the next sample, perhaps after the last operation.
-    if (!isKnown && atNs >= this.fromNs && atNs <= this.toNs + STATUS_LAG_NS)
-      this.#keepIncident({ atNs, kind: 'event', process: leader, text: `${leader} is seen as the new ${this.#leaderWord}` })
+    if (isKnown || atNs < this.fromNs || atNs > this.toNs + STATUS_LAG_NS) return
+    const step: TraceStep = { atNs, kind: 'event', process: leader, text: `${leader} is seen as the new ${this.#leaderWord}` }
+    this.sightings.add(step)
+    this.#keepIncident(step)
   }
 
   #addIncident(step: TraceStep): void {
@@ -176,7 +180,7 @@ export class FocusEvents {
     if (JSON.stringify(before) === JSON.stringify(state)) return
     this.#states.set(process, state)
     const slice = Math.floor(((atNs - this.fromNs) * STATUS_SLICES) / Math.max(1, this.toNs - this.fromNs))
-    if (atNs < this.fromNs || before === undefined) this.initialStates.set(process, state)
+    if (atNs < this.fromNs) this.initialStates.set(process, state)
     else this.#samples.set(`${process} ${slice}`, { atNs, process, state })
   }
 
@@ -222,6 +226,9 @@ export const COPY_PREFIX = 'copy of '
 function copyField(key: string | null): string {
   return `${COPY_PREFIX}${key}`
 }
+
+/** The fields of a state that do not describe the node's data. */
+export const ROW_FIELDS: readonly string[] = ['process', 'role', 'disk fault', 'clock fault']
 
 function stateOfRow({ state, role, facts, disk, clock }: SampledStatusRow): StatusSample['state'] {
   return {

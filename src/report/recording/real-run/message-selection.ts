@@ -2,6 +2,7 @@
 import { messagesOfOperation, RELATIONS, type Relation } from '../../../events/causality/operation-messages.ts'
 import { type TracedMessage, tracedMessageOf } from '../../../events/causality/traced-message.ts'
 import { isClient } from '../../../protocol/endpoint-ids.ts'
+import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import type { Focus } from './focus.ts'
 import { BEFORE_FAILURE_NS, type FocusEvents } from './focus-events.ts'
 
@@ -9,6 +10,8 @@ export const MAX_SHOWN_MESSAGES = 32
 const MAX_HIDDEN_MESSAGES = 200
 /** More messages than this would push the nodes' reports and the faults off the first screen, and are all hidden. */
 const MAX_MESSAGES_BESIDE_REPORTS = 6
+/** The type or code with which a node refuses a request that does not name its present incarnation. */
+const OTHER_INCARNATION = 'other-life'
 
 export interface SelectedMessages {
   readonly shown: readonly TracedMessage[]
@@ -21,7 +24,7 @@ export function selectMessages(focus: Focus, events: FocusEvents): SelectedMessa
   const all = events.messages.toSorted((a, b) => a.time - b.time)
   if (focus.cause === null) return firstMessages(all, events)
   const inSpan = all.filter(({ time }) => time <= events.toNs)
-  const related = relatedMessages(focus, inSpan)
+  const related = relatedMessages(focus, withoutHandshakes(inSpan))
   const chosen = events.evidence?.records.map(tracedMessageOf) ?? [...strongestOf(related), ...lastMessages(focus, inSpan, related)]
   const shown = events.nodeReports.length > 0 && chosen.length > MAX_MESSAGES_BESIDE_REPORTS ? [] : chosen
   const shownIds = new Set(shown.map(identityOf))
@@ -36,10 +39,26 @@ export function selectMessages(focus: Focus, events: FocusEvents): SelectedMessa
 }
 
 function firstMessages(all: readonly TracedMessage[], { toNs }: FocusEvents): SelectedMessages {
-  const notable = all.filter(({ isRoutine }) => !isRoutine)
+  const notable = withoutHandshakes(all).filter(({ isRoutine }) => !isRoutine)
   const shown = notable.slice(0, MAX_SHOWN_MESSAGES)
   const untilNs = notable[MAX_SHOWN_MESSAGES]?.time ?? Math.max(toNs, ...shown.map(({ left }) => left))
-  return { shown, hidden: all.filter(({ isRoutine, time }) => isRoutine && time < untilNs).slice(0, MAX_HIDDEN_MESSAGES), untilNs }
+  const hidden = all.filter((message) => message.time < untilNs && !shown.includes(message))
+  return { shown, hidden: hidden.slice(0, MAX_HIDDEN_MESSAGES), untilNs }
+}
+
+/** A client's first write to a node only learns the node's incarnation, and is then sent again. That exchange explains nothing. */
+function withoutHandshakes(messages: readonly TracedMessage[]): readonly TracedMessage[] {
+  const handshakes = new Set<TracedMessage | undefined>()
+  for (const refusal of messages.filter(isIncarnationRefusal)) {
+    const request = messages.findLast(({ from, to, left }) => from === refusal.to && to === refusal.from && left <= refusal.time)
+    handshakes.add(refusal).add(request)
+  }
+  return messages.filter((message) => !handshakes.has(message))
+}
+
+function isIncarnationRefusal({ to, type, body, fate }: TracedMessage): boolean {
+  if (!isClient(to) || fate !== 'passed') return false
+  return type === OTHER_INCARNATION || (type === 'refusal' && parseJsonObject(body)?.code === OTHER_INCARNATION)
 }
 
 function relatedMessages({ operations }: Focus, messages: readonly TracedMessage[]): ReadonlyMap<TracedMessage, Relation> {

@@ -9,12 +9,18 @@ import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import type { ShownOperation } from '../model.ts'
 import type { Trace, TraceMessage, TraceStep } from '../trace-model.ts'
 import type { Focus } from './focus.ts'
-import { COPY_PREFIX, type FocusEvents, type StatusSample, typeOfBody } from './focus-events.ts'
+import { type FocusEvents, typeOfBody } from './focus-events.ts'
 import type { SelectedMessages } from './message-selection.ts'
+import { sampledStates } from './sampled-states.ts'
 
-const MAX_STATUS_STEPS = 120
-/** Changes of a key's copies are shown at once if there are no more than this. */
-const MAX_SHOWN_COPIES = 10
+const CALL_ID = /^[a-z]\d+\.\d+\.[\w.]+$/
+/** The ids with which the built-in modes number their calls and writes, by field. They tell nothing that the arrows do not show. */
+const ID_FIELDS: ReadonlyMap<string, RegExp> = new Map([
+  ['id', CALL_ID],
+  ['re', CALL_ID],
+  ['op', /^[a-z]\d+\.\d+$/],
+  ['request', /^\d+\.\w+\.\d+$/],
+])
 /** A message starts at its sender's last shown step if that is at most this old. An older step is unlikely to have sent it. */
 const MAX_REACTION_NS = 50e6
 
@@ -55,7 +61,16 @@ export function layOutTrace(
   const clients = [...main.map(({ process }) => process ?? ''), ...shown.map(({ from }) => from)].filter(isClient)
   const drawn = hidden.filter(({ from, to }) => [from, to].every((id) => !isClient(id) || clients.includes(id)))
   for (const message of drawn) endSteps.set(message, { ...endOf(message), isRoutine: true })
-  const steps = [...new Set([...main, ...endSteps.values(), ...statusSteps(focus, events, main)])].sort((a, b) => a.atNs - b.atNs)
+  const involved = [
+    ...main.flatMap(({ process }) => process ?? []),
+    ...[...shown, ...drawn].flatMap(({ from, to }) => [from, to]),
+    ...events.samples.map(({ process }) => process),
+    ...(events.isTcp ? events.initialStates.keys() : []),
+  ]
+  const processes = [...new Set(involved)].sort(byColumn)
+  const arrivals = shown.filter(({ fate }) => fate === 'passed')
+  const states = sampledStates({ steps: main, operations: focus.operations, arrivals, processes }, events)
+  const steps = [...new Set([...states.steps, ...main, ...endSteps.values()])].sort((a, b) => a.atNs - b.atNs)
   const indices = new Map(steps.map((step, at) => [step, at]))
   const indexOf = (step: TraceStep | undefined): number | null => (step === undefined ? null : (indices.get(step) ?? null))
   const senderStep = ({ from, time }: TracedMessage): TraceStep | undefined => {
@@ -66,10 +81,7 @@ export function layOutTrace(
     ...shown.flatMap((message) => arrowsOf(message, { sentStep: indexOf(senderStep(message)), endStep: indexOf(endSteps.get(message)) })),
     ...drawn.flatMap((message) => arrowsOf(message, { sentStep: null, endStep: indexOf(endSteps.get(message)), isRoutine: true })),
   ]
-  const involved = [...steps.flatMap(({ process }) => process ?? []), ...messages.flatMap(({ from, to }) => [from, to])]
-  const processes = [...new Set([...involved, ...(events.isTcp ? events.initialStates.keys() : [])])].sort(byColumn)
-  const initialStates = Object.fromEntries([...events.initialStates].filter(([id]) => processes.includes(id)))
-  return { processes, initialStates, steps, messages, stepOf: (message) => indexOf(endSteps.get(message)) }
+  return { processes, initialStates: states.initialStates, steps, messages, stepOf: (message) => indexOf(endSteps.get(message)) }
 }
 
 function stepsOfOperation(operation: ShownOperation, { cause, operations, witnessSize, notes }: Focus): [TraceStep, TraceStep | null] {
@@ -94,9 +106,14 @@ export function arrowsOf(message: TracedMessage, ends: Pick<TraceMessage, 'sentS
   return message.body.split('\n').map((line, at): TraceMessage => {
     const type = typeOfBody(line) ?? messageKind(message.type)
     if (line === '') return { from, to, type, ...ends, ...lost }
-    const { type: _, ...body } = parseJsonObject(line) ?? parseCutBody(line)
+    const fields = Object.entries(parseJsonObject(line) ?? parseCutBody(line))
+    const body = Object.fromEntries(fields.filter(([name, value]) => name !== 'type' && !isId(name, value)))
     return { from, to, type, body: body as Json, ...ends, ...lost, ...(message.routineLines?.includes(at) && { isRoutine: true }) }
   })
+}
+
+function isId(name: string, value: unknown): boolean {
+  return typeof value === 'string' && ID_FIELDS.get(name)?.test(value) === true
 }
 
 /** Parses the start of a body that was cut short: all before its last comma. The field `…` says that more followed. */
@@ -108,35 +125,6 @@ export function parseCutBody(line: string): Readonly<Record<string, unknown>> {
     else if (token === ',') start = `${line.slice(0, index)}${closers}`
   }
   return { ...parseJsonObject(start), '…': 'cut short' }
-}
-
-/** Keeps each process's last status before each shown step, and its last of all. */
-function statusSteps({ operations }: Focus, { samples, initialStates }: FocusEvents, main: readonly TraceStep[]): TraceStep[] {
-  const kept = new Map<string, StatusSample>()
-  for (const sample of samples) kept.set(`${sample.process} ${main.findIndex(({ atNs }) => atNs > sample.atNs)}`, sample)
-  const latest = new Map(initialStates)
-  // The first sample of a copy is no change, unless one of the operations wrote that value.
-  const isNew = (before: Json | undefined, value: Json): boolean =>
-    before === undefined ? operations.some(({ written }) => written === value) : before !== value
-  const changes = [...kept.values()]
-    .sort((a, b) => a.atNs - b.atNs)
-    .slice(-MAX_STATUS_STEPS)
-    .map((sample) => {
-      const before = latest.get(sample.process) ?? {}
-      latest.set(sample.process, sample.state)
-      const copy = Object.entries(sample.state).find(([name, value]) => name.startsWith(COPY_PREFIX) && isNew(before[name], value))
-      return { sample, copy }
-    })
-  const showsCopies = changes.filter(({ copy }) => copy !== undefined).length <= MAX_SHOWN_COPIES
-  const lastNs = main.at(-1)?.atNs ?? 0
-  return changes.map(({ sample: { atNs, process, state }, copy }) => ({
-    atNs,
-    kind: 'event',
-    process,
-    text: copy === undefined ? `the status of ${process} is sampled` : `${process}'s ${copy[0]} is seen to be ${copy[1] ?? 'gone'}`,
-    state: JSON.parse(JSON.stringify(state)),
-    ...(!(showsCopies && copy !== undefined && atNs <= lastNs) && { isRoutine: true }),
-  }))
 }
 
 function byColumn(a: EndpointId, b: EndpointId): number {
