@@ -10,9 +10,6 @@ import { everyNth, quickOr } from '../quick-tier.ts'
 
 /** These lessons still lack a text, or name a variable too early. */
 const UNFINISHED = [
-  'dynamo/cap',
-  'dynamo/merkle-trees',
-  'dynamo/sloppy-and-hints',
   'jobs/in-turn',
   'jobs/the-slow-one',
   'mapreduce/count',

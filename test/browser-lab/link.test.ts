@@ -75,6 +75,13 @@ describe('a link', () => {
     expect(parseLink('lesson=election/split-vote').setup).toEqual({ lesson: 'election/split-vote' })
   })
 
+  it("may name a lesson's mode and its card", () => {
+    const link = 'card=5&mode=dynamo&lesson=dynamo/cap'
+    expect([linkOf(parseLink(link)), cardOf(link)]).toEqual(['lesson=dynamo/cap&mode=dynamo', 4])
+    expect(cardOf('mode=raft&card=5')).toBeUndefined()
+    for (const card of ['0', '-1', 'five', '', '1&card=2']) expect(() => cardOf(`lesson=a&card=${card}`), card).toThrow(Refused)
+  })
+
   it('may name settings and the view, in any order', () => {
     const property = fc.property(fc.shuffledSubarray(['mode=dynamo', 'nodes=3', 'r=1', 'view=picture'], { minLength: 4 }), (fields) => {
       const link = fields.join('&')
@@ -94,7 +101,7 @@ describe('a link', () => {
     ['a setting twice', 'mode=raft&nodes=3&nodes=4'],
     ['a setting without a value', 'mode=raft&nodes'],
     ['a second line in a setting', 'mode=raft&bug=a%0Ab'],
-    ['a mode and a lesson', 'mode=raft&lesson=a'],
+    ['two modes for a lesson', 'mode=raft&lesson=a&mode=dynamo'],
     ['an unknown view', 'mode=raft&view=pic'],
     ['a protocol file', 'mode=./mine.ts'],
     ['too long a run', `mode=raft&${END.replace('1000', String(LIMITS.ms + TICK_MS))}`],

@@ -45,10 +45,18 @@ export interface Period {
 type Send = Extract<RunEvent, { kind: 'send' }>
 type Mutable<T> = { -readonly [Field in keyof T]: T[Field] }
 
-/** `log` is in the order of time. A reset within the period begins it anew. */
+/** Returns the events of the period's last cluster, after the faults that still hold at its start. `log` is in the order of time. */
 export function eventsIn(log: readonly RunEvent[], { fromMs, untilMs }: Period): readonly RunEvent[] {
-  const events = log.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs)
-  return events.slice(events.findLastIndex(({ kind }) => kind === 'reset') + 1)
+  const upToEnd = log.filter(({ atMs }) => atMs <= untilMs)
+  const events = upToEnd.slice(upToEnd.findLastIndex(({ kind }) => kind === 'reset') + 1)
+  const earlier = events.filter(({ atMs, kind }) => atMs < fromMs && ['crash', 'sleep', 'restart', 'fault', 'recover'].includes(kind))
+  const latest = [...groupBy(earlier, (event) => ('process' in event ? event.process : null)).values()].flatMap((own) => own.slice(-1))
+  const standing = latest.flatMap((event): RunEvent[] => {
+    if (event.kind === 'crash' || event.kind === 'sleep')
+      return [{ ...event, atMs: fromMs, text: event.kind === 'crash' ? 'is down' : 'sleeps' }]
+    return event.kind === 'fault' && event.sides !== undefined ? [{ ...event, atMs: fromMs }] : []
+  })
+  return [...standing, ...events.filter(({ atMs }) => atMs >= fromMs)]
 }
 
 /** A logical clock counts a receive and the send that it causes as two events. Without clocks they share a step, which saves room. */

@@ -8,6 +8,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import { readSendTimestamp } from '../../runtime/node/wire/envelope.ts'
 import type { ObservedDatagram, RunObserver } from '../../runtime/process/run-observer.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
+import { TICK_MS } from '../run/recording.ts'
 import { MAX_RUN_EVENTS, type RunEvent, type RunEventBody } from './run-event.ts'
 
 /** A token bucket of datagrams. Decoding all of a busier cluster would slow the page. */
@@ -37,25 +38,25 @@ export class EventLog implements RunObserver {
   readonly #returned = new Set<EndpointId>()
   #credit = MAX_CREDIT
   #isBusy = false
-  /** The virtual time at which the run's `labNs` was read. */
-  #tickMs: number
+  #commandMs = Number.NEGATIVE_INFINITY
 
   constructor(run: RecordedRun) {
     this.#run = run
-    this.#tickMs = run.nowMs
     this.#cluster = run.lab.run
     this.#reader = this.#follow(this.#cluster)
     run.observe(this)
+    run.lab.on('event', ({ type }) => {
+      if (type === 'command') this.#commandMs = run.nowMs
+    })
   }
 
-  /** Returns the events since the last call. A fault may be earlier than the events before it. */
+  /** Returns the events since the last call. A repair may be earlier than the events before it. */
   take(): readonly RunEvent[] {
     return this.#events.splice(0).slice(-MAX_RUN_EVENTS)
   }
 
   endTick(): void {
     this.#catchUp()
-    this.#tickMs = this.#run.nowMs
     this.#credit = Math.min(MAX_CREDIT, this.#credit + CREDIT_PER_TICK)
     const isBusy = this.#cluster.load.running || this.#credit <= (this.#isBusy ? MAX_CREDIT / 2 : CREDIT_PER_TICK)
     if (isBusy !== this.#isBusy) this.#add({ kind: 'note', text: isBusy ? 'too many messages to draw' : 'messages are drawn again' })
@@ -131,7 +132,7 @@ export class EventLog implements RunObserver {
     this.#add({ kind: type === 'invoke' ? 'invoke' : 'complete', process, text })
   }
 
-  #onFault({ kind, nodes, sides, text, time }: FaultEvent): void {
+  #onFault({ kind, nodes, sides, text }: FaultEvent): void {
     const outage = OUTAGES[kind]
     if (outage !== undefined) {
       for (const process of nodes) {
@@ -141,14 +142,12 @@ export class EventLog implements RunObserver {
       return
     }
     const isMarkedOnLine = (kind === 'restart' || kind === 'wake') && nodes.some((id) => this.#absent.has(id) || this.#returned.delete(id))
-    if (!isMarkedOnLine) this.#add({ kind: REPAIRS.includes(kind) ? 'recover' : 'fault', text, sides }, this.#virtualMsOf(time))
-  }
-
-  /** A fault of the network is recorded after it has taken effect, with the lab time at which it did. */
-  #virtualMsOf(labNs: number): number {
-    const { nowMs, labNs: tickNs, lab } = this.#run
-    const sinceTickMs = (labNs - tickNs) / 1e6 / (lab.scene.slowMotion?.speed ?? 1)
-    return Number.isFinite(sinceTickMs) ? Math.min(nowMs, this.#tickMs + sinceTickMs) : nowMs
+    if (isMarkedOnLine) return
+    // `link clear` is the one `link` that names no process.
+    const isRepair = REPAIRS.includes(kind) || (kind === 'link' && nodes.length === 0)
+    // A repair is recorded after it has taken effect, but must stand before the messages that it lets through.
+    const isPrompt = isRepair && this.#run.nowMs - this.#commandMs < TICK_MS
+    this.#add({ kind: isRepair ? 'recover' : 'fault', text, sides }, isPrompt ? this.#commandMs : undefined)
   }
 
   #add(event: RunEventBody, atMs = this.#run.nowMs): void {

@@ -1,6 +1,7 @@
 /** Defines Dynamo mode: an always-writable store that keeps each key on N nodes of a hash ring and lets readers resolve conflicts. */
 
 import { PROBE_KEY } from '../../protocol/endpoint-ids.ts'
+import type { Message } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { DataOptionSpec, Settings } from '../../protocol/mode.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
@@ -30,6 +31,12 @@ import { dynamoStatusRow, ringPictureOf } from './view/status-row.ts'
 
 const READS = ['get', 'del', 'append', 'resolve']
 const WRITES = ['put', 'del', 'append', 'resolve']
+
+/** The reply to a gossip request carries a membership history only if the two maps differ. */
+const gossipWithoutNews = {
+  type: 'gossip',
+  when: ({ history }: Message & { readonly history?: unknown }): boolean => history === undefined || history === null,
+}
 
 const dataOptions: readonly DataOptionSpec[] = [
   { name: 'r', kind: 'count', help: 'R for this operation: how many replies a read waits for', operations: READS },
@@ -118,7 +125,7 @@ export const dynamo: MachineMode = {
     },
     glossary,
     messageLabels: MESSAGE_LABELS,
-    routineMessages: ['gossip', 'ping', 'pong', 'ping-for-me', 'silence', 'sync-roots', 'sync-differ'],
+    routineMessages: [gossipWithoutNews, 'ping', 'pong', 'ping-for-me', 'silence', 'sync-roots', 'sync-differ'],
     readableMessage: readableDynamoMessage,
     counters: dynamoCounters,
     statusRow: dynamoStatusRow,

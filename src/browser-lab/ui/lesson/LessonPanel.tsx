@@ -33,13 +33,13 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
   const main = isAsking ? undefined : buttons.findLast(({ action }) => challenge === undefined || !('lines' in action))
   const act = (action: LessonAction): void => ('open' in action ? client.openLesson(action.open) : client.send({ type: 'lesson', action }))
   useCardKeys(view, act)
-  const wasAsking = useRef(isAsking)
+  const hadMain = useRef(main !== undefined)
   // A button that goes away must not leave a keyboard at the top of the page.
   useLayoutEffect(() => {
     const { activeElement: focused, body } = document
-    const hasAnswered = wasAsking.current && !isAsking && focused?.matches('.lesson-card')
-    const isLost = focused === body || focused?.matches('.lesson-panel :disabled') || hasAnswered
-    wasAsking.current = isAsking
+    const hasNewMain = !hadMain.current && main !== undefined && focused?.matches('.lesson-card')
+    const isLost = focused === body || focused?.matches('.lesson-panel :disabled') || hasNewMain
+    hadMain.current = main !== undefined
     if (isLost && mayTakeFocus() && !matchMedia('(pointer: coarse)').matches)
       panel.current?.querySelector<HTMLElement>(main === undefined ? '.lesson-card' : '.main-action')?.focus({ preventScroll: true })
   })
