@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isLine, linkOf, namesPictureAlone, parseLink, withView } from '../../src/browser-lab/run/link.ts'
+import { cardOf, isLine, linkOf, namesPictureAlone, parseLink, withView } from '../../src/browser-lab/run/link.ts'
 import { LIMITS, LINE_INPUTS, NUMBER_INPUTS, PLAIN_INPUTS, Refused, TICK_MS } from '../../src/browser-lab/run/recording.ts'
 import { codePoint } from '../code-point.ts'
 

@@ -125,7 +125,7 @@ export const dynamo: MachineMode = {
     },
     glossary,
     messageLabels: MESSAGE_LABELS,
-    routineMessages: [gossipWithoutNews, 'ping', 'pong', 'ping-for-me', 'silence', 'sync-roots', 'sync-differ'],
+    routineMessages: [gossipWithoutNews, 'map', 'ping', 'pong', 'ping-for-me', 'silence', 'sync-roots', 'sync-differ'],
     readableMessage: readableDynamoMessage,
     counters: dynamoCounters,
     statusRow: dynamoStatusRow,
