@@ -99,7 +99,7 @@ test('a lesson starts from the lab prompt, and the terminal is restored after bo
   const session = open(folder, ['--nodes', '3', '--preset', 'fast'])
   await session.sees(/● healthy/)
   session.type('learn\r')
-  await session.sees(/next: play failures\/how-many-failures/)
+  await session.sees(/next: play election\/first-leader/)
   session.type('play election/first-leader\r')
   await session.sees(/Five servers keep the same data/)
   session.type('\x04')

@@ -75,13 +75,13 @@ describeInChromium('the space-time diagram', (visit) => {
       await opened(page)
       await button(page, 'Diagram').click()
       await button(page, 'Quorum').click()
-      for (const line of ['speed 1', 'put a 1 via=n1', 'kill n3', 'restart n3', 'partition n1 n2 c0 | n3', 'put a 2 via=n1']) {
+      for (const line of ['speed 1', 'put a 1 via=n1', 'kill n3', 'restart n3', 'partition n1 n2 c0 | n3', 'get a via=n3 timeout=1s']) {
         await type(page, line)
         await answerTo(page, line)
       }
       for (const mark of ['.crash-step', '.down', '.restart-step', '.fault-step', '.arrow.lost']) await shows(page, `.diagram ${mark}`)
       await expect.poll(() => page.locator('.diagram .complete-step').allInnerTexts(), POLL).toHaveLength(2)
-      expect(await page.locator('.diagram .arrow.marked').count()).toBe(2)
+      expect(await page.locator('.diagram .arrow.marked').count()).toBe(1)
       await button(page, 'Cluster').click()
       await shows(page, '.picture .node')
     }),

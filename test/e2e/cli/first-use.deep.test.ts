@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
+import { FIRST_PATH, SECOND_PATH } from '../../../src/course/lessons/paths.ts'
 import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
 /** Makes a project in which the package is linked as npm would install it. */
@@ -79,6 +80,6 @@ test('a mode typed as a command gets a hint, and the lists are complete and shor
   const { cli } = project()
   for (const mode of ['dynamo', 'gfs', './mine.ts']) expect((await cli(mode)).stderr).toContain(`npx splitbrain --mode ${mode}`)
   expect((await cli('--help-flags')).stdout).toMatch(/^ {2}maelstrom /m)
-  expect((await cli('learn')).stdout.match(/^Week \d+:/gm)).toEqual(['Week 1:'])
+  expect((await cli('learn')).stdout.match(/(?<= min {2})\S+/g)).toEqual([...FIRST_PATH.lessons, ...SECOND_PATH.lessons])
   expect((await cli('learn all')).stdout).toMatch(/^Week 13:/m)
 })

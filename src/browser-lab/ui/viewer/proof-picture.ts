@@ -12,7 +12,7 @@ export interface ProofPicture {
   readonly endpoints: readonly EndpointId[]
 }
 
-/** The panel lists the operations, in place of the nodes' data. The nodes' sampled values stay only if they are of the proof's key. */
+/** The panel lists the operations, in place of the nodes' data. The nodes' sampled values go, since they may be older than the proof. */
 export function proofPicture(scene: PictureScene, proof: readonly ProvingOperation[]): ProofPicture {
   const numbered = proof.map((operation, at) => ({ ...operation, number: at + 1 }))
   const answered = numbered.flatMap(({ node, ...rest }) => (node === null ? [] : { ...rest, node }))
@@ -38,7 +38,8 @@ export function proofPicture(scene: PictureScene, proof: readonly ProvingOperati
   )
   const panels = [{ title: 'The operations of the proof', columns: ['asked', 'answer'], rows }]
   const { ring, tiers, groups, links } = scene.picture ?? {}
-  const copies = proof.some(({ key }) => key === scene.copies?.key) ? scene.copies : null
+  const { key = '', readsFrom } = scene.copies ?? {}
+  const copies = readsFrom !== undefined && proof.some((operation) => operation.key === key) ? { key, readsFrom, held: [] } : null
   return {
     scene: { ...scene, copies, picture: { ring, tiers, groups, links, arrows, panels, nodes: Object.fromEntries(nodes) } },
     endpoints: [...new Set(proof.flatMap(({ client, node }) => (node === null ? [client] : [client, node])))],
