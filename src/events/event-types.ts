@@ -260,6 +260,15 @@ export interface RecordedAnswer {
   readonly verbatim?: boolean
 }
 
+/** What a command asks of the store, and the client that sends it. */
+export interface ClientRequest {
+  readonly client: EndpointId
+  /** The operation, such as `put`. */
+  readonly f: string
+  readonly key?: string
+  readonly value?: string
+}
+
 /** A displayable event that has structured fields besides its text. */
 type NoticeEvent =
   /** A change of health. If the health is observed (not predicted), `fromNs` is when the new state actually began. */
@@ -281,7 +290,7 @@ type NoticeEvent =
       readonly state?: readonly RuleStateRow[]
     }
   /** A command was issued. `scripted` is set if it came from a lab file instead of the user. */
-  | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean }
+  | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean; readonly request?: ClientRequest }
   /** A command was answered. `sinceNs` is the time at which the command was issued. */
   | {
       readonly type: 'answer'

@@ -49,6 +49,7 @@ import { resumeCommandLine } from './resume/resume-command-line.ts'
 import { labComputer } from './run/host/lab-computer.ts'
 import { Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
+import { clientRequestOf } from './sampling/client-request.ts'
 import { accessedKeyOf, keysMentionedIn } from './sampling/keys-in-command.ts'
 import { Session, typeOfNodeEvent } from './session.ts'
 import { endSession, type SessionRecord } from './suites/result-files.ts'
@@ -226,7 +227,8 @@ export class Lab implements LabPort {
     if (author === 'person') this.session.transcript.push(line)
     const by = scripted ? { author, scripted } : { author }
     run.credentials.addFromCommand(command.text)
-    run.events.emit('command', command.text, { ...by, time: line.startNs })
+    const request = clientRequestOf(run, command)
+    run.events.emit('command', command.text, { ...by, ...(request && { request }), time: line.startNs })
     run.sceneTracker.noteMentionedKeys(keysMentionedIn(command))
     const key = accessedKeyOf(command)
     if (key !== null) run.sceneTracker.noteAccessedKey(key)

@@ -10,7 +10,7 @@ import { withRecordedCheck } from './recorded-checks.ts'
 import { type CommandScene, type NodeScene, type Scene, startingNode } from './scene.ts'
 
 /** Limits on the scene's lists. The oldest items are dropped. */
-const MAX_KEPT = { events: 2_000, commands: 500, throughput: 600, marks: 2_000, batches: 150, departures: 200 } as const
+const MAX_KEPT = { events: 2_000, commands: 500, requests: 16, throughput: 600, marks: 2_000, batches: 150, departures: 200 } as const
 const MESSAGE_WINDOW_US = 30_000_000
 
 /** Returns the scene after one event. Unknown event types are ignored, and known ones are assumed to be valid. */
@@ -91,12 +91,10 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       }
       return { marks: appendBounded(scene.marks, mark, MAX_KEPT.marks), faultCount: scene.faultCount + (event.type === 'fault' ? 1 : 0) }
     }
-    case 'command': {
-      const command: CommandScene = { atNs: event.time, text: event.text ?? '', author: event.author, answer: null }
-      return { commands: appendBounded(scene.commands, command, MAX_KEPT.commands) }
-    }
+    case 'command':
+      return applyCommand(scene, event)
     case 'answer':
-      return { commands: applyAnswer(scene.commands, event) }
+      return { commands: applyAnswer(scene.commands, event), ...(scene.requests && { requests: applyAnswer(scene.requests, event) }) }
     default:
       return {}
   }
@@ -150,10 +148,18 @@ function expireOverwrites(nodes: readonly NodeScene[], nowNs: number): readonly 
   return nodes.some(isExpired) ? nodes.map((node) => (isExpired(node) ? { ...node, overwritten: null } : node)) : nodes
 }
 
-function applyAnswer(commands: readonly CommandScene[], event: EventOf<'answer'>): readonly CommandScene[] {
+function applyCommand(scene: Scene, { time, text = '', author, request }: EventOf<'command'>): Partial<Scene> {
+  const command: CommandScene = { atNs: time, text, author, answer: null }
+  const commands = appendBounded(scene.commands, command, MAX_KEPT.commands)
+  if (request === undefined) return { commands }
+  const others = scene.requests?.filter(({ client }) => client !== request.client) ?? []
+  return { commands, requests: appendBounded(others, { ...command, ...request, faultCount: scene.faultCount }, MAX_KEPT.requests) }
+}
+
+function applyAnswer<Command extends CommandScene>(commands: readonly Command[], event: EventOf<'answer'>): readonly Command[] {
   const { command, author, answer, sinceNs } = event
-  const at = commands.findLastIndex((item) =>
-    sinceNs === undefined ? item.answer === null && item.text === command && item.author === author : item.atNs === sinceNs,
+  const at = commands.findLastIndex(
+    (item) => item.text === command && (sinceNs === undefined ? item.answer === null && item.author === author : item.atNs === sinceNs),
   )
   const pending = commands[at]
   return pending === undefined ? commands : commands.with(at, { ...pending, answer })

@@ -5,6 +5,7 @@ import { DEFAULT_LEADER_LABELS, type DisplayLabels } from '../../protocol/leader
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState, ModeBanner } from '../../protocol/mode.ts'
 import type {
+  ClientRequest,
   ImpairedLink,
   KeyPlacement,
   LabEvent,
@@ -52,6 +53,11 @@ export interface CommandScene {
   readonly author: string
   /** The lab's `Answer`, as recorded in the event. */
   readonly answer: unknown
+}
+
+export interface RequestScene extends CommandScene, ClientRequest {
+  /** The number of faults before it. */
+  readonly faultCount: number
 }
 
 export interface Scene extends VerdictScene {
@@ -123,6 +129,8 @@ export interface Scene extends VerdictScene {
   /** The events that have a text to show to the user, oldest first. */
   readonly events: readonly LabEvent[]
   readonly commands: readonly CommandScene[]
+  /** The latest request of each client, oldest first. Absent before the first. */
+  readonly requests?: readonly RequestScene[]
   readonly block: { readonly heading: string; readonly line: number; readonly file: string } | null
   readonly faultCount: number
 }

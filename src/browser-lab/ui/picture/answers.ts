@@ -38,16 +38,20 @@ export function shownCommands({ commands, operations = [] }: PictureScene): read
 
 /** Adds the clients that the scene names to those that already have a seat, so that none comes and goes with its messages. */
 export function clientsOf(seated: readonly EndpointId[], scene: PictureScene): readonly EndpointId[] {
-  const { traced, slowMotion, commands, namedClients = clientsNamedBy(commands), picture } = scene
+  const { traced, slowMotion, commands, namedClients = clientsNamedBy(commands), picture, requests = [] } = scene
   const named = [
     ...Object.keys(picture?.nodes ?? {}),
     ...(slowMotion?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
     ...traced.map(([, from]) => from),
     ...namedClients,
+    ...requests.map(({ client }) => client),
   ]
   // The clients of a check's final reads get no seat. If there are too many others, the latest ones get one.
   const active = named.filter((id) => isClient(id) && !finalReadClients.includes(id)).map(seatName)
-  const all = [...new Set([...active.reverse(), ...seated, 'c0'])].slice(0, MAX_CLIENTS)
+  // The user needs c0 to click on, except in a lesson that has clients of its own.
+  const isC0Idle = scene.allowedMoves === undefined && (scene.namedClients?.length ?? 0) > 0 && !active.includes('c0')
+  const kept = [...seated, 'c0'].filter((id) => id !== 'c0' || !isC0Idle)
+  const all = [...new Set([...active.reverse(), ...kept])].slice(0, MAX_CLIENTS)
   return all.sort((a, b) => Number(a === LOAD) - Number(b === LOAD) || compareIds(a, b))
 }
 

@@ -95,10 +95,6 @@ export function accessibleName(node: NodeScene, scene: PictureScene, side: strin
   return parts.join(', ')
 }
 
-export function accessibleClientName(id: string, scene: PictureScene): string {
-  return [id, 'client', ...labelLine(id, scene).map(({ text }) => text), ...heldTexts(id, scene)].join(', ')
-}
-
 export function quorumTone({ replies, needed, isDecided }: QuorumProgress): Tone {
   return replies.length >= needed ? 'good' : isDecided ? 'bad' : 'warn'
 }

@@ -5,11 +5,12 @@ import type { NodeScene } from '../../../../events/scene/scene.ts'
 import { isNode } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { PictureScene } from '../../../messages.ts'
+import { accessibleClientName } from '../client-look.ts'
 import { coordinates, type Disc, type Point } from '../geometry.ts'
 import { LOAD, type Seat, type Seating } from '../layout/seats.ts'
 import type { Subject } from '../menus/menus.ts'
 import { letteredSides, sideLetter, sideName } from '../network.ts'
-import { accessibleClientName, accessibleName, hueOf, isStaleLeader, STATE_WORDS, shownRoleOf, termOf } from '../node-look.ts'
+import { accessibleName, hueOf, isStaleLeader, STATE_WORDS, shownRoleOf, termOf } from '../node-look.ts'
 
 /** The radius of a node's drawing in its own coordinates. */
 const UNIT = 30

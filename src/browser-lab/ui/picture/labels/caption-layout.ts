@@ -5,6 +5,7 @@
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { PictureItem } from '../../../../protocol/public/types.ts'
 import type { PictureScene } from '../../../messages.ts'
+import { answerCaptionsOf } from '../client-look.ts'
 import { type Box, clamp, overlap } from '../geometry.ts'
 import { itemRows, widthOfItems } from '../items.ts'
 import { type CaptionPlace, captionLinePx, captionPx, MIN_CAPTION_PX, type Seating, SHARE_ABOVE, SHARE_LEFT } from '../layout/seats.ts'
@@ -53,17 +54,35 @@ export function layOutCaptions(scene: PictureScene, seating: Seating, room: Room
     room.take(boxesOf(best))
     laid.set(caption.id, best)
   }
+  for (const { caption } of captions) {
+    const before = laid.get(caption.id)
+    if (before === undefined || !seating.clients.has(caption.id)) continue
+    room.release(boxesOf(before))
+    const best = withAnswer(caption, scene, seating, room) ?? before
+    room.take(boxesOf(best))
+    laid.set(caption.id, best)
+  }
   return laid
 }
 
-function captionsOf(scene: PictureScene, { processes, clients, em }: Seating): readonly Caption[] {
+function captionsOf(scene: PictureScene, seating: Seating): readonly Caption[] {
   const all = [
-    ...scene.nodes.map((node) => ({ id: node.id, text: captionOf(node, scene), place: processes.get(node.id)?.caption })),
-    ...[...clients].map(([id, { caption }]) => ({ id, text: labelLine(id, scene), place: caption })),
+    ...scene.nodes.map((node) => ({ id: node.id, text: captionOf(node, scene), place: seating.processes.get(node.id)?.caption })),
+    ...[...seating.clients].map(([id, { caption }]) => ({ id, text: labelLine(id, scene), place: caption })),
   ]
   return all.flatMap(({ id, text, place }) =>
-    place === undefined ? [] : { id, text, place, holds: holdsOf(id, scene) ?? [], px: captionPx(em) },
+    place === undefined ? [] : { id, text, place, holds: holdsOf(id, scene) ?? [], px: captionPx(seating.em) },
   )
+}
+
+/** A client's answer takes the room that the other captions have left. It is left out where it would be cut. */
+function withAnswer(caption: Caption, scene: PictureScene, seating: Seating, room: Room): LaidCaption | undefined {
+  for (const text of answerCaptionsOf(caption.id, scene))
+    for (const px of [caption.px, MIN_CAPTION_PX]) {
+      const laid = widened({ ...caption, text, px }, seating, room)
+      if (laid !== undefined) return laid
+    }
+  return undefined
 }
 
 function boxesOf({ lines, items }: LaidCaption): readonly Box[] {

@@ -1,11 +1,9 @@
-/** Places the processes on an ellipse, and the clients in a gap at its bottom. */
+/** Places the processes on an ellipse, and the clients in a row below it. */
 import { isNode } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { clamp, type Disc, distance, type Size } from '../geometry.ts'
+import { clamp, distance, type Size } from '../geometry.ts'
+import { clientRow, clientRowHeight } from './client-row.ts'
 import { type Cast, captionLinePx, type Seat, type Seating } from './seats.ts'
-
-/** The share of the width that the clients may take. */
-const CLIENTS_SHARE = 0.42
 
 export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
   const order = clockwise(cast)
@@ -17,19 +15,16 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
   const captionGap = radius * 1.3 + 0.2 * em
   const captionHeight = captionGap + lines * captionLinePx(em) + 0.3 * em
   const sideWidth = isWide ? 8.5 * em : count > 8 && lines > 0 ? 4.6 * em : 0
-  const clientRadius = Math.min(1.15 * em, radius, (CLIENTS_SHARE * size.width) / (2.6 * cast.clients.length))
+  const rowHeight = clientRowHeight(cast, size.width, em)
+  const row = { x: 0, y: size.height - rowHeight, width: size.width, height: rowHeight }
 
-  // The gap at the bottom is wider than the others if the clients need that.
-  const roughRadius = Math.min(size.width, size.height) / 2 - radius
-  const clientTurns = (cast.clients.length * 2.6 * clientRadius + 3.2 * radius) / (2 * Math.PI * roughRadius)
-  const gap = Math.max(1 / count, Math.min(0.3, clientTurns))
-  const turns = order.map((_, at) => (count === 1 ? 0 : 0.5 + gap / 2 + (at * (1 - gap)) / (count - 1)))
+  // No process sits at the bottom, where the clients' messages come in.
+  const turns = order.map((_, at) => (count === 1 ? 0 : 0.5 + (at + 0.5) / count))
   const units = turns.map((turn) => ({ x: Math.sin(turn * 2 * Math.PI), y: -Math.cos(turn * 2 * Math.PI) }))
   const [top, bottom] = [Math.min(...units.map(({ y }) => y)), Math.max(0.2, ...units.map(({ y }) => y))]
   const widest = Math.max(0.5, ...units.map(({ x }) => x))
-  const below = Math.max(captionHeight, count <= 4 ? radius + 3 * clientRadius : 2.6 * clientRadius)
   const roomX = (size.width / 2 - Math.max(captionGap + sideWidth + 0.3 * em, lines === 0 ? 0 : 4.8 * em)) / widest
-  const roomY = (size.height - captionHeight - below) / (bottom - top)
+  const roomY = (row.y - 2 * captionHeight) / (bottom - top)
   const radiusX = Math.max(em, Math.min(roomX, roomY * (isSmall ? 2 : 1.45)))
   const radiusY = Math.max(em, Math.min(roomY, radiusX * 1.15))
   const spare = Math.max(0, roomY - radiusY) * (bottom - top)
@@ -60,28 +55,17 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
         ]
       }
 
-      // A caption must not reach the clients, which sit between the lowest nodes.
-      const clientsEnd = (cast.clients.length * 2.6 * clientRadius) / 2
-      const isBesideClients = point.y + captionHeight > size.height - 2 * clientRadius
-      const inwards = isBesideClients ? Math.abs(point.x - centre.x) - clientsEnd : size.width
       const outwards = Math.min(point.x, size.width - point.x)
-      const width = Math.min(12 * em, Math.max(7.5 * em, 2 * inwards), nearest, outwards + Math.min(inwards, 1.5 * outwards))
-      const x = point.x + Math.sign(unit.x) * Math.max(0, width / 2 - inwards)
+      const width = Math.min(12 * em, nearest, 2.5 * outwards)
       const grows = unit.y < 0.01 ? 'up' : 'down'
       const y = point.y + (grows === 'up' ? -captionGap : captionGap)
-      return [id, { ...point, radius, caption: { x, y, anchor: 'middle', grows, width, lines } }]
+      return [id, { ...point, radius, caption: { x: point.x, y, anchor: 'middle', grows, width, lines } }]
     }),
   )
-  const clients = new Map(
-    cast.clients.map((id, at): [EndpointId, Disc] => {
-      const x = centre.x + (at - (cast.clients.length - 1) / 2) * 2.6 * clientRadius
-      return [id, { x, y: size.height - 1.2 * clientRadius, radius: clientRadius }]
-    }),
-  )
-  return { em, size, centre, processes, clients }
+  return { em, size, centre, processes, clients: new Map(clientRow(cast, row, em)) }
 }
 
-/** Orders the processes from the gap at the bottom. Helpers, or else the first node, come near the top, and no group is split. */
+/** Orders the processes from the bottom. Helpers, or else the first node, come near the top, and no group is split. */
 function clockwise({ processes, groups }: Cast): readonly EndpointId[] {
   const ungrouped = new Set(processes)
   const grouped = groups.map((group) => group.filter((id) => ungrouped.delete(id)))

@@ -51,6 +51,10 @@ export function ringSeating(cast: Cast, { ring: positions = {}, nodes = {} }: Pi
     { ...onCircle(centre, ringRadius, turns[at] ?? 0), radius, caption: captionAt(turns[at] ?? 0) },
   ])
   const inCorner = (x: number, at: number): Disc => ({ x, y: size.height - (1.3 + 3.4 * at) * em, radius: em })
+  const clientSeat = (disc: Disc): Seat => ({
+    ...disc,
+    caption: { x: disc.x + 1.45 * em, y: disc.y, anchor: 'start', grows: 'both', width: MIN_CAPTION_EM * em, lines: 2 },
+  })
   const outside = cast.processes
     .filter((id) => !Object.hasOwn(positions, id))
     .map((id, at): [EndpointId, Seat] => {
@@ -78,7 +82,7 @@ export function ringSeating(cast: Cast, { ring: positions = {}, nodes = {} }: Pi
     size,
     centre,
     processes: new Map([...seated, ...outside]),
-    clients: new Map(cast.clients.map((id, at) => [id, inCorner(1.6 * em, at)])),
+    clients: new Map(cast.clients.map((id, at) => [id, clientSeat(inCorner(1.6 * em, at))])),
     ring: { radius: ringRadius, marks },
   }
 }

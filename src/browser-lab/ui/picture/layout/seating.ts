@@ -6,7 +6,8 @@ import type { Size } from '../geometry.ts'
 import { separatedSides } from '../network.ts'
 import { ellipseSeating } from './ellipse-seats.ts'
 import { ringSeating } from './ring-seats.ts'
-import type { Seating } from './seats.ts'
+import { LOAD, type Seating } from './seats.ts'
+import type { Sides } from './split-columns.ts'
 import { splitSeating } from './split-seats.ts'
 import { tierSeating } from './tier-seats.ts'
 
@@ -15,10 +16,23 @@ export function groupsOf({ picture, parts }: PictureScene): readonly PictureGrou
 }
 
 export function seatingOf(scene: PictureScene, clients: readonly EndpointId[], size: Size, em: number): Seating {
-  const { picture = {}, nodes } = scene
+  const { picture = {}, nodes, requests = [] } = scene
   const cast = { processes: nodes.map(({ id }) => id), groups: groupsOf(scene).map(({ members }) => members), clients }
   if (picture.ring !== undefined) return ringSeating(cast, picture, size, em)
   const sides = separatedSides(scene, clients)
-  if (picture.tiers !== undefined) return tierSeating(cast, picture, sides, size, em)
-  return sides.length > 0 ? splitSeating(cast, sides, size, em) : ellipseSeating(cast, size, em)
+  if (picture.tiers !== undefined) {
+    // A client with an answer needs room for a caption, like one that the mode describes.
+    const answered = Object.fromEntries(requests.map(({ client }) => [client, {}]))
+    return tierSeating(cast, { ...picture, nodes: { ...answered, ...picture.nodes } }, sides, size, em)
+  }
+  if (sides.length === 0) return ellipseSeating(cast, size, em)
+  return splitSeating({ ...cast, clients: withoutIdleInGap(clients, sides, scene) }, sides, size, em)
+}
+
+/** In a lesson whose clients take sides, one that reaches all sides gets a seat only once it has sent a request since the latest fault. */
+function withoutIdleInGap(clients: readonly EndpointId[], sides: Sides, scene: PictureScene): readonly EndpointId[] {
+  const onSides = clients.filter((id) => sides.flat().includes(id))
+  if (onSides.length === 0 || scene.namedClients === undefined) return clients
+  const active = scene.requests?.flatMap(({ client, faultCount }) => (faultCount === scene.faultCount ? client : [])) ?? []
+  return clients.filter((id) => onSides.includes(id) || id === LOAD || active.includes(id))
 }

@@ -45,6 +45,8 @@ export interface Cast {
   readonly processes: readonly EndpointId[]
   readonly groups: readonly (readonly EndpointId[])[]
   readonly clients: readonly EndpointId[]
+  /** The lines of a client's caption. The default is two, for a request and its answer. */
+  readonly clientLines?: number
 }
 
 /** Returns the box that a caption of usual length fills. */

@@ -1,6 +1,7 @@
 /** Places each side of a partition on a grid of its own, with its clients below it. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { type Box, clamp, type Disc, type Size } from '../geometry.ts'
+import { type Box, clamp, type Size } from '../geometry.ts'
+import { clientRow, clientRowHeight } from './client-row.ts'
 import { type Cast, captionLinePx, type Seat, type Seating } from './seats.ts'
 import { type Columns, type Sides, splitColumns } from './split-columns.ts'
 
@@ -9,7 +10,6 @@ const CELL = { width: 8, height: 7 }
 const MAX_ROWS = 6
 /** A process with its crown and its timer is this many radii high. */
 const DISC_RADII = 2.7
-const CLIENT_RADII = 2.6
 
 interface Grid {
   readonly columns: Columns
@@ -17,29 +17,32 @@ interface Grid {
 }
 
 export function splitSeating(cast: Cast, sides: Sides, size: Size, em: number): Seating {
-  const clientRadius = 1.15 * em
-  const gridHeight = size.height - 2.5 * clientRadius
   const groups = membersOf(cast.processes, sides)
-  const { columns, rows } = bestGrid(groups, { x: 0, y: 0, width: size.width, height: gridHeight }, em)
-  const radius = clamp(Math.min(columns.cellWidth / 3.2, (gridHeight / rows - 2 * captionLinePx(em)) / DISC_RADII), 0.9 * em, 2.2 * em)
+  const casts = membersOf(cast.clients, sides).map((clients): Cast => ({ ...cast, clients }))
+  const shared = casts.pop() ?? cast
+  const { columns, rows } = bestGrid(groups, { x: 0, y: 0, width: size.width, height: size.height - 3 * em }, em)
   const [firstGap] = columns.gaps
+
+  // Clients that reach all sides sit below the gap, so that they do not seem to belong to one.
+  const middle = firstGap === undefined ? size.width / 2 : firstGap.x + firstGap.width / 2
+  const half = Math.min(middle, size.width - middle)
+  const sharedHeight = clientRowHeight(shared, 2 * half, em)
+  const height = size.height - Math.max(2, sharedHeight)
+  const sharedSeats = clientRow(shared, { x: middle - half, y: height, width: 2 * half, height: sharedHeight }, em)
+
+  const rowHeight = Math.max(...columns.sides.map(({ width }, side) => clientRowHeight(casts[side] ?? cast, width, em)))
+  const gridHeight = height - rowHeight
+  const ownSeats = columns.sides.flatMap((box, side) => clientRow(casts[side] ?? cast, { ...box, y: gridHeight, height: rowHeight }, em))
+  const radius = clamp(Math.min(columns.cellWidth / 3.2, (gridHeight / rows - 2 * captionLinePx(em)) / DISC_RADII), 0.9 * em, 2.2 * em)
   const boxes = [...columns.sides, ...(firstGap === undefined ? [] : [firstGap])]
-  const clientGroups = membersOf(cast.clients, sides)
-  const processes = boxes.flatMap((box, at) => gridSeats(groups[at] ?? [], box, rows, radius, em))
-  const clients = boxes.flatMap((box, at) => clientSeats(clientGroups[at] ?? [], box, size.height - 1.35 * clientRadius, clientRadius))
-  // A client that reaches all sides sits below the gap, and so must not seem to belong to one.
-  const hasSharedClients = (clientGroups.at(-1)?.length ?? 0) > 0
-  const heightOf = (side: number): number => (clientGroups[side]?.length === 0 && hasSharedClients ? gridHeight : size.height - 2)
+  const processes = boxes.flatMap((box, at) => gridSeats(groups[at] ?? [], { ...box, height: gridHeight }, rows, radius, em))
   return {
     em,
     size,
     centre: { x: size.width / 2, y: size.height / 2 },
     processes: new Map(processes),
-    clients: new Map(clients),
-    split: {
-      sides: columns.sides.map((box, side) => ({ ...box, height: heightOf(side) })),
-      gaps: columns.gaps.map((box) => ({ ...box, height: hasSharedClients ? gridHeight : size.height })),
-    },
+    clients: new Map([...ownSeats, ...sharedSeats]),
+    split: { sides: columns.sides.map((box) => ({ ...box, height })), gaps: columns.gaps.map((box) => ({ ...box, height })) },
   }
 }
 
@@ -76,14 +79,4 @@ function gridSeats(ids: readonly EndpointId[], box: Box, maxRows: number, radius
       return [id, { x, y, radius, caption: { ...caption, anchor: 'middle', grows: 'down' } }]
     })
   }).flat()
-}
-
-/** Clients that do not fit their column shrink, down to two thirds of their size. */
-function clientSeats(ids: readonly EndpointId[], box: Box, y: number, usualRadius: number): [EndpointId, Disc][] {
-  const radius = clamp(box.width / ids.length / CLIENT_RADII, 0.67 * usualRadius, usualRadius)
-  const isAlone = ids.length === 1
-  return ids.map((id, at) => {
-    const x = box.x + box.width / 2 + (at - (ids.length - 1) / 2) * CLIENT_RADII * radius
-    return [id, { x, y, radius: isAlone ? usualRadius : radius }]
-  })
 }

@@ -1,0 +1,20 @@
+/** Describes a command as a client's request, so that the picture can show its answer at that client. */
+import type { ClientRequest } from '../../events/event-types.ts'
+import { operand } from '../commands/data-commands.ts'
+import { clientOfCommand } from '../commands/transactions/open-transactions.ts'
+import type { ParsedCommand } from '../language/command-ast.ts'
+import { isClientCommand, isDataCommand, typedNameOf } from '../language/command-classification.ts'
+import type { Run } from '../run/run.ts'
+
+/** No caption has room for a longer value. */
+const MAX_VALUE_CHARS = 40
+
+/** Returns undefined for a command that no client sends. */
+export function clientRequestOf(run: Run, command: ParsedCommand): ClientRequest | undefined {
+  if (!isClientCommand(command)) return undefined
+  const request = { client: clientOfCommand(run, command), f: typedNameOf(command) }
+  if (!isDataCommand(command)) return request
+  // The operand of a mode's own command may be encoded.
+  const value = command.name === 'mode-data' ? null : operand(command)
+  return { ...request, key: command.key, ...(typeof value === 'string' && value.length <= MAX_VALUE_CHARS && { value }) }
+}
