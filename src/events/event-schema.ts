@@ -41,11 +41,13 @@ const statusRow = fields({
   facts: list(fact),
   strip: nullable(strip),
   hints: optional(list(tuple(text, number))),
+  votes: optional(fields({ granted: number, voters: number, isPreVote: boolean })),
   rssMb: nullable(number),
   cpuPercent: nullable(number),
   disk: nullable(text),
   clock: nullable(text),
   electionTimer: optional(fields({ leftMs: number, maxMs: number })),
+  reachedQuorums: optional(list(fields({ kind: oneOf('write', 'read', 'vote'), label: text, members: list(text), ageMs: number }))),
   quorums: optional(list(fields({ request: text, quorum: oneOf('R', 'W'), needed: upTo(MAX_NODES), replies: list(text) }))),
 })
 const answer = fields({

@@ -28,6 +28,14 @@ export interface StatusFact {
   readonly warn?: true
 }
 
+/** How many of the voters have granted a candidate their vote, its own included. */
+export interface VoteCount {
+  readonly granted: number
+  readonly voters: number
+  /** Whether they have only said that they would. */
+  readonly isPreVote: boolean
+}
+
 export interface NodeStatusRow {
   /** The mode's name for the role: `leader`, `follower`, `member`; null while unknown. */
   readonly role: string | null
@@ -37,6 +45,8 @@ export interface NodeStatusRow {
   readonly strip: LogStrip | null
   /** How many writes the node keeps for each replica that it could not reach. Absent if there are none. */
   readonly hints?: readonly (readonly [replica: EndpointId, count: number])[]
+  /** Present while the node stands for election. */
+  readonly votes?: VoteCount
 }
 
 /** Which node owns each partition of a hash ring. `owners[i]` is the index in `nodes` of partition i's first replica. */

@@ -1,4 +1,5 @@
-/** What a node is waiting for. Nodes report it only in slow motion, where the screen draws it. */
+/** What a node is waiting for, and which quorums it has reached. Nodes report it only in slow motion, where the screen draws it. */
+import type { EndpointId } from './machine.ts'
 
 /** Both times are on the node's own clock. */
 export interface ElectionTimer {
@@ -19,7 +20,20 @@ export interface QuorumProgress {
   readonly isDecided: boolean
 }
 
+/** The nodes whose replies decided a request or an election. Later replies do not count. */
+export interface ReachedQuorum {
+  readonly kind: 'write' | 'read' | 'vote'
+  /** Absent if the quorum is not about one key. */
+  readonly key?: string
+  readonly label: string
+  /** Empty if the request has found no quorum. */
+  readonly members: readonly EndpointId[]
+  /** The time since the decision. The nodes' clocks have no common origin, so only ages can be compared. */
+  readonly ageMs: number
+}
+
 export interface NodeProgress {
+  readonly reachedQuorums?: readonly ReachedQuorum[]
   readonly electionTimer?: ElectionTimer
   readonly quorums?: readonly QuorumProgress[]
 }

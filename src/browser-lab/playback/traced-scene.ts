@@ -20,15 +20,20 @@ export function withTracedNodes(scene: Scene, traced: TracedNodes, atMs: number)
 }
 
 function tracedNode(sampled: NodeScene, traced: TracedNode | undefined, atMs: number): NodeScene {
-  if (traced === undefined || sampled.state !== 'live') return sampled
+  if (traced === undefined) return sampled
   const { row, progress } = traced
+  const reachedQuorums = progress.reachedQuorums?.map((quorum) => ({ ...quorum, ageMs: quorum.ageMs + atMs - traced.atMs })) ?? []
+  // A quorum still counts after the crash of the node that collected it.
+  if (sampled.state !== 'live') return { ...sampled, reachedQuorums }
+  const { votes: _, ...withoutVotes } = sampled
   const timer = progress.electionTimer
   // A helper's role and a lie are known to the lab, not to the node.
   const lies = sampled.facts.filter(({ name }) => name === 'lie')
   return {
-    ...sampled,
+    ...withoutVotes,
     ...(row && { ...row, role: row.role ?? sampled.role, facts: [...lies, ...row.facts] }),
     ...progress,
+    reachedQuorums,
     ...(timer && { electionTimer: { ...timer, leftMs: Math.max(0, timer.leftMs - (atMs - traced.atMs)) } }),
   }
 }

@@ -68,7 +68,8 @@ export class DynamoNode implements Machine {
   }
 
   progress(nowUs: number): NodeProgress {
-    return { quorums: this.#kernel.recentQuorums.progress(nowUs) }
+    const { recentQuorums } = this.#kernel
+    return { quorums: recentQuorums.progress(nowUs), reachedQuorums: recentQuorums.reached(nowUs) }
   }
 
   shownState(): object {

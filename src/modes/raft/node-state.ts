@@ -43,6 +43,14 @@ export interface Candidacy {
   readonly isTransfer: boolean
 }
 
+/** The nodes that made a quorum, out of `voters`. It is kept only for the picture. */
+export interface QuorumRecord {
+  readonly term: number
+  readonly members: readonly EndpointId[]
+  readonly voters: number
+  readonly atUs: number
+}
+
 export interface WaitingClient {
   readonly client: EndpointId
   readonly request: string
@@ -142,6 +150,8 @@ export class RaftState {
   leaseReads = 0
   electionsStarted = 0
   electionsWon = 0
+  lastElection: QuorumRecord | null = null
+  lastCommittedWrite: QuorumRecord | null = null
   /** The last written and the last durable position in the WAL's `log` stream. */
   position = 0
   durable = 0

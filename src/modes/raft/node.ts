@@ -33,6 +33,7 @@ import { installCompleteSnapshot } from './snapshot/snapshot-receiver.ts'
 import { writeSnapshot } from './snapshot/snapshot-writer.ts'
 import { recoverFromWal } from './storage/recovery.ts'
 import { inspectRaft } from './view/node-queries.ts'
+import { reachedQuorumsOf } from './view/quorums.ts'
 import { raftTimers, shownRaftState } from './view/shown-state.ts'
 
 /** The range of the first election timeout, which is short so that a new cluster gets a leader quickly. */
@@ -92,9 +93,10 @@ export class RaftNode implements Machine {
 
   progress(nowUs: number): NodeProgress {
     const { electionDeadlineUs, options } = this.raft
-    if (!Number.isFinite(electionDeadlineUs) || !canCampaign(this.raft)) return {}
+    const reachedQuorums = reachedQuorumsOf(this.raft, nowUs)
+    if (!Number.isFinite(electionDeadlineUs) || !canCampaign(this.raft)) return { reachedQuorums }
     const leftMs = Math.max(0, Math.ceil((electionDeadlineUs - nowUs) / 1000))
-    return { electionTimer: { leftMs, maxMs: options.electionMaxUs / 1000 } }
+    return { reachedQuorums, electionTimer: { leftMs, maxMs: options.electionMaxUs / 1000 } }
   }
 
   shownState(): object {

@@ -83,7 +83,8 @@ function SizedPicture({
   const [prefersData, setPrefersData] = useState(false)
   const kind = direction?.hidden.includes('data') ? 'none' : panelKindOf(scene, direction?.wantsModeView)
   const namesData = direction?.namesData === true
-  const isAboutData = direction?.wantsData === true || namesData || hasMainContent(scene, kind)
+  const showsQuorums = direction?.views.includes('quorums') === true
+  const isAboutData = namesData || (!showsQuorums && (direction?.wantsData === true || hasMainContent(scene, kind)))
   useLayoutEffect(() => setPrefersData(isAboutData), [isAboutData])
   const hasTabs = isCramped(size) && kind !== 'none'
   const showsCluster = !hasTabs || !prefersData || chosen !== null
@@ -103,7 +104,7 @@ function SizedPicture({
   const named = ofProof ?? direction?.named ?? NOBODY
 
   const layer: StillLayerProps = {
-    ...{ scene, frame, seating, kind, named, namesData, lines },
+    ...{ scene, frame, seating, kind, named, namesData, showsQuorums, lines },
     ...{ hasTabs, showsCluster, hasAnswers, hasLines, isReadOnly },
     ...{ chosen, open, run, togglePartition, showData: setPrefersData },
   }

@@ -8,6 +8,7 @@ import { Backdrop, RingMarks } from './cluster/Backdrop.tsx'
 import { Captions } from './cluster/Captions.tsx'
 import { Links } from './cluster/Links.tsx'
 import { Nodes } from './cluster/Nodes.tsx'
+import { QuorumLabels, QuorumOutlines } from './cluster/Quorums.tsx'
 import type { Box, Point } from './geometry.ts'
 import { layOutCaptions } from './labels/caption-layout.ts'
 import { Room } from './labels/room.ts'
@@ -16,6 +17,7 @@ import type { Seating } from './layout/seats.ts'
 import { Answers, Legend, PartitionBar, StepLines, Tabs, Tools } from './Margins.tsx'
 import type { Subject } from './menus/menus.ts'
 import { DataPanel } from './panel/DataPanel.tsx'
+import { shownQuorums } from './quorums.ts'
 
 export interface StillLayerProps extends Margins {
   readonly scene: PictureScene
@@ -26,6 +28,7 @@ export interface StillLayerProps extends Margins {
   readonly named: readonly string[]
   /** Whether to highlight the panel. */
   readonly namesData: boolean
+  readonly showsQuorums: boolean
   readonly lines: readonly ShownStep[] | undefined
   /** Whether the picture is so small that it shows either the cluster or the panel. */
   readonly hasTabs: boolean
@@ -66,17 +69,20 @@ export function StillLayer(props: StillLayerProps): JSX.Element {
 }
 
 /** The labels take their room in the order of rendering. Each rendering begins with an empty room, and the captions choose first. */
-function Cluster({ scene, frame: { stage }, seating, chosen, named, open }: StillLayerProps): JSX.Element {
+function Cluster({ scene, frame: { stage }, seating, chosen, named, showsQuorums, open }: StillLayerProps): JSX.Element {
   const room = new Room(seating)
   const captions = layOutCaptions(scene, seating, room)
+  const quorums = showsQuorums ? shownQuorums(scene) : []
   return (
     <svg class="cluster" width={stage.width} height={stage.height} aria-label="The cluster">
       <Backdrop scene={scene} seating={seating} />
+      <QuorumOutlines quorums={quorums} seating={seating} />
       <Links scene={scene} seating={seating} room={room} open={open} />
       <Arrows arrows={scene.picture?.arrows ?? []} seating={seating} room={room} />
       <RingMarks seating={seating} room={room} />
       <Nodes scene={scene} seating={seating} chosen={chosen} named={named} open={open} />
       <Captions captions={captions} em={seating.em} />
+      <QuorumLabels quorums={quorums} seating={seating} room={room} />
     </svg>
   )
 }

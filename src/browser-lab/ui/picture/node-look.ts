@@ -1,6 +1,7 @@
 /** What a node shows: its colour, its state and the lines of its caption. */
 
 import type { NodeScene } from '../../../events/scene/scene.ts'
+import type { VoteCount } from '../../../protocol/display-types.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { QuorumProgress } from '../../../protocol/node-progress.ts'
 import type { PictureItem } from '../../../protocol/public/types.ts'
@@ -53,11 +54,12 @@ export function isStaleLeader(node: NodeScene, scene: PictureScene): boolean {
 
 /** Returns the lines of a node's caption, the most important first. */
 export function captionOf(node: NodeScene, scene: PictureScene): readonly CaptionLine[] {
-  const { disk, clock, quorums = [] } = node
+  const { disk, clock, votes, quorums = [] } = node
   const { label, holds } = scene.picture?.nodes?.[node.id] ?? {}
   const isDescribed = label !== undefined || holds !== undefined
   return [
     ...(node.state === 'live' && label !== undefined ? labelLine(node.id, scene) : roleLine(node, scene)),
+    ...(votes === undefined ? [] : [votesLine(votes)]),
     ...(disk === null ? [] : [{ ...line(`disk ${disk}`, 'bad'), short: disk }]),
     ...(clock === null ? [] : [{ ...line(`clock ${clock}`, 'warn'), short: clock }]),
     ...quorums.slice(-1).map(quorumLine),
@@ -102,6 +104,11 @@ export function quorumTone({ replies, needed, isDecided }: QuorumProgress): Tone
 export function quorumLine(progress: QuorumProgress): CaptionLine {
   const { quorum, needed, replies } = progress
   return line(`${quorum}=${needed} ${'■'.repeat(replies.length).padEnd(needed, '□')}`, quorumTone(progress))
+}
+
+function votesLine({ granted, voters, isPreVote }: VoteCount): CaptionLine {
+  const count = `${granted} of ${voters}`
+  return { ...line(`${count} ${isPreVote ? 'pre-votes' : 'votes'}`, 'warn'), ...(isPreVote && { short: count }) }
 }
 
 function roleLine(node: NodeScene, scene: PictureScene): CaptionLine[] {

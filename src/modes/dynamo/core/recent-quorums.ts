@@ -1,7 +1,7 @@
 /** Remembers the newest requests that a node coordinates, so that slow motion can show their replies against R or W. */
 import { PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { QuorumProgress } from '../../../protocol/node-progress.ts'
+import type { QuorumProgress, ReachedQuorum } from '../../../protocol/node-progress.ts'
 import { sanitizeForDisplay } from '../view/text-format.ts'
 
 /** The screen has no room for more. */
@@ -28,6 +28,17 @@ export class RecentQuorums {
   add(key: string, coordinator: Coordinator): void {
     if (key.startsWith(PROBE_KEY)) return
     if (this.#coordinators.push(coordinator) > MAX_REQUESTS) this.#coordinators.shift()
+  }
+
+  reached(nowUs: number): ReachedQuorum[] {
+    return this.#coordinators.flatMap((coordinator) => {
+      const { type, key, needed, counting, decidedUs } = coordinator.quorumState()
+      if (decidedUs === null) return []
+      const [kind, size] = type === 'put' ? (['write', 'W'] as const) : (['read', 'R'] as const)
+      const members = counting.length < needed ? [] : counting.slice(0, needed).map(({ node }) => node)
+      const label = `${kind} quorum, ${size} = ${needed}`
+      return { kind, key: sanitizeForDisplay(key, MAX_KEY_LENGTH), label, members, ageMs: (nowUs - decidedUs) / 1_000 }
+    })
   }
 
   progress(nowUs: number): QuorumProgress[] {

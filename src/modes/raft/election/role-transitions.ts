@@ -12,6 +12,7 @@ import { refuseClient } from '../replication/client-refusals.ts'
 import { FollowerProgress } from '../replication/follower-progress.ts'
 import { quorumProgress } from '../replication/quorum-progress.ts'
 import { situations } from '../situations.ts'
+import { recordElection } from '../view/quorums.ts'
 
 const ALLOWED_TRANSITIONS: Readonly<Record<RaftRole, readonly RaftRole[]>> = {
   follower: ['follower', 'pre-candidate', 'candidate'],
@@ -93,6 +94,7 @@ export function becomeCandidate(raft: RaftState, isTransfer: boolean): void {
 
 export function becomeLeader(raft: RaftState): void {
   setRole(raft, 'leader')
+  recordElection(raft)
   raft.candidacy = null
   raft.leader = raft.id
   raft.electionDeadlineUs = Number.POSITIVE_INFINITY

@@ -1,6 +1,7 @@
 /** Proposes client writes and session opens, applies committed entries, and replies to the clients (Raft paper §8; dissertation §6.3). */
 import { parseFence } from '../../../models/fencing-token.ts'
 import { isOperand, needsLogTime, TRANSACTION_STEP } from '../../../models/operations.ts'
+import { isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { NO_SERIAL } from '../../../protocol/rpc-semantics.ts'
 import { reached } from '../../../protocol/situations.ts'
@@ -14,6 +15,7 @@ import { isTransferring } from '../node-state.ts'
 import { situations } from '../situations.ts'
 import { startSnapshotIfDue } from '../snapshot/snapshot-writer.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
+import { recordCommittedWrite } from '../view/quorums.ts'
 import { refuseClient } from './client-refusals.ts'
 
 export function handleOpen(raft: RaftState, client: EndpointId, message: MessageOf<'open'>): void {
@@ -134,7 +136,9 @@ function replyToWaiter(raft: RaftState, index: number, command: RaftCommand, res
   if (isLast && raft.bug !== 'volatile-answers') leadership.pendingWrites.delete(command.session)
   const waiter = leadership.waiters.get(index)
   leadership.waiters.delete(index)
-  if (waiter !== undefined && result !== null) reply(raft, waiter, result)
+  if (waiter === undefined || result === null) return
+  if (command.kind === 'write' && isUserClient(waiter.client)) recordCommittedWrite(raft, index)
+  reply(raft, waiter, result)
 }
 
 function reply(raft: RaftState, { client, request, attempt, heard = attempt }: WaitingClient, result: StoreResult): void {

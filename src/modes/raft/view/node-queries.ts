@@ -1,5 +1,7 @@
 /** Read-only queries on a Raft node, for views, health, `expect` and invariants. Results are plain data of at most 64 KB. */
+
 import { unreachable } from '../../../protocol/assert.ts'
+import type { VoteCount } from '../../../protocol/display-types.ts'
 import type { EndpointId, InspectQuery, ResultFacts } from '../../../protocol/machine.ts'
 import { utf8Length } from '../../../protocol/size-limits.ts'
 import { entryLabels } from '../../shared/replication/entry-labels.ts'
@@ -11,6 +13,7 @@ import type { RaftRole, RaftState } from '../node-state.ts'
 import type { RaftLog } from '../storage/raft-log.ts'
 import type { RaftCommand } from '../storage/wal-records.ts'
 import { formatCommandValue } from './log-command-format.ts'
+import { voteCountOf } from './quorums.ts'
 
 export interface SnapshotProgress {
   /** Index of the last entry that the snapshot covers. */
@@ -67,6 +70,8 @@ export interface BriefRaftStatus {
 
 export interface RaftStatus extends BriefRaftStatus {
   readonly members: number
+  /** Present in a candidate and a pre-candidate. */
+  readonly votes?: VoteCount
   /** This node's role in the membership that it knows; `outsider` if it is not a member. */
   readonly standing: 'voter' | 'learner' | 'outsider'
   readonly lastTerm: number
@@ -200,6 +205,7 @@ function statusOf(raft: RaftState): RaftStatus {
   const digest = log.digestAt(log.last)
   return Object.assign(briefStatusOf(raft), {
     members: membership.ids.length,
+    ...(raft.candidacy !== null && { votes: voteCountOf(raft, raft.candidacy) }),
     standing: standingOf(raft),
     lastTerm: log.lastTerm,
     snapshotBytes: snapshots.newest?.about.bytes ?? 0,

@@ -29,6 +29,7 @@ export function raftStatusRow(node: NodeView, nodes: readonly NodeView[]): NodeS
       lag,
     ],
     strip: status === null ? null : stripOf(status),
+    ...(liveStatus?.votes && { votes: liveStatus.votes }),
   }
 }
 

@@ -87,7 +87,7 @@ export class EventSelector {
     return [...members, ...rows]
   }
 
-  #drawnRow({ electionTimer: _, ...row }: SampledStatusRow): SampledStatusRow {
+  #drawnRow({ electionTimer: _, reachedQuorums: __, ...row }: SampledStatusRow): SampledStatusRow {
     const drawn = { ...row, rssMb: null, cpuPercent: null }
     return this.#showsProtocolState ? drawn : { ...drawn, role: null, weight: 'plain', facts: [], strip: null, hints: [] }
   }
