@@ -73,6 +73,10 @@ export interface StoredVersion {
   readonly dot: string
   /** Its vector clock, or that of the node's whole copy if versions have none of their own. */
   readonly clock: string
+  /** Set if `clock` is the version's own. */
+  readonly hasOwnClock?: true
+  /** Set if the last writer wins: the coordinator's wall clock at the write, which decides instead of `dot` and `clock`. */
+  readonly wallMs?: number
   /** `hint` if the node keeps it for a replica. */
   readonly from: 'own' | 'hint'
   /** In the first version of a truncated list: the number of versions before it. */

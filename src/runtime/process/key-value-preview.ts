@@ -25,9 +25,10 @@ function newestVersions(versions: readonly unknown[], siblings: unknown): readon
 }
 
 function versionPreview(version: unknown): StoredVersion[] {
-  const { value, dot, clock, from }: Record<string, unknown> = Object(version)
+  const { value, dot, clock, from, hasOwnClock, wallMs }: Record<string, unknown> = Object(version)
   if (typeof dot !== 'string') return []
-  return [{ value: truncate(value), dot, clock: truncate(clock, MAX_CLOCK_CHARS) ?? '', from: from === 'hint' ? 'hint' : 'own' }]
+  const order = { ...(hasOwnClock === true && { hasOwnClock }), ...(typeof wallMs === 'number' && { wallMs }) }
+  return [{ value: truncate(value), dot, clock: truncate(clock, MAX_CLOCK_CHARS) ?? '', from: from === 'hint' ? 'hint' : 'own', ...order }]
 }
 
 function truncate(value: unknown, maxChars = MAX_VALUE_CHARS): string | null {

@@ -12,6 +12,7 @@ import type { ShownStep } from '../../lesson/lesson-view.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
 import { clientsOf } from './answers.ts'
 import { useReducedMotion, useSize } from './browser-state.ts'
+import { clientLinesOf, withoutContexts } from './client-look.ts'
 import type { Size } from './geometry.ts'
 import { crampedFrameOf, frameOf, hasMainContent, isCramped, panelKindOf, panelRowsOf } from './layout/frame.ts'
 import { seatingOf } from './layout/seating.ts'
@@ -50,13 +51,15 @@ export interface PictureProps {
 export function Picture(props: PictureProps): JSX.Element {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
+  const hidesClocks = props.direction?.hidden.includes('clocks') === true
+  const scene = useMemo(() => (hidesClocks ? withoutContexts(props.scene) : props.scene), [props.scene, hidesClocks])
   const { caption, mistake } = props.scene.picture ?? {}
   return (
     <div class="picture">
       {mistake !== undefined && <p class="picture-mistake bad">{`The protocol's picture failed: ${mistake}`}</p>}
       {caption !== undefined && <p class="picture-caption">{caption}</p>}
       <div class="drawing" ref={box}>
-        {size !== null && <SizedPicture {...props} size={size} />}
+        {size !== null && <SizedPicture {...props} scene={scene} size={size} />}
       </div>
     </div>
   )
@@ -97,7 +100,7 @@ function SizedPicture({
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
     const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), { hasAnswers, hasLines })
-    const seats = seatingOf(scene, ofProof?.filter(isClient) ?? ids, frame.stage, frame.em)
+    const seats = seatingOf(scene, ofProof?.filter(isClient) ?? ids, frame.stage, frame.em, clientLinesOf(scene))
     return { frame, seats, arrangement: [kind === 'none', ...separatedSides(scene)].join('|') }
   }, [scene, size, kind, hasAnswers, hasLines, ofProof])
   const seating = useGlide(seats, arrangement, isStill)

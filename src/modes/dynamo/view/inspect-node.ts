@@ -8,9 +8,9 @@ import { formatMembershipHistory } from '../ring/membership-history.ts'
 import type { Ring } from '../ring/ring-types.ts'
 import type { RecordSummary } from '../storage/record-codec.ts'
 import type { InMemoryReplicaStore } from '../storage/replica-store.ts'
-import { byActor } from '../versions/causal-context.ts'
 import { countSiblings, distinctWrites } from '../versions/siblings.ts'
-import type { KeyCopy, VectorClock } from '../versions/version-types.ts'
+import type { KeyCopy } from '../versions/version-types.ts'
+import { formatClock, formatDot } from './clock-format.ts'
 import { inspectPartitions } from './inspect-partitions.ts'
 import type { DynamoStatus, KeyPeekSummary, RepairsPage } from './inspect-reply-types.ts'
 
@@ -28,6 +28,9 @@ export interface VersionLine {
   readonly dot: string
   /** The vector clock as text, such as `[(n1,2),(n2,1)]`: the version's own with `versions=classic`, otherwise the whole copy's. */
   readonly clock: string
+  readonly hasOwnClock?: true
+  /** With `versions=lww`, the timestamp that decides. */
+  readonly wallMs?: number
   readonly from: 'own' | 'hint'
 }
 
@@ -105,7 +108,8 @@ function buildLogPage(kernel: NodeKernel, limit: number): DynamoLogPage {
   return { log: kernel.positionsOf('log'), bulk: kernel.positionsOf('bulk'), entries }
 }
 
-function peekKey({ copies, hints, versioning }: NodeKernel, key: string): KeyPeek {
+function peekKey({ copies, hints, versioning, options }: NodeKernel, key: string): KeyPeek {
+  const isLww = options.versions === 'lww'
   const [own, hinted] = [copies.get(key), hints.mergedCopyOf(key)]
   return {
     key,
@@ -113,7 +117,7 @@ function peekKey({ copies, hints, versioning }: NodeKernel, key: string): KeyPee
     siblings: own === null ? 0 : countSiblings(own),
     digest: own === null ? null : versioning.digest(own),
     hinted: hinted === null ? null : truncate(formatValues(hinted) ?? 'none', 1_000),
-    versions: [...versionLines(own, 'own'), ...versionLines(hinted, 'hint')].slice(-MAX_VERSIONS),
+    versions: [...versionLines(own, 'own', isLww), ...versionLines(hinted, 'hint', isLww)].slice(-MAX_VERSIONS),
   }
 }
 
@@ -123,21 +127,17 @@ function formatValues(copy: KeyCopy | null): string | null {
   return values.length === 0 ? null : [...values].sort().join(' | ')
 }
 
-function versionLines(copy: KeyCopy | null, from: VersionLine['from']): readonly VersionLine[] {
+function versionLines(copy: KeyCopy | null, from: VersionLine['from'], isLww: boolean): readonly VersionLine[] {
   if (copy === null) return []
-  return copy.versions.map(({ value, op, dot, clock }) => ({
+  return copy.versions.map(({ value, op, dot, clock, wallMs }) => ({
     value: value === null ? null : truncate(value, 120),
     op,
-    dot: `(${dot.actor},${dot.n})`,
+    dot: formatDot(dot),
     clock: truncate(formatClock(Object.keys(clock).length > 0 ? clock : copy.seen.clock), 500),
+    ...(Object.keys(clock).length > 0 && { hasOwnClock: true }),
+    ...(isLww && { wallMs }),
     from,
   }))
-}
-
-/** Formats a vector clock in the notation of the Dynamo paper: `[(n1,2),(n2,1)]`. */
-export function formatClock(clock: VectorClock): string {
-  const entries = Object.entries(clock).sort(([a], [b]) => byActor(a, b))
-  return `[${entries.map(([actor, n]) => `(${actor},${n})`).join(',')}]`
 }
 
 function inspectTopic(kernel: NodeKernel, copies: InMemoryReplicaStore, what: string, args: Readonly<Record<string, string>>): unknown {

@@ -5,7 +5,7 @@ import { truncate } from '../../shared/value-truncation.ts'
 import type { NodeKernel } from '../core/node-kernel.ts'
 import type { InMemoryReplicaStore } from '../storage/replica-store.ts'
 import type { CausalContext, Dot, KeyCopy, ValueVersion } from '../versions/version-types.ts'
-import { formatClock } from './inspect-node.ts'
+import { formatClock } from './clock-format.ts'
 
 const MAX_VALUE_LENGTH = 40
 const USUAL_FIELDS = {

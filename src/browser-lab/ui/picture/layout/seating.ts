@@ -15,9 +15,10 @@ export function groupsOf({ picture, parts }: PictureScene): readonly PictureGrou
   return picture?.groups ?? parts?.groups.map(({ name, nodes }) => ({ name, members: nodes })) ?? []
 }
 
-export function seatingOf(scene: PictureScene, clients: readonly EndpointId[], size: Size, em: number): Seating {
+export function seatingOf(scene: PictureScene, clients: readonly EndpointId[], size: Size, em: number, clientLines = 2): Seating {
   const { picture = {}, nodes, requests = [] } = scene
-  const cast = { processes: nodes.map(({ id }) => id), groups: groupsOf(scene).map(({ members }) => members), clients }
+  const groups = groupsOf(scene).map(({ members }) => members)
+  const cast = { processes: nodes.map(({ id }) => id), groups, clients, clientLines }
   if (picture.ring !== undefined) return ringSeating(cast, picture, size, em)
   const sides = separatedSides(scene, clients)
   if (picture.tiers !== undefined) {
