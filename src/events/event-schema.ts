@@ -186,7 +186,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
   undone: fields({ command: optional(text), beganNs: optional(number), restartsLive: optional(boolean) }),
   broken: fields({ rule: optional(text), writes: optional(list(fields({ client: text, f: text, key: nullable(text) }))) }),
   command: fields({ author: text, request: optional(fields({ client: text, f: text, key: optional(text), value: optional(text) })) }),
-  answer: fields({ command: text, author: text, answer: nullable(answer), sinceNs: optional(number) }),
+  answer: fields({ command: text, author: text, answer: nullable(answer), sinceNs: optional(number), clock: optional(text) }),
 }
 
 const baseEvent = fields({ time: number, type: text, text: optional(text) })

@@ -299,6 +299,8 @@ type NoticeEvent =
       readonly scripted?: boolean
       readonly answer: RecordedAnswer | null
       readonly sinceNs?: number
+      /** The context that the client now holds, for a reader. */
+      readonly clock?: string
     }
 
 /** An event of a type whose fields are declared above. */

@@ -49,7 +49,7 @@ import { resumeCommandLine } from './resume/resume-command-line.ts'
 import { labComputer } from './run/host/lab-computer.ts'
 import { Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
-import { clientRequestOf } from './sampling/client-request.ts'
+import { clientRequestOf, contextFieldsOf } from './sampling/client-request.ts'
 import { accessedKeyOf, keysMentionedIn } from './sampling/keys-in-command.ts'
 import { Session, typeOfNodeEvent } from './session.ts'
 import { endSession, type SessionRecord } from './suites/result-files.ts'
@@ -240,7 +240,7 @@ export class Lab implements LabPort {
       const answer: Answer = { ...done, ms: (run.clock.nowNs() - line.startNs) / 1e6 }
       line.endNs = run.clock.nowNs()
       line.answer = answer
-      this.#emitAnswer(run, { command: command.text, answer, ...by, sinceNs: line.startNs })
+      this.#emitAnswer(run, { command: command.text, answer, ...by, sinceNs: line.startNs, ...contextFieldsOf(run, request, answer) })
       if (author === 'person') run.sceneTracker.refreshView()
       guard?.signal.throwIfAborted()
       if (!linkedSignal.signal.aborted) await this.always.afterCommand()

@@ -1,5 +1,4 @@
 /** What a node is waiting for, and which quorums it has reached. Nodes report it only in slow motion, where the screen draws it. */
-import type { EndpointId } from './machine.ts'
 
 /** Both times are on the node's own clock. */
 export interface ElectionTimer {
@@ -27,7 +26,7 @@ export interface ReachedQuorum {
   readonly key?: string
   readonly label: string
   /** Empty if the request has found no quorum. */
-  readonly members: readonly EndpointId[]
+  readonly members: readonly string[]
   /** The time since the decision. The nodes' clocks have no common origin, so only ages can be compared. */
   readonly ageMs: number
 }

@@ -157,12 +157,12 @@ function applyCommand(scene: Scene, { time, text = '', author, request }: EventO
 }
 
 function applyAnswer<Command extends CommandScene>(commands: readonly Command[], event: EventOf<'answer'>): readonly Command[] {
-  const { command, author, answer, sinceNs } = event
+  const { command, author, answer, sinceNs, clock } = event
   const at = commands.findLastIndex(
     (item) => item.text === command && (sinceNs === undefined ? item.answer === null && item.author === author : item.atNs === sinceNs),
   )
   const pending = commands[at]
-  return pending === undefined ? commands : commands.with(at, { ...pending, answer })
+  return pending === undefined ? commands : commands.with(at, { ...pending, answer, ...(clock !== undefined && { clock }) })
 }
 
 /** Appends a batch of traced messages to the scene and drops old batches. `unseen` counts the messages left out of each batch. */

@@ -53,6 +53,8 @@ export interface CommandScene {
   readonly author: string
   /** The lab's `Answer`, as recorded in the event. */
   readonly answer: unknown
+  /** The context that came with the answer, for a reader. */
+  readonly clock?: string | undefined
 }
 
 export interface RequestScene extends CommandScene, ClientRequest {

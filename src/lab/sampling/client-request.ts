@@ -1,5 +1,6 @@
 /** Describes a command as a client's request, so that the picture can show its answer at that client. */
 import type { ClientRequest } from '../../events/event-types.ts'
+import type { Answer } from '../answer-types.ts'
 import { operand } from '../commands/data-commands.ts'
 import { clientOfCommand } from '../commands/transactions/open-transactions.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
@@ -17,4 +18,10 @@ export function clientRequestOf(run: Run, command: ParsedCommand): ClientRequest
   // The operand of a mode's own command may be encoded.
   const value = command.name === 'mode-data' ? null : operand(command)
   return { ...request, key: command.key, ...(typeof value === 'string' && value.length <= MAX_VALUE_CHARS && { value }) }
+}
+
+/** Returns the fields that the event of the request's answer has besides the answer. */
+export function contextFieldsOf({ mode }: Run, request: ClientRequest | undefined, { context }: Answer): { readonly clock?: string } {
+  const clock = request?.key === undefined || context === undefined ? null : mode.display?.readableContext?.(request.key, context)
+  return typeof clock === 'string' ? { clock } : {}
 }

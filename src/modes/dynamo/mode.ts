@@ -17,6 +17,7 @@ import { DynamoNode } from './node.ts'
 import { findResponsible } from './responsible-setting.ts'
 import { parseDynamoOptions, presets, settings, validateDynamoSettings } from './settings.ts'
 import { situations } from './situations.ts'
+import { readableContext } from './view/clock-format.ts'
 import { dynamoKeySubjects, dynamoSubjects, summarizeDynamoCluster } from './view/cluster-summary.ts'
 import { describeDynamoEvent } from './view/event-descriptions.ts'
 import { predictDynamoHealth } from './view/health-prediction.ts'
@@ -127,6 +128,7 @@ export const dynamo: MachineMode = {
     messageLabels: MESSAGE_LABELS,
     routineMessages: [gossipWithoutNews, 'map', 'ping', 'pong', 'ping-for-me', 'silence', 'sync-roots', 'sync-differ'],
     readableMessage: readableDynamoMessage,
+    readableContext,
     counters: dynamoCounters,
     statusRow: dynamoStatusRow,
     ringLayout: ringPictureOf,

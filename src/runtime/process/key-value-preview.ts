@@ -27,7 +27,7 @@ function newestVersions(versions: readonly unknown[], siblings: unknown): readon
 function versionPreview(version: unknown): StoredVersion[] {
   const { value, dot, clock, from, hasOwnClock, wallMs }: Record<string, unknown> = Object(version)
   if (typeof dot !== 'string') return []
-  const order = { ...(hasOwnClock === true && { hasOwnClock }), ...(typeof wallMs === 'number' && { wallMs }) }
+  const order: Partial<StoredVersion> = { ...(hasOwnClock === true && { hasOwnClock }), ...(typeof wallMs === 'number' && { wallMs }) }
   return [{ value: truncate(value), dot, clock: truncate(clock, MAX_CLOCK_CHARS) ?? '', from: from === 'hint' ? 'hint' : 'own', ...order }]
 }
 

@@ -48,7 +48,7 @@ describeInChromium('the first path', (visit) => {
   it('begins with few controls, highlights what a card names, and shows all on request', { timeout: TEST_MS }, () =>
     inLesson('election/first-leader', async (page) => {
       await opened(page)
-      await untilCard(page, 0)
+      await untilCard(page, 3)
       expect(await page.locator('[data-named=true]').evaluateAll((all) => all.map(({ dataset }) => dataset.role))).toEqual(['leader'])
       expect(await page.locator(':is(.time-bar, .data-box, .status-badge, .command-line):visible').count()).toBe(0)
       await button(page, 'Show all controls').click()

@@ -1,8 +1,6 @@
 /** What a client shows: its latest request, the answer to it, and the context that it holds. */
 import type { RequestScene } from '../../../events/scene/scene.ts'
 import type { Answer } from '../../../lab/answer-types.ts'
-import { decodeContext } from '../../../modes/dynamo/client/context-token.ts'
-import { formatContext } from '../../../modes/dynamo/view/clock-format.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { type CaptionLine, heldTexts, labelLine } from './node-look.ts'
@@ -21,27 +19,22 @@ export function accessibleClientName(id: EndpointId, scene: PictureScene): strin
   return [id, 'client', ...lines.map(({ text }) => text), ...heldTexts(id, scene)].join(', ')
 }
 
-function requestLine({ f, key = '', value = '' }: RequestScene): CaptionLine {
-  return { text: `${f} ${key} ${value}`.trim(), short: `${f} ${key}`.trim(), tone: 'dim' }
-}
-
-/** Under last-writer-wins a context is always empty, and is not shown. */
-function contextLine({ key = '', answer }: RequestScene): readonly CaptionLine[] {
-  const { causality } = decodeContext(key, (answer as Answer | null)?.context ?? '') ?? {}
-  if (causality === undefined || Object.keys(causality.clock).length + causality.dots.length === 0) return []
-  const text = formatContext(causality)
-  return [{ text: `context ${text}`, short: text, tone: 'plain' }]
-}
-
 /** Returns the scene for a lesson that has not introduced clocks yet. */
 export function withoutContexts(scene: PictureScene): PictureScene {
-  const requests = scene.requests?.map((request) => ({ ...request, answer: request.answer && { ...request.answer, context: undefined } }))
-  return { ...scene, ...(requests && { requests }) }
+  return { ...scene, requests: scene.requests?.map((request) => ({ ...request, clock: undefined })) ?? [] }
 }
 
 /** Returns the number of lines that the clients' captions need. */
 export function clientLinesOf({ requests = [] }: PictureScene): number {
-  return requests.some((request) => contextLine(request).length > 0) ? 3 : 2
+  return requests.some(({ clock }) => clock !== undefined) ? 3 : 2
+}
+
+function requestLine({ f, key = '', value = '' }: RequestScene): CaptionLine {
+  return { text: `${f} ${key} ${value}`.trim(), short: `${f} ${key}`.trim(), tone: 'dim' }
+}
+
+function contextLine({ clock }: RequestScene): readonly CaptionLine[] {
+  return clock === undefined ? [] : [{ text: `context ${clock}`, short: clock, tone: 'plain' }]
 }
 
 function answerLine(answer: Answer | null): CaptionLine {

@@ -34,9 +34,9 @@ export class RecentQuorums {
     return this.#coordinators.flatMap((coordinator) => {
       const { type, key, needed, counting, decidedUs } = coordinator.quorumState()
       if (decidedUs === null) return []
-      const [kind, size] = type === 'put' ? (['write', 'W'] as const) : (['read', 'R'] as const)
+      const kind = type === 'put' ? 'write' : 'read'
       const members = counting.length < needed ? [] : counting.slice(0, needed).map(({ node }) => node)
-      const label = `${kind} quorum, ${size} = ${needed}`
+      const label = `${kind} quorum`
       return { kind, key: sanitizeForDisplay(key, MAX_KEY_LENGTH), label, members, ageMs: (nowUs - decidedUs) / 1_000 }
     })
   }

@@ -12,6 +12,19 @@ test("the cells hold their commands, and a follower's match waits for its answer
     await after('release', ...menuOf(start, follower), `expect leader = ${follower}`)
   }))
 
+test('a commit keeps the majority that made it, and a candidate counts its votes', () =>
+  withPicturedLab({ mode: 'raft', settings: { nodes: '5', 'pre-vote': 'off' } }, async (after) => {
+    const { nodes, leader } = await after('put city Turku')
+    const [first, second, ...late] = nodes.flatMap(({ id }) => (id === leader ? [] : id))
+    const written = await after(`link ${late.join(' ')} -> ${leader} delay=50ms`, 'put city Oslo as=c1', 'wait 1s', 'speed 1/2')
+    expect(written.requests.at(-1)).toMatchObject({ client: 'c1', f: 'put', key: 'city', value: 'Oslo', answer: { status: 'ok' } })
+    const reached = written.nodes.flatMap(({ reachedQuorums }) => reachedQuorums)
+    expect(reached.find(({ kind }) => kind === 'write').members).toEqual([leader, first, second].sort())
+    expect(reached.find(({ kind }) => kind === 'vote').members).toHaveLength(3)
+    const stuck = await after('speed 1', `kill ${leader} ${late.join(' ')}`, 'wait 2s')
+    expect(stuck.nodes.flatMap(({ votes }) => votes ?? [])).toEqual([{ granted: 2, voters: 5, isPreVote: false }])
+  }))
+
 test('labels end at the last index, and an older recording has none', () => {
   const strip = { from: 1, runs: [[1, 9] as const], last: 9, commit: 9 }
   expect([7, 8, 9, 10].map((index) => labelAt({ ...strip, labels: ['a=1', 'b=2'] }, index))).toEqual(['', 'a=1', 'b=2', ''])

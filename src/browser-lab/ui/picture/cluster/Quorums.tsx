@@ -42,7 +42,8 @@ export function QuorumLabels({ quorums, seating, room }: QuorumsProps & { readon
   ]
   return (
     <g font-size={font.px}>
-      {labels.map(({ text, kind, points: [usual = seating.centre, ...more] }) => {
+      {labels.map(({ text, kind, points }) => {
+        const [usual = seating.centre, ...more] = points.filter(({ y }) => y > font.px && y < seating.size.height - font.px)
         const at = room.place(text, font, [usual, ...more])
         return (
           <text key={`${kind} ${usual.x} ${usual.y}`} class={`halo quorum-label ${kind}`} {...at}>
@@ -61,7 +62,7 @@ function seatsOf(ids: readonly string[], { processes }: Seating): readonly Seat[
 /** The points towards the centre come first, since the captions lie outside. */
 function pointsAround(seat: Seat, { centre, em }: Seating): readonly Point[] {
   const circleOf = (gap: number): Point[] => TURNS.map((turn) => onCircle(seat, seat.radius + gap * em, turn))
-  return [1, 2.2, 3.5, 5].flatMap((gap) => circleOf(gap).sort((a, b) => distance(a, centre) - distance(b, centre)))
+  return [1.5, 2.5, 3.5, 5].flatMap((gap) => circleOf(gap).sort((a, b) => distance(a, centre) - distance(b, centre)))
 }
 
 /** A label lies between two of its members, as far as possible from the other quorum. */

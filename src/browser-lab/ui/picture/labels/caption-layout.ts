@@ -77,9 +77,11 @@ function captionsOf(scene: PictureScene, seating: Seating): readonly Caption[] {
 
 /** A client's answer takes the room that the other captions have left. It is left out where it would be cut. */
 function withAnswer(caption: Caption, scene: PictureScene, seating: Seating, room: Room): LaidCaption | undefined {
+  // A wider caption below a client would seem to belong to its neighbour.
+  const widenings = caption.place.anchor === 'middle' ? [1] : WIDENINGS
   for (const text of answerCaptionsOf(caption.id, scene))
     for (const px of [caption.px, MIN_CAPTION_PX]) {
-      const laid = widened({ ...caption, text, px }, seating, room)
+      const laid = widened({ ...caption, text, px }, seating, room, widenings)
       if (laid !== undefined) return laid
     }
   return undefined
@@ -90,7 +92,7 @@ function boxesOf({ lines, items }: LaidCaption): readonly Box[] {
 }
 
 /** Returns the narrowest layout that is whole and finds free room, if there is one. */
-function widened(caption: Caption, seating: Seating, room: Room): LaidCaption | undefined {
+function widened(caption: Caption, seating: Seating, room: Room, widenings = WIDENINGS): LaidCaption | undefined {
   const { place } = caption
   const gap = GAP_EM * seating.em
   const isFree = (box: Box): boolean => {
@@ -98,7 +100,7 @@ function widened(caption: Caption, seating: Seating, room: Room): LaidCaption | 
     const padded = { ...box, x, width: Math.min(seating.size.width, box.x + box.width + gap) - x }
     return room.isFree(box) && room.isFree(padded) && !seating.split?.gaps.some((other) => overlap(box, other))
   }
-  for (const width of WIDENINGS.map((factor) => factor * place.width))
+  for (const width of widenings.map((factor) => factor * place.width))
     for (const shift of place.anchor === 'middle' ? SHIFTS : [0]) {
       const laid = layOut({ ...caption, place: { ...place, width, x: place.x + shift * (width - place.width) } }, seating)
       if (!laid.isCut && boxesOf(laid).every(isFree)) return laid
@@ -148,12 +150,12 @@ function linesThatFit(all: readonly CaptionLine[], count: number, width: number,
   return (broken.length <= count ? broken : withoutRole(all)).slice(0, count)
 }
 
-/** Breaks a line that does not fit, if possible after a separator near its middle. */
+/** Breaks a line that does not fit, if possible after a separator near its middle. A clock's entry stays whole. */
 function halvesIfLong(line: CaptionLine, width: number, px: number): readonly CaptionLine[] {
   const { tone, short: text = line.text } = line
   if (textWidth(text, fontOf(line, px)) <= width) return [line]
   const middle = text.length / 2
-  const breaks = [...text.matchAll(/[ ,;+|]/g)].map(({ index }) => index + 1)
+  const breaks = [...text.matchAll(/[ ;+|]|,(?!\d+\))/g)].map(({ index }) => index + 1)
   const [at] = breaks.sort((a, b) => Math.abs(a - middle) - Math.abs(b - middle))
   return at === undefined || at === text.length ? [line] : [text.slice(0, at), text.slice(at)].map((half) => ({ text: half.trim(), tone }))
 }

@@ -7,6 +7,8 @@ const RADIUS_EM = 1.15
 /** A client is this many radii high, and needs about as much width. */
 const RADII = 2.3
 const WIDE_CELL_EM = 11
+/** A client leaves the middle of a wide cell until it has this much room on its right. */
+const LONG_CAPTION_EM = 14
 
 export function clientRowHeight({ clients, clientLines = 2 }: Cast, width: number, em: number): number {
   if (clients.length === 0) return 0
@@ -24,7 +26,7 @@ export function clientRow({ clients, clientLines: lines = 2 }: Cast, box: Box, e
       const caption = { x, y: y + 1.1 * radius, width: width - 0.6 * em, lines }
       return [id, { x, y, radius, caption: { ...caption, anchor: 'middle', grows: 'down' } }]
     }
-    const [x, y] = [left + clamp(width - WIDE_CELL_EM * em, 1.5 * radius, width / 2), box.y + box.height / 2]
+    const [x, y] = [left + clamp(width - LONG_CAPTION_EM * em, 1.5 * radius, width / 2), box.y + box.height / 2]
     const caption = { x: x + 1.45 * radius, y, width: left + width - x - 1.75 * radius, lines }
     return [id, { x, y, radius, caption: { ...caption, anchor: 'start', grows: 'both' } }]
   })

@@ -8,15 +8,15 @@ import { type Cast, captionLinePx, type Seat, type Seating } from './seats.ts'
 export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
   const order = clockwise(cast)
   const count = order.length
-  const isSmall = Math.min(size.width, size.height) < 23 * em
+  const rowHeight = clientRowHeight(cast, size.width, em)
+  const row = { x: 0, y: size.height - rowHeight, width: size.width, height: rowHeight }
+  const isSmall = size.width < 23 * em || row.y < 24 * em
   const isWide = size.width > Math.max(size.height + 12 * em, 37 * em)
   const lines = count <= 6 ? (isSmall ? 2 : 3) : count <= 10 ? (isSmall ? 1 : 2) : isWide && !isSmall ? 1 : 0
-  const radius = clamp(Math.min(size.width, size.height * 1.15) / (8 + count * 1.15), 0.95 * em, 2.5 * em)
+  const radius = clamp(Math.min(size.width, row.y * 1.25) / (8 + count * 1.15), 0.95 * em, 2.5 * em)
   const captionGap = radius * 1.3 + 0.2 * em
   const captionHeight = captionGap + lines * captionLinePx(em) + 0.3 * em
   const sideWidth = isWide ? 8.5 * em : count > 8 && lines > 0 ? 4.6 * em : 0
-  const rowHeight = clientRowHeight(cast, size.width, em)
-  const row = { x: 0, y: size.height - rowHeight, width: size.width, height: rowHeight }
 
   // No process sits at the bottom, where the clients' messages come in.
   const turns = order.map((_, at) => (count === 1 ? 0 : 0.5 + (at + 0.5) / count))
@@ -25,7 +25,7 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
   const widest = Math.max(0.5, ...units.map(({ x }) => x))
   const roomX = (size.width / 2 - Math.max(captionGap + sideWidth + 0.3 * em, lines === 0 ? 0 : 4.8 * em)) / widest
   const roomY = (row.y - 2 * captionHeight) / (bottom - top)
-  const radiusX = Math.max(em, Math.min(roomX, roomY * (isSmall ? 2 : 1.45)))
+  const radiusX = Math.max(em, Math.min(roomX, roomY * (isSmall ? 2.2 : 1.45)))
   const radiusY = Math.max(em, Math.min(roomY, radiusX * 1.15))
   const spare = Math.max(0, roomY - radiusY) * (bottom - top)
   const centre = { x: size.width / 2, y: captionHeight + spare / 2 - top * radiusY }
