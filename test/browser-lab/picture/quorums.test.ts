@@ -16,6 +16,7 @@ it.each([
   ],
   ['a write without an older read', [quorum('write', 1, { key: 'a' }), quorum('read', 2, { key: 'a' })], [1]],
   ['no read that has failed, nor an older one', [quorum('read', 1, { members: [] }), quorum('read', 2), quorum('write', 3)], [3]],
+  ["the first leader's write", [quorum('write', 1), quorum('vote', 2)], [1]],
   ['an election with the last write before it', [quorum('write', 1), quorum('vote', 2), quorum('write', 3), quorum('vote', 4)], [3, 2]],
 ])('outlines %s', (_, reachedQuorums, ages) => {
   expect(shownQuorums(scene({ nodes: [node('n1', { reachedQuorums })] })).map(({ ageMs }) => ageMs)).toEqual(ages)

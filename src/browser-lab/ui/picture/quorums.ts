@@ -4,15 +4,17 @@ import type { PictureScene } from '../../messages.ts'
 import { beside, between, clamp, coordinates, distance, type Point } from './geometry.ts'
 
 /**
- * Returns the latest read or election, after the write that it must not miss: the last one before it. A write that is newer than the latest
- * read is returned alone, since that read says nothing about it.
+ * Returns the latest read or election, after the write that it must not miss: the last one before it. A newer write is returned alone
+ * instead, unless that would hide a change of leader.
  */
 export function shownQuorums({ nodes }: PictureScene): readonly ReachedQuorum[] {
   const all = nodes.flatMap(({ reachedQuorums = [] }) => reachedQuorums).sort((a, b) => a.ageMs - b.ageMs)
-  const at = all.findIndex(({ kind }, index) => kind === 'vote' || (index === 0 && kind === 'read'))
-  const later = all[at]
-  const write = all.slice(at + 1).find(({ kind, key }) => kind === 'write' && (later === undefined || key === later.key))
-  return [write, later].flatMap((quorum) => (quorum?.members.length ? quorum : []))
+  const writeBefore = (later: ReachedQuorum): ReachedQuorum | undefined =>
+    all.find(({ kind, key, ageMs }) => kind === 'write' && key === later.key && ageMs > later.ageMs)
+  const election = all.find(({ kind }) => kind === 'vote')
+  const latest = election !== undefined && writeBefore(election) !== undefined ? election : all[0]
+  const shown = latest === undefined || latest.kind === 'write' ? [latest] : [writeBefore(latest), latest]
+  return shown.flatMap((quorum) => (quorum?.members.length ? quorum : []))
 }
 
 /** Returns the corners of the convex hull, clockwise on the screen. */

@@ -7,7 +7,7 @@ import { captionPx, type Seat, type Seating } from '../layout/seats.ts'
 import { edgesOf, hullOf, outlinePath } from '../quorums.ts'
 
 /** The distance of an outline from a member's centre, in radii. The two differ, so that both are seen around a shared member. */
-const MARGINS = { write: 1.3, read: 1.48, vote: 1.48 } as const
+const MARGINS = { write: 1.28, read: 1.4, vote: 1.4 } as const
 const OVERLAP = 'in both'
 const TURNS = Array.from({ length: 16 }, (_, at) => at / 16)
 
