@@ -1,7 +1,6 @@
 /** The slow or lasting work behind the CLI's commands. It is loaded on demand for a fast start, and tests substitute fakes for it. */
 
-import type { AttackServices } from '../course/marking/attacks/mark-attacks.ts'
-import type { markLabs } from '../course/marking/mark-labs.ts'
+import type { markLabs, PageServices } from '../course/marking/mark-labs.ts'
 import type { SubmissionRunner } from '../course/marking/runs/run-in-one-mode.ts'
 import type { Course } from '../lab/injected-services.ts'
 import type { LabRequest } from '../lab/open-lab.ts'
@@ -43,10 +42,11 @@ const runSimulated: SimulatedLabRunner = async (...args) => (await import('../si
 
 const markSimulated: SubmissionRunner = async (...args) => (await import('../simulated-lab/thread-pool.ts')).runSimulatedSubmission(...args)
 
-async function loadAttackServices(): Promise<AttackServices> {
+async function loadPageServices(): Promise<PageServices> {
   const { replaySimulatedAttacks } = await import('../simulated-lab/thread-pool.ts')
   const { pageLinks } = await import('../browser-lab/pack/page-links.ts')
-  return { replay: replaySimulatedAttacks, page: pageLinks() }
+  const { replayLesson } = await import('../browser-lab/pack/lesson-replay.ts')
+  return { replayAttacks: replaySimulatedAttacks, replayLesson, page: pageLinks() }
 }
 
 export const lazyModules: CliModules = {
@@ -73,7 +73,7 @@ export const lazyModules: CliModules = {
     const exercise = findExercise(request.key)
     if (exercise === null)
       return (await import('../course/marking/mark-labs.ts')).markLabs(
-        { ...request, runSimulated: markSimulated, loadAttackServices },
+        { ...request, runSimulated: markSimulated, loadPageServices },
         ...rest,
       )
     return (await import('../course/marking/programs/mark-programs.ts')).markPrograms(exercise, request, ...rest)

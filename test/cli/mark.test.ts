@@ -1,6 +1,7 @@
-import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { csvParse } from 'd3-dsv'
 import { expect, it } from 'vitest'
 import type { CliModules } from '../../src/cli/lazy-modules.ts'
 import { main } from '../../src/cli/main.ts'
@@ -86,9 +87,28 @@ it('the rerun command for a student includes --folder', async () => {
 
 it('flags are forwarded to the marker', async () => {
   const { asked } = await cli('a.md b --key key.md --csv - --seed-from name --jobs 3 --patience 2'.split(' '))
-  expect(asked).toEqual([{ solutions: ['a.md', 'b'], key: 'key.md', csv: null, seedFromName: true, jobs: 3, patience: 2 }])
+  const request = { solutions: ['a.md', 'b'], key: 'key.md', csv: null, seedFromName: true, jobs: 3, patience: 2 }
+  expect(asked).toEqual([{ ...request, continueTable: expect.any(Function) }])
   const csv = join(mkdtempSync(join(tmpdir(), 'splitbrain-mark-')), 'marks.csv')
   expect((await cli(['a.md', '--key', 'key.md', '--csv', csv])).asked).toMatchObject([{ csv, seedFromName: false, patience: 1 }])
+})
+
+it('every key is forwarded, and any other flag that does not count gets a warning', async () => {
+  const { asked, stderr } = await cli('a.md --key a --key b --key c --csv - --jobs 1 --jobs 2'.split(' '))
+  expect(asked).toMatchObject([{ key: 'a', otherKeys: ['b', 'c'], jobs: 2 }])
+  expect(stderr.match(/(?<=^warning: )--\S+/gm)).toEqual(['--jobs'])
+  expect((await cli('--blank paxos --key b'.split(' '))).stderr.match(/(?<=^warning: )--\S+/gm)).toEqual(['--key'])
+})
+
+it('totals replace earlier totals and no other file, and are not written after ctrl-C', async () => {
+  const file = join(mkdtempSync(join(tmpdir(), 'splitbrain-mark-')), 'totals.csv')
+  const argv = ['a.md', '--key', 'k', '--csv', '-', '--totals', file]
+  await cli(argv, { code: 130 })
+  expect(existsSync(file)).toBe(false)
+  expect([(await cli(argv)).code, (await cli([...argv, '--excel'])).code, (await cli(argv)).code]).toEqual([0, 0, 0])
+  expect(csvParse(readFileSync(file, 'utf8')).map(({ total }) => total)).toEqual(['2', '3'])
+  writeFileSync(file, readFileSync(file, 'utf8').replace('note', 'note,grade'))
+  expect(await cli(argv)).toMatchObject({ code: 2, asked: [] })
 })
 
 it("mark exits with the marker's code, and prints the marks to stdout if the file cannot be written", async () => {
@@ -134,6 +154,10 @@ it.each([
   [[], 'name the files or folders to mark'],
   [['a.md', '--csv', '-'], '--key is required'],
   [['a.md', '--key', 'k'], '--csv FILE is required'],
+  [['a.md', '--key', 'k', '--key', 'paxos', '--csv', '-'], 'paxos'],
+  [['a.md', '--key', 'k', '--key', 'l', '--gradescope', join(tmpdir(), 'unwritten.json')], '--csv'],
+  [['a.md', '--key', 'k', '--csv', '-', '--totals', '-'], '--totals'],
+  [['a.md', '--key', 'k', '--csv', '-', '--totals', 'unwritten.csv', '--shard', '1/2'], '--totals'],
   [['a.md', '--blank', 'k'], '--blank only prints a handout'],
   [['--blank', 'paxos'], 'splitbrain new --exercise paxos handout'],
   [['--blank', 'gossip-glomers'], 'splitbrain new --exercise gossip-glomers handout'],

@@ -13,7 +13,9 @@ export async function markExercise({ key, solutions }: Exercise, of: readonly So
   const ran = await runBuilt(['mark', ...files, '--key', key, '--csv', 'marks.csv', '--jobs', '2', ...flags])
   expect(ran).toMatchObject({ code: 0, err: '' })
   const [head, ...rows] = readFileSync(join(ran.dir, 'marks.csv'), 'utf8').trimEnd().split('\r\n')
-  expect(head).toBe('student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version')
+  expect(head).toBe(
+    'student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version,splitbrain_lab,splitbrain_title',
+  )
   const marks = rows.map((row) => row.split(','))
   expect(of.map((name) => marks.filter(([student]) => student === name).length)).toEqual(of.map(() => marks.length / of.length))
   for (const [student = '', block, points, most, ...failed] of marks) {

@@ -23,6 +23,7 @@ export interface PackedLabs {
   readonly content: Omit<PageContent, 'build' | 'notices'>
   readonly figures: PackedFigures['figures']
   readonly lessons: readonly string[]
+  readonly sources: readonly LabSource[]
   readonly leftOut: readonly { readonly file: string; readonly why: string }[]
 }
 
@@ -67,6 +68,7 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
     content: { modes, firstLesson: isCourse ? null : (lessons[0] ?? null), files },
     figures,
     lessons,
+    sources: packed.map(({ source }) => source),
     leftOut: judged.flatMap(({ source, lesson, why }) => (why === null ? [] : [{ file: isCourse ? lesson.name : source.file, why }])),
   }
 }

@@ -2,10 +2,11 @@
 
 import { findChallengeKey, findExercise } from '../../course/exercise-lookup.ts'
 import { loadAnswerKey } from '../../course/marking/answer-key.ts'
+import { formatTotalsCsv } from '../../course/marking/csv/totals.ts'
 import { type CsvDialect, SEPARATORS } from '../../course/marking/csv/writer.ts'
 import { makeHandout } from '../../course/marking/handout.ts'
 import type { MarkRequest, StudentMarked } from '../../course/marking/marking-types.ts'
-import { formatMarksTable, formatStudentResult } from '../../course/marking/terminal-output.ts'
+import { formatMarksTable, formatStudentResult, formatTotalsTable } from '../../course/marking/terminal-output.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { combineExitCodes } from '../../report/exit-codes.ts'
@@ -16,21 +17,31 @@ import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../c
 import type { MarkFlags } from '../flags/mark-flags.ts'
 import { baseDirOption } from '../flags/shared-flags.ts'
 import { localeCsvSeparator, MarksFile } from '../output/marks-csv-writer.ts'
-import { checkWritable } from '../output/output-files.ts'
+import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
 export async function markCommand(baseContext: CliContext, solutions: readonly string[], flags: MarkFlags): Promise<number> {
+  printLines(
+    baseContext.stderr,
+    unusedFlagsOf(flags).map((text) => `warning: ${text}`),
+  )
   if (flags.blank !== undefined) return printHandout(baseContext, flags.blank, solutions)
-  const { key, csv } = flags
+  const { key: [key, ...otherKeys] = [], csv, totals } = flags
   if (solutions.length === 0)
     throw new UsageError(`name the files or folders to mark: ${commandHint('splitbrain mark SOLUTIONS… --key LAB.md --csv FILE')}`)
   if (key === undefined) throw new UsageError('--key is required: the lab, exercise or list of challenges that checks the solutions')
+  const program = [key, ...otherKeys].find((one) => !isLabKey(one))
+  if (program !== undefined && otherKeys.length > 0)
+    throw new UsageError(`${program} marks programs, and takes no second --key. Mark it with a command of its own, into the same table`)
   if (flags.simulated === true && findChallengeKey(key) !== null)
     throw new UsageError(`${key} marks real programs, which cannot be simulated. Leave out --simulated`)
-  if (flags.lesson !== undefined && !(await isChallengeLab(key)))
-    throw new UsageError(`${key} is no challenge lab, so it marks no links. Leave out --lesson`)
-  if (flags.gradescope !== undefined || flags.classroom50 !== undefined)
+  if (flags.lesson !== undefined && program !== undefined)
+    throw new UsageError(`${key} is no challenge or lesson, so it marks no links. Leave out --lesson`)
+  if (flags.gradescope !== undefined || flags.classroom50 !== undefined) {
+    if (otherKeys.length > 0 || totals !== undefined || flags.lesson !== undefined)
+      throw new UsageError('a grading platform marks one exercise. For several keys, --totals or --lesson, use --csv')
     return (await import('./mark-for-platform.ts')).markForPlatform(baseContext, solutions, key, flags)
+  }
   if (flags.timeLimit !== undefined) throw new UsageError('--time-limit works only with --gradescope or --classroom50')
   // A platform gets no warning, because the generated autograder passes --memory for every kind of key.
   if (flags.memory !== undefined && isLabKey(key))
@@ -38,13 +49,17 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
       'warning: --memory has no effect here, because these solutions are lab commands. It limits only the programs that students write',
     ])
   if (csv === undefined) throw new UsageError('--csv FILE is required for the marks; use - for standard output')
-  checkWritable([csv])
+  if (totals === '-' && csv === '-') throw new UsageError('--csv and --totals cannot both use standard output. Name a file for one of them')
+  if (totals !== undefined && flags.shard !== undefined)
+    throw new UsageError('a shard has only some of the marks. Join the tables, and then mark into the joined table with --totals')
+  checkWritable(totals === undefined ? [csv] : [csv, totals])
   if (MARKING_WARNING !== null) printLines(baseContext.stderr, [`warning: ${MARKING_WARNING}`])
-  const progress = new ProgressLine(baseContext, csv === '-')
+  const isStdoutData = csv === '-' || totals === '-'
+  const progress = new ProgressLine(baseContext, isStdoutData)
   const { context } = progress
   const marks = new MarksFile(context, csv === '-' ? null : csv, csvDialectOf(context, flags), flags.shard)
   // When the CSV goes to standard output, human-readable output goes to standard error.
-  const humanOutput = csv === '-' ? context.stderr : context.stdout
+  const humanOutput = isStdoutData ? context.stderr : context.stdout
   const request: MarkRequest = {
     solutions,
     key,
@@ -58,7 +73,9 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     ...(flags.seeds === undefined ? {} : { seeds: flags.seeds }),
     ...(flags.memory === undefined ? {} : { memoryMb: flags.memory }),
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),
-    ...(marks.marked.size === 0 ? {} : { marked: marks.marked }),
+    ...(otherKeys.length > 0 && { otherKeys }),
+    ...(totals !== undefined && totals !== '-' && { totals }),
+    continueTable: (handIns, names) => marks.continueWith(handIns, names),
     ...baseDirOption(flags),
   }
   const onMarked = (marked: StudentMarked): void => {
@@ -82,18 +99,29 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     context.modules.markLabs(request, onMarked, signal, (student, of) => progress.begin(student, of)),
   ).finally(() => progress.end())
   printLines(humanOutput, formatMarksTable(result))
-  for (const warning of [...(result.warnings ?? []), ...marks.warnings]) printLines(context.stderr, [`warning: ${warning}`])
-  return combineExitCodes([result.code, marks.finish(result.rows.map(({ student }) => student))])
+  const code = marks.finish(result.rows.map(({ student }) => student))
+  // In a part of the marks, work that is still to be marked would look as if it were missing.
+  const isWhole = flags.shard === undefined && result.code !== exit.interrupted
+  const sums = marks.totals(result.labs ?? [])
+  if (isWhole && (sums.labs.length > 1 || totals !== undefined)) printLines(humanOutput, formatTotalsTable(sums))
+  const unwritten = isWhole || totals === undefined ? [] : ['the totals were not written. Run the same command again']
+  for (const warning of [...(result.warnings ?? []), ...marks.warnings, ...unwritten]) printLines(context.stderr, [`warning: ${warning}`])
+  if (isWhole && totals !== undefined) writeOutputOrPrint(context, totals, formatTotalsCsv(sums, marks.dialect))
+  return combineExitCodes([result.code, code])
+}
+
+function unusedFlagsOf({ given = [], blank }: MarkFlags): readonly string[] {
+  const flags = [...new Set(given)]
+  const repeated = flags.filter((flag) => flag !== '--key' && given.indexOf(flag) !== given.lastIndexOf(flag))
+  const besideBlank = blank === undefined ? [] : flags.filter((flag) => flag !== '--blank')
+  return [
+    ...repeated.map((flag) => `${flag} is given more than once, and only the last counts`),
+    ...besideBlank.map((flag) => `${flag} has no effect, because --blank only prints a handout`),
+  ]
 }
 
 function isLabKey(key: string): boolean {
   return findChallengeKey(key) === null && findExercise(key) === null
-}
-
-async function isChallengeLab(key: string): Promise<boolean> {
-  if (!isLabKey(key)) return false
-  const { source } = await loadAnswerKey(key)
-  return source.lab.runs[0]?.challenge !== undefined
 }
 
 function csvDialectOf({ env }: CliContext, { excel = false, separator }: MarkFlags): CsvDialect {

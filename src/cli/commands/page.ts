@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { checkChallenges, titleWarnings } from '../../browser-lab/pack/challenge-check.ts'
 import { MAX_LAB_BYTES, type PackedLabs, packLabs } from '../../browser-lab/pack/packed-labs.ts'
 import { pageHtml } from '../../browser-lab/pack/page-html.ts'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -11,17 +12,23 @@ import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
 import { plural } from '../../util/plural.ts'
-import { type CliContext, printLine } from '../context.ts'
+import { type CliContext, printLine, printLines, withStopSignal } from '../context.ts'
 
 export async function pageCommand(context: CliContext, paths: readonly string[], out: string, isBlank = false): Promise<number> {
   if (paths.includes('-') || out === '-' || out === '')
     throw new UsageError('page reads and writes only named files. Name a file instead of "-"')
   if (isFolder(out)) throw new UsageError(`--out ${out} is a folder; name a file`)
   guardOutputs([{ option: '--out', path: out, kind: outputKinds.browserLab }])
-  const { content, figures, lessons, leftOut } = await packLabs(paths, (text) => printLine(context.stderr, text), isBlank)
+  const { content, figures, lessons, sources, leftOut } = await packLabs(paths, (text) => printLine(context.stderr, text), isBlank)
   if (lessons.length === 0) throw new UsageError(['none of these labs can run in a browser:', ...leftOutLines(leftOut)].join('\n'))
   if (Buffer.byteLength(Object.values(content.files).join('')) > MAX_LAB_BYTES)
     throw new UsageError(`the labs have over ${MAX_LAB_BYTES / 1e6} MB of text together. Put fewer into one page`)
+  const isInterrupted = await withStopSignal(context, async (signal) => {
+    await checkChallenges(sources, signal)
+    return signal.aborted
+  })
+  if (isInterrupted) return exit.interrupted
+  if (isBlank) printLines(context.stderr, titleWarnings(sources))
   const html = pageHtml(content, [...figures.values()])
   try {
     makeFolder(dirname(resolve(out)))

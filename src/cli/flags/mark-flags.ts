@@ -5,9 +5,10 @@ import { integerParser, parseCiSliceFlag, parseJobCount, parsePatienceFlag, pars
 import { addFolderFlag, addRealTimeFlag, type FolderFlag, type RealTimeFlag } from './shared-flags.ts'
 
 export interface MarkFlags extends FolderFlag, RealTimeFlag {
-  readonly key?: string
+  readonly key?: readonly string[]
   readonly lesson?: string
   readonly csv?: string
+  readonly totals?: string
   readonly gradescope?: string
   readonly classroom50?: string
   readonly timeLimit?: number
@@ -21,14 +22,21 @@ export interface MarkFlags extends FolderFlag, RealTimeFlag {
   readonly patience: number
   readonly simulated?: boolean
   readonly blank?: string
+  /** Each flag of the command line, as often as it was given. */
+  readonly given?: readonly string[]
 }
 
 export function addMarkFlags(command: Command): void {
   command
-    .argument('[solutions...]', "students' files, and folders of them; for a challenge lab, also links")
-    .option('--key <lab>', "the teacher's lab or challenge lab, a programming exercise, or a YAML list of Maelstrom challenges")
-    .option('--lesson <name>', "the name of a challenge lab in students' links (#lesson=NAME), if it differs from the key's")
+    .argument('[solutions...]', "students' files, and folders of them; for a challenge or lesson, also links")
+    .option(
+      '--key <lab>',
+      'a lab or a folder of labs (repeatable), a programming exercise, or a YAML list of Maelstrom challenges',
+      (key: string, earlier: readonly string[] = []) => [...earlier, key],
+    )
+    .option('--lesson <name>', "the lab's name in students' links (#lesson=NAME), if it differs from the key's")
     .option('--csv <file>', 'the output file for the marks; marking resumes if the file exists; use - for standard output')
+    .option('--totals <file>', "the output file for each student's total")
     .option('--gradescope <file>', "mark one student's upload, and write Gradescope's results.json")
     .option('--classroom50 <file>', "mark one student's repository, and write Classroom 50's result.json")
     .option(
@@ -67,4 +75,6 @@ export function addMarkFlags(command: Command): void {
     .option('--blank <lab>', 'print a student handout: the answer key without its answers')
   addRealTimeFlag(command)
   addFolderFlag(command)
+  for (const option of command.options)
+    command.on(`option:${option.name()}`, () => command.setOptionValue('given', [...(command.getOptionValue('given') ?? []), option.long]))
 }

@@ -66,13 +66,14 @@ export const COMMAND_FILES: Readonly<Record<string, CommandFiles>> = {
   mark: {
     outputs: {
       '--csv': fileOrStdout(outputKinds.marks),
+      '--totals': fileOrStdout(outputKinds.totals),
       '--gradescope': file(outputKinds.gradescope),
       '--classroom50': (path) => [
         { path, kind: outputKinds.classroom50 },
         { path: releaseBodyBeside(path), kind: outputKinds.releaseBody },
       ],
     },
-    keeps: ['--csv'],
+    keeps: ['--csv', '--totals'],
     inputs: ['--key', '--blank'],
     dryRuns: ['--blank'],
     inputRole: 'a submission or the answer key',

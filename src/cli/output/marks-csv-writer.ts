@@ -1,8 +1,10 @@
 /** Writes students' marks as they arrive, to standard output or a CSV file. An existing file is continued, not replaced. */
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
+import { type Totals, totalsOf } from '../../course/marking/csv/totals.ts'
 import type { CsvDialect } from '../../course/marking/csv/writer.ts'
 import type { MarkRow } from '../../course/marking/mark-row.ts'
+import type { HandInIdentity, StudentName } from '../../course/marking/marking-types.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -20,7 +22,7 @@ export class MarksFile {
    * Whether rows are written as they arrive. False for a named pipe, which gets a single write at the end because its reader stops when the
    * pipe is first closed.
    */
-  readonly #isIncremental: boolean
+  #isIncremental: boolean
   /** The expected file contents, used to detect changes by another writer. */
   #written = ''
   #writeError: string | null = null
@@ -42,9 +44,25 @@ export class MarksFile {
       this.#table.needsRewrite || (existing !== '' && file !== null && readFileSync(file, 'utf8') !== existing) ? '' : existing
   }
 
-  /** The content hashes (`MarkRow.work`) of the submissions that the file already has marks for. */
-  get marked(): ReadonlySet<string> {
-    return this.#table.marked
+  /** Returns the `work` of the hand-ins that the file already has marks for. Call before adding rows. */
+  continueWith(handIns: readonly HandInIdentity[], names: readonly StudentName[]): ReadonlySet<string> {
+    // A later lab may add a column, and a header on standard output cannot be changed.
+    if (this.#file === null && new Set(handIns.map(({ lab }) => lab)).size > 1) this.#isIncremental = false
+    const before = this.#table.text()
+    const marked = this.#table.continueWith(handIns, names)
+    if (this.#table.text() !== before) {
+      this.#written = ''
+      this.#hasChanges = true
+    }
+    return marked
+  }
+
+  get dialect(): CsvDialect {
+    return this.#table.dialect
+  }
+
+  totals(labs: readonly string[]): Totals {
+    return totalsOf(this.#table.marks, labs)
   }
 
   get warnings(): readonly string[] {
@@ -65,7 +83,7 @@ export class MarksFile {
    * marks to standard output. Returns an exit code.
    */
   finish(students: readonly string[]): number {
-    if (!this.#hasChanges && this.marked.size > 0) return exit.passed
+    if (!this.#hasChanges && this.#table.marked.size > 0) return exit.passed
     const text = this.#table.text(students)
     if (this.#file === null) {
       if (this.#written === '') this.#context.stdout.write(text)

@@ -33,8 +33,8 @@ export function todoOfRow(block: string): { readonly todo: string; readonly hidd
 }
 
 /** Like `readAnswerKey`, but first loads the bundled modes that the key names. */
-export async function loadAnswerKey(path: string, separatesHidden = false): Promise<AnswerKey> {
-  return readAnswerKey(path, separatesHidden, await bundledModesOf(selectionOf(path)))
+export async function loadAnswerKey(path: string): Promise<AnswerKey> {
+  return readAnswerKey(path, false, await bundledModesOf(selectionOf(path)))
 }
 
 function selectionOf(path: string): LabSelection {
@@ -48,7 +48,11 @@ function selectionOf(path: string): LabSelection {
 export function readAnswerKey(path: string, separatesHidden = false, modes: readonly Mode[] = []): AnswerKey {
   const sources = readLabs(selectionOf(path), modes)
   const [source] = sources
-  if (source === undefined || sources.length > 1) throw new UsageError(`--key takes one lab, but ${path} contains ${sources.length}`)
+  if (source === undefined || sources.length > 1) throw new UsageError(`name one lab: ${path} contains ${sources.length}`)
+  return answerKeyOf(source, separatesHidden, modes)
+}
+
+export function answerKeyOf(source: LabSource, separatesHidden: boolean, modes: readonly Mode[]): AnswerKey {
   const fences = exerciseFences(source.text)
   const todos = fences.filter(({ kind }) => kind === 'todo')
   const [first] = todos

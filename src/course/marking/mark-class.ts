@@ -2,17 +2,19 @@
 import { combineExitCodes } from '../../report/exit-codes.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { groupBy } from '../../util/group-by.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
-import type { MarkRequest, MarkResult, StudentMarked } from './marking-types.ts'
+import type { Fingerprinted, LabName, MarkRequest, MarkResult, StudentMarked, StudentName } from './marking-types.ts'
 import { type FoundWork, warningsAbout } from './submissions/unmarked-entries.ts'
 
+export interface ClassSubmission extends StudentName, Fingerprinted {}
+
 /** What one kind of key adds to the shared steps. */
-export interface Marker<Submission> {
-  readonly found: FoundWork
-  /** The key's files, and any others that marking reads besides `found.submissions`. */
-  readonly inputs: readonly string[]
+export interface Marker<Submission extends ClassSubmission = ClassSubmission> {
   submissionsIn(slice: CiSlice | undefined): readonly Submission[]
+  /** Throws UsageError if the key cannot mark. All keys are checked before the first row is written. */
+  checkKey?(): Promise<void>
   mark(submissions: readonly Submission[], progress: MarkingProgress<Submission>): Promise<void>
 }
 
@@ -21,38 +23,60 @@ export interface MarkingProgress<Submission> {
   finish(submission: Submission, result: StudentMarked): void
 }
 
-/** Calls `onStart` with each student's name and the number of students. */
-export async function markClass<Submission extends { readonly work: string }>(
-  marker: Marker<Submission>,
+export interface Assignment {
+  readonly found: FoundWork
+  /** The keys' files, and any others that marking reads besides `found.submissions`. */
+  readonly inputs: readonly string[]
+  readonly labs: readonly (LabName & { readonly marker: Marker })[]
+  /** The names of the students' files that no lab marks, if there are any. An earlier table may have rows for them. */
+  readonly names?: readonly StudentName[]
+}
+
+/** Calls `onStart` with each student's name and the number of submissions. */
+export async function markClass(
+  { found, inputs, labs, names = [] }: Assignment,
   request: MarkRequest,
   report: (event: StudentMarked) => void,
   signal: AbortSignal,
   onStart?: (student: string, of: number) => void,
 ): Promise<MarkResult> {
   const startedMs = performance.now()
-  const { found, inputs } = marker
-  const { csv, single } = request
+  const { csv, totals, single } = request
+  const outputs = [
+    ...(csv === null ? [] : [{ option: '--csv', path: csv, kind: outputKinds.marks }]),
+    ...(totals === undefined ? [] : [{ option: '--totals', path: totals, kind: outputKinds.totals }]),
+  ]
   // The command line names only the folders of some inputs, so the guard is asked again about the files that were found.
-  const read = { paths: [...inputs, ...found.submissions], role: 'a submission or the answer key' }
-  if (csv !== null) guardOutputs([{ option: '--csv', path: csv, kind: outputKinds.marks }], read)
-  const warnings = single === undefined ? warningsAbout(found, csv === null ? inputs : [...inputs, csv]) : []
-  const inSlice = marker.submissionsIn(request.shard)
-  const submissions = inSlice.filter(({ work }) => request.marked?.has(work) !== true)
-  const marked = new Map<Submission, StudentMarked>()
-  await marker.mark(submissions, {
-    begin: (student) => onStart?.(student, submissions.length),
-    finish: (submission, result) => {
-      marked.set(submission, result)
-      report(result)
-    },
-  })
-  const results = submissions.flatMap((submission) => marked.get(submission) ?? [])
+  guardOutputs(outputs, { paths: [...inputs, ...found.submissions], role: 'a submission or the answer key' })
+  const warnings = single === undefined ? warningsAbout(found, [...inputs, ...outputs.map(({ path }) => path)]) : []
+  for (const { marker } of labs) await marker.checkKey?.()
+  const shares = labs.map(({ marker, ...lab }) => ({ marker, lab, inSlice: marker.submissionsIn(request.shard) }))
+  const handIns = shares.flatMap(({ lab, inSlice }) => inSlice.map((submission) => ({ ...submission, ...lab })))
+  const stored = request.continueTable?.(handIns, names) ?? new Set()
+  const due = handIns.filter(({ work }) => !stored.has(work))
+  const results: StudentMarked[] = []
+  for (const { marker, lab, inSlice } of shares) {
+    const submissions = inSlice.filter(({ work }) => !stored.has(work))
+    const marked = new Map<ClassSubmission, StudentMarked>()
+    await marker.mark(submissions, {
+      begin: (student) => onStart?.(student, due.length),
+      finish: (submission, result) => {
+        const named = { ...result, rows: result.rows.map((row) => ({ ...row, ...lab })), ...(labs.length > 1 && { lab: lab.lab }) }
+        marked.set(submission, named)
+        report(named)
+      },
+    })
+    results.push(...submissions.flatMap((submission) => marked.get(submission) ?? []))
+    if (signal.aborted) break
+  }
   // A platform shows its output to the student, who must not see a hidden check.
   const keyWarnings = single === undefined ? keyWarningsOf(results) : []
+  const students = new Set(due.map(({ student }) => student))
   return {
-    rows: results.flatMap(({ rows }) => rows),
-    students: submissions.length,
-    alreadyMarked: inSlice.length - submissions.length,
+    rows: [...groupBy(results, ({ student }) => student).values()].flat().flatMap(({ rows }) => rows),
+    labs: labs.map(({ lab }) => lab),
+    students: students.size,
+    alreadyMarked: new Set(handIns.map(({ student }) => student)).size - students.size,
     warnings: [...warnings, ...keyWarnings],
     code: signal.aborted ? exit.interrupted : combineExitCodes(results.map(exitCodeOf)),
     ms: performance.now() - startedMs,

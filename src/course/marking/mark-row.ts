@@ -6,6 +6,9 @@ import { showRawBytes } from '../../util/io/raw-paths.ts'
 /** The mark for one block of one student: a row of the CSV file. */
 export interface MarkRow {
   readonly student: string
+  /** The lab's name and title. `markClass` adds them. */
+  readonly lab?: string
+  readonly title?: string
   /** The name of the `lab todo` block. */
   readonly block: string
   /** Null if the points could not be determined; `result` says why. */
@@ -23,7 +26,7 @@ export interface MarkRow {
   readonly runs: string
   /** A hash of the submission and the answer key. A later marking run skips hashes that are already in the table. */
   readonly work: string
-  /** The student's hand-in number, starting at 1. `MarksTable` assigns it, since only the table has the earlier hand-ins. */
+  /** The student's hand-in number for this lab, starting at 1. `MarksTable` assigns it, since only the table has the earlier hand-ins. */
   readonly handin?: number
   /** Set if submissions run on a simulated computer. */
   readonly simulated?: true

@@ -2,10 +2,33 @@
 import type { CiSlice } from '../../util/ci-slice.ts'
 import type { MarkRow } from './mark-row.ts'
 
+export interface StudentName {
+  readonly student: string
+  /** The name that versions up to 0.5.0 gave to the same submission. They took each file for a student. */
+  readonly earlierName: string
+}
+
+export interface Fingerprinted {
+  /** The value of `MarkRow.work`. */
+  readonly work: string
+  /** The same under the student's earlier name. */
+  readonly earlierWork: string
+}
+
+export interface LabName {
+  readonly lab: string
+  readonly title?: string
+}
+
+/** One student's submission for one lab, as the table of marks knows it. */
+export interface HandInIdentity extends StudentName, Fingerprinted, LabName {}
+
 export interface MarkRequest {
   readonly solutions: readonly string[]
   readonly key: string
-  /** The name of a challenge lab in students' links. By default, any name that `page` may give to the key. */
+  /** The further keys of an assignment. All keys are then labs, or folders of labs. */
+  readonly otherKeys?: readonly string[]
+  /** The name of a challenge or lesson in students' links. By default, any name that `page` may give to the key. */
   readonly lesson?: string
   /**
    * If true, each student's first random seed is derived from the submission's file name. If false, all students get the answer key's
@@ -22,8 +45,10 @@ export interface MarkRequest {
   readonly simulated?: boolean
   /** The output file, which must not be one of the inputs. Null for standard output. */
   readonly csv: string | null
-  /** Content hashes (`MarkRow.work`) of the submissions to skip because they are already marked. */
-  readonly marked?: ReadonlySet<string>
+  /** The file for the students' totals, which must not be one of the inputs either. */
+  readonly totals?: string
+  /** Is told the submissions before any is marked. Returns the `work` of those to skip, because the table has their marks. */
+  readonly continueTable?: (handIns: readonly HandInIdentity[], names: readonly StudentName[]) => ReadonlySet<string>
   readonly shard?: CiSlice
   readonly baseDir?: string
   /** The memory limit of a submission's processes. By default, that of the kind of key. */
@@ -38,6 +63,8 @@ export interface MarkRequest {
 export interface MarkResult {
   /** Rows grouped by student, in submission order. */
   readonly rows: readonly MarkRow[]
+  /** The names of the labs that had a key. */
+  readonly labs?: readonly string[]
   readonly students: number
   readonly alreadyMarked?: number
   /** About entries of the class folder that have no row, and checks of the key that cannot fail. */
@@ -49,6 +76,8 @@ export interface MarkResult {
 
 export interface StudentMarked {
   readonly student: string
+  /** Set if the assignment has several labs. */
+  readonly lab?: string
   /** The file that was marked, if the submission is one file. */
   readonly file?: string
   readonly rows: readonly MarkRow[]

@@ -2,11 +2,13 @@
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
-import { isSimulated, type MarkRow } from './mark-row.ts'
+import type { Totals } from './csv/totals.ts'
+import { isSimulated, type MarkRow, sanitiseLine } from './mark-row.ts'
 import type { MarkResult, StudentMarked } from './marking-types.ts'
 
 export function formatStudentResult({
   student,
+  lab,
   rows,
   notes = [],
   incidents,
@@ -18,23 +20,31 @@ export function formatStudentResult({
   const reasons = [...new Set(rows.flatMap(({ failed }) => failed ?? []))]
   const details = [...notes, ...incidents, ...reasons, ...(hasFullMarks ? [] : again.map((command) => `again: ${commandHint(command)}`))]
   return [
-    `${hasFullMarks ? '✓' : isCertain ? '✗' : '?'} ${student}  ${formatTotal(rows)}  ${formatReportDuration(ms)}${isSimulated(rows) ? '  simulated' : ''}`,
+    `${hasFullMarks ? '✓' : isCertain ? '✗' : '?'} ${student}${lab === undefined ? '' : `  ${lab}`}  ${formatTotal(rows)}  ${formatReportDuration(ms)}${isSimulated(rows) ? '  simulated' : ''}`,
     ...details.map((text) => `    ${text}`),
   ]
 }
 
-export function formatMarksTable({ rows, students, alreadyMarked: before = 0, ms }: MarkResult): readonly string[] {
-  const cells = rows.map((row) => [row.student, row.block, formatPoints(row), row.prediction])
+export function formatMarksTable({ rows, labs = [], students, alreadyMarked: before = 0, ms }: MarkResult): readonly string[] {
+  const labCell = (text = ''): string[] => (labs.length > 1 ? [text] : [])
+  const cells = rows.map((row) => [row.student, ...labCell(row.lab), row.block, formatPoints(row), row.prediction])
   const count = `${students} ${students === 1 ? 'student' : 'students'}`
   const done = before === 0 ? [] : [`${before} more ${before === 1 ? 'was' : 'were'} marked before: their rows in the table are unchanged`]
   if (students === 0) return done
   return [
     '',
-    ...alignColumns([['student', 'block', 'points', 'prediction'], ...cells]),
+    ...alignColumns([['student', ...labCell('lab'), 'block', 'points', 'prediction'], ...cells]),
     '',
     `${count}, ${formatTotal(rows, ' points')} in ${formatReportDuration(ms)}${isSimulated(rows) ? ', simulated' : ''}`,
     ...done,
   ]
+}
+
+export function formatTotalsTable({ labs, students }: Totals): readonly string[] {
+  const cells = students.map(({ student, total, points, note }) =>
+    [student, total ?? 'none', ...points, note].map((cell) => sanitiseLine(String(cell))),
+  )
+  return ['', ...alignColumns([['student', 'total', ...labs.map(sanitiseLine), ''], ...cells])]
 }
 
 function formatPoints({ points, of, result, runs }: MarkRow): string {

@@ -18,7 +18,7 @@ it('a folder expands recursively to its .md files, excluding hidden files and th
     '__MACOSX/x.md': '',
     'key.md': 'k',
   })
-  const found = findSubmissions([folder, join(folder, 'ada.md')], join(folder, 'key.md'))
+  const found = findSubmissions([folder, join(folder, 'ada.md')], [join(folder, 'key.md')])
   expect(students(found)).toEqual(['ada', 'bob', 'Eve Øst', 'notes'])
   expect(found[0]?.content).toEqual({ ok: true, text: 'a' })
 })
@@ -26,13 +26,13 @@ it('a folder expands recursively to its .md files, excluding hidden files and th
 it('students with no markable file are still listed', () => {
   const folder = papers({ 'bob/lab.md': 'b', 'cem/lab.txt': 'c', '.git/x': '' })
   mkdirSync(join(folder, 'ann'))
-  const found = findSubmissions([folder], 'key.md')
+  const found = findSubmissions([folder], ['key.md'])
   expect(found.map(({ student, content }) => `${student}: ${content.ok ? content.text : content.why}`)).toEqual([
     'lab: b',
     'ann: it is a folder without a .md file',
     'cem: it is a folder without a .md file',
   ])
-  expect(students(findSubmissions([papers({ 'ada.md': 'a', 'pictures/one.png': '' })], 'key.md'))).toEqual(['ada'])
+  expect(students(findSubmissions([papers({ 'ada.md': 'a', 'pictures/one.png': '' })], ['key.md']))).toEqual(['ada'])
 })
 
 it('no submission is skipped because of its file name', () => {
@@ -50,7 +50,7 @@ it('no submission is skipped because of its file name', () => {
     'notes.txt': 'for me',
     'marks.csv': '',
   })
-  const found = findSubmissions([folder], 'key.md').map(
+  const found = findSubmissions([folder], ['key.md']).map(
     ({ student, content }) => `${student}: ${content.ok ? content.text.charAt(0) : content.why}`,
   )
   expect(found).toEqual([
@@ -64,7 +64,7 @@ it('no submission is skipped because of its file name', () => {
     'notes: f',
   ])
   const twice = papers({ 'ada.md': '', 'ada.markdown': '' })
-  expect(students(findSubmissions([twice], 'key.md'))).toEqual(['ada.markdown', 'ada'])
+  expect(students(findSubmissions([twice], ['key.md']))).toEqual(['ada.markdown', 'ada'])
 })
 
 it('students inside a group folder are not skipped', () => {
@@ -78,7 +78,7 @@ it('students inside a group folder are not skipped', () => {
     'tue/fay/lab.md': '',
   }
   const folder = papers({ ...files, 'tue/gil/lab.png': '', 'tue/eve/notes.md': '', 'tue/eve/screen.png': '' })
-  expect(students(findSubmissions([folder], 'key.md'))).toEqual([
+  expect(students(findSubmissions([folder], ['key.md']))).toEqual([
     'mon/ada',
     'mon/bob',
     'mon/cem',
@@ -92,7 +92,7 @@ it('students inside a group folder are not skipped', () => {
 
 it('a file of any type next to other submissions counts as a submission', () => {
   const others = { 'bob.pptx': 'PK\0', 'cem.tar': 'x\0\0', 'dan.py': 'kill n1', 'eve.md~': '', '~$bob.docx': '', 'marks.xlsx': '' }
-  const found = findSubmissions([papers({ 'ada.md': '', ...others })], 'key.md')
+  const found = findSubmissions([papers({ 'ada.md': '', ...others })], ['key.md'])
   expect(found.map(({ student, content }) => `${student}: ${content.ok ? content.text : content.why}`)).toEqual([
     'ada: ',
     'bob: it is not plain text: save the text as bob.md',
@@ -103,9 +103,9 @@ it('a file of any type next to other submissions counts as a submission', () => 
 
 it('students with the same name are distinguished by their folders', () => {
   const folder = papers({ 'x/ada/lab.md': '', 'x/bob/lab.md': '', 'y/ada/lab.md': '', 'y/eve.md': '' })
-  expect(students(findSubmissions([folder], 'key.md'))).toEqual(['x/ada/lab', 'bob/lab', 'y/ada/lab', 'y/eve'])
+  expect(students(findSubmissions([folder], ['key.md']))).toEqual(['x/ada/lab', 'bob/lab', 'y/ada/lab', 'y/eve'])
   const alike = papers({ 'ada.md': '', 'ada.MD': '' })
-  expect(students(findSubmissions([alike], 'key.md'))).toEqual(['ada', 'ada (2)'])
+  expect(students(findSubmissions([alike], ['key.md']))).toEqual(['ada', 'ada (2)'])
 })
 
 it('a student with several files, or a file named after the exercise, is identified by the folder', () => {
@@ -117,7 +117,7 @@ it('a student with several files, or a file named after the exercise, is identif
     'dan.md': '',
     'eve.jpg': '',
   })
-  expect(students(findSubmissions([folder], 'key.md'))).toEqual([
+  expect(students(findSubmissions([folder], ['key.md']))).toEqual([
     'Ann Lee_12/lab (1)',
     'Ann Lee_12/lab',
     'Bo_13/lab',
@@ -132,7 +132,7 @@ it('an unreadable file is listed with a reason; a nonexistent path is an error',
   mkdirSync(join(folder, 'bob.md'))
   symlinkSync('/dev/zero', join(folder, 'endless.md'))
   symlinkSync(join(folder, 'nowhere'), join(folder, 'broken.md'))
-  const why = new Map(findSubmissions([folder], 'key.md').map(({ student, content }) => [student, content.ok ? 'ok' : content.why]))
+  const why = new Map(findSubmissions([folder], ['key.md']).map(({ student, content }) => [student, content.ok ? 'ok' : content.why]))
   expect(Object.fromEntries(why)).toEqual({
     ada: 'ok',
     bob: 'it is a folder without a .md file',
@@ -141,9 +141,9 @@ it('an unreadable file is listed with a reason; a nonexistent path is an error',
     long: 'it has 300000 bytes; the limit is 262144',
   })
   mkdirSync(join(folder, 'empty'))
-  expect(findSubmissions([join(folder, 'empty')], 'key.md')).toMatchObject([{ student: 'empty', content: { ok: false } }])
-  expect(() => findSubmissions([join(folder, 'nobody.md')], 'key.md')).toThrow(/there is no .*nobody\.md/)
-  expect(() => findSubmissions([join(folder, 'ada.md')], join(folder, 'ada.md'))).toThrow(/no solution in/)
+  expect(findSubmissions([join(folder, 'empty')], ['key.md'])).toMatchObject([{ student: 'empty', content: { ok: false } }])
+  expect(() => findSubmissions([join(folder, 'nobody.md')], ['key.md'])).toThrow(/there is no .*nobody\.md/)
+  expect(() => findSubmissions([join(folder, 'ada.md')], [join(folder, 'ada.md')])).toThrow(/no solution in/)
 })
 
 it('symlink loops affect only the students who submitted them', () => {
@@ -151,7 +151,7 @@ it('symlink loops affect only the students who submitted them', () => {
   symlinkSync(join(folder, 'loop.md'), join(folder, 'loop.md'))
   symlinkSync(folder, join(folder, 'circle', 'back'))
   symlinkSync(join(folder, 'circle', 'again'), join(folder, 'circle', 'again'))
-  const found = findSubmissions([folder, join(folder, 'loop.md')], 'key.md')
+  const found = findSubmissions([folder, join(folder, 'loop.md')], ['key.md'])
   expect(found.map(({ student, content }) => [student, content.ok ? content.text : content.why])).toEqual([
     ['ada', 'a'],
     ['bob/lab', 'b'],
@@ -170,6 +170,6 @@ it("a name's seed is independent of Unicode normalisation, and different names g
 it('a file that cannot be marked keeps the fingerprint that stored tables have for it', () => {
   const folder = papers({ 'a/ada.pdf': '', 'bo.md': 'x'.repeat(300_000), 'di/photo.png': '' })
   symlinkSync('nowhere', join(folder, 'cy.md'))
-  const found = findSubmissions([folder], 'key.md').map(({ student, content }) => workFingerprint('key', student, content))
+  const found = findSubmissions([folder], ['key.md']).map(({ student, content }) => workFingerprint('key', student, content))
   expect(found).toEqual(['w2e86c0328828', 'w153bb2d964dc', 'w02c96795cec3', 'wb2f96558a87f'])
 })

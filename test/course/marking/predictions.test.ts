@@ -104,7 +104,7 @@ it('an answer key is rejected if it has an unanswered question, no todo, or a to
 
 it('a folder of labs is rejected as an answer key', async () => {
   const { readAnswerKey: readKey } = await import('../../../src/course/marking/answer-key.ts')
-  expect(() => readKey(papers({ 'a.md': KEY, 'b.md': KEY }))).toThrow(/--key takes one lab, but .* contains 2/)
+  expect(() => readKey(papers({ 'a.md': KEY, 'b.md': KEY }))).toThrow(/contains 2/)
 })
 
 it('autocorrected capitals, quotes and dashes do not affect matching of questions and choices', () => {

@@ -36,7 +36,7 @@ test('each student gets one submission, even with a full handout, a PDF or no ru
     'cy/raft.pdf': '',
     'di/README.md': '',
   })
-  const found = findSubmissions([folder], join(folder, 'none'), programSubmissions(['rules.ts']))
+  const found = findSubmissions([folder], [join(folder, 'none')], programSubmissions(['rules.ts']))
   expect(found.map(({ student, content }) => [student, content.ok ? content.text : content.why])).toEqual([
     ['ada/skeleton', code],
     ['bob/skeleton', ''],

@@ -52,8 +52,10 @@ describeInChromium('a challenge in the page', (visit) => {
         await repair(page, 'r=2')
         expect(await roundIn(page)).toBe('done')
         expect(await page.getByRole('group', { name: 'Hand in' }).innerText()).toContain('r=2')
+        const saved = await download(page)
+        expect(saved).toMatch(/\/stale-seat\.md$/)
         // The lab passes only with the settings before the repair.
-        expect(await runBuilt(['run', '--simulated', await download(page)], '', freshFolder())).toMatchObject({ code: 0 })
+        expect(await runBuilt(['run', '--simulated', saved], '', freshFolder())).toMatchObject({ code: 0 })
         const { link, lesson } = await copyAndReplay(page)
         expect(lesson.game.repair).toMatchObject({ name: 'r=2', holds: true })
 

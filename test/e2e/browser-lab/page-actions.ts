@@ -46,8 +46,9 @@ export async function copyAndReplay(page: Page) {
 export async function download(page: Page): Promise<string> {
   const coming = page.waitForEvent('download')
   await button(page, 'Download as lab').last().click()
-  const file = join(freshFolder(), 'session.md')
-  await (await coming).saveAs(file)
+  const saved = await coming
+  const file = join(freshFolder(), saved.suggestedFilename())
+  await saved.saveAs(file)
   await page.getByRole('dialog').press('Escape')
   return file
 }

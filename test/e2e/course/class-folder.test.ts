@@ -17,8 +17,8 @@ const KEYS = {
 test.runIf(process.platform === 'linux').each(
   everyNth(3, [
     ['key.yaml', 'node.yaml', 'run: |\n  echo "LookupError: echo_ok: not found" >&2; exit 1', /^Dani\\x89l,1 echo,0,1,.*LookupError/m],
-    ['key.md', 'L\x94sung.md', fence('lab todo it', '> jump'), /^L\\x94sung,it,0,1,.*jump/m],
-    ['kv', 'L\x94sung.ts', "throw new Error('to do')", /^L\\x94sung,store,0,1,.*to do/m],
+    ['key.md', 'L\x94sung.md', fence('lab todo it', '> jump'), /^Dani\\x89l,it,0,1,.*jump/m],
+    ['kv', 'L\x94sung.ts', "throw new Error('to do')", /^Dani\\x89l,store,0,1,.*to do/m],
   ]),
 )('with the key %s', async (key, file, text, row) => {
   const root = papers({ ...KEYS, 'in/bo_123.json': '', 'in/.cy/work': '', 'in/.DS_Store': '' })

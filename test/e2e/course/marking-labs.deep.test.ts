@@ -92,8 +92,8 @@ test('each check earns all or none of its points, and a failing block does not a
 test('a marked run is reproducible from the assembled lab and a seed independent of other submissions', async () => {
   const files = { 'ada/lab.md': solve('> put a 1', '> put b 3'), 'bob/lab.md': '# I was ill' }
   const { told, folder } = await mark(KEY, files, { seedFromName: true, jobs: 1, patience: 2 })
-  const ada = told.find(({ student }) => student === 'ada/lab')
-  expect(told.map(({ student }) => student).sort()).toEqual(['ada/lab', 'bob/lab'])
+  const ada = told.find(({ student }) => student === 'ada')
+  expect(told.map(({ student }) => student).sort()).toEqual(['ada', 'bob'])
   // On a busy machine there may be several runs. Take the one that counted from the reproduce command.
   const [, run = ''] = /runs\/([^/]+)\/lab\.md/.exec(ada?.reproduceCommands[0] ?? '') ?? []
   expect(readdirSync(join(folder, '.splitbrain', 'runs'))).toContain(run)

@@ -4,19 +4,19 @@ import { Dialog } from '../Dialog.tsx'
 import { IconButton } from '../IconButton.tsx'
 import { saveFile } from '../save-file.ts'
 import { sentence } from '../sentence.ts'
-import { hasRun } from '../shown-lab.ts'
+import { hasRun, lessonOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { type ExportControls, requestExport } from './exports.ts'
-
-const FILE_NAME = 'session.md'
 
 export function useDownload(): ExportControls {
   const client = useClient()
   const isEnabled = useLab(hasRun)
+  const lesson = useLab(lessonOf)
+  const fileName = `${lesson?.split('/').at(-1) ?? 'session'}.md`
   const [saved, setSaved] = useState<{ readonly caveat?: string } | null>(null)
   const download = async (): Promise<void> => {
     const lab = await requestExport(client, 'lab')
-    if (lab !== null) saveFile(FILE_NAME, 'text/markdown', lab.text)
+    if (lab !== null) saveFile(fileName, 'text/markdown', lab.text)
     setSaved(lab)
   }
   return {
@@ -24,9 +24,9 @@ export function useDownload(): ExportControls {
     result: saved && (
       <Dialog title="Your run as a lab" onClose={() => setSaved(null)}>
         <p>
-          Your browser saves the commands as <code>{FILE_NAME}</code>. To run them on real processes, type this in a shell:
+          Your browser saves the commands as <code>{fileName}</code>. To run them on real processes, type this in a shell:
         </p>
-        <pre>splitbrain run {FILE_NAME}</pre>
+        <pre>splitbrain run {fileName}</pre>
         {saved.caveat !== undefined && <p class="caveat">{sentence(saved.caveat)}</p>}
         <p class="muted">"About" says how to get Splitbrain.</p>
       </Dialog>

@@ -2,9 +2,10 @@
 
 import { whyUnmet } from '../../../lab/challenge/goal.ts'
 import { describeTest } from '../../../lab/challenge/repair.ts'
-import type { RepairResult } from '../../../lab/challenge/result-types.ts'
+import type { Move, RepairResult } from '../../../lab/challenge/result-types.ts'
 import { Lab } from '../../../lab/lab.ts'
-import { isFree } from '../../../lab/language/challenge/challenge-rules.ts'
+import { formatAnswer } from '../../../lab/language/answers/answer-format.ts'
+import { isFree, lineOf } from '../../../lab/language/challenge/challenge-rules.ts'
 import { parseLine } from '../../../lab/language/parser/command-parser.ts'
 import { runOptionsForLab } from '../../../lab/suites/run-labs.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
@@ -39,6 +40,8 @@ export interface RoundResult {
   /** Null if the lab cannot tell. */
   readonly passed: boolean | null
   readonly text: string
+  /** In a lost attack, a sentence for each move that was not answered with `ok`. */
+  readonly failedMoves?: readonly string[]
 }
 
 export interface ReplayResult {
@@ -151,7 +154,18 @@ async function playLine(game: Game, lab: Lab, line: string): Promise<string | nu
 function lossOf({ moves, goal }: GameState, refusal: string | null): RoundResult {
   if (moves.length === 0) return { passed: false, text: refusal ?? 'no move was made' }
   const after = `after ${plural(moves.length, 'move')}`
-  return { passed: false, text: `no win ${after}: ${whyUnmet(goal)}${refusal === null ? '' : `; ${refusal}`}` }
+  const text = `no win ${after}: ${whyUnmet(goal)}${refusal === null ? '' : `; ${refusal}`}`
+  return { passed: false, text, failedMoves: failedMovesOf(moves) }
+}
+
+function failedMovesOf(moves: readonly Move[]): readonly string[] {
+  const failed = moves.flatMap(({ command, answer }) =>
+    answer === null || answer.status === 'ok' ? [] : [`"${lineOf(command)}" was answered: ${formatAnswer(answer, command.name).join(' ')}`],
+  )
+  const mayLackClient = failed.length > 0 && moves.some(({ command }) => command.name === 'isolate')
+  return mayLackClient
+    ? [...failed, '"isolate" also cuts a node off from the clients. "partition n1 | n2 n3" cuts only between nodes']
+    : failed
 }
 
 function repairResultOf(repair: RepairResult | undefined, whyNone: string): RoundResult {

@@ -8,7 +8,7 @@ import type { AnswerKey } from '../answer-key.ts'
 import { todoFences } from '../exercise-block-finder.ts'
 import { findStudentBlock } from '../submissions/block-extraction.ts'
 import type { SubmissionFile } from '../submissions/file-discovery.ts'
-import { findLinks } from '../submissions/link-finder.ts'
+import { findLinks, lessonOfLink } from '../submissions/link-finder.ts'
 import type { SubmittedGame } from './attack-replay.ts'
 
 /** What marking needs of the page, which is in a higher layer. */
@@ -36,7 +36,7 @@ export function readGames({ file, content }: SubmissionFile, key: AnswerKey, nam
   const inHandout = findLinks(key.source.text)
   let whyNoGame = found.rejected.size === 0 ? 'it has no link to a run, and no block "lab todo attack"' : undefined
   for (const fragment of findLinks(content.text).filter((link) => !inHandout.includes(link))) {
-    const name = new URLSearchParams(fragment).get('lesson')
+    const name = lessonOfLink(fragment)
     if (name === null) whyNoGame = 'the link is of a free lab, and not of this challenge'
     else if (!names.includes(name))
       whyNoGame = `the link is of another lab. If your page has this challenge under that name, add --lesson ${shellQuote(name)}`

@@ -1,17 +1,24 @@
 /** In-memory model of the marks CSV. A later marking run extends the table without losing existing rows or columns. */
+import { groupBy } from '../../../util/group-by.ts'
 import type { MarkRow } from '../mark-row.ts'
+import type { HandInIdentity, StudentName } from '../marking-types.ts'
 import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
+import { mixtureWarnings } from './mixture-warnings.ts'
 import { CI_SLICE_COLUMN, parseMarksCsv, REQUIRED_COLUMNS } from './reader.ts'
+import type { StoredMark } from './totals.ts'
 import {
   type CsvDialect,
   extraColumnsOf,
   formatCsvHeader,
   formatCsvLine,
+  LAB_COLUMN,
   MARK_COLUMNS,
   markRowCells,
   OWN_COLUMNS,
-  SIMULATED_COLUMN,
-  unwrapExcelCell,
+  type OwnColumn,
+  STUDENT_COLUMN,
+  textCell,
+  textOfCell,
 } from './writer.ts'
 
 type Cells = readonly string[]
@@ -21,6 +28,8 @@ export class MarksTable {
   #columns: readonly string[]
   #existingRows: readonly Cells[]
   readonly #added: { readonly student: string; readonly cells: Cells }[] = []
+  /** By `MarkRow.work`: the name and the fingerprint that the table has for that submission, if they are the earlier ones. */
+  readonly #earlier = new Map<string, Pick<MarkRow, 'student' | 'work'>>()
   #needsRewrite: boolean
   #hasSepLine: boolean
 
@@ -44,7 +53,7 @@ export class MarksTable {
     this.#needsRewrite = missing.length > 0 || !text.endsWith('\n')
   }
 
-  /** Whether the file must be rewritten before rows can be appended, because its columns changed or it lacks a final newline. */
+  /** Whether the file must be rewritten before rows can be appended, because its columns or cells changed, or it lacks a final newline. */
   get needsRewrite(): boolean {
     return this.#needsRewrite
   }
@@ -82,6 +91,7 @@ export class MarksTable {
     this.#columns = arranged(this.#columns)
   }
 
+  /** By the student's name, followed by the lab's if the rows have one. */
   get handInCounts(): ReadonlyMap<string, number> {
     return new Map([...this.#handIns()].map(([student, handIns]) => [student, handIns.length]))
   }
@@ -96,24 +106,52 @@ export class MarksTable {
   /** Number of students. Rows that the teacher added, such as a total, are not counted. */
   get students(): number {
     const marks = this.#existingRows.filter((cells) => this.#cell(cells, 'block') !== '' || this.#cell(cells, 'work') !== '')
-    return new Set(marks.map((cells) => this.#cell(cells, 'student'))).size
+    return new Set(marks.map((cells) => this.#studentOf(cells))).size
   }
 
-  /** Warns of marks that are not comparable. A row without `work` and `seed` is the teacher's own, such as a total. */
+  /** Warns of marks that are not comparable. */
   get warnings(): readonly string[] {
-    const marks = [...this.#existingRows, ...this.#added.map(({ cells }) => cells)].filter(
-      (cells) => !this.#isUnmarked(cells) && (this.#cell(cells, 'work') !== '' || this.#cell(cells, 'seed') !== ''),
-    )
-    const versions = new Set(marks.map((cells) => this.#cell(cells, 'splitbrain_version') || 'not recorded'))
-    const computers = new Set(marks.map((cells) => this.#cell(cells, SIMULATED_COLUMN)))
-    const mixtures = [
-      ...(versions.size > 1 ? [`different versions of Splitbrain (column splitbrain_version: ${[...versions].join(', ')})`] : []),
-      ...(computers.size > 1 ? [`real processes and a simulated computer (column ${SIMULATED_COLUMN})`] : []),
-    ]
-    return mixtures.map(
-      (mixture) =>
-        `the table mixes marks from ${mixture}, so equal work may have different points. Mark the whole class again, into a new file`,
-    )
+    const marks = this.#rows().filter((cells) => !this.#isUnmarked(cells) && !this.#isTeachers(cells))
+    return mixtureWarnings(marks.map((cells) => (column) => this.#cell(cells, column)))
+  }
+
+  /** The rows that count towards a total. A row of the teacher's counts only if it names a lab, since it may be a total itself. */
+  get marks(): readonly StoredMark[] {
+    return this.#rows()
+      .filter((cells) => !this.#isTeachers(cells) || this.#cell(cells, LAB_COLUMN) !== '')
+      .map((cells) => ({
+        student: this.#studentOf(cells),
+        lab: this.#cell(cells, LAB_COLUMN),
+        block: this.#cell(cells, 'block'),
+        points: this.#cell(cells, 'points'),
+        handIn: this.#isTeachers(cells) ? null : { number: Number(this.#cell(cells, 'handin')), work: this.#cell(cells, 'work') },
+      }))
+  }
+
+  /**
+   * Recognises the rows of versions up to 0.5.0, which name no lab and may have an earlier name for the student. They get the missing facts
+   * in new columns, and keep all their cells. Returns the `work` of the hand-ins that are fully marked. Call before adding rows.
+   */
+  continueWith(handIns: readonly HandInIdentity[], names: readonly StudentName[]): ReadonlySet<string> {
+    const students = new Map([...names, ...handIns].map(({ earlierName, student }) => [earlierName, student]))
+    const byEarlierWork = new Map(handIns.map((handIn) => [handIn.earlierWork, handIn]))
+    this.#existingRows = this.#existingRows.map((cells) => {
+      if (this.#cell(cells, LAB_COLUMN) !== '') return cells
+      const name = this.#cell(cells, 'student')
+      const student = this.#cell(cells, STUDENT_COLUMN) || (students.get(name) ?? name)
+      const handIn = byEarlierWork.get(this.#cell(cells, 'work'))
+      const labelled = handIn?.student === student ? this.#withCell(cells, LAB_COLUMN, handIn.lab) : cells
+      return student === name ? labelled : this.#withCell(labelled, STUDENT_COLUMN, student)
+    })
+    const rowsByStudent = groupBy(this.#existingRows, (cells) => this.#studentOf(cells))
+    for (const { student, earlierName, work, earlierWork } of handIns) {
+      const own = rowsByStudent.get(student) ?? []
+      const has = (column: OwnColumn, text: string): boolean => own.some((cells) => this.#cell(cells, column) === text)
+      if (has('student', earlierName))
+        this.#earlier.set(work, { student: earlierName, work: has('work', earlierWork) ? earlierWork : work })
+    }
+    const { marked } = this
+    return new Set(handIns.map(({ work }) => work).filter((work) => marked.has(this.#earlier.get(work)?.work ?? work)))
   }
 
   /**
@@ -122,8 +160,17 @@ export class MarksTable {
    */
   merge(other: MarksTable): readonly string[] {
     this.#columns = [...this.#columns, ...other.#columns.filter((name) => !this.#columns.includes(name))]
-    const ours = this.#handIns()
-    const theirs = this.#handIns(other.#existingRows.map((cells) => this.#columns.map((name) => cells[other.#columns.indexOf(name)] ?? '')))
+    const offeredRows = other.#existingRows.map((cells) => this.#columns.map((name) => cells[other.#columns.indexOf(name)] ?? ''))
+    // One table may know the lab and the student of a hand-in that the other has from an earlier version.
+    const named = [...this.#existingRows, ...offeredRows].filter((cells) => this.#cell(cells, LAB_COLUMN) !== '')
+    const byWork = new Map(named.map((cells) => [this.#cell(cells, 'work'), cells]))
+    byWork.delete('')
+    const withNames = (cells: Cells): Cells => {
+      const known = byWork.get(this.#cell(cells, 'work')) ?? []
+      return this.#columns.map((name, at) => cells[at] || (name === LAB_COLUMN || name === STUDENT_COLUMN ? (known[at] ?? '') : ''))
+    }
+    const ours = this.#handIns(this.#existingRows.map(withNames))
+    const theirs = this.#handIns(offeredRows.map(withNames))
     const differing = new Set<string>()
     const mergeRows = (kept: readonly Cells[], offered: readonly Cells[]): readonly Cells[] => {
       const rows = [...kept]
@@ -132,10 +179,7 @@ export class MarksTable {
         const current = rows[at]
         if (current === undefined) rows.push(cells)
         else if (this.#isUnmarked(cells)) continue
-        else if (this.#isUnmarked(current))
-          rows[at] = cells.map((cell, column) =>
-            OWN_COLUMNS.some((name) => name === this.#columns[column]) ? cell : current[column] || cell,
-          )
+        else if (this.#isUnmarked(current)) rows[at] = this.#withTeachersCells(cells, current)
         else if (this.#cell(current, 'points') !== this.#cell(cells, 'points')) differing.add(this.#cell(cells, 'student'))
       }
       return rows
@@ -161,31 +205,43 @@ export class MarksTable {
   add(rows: readonly MarkRow[]): string {
     const alreadyMarked = new Set(this.#existingRows.filter((cells) => !this.#isUnmarked(cells)).map((cells) => this.#workKeyOf(cells)))
     const from = this.#added.length
+    const blocks = rows.map(({ block }) => block)
     for (const row of rows) {
-      const cells = markRowCells(row, this.#columns, this.dialect.excel)
+      const stored = { ...row, ...this.#earlier.get(row.work) }
+      const plain = markRowCells(stored, this.#columns, this.dialect.excel)
+      const cells = stored.student === row.student ? plain : this.#withCell(plain, STUDENT_COLUMN, row.student)
       if (!alreadyMarked.has(this.#workKeyOf(cells)))
-        this.#added.push({ student: row.student, cells: this.#withHandInNumber(cells, this.#handInNumberFor(cells)) })
+        this.#added.push({ student: row.student, cells: this.#withHandInNumber(cells, this.#handInNumberFor(cells, blocks)) })
     }
     const added = this.#added.slice(from)
     return this.#formatRows(added.map(({ cells }) => cells))
   }
 
-  /** Formats existing rows, then added ones in the order of `students`. A newer row for the same block replaces a "not marked" row. */
+  /** Formats existing rows, then added ones in the order of `students`. */
   text(students: readonly string[] = []): string {
+    return formatCsvHeader(this.dialect, this.#columns, this.#hasSepLine) + this.#formatRows(this.#rows(students))
+  }
+
+  /** A newer row for the same block replaces a "not marked" row, and takes over the teacher's cells. */
+  #rows(students: readonly string[] = []): readonly Cells[] {
     const place = new Map(students.map((student, at) => [student, at]))
     const added = [...this.#added].sort((a, b) => (place.get(a.student) ?? 0) - (place.get(b.student) ?? 0)).map(({ cells }) => cells)
-    const keyOf = (cells: Cells): string => JSON.stringify([this.#cell(cells, 'student'), this.#cell(cells, 'block')])
+    const keyOf = (cells: Cells): string =>
+      JSON.stringify([this.#studentOf(cells), this.#cell(cells, LAB_COLUMN), this.#cell(cells, 'block')])
     const newer = new Set(added.map(keyOf))
-    const before = this.#existingRows.filter((cells) => !(this.#isUnmarked(cells) && newer.has(keyOf(cells))))
-    return formatCsvHeader(this.dialect, this.#columns, this.#hasSepLine) + this.#formatRows([...before, ...added])
+    const isReplaced = (cells: Cells): boolean => this.#isUnmarked(cells) && newer.has(keyOf(cells))
+    const replaced = new Map(this.#existingRows.filter(isReplaced).map((cells) => [keyOf(cells), cells]))
+    return [
+      ...this.#existingRows.filter((cells) => !isReplaced(cells)),
+      ...added.map((cells) => this.#withTeachersCells(cells, replaced.get(keyOf(cells)) ?? [])),
+    ]
   }
 
   #handIns(rows: readonly Cells[] = this.#existingRows): ReadonlyMap<string, readonly HandIn<Cells>[]> {
-    const students = new Map<string, Cells[]>()
-    for (const cells of rows) {
-      const student = this.#cell(cells, 'student')
-      students.set(student, [...(students.get(student) ?? []), cells])
-    }
+    const students = groupBy(rows, (cells) => {
+      const lab = this.#cell(cells, LAB_COLUMN)
+      return lab === '' ? this.#cell(cells, 'student') : `${this.#studentOf(cells)} (${lab})`
+    })
     const fieldsOf = (cells: Cells) => ({
       work: this.#cell(cells, 'work'),
       block: this.#cell(cells, 'block'),
@@ -195,10 +251,17 @@ export class MarksTable {
     return new Map([...students].map(([student, own]) => [student, groupHandIns(own, fieldsOf)]))
   }
 
-  /** Returns the hand-in number for a row: that of the hand-in with the same submission hash, or else the student's next number. */
-  #handInNumberFor(cells: Cells): number {
-    const student = this.#cell(cells, 'student')
-    const own = [...this.#existingRows, ...this.#added.map((one) => one.cells)].filter((one) => this.#cell(one, 'student') === student)
+  /**
+   * Returns the hand-in number for a row: that of the hand-in with the same submission hash, or else the student's next number in this lab.
+   * A row that names no lab is taken to be of this one if it has one of its blocks.
+   */
+  #handInNumberFor(cells: Cells, blocks: readonly string[]): number {
+    const [student, lab] = [this.#studentOf(cells), this.#cell(cells, LAB_COLUMN)]
+    const isOfLab = (one: Cells): boolean =>
+      this.#cell(one, LAB_COLUMN) === lab || (this.#cell(one, LAB_COLUMN) === '' && blocks.includes(this.#cell(one, 'block')))
+    const own = [...this.#existingRows, ...this.#added.map((one) => one.cells)].filter(
+      (one) => this.#studentOf(one) === student && isOfLab(one),
+    )
     const same = own.find((one) => this.#cell(one, 'work') === this.#cell(cells, 'work'))
     const numberOf = (one: Cells): number => Number(this.#cell(one, 'handin'))
     return same !== undefined ? numberOf(same) : Math.max(0, ...own.map(numberOf)) + 1
@@ -208,18 +271,40 @@ export class MarksTable {
     return this.#columns.map((name, at) => (name === 'handin' ? String(handin) : (cells[at] ?? '')))
   }
 
+  /** Adds the column if the table lacks it. */
+  #withCell(cells: Cells, column: OwnColumn, text: string): Cells {
+    if (this.#cell(cells, column) === text) return cells
+    if (!this.#columns.includes(column)) this.#columns = [...this.#columns, column]
+    this.#needsRewrite = true
+    return this.#columns.map((name, at) => (name === column ? textCell(text, this.dialect.excel) : (cells[at] ?? '')))
+  }
+
+  #withTeachersCells(cells: Cells, replaced: Cells): Cells {
+    return this.#columns.map((name, at) => (OWN_COLUMNS.some((own) => own === name) ? cells[at] : replaced[at] || cells[at]) ?? '')
+  }
+
+  #studentOf(cells: Cells): string {
+    return this.#cell(cells, STUDENT_COLUMN) || this.#cell(cells, 'student')
+  }
+
+  /** Whether the teacher has added the row, such as a bonus or a total. */
+  #isTeachers(cells: Cells): boolean {
+    return this.#cell(cells, 'work') === '' && this.#cell(cells, 'seed') === ''
+  }
+
   #workKeyOf(cells: Cells): string {
     return JSON.stringify([this.#cell(cells, 'work'), this.#cell(cells, 'block')])
   }
 
+  /** A row is decided once the teacher has written its points. */
   #isUnmarked(cells: Cells): boolean {
-    return this.#cell(cells, 'result') === 'not marked'
+    return this.#cell(cells, 'result') === 'not marked' && this.#cell(cells, 'points') === ''
   }
 
-  #cell(cells: Cells, column: (typeof OWN_COLUMNS)[number]): string {
-    const text = unwrapExcelCell(cells[this.#columns.indexOf(column)] ?? '')
+  #cell(cells: Cells, column: OwnColumn): string {
+    const text = textOfCell(cells[this.#columns.indexOf(column)] ?? '')
     // Trim every cell except the student's name, which comes from a file name where surrounding spaces are significant.
-    return column === 'student' ? text : text.trim()
+    return column === 'student' || column === STUDENT_COLUMN ? text : text.trim()
   }
 
   #formatRows(rows: readonly Cells[]): string {

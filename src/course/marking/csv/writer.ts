@@ -26,12 +26,25 @@ export const SIMULATED_COLUMN = 'splitbrain_simulated'
 /** A table gets these columns with its first mark of a challenge that has a repair. */
 const TRY_COLUMNS = ['splitbrain_tries', 'splitbrain_first_try_points'] as const
 
+export const LAB_COLUMN = 'splitbrain_lab'
+/** The title shows whether two keys with one name are the same lab. */
+export const TITLE_COLUMN = 'splitbrain_title'
+/** Has the student's present name in a row whose `student` is an earlier name. Only a table with such a row has this column. */
+export const STUDENT_COLUMN = 'splitbrain_student'
+
 /** The columns that marking fills, as opposed to those of the teacher. */
-export const OWN_COLUMNS = [...MARK_COLUMNS, SIMULATED_COLUMN, ...TRY_COLUMNS] as const
+export const OWN_COLUMNS = [...MARK_COLUMNS, SIMULATED_COLUMN, ...TRY_COLUMNS, LAB_COLUMN, TITLE_COLUMN, STUDENT_COLUMN] as const
+
+export type OwnColumn = (typeof OWN_COLUMNS)[number]
 
 /** Returns the columns that this row needs besides `MARK_COLUMNS`. */
-export function extraColumnsOf({ simulated, firstTryPoints }: MarkRow): readonly string[] {
-  return [...(simulated ? [SIMULATED_COLUMN] : []), ...(firstTryPoints === undefined ? [] : TRY_COLUMNS)]
+export function extraColumnsOf({ simulated, firstTryPoints, lab, title }: MarkRow): readonly string[] {
+  return [
+    ...(simulated ? [SIMULATED_COLUMN] : []),
+    ...(firstTryPoints === undefined ? [] : TRY_COLUMNS),
+    ...(lab === undefined ? [] : [LAB_COLUMN]),
+    ...(title === undefined ? [] : [TITLE_COLUMN]),
+  ]
 }
 
 export const SEPARATORS = { comma: ',', semicolon: ';', tab: '\t' } as const
@@ -58,11 +71,14 @@ export function markRowCells(row: MarkRow, columns: readonly string[], excel: bo
     [SIMULATED_COLUMN]: row.simulated ? 'yes' : null,
     splitbrain_tries: row.tries,
     splitbrain_first_try_points: row.firstTryPoints,
+    [LAB_COLUMN]: row.lab,
+    [TITLE_COLUMN]: row.title,
+    [STUDENT_COLUMN]: null,
   }
   return columns.map((name) => {
     const column = OWN_COLUMNS.find((one) => one === name)
     const value = column === undefined ? null : cells[column]
-    return escapeCell(escapeControls(String(value ?? '')), excel && typeof value === 'string')
+    return textCell(String(value ?? ''), excel && typeof value === 'string')
   })
 }
 
@@ -75,14 +91,18 @@ const EXCEL_AUTO_CONVERTED = /^(?:[\d.,]|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|
 /** Excel's limit for a string literal in a formula. */
 const MAX_FORMULA_TEXT_LENGTH = 255
 
+const FORMULA = /^[\s'"]*[=+\-@＝＋－＠]/
+
 /** Prevents formula injection with a leading apostrophe, and Excel's auto-conversion with `="…"`. */
-function escapeCell(text: string, isText: boolean): string {
-  if (isText && EXCEL_AUTO_CONVERTED.test(text) && text.length <= MAX_FORMULA_TEXT_LENGTH) return `=${quoteCell(text)}`
-  return /^[\s'"]*[=+\-@＝＋－＠]/.test(text) ? `'${text}` : text
+export function textCell(value: string, excel: boolean): string {
+  const text = escapeControls(value)
+  if (excel && EXCEL_AUTO_CONVERTED.test(text) && text.length <= MAX_FORMULA_TEXT_LENGTH) return `=${quoteCell(text)}`
+  return FORMULA.test(text) ? `'${text}` : text
 }
 
-export function unwrapExcelCell(text: string): string {
-  return /^="(.*)"$/s.exec(text)?.[1]?.replaceAll('""', '"') ?? text
+/** The inverse of `textCell`. */
+export function textOfCell(cell: string): string {
+  return /^="(.*)"$/s.exec(cell)?.[1]?.replaceAll('""', '"') ?? (FORMULA.test(cell) ? cell.replace(/^'/, '') : cell)
 }
 
 function quoteCell(text: string): string {

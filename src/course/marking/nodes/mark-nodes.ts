@@ -1,8 +1,9 @@
 /** `splitbrain mark` for Maelstrom nodes in any language: builds each submission in a copy, and runs it through the key's challenges. */
-import { resolve } from 'node:path'
+import { basename, dirname, parse, resolve } from 'node:path'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { ciSliceOf } from '../../../util/ci-slice.ts'
-import { type Marker, markClass } from '../mark-class.ts'
+import { CHALLENGES } from '../../exercise-lookup.ts'
+import { type Assignment, type Marker, markClass } from '../mark-class.ts'
 import type { MarkRequest, MarkResult, StudentMarked } from '../marking-types.ts'
 import { concurrencyLimitsFor } from '../runs/host-capacity.ts'
 import { markInPasses } from '../runs/scheduler.ts'
@@ -30,13 +31,6 @@ export async function markNodes(
   const csv = request.csv === null ? null : resolve(request.csv)
   const tops = folders.map(({ top }) => top)
   const marker: Marker<NodeSubmission> = {
-    found: {
-      searched: request.solutions.filter((path) => !tops.includes(resolve(path))),
-      submissions: tops,
-      expected: 'a folder',
-      warnings: folders.flatMap(({ warning }) => warning ?? []),
-    },
-    inputs: [keyFile, ...folders.flatMap(({ nodeFiles }) => nodeFiles)],
     submissionsIn: (slice) => ciSliceOf(folders, slice).map((folder) => readSubmission(folder, key, csv)),
     mark: async (submissions, progress) => {
       const workspace = await Workspace.open()
@@ -48,5 +42,15 @@ export async function markNodes(
       }).finally(() => workspace.close())
     },
   }
-  return markClass(marker, request, report, signal, onStart)
+  const assignment: Assignment = {
+    found: {
+      searched: request.solutions.filter((path) => !tops.includes(resolve(path))),
+      submissions: tops,
+      expected: 'a folder',
+      warnings: folders.flatMap(({ warning }) => warning ?? []),
+    },
+    inputs: [keyFile, ...folders.flatMap(({ nodeFiles }) => nodeFiles)],
+    labs: [{ lab: basename(keyFile) === CHALLENGES ? basename(dirname(keyFile)) : parse(keyFile).name, marker }],
+  }
+  return markClass(assignment, request, report, signal, onStart)
 }

@@ -4,28 +4,30 @@ import { relative } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { systemReasonOf } from '../../../util/io/environment-errors.ts'
-import { workFingerprint } from '../submissions/work-fingerprint.ts'
+import type { Fingerprinted, StudentName } from '../marking-types.ts'
+import { fingerprintsOf } from '../submissions/work-fingerprint.ts'
 import type { GlomersKey } from './glomers-key.ts'
 import { type CommandTable, NODE_FILE, readNodeFile } from './node-commands.ts'
 import type { Outcome } from './run-judgement.ts'
 import { fingerprintOf, listFiles, type SubmittedFile } from './submission-files.ts'
 import { ARCHIVE, type SubmissionFolder } from './submission-folders.ts'
 
-export interface NodeSubmission {
-  readonly student: string
+export interface NodeSubmission extends StudentName, Fingerprinted {
   readonly root: string
   readonly files: readonly SubmittedFile[]
   readonly commands: CommandTable
   /** The outcome of all challenges, if nothing can be run. */
   readonly problem: Outcome | null
-  /** A hash of the submission and the key. It starts with a letter, so spreadsheets do not read it as a number. */
-  readonly work: string
 }
 
 const PACKED: Outcome = { result: 'unmarkable', why: 'it is an archive. Unpack it into a folder, and mark again' }
 
 /** `csv` is the absolute path of the table of marks, which is no part of a submission even if it lies in its folder. */
-export function readSubmission({ student, root, nodeFiles }: SubmissionFolder, key: GlomersKey, csv: string | null): NodeSubmission {
+export function readSubmission(
+  { student, earlierName, root, nodeFiles }: SubmissionFolder,
+  key: GlomersKey,
+  csv: string | null,
+): NodeSubmission {
   let files: readonly SubmittedFile[] = []
   let commands: CommandTable = new Map()
   let problem: Outcome | null = null
@@ -48,6 +50,6 @@ export function readSubmission({ student, root, nodeFiles }: SubmissionFolder, k
         ? { result: 'failed', why: error.message }
         : { result: 'unmarkable', why: `it cannot be read: ${systemReasonOf(error)}` }
   }
-  const work = workFingerprint(key, student, { ok: true, text: fingerprint })
-  return { student, root, files, commands, problem, work }
+  const fingerprints = fingerprintsOf(key, { student, earlierName, content: { ok: true, text: fingerprint } })
+  return { student, earlierName, root, files, commands, problem, ...fingerprints }
 }

@@ -6,11 +6,12 @@ import { UsageError } from '../../../lab/usage-error.ts'
 import type { FolderEntry } from '../../../util/io/raw-paths.ts'
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
+import type { StudentName } from '../marking-types.ts'
+import { readPlatformName } from '../submissions/platform-names.ts'
 import { entriesOf } from '../submissions/unmarked-entries.ts'
 import type { GlomersKey } from './glomers-key.ts'
 
-export interface SubmissionFolder {
-  readonly student: string
+export interface SubmissionFolder extends StudentName {
   /** The entry of the class folder. */
   readonly top: string
   /** Set if the folder was taken for one student's, but may be a class. */
@@ -41,14 +42,24 @@ export function findSubmissionFolders(paths: readonly string[], key: GlomersKey,
   for (const top of tops) counts.set(nameOf(top), (counts.get(nameOf(top)) ?? 0) + 1)
   const given = new Set(paths.map((path) => resolve(path)))
   const taken = new Set<string>()
+  const exportedNameOf = (top: string): string | undefined => readPlatformName(nameOf(top))?.student
   return tops.map((top) => {
     const name = counts.get(nameOf(top)) === 1 ? nameOf(top) : `${nameOf(dirname(top))}/${nameOf(top)}`
     let student = name
     for (let number = 2; taken.has(student); number++) student = `${name} (${number})`
     taken.add(student)
+    const exported = exportedNameOf(top)
+    const isUnique = exported !== undefined && tops.filter((other) => exportedNameOf(other) === exported).length === 1
     const nodeFiles = nearestNodeFiles(top)
     const root = nodeFiles.length === 1 ? dirname(nodeFiles[0] ?? '') : withoutTopFolders(top, defaultWords)
-    return { student, top, root, nodeFiles, warning: given.has(top) ? possibleClassWarning(top, defaultWords) : null }
+    return {
+      student: isUnique ? exported : student,
+      earlierName: student,
+      top,
+      root,
+      nodeFiles,
+      warning: given.has(top) ? possibleClassWarning(top, defaultWords) : null,
+    }
   })
 }
 

@@ -7,20 +7,20 @@ import { UsageError } from '../../../lab/usage-error.ts'
 import { ciSliceOf } from '../../../util/ci-slice.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
 import { HIDDEN_STAGES, RULES } from '../../exercise-lookup.ts'
-import { type Marker, markClass } from '../mark-class.ts'
+import { type Assignment, type Marker, markClass } from '../mark-class.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
-import type { MarkRequest, MarkResult, StudentMarked } from '../marking-types.ts'
+import type { Fingerprinted, MarkRequest, MarkResult, StudentMarked } from '../marking-types.ts'
+import { distributeWork, type StudentFile } from '../submissions/class-work.ts'
 import { findSubmissions, programSubmissions, type SubmissionFile } from '../submissions/file-discovery.ts'
-import { chooseProgram } from '../submissions/upload-choice.ts'
-import { workFingerprint } from '../submissions/work-fingerprint.ts'
+import { groupByStudent } from '../submissions/student-grouping.ts'
+import { chooseProgram, programRanker } from '../submissions/upload-choice.ts'
+import { fingerprintsOf } from '../submissions/work-fingerprint.ts'
 import { type Exercise, readExercise } from './exercise-loader.ts'
 import { copySubmission, stagingFolder, writeStageFile } from './stage-file-generator.ts'
 import { limitsFor, type StageLimits, type StageOptions } from './stage-messages-and-limits.ts'
 import { runStage, type StageOutcome } from './stage-process.ts'
 
-interface ProgramSubmission extends SubmissionFile {
-  readonly work: string
-}
+type ProgramSubmission = StudentFile & Fingerprinted
 
 /** The search for a short counterexample ends after this time. Its process gets twice as long again to load and to report. */
 const SHRINK_MS = 10_000
@@ -37,13 +37,18 @@ export async function markPrograms(
     throw new UsageError(`--seeds and --seed-from apply only to labs. The seeds of an exercise are set in its file ${RULES}`)
   const exercise = await readExercise(folder)
   const provided = [...exercise.provided.keys()]
-  const found = findSubmissions(request.solutions, join(folder, RULES), programSubmissions(provided))
-  const all = request.single === undefined ? found : chooseProgram(found, request.solutions, folder)
+  const found = findSubmissions(request.solutions, [join(folder, RULES)], programSubmissions(provided))
+  const files = request.single === undefined ? found : chooseProgram(found, request.solutions, folder)
+  const lab = sanitiseLine(basename(folder))
+  const rank = programRanker(folder)
+  const fitOf = ({ content, path }: SubmissionFile): number => (content.ok ? 1 + rank(content.text, basename(path)) : 0)
+  const labsOf = (file: SubmissionFile): readonly string[] => (fitOf(file) > 0 ? [lab] : [])
+  const classWork = distributeWork(groupByStudent(files, { given: request.solutions, downloadNames: [lab], labsOf }), [
+    { name: lab, fitOf },
+  ])
+  const all = classWork.chosen.get(lab) ?? []
   const marker: Marker<ProgramSubmission> = {
-    found: { searched: request.solutions, submissions: all.map(({ path }) => path), expected: 'a .ts or .js file' },
-    inputs: provided.map((name) => join(folder, name)),
-    submissionsIn: (slice) =>
-      ciSliceOf(all, slice).map((one) => ({ ...one, work: workFingerprint([...exercise.provided], one.student, one.content) })),
+    submissionsIn: (slice) => ciSliceOf(all, slice).map((one) => ({ ...one, ...fingerprintsOf([...exercise.provided], one) })),
     mark: async (submissions, progress) => {
       // The workers share one iterator, so each submission goes to one of them.
       const queue = submissions.values()
@@ -56,7 +61,18 @@ export async function markPrograms(
       await Promise.all(Array.from({ length: request.jobs ?? availableParallelism() }, work))
     },
   }
-  return markClass(marker, request, report, signal, onStart)
+  const assignment: Assignment = {
+    found: {
+      searched: request.solutions,
+      submissions: files.map(({ path }) => path),
+      expected: 'a .ts or .js file',
+      warnings: classWork.warnings,
+    },
+    inputs: provided.map((name) => join(folder, name)),
+    labs: [{ lab, marker }],
+    names: classWork.files,
+  }
+  return markClass(assignment, request, report, signal, onStart)
 }
 
 async function markSubmission(

@@ -1,4 +1,4 @@
-/** Finds the submission files under the given paths, and derives a unique student name for each. */
+/** Finds the submission files under the given paths, and derives a unique name for each. */
 
 import { readFileSync, type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
@@ -12,11 +12,11 @@ import { SAVE_AS_UTF8, TextDecodingError } from '../../../util/io/text-decoding.
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import { undoAutocorrect } from './autocorrect-repair.ts'
-import { findLinks } from './link-finder.ts'
+import { findLinks, hasRun } from './link-finder.ts'
 import { PLACEHOLDERS, type SubmittedContent } from './work-fingerprint.ts'
 
 export interface SubmissionFile {
-  /** The file name without its extension, prefixed with as many parent folders as make it unique. */
+  /** The file name without its extension, prefixed with as many parent folders as make it unique. `groupByStudent` may replace it. */
   readonly student: string
   readonly file: string
   readonly path: string
@@ -43,12 +43,12 @@ export interface SubmissionKind {
   readonly takesLinks?: true
 }
 
-const LABS: SubmissionKind = { extension: '.md', below: (folder) => submissionsBelow(folder, hasTodo), repair: undoAutocorrect }
+export const LABS: SubmissionKind = { extension: '.md', below: (folder) => submissionsBelow(folder, hasTodo), repair: undoAutocorrect }
 
-/** The submissions for a challenge lab: saved labs, and files with a link. */
-export const ATTACKS: SubmissionKind = {
+/** The submissions for a challenge or a lesson: saved labs, and files with a link. */
+export const LABS_AND_LINKS: SubmissionKind = {
   ...LABS,
-  below: (folder) => submissionsBelow(folder, (text) => hasTodo(text) || findLinks(text).some((link) => link.includes('&do='))),
+  below: (folder) => submissionsBelow(folder, (text) => hasTodo(text) || findLinks(text).some(hasRun)),
   takesLinks: true,
 }
 
@@ -65,11 +65,12 @@ export function programSubmissions(provided: readonly string[]): SubmissionKind 
 }
 
 /**
- * Lists the submissions under `paths`, excluding the answer key. The order is that of `paths`, then by name, with empty student folders
+ * Lists the submissions under `paths`, excluding the answer keys. The order is that of `paths`, then by name, with empty student folders
  * last. Throws UsageError for a missing path.
  */
-export function findSubmissions(paths: readonly string[], key: string, kind = LABS): readonly SubmissionFile[] {
-  const files = [...new Set(paths.flatMap((path) => filesAt(path, kind)))].filter((file) => file !== resolve(key))
+export function findSubmissions(paths: readonly string[], keys: readonly string[], kind = LABS): readonly SubmissionFile[] {
+  const keyFiles = keys.map((key) => resolve(key))
+  const files = [...new Set(paths.flatMap((path) => filesAt(path, kind)))].filter((file) => !keyFiles.includes(file))
   if (files.length === 0) throw new UsageError(`no solution in ${paths.join(', ')}: a solution is a ${kind.extension} file`)
   const names = uniqueStudentNames(files)
   return files.map((path, i) => ({ student: names[i] ?? path, file: displayPath(path), path, content: readContent(path, kind) }))
@@ -119,7 +120,7 @@ function submissionsBelow(folder: string, isWork: (text: string) => boolean): st
   return [...texts, ...documents].sort((a, b) => (a < b ? -1 : 1))
 }
 
-function stemOf(path: string): string {
+export function stemOf(path: string): string {
   return isMarkdown(path) ? stripMarkdownExtension(path) : path.replace(/\.[^./]*$/, '')
 }
 

@@ -11,3 +11,12 @@ export function findLinks(text: string): readonly string[] {
   const fragments = (plain.match(FRAGMENT) ?? []).map((found) => (RUN.exec(found) ?? UP_TO_PUNCTUATION.exec(found))?.[0] ?? found)
   return [...new Set(fragments)]
 }
+
+export function lessonOfLink(fragment: string): string | null {
+  return new URLSearchParams(fragment).get('lesson')
+}
+
+/** Whether the link holds a recorded run, or the start of one, and does not only open a lab. */
+export function hasRun(fragment: string): boolean {
+  return /&(?:do|try|choose|advance|until)=/.test(fragment)
+}

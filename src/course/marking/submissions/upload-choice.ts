@@ -10,23 +10,28 @@ import { PLACEHOLDERS } from './work-fingerprint.ts'
 
 const OUTSIDE = { ok: false, why: 'it is a link to a file outside the upload', placeholder: PLACEHOLDERS.outside } as const
 
-/** Prefers a changed file that exports a protocol, and among several the one that has the skeleton's name. */
 export function chooseProgram(files: readonly SubmissionFile[], upload: readonly string[], exercise: string): SubmissionFile[] {
+  return choose(files, upload, programRanker(exercise))
+}
+
+/** Prefers a changed file that exports a protocol, and among several the one that has the skeleton's name. */
+export function programRanker(exercise: string): (text: string, name: string) => number {
   // The handout adds a `/// <reference` line, and an editor may change the line ends.
   const codeOf = (text: string): string => text.replace(/^\/\/\/.*/gm, '').replace(/\s+/g, '')
   const skeleton = existsSync(join(exercise, SKELETON)) ? codeOf(readFileSync(join(exercise, SKELETON), 'utf8')) : null
-  return choose(files, upload, (text, name) => {
+  return (text, name) => {
     const isProtocol = /\bexport\s+default\b|\bdefault\s*\}/.test(text) && !/\.config\.\w+$/.test(name)
     return !isProtocol ? 0 : codeOf(text) === skeleton ? 1 : name === SKELETON ? 3 : 2
-  })
+  }
 }
 
 /** Prefers the file with the most todos that hold a command. */
 export function chooseLab(files: readonly SubmissionFile[], upload: readonly string[]): SubmissionFile[] {
-  return choose(files, upload, (text) => {
-    const todos = todoFences(text)
-    return Math.min(1, todos.length) + todos.filter(({ fence }) => fence.body.some((line) => /^\s*>\s*[^#\s]/.test(line))).length
-  })
+  return choose(files, upload, (text) => Math.min(1, todoFences(text).length) + countFilledTodos(text))
+}
+
+export function countFilledTodos(text: string): number {
+  return todoFences(text).filter(({ fence }) => fence.body.some((line) => /^\s*>\s*[^#\s]/.test(line))).length
 }
 
 /** Returns the file of the highest rank, and of several the one with the shortest path. An unreadable file has rank 0. */

@@ -1,5 +1,6 @@
 /** The `work` column of a submitted file. A changed value starts a new hand-in, so it must not depend on the wording of a message. */
 import { createHash } from 'node:crypto'
+import type { Fingerprinted, StudentName } from '../marking-types.ts'
 
 /** Stands for the content of a file that cannot be marked. Never shown, and never to be reworded: stored tables hold hashes of these. */
 export const PLACEHOLDERS = {
@@ -21,4 +22,11 @@ export type SubmittedContent =
 export function workFingerprint(key: unknown, student: string, content: SubmittedContent): string {
   const parts = [key, student, content.ok ? content.text : content.placeholder]
   return `w${createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12)}`
+}
+
+export function fingerprintsOf(
+  key: unknown,
+  { student, earlierName, content }: StudentName & { content: SubmittedContent },
+): Fingerprinted {
+  return { work: workFingerprint(key, student, content), earlierWork: workFingerprint(key, earlierName, content) }
 }

@@ -193,10 +193,10 @@ it('leaves no folder and no false mark after ctrl-C', async () => {
   const [cwd, TMPDIR] = [classOf({ 'ada.txt': url(WIN), 'bob.txt': url(ENDLESS) }), freshFolder()]
   const child = start(process.execPath, [COMMAND, ...MARK], { cwd, env: { ...process.env, TMPDIR } })
   await once(child.stdout, 'data')
-  expect(readdirSync(TMPDIR).join()).toContain('attacks')
+  expect(readdirSync(TMPDIR).join()).toContain('replays')
   child.kill('SIGINT')
   await once(child, 'close')
-  expect(readdirSync(TMPDIR).join()).not.toContain('attacks')
+  expect(readdirSync(TMPDIR).join()).not.toContain('replays')
   expect(readFileSync(join(cwd, 'marks.csv'), 'utf8')).not.toContain('bob')
 })
 
@@ -207,6 +207,15 @@ it.each([
 ])('refuses a key that %s', async (_, level) => {
   const { code, dir } = await runBuilt(MARK, '', classOf({ 'ada.md': saved }, level()))
   expect([code, existsSync(join(dir, 'marks.csv'))]).toEqual([2, false])
+})
+
+it.each([
+  ['loses', () => key.replace('get door via=n3', 'get door via=n1'), 2],
+  ['has a wrong repair', () => key.replace('reset r=2', 'reset r=3'), 2],
+  ['is a handout', () => page.files['labs/level.md'], 0],
+])('packs a challenge unless its own solution fails: one that %s', async (_, level, wanted) => {
+  const { code, dir } = await runBuilt(['page', 'level.md', '--blank'], '', classOf({}, level()))
+  expect([code, existsSync(join(dir, 'splitbrain.html'))]).toEqual([wanted, wanted === 0])
 })
 
 it.each([

@@ -1,0 +1,35 @@
+/** Plays the link of a lesson as the page does, for `splitbrain mark`. */
+import { resolve } from 'node:path'
+import { progressOf } from '../../course/lessons/lesson-builder.ts'
+import type { PlayState } from '../../course/lessons/player/state.ts'
+import type { LessonReplayer, PlayedLesson } from '../../course/marking/lessons/mark-lessons.ts'
+import { parseLink } from '../run/link.ts'
+import { RecordedRun } from '../run/recorded-run.ts'
+import type { CatchUp } from '../run/recording.ts'
+import { replay } from '../run/replay.ts'
+
+export const replayLesson: LessonReplayer = async ({ fragment, file, baseDir }, signal) => {
+  const recording = parseLink(fragment)
+  const play = async (catchUp?: CatchUp): Promise<PlayedLesson> => {
+    const run = await RecordedRun.open({ ...recording.setup, lesson: resolve(file) }, { baseDir })
+    try {
+      // A command of the student's may fail, which only matters if a step of the lesson fails with it.
+      const onCommand = (_: string, { answer }: { answer: Promise<unknown> }): void => void answer.catch(() => {})
+      await replay(run, recording, { onCommand, onTick: () => signal.throwIfAborted() }, catchUp)
+      if (run.player === null) throw new Error(`${file} is no lesson`)
+      const { state } = run.player
+      const isExact = catchUp === undefined && run.hash === recording.origin?.hash
+      return { progress: progressOf(state, ''), unanswered: countUnanswered(state), isExact }
+    } finally {
+      run.stop()
+    }
+  }
+  const played = await play()
+  // If the run differs, a click may come while a step still plays, and be lost.
+  return played.isExact || played.progress.finishedAt !== null ? played : play({})
+}
+
+function countUnanswered({ lesson, predictions, atLast }: PlayState): number {
+  const choiceAt = (at: number): number => predictions.get(at) ?? atLast.get(at) ?? -1
+  return lesson.parts.filter((part, at) => part.kind === 'predict' && part.choices[choiceAt(at)] === undefined).length
+}

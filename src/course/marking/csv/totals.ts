@@ -1,0 +1,85 @@
+/** Adds up the table of marks: for each student, the latest hand-in of each lab. */
+import { groupBy } from '../../../util/group-by.ts'
+import { type CsvDialect, formatCsvHeader, formatCsvLine, LAB_COLUMN, textCell } from './writer.ts'
+
+/** The cells of a row that its total needs. */
+export interface StoredMark {
+  readonly student: string
+  /** Empty in a row of version 0.5.0 or earlier. */
+  readonly lab: string
+  readonly block: string
+  readonly points: string
+  /** Null for a row that the teacher has added. It counts beside any hand-in. */
+  readonly handIn: { readonly number: number; readonly work: string } | null
+}
+
+export interface StudentTotal {
+  readonly student: string
+  /** Null if some points are not decided. A lab that is missing counts as 0. */
+  readonly total: number | null
+  /** In the order of `Totals.labs`. */
+  readonly points: readonly (number | 'missing' | 'undecided')[]
+  /** What the teacher must do before there is a total. */
+  readonly note: string
+}
+
+export interface Totals {
+  readonly labs: readonly string[]
+  readonly students: readonly StudentTotal[]
+}
+
+/** The heading for the rows that name no lab. */
+const UNNAMED = 'unnamed lab'
+
+/** `assigned` are labs that get a column even if nobody has handed them in. */
+export function totalsOf(marks: readonly StoredMark[], assigned: readonly string[]): Totals {
+  const students = [...groupBy(marks, ({ student }) => student)].map(([student, own]) => ({ student, byLab: pointsByLab(own) }))
+  const labs = [...new Set([...assigned, ...students.flatMap(({ byLab }) => [...byLab.keys()])])]
+  return {
+    labs: labs.map((lab) => lab || UNNAMED),
+    students: students.map(({ student, byLab }): StudentTotal => {
+      const open = [...byLab].flatMap(([lab, points]) => (points === null ? [lab] : []))
+      return {
+        student,
+        total: sumOf([...byLab.values()]),
+        points: labs.map((lab) => (byLab.has(lab) ? (byLab.get(lab) ?? 'undecided') : 'missing')),
+        note: open.map((lab) => (lab === '' ? `fill in ${LAB_COLUMN} in the earlier rows` : `decide the points of ${lab}`)).join('; '),
+      }
+    }),
+  }
+}
+
+function pointsByLab(own: readonly StoredMark[]): ReadonlyMap<string, number | null> {
+  const named = own.filter(({ lab }) => lab !== '')
+  const byLab = new Map([...groupBy(named, ({ lab }) => lab)].map(([lab, rows]) => [lab, latestPointsOf(rows)]))
+  const unnamed = own.filter(({ lab }) => lab === '')
+  if (named.length > 0 && unnamed.every(({ points }) => !numberOf(points))) return byLab
+  // Rows without a lab may be an earlier hand-in, or another lab. They count only if they can be nothing but one other lab.
+  const isOneHandIn = new Set(unnamed.map(({ handIn }) => JSON.stringify(handIn))).size === 1
+  const isOtherLab = unnamed.every(({ block }) => !named.some((row) => row.block === block))
+  return byLab.set('', isOneHandIn && isOtherLab ? latestPointsOf(unnamed) : null)
+}
+
+function latestPointsOf(rows: readonly StoredMark[]): number | null {
+  const latest = Math.max(0, ...rows.map(({ handIn }) => handIn?.number ?? 0))
+  return sumOf(rows.filter(({ handIn }) => handIn === null || handIn.number === latest).map(({ points }) => numberOf(points)))
+}
+
+/** A teacher may have written half a point or a penalty, also with a decimal comma. */
+function numberOf(points: string): number | null {
+  return /^[+-]?\d*[.,]?\d+$/.test(points) ? Number(points.replace(',', '.')) : null
+}
+
+function sumOf(points: readonly (number | null)[]): number | null {
+  if (points.includes(null)) return null
+  return Number(points.reduce<number>((sum, one) => sum + (one ?? 0), 0).toFixed(6))
+}
+
+export function formatTotalsCsv({ labs, students }: Totals, dialect: CsvDialect): string {
+  const text = (value: string): string => textCell(value, dialect.excel)
+  // Spreadsheets use semicolons where the decimal mark is a comma.
+  const number = (value: number | string | null): string => String(value ?? '').replace('.', dialect.separator === ';' ? ',' : '.')
+  const rows = students.map(({ student, total, points, note }) => [text(student), number(total), ...points.map(number), text(note)])
+  const head = formatCsvHeader(dialect, ['student', 'total', ...labs.map(text), 'note'])
+  return head + rows.map((cells) => formatCsvLine(cells, dialect.separator)).join('')
+}

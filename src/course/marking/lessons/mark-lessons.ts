@@ -1,0 +1,124 @@
+/** `splitbrain mark` with a lesson as its key: replays each student's link in the teacher's lesson, and gives a point for finishing it. */
+import { join } from 'node:path'
+import type { LabSource } from '../../../lab/suites/lab-loader.ts'
+import { ciSliceOf } from '../../../util/ci-slice.ts'
+import { messageOf } from '../../../util/error-message.ts'
+import { shellQuote } from '../../../util/io/command-hint.ts'
+import { plural } from '../../../util/plural.ts'
+import type { LessonProgress } from '../../lessons/progress-store.ts'
+import type { Marker } from '../mark-class.ts'
+import { type MarkRow, sanitiseLine } from '../mark-row.ts'
+import type { Fingerprinted } from '../marking-types.ts'
+import type { StudentFile } from '../submissions/class-work.ts'
+import { findLinks, hasRun, lessonOfLink } from '../submissions/link-finder.ts'
+import { fingerprintsOf } from '../submissions/work-fingerprint.ts'
+import { inTemporaryFolder } from '../temporary-folder.ts'
+
+export interface PlayedLesson {
+  readonly progress: LessonProgress
+  /** The questions without any answer. A jump to a later card leaves those before it open. */
+  readonly unanswered: number
+  /** False if the link was made by another version, or with another text of the lesson. */
+  readonly isExact: boolean
+}
+
+/** Plays the run of a link in the lesson of `file`. Rejects if the link is damaged, and after an abort. */
+export type LessonReplayer = (request: { fragment: string; file: string; baseDir: string }, signal: AbortSignal) => Promise<PlayedLesson>
+
+interface Outcome {
+  /** Null if the file does not show whether the lesson was finished. */
+  readonly isFinished: boolean | null
+  readonly text: string
+  readonly prediction: string
+}
+
+const NO_LINK = 'it has no link to a run of this lesson. A download has only the commands, so ask for the link from "Copy link"'
+
+/** `names` are those that the lesson may have in a link. */
+export function lessonMarker(
+  source: LabSource,
+  files: readonly StudentFile[],
+  names: readonly string[],
+  replay: LessonReplayer,
+  signal: AbortSignal,
+): Marker<StudentFile & Fingerprinted> {
+  const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file) }))
+  const judge = async ({ content }: StudentFile, baseDir: string): Promise<Outcome> => {
+    if (!content.ok) return undecided(content.why)
+    const runs = findLinks(content.text).filter((link) => hasRun(link) && !findLinks(source.text).includes(link))
+    const own = runs.filter((link) => names.includes(lessonOfLink(link) ?? ''))
+    if (own.length === 0) return undecided(whyNoLink(runs))
+    const outcomes: Outcome[] = []
+    for (const fragment of own) {
+      const outcome = await replay({ fragment, file: source.file, baseDir }, signal).then(outcomeOf, (error) => undecided(messageOf(error)))
+      if (outcome.isFinished === true) return outcome
+      outcomes.push(outcome)
+    }
+    return outcomes.find(({ isFinished }) => isFinished === null) ?? outcomes.at(-1) ?? undecided(NO_LINK)
+  }
+  return {
+    submissionsIn: (slice) => ciSliceOf(all, slice),
+    mark: (submissions, progress) =>
+      inTemporaryFolder(async (folder) => {
+        for (const submission of submissions) {
+          const { student, file, work } = submission
+          const startedMs = performance.now()
+          progress.begin(student)
+          const outcome = await judge(submission, join(folder, work))
+          if (signal.aborted) return
+          const notes = outcome.isFinished === true ? [outcome.text] : []
+          const rows = [rowOf(submission, outcome)]
+          progress.finish(submission, {
+            student,
+            file,
+            rows,
+            notes,
+            incidents: [],
+            reproduceCommands: [],
+            ms: performance.now() - startedMs,
+          })
+        }
+      }),
+  }
+}
+
+function whyNoLink(otherRuns: readonly string[]): string {
+  const [name] = otherRuns.flatMap((link) => lessonOfLink(link) ?? [])
+  return name === undefined
+    ? NO_LINK
+    : `the link is of another lab. If your page has this lesson under that name, add --lesson ${shellQuote(name)}`
+}
+
+function undecided(text: string): Outcome {
+  return { isFinished: null, text, prediction: '' }
+}
+
+/** A lesson is finished if it was played to its end, each step passed, and each question has an answer. */
+function outcomeOf({ progress: { finishedAt, steps, of, right, asked }, unanswered, isExact }: PlayedLesson): Outcome {
+  const prediction = asked === 0 ? '' : `${right} of ${asked} right`
+  if (finishedAt !== null && steps === of && unanswered === 0)
+    return { isFinished: true, text: asked === 0 ? 'finished' : `finished, ${prediction}`, prediction }
+  const reached = [
+    `${steps} of ${of} steps passed`,
+    ...(unanswered > 0 ? [`${plural(unanswered, 'question')} without an answer`] : []),
+    ...(finishedAt === null ? ['"Finish" was not clicked'] : []),
+  ].join(', ')
+  if (isExact) return { isFinished: false, text: `not finished: ${reached}`, prediction }
+  return undecided(`the link was made by another version, or with another text of this lesson; here, ${reached}`)
+}
+
+function rowOf({ student, work }: StudentFile & Fingerprinted, { isFinished, text, prediction }: Outcome): MarkRow {
+  return {
+    student,
+    block: 'lesson',
+    points: isFinished === null ? null : Number(isFinished),
+    of: 1,
+    failed: isFinished ? null : sanitiseLine(text),
+    prediction,
+    seed: null,
+    result: isFinished === null ? 'not marked' : 'same',
+    runs: isFinished ? text : '',
+    work,
+    simulated: true,
+  }
+}
