@@ -113,7 +113,7 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
   program
     .command('learn')
     .description('list the lessons and show your progress')
-    .argument('[topic...]', 'a week (5), a topic (elections), a term (split brain), or all')
+    .argument('[topic...]', 'a week (5), a topic (elections), a term (split brain), paths, or all')
     .option('--simulated', 'suggest commands that play the lessons on a simulated computer')
     .action(async (words: string[], { simulated }: { readonly simulated?: true }) =>
       done((await import('./commands/learn.ts')).learnCommand(context, words, simulated)),

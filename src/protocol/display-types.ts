@@ -45,6 +45,8 @@ export interface NodeStatusRow {
   readonly strip: LogStrip | null
   /** How many writes the node keeps for each replica that it could not reach. Absent if there are none. */
   readonly hints?: readonly (readonly [replica: EndpointId, count: number])[]
+  /** Set if another node knows of a membership change that gossip has not yet brought to this one. */
+  readonly hasOldMap?: true
   /** Present while the node stands for election. */
   readonly votes?: VoteCount
 }

@@ -25,12 +25,12 @@ function tracedNode(sampled: NodeScene, traced: TracedNode | undefined, atMs: nu
   const reachedQuorums = progress.reachedQuorums?.map((quorum) => ({ ...quorum, ageMs: quorum.ageMs + atMs - traced.atMs })) ?? []
   // A quorum still counts after the crash of the node that collected it.
   if (sampled.state !== 'live') return { ...sampled, reachedQuorums }
-  const { votes: _, ...withoutVotes } = sampled
+  const { votes: _, hasOldMap: __, ...lasting } = sampled
   const timer = progress.electionTimer
   // A helper's role and a lie are known to the lab, not to the node.
   const lies = sampled.facts.filter(({ name }) => name === 'lie')
   return {
-    ...withoutVotes,
+    ...lasting,
     ...(row && { ...row, role: row.role ?? sampled.role, facts: [...lies, ...row.facts] }),
     ...progress,
     reachedQuorums,

@@ -30,7 +30,7 @@ export const SECOND_PATH: LessonPath = {
     'primary/nap-longer-than-the-lease',
     'primary/back-in-time',
     'sharded/how-keys-find-their-group',
-    'jobs/in-turn',
+    'jobs/the-slow-one',
     'mapreduce/count',
     'dynamo/cap',
     'dynamo/sloppy-and-hints',

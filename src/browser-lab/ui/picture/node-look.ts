@@ -59,6 +59,7 @@ export function captionOf(node: NodeScene, scene: PictureScene): readonly Captio
   const isDescribed = label !== undefined || holds !== undefined
   return [
     ...(node.state === 'live' && label !== undefined ? labelLine(node.id, scene) : roleLine(node, scene)),
+    ...(node.hasOldMap === true ? [line('old map', 'warn')] : []),
     ...(votes === undefined ? [] : [votesLine(votes)]),
     ...(disk === null ? [] : [{ ...line(`disk ${disk}`, 'bad'), short: disk }]),
     ...(clock === null ? [] : [{ ...line(`clock ${clock}`, 'warn'), short: clock }]),

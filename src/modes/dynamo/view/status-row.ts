@@ -10,13 +10,21 @@ import { totalHintsOf } from './cluster-summary.ts'
 import { asDynamoStatus, type DynamoStatus } from './inspect-reply-types.ts'
 import { mergedRingOf } from './ring-from-statuses.ts'
 
-export function dynamoStatusRow(node: NodeView): NodeStatusRow {
+export function dynamoStatusRow(node: NodeView, nodes: readonly NodeView[] = []): NodeStatusRow {
   if (isHelper(node.id)) return { role: 'balancer', weight: 'none', facts: [], strip: null }
   const status = asDynamoStatus(node.status ?? node.lastStatus)
   const liveStatus = node.state === 'live' ? status : null
   const { role, weight } = liveStatus === null ? UNKNOWN_ROLE : roleOf(liveStatus)
   const hints = Object.entries(status?.hints ?? {})
-  return { role, weight, facts: factsOf(status), strip: null, ...(hints.length > 0 && { hints }) }
+  const hasOldMap = liveStatus?.isMember === true && nodes.some((other) => knowsMore(asDynamoStatus(other.status), liveStatus))
+  return { role, weight, facts: factsOf(status), strip: null, ...(hints.length > 0 && { hints }), ...(hasOldMap && { hasOldMap }) }
+}
+
+/** Whether the first node knows every membership change that the second does, and more. */
+function knowsMore(first: DynamoStatus | null, second: DynamoStatus): boolean {
+  if (first === null || first.history.length <= second.history.length) return false
+  const known = new Set(first.history.split(' '))
+  return second.history.split(' ').every((change) => known.has(change))
 }
 
 interface RoleLabel {
