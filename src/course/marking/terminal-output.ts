@@ -30,7 +30,7 @@ export function formatMarksTable({ rows, labs = [], students, alreadyMarked: bef
   const cells = rows.map((row) => [row.student, ...labCell(row.lab), row.block, formatPoints(row), row.prediction])
   const count = `${students} ${students === 1 ? 'student' : 'students'}`
   const done = before === 0 ? [] : [`${before} more ${before === 1 ? 'was' : 'were'} marked before: their rows in the table are unchanged`]
-  if (students === 0) return done
+  if (rows.length === 0) return done
   return [
     '',
     ...alignColumns([['student', ...labCell('lab'), 'block', 'points', 'prediction'], ...cells]),
