@@ -172,6 +172,13 @@ describe('cluster health summary', () => {
     expect(concern()).toEqual({ kind: 'degraded', why: 'nodes get no answer from n2', isSuspicion: true })
   })
 
+  it('a map is old if another node knows all its changes and more', () => {
+    const [node] = new FakeCluster(1).nodes()
+    const histories = ['n1 n2', 'n1 n2 +n3.4.n1', 'n1 n4']
+    const nodes = histories.map((history) => ({ ...node, status: { ...asDynamoStatus(node.status), history } }))
+    expect(nodes.map((one) => dynamoStatusRow(one, nodes).hasOldMap)).toEqual([true, undefined, undefined])
+  })
+
   it('a single version is not counted as a sibling', () => {
     const [node] = new FakeCluster(5).nodes()
     if (node === undefined) throw new Error('no node')
