@@ -101,7 +101,7 @@ test('a lesson starts from the lab prompt, and the terminal is restored after bo
   session.type('learn\r')
   await session.sees(/next: play election\/first-leader/)
   session.type('play election/first-leader\r')
-  await session.sees(/Five servers keep the same data/)
+  await session.sees(/One server can crash/)
   session.type('\x04')
   await session.sees(/left 0/)
   expect(session.settings('after')).toBe(session.settings('before'))
