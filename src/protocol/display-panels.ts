@@ -14,8 +14,11 @@ export function taskPanel({ about, tasks }: JobProgress): PicturePanel {
 }
 
 function taskItem({ name, state, attempts }: TaskProgress): PictureItem {
-  const workers = attempts.map(([node, outcome]) => `${outcome === 'running' ? 'runs' : outcome} on ${node}`)
-  return { text: `${name.split(' ').at(-1)}: ${workers.join(', ') || 'waits'}`, style: TASK_STYLES[state], tentative: state !== 'done' }
+  return { text: `${name.split(' ').at(-1)}: ${attemptsText(attempts)}`, style: TASK_STYLES[state], tentative: state !== 'done' }
+}
+
+export function attemptsText(attempts: TaskProgress['attempts']): string {
+  return attempts.map(([node, outcome]) => `${outcome === 'running' ? 'runs' : outcome} on ${node}`).join(', ') || 'waits'
 }
 
 /** Has a row for each group. `ids` names the shards, whose numbers are out of order after a split. */

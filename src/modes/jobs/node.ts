@@ -10,6 +10,7 @@ import { MS, SECOND } from '../../protocol/time.ts'
 import { DisklessMachine } from '../shared/diskless-machine.ts'
 import { type JobsBug, parseJobsBug } from './bugs.ts'
 import { coordinatorIds } from './mapreduce/coordinator/coordinator-ids.ts'
+import type { WorkerSamples } from './mapreduce/data-samples.ts'
 import { HostTaskExecutor } from './mapreduce/worker/file-job-executor.ts'
 import { InMemoryExecutor } from './mapreduce/worker/in-memory-executor.ts'
 import { MapReduceWorker, type MapReduceWorkerStatus } from './mapreduce/worker/worker.ts'
@@ -50,6 +51,7 @@ export interface JobServerStatus {
   readonly tasks: MapReduceWorkerStatus
   /** How many partitions of a Spark job this server has in its cache. */
   readonly cached: number
+  readonly samples: WorkerSamples | null
 }
 
 export class JobServer extends DisklessMachine {
@@ -59,6 +61,7 @@ export class JobServer extends DisklessMachine {
   readonly #bug: JobsBug
   readonly #random: Random
   readonly #worker: MapReduceWorker
+  readonly #inMemoryExecutor: InMemoryExecutor
   readonly #sparkExecutor: SparkExecutor
   readonly #hostExecutor = new HostTaskExecutor((hostTask) => this.output.hostTasks.push(hostTask))
   #inbox: JobInbox | null = null
@@ -78,7 +81,7 @@ export class JobServer extends DisklessMachine {
     this.#random = random
     const { timers } = this
     const executorOptions = { timers, bug, workUs: () => this.#defaultWorkUs() }
-    const inMemoryExecutor = new InMemoryExecutor(executorOptions)
+    this.#inMemoryExecutor = new InMemoryExecutor(executorOptions)
     this.#sparkExecutor = new SparkExecutor(executorOptions)
     this.#worker = new MapReduceWorker({
       id,
@@ -86,7 +89,7 @@ export class JobServer extends DisklessMachine {
       timers,
       silenceUs: () => this.#options.now.silenceUs,
       executorFor: ({ files, spark }) =>
-        spark !== undefined ? this.#sparkExecutor : files === null ? inMemoryExecutor : this.#hostExecutor,
+        spark !== undefined ? this.#sparkExecutor : files === null ? this.#inMemoryExecutor : this.#hostExecutor,
       send: (to, message) => this.output.send.push({ to, message }),
     })
   }
@@ -134,6 +137,7 @@ export class JobServer extends DisklessMachine {
       slots,
       tasks: this.#worker.status,
       cached: this.#sparkExecutor.cachedPartitions,
+      samples: this.#inMemoryExecutor.samples,
     }
     return status
   }

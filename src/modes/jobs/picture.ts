@@ -5,60 +5,80 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import type { PictureSource } from '../../protocol/mode-picture.ts'
 import type { Picture, PictureArrow, PictureItem, PictureNode } from '../../protocol/public/types.ts'
+import { MS } from '../../protocol/time.ts'
 import { plural } from '../../util/plural.ts'
 import { picturedViews } from '../shared/pictured-views.ts'
 import { truncate } from '../shared/value-truncation.ts'
 import { asCoordinatorStatus } from './mapreduce/coordinator/coordinator-status.ts'
+import { dataFlow } from './mapreduce/data-flow.ts'
 import { taskOverviewOf } from './mapreduce/task-overview.ts'
 import { bestCoordinatorStatus } from './mapreduce/view.ts'
-import { parseJobsOptions } from './settings.ts'
+import { type JobsOptions, parseJobsOptions, valueForServer } from './settings.ts'
 import { asBalancerStatus, asJobServerStatus, isFull } from './view.ts'
 
 /** A longer queue is drawn as one box with its length, so that the picture stays small. */
 const MAX_QUEUE_BOXES = 40
 const MAX_MAP_OUTPUTS = 3
 const MAX_CAPTION_LENGTH = 90
+/** Marks the balancers while only the coordinators have had jobs, and the reverse. */
+const UNUSED: PictureNode = { label: 'unused', style: 'dim' }
 
 export function jobsPicture(source: PictureSource): Picture {
   const views = picturedViews(source)
-  const { policy, broken } = parseJobsOptions(source.settings)
+  const options = parseJobsOptions(source.settings)
   const servers = views.filter(({ id }) => isNode(id))
   const balancers = views.filter(({ id }) => id.startsWith('b'))
   const coordinators = views.filter(({ id }) => id.startsWith('q'))
-  const job = taskOverviewOf(bestCoordinatorStatus(views))
+  const status = bestCoordinatorStatus(views)
+  const job = taskOverviewOf(status)
+  const ids = servers.map(({ id }) => id)
+  const flow = dataFlow(status, servers)
+  const hasBalanced = balancers.some((balancer) => asBalancerStatus(balancer.status)?.chosen.length)
+  const linked = job !== null ? coordinators : hasBalanced ? balancers : [...coordinators, ...balancers]
+  // The renderer draws a Spark job's grid from the scene.
+  const tasks = job === null || job.grid !== undefined ? [] : [{ ...taskPanel(job), title: 'Tasks' }]
   return {
-    caption: truncate(queueCaption(views, policy) ?? jobCaption(job, coordinators), MAX_CAPTION_LENGTH),
+    caption: truncate(queueCaption(views, options.policy) ?? jobCaption(job, coordinators), MAX_CAPTION_LENGTH),
     tiers: [
       { name: '', members: [...coordinators, ...balancers].map(({ id }) => id) },
-      { name: 'servers', members: servers.map(({ id }) => id) },
+      ...(flow?.tiers ?? [{ name: 'servers', members: ids }]),
     ],
-    links: (job === null ? balancers : coordinators).flatMap((helper) => servers.map(({ id }) => [helper.id, id] as const)),
-    arrows: balancers.flatMap(openJobArrows),
+    links: linked.flatMap((helper) => (flow?.tiers?.[0]?.members ?? ids).map((id) => [helper.id, id] as const)),
+    arrows: [...balancers.flatMap(openJobArrows), ...(flow?.arrows ?? [])],
     nodes: Object.fromEntries([
-      ...servers.map((server) => [server.id, serverNode(server, broken.includes(server.id))]),
-      ...balancers.map((balancer) => [balancer.id, balancerNode(balancer, policy === 'pull')]),
+      ...servers.map((server, place) => [server.id, serverNode(server, options, job === null ? differences(place, options) : [])]),
+      ...balancers.map((balancer) => [
+        balancer.id,
+        { ...balancerNode(balancer, options.policy === 'pull'), ...(job !== null && !hasBalanced && UNUSED) },
+      ]),
       ...coordinators.map(({ id, status }) => [
         id,
-        { label: asCoordinatorStatus(status)?.role, commands: { 'Count letters': 'job count lines="aba abc cd"' } },
+        {
+          label: asCoordinatorStatus(status)?.role,
+          commands: { 'Count letters': 'job count lines="aba abc cd"' },
+          ...(job === null && hasBalanced && UNUSED),
+        },
       ]),
     ]),
-    // The renderer draws a Spark job's grid from the scene.
-    panels: job === null || job.grid !== undefined ? [] : [{ ...taskPanel(job), title: 'Tasks' }],
+    panels: flow?.panels ?? tasks,
+    focus: flow === null ? undefined : 'panels',
   }
 }
 
-function serverNode({ status }: NodeView, isBroken: boolean): PictureNode {
+function serverNode({ id, status }: NodeView, { broken }: JobsOptions, traits: readonly string[]): PictureNode {
   const server = asJobServerStatus(status)
   if (server === null) return { holds: [] }
-  const { waiting, running, tasks, cached } = server
+  const { waiting, running, done, tasks, cached } = server
+  const isBroken = broken.includes(id)
   const jobs = running === 0 ? [] : [running === 1 ? 'job' : `${running} jobs`]
   const work = [...jobs, ...tasks.doing]
   const outputs = tasks.holds.length > MAX_MAP_OUTPUTS ? [`${tasks.holds.length} maps`] : tasks.holds.map((number) => `map ${number}`)
-  const activity = waiting > 0 ? `${waiting} waiting` : work.length > 0 ? 'busy' : 'idle'
+  const activity = waiting > 0 ? `${waiting} waiting` : done > 0 ? `${done} done` : work.length > 0 ? 'busy' : 'idle'
   return {
     label: isBroken ? 'broken' : isFull(server) ? `full: ${waiting}` : activity,
     style: isBroken ? 'bad' : isFull(server) ? 'warn' : undefined,
     holds: [
+      ...traits.map((text): PictureItem => ({ text, style: 'dim' })),
       ...work.map((text): PictureItem => ({ text: `▸${text}`, style: 'strong' })),
       ...queueItems(waiting),
       ...outputs.map((text): PictureItem => ({ text, style: 'good' })),
@@ -67,12 +87,20 @@ function serverNode({ status }: NodeView, isBroken: boolean): PictureNode {
   }
 }
 
+/** Returns a server's time for a job and its weight, where the servers differ in them. */
+function differences(place: number, { workUs, weights, policy }: JobsOptions): readonly string[] {
+  return [
+    ...(new Set(workUs).size > 1 ? [`${valueForServer(workUs, place) / MS} ms/job`] : []),
+    ...(policy === 'weighted' ? [`weight ${valueForServer(weights, place)}`] : []),
+  ]
+}
+
 function balancerNode({ id, status }: NodeView, keepsQueue: boolean): PictureNode {
-  return {
-    label: 'balancer',
-    holds: keepsQueue ? queueItems(asBalancerStatus(status)?.waiting ?? 0) : undefined,
-    commands: { 'Send a job': `job photo via=${id}`, 'Send a long job': `job film for=500ms via=${id}` },
-  }
+  const { waiting = 0, chosen = [] } = asBalancerStatus(status) ?? {}
+  const commands = { 'Send a job': `job photo via=${id}`, 'Send a long job': `job film for=500ms via=${id}` }
+  if (keepsQueue) return { label: 'balancer', holds: queueItems(waiting), commands }
+  const holds = chosen.map((text) => ({ text, colour: Number(text.slice(1)) - 1 }))
+  return { label: holds.length === 0 ? 'balancer' : 'balancer, last chose', holds, commands }
 }
 
 function queueItems(length: number): readonly PictureItem[] {
@@ -99,5 +127,5 @@ function queueCaption(views: readonly NodeView[], policy: string): string | null
 
 function jobCaption(job: JobProgress | null, coordinators: readonly NodeView[]): string {
   if (job !== null) return `Job ${job.about}.`
-  return coordinators.some(({ state }) => state === 'live') ? 'No job waits in a queue.' : 'No coordinator is running to hand out tasks.'
+  return coordinators.some(({ state }) => state === 'live') ? 'The servers are idle.' : 'No coordinator is running to hand out tasks.'
 }

@@ -51,7 +51,11 @@ export interface BalancerStatus {
   readonly notDone: number
   readonly retried: number
   readonly silent: readonly EndpointId[]
+  /** The servers that got the latest jobs, oldest first. */
+  readonly chosen: readonly EndpointId[]
 }
+
+const MAX_CHOSEN = 10
 
 export class LoadBalancer extends DisklessMachine {
   readonly #id: EndpointId
@@ -72,6 +76,7 @@ export class LoadBalancer extends DisklessMachine {
   #done = 0
   #notDone = 0
   #retried = 0
+  #chosen: readonly EndpointId[] = []
   #cancelLoadPoll: () => void = () => undefined
 
   constructor({ id, nodes, settings, bug, random }: HelperMachineOptions) {
@@ -104,6 +109,7 @@ export class LoadBalancer extends DisklessMachine {
       notDone: this.#notDone,
       retried: this.#retried,
       silent: this.#upstreams.flatMap(({ id, isSilent }) => (isSilent ? [id] : [])),
+      chosen: this.#chosen,
     }
     return status
   }
@@ -204,6 +210,7 @@ export class LoadBalancer extends DisklessMachine {
     const { idleUs } = this.#toCandidate(upstream)
     task.tried.add(upstream.id)
     upstream.open++
+    this.#chosen = [...this.#chosen, upstream.id].slice(-MAX_CHOSEN)
     const { name, workUs } = task
     this.#rpc?.call(upstream.id, { type: 'job', name, workUs }, (response, isIndeterminate) => {
       const reply = response === null ? undefined : parseJobReply(response)

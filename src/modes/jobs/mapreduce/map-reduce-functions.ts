@@ -133,15 +133,23 @@ export function parseGroups(text: string): KeyGroup[] {
   return text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as KeyGroup]))
 }
 
-/** Runs one reduce task over its partitions, which are given in the order of the map tasks. */
-export function reducePartitions(functions: MapReduceFunctions, partitions: readonly string[]): KeyValuePair[] {
+export function parsePairs(output: string): readonly KeyValuePair[] {
+  return output.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as KeyValuePair]))
+}
+
+/** Groups a reduce task's partitions by key. They are given in the order of the map tasks. */
+export function groupPartitions(partitions: readonly string[]): KeyGroup[] {
   const valuesByKey = new Map<string, unknown[]>()
   for (const [key, values] of partitions.flatMap(parseGroups)) {
     const existing = valuesByKey.get(key)
     if (existing === undefined) valuesByKey.set(key, [...values])
     else existing.push(...values)
   }
-  return [...valuesByKey].sort(compareByKey).map(([key, values]) => [key, functions.reduce(key, values)])
+  return [...valuesByKey].sort(compareByKey)
+}
+
+export function reducePartitions(functions: MapReduceFunctions, partitions: readonly string[]): KeyValuePair[] {
+  return groupPartitions(partitions).map(([key, values]) => [key, functions.reduce(key, values)])
 }
 
 export function formatJobResult(pairs: readonly KeyValuePair[]): string {

@@ -1,7 +1,7 @@
 /** Derives a worker's task assignments and the job's result from the task table. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { SparkTable } from '../../spark/spark-table.ts'
-import { compareByKey, formatJobResult, type KeyValuePair } from '../map-reduce-functions.ts'
+import { compareByKey, formatJobResult, parsePairs } from '../map-reduce-functions.ts'
 import type { AssignmentsMessage, TaskAssignment } from '../messages.ts'
 import { isTaskDone, type MapReduceTask, outputLocationOf, type TaskAttempt, type TaskTable } from './task-table.ts'
 
@@ -40,8 +40,4 @@ export function jobResultOf(table: TaskTable): string {
   if (table.spec.out !== null) return table.spec.out
   const pairs = table.tasksOfKind('reduce').flatMap(({ output }) => parsePairs(output ?? ''))
   return formatJobResult(pairs.sort(compareByKey))
-}
-
-function parsePairs(output: string): readonly KeyValuePair[] {
-  return output.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as KeyValuePair]))
 }

@@ -2,6 +2,7 @@
 import { statusWith } from '../../../shared/node-status-readers.ts'
 import type { SparkStatus } from '../../spark/driver-status.ts'
 import { SparkTable } from '../../spark/spark-table.ts'
+import { type JobSamples, sampleJob } from '../data-samples.ts'
 import { completedAttemptOf, type StoredAttempt, type TaskKind, type TaskTable } from './task-table.ts'
 
 export interface TaskStatus {
@@ -25,6 +26,7 @@ export interface CoordinatorStatus {
   /** Number of values shuffled from map to reduce tasks. */
   readonly pairs: number
   readonly leftUs: number | null
+  readonly samples?: JobSamples | null
   /** Present only for a Spark job, whose `tasks` are listed round by round. */
   readonly spark?: SparkStatus
 }
@@ -67,6 +69,7 @@ export function coordinatorStatusOf(role: CoordinatorStatus['role'], table: Task
     runs: attempts.length,
     pairs: table.tasksOfKind('map').reduce((sum, { output }) => sum + Number(output ?? 0), 0),
     leftUs,
+    samples: sampleJob(table),
     ...(table instanceof SparkTable && { spark: table.status }),
   }
 }

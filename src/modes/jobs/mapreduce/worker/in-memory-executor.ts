@@ -3,7 +3,16 @@
  * setting.
  */
 import type { Timers } from '../../../shared/timers.ts'
-import { findBuiltInJob, MapOutputBuffer, type MapReduceFunctions, reducePartitionOf, reducePartitions } from '../map-reduce-functions.ts'
+import { type RoutedGroup, SAMPLED_TASKS, sampleGroups, type WorkerSamples } from '../data-samples.ts'
+import {
+  findBuiltInJob,
+  groupPartitions,
+  MapOutputBuffer,
+  type MapReduceFunctions,
+  parseGroups,
+  reducePartitionOf,
+  reducePartitions,
+} from '../map-reduce-functions.ts'
 import type { JobConfig, TaskAssignment } from '../messages.ts'
 import type { TaskExecutor, TaskOutcome } from './worker.ts'
 
@@ -16,6 +25,8 @@ export interface InMemoryExecutorOptions {
 }
 
 export class InMemoryExecutor implements TaskExecutor {
+  /** They outlast their job, so that the picture can still show it. */
+  samples: WorkerSamples | null = null
   protected readonly options: InMemoryExecutorOptions
   /** Map output by attempt id, with one partition per reduce task. */
   readonly #mapOutputs = new Map<number, readonly Uint8Array[]>()
@@ -28,6 +39,7 @@ export class InMemoryExecutor implements TaskExecutor {
 
   run(terms: JobConfig, order: TaskAssignment, done: (outcome: TaskOutcome) => void): () => void {
     const { timers, workUs } = this.options
+    if (order.kind === 'reduce') this.#sample(terms, order, () => this.#groupedInput(order))
     return timers.after('task-done', workUs(), () => {
       const functions = findBuiltInJob(terms.functions)
       if (functions === undefined) done({ output: null, failure: `there are no functions ${terms.functions}` })
@@ -36,12 +48,16 @@ export class InMemoryExecutor implements TaskExecutor {
   }
 
   /** Runs a map task, and returns the number of values to shuffle. */
-  #map(functions: MapReduceFunctions, { reducers, combine }: JobConfig, { attempt, before, lines }: TaskAssignment): string {
+  #map(functions: MapReduceFunctions, terms: JobConfig, order: TaskAssignment): string {
+    const { reducers, combine } = terms
+    const { attempt, before, lines } = order
     // The deliberate bug `random-map` is nondeterministic: each attempt partitions the same pairs differently.
     const shift = this.options.bug === 'random-map' ? before : 0
     const buffer = new MapOutputBuffer(reducers, (key) => (reducePartitionOf(key, reducers) + shift) % reducers)
     for (const line of (lines ?? '').split('\n')) for (const [key, value] of functions.map(line)) buffer.add(key, value)
-    this.keepOutput(attempt, buffer.encodePartitions(combine ? functions.reduce : null))
+    const partitions = buffer.encodePartitions(combine ? functions.reduce : null)
+    this.keepOutput(attempt, partitions)
+    this.#sample(terms, order, () => partitions.flatMap((text, at) => parseGroups(text).map((group) => [...group, at + 1] as const)))
     return String(combine ? buffer.keyCount : buffer.pairCount)
   }
 
@@ -49,6 +65,20 @@ export class InMemoryExecutor implements TaskExecutor {
     return reducePartitions(functions, this.takeFetched(attempt))
       .map((pair) => `${JSON.stringify(pair)}\n`)
       .join('')
+  }
+
+  #groupedInput({ attempt, number }: TaskAssignment): readonly RoutedGroup[] {
+    return groupPartitions(this.#fetchedTexts(attempt)).map((group) => [...group, number])
+  }
+
+  #sample({ request: execution }: JobConfig, { attempt, number }: TaskAssignment, groups: () => readonly RoutedGroup[]): void {
+    if (number > SAMPLED_TASKS) return
+    const earlier = this.samples?.execution === execution ? this.samples.byAttempt : {}
+    this.samples = { execution, byAttempt: { ...earlier, [attempt]: sampleGroups(groups()) } }
+  }
+
+  #fetchedTexts(attempt: number): string[] {
+    return (this.#fetchedPartitions.get(attempt) ?? []).map((bytes) => new TextDecoder().decode(bytes))
   }
 
   /** Keeps an attempt's output for other workers to fetch, as one text for each of the tasks that read it. */
@@ -61,7 +91,7 @@ export class InMemoryExecutor implements TaskExecutor {
 
   /** Returns the texts that were fetched for an attempt, and frees them. */
   protected takeFetched(attempt: number): string[] {
-    const partitions = (this.#fetchedPartitions.get(attempt) ?? []).map((bytes) => new TextDecoder().decode(bytes))
+    const partitions = this.#fetchedTexts(attempt)
     this.#fetchedPartitions.delete(attempt)
     return partitions
   }
