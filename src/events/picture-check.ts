@@ -49,7 +49,9 @@ function fields(required: Readonly<Record<string, Reader>>, optional: Readonly<R
   })
 }
 
-const styledItem = fields({ text }, { style, tentative: oneOf(true, false), colour: reader('a whole number', Number.isInteger) })
+const colour = reader('a whole number', Number.isInteger)
+const size = reader('a number above 0', (value) => typeof value === 'number' && value > 0 && Number.isFinite(value))
+const styledItem = fields({ text }, { style, tentative: oneOf(true, false), colour, size })
 const item: Reader = (value, ...rest) => (isObject(value) ? styledItem : text)(value, ...rest)
 const gap = oneOf(null)
 const cell: Reader = (value = null, ...rest) => (value === null ? gap : item)(value, ...rest)

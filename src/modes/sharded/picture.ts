@@ -4,12 +4,14 @@ import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import type { PictureSource } from '../../protocol/mode-picture.ts'
-import type { Picture, PictureArrow, PictureNode } from '../../protocol/public/types.ts'
+import type { Picture, PictureArrow, PictureNode, PicturePanel } from '../../protocol/public/types.ts'
 import { plural } from '../../util/plural.ts'
 import { raftStatusOf } from '../raft/view/cluster-view.ts'
 import { UNKNOWN } from '../shared/node-status-readers.ts'
 import { picturedViews } from '../shared/pictured-views.ts'
+import { keySpacePanel } from './key-space-panel.ts'
 import { parseShardOptions } from './settings.ts'
+import { isDirectoryPlacement } from './shard-map/placement.ts'
 import { EMPTY_SHARD_MAP, groupOf, groupsOf, type ShardMap } from './shard-map/shard-map.ts'
 import { SINGLE_COORDINATOR } from './transactions/settings.ts'
 import { activityOf } from './transactions/view/activity.ts'
@@ -22,7 +24,8 @@ const MAX_LINKED_REPLICAS = 7
 
 export function shardedPicture(source: PictureSource): Picture {
   const { settings } = source
-  const { replicas } = parseShardOptions(settings)
+  const options = parseShardOptions(settings)
+  const { replicas } = options
   const views = picturedViews(source)
   const viewsById = new Map(views.map((view) => [view.id, view]))
   const nodes = views.filter(({ id }) => isNode(id))
@@ -40,8 +43,9 @@ export function shardedPicture(source: PictureSource): Picture {
   const { map = EMPTY_SHARD_MAP, moves = [] } = newestControllerStatus(views) ?? {}
   const layout = shardOverviewOf(views, settings)
   const shardIds = map.parts.map(({ id }) => id)
-  const shards = layout === null ? { title: 'The shard map is not available' } : shardPanel(layout, shardIds)
-  const logs = [...groups.keys()].map((label) => ({ label, items: [String(raftStatusOf(viewOf(label))?.commit ?? UNKNOWN)] }))
+  const entriesOf = (group: string): number | undefined => raftStatusOf(viewOf(group))?.commit
+  const shards = layout === null ? { title: 'The shard map is not available' } : withLogLengths(shardPanel(layout, shardIds), entriesOf)
+  const keySpace = layout === null || isDirectoryPlacement(options.placement) ? [] : [keySpacePanel(map, options)]
   const [shard, to] = moves[0] ?? []
   const from = map.parts.find(({ id }) => id === shard)?.group
   const move: PictureArrow | null = from && to ? { from, to, label: shard, style: 'strong' } : null
@@ -54,8 +58,13 @@ export function shardedPicture(source: PictureSource): Picture {
       .filter((arrow) => arrow.from !== arrow.to)
       .map((arrow) => ({ ...arrow, from: processOf(arrow.from), to: processOf(arrow.to) })),
     nodes: Object.fromEntries(ids.map((id) => [id, serverNode(groupOf(id, replicas), map)])),
-    panels: [...(transactions?.panels ?? []), shards, ...(transactions === null ? [{ title: 'Committed log entries', rows: logs }] : [])],
+    panels: transactions === null ? [...keySpace, shards] : [...(transactions.panels ?? []), ...(move === null ? [] : [shards])],
   }
+}
+
+/** The number of committed log entries shows which group gets the writes. */
+function withLogLengths(panel: PicturePanel, entriesOf: (group: string) => number | undefined): PicturePanel {
+  return { ...panel, rows: panel.rows?.map((row) => ({ ...row, note: `${row.note}, log length ${entriesOf(row.label) ?? UNKNOWN}` })) }
 }
 
 function pairsOf(members: readonly EndpointId[]): readonly (readonly [EndpointId, EndpointId])[] {

@@ -13,6 +13,8 @@ export type PictureItem =
       readonly tentative?: boolean | undefined
       /** Items with the same number have the same colour, such as the replicas of one chunk. There are eight colours. */
       readonly colour?: number | undefined
+      /** Makes its row a bar, whose items share the panel's width in proportion to their sizes. */
+      readonly size?: number | undefined
     }
 
 export interface PictureGroup {

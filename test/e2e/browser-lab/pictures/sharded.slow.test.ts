@@ -6,7 +6,23 @@ test("a server's menu moves a shard, and a recording without a picture gives the
   withPicturedLab({ mode: 'sharded' }, async (after) => {
     const scene = await after(...menuOf(await after(), 'n4'))
     expect(rowsOf(scene, 'Shards')).toEqual({ g1: ['p1–p31'], g2: ['p0', 'p32–p63'] })
-    expect(scene.picture?.panels).toContainEqual(scene.parts && shardPanel(scene.parts))
+    const recorded = scene.parts && shardPanel(scene.parts)
+    expect(scene.picture?.panels?.at(-1)?.rows?.map(({ items }) => items)).toEqual(recorded?.rows?.map(({ items }) => items))
+    expect(scene.picture?.panels?.[0]?.rows?.map(({ items }) => items)).toMatchObject([
+      [
+        { text: 'g1', size: 32 },
+        { text: 'g2', size: 32 },
+      ],
+      [
+        { text: '', size: 1 },
+        { text: 'g1', size: 31 },
+        { text: 'g2', size: 32 },
+      ],
+      [
+        { style: 'strong', size: 1 },
+        { style: 'dim', size: 63 },
+      ],
+    ])
   }))
 
 test('prepared groups keep their locks until the coordinator is back', () =>

@@ -51,7 +51,7 @@ export function Panel({ panel, scene, seating }: PanelProps): JSX.Element {
                   <Item item={items[at] ?? null} />
                 </td>
               ))}
-              <td>
+              <td class={items.some(sizeOf) ? 'bar' : undefined}>
                 {columns === undefined && items.map((item, at) => <Item key={at} item={item} />)}
                 {note !== undefined && <small>{note}</small>}
               </td>
@@ -65,7 +65,15 @@ export function Panel({ panel, scene, seating }: PanelProps): JSX.Element {
 
 function Item({ item }: { readonly item: PictureItem | null }): JSX.Element {
   const { text, classes } = item === null ? { text: '', classes: 'item gap' } : lookOf(item)
-  return <span class={classes}>{text}</span>
+  return (
+    <span class={classes} style={{ flexGrow: sizeOf(item) }}>
+      {text}
+    </span>
+  )
+}
+
+function sizeOf(item: PictureItem | null): number | undefined {
+  return typeof item === 'string' ? undefined : item?.size
 }
 
 /** If the tree is too wide, its newest end is in sight, and the rest is reached by scrolling. */
