@@ -1,4 +1,4 @@
-/** The picture of memcache mode, after the paper's Figure 1: clients, caches and the database, with each client's current step. */
+/** The picture of memcache mode. The caches are look-aside (the paper's Figure 1), so the clients sit between them and the database. */
 import type { Id, Picture, PictureArrow, PictureItem, PictureNode, World } from 'splitbrain/protocol'
 import { cache } from './cache.ts'
 import { client } from './client.ts'
@@ -75,16 +75,16 @@ function captionOf(world: World, [stale]: StaleEntries, [step]: readonly Picture
 export function picture(world: World): Picture {
   const stale = staleEntries(world) ?? []
   const clients = [...new Set(['c0', ...world.all(client).map(({ id }) => id)])]
-  const linked = world.nodes.length > MAX_LINKED_CACHES ? [DATABASE] : [DATABASE, ...clients, 'load']
+  const linked = world.nodes.length > MAX_LINKED_CACHES ? [DATABASE] : [DATABASE, ...world.nodes]
   const arrows = stepArrows(world)
   return {
     caption: captionOf(world, stale, arrows),
     tiers: [
+      { name: 'store', members: [DATABASE] },
       { name: 'clients', members: clients },
       { name: 'caches', members: [...world.nodes, GUTTER] },
-      { name: 'store', members: [DATABASE] },
     ],
-    links: linked.flatMap((from) => world.nodes.map((id) => [from, id] as const)),
+    links: [...clients, 'load'].flatMap((from) => linked.map((id) => [from, id] as const)),
     // Equal labels would cover each other, so only the first arrow of each step has one.
     arrows: arrows.map((arrow) => (arrows.find(({ label }) => label === arrow.label) === arrow ? arrow : { ...arrow, label: '' })),
     nodes: Object.fromEntries([...cacheNodes(world, stale), ...databaseNodes(world, stale)]),

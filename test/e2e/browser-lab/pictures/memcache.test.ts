@@ -17,7 +17,9 @@ test('a stale set is marked in the cache of its key, until that cache is emptied
     const [stale] = await held(lab, 1, ({ style }) => style === 'bad')
     expect(stale?.text).toBe('price=old')
     await lab.ask(`expect cache(price) = ${stale?.id}`, 'expect cached(price) = old')
-    expect(lab.run.lab.scene.picture?.links?.filter((ends) => ends.every((id) => /^[ng]/.test(id)))).toEqual([])
+    const links = lab.run.lab.scene.picture?.links ?? []
+    expect(links.filter(([from]) => !/^(?:c\d|load)$/.test(from))).toEqual([])
+    expect(links.flatMap(([from, to]) => (from === 'c1' ? to : []))).toEqual(['d0', 'n1', 'n2', 'n3'])
     await runMenu(lab, stale?.id)
     await held(lab, 0, ({ style }) => style === 'bad')
     await lab.ask('load start rate=30/s', 'wait 1s')

@@ -17,11 +17,14 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sid
   const width = size.width - NAME_EM * em
   const rows = rowsOf(cast, tiers, Math.max(1, Math.floor(width / (MIN_CELL_EM * em))))
   // The heights depend on whether a row can hold items, not on their number, so that nothing moves when they come and go.
-  const weights = rows.map(({ members }) => {
+  const weights = rows.map(({ members }, row) => {
     const hasItems = members.some((id) => nodes[id]?.holds !== undefined)
     const isWide = width / members.length >= WIDE_CELL_EM * em
     if (hasItems) return isWide ? 1.7 : 3
-    return isWide || members.every((id) => cast.clients.includes(id)) ? 1 : 1.6
+    const hasOnlyClients = members.every((id) => cast.clients.includes(id))
+    // Clients between two tiers need room for the labels of their links on both sides.
+    if (hasOnlyClients && row > 0 && row < rows.length - 1) return 2.2
+    return isWide || hasOnlyClients ? 1 : 1.6
   })
   const unit = size.height / weights.reduce((sum, weight) => sum + weight, 0)
   const whole = { x: NAME_EM * em, y: 0, width, height: size.height }
@@ -47,7 +50,11 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sid
       const cellWidth = column.width / neighbours.length
       const cell = { ...band, x: column.x + neighbours.indexOf(id) * cellWidth, width: cellWidth }
       const isClient = cast.clients.includes(id)
-      const seat = seatIn(cell, isClient ? Math.min(radius, 1.3 * em) : radius, em)
+      // All links of a single process at the top would cross a caption below it.
+      const prefersBeside = !isClient && row === 0 && members.length === 1
+      const isInnerClient = isClient && row > 0 && row < rows.length - 1
+      const lowerPart = { ...cell, y: cell.y + cell.height / 3, height: (2 * cell.height) / 3 }
+      const seat = seatIn(isInnerClient ? lowerPart : cell, isClient ? Math.min(radius, 1.3 * em) : radius, em, prefersBeside)
       // A client without a caption needs no room beside it.
       seats.push([id, isClient && nodes[id] === undefined ? { ...seat, x: cell.x + cellWidth / 2 } : seat])
     }
@@ -88,9 +95,9 @@ function rowsOf({ processes, clients }: Cast, tiers: readonly PictureGroup[], pe
   })
 }
 
-function seatIn({ x: left, y: top, width, height }: Box, radius: number, em: number): Seat {
+function seatIn({ x: left, y: top, width, height }: Box, radius: number, em: number, prefersBeside: boolean): Seat {
   const linesIn = (room: number): number => Math.max(0, room / captionLinePx(em))
-  if (width >= WIDE_CELL_EM * em && linesIn(height - 2.45 * radius) < TALL_CELL_LINES) {
+  if (width >= WIDE_CELL_EM * em && (prefersBeside || linesIn(height - 2.45 * radius) < TALL_CELL_LINES)) {
     const x = left + clamp(width - 12 * em - radius, 1.5 * radius, width / 2)
     const caption = {
       x: x + 1.4 * radius,
