@@ -17,7 +17,7 @@ export function picture(world: World): Picture {
     arrows: falseVotes(world, seq),
     panels: [
       {
-        title: `Votes received (✗ conflicts). Quorum: ${quorumOf(n)} of ${n}`,
+        title: `Votes received (✗ conflicts). Needed: ${quorumOf(n) - 1} prepares, ${quorumOf(n)} commits`,
         columns: ['pre-prepare', 'prepare', 'commit'],
         rows: replicas.map((seen) => rowOf(world, seen, seq)),
       },
@@ -46,11 +46,11 @@ function falseVotes(world: World, seq: number): PictureArrow[] {
   return arrows.map((arrow, at) => (at === 0 ? { ...arrow, label: 'false vote' } : arrow))
 }
 
-/** One sign for each replica, in the order of their ids. The primary's pre-prepare stands for its prepare (§4.2). */
+/** One sign for each replica, in the order of their ids. The primary sends no prepare (§4.2), so its place has a dash. */
 function votesItem(nodes: readonly Id[], slot: SlotSummary, phase: Phase): PictureItem {
   const { matching, other, hasQuorum } = slot[phase]
-  const voters = phase === 'prepare' ? [primaryOf(nodes, slot.view), ...matching] : matching
-  const text = nodes.map((id) => (voters.includes(id) ? '●' : other.includes(id) ? '✗' : '○')).join('')
+  const silentSign = (id: Id): string => (phase === 'prepare' && id === primaryOf(nodes, slot.view) ? '–' : '○')
+  const text = nodes.map((id) => (matching.includes(id) ? '●' : other.includes(id) ? '✗' : silentSign(id))).join('')
   return hasQuorum ? { text, style: 'good' } : { text, tentative: true }
 }
 

@@ -8,15 +8,15 @@ test('the table shows a missing quorum, and keeps the votes after a checkpoint',
   withDrawnLab(setup, async ({ run, ask, picture, menu }) => {
     await ask('lie n4 wrong-digest', 'put city Oslo', 'let seq = executed(n1)', 'expect stable(n1) > $seq within 20s')
     const { panels, arrows, nodes } = await picture()
-    const quorum = { text: '●●●✗', style: 'good' }
-    expect(panels?.[0]?.rows?.[0]?.items).toEqual(['put city Oslo', quorum, quorum])
+    const quorums = ['–●●✗', '●●●✗'].map((text) => ({ text, style: 'good' }))
+    expect(panels?.[0]?.rows?.[0]?.items).toEqual(['put city Oslo', ...quorums])
     expect(arrows?.map(({ from, to }) => `${from} ${to}`)).toEqual(['n4 n1', 'n4 n2', 'n4 n3'])
     expect([nodes?.n1?.style, nodes?.n4?.style]).toEqual(['strong', 'bad'])
     await ask('kill n3')
     await give(run, 'put city Rome timeout=1s')
     expect((await picture()).panels?.[0]?.rows?.[0]?.items).toEqual([
       'put city Rome',
-      { text: '●●○✗', tentative: true },
+      { text: '–●○✗', tentative: true },
       { text: '○○○✗', tentative: true },
     ])
     await ask(...(await menu('n2')))
