@@ -172,10 +172,31 @@ function monitorStatusRow({ state, status }: NodeView): NodeStatusRow {
 }
 
 /** Builds the small picture of the log in a server's status row. Entries up to the primary's commit index are drawn as committed. */
-function stripOf({ tail, last, labels }: PrimaryNodeStatus, nodes: readonly NodeView[]): LogStrip {
+function stripOf(status: PrimaryNodeStatus, nodes: readonly NodeView[]): LogStrip {
+  const { tail, last } = status
   const shown = tail.reduce((sum, [, count]) => sum + count, 0)
   const settled = primaryOf(nodes)?.status.settled ?? last
-  return { from: last - shown + 1, runs: tail, last, commit: Math.min(last, settled), labels }
+  return { from: last - shown + 1, runs: tail, last, commit: Math.min(last, settled), labels: labelsOf(status, nodes) }
+}
+
+/**
+ * A server that has installed a snapshot knows only the epochs of the entries in it. Two entries with the same index and epoch are the
+ * same, so their labels come from the primary.
+ */
+function labelsOf(status: PrimaryNodeStatus, nodes: readonly NodeView[]): readonly string[] {
+  const primary = primaryOf(nodes)?.status
+  const labels = [...status.labels]
+  if (primary === undefined) return labels
+  for (let index = status.last - labels.length; index > 0; index--) {
+    const label = primary.labels[primary.labels.length - 1 - (primary.last - index)]
+    if (label === undefined || epochAt(status, index) !== epochAt(primary, index)) break
+    labels.unshift(label)
+  }
+  return labels
+}
+
+function epochAt({ tail, last }: PrimaryNodeStatus, index: number): number | undefined {
+  return tail.flatMap(([epoch, count]) => Array<number>(count).fill(epoch)).at(index - last - 1)
 }
 
 /** The text for each event type; null hides the event. */

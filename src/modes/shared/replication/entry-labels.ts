@@ -10,7 +10,7 @@ type LoggedCommand = ClientCommand | { readonly kind: 'noop' | 'members' }
 
 const KIND_LABELS = { noop: 'no-op', members: 'config', open: 'session' } as const
 /** What stands between the key and the value of each write that has one. */
-const SIGNS: Readonly<Record<string, string>> = { put: '=', append: ' …', add: '+=', mul: '*=', cas: '?=' }
+const SIGNS: Readonly<Record<string, string>> = { put: '=', append: ' …', add: '+=', mul: '*=', cas: ' ' }
 
 /** Returns the labels of the newest entries, oldest first. They end at index `last`. */
 export function entryLabels(first: number, last: number, commandAt: (index: number) => LoggedCommand | undefined): readonly string[] {
@@ -24,7 +24,10 @@ function labelOf(command: LoggedCommand | undefined): string {
   if (command.kind !== 'write') return KIND_LABELS[command.kind]
   const key = truncate(command.key, MAX_PART_LENGTH)
   const sign = Object.hasOwn(SIGNS, command.f) ? SIGNS[command.f] : undefined
-  // The operand of a compare-and-set ends with the new value.
-  const value = truncate(String([command.value].flat().at(-1) ?? 'none'), MAX_PART_LENGTH)
+  // The operand of a compare-and-set is the expected value and the new one.
+  const value = [command.value]
+    .flat()
+    .map((part) => truncate(String(part ?? 'none'), MAX_PART_LENGTH))
+    .join('→')
   return sign === undefined ? `${command.f} ${key}` : `${key}${sign}${value}`
 }
