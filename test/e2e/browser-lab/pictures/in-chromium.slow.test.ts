@@ -8,7 +8,7 @@ import { CALM, copyAndReplay, TEST_MS } from '../page-actions.ts'
 import { textOf } from './drawn-lab.ts'
 
 /** Together these use each layout and each kind of panel. The number is that of the steps to take. */
-const MOMENTS = { 'chord/hops': 1, 'bitcoin/fork': 3, 'pbft/one-liar': 2, 'gfs/re-replication': 3, 'transactions/coordinator-dies': 2 }
+const MOMENTS = { 'chord/hops': 1, 'bitcoin/fork': 3, 'pbft/one-liar': 2, 'gfs/re-replication': 3, 'transactions/coordinator-dies': 5 }
 
 describeInChromium("a mode's picture", (visit) => {
   let url: string
