@@ -4,11 +4,11 @@ import { seriousFindings } from '../../accessibility.ts'
 import { describeInChromium } from '../../chromium.ts'
 import { stateOf, writePage } from '../built-page.ts'
 import { takeLesson } from '../lesson-student.ts'
-import { CALM, copyAndReplay, TEST_MS } from '../page-actions.ts'
+import { button, CALM, copyAndReplay, TEST_MS } from '../page-actions.ts'
 import { textOf } from './drawn-lab.ts'
 
 /** Together these use each layout and each kind of panel. The number is that of the steps to take. */
-const MOMENTS = { 'chord/hops': 1, 'bitcoin/fork': 3, 'pbft/one-liar': 2, 'gfs/re-replication': 3, 'transactions/coordinator-dies': 5 }
+const MOMENTS = { 'chord/hops': 1, 'bitcoin/fork': 3, 'pbft/one-liar': 2, 'gfs/re-replication': 3, 'transactions/coordinator-dies': 4 }
 
 describeInChromium("a mode's picture", (visit) => {
   let url: string
@@ -32,6 +32,8 @@ describeInChromium("a mode's picture", (visit) => {
         for (const [id, { holds }] of Object.entries(nodes)) expect(await drawn(`[data-caption=${id}]`)).toEqual(described(holds))
         const ends = await page.locator('[data-arrow]').evaluateAll((all) => all.map(({ dataset }) => dataset.arrow))
         expect(ends).toEqual(arrows.map(({ from, to }) => `${from} ${to}`))
+        const showAll = button(page, 'Show all controls')
+        if (await showAll.isVisible()) await showAll.click()
         // Node replays the run without drawing between events, so an equal hash shows that drawing changed nothing.
         expect((await copyAndReplay(page)).scene.picture.caption).toBe(caption)
         for (const colorScheme of ['light', 'dark']) {
