@@ -8,19 +8,8 @@ import type { LabPart } from '../../src/lab/language/lab-file/lab-file-types.ts'
 import { loadLabs } from '../../src/lab/suites/lab-loader.ts'
 import { everyNth, quickOr } from '../quick-tier.ts'
 
-/** These lessons still lack a text, or name a variable too early. */
-const UNFINISHED = [
-  'jobs/in-turn',
-  'jobs/the-slow-one',
-  'mapreduce/count',
-  'memcache/stale-set',
-  'primary/back-in-time',
-  'sharded/how-keys-find-their-group',
-  'transactions/coordinator-dies',
-]
-
 // A challenge has a single card, whose text comes from its rules.
-const names = lessonList(new Map()).flatMap(({ name, best }) => (best === undefined && !UNFINISHED.includes(name) ? [name] : []))
+const names = lessonList(new Map()).flatMap(({ name, best }) => (best === undefined ? [name] : []))
 const sources = await loadLabs({ paths: everyNth(20, names), stdin: null, tags: [] })
 const lessons = sources.flatMap((source) => source.lab.runs.map((run) => createLesson(source, run)))
 const cards = lessons.flatMap((lesson) => cardsOf(startPlay(lesson)).map((card) => ({ ...card, lesson })))

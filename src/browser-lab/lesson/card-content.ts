@@ -2,7 +2,7 @@
 
 import { progressCounts } from '../../course/lessons/lesson-builder.ts'
 import { currentPartIndex } from '../../course/lessons/player/position.ts'
-import { choiceOrder, hasAnswers } from '../../course/lessons/player/questions.ts'
+import { choiceOrder, countUnanswered, hasAnswers } from '../../course/lessons/player/questions.ts'
 import type { LessonOutcome, PlayState, Variables } from '../../course/lessons/player/state.ts'
 import { capitalise, isCheckStep, joinWithAnd } from '../../course/lessons/player/step-display.ts'
 import type { LabBlock, Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
@@ -10,6 +10,7 @@ import type { Mode } from '../../protocol/mode.ts'
 import { exitOfSuite, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
 import { formatCheckVerdict } from '../../report/formats/reporter-phrases.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { plural } from '../../util/plural.ts'
 import type { Card } from './cards.ts'
 import { challengeContent } from './challenge-card.ts'
 import type { CardContent, Remark } from './lesson-view.ts'
@@ -147,7 +148,11 @@ function endBody(state: PlayState, context: TextContext): Body {
       const wrong = phase.again?.wrong ?? undefined
       const why = (state.lesson.parts[phase.at] as Prediction).choices[wrong ?? -1]?.why ?? ''
       return {
-        heading: richInline('One question to try again', context, WITHOUT_CONTROLS),
+        heading: richInline(
+          state.predictions.has(phase.at) ? 'One question to try again' : 'A question that you passed',
+          context,
+          WITHOUT_CONTROLS,
+        ),
         text: [],
         ...questionBody(phase.at, wrong, true, state, context),
         lines: wrong === undefined ? [] : [['bad', `Not that one. ${capitalise(why)}`]],
@@ -176,6 +181,9 @@ function verdictBody(state: PlayState, { suite, next }: LessonOutcome): Body {
   for (const { text } of unexplainedIncidents(suite)) lines.push(['warn', literal(text)])
   if (hasAnswers(state))
     lines.push(['dim', `Right answers: ${learnt} of ${asked}${learnt > right ? `, and ${right} at the first try` : ''}.`])
+  const open = countUnanswered(state)
+  if (open > 0)
+    lines.push(['warn', `You left ${plural(open, 'question')} without an answer. A lesson that you hand in needs an answer to each.`])
   if (next !== null) lines.push(['dim', literal(`Next: ${next.title}`)])
   const verdicts = suite.checks.map((check) => `${check.name}: ${formatCheckVerdict(check)}`)
   return { lines, ...(verdicts.length > 0 && { details: { summary: 'The final checks', lines: verdicts } }) }

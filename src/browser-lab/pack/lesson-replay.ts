@@ -1,8 +1,8 @@
 /** Plays the link of a lesson as the page does, for `splitbrain mark`. */
 import { resolve } from 'node:path'
 import { progressOf } from '../../course/lessons/lesson-builder.ts'
-import type { PlayState } from '../../course/lessons/player/state.ts'
-import type { LessonReplayer, PlayedLesson } from '../../course/marking/lessons/mark-lessons.ts'
+import { countUnanswered } from '../../course/lessons/player/questions.ts'
+import { isFinished, type LessonReplayer, type PlayedLesson } from '../../course/marking/lessons/mark-lessons.ts'
 import { parseLink } from '../run/link.ts'
 import { RecordedRun } from '../run/recorded-run.ts'
 import type { CatchUp } from '../run/recording.ts'
@@ -26,10 +26,5 @@ export const replayLesson: LessonReplayer = async ({ fragment, file, baseDir }, 
   }
   const played = await play()
   // If the run differs, a click may come while a step still plays, and be lost.
-  return played.isExact || played.progress.finishedAt !== null ? played : play({})
-}
-
-function countUnanswered({ lesson, predictions, atLast }: PlayState): number {
-  const choiceAt = (at: number): number => predictions.get(at) ?? atLast.get(at) ?? -1
-  return lesson.parts.filter((part, at) => part.kind === 'predict' && part.choices[choiceAt(at)] === undefined).length
+  return played.isExact || isFinished(played) ? played : play({})
 }

@@ -164,7 +164,7 @@ export class LabClient {
 
   /** Opens the first of these that works: the run of the history's entry, the user's stored run of the lesson, and a new run. */
   #resume(setup: Setup, change: Partial<LabState>, ofEntry: SavedRun | null = null, jump?: number): void {
-    const saved = ofEntry ?? this.#storedRunOf(setup)
+    const saved = ofEntry ?? this.#storedRunOf(setup, jump !== undefined)
     const giveUp = (): void => {
       if ('lesson' in setup && ofEntry === null) this.#lessonRuns.set(setup.lesson, null)
       this.#resume(setup, { ...change, hasLostRun: true }, null, jump)
@@ -173,12 +173,14 @@ export class LabClient {
     else this.#continue(setup, saved, change, giveUp, jump)
   }
 
-  /** A lesson has one stored run, which may be of another mode than the one that a link asks for. */
-  #storedRunOf(setup: Setup): SavedRun | null {
+  /** A lesson has one stored run, which may be of another mode. It will not do for a link that names a mode or a card. */
+  #storedRunOf(setup: Setup, namesCard: boolean): SavedRun | null {
     if (!('lesson' in setup)) return null
     const saved = this.#lessonRuns.get(setup.lesson)
     const stored = saved && recordingOf(saved)?.setup
-    return stored && setup.inMode !== undefined && linkOf(newRecording(stored)) !== linkOf(newRecording(setup)) ? null : saved
+    return stored && (namesCard || setup.inMode !== undefined) && linkOf(newRecording(stored)) !== linkOf(newRecording(setup))
+      ? null
+      : saved
   }
 
   /** Replays a saved run exactly. If the lesson was edited or the replay differs, it catches up with the run instead. */

@@ -28,6 +28,7 @@ it.each([
   ['downloads of a class in one folder', { 'a.md': A, 'a (1).md': A }, { a: 'a', 'a (1)': 'a' }],
   ['a folder for each student', { 'ada/session.md': A, 'ada/session (1).md': B, 'bob/mine.md': B }, { ada: 'ab', bob: 'b' }],
   ['file names that say nothing', { 'ada/x.md': A, 'ada/y.md': B, 'bob/old/z.md': A }, { ada: 'ab', bob: 'a' }],
+  ['a second hand-in under a new name', { 'ada/x.md': A, 'ada/y.md': B, 'cy/u.md': A, 'cy/v.md': A }, { ada: 'ab', cy: 'a' }],
   ['a folder for each lab', { '1/ada.md': A, '1/bob.md': A, '2/ada.md': B, '2/bob.md': B }, { ada: 'ab', bob: 'ab' }],
   ['tutorials', { 'mon/ada.md': A, 'mon/bob.md': A, 'tue/eve.md': A }, { ada: 'a', bob: 'a', eve: 'a' }],
   ['a tutorial with an unnamed file', { 'mon/ada.md': A, 'mon/session.md': A }, { ada: 'a', session: 'a' }],
@@ -83,6 +84,12 @@ it('takes the latest copy that has work, and warns of each file that no lab take
   expect(used).toEqual(['ada/a (10).md', 'ada/b.md'])
   const warned = warnings.map((warning) => /ada\/(.*?\.\w+)/.exec(warning)?.[1])
   expect(warned).toEqual(['a (11).md', 'a (9).md', 'a.md', 'other.md', 'report.pdf'])
+})
+
+it('warns of a folder that it splits into students, and of a file that counts for only one of its labs', async () => {
+  expect((await sort({ 'mon/ada.md': A, 'mon/bob.md': A })).warnings).toEqual([expect.stringContaining('in/mon')])
+  const { used, warnings } = await sort({ 'ada_1_1_x.md': `${A}\n${LINK}`, 'ada_1_2_y.txt': LINK, 'bob_2_3_x.md': A })
+  expect([used.includes('ada_1_1_x.md'), warnings]).toEqual([true, [expect.stringMatching(/ada_1_1_x.*ada_1_2_y/)]])
 })
 
 it('gives each lab the file of a student who has nothing that fits', async () => {

@@ -4,7 +4,7 @@ import { Dialog } from '../Dialog.tsx'
 import { IconButton } from '../IconButton.tsx'
 import { saveFile } from '../save-file.ts'
 import { sentence } from '../sentence.ts'
-import { hasRun, lessonOf } from '../shown-lab.ts'
+import { hasRun, isChallenge, lessonOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { type ExportControls, requestExport } from './exports.ts'
 
@@ -12,6 +12,7 @@ export function useDownload(): ExportControls {
   const client = useClient()
   const isEnabled = useLab(hasRun)
   const lesson = useLab(lessonOf)
+  const mayHandIn = useLab(isChallenge)
   const fileName = `${lesson?.split('/').at(-1) ?? 'session'}.md`
   const [saved, setSaved] = useState<{ readonly caveat?: string } | null>(null)
   const download = async (): Promise<void> => {
@@ -24,7 +25,8 @@ export function useDownload(): ExportControls {
     result: saved && (
       <Dialog title="Your run as a lab" onClose={() => setSaved(null)}>
         <p>
-          Your browser saves the commands as <code>{fileName}</code>. To run them on real processes, type this in a shell:
+          Your browser saves the commands as <code>{fileName}</code>. {mayHandIn && 'You can hand in this file. '}To run them on real
+          processes, type this in a shell:
         </p>
         <pre>splitbrain run {fileName}</pre>
         {saved.caveat !== undefined && <p class="caveat">{sentence(saved.caveat)}</p>}

@@ -31,6 +31,12 @@ export function nextReviewQuestion(state: PlayState): number | null {
   return due?.at ?? null
 }
 
+/** Counts the questions that the student has passed, and not answered in the final review either. */
+export function countUnanswered(state: PlayState): number {
+  const { predictions, atLast } = state
+  return questionsOf(state).filter(({ at, part }) => part.choices[predictions.get(at) ?? atLast.get(at) ?? -1] === undefined).length
+}
+
 export function hasAnswers(state: PlayState): boolean {
   return questionsOf(state).some(({ part }) => part.choices.some(({ right }) => right))
 }

@@ -93,15 +93,19 @@ function undecided(text: string): Outcome {
   return { isFinished: null, text, prediction: '' }
 }
 
-/** A lesson is finished if it was played to its end, each step passed, and each question has an answer. */
-function outcomeOf({ progress: { finishedAt, steps, of, right, asked }, unanswered, isExact }: PlayedLesson): Outcome {
+/** The last card and the review of wrong answers are not needed, since a student may copy the link at either. */
+export function isFinished({ progress: { steps, of }, unanswered }: PlayedLesson): boolean {
+  return steps === of && unanswered === 0
+}
+
+function outcomeOf(played: PlayedLesson): Outcome {
+  const { progress, unanswered, isExact } = played
+  const { steps, of, right, asked } = progress
   const prediction = asked === 0 ? '' : `${right} of ${asked} right`
-  if (finishedAt !== null && steps === of && unanswered === 0)
-    return { isFinished: true, text: asked === 0 ? 'finished' : `finished, ${prediction}`, prediction }
+  if (isFinished(played)) return { isFinished: true, text: asked === 0 ? 'finished' : `finished, ${prediction}`, prediction }
   const reached = [
     `${steps} of ${of} steps passed`,
     ...(unanswered > 0 ? [`${plural(unanswered, 'question')} without an answer`] : []),
-    ...(finishedAt === null ? ['"Finish" was not clicked'] : []),
   ].join(', ')
   if (isExact) return { isFinished: false, text: `not finished: ${reached}`, prediction }
   return undecided(`the link was made by another version, or with another text of this lesson; here, ${reached}`)

@@ -1,5 +1,7 @@
 /** Gives each lab of an assignment at most one file of each student, and accounts for all other files. */
+
 import { basename } from 'node:path'
+import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import type { StudentName } from '../marking-types.ts'
 import { type SubmissionFile, stemOf } from './file-discovery.ts'
@@ -32,8 +34,12 @@ export function distributeWork(students: readonly Student[], labs: readonly Assi
     for (const [{ name }, file] of choices) chosen.get(name)?.push(withStudent(file, student))
     if (choices.size < labs.length) incompleteFolders.push(...student.folders)
     const used = new Set(choices.values())
-    warnings.push(...student.files.filter((file) => !used.has(file)).map((file) => whyPassedOver(file, choices)))
+    warnings.push(...student.files.flatMap((file) => whyPassedOver(file, choices, used.has(file))))
   }
+  for (const folder of new Set(students.flatMap(({ sharedFolder }) => sharedFolder ?? [])))
+    warnings.push(
+      `each file in ${sanitiseLine(displayPath(folder))} counts as a student. If they are one student's, keep one file for each lab`,
+    )
   const late = students.filter(({ isLate }) => isLate).map(({ name }) => name)
   if (late.length > 0) warnings.push(`Canvas says that the work of ${late.join(', ')} was late. That costs no points here`)
   const files = students.flatMap((student) => student.files.map((file) => withStudent(file, student)))
@@ -58,10 +64,14 @@ function chooseFiles(files: readonly SubmissionFile[], labs: readonly AssignedLa
   )
 }
 
-function whyPassedOver(file: SubmissionFile, choices: ReadonlyMap<AssignedLab, SubmissionFile>): string {
+/** A file of links may count for one lab, and be passed over for another. */
+function whyPassedOver(file: SubmissionFile, choices: ReadonlyMap<AssignedLab, SubmissionFile>, isUsed: boolean): readonly string[] {
   const path = sanitiseLine(file.file)
-  const [lab, counted] = [...choices].find(([one]) => one.fitOf(file) > 0) ?? []
-  if (lab !== undefined && counted !== undefined)
-    return `${path} was not marked, because ${sanitiseLine(basename(counted.path))} counts for ${lab.name}. To mark it instead, remove that file`
-  return `${path} was not marked: ${file.content.ok ? 'it belongs to none of the answer keys' : file.content.why}`
+  const rivals = [...choices].filter(([lab, counted]) => counted !== file && lab.fitOf(file) > 0)
+  if (rivals.length === 0 && !isUsed)
+    return [`${path} was not marked: ${file.content.ok ? 'it belongs to none of the answer keys' : file.content.why}`]
+  return rivals.map(
+    ([{ name }, counted]) =>
+      `${path} was not marked for ${name}, because ${sanitiseLine(basename(counted.path))} counts. To mark it instead, remove that file`,
+  )
 }

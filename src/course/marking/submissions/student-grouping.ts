@@ -12,6 +12,8 @@ export interface Student {
   /** The folders that hold only this student's work. */
   readonly folders: readonly string[]
   readonly isLate?: boolean
+  /** The folder that was taken for several students' work, because some of its files are for the same lab. */
+  readonly sharedFolder?: string | undefined
 }
 
 export interface ClassLayout {
@@ -94,18 +96,20 @@ class FolderReader {
       own,
       hasImpersonalFile: own.some((file) => dirname(file.path) === path && this.#isImpersonal(file)),
       hasRivalFiles: this.#hasRivalFiles(own),
+      hasSeveralLabs: new Set(own.flatMap(this.#layout.labsOf)).size > 1,
     }))
-    const students = folders.filter((folder) => folder.hasImpersonalFile && !folder.hasRivalFiles)
+    const students = folders.filter((folder) => (folder.hasImpersonalFile || folder.hasSeveralLabs) && !folder.hasRivalFiles)
     const groups = folders.filter((folder) => !folder.hasImpersonalFile && folder.hasRivalFiles)
-    // A folder that could be either is taken for the same as most of its neighbours.
+    // Any other folder is taken for the same as most of its neighbours. A second hand-in can make a student's look like a group's.
     const lead = students.length - groups.length - loose.filter((file) => this.#layout.labsOf(file).length > 0).length
     const isStudent = (folder: (typeof folders)[number]): boolean => {
       if (students.includes(folder)) return true
-      if (groups.includes(folder) || this.#given.some((path) => path.startsWith(`${folder.path}${sep}`))) return false
-      return folder.hasRivalFiles ? lead > 0 : lead >= 0
+      if (this.#given.some((path) => path.startsWith(`${folder.path}${sep}`))) return false
+      return folder.hasRivalFiles ? lead + Number(groups.includes(folder)) > 0 : lead >= 0
     }
+    const sharedFolder = shared !== this.#root && this.#hasRivalFiles(loose) ? shared : undefined
     return [
-      ...loose.map((file): Entry => ({ name: plainStemOf(file), longName: file.student, files: [file], folders: [] })),
+      ...loose.map((file): Entry => ({ name: plainStemOf(file), longName: file.student, files: [file], folders: [], sharedFolder })),
       ...folders.flatMap((one) => (isStudent(one) ? [this.#studentEntry(one.path, one.own)] : this.#entriesIn(one.path, one.own))),
     ]
   }
