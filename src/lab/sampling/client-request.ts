@@ -16,8 +16,9 @@ export function clientRequestOf(run: Run, command: ParsedCommand): ClientRequest
   const request = { client: clientOfCommand(run, command), f: typedNameOf(command) }
   if (!isDataCommand(command)) return request
   // The operand of a mode's own command may be encoded.
-  const value = command.name === 'mode-data' ? null : operand(command)
-  return { ...request, key: command.key, ...(typeof value === 'string' && value.length <= MAX_VALUE_CHARS && { value }) }
+  const given = command.name === 'mode-data' ? null : operand(command)
+  const value = typeof given === 'string' ? given : given?.map((each) => each ?? 'none').join(' ')
+  return { ...request, key: command.key, ...(value !== undefined && value.length <= MAX_VALUE_CHARS && { value }) }
 }
 
 /** Returns the fields that the event of the request's answer has besides the answer. */
